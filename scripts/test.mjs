@@ -3,9 +3,9 @@
  * failed`. A failed check counts as a failed test, and does not stop the others. Jest gets the arguments after `--`.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { build, install, runNode, tool, wasInterrupted } from './workspace.mjs';
+import { build, install, runNode, SIGNALS, tool, wasInterrupted } from './workspace.mjs';
 
 const checks = [
   ['lint', [tool.oxlint]],
@@ -17,11 +17,15 @@ const checks = [
 
 const heading = (title) => console.log(`\n== ${title}`);
 
+/** Some tools end with 0 after a signal. No further step may begin then either. */
+let interruptedCode;
+for (const signal of SIGNALS) process.on(signal, () => (interruptedCode = 128 + constants.signals[signal]));
+
 /** Runs one step. Returns whether it succeeded. */
 const step = async (title, action) => {
   heading(title);
   const code = await action();
-  if (wasInterrupted(code)) process.exit(code);
+  if (interruptedCode !== undefined || wasInterrupted(code)) process.exit(interruptedCode ?? code);
   console.log(code === 0 ? `ok: ${title}` : `FAILED: ${title} (exit code ${code})`);
   return code === 0;
 };
