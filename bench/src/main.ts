@@ -54,6 +54,10 @@ const main = async (): Promise<number> => {
     return 0;
   }
   const { samples, report } = await run(plan);
+  if (report.lines.length === 0) {
+    process.stderr.write('no row is selected: --only takes a part of the name of a row, not a pattern\n');
+    return 2;
+  }
   process.stdout.write(`${plan.markdown ? toMarkdown(report) : toText(report)}\n`);
   if (plan.json !== undefined) writeFileSync(plan.json, toJson(report, samples));
   return report.lines.some(({ verdict }) => verdict === 'MISS') ? 1 : 0;

@@ -42,14 +42,7 @@ describe('verdicts', () => {
     expect(verdictOf({ op: '<=', bound: 2 }, Number.NaN)).toBe('MISS');
   });
 
-  test('a target that the bare row misses too is beyond the machine', () => {
-    expect([1.5, 2, Number.NaN].map((bare) => verdictOf({ op: '>=', bound: 2 }, 1, bare))).toEqual([
-      'beyond',
-      'MISS',
-      'MISS',
-    ]);
-    expect(verdictOf({ op: '>=', bound: 2 }, Number.NaN, 1)).toBe('MISS');
-    expect(verdictOf({ op: '>=', bound: 2 }, 2, 1)).toBe('pass');
+  test('a target that the bare row misses too is still missed, with a note', () => {
     const rows = [
       sample('kv/get/c100', { rate: 40_000 }),
       sample('kv/bare/get/c100', { rate: 55_000 }),
@@ -57,7 +50,7 @@ describe('verdicts', () => {
       sample('cluster/bare/c1', { p50Ms: 0.4 }),
     ];
     expect(lines(rows)).toMatchObject([
-      { row: 'kv/get/c100', verdict: 'beyond', notes: ['kv/bare/get/c100 misses >= 12 too: 11.00'] },
+      { row: 'kv/get/c100', verdict: 'MISS', notes: ['kv/bare/get/c100 misses >= 12 too: 11.00'] },
       { row: 'kv/bare/get/c100', verdict: '', measured: 11 },
       { row: 'cluster/g1/c1', verdict: 'MISS', notes: [] },
       { row: 'cluster/bare/c1', verdict: '' },

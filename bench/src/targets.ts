@@ -13,12 +13,11 @@ export interface Target {
   readonly unit: string;
   /** The value in one round; undefined if something that it needs was not measured. */
   readonly value: (round: Round) => number | undefined;
-  /** The same value of the bare row: what any system can reach on this machine in that round. */
+  /** The same value of the bare row: what Node reaches without a protocol in that round. */
   readonly bare?: (round: Round) => number | undefined;
 }
 
-/** `beyond`: the bare row misses the target too, so the result says nothing about Gaios. */
-export type Verdict = 'pass' | 'MISS' | 'beyond' | '';
+export type Verdict = 'pass' | 'MISS' | '';
 
 const bareRows: Readonly<Record<string, string>> = {
   'cluster/g1/c1': 'cluster/bare/c1',
@@ -168,25 +167,17 @@ export const linesOf = (samples: Samples, judge: boolean): Line[] =>
     return lines.length > 0 ? lines : [plainLine(samples, row)];
   });
 
-export const verdictOf = (
-  { op, bound }: Pick<Target, 'op' | 'bound'>,
-  measured: number,
-  bare?: number,
-): Verdict => {
-  const reaches = (value: number): boolean => (op === '<=' ? value <= bound : value >= bound);
-  if (reaches(measured)) return 'pass';
-  const isKnown = !Number.isNaN(measured) && bare !== undefined && !Number.isNaN(bare);
-  return isKnown && !reaches(bare) ? 'beyond' : 'MISS';
-};
+export const verdictOf = ({ op, bound }: Pick<Target, 'op' | 'bound'>, measured: number): Verdict =>
+  (op === '<=' ? measured <= bound : measured >= bound) ? 'pass' : 'MISS';
 
 const targetLine = (samples: Samples, target: Target, judge: boolean): Line[] => {
   const measured = middleOf(samples, target.value);
   // The row or what it is compared with was not measured.
   if (measured === undefined) return [];
   const bare = target.bare && middleOf(samples, target.bare);
-  const verdict = judge ? verdictOf(target, measured, bare) : '';
+  const verdict = judge ? verdictOf(target, measured) : '';
   const notes = notesOf(samples, target.row);
-  if (verdict === 'beyond' && bare !== undefined)
+  if (verdict === 'MISS' && bare !== undefined && verdictOf(target, bare) === 'MISS')
     notes.push(`${bareRowOf(target.row)} misses ${target.op} ${target.bound} too: ${bare.toFixed(2)}`);
   return [
     {
