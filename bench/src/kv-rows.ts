@@ -5,6 +5,7 @@
  */
 
 import { Cluster } from './cluster.ts';
+import { FAR_LEADER } from './cluster-rows.ts';
 import { persistently, undisturbed } from './disturbance.ts';
 import type { FloorMeter } from './floors.ts';
 import type { Plan } from './plan.ts';
@@ -25,8 +26,7 @@ export interface Served {
   steadily<T>(work: () => Promise<T>): Promise<{ value: T; disturbances: readonly string[] }>;
 }
 
-const GROUPS = 16;
-const FAR_LEADER = 2;
+export const KV_GROUPS = 16;
 /** Requests of the short run, for each request in flight. */
 const LOOK_PER_PLACE = 20;
 /** The clients that warm up a fresh cluster, and for how many times the usual warm-up. */
@@ -75,9 +75,16 @@ type Measured = Omit<Sample, 'round' | 'floors'>;
 const measureAll = async (plan: Plan, round: number, rows: readonly KvRow[]): Promise<Measured[]> => {
   const { folder: parentFolder, cpuProfiles, pin } = plan;
   const leader = rows[0]?.far === true ? FAR_LEADER : 1;
-  const cluster = await Cluster.start({ parentFolder, cpuProfiles, pin, groups: GROUPS, leader, kv: true });
+  const cluster = await Cluster.start({
+    parentFolder,
+    cpuProfiles,
+    pin,
+    groups: KV_GROUPS,
+    leader,
+    kv: true,
+  });
   try {
-    for (const command of new Set(rows.map((row) => row.command))) await warmUp(plan, cluster, command);
+    await warmUpAll(plan, cluster, rows);
     const found: Measured[] = [];
     for (const row of rows) {
       plan.say(`${row.id} (round ${round + 1} of ${plan.rounds})`);
@@ -101,16 +108,31 @@ export const warmUp = async (plan: Plan, server: Served, command: KvRow['command
   await redisBenchmark({ ...options, requests: inTime(rate, WARM_TIMES * plan.warmMs, places) });
 };
 
-export const steadyRun = async (plan: Plan, server: Served, row: KvRow): Promise<Measured> => {
+/** Always begins with SET. Otherwise a GET would find no values, which is cheaper. */
+export const warmUpAll = async (plan: Plan, server: Served, rows: readonly KvRow[]): Promise<void> => {
+  await warmUp(plan, server, 'set');
+  if (rows.some(({ command }) => command === 'get')) await warmUp(plan, server, 'get');
+};
+
+/** Warms up with the row's own load. Returns a function that measures it for about `measureMs`. */
+export const timedRuns = async (
+  plan: Plan,
+  server: Served,
+  row: KvRow,
+  measureMs: number,
+): Promise<() => Promise<Measured>> => {
   const { pipeline, connections } = row;
   const options = { ...row, port: server.respPort };
   const places = connections * pipeline;
   const look = await redisBenchmark({ ...options, requests: places * LOOK_PER_PLACE });
   const warm = await redisBenchmark({ ...options, requests: inTime(look.rate, plan.rowWarmMs, places) });
-  const requests = inTime(warm.rate, plan.measureMs, places);
-  const { value, note } = await undisturbed(plan.say, () =>
-    server.steadily(() => costed(server, row, requests)),
-  );
+  const requests = inTime(warm.rate, measureMs, places);
+  return () => costed(server, row, requests);
+};
+
+export const steadyRun = async (plan: Plan, server: Served, row: KvRow): Promise<Measured> => {
+  const run = await timedRuns(plan, server, row, plan.measureMs);
+  const { value, note } = await undisturbed(plan.say, () => server.steadily(run));
   return note === '' ? value : { ...value, note };
 };
 

@@ -1,14 +1,15 @@
 /**
- * `bench cluster --against FOLDER`: measures the nodes of another checkout and those of this one under the same load,
+ * `bench --against FOLDER`: measures the nodes of another checkout and those of this one under the same load,
  * in turns of about a second. The speed of a machine changes by a factor between minutes, but hardly within two
  * seconds. So the ratio of neighbouring turns shows differences of a few percent, which two separate runs cannot show.
  */
 
-import { Cluster } from './cluster.ts';
-import { clusterBlocks, FAR_LEADER, WARM_CLIENTS, type ClusterRow } from './cluster-rows.ts';
-import type { LoadResult } from './load.ts';
+import { Cluster, type ClusterOptions } from './cluster.ts';
+import { clusterBlocks, FAR_LEADER, sampleOf, WARM_CLIENTS, type ClusterRow } from './cluster-rows.ts';
+import { KV_GROUPS, kvBlocks, timedRuns, warmUpAll, type KvRow } from './kv-rows.ts';
 import type { Plan } from './plan.ts';
 import { digits, milliseconds, table } from './report.ts';
+import type { Sample } from './samples.ts';
 import { median, quantile } from './statistics.ts';
 
 /** Turns of each checkout, per row and round. */
@@ -17,21 +18,67 @@ const TURNS = 12;
 const WARM_TURNS = 6;
 const SETTLE_MS = 100;
 
+type Figures = Pick<Sample, 'rate' | 'p50Ms' | 'p99Ms' | 'cpuMsPerOp'> & { readonly errors?: number };
+/** Loads a cluster for one turn. */
+type Load = () => Promise<Figures>;
+
 interface Turn {
-  readonly other: LoadResult;
-  readonly own: LoadResult;
+  readonly other: Figures;
+  readonly own: Figures;
 }
+
+/** Rows that are measured on the same cluster. */
+interface Block {
+  readonly options: Pick<ClusterOptions, 'groups' | 'leader' | 'kv'>;
+  readonly warm: (cluster: Cluster) => Promise<void>;
+  readonly rows: readonly {
+    readonly id: string;
+    readonly prepare: (cluster: Cluster) => Load | Promise<Load>;
+  }[];
+}
+
+const leaderOf = (row: { readonly far: boolean } | undefined): number => (row?.far === true ? FAR_LEADER : 1);
+
+const clusterBlock = (plan: Plan, rows: readonly ClusterRow[]): Block => {
+  const first = rows[0]!;
+  const turn = async (cluster: Cluster, row: ClusterRow): Promise<Figures> => {
+    const load = await cluster.load({ ...row, warmMs: SETTLE_MS, measureMs: plan.measureMs / 2 });
+    return { ...sampleOf(row, load), errors: load.errors };
+  };
+  return {
+    options: { groups: first.groups, leader: leaderOf(first), kv: false },
+    warm: async (cluster) => {
+      for (let at = 0; at < WARM_TURNS; at++) await turn(cluster, { ...first, clients: WARM_CLIENTS });
+    },
+    rows: rows.map((row) => ({ id: row.id, prepare: (cluster) => () => turn(cluster, row) })),
+  };
+};
+
+const kvBlock = (plan: Plan, rows: readonly KvRow[]): Block => ({
+  options: { groups: KV_GROUPS, leader: leaderOf(rows[0]), kv: true },
+  warm: (cluster) => warmUpAll(plan, cluster, rows),
+  rows: rows.map((row) => ({
+    id: row.id,
+    prepare: (cluster) => timedRuns(plan, cluster, row, plan.measureMs / 2),
+  })),
+});
 
 /**
  * Returns the table of ratios. `build` belongs to the other checkout. The clusters start in a different order in each
  * round, because starting first may be an advantage.
  */
 export const runPairs = async (plan: Plan, build: string): Promise<string> => {
+  const blocks = [
+    ...(plan.suites.includes('cluster') ? clusterBlocks(plan).map((rows) => clusterBlock(plan, rows)) : []),
+    ...(plan.suites.includes('kv') ? kvBlocks(plan).map((rows) => kvBlock(plan, rows)) : []),
+  ];
+  if (blocks.length === 0)
+    throw new RangeError('--against compares rows of cluster and kv, and none is selected');
   const found = new Map<string, Turn[]>();
-  for (const rows of clusterBlocks(plan)) {
+  for (const block of blocks) {
     for (let round = 0; round < plan.rounds; round++) {
-      plan.say(`${rows.map(({ id }) => id).join(' ')} (round ${round + 1} of ${plan.rounds})`);
-      for (const [id, turns] of await runRound(plan, rows, build, round % 2 === 1))
+      plan.say(`${block.rows.map(({ id }) => id).join(' ')} (round ${round + 1} of ${plan.rounds})`);
+      for (const [id, turns] of await runRound(plan, block, build, round % 2 === 1))
         found.set(id, [...(found.get(id) ?? []), ...turns]);
     }
   }
@@ -39,17 +86,14 @@ export const runPairs = async (plan: Plan, build: string): Promise<string> => {
 };
 
 const runRound = async (
-  plan: Plan,
-  rows: readonly ClusterRow[],
+  { folder: parentFolder, pin }: Plan,
+  { options, warm, rows }: Block,
   build: string,
   ownFirst: boolean,
 ): Promise<Map<string, Turn[]>> => {
-  const [{ groups, far } = { groups: 1, far: false }] = rows;
-  const { folder: parentFolder, pin } = plan;
-  const options = { parentFolder, pin, groups, leader: far ? FAR_LEADER : 1, kv: false };
   const clusters: Cluster[] = [];
   const start = async (at: { build?: string }): Promise<Cluster> => {
-    const cluster = await Cluster.start({ ...options, ...at });
+    const cluster = await Cluster.start({ parentFolder, pin, ...options, ...at });
     clusters.push(cluster);
     return cluster;
   };
@@ -57,11 +101,10 @@ const runRound = async (
     const early = await start(ownFirst ? {} : { build });
     const late = await start(ownFirst ? { build } : {});
     const [other, own] = ownFirst ? [late, early] : [early, late];
-    const [warm] = rows;
-    if (warm !== undefined)
-      await takeTurns(plan, { ...warm, clients: WARM_CLIENTS }, { other, own }, WARM_TURNS);
+    for (const cluster of clusters) await warm(cluster);
     const found = new Map<string, Turn[]>();
-    for (const row of rows) found.set(row.id, await takeTurns(plan, row, { other, own }, TURNS));
+    for (const { id, prepare } of rows)
+      found.set(id, await takeTurns({ other: await prepare(other), own: await prepare(own) }));
     return found;
   } finally {
     await Promise.all(clusters.map((cluster) => cluster.stop()));
@@ -69,20 +112,11 @@ const runRound = async (
 };
 
 /** The checkouts alternate in going first. */
-const takeTurns = async (
-  plan: Plan,
-  { groups, clients, valueBytes, batch }: ClusterRow,
-  { other, own }: { readonly other: Cluster; readonly own: Cluster },
-  count: number,
-): Promise<Turn[]> => {
-  const load = { groups, clients, valueBytes, batch, warmMs: SETTLE_MS, measureMs: plan.measureMs / 2 };
+const takeTurns = async ({ other, own }: { readonly other: Load; readonly own: Load }): Promise<Turn[]> => {
   const turns: Turn[] = [];
-  for (let at = 0; at < count; at++) {
-    if (at % 2 === 0) turns.push({ other: await other.load(load), own: await own.load(load) });
-    else {
-      const first = await own.load(load);
-      turns.push({ other: await other.load(load), own: first });
-    }
+  for (let at = 0; at < TURNS; at++) {
+    if (at % 2 === 0) turns.push({ other: await other(), own: await own() });
+    else turns.push({ own: await own(), other: await other() });
   }
   return turns;
 };
@@ -98,16 +132,16 @@ const columns = [
   'errors',
 ] as const;
 
-const rateOf = ({ calls, elapsedMs }: LoadResult): number => (calls * 1000) / elapsedMs;
-const cpuOf = ({ cpuMs, calls }: LoadResult): number => cpuMs / calls;
+const rateOf = ({ rate }: Figures): number => rate;
+const cpuOf = ({ cpuMsPerOp }: Figures): number => cpuMsPerOp;
 
 const cellsOf = (id: string, turns: readonly Turn[]): string[] => {
-  const ratios = (of: (load: LoadResult) => number): number[] =>
+  const ratios = (of: (load: Figures) => number): number[] =>
     turns.map(({ other, own }) => of(own) / of(other));
-  const both = (of: (load: LoadResult) => number, text: (value: number) => string): string =>
+  const both = (of: (load: Figures) => number, text: (value: number) => string): string =>
     `${text(median(turns.map(({ other }) => of(other))))} to ${text(median(turns.map(({ own }) => of(own))))}`;
   const rates = ratios(rateOf);
-  const errors = turns.reduce((sum, { other, own }) => sum + other.errors + own.errors, 0);
+  const errors = turns.reduce((sum, { other, own }) => sum + (other.errors ?? 0) + (own.errors ?? 0), 0);
   return [
     id,
     median(rates).toFixed(3),

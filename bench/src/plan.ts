@@ -57,8 +57,8 @@ export const usage = `pnpm bench [cluster] [kv] [master] [checkpoint] [parts] [o
   --groups LIST   numbers of groups for cluster, default 1,20,50,100
   --cpu-prof FOLDER  write CPU profiles of the nodes to FOLDER; name one row with --only
   --pin           cluster and kv: keep the node with the clients on one core (taskset)
-  --against CHECKOUT  compare the rows of cluster with those of another checkout, which
-                  has to be built: ratios of rate and CPU time, without targets
+  --against CHECKOUT  compare the rows of cluster and kv with those of another checkout,
+                  which has to be built: ratios of rate and CPU time, without targets
   --dir FOLDER    a folder on the disk to measure; default: that for temporary files`;
 
 const MEMORY = 'cluster/memory';
