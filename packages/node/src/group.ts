@@ -344,6 +344,10 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
     return leaseReads ? this.#replica.leaseIndex(leaseReading()) : 0;
   }
 
+  leaseIndexOfTurn(): number {
+    return this.#shared.leaseReads && this.leads ? this.#replica.leaseIndex(this.#readLeaseClock()) : 0;
+  }
+
   inquire(): void {
     this.#replica.campaign(false);
   }

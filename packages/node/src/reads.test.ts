@@ -27,6 +27,8 @@ let arrivals: number[];
 let host: { executedUpTo: number; gid: number };
 /** How many turns the reads have asked for. */
 let wakes: number;
+/** The index that the lease gives; 0: there is no lease. */
+let leased: number;
 
 beforeEach(() => {
   clock = new VirtualClock();
@@ -34,6 +36,7 @@ beforeEach(() => {
   asked = [];
   arrivals = [];
   wakes = 0;
+  leased = 0;
   const fake = {
     groupIdx: 0,
     executedUpTo: 5,
@@ -45,6 +48,7 @@ beforeEach(() => {
     isRemoved: false,
     read: () => asked.push(asked.length + 1),
     leaseIndex: () => 0,
+    leaseIndexOfTurn: () => leased,
     inquire: () => {},
     cancelRead: () => {},
     query: (query: Query): void => query.answer(fake.executedUpTo, 'state'),
@@ -71,6 +75,27 @@ const answerAfter = async (ms: number): Promise<void> => {
   await clock.advance(ms);
   reads.verdict(asked.length, 5);
 };
+
+describe('linearizable reads at a leader with a lease', () => {
+  test('need no round, but wait until what is chosen is executed', async () => {
+    leased = 6;
+    const answer = read('linearizable');
+    expect([asked, reads.pending]).toEqual([[], 1]);
+    host.executedUpTo = 6;
+    reads.executed(6);
+    await expect(answer).resolves.toEqual({ instanceId: 6, result: 'state' });
+  });
+
+  test('ask for an index once the lease is gone, while bounded reads still use the last one', async () => {
+    leased = 5;
+    await read('linearizable');
+    leased = 0;
+    void read(bounded(100));
+    expect([asked, reads.pending]).toEqual([[], 0]);
+    void read('linearizable');
+    expect([asked, reads.pending]).toEqual([[1], 1]);
+  });
+});
 
 describe('bounded reads', () => {
   test('share an index by the age of the request, not of the answer, with a margin for a slow clock', async () => {

@@ -32,6 +32,8 @@ export interface ReadsHost {
   read(): number;
   /** The read index, if this node holds the lease right now; 0: it does not. */
   leaseIndex(): number;
+  /** The same for all reads that have `arrived`, with a clock reading that groups share (lease-clock.ts). */
+  leaseIndexOfTurn(): number;
   /** Asks the peers at once for newer instances. */
   inquire(): void;
   cancelRead(readId: number): void;
@@ -225,7 +227,7 @@ export class Reads implements Due {
 
   /**
    * Called at the end of a turn, before the replica's effects are taken. Requests one index for all reads that have
-   * arrived.
+   * arrived. A leader with a lease has it at once, and its replica needs no turn.
    */
   flush(): void {
     const { host, limits, deadlines } = this.#parts;
@@ -238,9 +240,16 @@ export class Reads implements Due {
     this.#arrived = NONE;
     if (reads.length === 0) return;
     const asked = host.moment();
+    const index = host.leaseIndexOfTurn();
+    if (index !== 0) return this.#serveAll(reads, index, asked);
     const round = { readId: host.read(), asked, reads, live: reads.length };
     for (const read of reads) read.round = round;
     this.#rounds.push(round);
+  }
+
+  #serveAll(reads: readonly PendingRead[], index: number, asked: Moment): void {
+    this.#last = { index, asked };
+    for (const read of reads) this.#serveAt(read, index);
   }
 
   /** Rejects all reads that wait for an index, or for an instance that this node will not receive any more. */
