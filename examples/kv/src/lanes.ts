@@ -71,17 +71,14 @@ export class Lane {
 }
 
 export class Lanes {
-  readonly #lanes = new Map<number, Lane>();
+  /** By group. */
+  readonly #lanes: (Lane | undefined)[] = [];
   /** Time of the last success in any lane. */
   succeededAtMs = Number.NEGATIVE_INFINITY;
 
   /** Tasks of one group start in the order of these calls. */
   run(groupIdx: number, task: LaneTask): void {
-    let lane = this.#lanes.get(groupIdx);
-    if (lane === undefined) {
-      lane = new Lane(this);
-      this.#lanes.set(groupIdx, lane);
-    }
+    const lane = (this.#lanes[groupIdx] ??= new Lane(this));
     lane.run(task);
   }
 }

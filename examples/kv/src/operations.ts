@@ -47,17 +47,19 @@ export const encodeOperation = (code: OperationCode, fields: readonly Buffer[] =
     let rest = field.length;
     for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) bytes[at++] = (rest & 0x7f) | 0x80;
     bytes[at++] = rest;
-    at += field.copy(bytes, at);
+    bytes.set(field, at);
+    at += field.length;
   }
   return bytes;
 };
 
 /** Fields are views of `value`. Returns undefined if the bytes are not a valid operation. */
 export const decodeOperation = (value: Uint8Array): Operation | undefined => {
-  // This runs for every operation on every node, so avoid a Buffer view of the whole, and destructuring.
+  // This runs for every operation on every node, so avoid a Buffer view of the whole, and iterators.
   const code = value[0];
   const flags = value[1];
   if (code === undefined || flags === undefined) return undefined;
+  const { buffer, byteOffset } = value;
   const fields: Buffer[] = [];
   let at = 2;
   while (at < value.length) {
@@ -71,7 +73,7 @@ export const decodeOperation = (value: Uint8Array): Operation | undefined => {
       scale *= 0x80;
     } while (byte >= 0x80);
     if (length > value.length - at) return undefined;
-    fields.push(Buffer.from(value.buffer, value.byteOffset + at, length));
+    fields.push(Buffer.from(buffer, byteOffset + at, length));
     at += length;
   }
   return { code, flags, fields };

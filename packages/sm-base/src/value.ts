@@ -118,6 +118,8 @@ export const encodeBatch = (
  */
 export const decodeBatch = (bytes: Uint8Array, first = 0, size = bytes.length - first): Batch => {
   const view = viewOf(bytes);
+  // Read once, because V8 does not inline this getter.
+  const { buffer } = bytes;
   const start = bytes.byteOffset + first;
   if (size < HEADER_BYTES || view.getUint8(start) !== VERSION) throw badFrame('header', size);
   const timeMs = readSafe(view, start, 2);
@@ -152,7 +154,7 @@ export const decodeBatch = (bytes: Uint8Array, first = 0, size = bytes.length - 
       seq: readSafe(view, start, at + 2),
       floor: readSafe(view, start, at + 10),
       smId: view.getUint32(from + 18, true),
-      payload: new Uint8Array(bytes.buffer, from + ENTRY_BYTES, length),
+      payload: new Uint8Array(buffer, from + ENTRY_BYTES, length),
     };
     if (i === 0) proposals = [proposal];
     else proposals.push(proposal);
