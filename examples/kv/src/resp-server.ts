@@ -16,14 +16,17 @@ export interface RespServerOptions {
   readonly context: Omit<ServerContext, 'clients' | 'respPort' | 'stats'>;
 }
 
+const flushAll = (sessions: readonly Session[]): void => {
+  for (const session of sessions) session.flush();
+};
+
 export class RespServer {
   readonly #options: RespServerOptions;
   readonly #server: Server;
   readonly #sessions = new Map<number, Session>();
   readonly #budget: Budget;
-  readonly #toFlush = new EndOfTurn<Session>((sessions) => {
-    for (const session of sessions) session.flush();
-  });
+  /** The node gives the results of a turn all at once, so there is nothing more to wait for. */
+  readonly #toFlush = new EndOfTurn(flushAll, { eager: true });
   readonly #stats = { connections: 0, commands: 0 };
   #context: ServerContext | undefined;
   #drained: (() => void) | undefined;

@@ -29,9 +29,7 @@ export interface SessionOptions {
   readonly server: ServerContext;
   readonly commands: ReadonlyMap<string, Command>;
   readonly budget: Budget;
-  /**
-   * Asks for a call of `flush` at the end of this turn of the event loop, so that all replies of a turn leave together.
-   */
+  /** Asks for a call of `flush` later in this turn of the event loop, so that replies leave together. */
   readonly flushSoon: (session: Session) => void;
   readonly onClose: () => void;
 }

@@ -20,6 +20,7 @@ const scene = (
   turn: () => Promise<void>;
   asked: Asked[];
   ended: string[];
+  flushedAfter: number[];
 } => {
   const asked: Asked[] = [];
   const ended: string[] = [];
@@ -35,10 +36,13 @@ const scene = (
     if (error !== undefined) throw error;
     return { instanceId: 7, result: queries.map((query) => Buffer.from(keyOf(query))) };
   };
-  const shared = new SharedReads({ node: { read } as unknown as NodeApi, now: () => 0 });
+  const flushedAfter: number[] = [];
+  const flush = (): number => flushedAfter.push(asked.length);
+  const shared = new SharedReads({ node: { read, flush } as unknown as NodeApi, now: () => 0 });
   return {
     asked,
     ended,
+    flushedAfter,
     add: (key, groupIdx, consistency, deadlineMs = 1000) =>
       shared.add(groupIdx, consistency, {
         query: { kind: 'get', key: Buffer.from(key) },
@@ -106,4 +110,12 @@ test('any other error fails all reads', async () => {
   add('b', 0, 'linearizable');
   await turn();
   expect(ended).toEqual(['a: no', 'b: no']);
+});
+
+test('the node is flushed once, after all calls of a turn', async () => {
+  const { add, turn, flushedAfter } = scene();
+  add('a', 0, 'linearizable');
+  add('b', 1, 'linearizable');
+  await turn();
+  expect(flushedAfter).toEqual([2]);
 });

@@ -66,6 +66,7 @@ export class SharedReads {
   #readAll(batches: readonly OpenBatch[]): void {
     for (const { groupIdx } of batches) this.#open[groupIdx] = undefined;
     for (const batch of batches) void this.#read(batch);
+    this.#node.flush();
   }
 
   async #read(batch: Batch): Promise<void> {

@@ -18,6 +18,7 @@ const scene = (
   turn: () => Promise<void>;
   proposed: Proposed[];
   ended: string[];
+  flushedAfter: number[];
 } => {
   const proposed: Proposed[] = [];
   const ended: string[] = [];
@@ -32,10 +33,13 @@ const scene = (
     if (fault !== undefined) throw fault;
     return values.map((value) => ({ instanceId: 7, result: String(value).toUpperCase() }));
   };
-  const shared = new SharedWrites({ node: { batchPropose } as unknown as NodeApi, now: () => 100 });
+  const flushedAfter: number[] = [];
+  const flush = (): number => flushedAfter.push(proposed.length);
+  const shared = new SharedWrites({ node: { batchPropose, flush } as unknown as NodeApi, now: () => 100 });
   return {
     proposed,
     ended,
+    flushedAfter,
     add: (operation, groupIdx = 0, deadlineMs = 1100) =>
       shared.add(groupIdx, {
         operation: Buffer.from(operation),
@@ -111,4 +115,12 @@ test('a write whose time limit has passed fails, and nothing is proposed', async
   await turn();
   expect(proposed).toEqual([]);
   expect(ended).toEqual(['a: TIMEOUT']);
+});
+
+test('the node is flushed once, after all calls of a turn', async () => {
+  const { add, turn, flushedAfter } = scene();
+  add('a', 0);
+  add('b', 1);
+  await turn();
+  expect(flushedAfter).toEqual([2]);
 });

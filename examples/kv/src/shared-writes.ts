@@ -62,6 +62,7 @@ export class SharedWrites {
   #proposeAll(batches: readonly Batch[]): void {
     for (const { groupIdx } of batches) this.#open[groupIdx] = undefined;
     for (const batch of batches) void this.#propose(batch);
+    this.#node.flush();
   }
 
   async #propose({ groupIdx, writes, deadlineMs }: Batch): Promise<void> {

@@ -619,6 +619,8 @@ export interface NodeApi extends MembershipApi, GroupsApi, CheckpointsApi {
   ): Promise<ReadResult<T>>;
   /** Waits as a linearizable read does. Resolves with the instance up to which this node has executed. */
   readBarrier(groupIdx: number, options?: ReadOptions): Promise<number>;
+  /** Starts the proposals and reads made so far, without waiting for more in this round of the event loop. */
+  flush(): void;
   /** Whether a request was executed, and with what result, whichever node proposed it. */
   outcome<R = unknown>(
     groupIdx: number,

@@ -41,6 +41,8 @@ export class Driver {
   #later: Driven[] = [];
   #scheduled = false;
   #ending = false;
+  /** Whether `flushSoon` was called in this round of the event loop. */
+  #hurried = false;
   #stopped = false;
   /** Number of the turn, for work that is done once per turn. */
   turn = 0;
@@ -83,9 +85,7 @@ export class Driver {
     this.turn++;
     this.nowMs = this.#clock.monotonicMs();
     this.wallMs = this.#clock.wallMs();
-    this.#clock.defer(() => {
-      if (this.#scheduled) this.#end();
-    });
+    this.#clock.defer(this.#endIfScheduled);
   }
 
   /**
@@ -100,6 +100,19 @@ export class Driver {
     this.#end();
   }
 
+  /**
+   * For users: ends the turn in a microtask, because the caller may be a state machine or a listener in the middle of
+   * an input. Only once in a round of the event loop. Otherwise a loop of reads would never let a heartbeat in.
+   */
+  flushSoon(): void {
+    if (!this.#scheduled || this.#hurried) return;
+    this.#hurried = true;
+    this.#clock.defer(() => {
+      this.#hurried = false;
+    });
+    void Promise.resolve().then(this.#endIfScheduled);
+  }
+
   /** No turn follows. */
   stop(): void {
     this.#stopped = true;
@@ -107,6 +120,10 @@ export class Driver {
     this.#later = [];
     this.outbox.discard();
   }
+
+  readonly #endIfScheduled = (): void => {
+    if (this.#scheduled) this.#end();
+  };
 
   #end(): void {
     this.#scheduled = false;

@@ -161,6 +161,15 @@ export class Node extends MasterCalls implements NodeApi {
   }
 
   /**
+   * Starts the proposals and reads made so far as soon as the calling code has returned. Without this, the node first
+   * gathers calls until the next `setImmediate`. It is for services that have gathered their calls themselves, and only
+   * affects speed. Further calls in the same round of the event loop have no effect. Never throws.
+   */
+  flush(): void {
+    this.#runtime.flush();
+  }
+
+  /**
    * Whether a request was executed, and its result, for a client that did not receive the answer. It does not matter
    * which node proposed the request. The answer is linearizable, but `not-executed` means "not yet": a copy of the
    * request may still be under way. Rejects as `readBarrier` does, and with INVALID_ARGUMENT.
@@ -433,7 +442,8 @@ export class Node extends MasterCalls implements NodeApi {
     }
   }
 
-  async #read(group: Group, smId: number, query: unknown, options: ReadOptions): Promise<ReadResult> {
+  /** May also throw. */
+  #read(group: Group, smId: number, query: unknown, options: ReadOptions): Promise<ReadResult> {
     const checked = this.#checkCall(options);
     const { consistency } = checked;
     const isLocal = consistency === 'local';

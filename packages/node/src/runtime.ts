@@ -333,6 +333,10 @@ export class Runtime {
     }
   }
 
+  flush(): void {
+    this.#driver.flushSoon();
+  }
+
   #came(group: Group): void {
     this.#peerBook.set(group.groupIdx, group.peers);
     this.telemetry.gauge('gaios_groups', this.groups.size);

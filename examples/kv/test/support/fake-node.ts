@@ -123,6 +123,8 @@ export class FakeNode implements NodeApi {
     return { instanceId: group.executedUpTo, result: (await group.machine.query?.(query, at)) as T };
   }
 
+  flush(): void {}
+
   status(): NodeStatus {
     return {
       nodeId: 1,

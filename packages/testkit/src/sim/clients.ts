@@ -146,6 +146,7 @@ export class Clients {
       single === undefined
         ? node.batchPropose(groupIdx, values, smId, options)
         : node.propose(groupIdx, single, smId, options).then((result) => [result]);
+    flushAfterSome(node, id);
     // A process that died in the meantime answers nobody.
     const ifAlive =
       <T>(end: (value: T) => void) =>
@@ -220,6 +221,7 @@ export class Clients {
     const asked: Promise<ReadResult> = barrier
       ? node.readBarrier(groupIdx, options).then((instanceId) => ({ instanceId, result: undefined }))
       : node.read(groupIdx, smId, query, options);
+    flushAfterSome(node, id);
     asked.then(answered, failed);
   }
 
@@ -262,3 +264,8 @@ const failureOf = (error: unknown): { code: string; outcome: Outcome | undefined
   error instanceof GaiosError
     ? { code: error.code, outcome: error.outcome }
     : { code: String(error), outcome: undefined };
+
+/** So that turns also end early, as they do in services that gather their calls themselves. */
+const flushAfterSome = (node: { flush(): void }, id: number): void => {
+  if (id % 5 === 0) node.flush();
+};

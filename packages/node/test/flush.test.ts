@@ -1,0 +1,73 @@
+/** `Node.flush`. The virtual clock runs no deferred callback by itself, so a turn ends here only if it is flushed. */
+
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { TestCluster } from '@gaios/testkit/cluster';
+import { StateMachine, type Node } from 'gaios';
+
+let cluster: TestCluster;
+let leader: Node;
+let whileExecuting: () => void;
+
+class Count extends StateMachine<number> {
+  readonly smId = 1;
+  #count = 0;
+
+  execute(): Promise<number> {
+    whileExecuting();
+    return Promise.resolve(++this.#count);
+  }
+
+  override query(): number {
+    return this.#count;
+  }
+}
+
+beforeEach(async () => {
+  whileExecuting = () => {};
+  cluster = new TestCluster({ stateMachines: () => [new Count()] });
+  await cluster.startAll();
+  await cluster.waitForLeaders();
+  await cluster.advance(2_000);
+  leader = cluster.leaderOf(0)!;
+});
+afterEach(() => cluster.close());
+
+const microtasks = (): Promise<undefined> => new Promise((resolve) => setImmediate(() => resolve(undefined)));
+
+/** Whether a read is answered without a round of the node's event loop. */
+const isAnswered = async (read: Promise<unknown>): Promise<boolean> =>
+  (await Promise.race([read, microtasks()])) !== undefined;
+
+test('starts a read that would wait for the end of the turn', async () => {
+  const read = leader.read(0, 1, undefined);
+  expect(await isAnswered(read)).toBe(false);
+  leader.flush();
+  expect(await isAnswered(read)).toBe(true);
+});
+
+test('works once in a round of the event loop, so that a loop of reads cannot block it', async () => {
+  const flushedRead = (): Promise<boolean> => {
+    const read = leader.read(0, 1, undefined);
+    leader.flush();
+    return isAnswered(read);
+  };
+  expect([await flushedRead(), await flushedRead()]).toEqual([true, false]);
+  await cluster.advance(1);
+  expect(await flushedRead()).toBe(true);
+});
+
+test('from within a state machine executes nothing twice', async () => {
+  whileExecuting = () => {
+    void leader.read(0, 1, undefined);
+    leader.flush();
+  };
+  const values = [1, 2, 3].map((byte) => Uint8Array.of(byte));
+  const results = await cluster.complete(leader.batchPropose(0, values, 1));
+  expect(results.map(({ result }) => result)).toEqual([1, 2, 3]);
+  await cluster.advance(1_000);
+});
+
+test('does not throw at a closed node', async () => {
+  await cluster.complete(leader.close());
+  expect(() => leader.flush()).not.toThrow();
+});
