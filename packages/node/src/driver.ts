@@ -40,6 +40,11 @@ export class Driver {
   #marked: Driven[] = [];
   #later: Driven[] = [];
   #scheduled = false;
+  /**
+   * Whether a callback of the clock is pending. That of a flushed turn serves the next turn. With one for each, they
+   * would add up, and ever more turns would run in one round of the event loop.
+   */
+  #deferred = false;
   #ending = false;
   /** Whether `flushSoon` was called in this round of the event loop. */
   #hurried = false;
@@ -85,7 +90,9 @@ export class Driver {
     this.turn++;
     this.nowMs = this.#clock.monotonicMs();
     this.wallMs = this.#clock.wallMs();
-    this.#clock.defer(this.#endIfScheduled);
+    if (this.#deferred) return;
+    this.#deferred = true;
+    this.#clock.defer(this.#onDeferred);
   }
 
   /**
@@ -120,6 +127,11 @@ export class Driver {
     this.#later = [];
     this.outbox.discard();
   }
+
+  readonly #onDeferred = (): void => {
+    this.#deferred = false;
+    this.#endIfScheduled();
+  };
 
   readonly #endIfScheduled = (): void => {
     if (this.#scheduled) this.#end();

@@ -56,6 +56,24 @@ test('works once in a round of the event loop, so that a loop of reads cannot bl
   expect(await flushedRead()).toBe(true);
 });
 
+test('a long loop of flushed reads does not take ever more turns in a round', async () => {
+  const rounds = [0];
+  const nextRound = (): void => {
+    if (rounds.unshift(0) < 50) cluster.clock.setTimer(0, nextRound);
+  };
+  const loop = async (): Promise<void> => {
+    while (rounds.length < 50) {
+      const read = leader.read(0, 1, undefined);
+      leader.flush();
+      await read;
+      rounds[0] = (rounds[0] ?? 0) + 1;
+    }
+  };
+  nextRound();
+  await cluster.complete(loop());
+  expect(Math.max(...rounds)).toBeLessThan(5);
+});
+
 test('from within a state machine executes nothing twice', async () => {
   whileExecuting = () => {
     void leader.read(0, 1, undefined);
