@@ -79,6 +79,8 @@ export class Coalescing {
   #bytes = 0;
   /** How often something came that own votes must not keep waiting. */
   #hurries = 0;
+  /** The same number when the first step of `#batches` was proposed. */
+  #hurriesAtFirst = 0;
   /** Own votes that are durable and not counted yet. */
   #own: readonly Step[] = NONE;
 
@@ -92,6 +94,7 @@ export class Coalescing {
     const proposed = group.propose(Math.min(limits.bulkBytes, VALUE_BYTES_MAX));
     if (proposed === undefined) return false;
     const { next, to } = proposed;
+    if (this.#batches.length === 0) this.#hurriesAtFirst = this.#hurries;
     let batch = this.#batches.find((each) => isSame(each.to, to));
     if (batch === undefined) this.#batches.push((batch = { to, steps: [] }));
     const { groupIdx, life, gid } = group;
@@ -109,7 +112,7 @@ export class Coalescing {
     this.#bytes = 0;
     const { commits, send } = this.#parts;
     for (const { to, steps } of batches) if (to.length > 0) send(to, coalescedAccept(steps));
-    const hurries = this.#hurries;
+    const hurries = this.#hurriesAtFirst;
     const isAwaited = batches.every(({ to }) => to.length > 0);
     commits.whenDurable(() => this.#voted(batches, isAwaited && this.#hurries === hurries));
   }
