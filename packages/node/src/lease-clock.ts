@@ -35,8 +35,15 @@ export class LeaseClock {
     return this.#readingMs;
   }
 
+  /**
+   * The time from which bounded reads count the age of an index. The lease that vouches for the index must be checked
+   * after it, because the process may have paused since an earlier reading.
+   */
   moment(): Moment {
-    this.#moment ??= this.#look();
+    if (this.#moment === undefined) {
+      this.#moment = this.#look();
+      this.#readingMs = undefined;
+    }
     return this.#moment;
   }
 }

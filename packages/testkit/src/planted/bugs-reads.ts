@@ -320,7 +320,13 @@ export const readBugs = {
   'reading-of-the-clock-kept': {
     rule: 'reads',
     does: 'one clock reading is used for reads that arrive after it',
-    change: [{ file: node('lease-clock'), find: 'this.#readingMs = undefined;', replace: '' }],
+    change: [
+      {
+        file: node('lease-clock'),
+        find: 'this.#readingMs ??= this.#read();',
+        replace: 'this.#readingMs = (this as { keptMs?: number }).keptMs ??= this.#read();',
+      },
+    ],
     finders: [
       {
         by: 'simulator',
