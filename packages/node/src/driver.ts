@@ -114,9 +114,6 @@ export class Driver {
   flushSoon(): void {
     if (!this.#scheduled || this.#hurried) return;
     this.#hurried = true;
-    this.#clock.defer(() => {
-      this.#hurried = false;
-    });
     void Promise.resolve().then(this.#endIfScheduled);
   }
 
@@ -130,6 +127,7 @@ export class Driver {
 
   readonly #onDeferred = (): void => {
     this.#deferred = false;
+    this.#hurried = false;
     this.#endIfScheduled();
   };
 

@@ -163,7 +163,7 @@ export class Node extends MasterCalls implements NodeApi {
   /**
    * Starts the proposals and reads made so far as soon as the calling code has returned. Without this, the node first
    * gathers calls until the next `setImmediate`. It is for services that have gathered their calls themselves, and only
-   * affects speed. Further calls in the same round of the event loop have no effect. Never throws.
+   * affects speed. A second flush in the same round of the event loop has no effect. Never throws.
    */
   flush(): void {
     this.#runtime.flush();
