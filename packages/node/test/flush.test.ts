@@ -6,14 +6,14 @@ import { StateMachine, type Node } from 'gaios';
 
 let cluster: TestCluster;
 let leader: Node;
-let whileExecuting: () => void;
+let whileExecuting: (machine: Count, value: Uint8Array) => void;
 
 class Count extends StateMachine<number> {
   readonly smId = 1;
   #count = 0;
 
-  execute(): Promise<number> {
-    whileExecuting();
+  execute(value: Uint8Array): Promise<number> {
+    whileExecuting(this, value);
     return Promise.resolve(++this.#count);
   }
 
@@ -62,7 +62,7 @@ test('a long loop of flushed reads does not take ever more turns in a round', as
     if (rounds.unshift(0) < 50) cluster.clock.setTimer(0, nextRound);
   };
   const loop = async (): Promise<void> => {
-    while (rounds.length < 50) {
+    for (let reads = 0; reads < 200 && rounds.length < 50; reads++) {
       const read = leader.read(0, 1, undefined);
       leader.flush();
       await read;
@@ -75,7 +75,9 @@ test('a long loop of flushed reads does not take ever more turns in a round', as
 });
 
 test('from within a state machine executes nothing twice', async () => {
-  whileExecuting = () => {
+  const executed = new Map<Count, number[]>();
+  whileExecuting = (machine, value) => {
+    executed.set(machine, [...(executed.get(machine) ?? []), ...value]);
     void leader.read(0, 1, undefined);
     leader.flush();
   };
@@ -83,6 +85,7 @@ test('from within a state machine executes nothing twice', async () => {
   const results = await cluster.complete(leader.batchPropose(0, values, 1));
   expect(results.map(({ result }) => result)).toEqual([1, 2, 3]);
   await cluster.advance(1_000);
+  expect([...executed.values()]).toEqual(cluster.nodes.map(() => [1, 2, 3]));
 });
 
 test('does not throw at a closed node', async () => {
