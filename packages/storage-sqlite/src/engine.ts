@@ -359,11 +359,16 @@ export class Engine {
     const along = this.#compaction.take(writes);
     // The moved records come first, so that the commit's own writes override them.
     const all = along.length === 0 ? writes : [...along, ...writes];
-    // Starts a new page: a page that is on its way to the disk must not be written again until the disk has it.
-    if (before !== undefined) lot.align(pageBytes);
+    const isInSegment = this.#journal.place !== undefined;
+    // Starts a new page: a page that is on its way to the disk must not be written again until the disk has it, and one
+    // that has bypassed the cache would have to be read first.
+    if (before !== undefined || isInSegment) lot.align(pageBytes);
     const commit = (before?.commit ?? this.#lastCommit) + 1;
     const frame = this.#encoder.encode({ commit, durable: this.#lastCommit, writes: all, nodeRecord }, lot);
-    this.#journal.append(frame);
+    // This thread may wait for the write only if it is going to wait for the sync anyway.
+    const mayWait = this.#isDurable && !this.#sync.isSlow;
+    if (isInSegment && mayWait) this.#sync.ahead(() => this.#journal.append(frame, true));
+    else this.#journal.append(frame);
     return frame;
   }
 

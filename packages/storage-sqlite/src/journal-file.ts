@@ -7,6 +7,7 @@
 import { closeSync, ftruncateSync, openSync, writeFileSync } from 'node:fs';
 import { openAll, pageBytes, writeFully } from './files.ts';
 import type { Frame } from './journal-frame.ts';
+import type { UncachedWriter } from './uncached.ts';
 
 /** Zeros are written ahead of the frames. If a commit changed the size of the file, its sync would take two writes. */
 const growthBytesMax = 2 ** 20;
@@ -25,18 +26,23 @@ export interface FileOptions {
 export class FrameFile {
   readonly descriptors: readonly number[];
   protected readonly fileBytesMax: number;
+  readonly #path: string;
   readonly #position: number;
 
   constructor(path: string, position: number, { descriptors, fileBytesMax }: FileOptions) {
     const openers = Array.from({ length: descriptors }, () => () => openSync(path, 'r+'));
     this.descriptors = openAll<number[]>(openers, closeSync);
     this.fileBytesMax = fileBytesMax;
+    this.#path = path;
     this.#position = position;
   }
 
-  append({ stretch, at, length }: Frame): void {
+  /** With `uncached`, the frame must begin at a page. */
+  append({ stretch, at, length }: Frame, uncached?: UncachedWriter): void {
     const position = this.#position + stretch.fileAt + at - stretch.at;
-    writeFully(this.descriptors[0]!, { bytes: stretch.bytes, at, length }, position, this.fileBytesMax);
+    const piece = { bytes: stretch.bytes, at, length };
+    if (uncached?.write(this.#path, piece, position) === true) return;
+    writeFully(this.descriptors[0]!, piece, position, this.fileBytesMax);
   }
 
   close(): void {

@@ -25,6 +25,7 @@ import { Lot } from './lot.ts';
 import type { LotPlace } from './lot.ts';
 import type { Segments } from './segments.ts';
 import type { EngineSizes } from './sizes.ts';
+import { UncachedWriter } from './uncached.ts';
 
 export interface JournalOptions {
   /** Size at which a lot is full in any case, bytes. */
@@ -44,6 +45,7 @@ export class Journal {
   readonly #bytesMax: number;
   readonly #sizes: EngineSizes;
   readonly #fileOptions: FileOptions;
+  readonly #uncached: UncachedWriter;
   #active: 0 | 1 = 0;
   /** Set while the present lot is written directly into a segment. */
   #direct: { readonly place: LotPlace; readonly file: FrameFile } | undefined;
@@ -60,6 +62,7 @@ export class Journal {
     this.#bytesMax = bytesMax;
     this.#sizes = sizes;
     this.#fileOptions = { descriptors: sizes.commitsAtOnceMax, fileBytesMax };
+    this.#uncached = new UncachedWriter(fileBytesMax);
     const opener = (path: string) => (): JournalFile => new JournalFile(path, this.#fileOptions);
     const [first, second] = paths;
     this.#files = openAll<[JournalFile, JournalFile]>([opener(first), opener(second)], (file) =>
@@ -103,8 +106,9 @@ export class Journal {
     return this.lot.fileLength >= this.#bytesMax;
   }
 
-  append(frame: Frame): void {
-    this.#file.append(frame);
+  /** `isUncached`: bypasses the page cache if possible, and then waits for the disk. Only for lots with a `place`. */
+  append(frame: Frame, isUncached = false): void {
+    this.#file.append(frame, isUncached ? this.#uncached : undefined);
     this.#meanBytes += (frame.length - this.#meanBytes) * meanShare;
   }
 
@@ -113,8 +117,7 @@ export class Journal {
    * may be under way. While commits are large, the new lot is written at `behind`, which nothing else uses.
    */
   turn(behind: LotPlace): void {
-    this.#direct?.file.close();
-    this.#direct = undefined;
+    this.#closeDirect();
     this.#active = this.#active === 0 ? 1 : 0;
     const isDirect = this.#meanBytes >= this.#sizes.directBytesMin;
     this.lot.restart(isDirect);
@@ -126,7 +129,13 @@ export class Journal {
 
   close(): void {
     for (const file of this.#files) file.close();
+    this.#closeDirect();
+  }
+
+  #closeDirect(): void {
     this.#direct?.file.close();
+    this.#direct = undefined;
+    this.#uncached.close();
   }
 
   get #file(): FrameFile {

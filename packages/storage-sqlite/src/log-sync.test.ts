@@ -65,6 +65,17 @@ test('the pool waits for a slow disk until it has been fast for a while', () => 
   expect(ways.at(-1)).toBe('now');
 });
 
+test('a write that has waited for the disk counts for the next sync, and only for that', () => {
+  const { calls, ways, answer } = disk([10, 0, 0, 0, 20]);
+  const sync = new LogSync(calls);
+  sync.ahead(() => calls.now(played));
+  runAll(sync, answer, 3);
+  expect(sync.isSlow).toBe(false);
+  sync.ahead(() => calls.now(played));
+  runAll(sync, answer, 2);
+  expect(ways.slice(-2)).toEqual(['now', 'later']);
+});
+
 test('does not call back while the pool is waiting', () => {
   const { calls, answer } = disk([50]);
   const sync = new LogSync(calls);

@@ -29,6 +29,8 @@ export const systemCalls: SyncCalls = {
 export class LogSync {
   readonly #calls: SyncCalls;
   #averageMs = 0;
+  /** How long the write before the next sync has waited for the disk. */
+  #waitedMs = 0;
 
   constructor(calls: SyncCalls = systemCalls) {
     this.#calls = calls;
@@ -44,9 +46,17 @@ export class LogSync {
     this.#calls.now(descriptor);
   }
 
+  /** Runs a write that waits for the disk. It does a part of the work of the next sync, so its time counts for that. */
+  ahead(write: () => void): void {
+    const sinceMs = this.#calls.nowMs();
+    write();
+    this.#waitedMs = this.#calls.nowMs() - sinceMs;
+  }
+
   /** Calls back when everything written so far is durable. On a fast disk, that is before this method returns. */
   run(descriptor: number, done: (error: unknown) => void): void {
-    const sinceMs = this.#calls.nowMs();
+    const sinceMs = this.#calls.nowMs() - this.#waitedMs;
+    this.#waitedMs = 0;
     if (this.isSlow) {
       this.#calls.later(descriptor, (error) => {
         if (error === null) this.#took(this.#calls.nowMs() - sinceMs);

@@ -19,6 +19,7 @@ import { Segments } from '../src/segments.ts';
 import { engineSizes } from '../src/sizes.ts';
 import type { EngineSizes } from '../src/sizes.ts';
 import { Tables } from '../src/tables.ts';
+import { UncachedWriter } from '../src/uncached.ts';
 import { copyFolder, damageValue, fileNames, removeFolder, tamper, temporaryFolder } from './folders.ts';
 
 const pageBytes = 512;
@@ -492,6 +493,55 @@ describe('commits', () => {
     expect(put(100)).toEqual(['gaios.journal']);
     close(engine);
     expect(open(undefined, undefined, sizes).read({ ...everything, groupIdx: 1 })).toHaveLength(id);
+  });
+
+  describe('that are large', () => {
+    const sizes = { ...engineSizes, directBytesMin: 5000 };
+    afterEach(() => {
+      jest.restoreAllMocks();
+    });
+
+    /** Commits 40 large values. Returns the positions of those that were to bypass the page cache. */
+    function uncachedOf(synchronous: 'off' | 'full', writeMs: number): number[] {
+      let nowMs = 0;
+      const positions: number[] = [];
+      jest.spyOn(UncachedWriter.prototype, 'write').mockImplementation((_path, _piece, position) => {
+        positions.push(position);
+        nowMs += writeMs;
+        return false;
+      });
+      const calls: SyncCalls = {
+        now: () => {},
+        later: (_, done) => {
+          nowMs += writeMs;
+          done(null);
+        },
+        nowMs: () => nowMs,
+      };
+      const engine = open({ synchronous, journalBytesMax: 100_000 }, calls, sizes);
+      for (let id = 1; id <= 40; id++) {
+        const records = [{ ...record(id), value: new Uint8Array(10_000) }];
+        engine.commitThen([{ groupIdx: 1, records }], undefined, (failure) =>
+          expect(failure).toBeUndefined(),
+        );
+        engine.maintain();
+      }
+      return positions;
+    }
+
+    it('bypass the page cache of a fast disk, each from the beginning of a page', () => {
+      const positions = uncachedOf('full', 0.3);
+      expect(positions.length).toBeGreaterThan(20);
+      expect(positions.filter((position) => position % 4096 !== 0)).toEqual([]);
+    });
+
+    it('do not once such a write has shown that the disk is slow', () => {
+      expect(uncachedOf('full', 20)).toHaveLength(1);
+    });
+
+    it('do not if nobody is to wait for the disk', () => {
+      expect(uncachedOf('off', 0.3)).toEqual([]);
+    });
   });
 
   describe('in a segment', () => {
