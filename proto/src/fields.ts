@@ -239,15 +239,3 @@ export const struct = <T extends object, W extends object>(
     ...(converted.length > 0 && { encode: toWire }),
   };
 };
-
-/** Requires that all lists of a message have the same length. */
-export const evenLists = <T extends object, W>(codec: Field<T, W>): Field<T, W> => ({
-  ...codec,
-  decode: (wire, name) => {
-    const message = codec.decode(wire, name);
-    const lists = Object.values(message).filter((value) => Array.isArray(value));
-    if (lists.some(({ length }) => length !== lists[0]?.length))
-      throw new WireError(`the lists of ${name} differ in length`);
-    return message;
-  },
-});

@@ -6,11 +6,12 @@
 
 import type { CheckpointMessage, CheckpointMessageMap, FailReason } from '@gaios/checkpoint';
 import type { FactMessage, FactMessageMap } from '@gaios/config-sm';
-import type { CoalescedMessage, CoalescedMessageMap, RowMessage, RowMessageMap } from '@gaios/core';
+import type { CoalescedMessage, RowMessage, RowMessageMap } from '@gaios/core';
 import type { LeadMessage, LeadMessageMap, PairMessage, PairMessageMap } from '@gaios/master';
-import type { gaios } from '#proto';
+import { gaios } from '#proto';
+import { type Body, bodyOf } from './bodies.ts';
+import { coalescedCodecs } from './coalesced-codecs.ts';
 import {
-  ballot,
   ballotOrNone,
   boot,
   bytes,
@@ -18,7 +19,6 @@ import {
   counter,
   counterOrNone,
   duration,
-  evenLists,
   type Field,
   flag,
   gid,
@@ -31,7 +31,6 @@ import {
   oneOf,
   oneOfOr,
   type Spec,
-  storageId,
   struct,
   formed,
   unsigned32,
@@ -176,48 +175,21 @@ const rowSpecs: Specs<RowMessageMap> = {
   },
 };
 
-/** The usual step of many groups. */
-const coalescedSpecs: Specs<CoalescedMessageMap> = {
-  CoalescedAccept: {
-    groups: list(group, 1),
-    lives: list(unsigned32, 1),
-    gids: list(gid, 1),
-    ballots: list(ballot, 1),
-    instanceIds: list(instance, 1),
-    checksums: list(unsigned32, 1),
-    values: list(bytes, 1),
-  },
-  CoalescedAcceptReply: {
-    proposer: storageId,
-    groups: list(group, 1),
-    gids: list(gid, 1),
-    ballots: list(ballot, 1),
-    instanceIds: list(instance, 1),
-    checksums: list(unsigned32, 1),
-  },
-};
-
-export interface NodeRow {
+export interface NodeRow extends Body<NodeMessageKind> {
   /** The `kind` of the `PeerPayload`. */
   readonly kind: 'pair' | 'lead' | 'facts' | 'checkpoint' | 'rows' | 'coalesced';
-  /** The property of `Payload` in the schema. */
-  readonly body: Uncapitalize<NodeMessageKind>;
   readonly codec: Field<NodeMessage, object>;
 }
 
-const rowsOf = (
-  kind: NodeRow['kind'],
-  specs: object,
-  checked = (codec: NodeRow['codec']): NodeRow['codec'] => codec,
-): [NodeMessageKind, NodeRow][] =>
-  Object.entries(specs).map(([name, spec]) => [
-    name as NodeMessageKind,
-    {
-      kind,
-      body: `${name.charAt(0).toLowerCase()}${name.slice(1)}` as Uncapitalize<NodeMessageKind>,
-      codec: checked(struct(spec as Spec<NodeMessage, object>, { kind: name as NodeMessageKind })),
-    },
-  ]);
+const rowOf = (kind: NodeRow['kind'], name: string, codec: object): [NodeMessageKind, NodeRow] => {
+  const of = name as NodeMessageKind;
+  return [of, { kind, ...bodyOf(gaios.v1.Payload, of), codec: codec as NodeRow['codec'] }];
+};
+
+const rowsOf = (kind: NodeRow['kind'], specs: object): [NodeMessageKind, NodeRow][] =>
+  Object.entries(specs).map(([name, spec]) =>
+    rowOf(kind, name, struct(spec as Spec<NodeMessage, object>, { kind: name as NodeMessageKind })),
+  );
 
 export const nodeRows = Object.fromEntries([
   ...rowsOf('pair', pairSpecs),
@@ -225,7 +197,7 @@ export const nodeRows = Object.fromEntries([
   ...rowsOf('facts', factSpecs),
   ...rowsOf('checkpoint', checkpointSpecs),
   ...rowsOf('rows', rowSpecs),
-  ...rowsOf('coalesced', coalescedSpecs, evenLists),
+  ...Object.entries(coalescedCodecs).map(([name, codec]) => rowOf('coalesced', name, codec)),
 ]) as Readonly<Record<NodeMessageKind, NodeRow>>;
 
 export const nodeMessageKinds = Object.keys(nodeRows) as readonly NodeMessageKind[];

@@ -282,13 +282,35 @@ describe('refused', () => {
       reasonOf(gaios.v1.Payload.encode({ coalescedAcceptReply: { ...votes, ...more } }).finish()),
     ];
     expect(reasons({})).toEqual(['accepted', 'accepted']);
-    for (const more of [{ groups: [1, 2] }, { gids: [9, 9] }, { checksums: [0, 0] }])
+    const longer = Object.entries(one).map(([name, list]) => ({ [name]: [...list, ...list] }));
+    for (const more of longer)
       expect(reasons(more)).toEqual([
         'the lists of CoalescedAccept differ in length',
         'the lists of CoalescedAcceptReply differ in length',
       ]);
+    for (const more of [{ lives: [0, 0] }, { values: [...proposals.values, ...proposals.values] }])
+      expect(reasons(more)[0]).toBe('the lists of CoalescedAccept differ in length');
     expect(reasons({ instanceIds: [] })).toEqual(Array(2).fill('instanceIds is empty'));
   });
+
+  // Their decoders are written by hand, so no table ensures that all fields are checked.
+  test.each(Object.entries({ groups: 65_536, gids: -1, ballots: 7, instanceIds: 0 }))(
+    'the steps of many groups with invalid %s',
+    (name, value) => {
+      const step = {
+        groups: [1],
+        gids: [9],
+        ballots: [ballot],
+        instanceIds: [5],
+        checksums: [0],
+        [name]: [value],
+      };
+      const coalescedAccept = { ...step, lives: [0], values: [new Uint8Array(1)] };
+      const coalescedAcceptReply = { ...step, proposer: vote.proposer };
+      for (const payload of [{ coalescedAccept }, { coalescedAcceptReply }])
+        expect(reasonOf(gaios.v1.Payload.encode(payload).finish())).toMatch(`${name} ${value} is not`);
+    },
+  );
 
   test('too many empty elements', () => {
     // Each has two bytes on the wire and would become an object.

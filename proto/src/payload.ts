@@ -13,12 +13,13 @@ import type { CoalescedMessage, GroupMessage, Message, RowMessage } from '@gaios
 import type { LeadMessage, PairMessage } from '@gaios/master';
 import type protobuf from 'protobufjs/minimal.js';
 import { gaios } from '#proto';
+import { firstTag } from './bodies.ts';
 import { encodeChunk } from './chunk.ts';
 import { gid, group, unsigned32 } from './fields.ts';
 import { PAYLOAD_BYTES_MAX } from './limits.ts';
 import { type NodeMessageKind, nodeMessageKinds, nodeRows } from './node-rows.ts';
 import { parse } from './reader.ts';
-import { firstTag, type Row, rows } from './rows.ts';
+import { type Row, rows } from './rows.ts';
 import { WireError } from './wire-error.ts';
 import { write } from './writer.ts';
 
@@ -41,10 +42,7 @@ export type DecodedPayload = PeerPayload & { readonly skipped: number };
 
 const MESSAGES_TAG = firstTag(gaios.v1.Payload.encode({ messages: [{}] }));
 
-/**
- * Does the same as the generated code, but faster. For each message, the generated code looks for the properties of all
- * kinds, in objects of many shapes, and a node sends thousands of these messages.
- */
+/** Does the same as the generated code, but faster (bodies.ts). */
 const writeMessages = (messages: readonly GroupMessage[], writer: protobuf.Writer): protobuf.Writer => {
   for (const { groupIdx, life = 0, gid: identity, message } of messages) {
     const { codec, write: writeBody } = rows[message.kind];
@@ -60,9 +58,9 @@ export const encodePayload = (payload: PeerPayload): Uint8Array => {
     return encodeChunk(payload.message);
   }
   if (payload.kind === 'messages') return write((writer) => writeMessages(payload.messages, writer));
-  const { body, codec } = nodeRows[payload.message.kind];
-  const wire = { [body]: codec.encode?.(payload.message) ?? payload.message };
-  return write((writer) => gaios.v1.Payload.encode(wire, writer));
+  const { message } = payload;
+  const { codec, write: writeBody } = nodeRows[message.kind];
+  return write((writer) => writeBody(codec.encode?.(message) ?? message, writer));
 };
 
 /**

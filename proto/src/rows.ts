@@ -10,8 +10,8 @@ import type {
   Reported,
 } from '@gaios/core';
 import { isSoundValue, type Proposal } from '@gaios/sm-base';
-import protobuf from 'protobufjs/minimal.js';
 import { gaios } from '#proto';
+import { type Body, bodyOf } from './bodies.ts';
 import {
   ballot,
   ballotOrNone,
@@ -173,27 +173,16 @@ const specs: { readonly [K in Exclude<MessageKind, keyof typeof frequent>]: Spec
   CompareChecksumReply: { instanceId: instanceOrNone, checksum: unsigned32 },
 };
 
-/** The property of `GroupMessage` in the schema that has a message of this kind. */
-export type BodyName = Uncapitalize<MessageKind>;
-
-export interface Row {
+export interface Row extends Body<MessageKind> {
   readonly kind: MessageKind;
-  readonly body: BodyName;
   readonly codec: Field<Message, object>;
-  /** Writes a message that `codec` has converted as the body of a `GroupMessage`. */
-  readonly write: (wire: object, writer: protobuf.Writer) => protobuf.Writer;
 }
 
-/** Reads the first tag of an encoded message, so that the field numbers are defined only in the schema. */
-export const firstTag = (encoded: protobuf.Writer): number =>
-  protobuf.Reader.create(encoded.finish()).uint32();
-
-const rowOf = (kind: MessageKind, codec: Field<Message, object>): Row => {
-  const body = `${kind.charAt(0).toLowerCase()}${kind.slice(1)}` as BodyName;
-  const tag = firstTag(gaios.v1.GroupMessage.encode({ [body]: {} }));
-  const { encode } = gaios.v1[kind] as { encode: (wire: object, writer: protobuf.Writer) => protobuf.Writer };
-  return { kind, body, codec, write: (wire, writer) => encode(wire, writer.uint32(tag).fork()).ldelim() };
-};
+const rowOf = (kind: MessageKind, codec: Field<Message, object>): Row => ({
+  kind,
+  codec,
+  ...bodyOf(gaios.v1.GroupMessage, kind),
+});
 
 const codecs = {
   // These come first, because decoding tries the kinds in this order.
