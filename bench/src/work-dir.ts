@@ -1,7 +1,8 @@
 /** Folders for the data of a run, which are removed however the run ends, and free ports. */
 
+import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 
 const folders = new Set<string>();
@@ -20,18 +21,24 @@ export const removeFolder = (folder: string): void => {
   rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
 };
 
+/** Below the ports of outgoing connections: a node that dials could take the port of one that has not started yet. */
+const PORT_MIN = 12_000;
+const PORT_MAX = 32_000;
+
+const isFree = (port: number): Promise<boolean> =>
+  new Promise((resolve) => {
+    const server = createServer();
+    server.once('error', () => resolve(false));
+    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
+  });
+
 /** Different ports that were free on 127.0.0.1 a moment ago. */
 export const freePorts = async (count: number): Promise<number[]> => {
-  const servers = Array.from({ length: count }, () => createServer());
-  const ports = await Promise.all(
-    servers.map(
-      (server) =>
-        new Promise<number>((resolve, reject) => {
-          server.on('error', reject);
-          server.listen(0, '127.0.0.1', () => resolve((server.address() as AddressInfo).port));
-        }),
-    ),
-  );
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
+  const ports = new Set<number>();
+  for (let attempts = 100 * count; attempts > 0 && ports.size < count; attempts--) {
+    const port = randomInt(PORT_MIN, PORT_MAX);
+    if (await isFree(port)) ports.add(port);
+  }
+  if (ports.size < count) throw new Error(`no ${count} free ports on 127.0.0.1`);
+  return [...ports];
 };
