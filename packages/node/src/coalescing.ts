@@ -69,8 +69,11 @@ const isSameVote = (one: Vote, other: Vote): boolean =>
 
 /** The most that a `CoalescedAccept` says of a group besides the value. */
 const GROUP_BYTES = 40;
-/** Larger values cost by the byte, so a shared message gains nothing. */
-const VALUE_BYTES_MAX = 64 * 1024;
+/**
+ * Enough for a full batch of small proposals, which a step handles with less work for each. A payload exceeds
+ * `payloadBytesMax` by this much at most.
+ */
+const VALUE_BYTES_MAX = 256 * 1024;
 
 export class Coalescing {
   readonly #parts: CoalescingParts;

@@ -29,7 +29,8 @@ import type { DirectoryHost } from './directory-host.ts';
 import type { GroupMembership } from './membership.ts';
 import { closePorts, openPorts } from './open-ports.ts';
 import { checkOptions, checkRow, type CheckedOptions } from './options.ts';
-import { contextsOf, noMachine, notExecuted, requestsOf, targetsOf } from './proposing.ts';
+import type { ProposeCall } from './proposals.ts';
+import { contextsOf, noMachine, notExecuted, requestOf, requestsOf, targetsOf } from './proposing.ts';
 import { readNodeRecord, readStored } from './recovery.ts';
 import { whyNotRestart, whyNotServing, type Readiness } from './readiness.ts';
 import { Runtime, type RuntimePorts } from './runtime.ts';
@@ -113,7 +114,15 @@ export class Node extends MasterCalls implements NodeApi {
     smIdOrSMCtx: number | SMCtx<never, R> | SMCtx = 0,
     options: ProposeOptions = NO_OPTIONS,
   ): Promise<ProposeResult<R>> {
-    return this.#propose(groupIdx, [value], [smIdOrSMCtx], options, true);
+    try {
+      const checked = this.#checkCall(options);
+      const group = this.#proposingGroup(groupIdx, options);
+      const requests = [requestOf(group, value, smIdOrSMCtx, options)];
+      const contexts = typeof smIdOrSMCtx === 'number' ? NO_CONTEXTS : [smIdOrSMCtx];
+      return this.#propose(group, { requests, contexts, options: checked, single: true }, options);
+    } catch (error) {
+      return Promise.reject(notExecuted(error));
+    }
   }
 
   /**
@@ -126,7 +135,16 @@ export class Node extends MasterCalls implements NodeApi {
     smIdOrSMCtxs: number | readonly (number | SMCtx)[] = 0,
     options: ProposeOptions = NO_OPTIONS,
   ): Promise<ProposeResult<R>[]> {
-    return this.#propose(groupIdx, values, smIdOrSMCtxs, options, false);
+    try {
+      const checked = this.#checkCall(options);
+      const group = this.#proposingGroup(groupIdx, options);
+      const targets = targetsOf(values, smIdOrSMCtxs);
+      const requests = requestsOf(group, values, targets, options);
+      const contexts = contextsOf(targets);
+      return this.#propose(group, { requests, contexts, options: checked, single: false }, options);
+    } catch (error) {
+      return Promise.reject(notExecuted(error));
+    }
   }
 
   /**
@@ -416,30 +434,19 @@ export class Node extends MasterCalls implements NodeApi {
     return this.#runtime.directory;
   }
 
-  #propose<T>(
-    groupIdx: number,
-    values: readonly Uint8Array[],
-    smIdOrSMCtxs: number | readonly (number | SMCtx)[],
-    options: ProposeOptions,
-    single: boolean,
-  ): Promise<T> {
-    try {
-      const checked = this.#checkCall(options);
-      const group = this.#group(groupIdx);
-      if (options.ifMasterVersion !== undefined) group.master.check();
-      const targets = targetsOf(values, smIdOrSMCtxs);
-      const requests = requestsOf(group, values, targets, options, single);
-      const refusal = group.refusal(true);
-      if (refusal !== undefined) throw refusal;
-      const contexts = single && typeof targets[0] === 'number' ? NO_CONTEXTS : contextsOf(targets);
-      const call = { requests, contexts, options: checked, single };
-      const { confirmations } = group.audit;
-      return (
-        options.confirm === undefined ? group.proposals.start(call) : confirmations.run(call)
-      ) as Promise<T>;
-    } catch (error) {
-      return Promise.reject(notExecuted(error));
-    }
+  /** @throws GaiosError */
+  #proposingGroup(groupIdx: number, { ifMasterVersion }: ProposeOptions): Group {
+    const group = this.#group(groupIdx);
+    if (ifMasterVersion !== undefined) group.master.check();
+    return group;
+  }
+
+  /** May also throw. */
+  #propose<T>(group: Group, call: ProposeCall, { confirm }: ProposeOptions): Promise<T> {
+    const refusal = group.refusal(true);
+    if (refusal !== undefined) throw refusal;
+    const result = confirm === undefined ? group.proposals.start(call) : group.audit.confirmations.run(call);
+    return result as Promise<T>;
   }
 
   /** May also throw. */

@@ -29,21 +29,27 @@ export const targetsOf = (
   throw new GaiosError('INVALID_ARGUMENT', 'values must be an array, and smIdOrSMCtxs a number or an array');
 };
 
-/** @throws GaiosError INVALID_ARGUMENT, VALUE_TOO_LARGE, UNKNOWN_STATE_MACHINE */
+/** For `propose`. @throws GaiosError INVALID_ARGUMENT, VALUE_TOO_LARGE, UNKNOWN_STATE_MACHINE */
+export const requestOf = (
+  group: ProposingGroup,
+  value: Uint8Array,
+  target: number | SMCtx,
+  options: ProposeOptions,
+): ProposalRequest => {
+  const plain = checked(group, value, target);
+  checkSize(group, value.length);
+  const request = withConditions(plain, options);
+  return options.requestId === undefined ? request : wrapRequest(options.requestId, request);
+};
+
+/** For `batchPropose`. @throws GaiosError as `requestOf` does */
 export const requestsOf = (
   group: ProposingGroup,
   values: readonly Uint8Array[],
   targets: readonly (number | SMCtx)[],
   options: ProposeOptions,
-  single: boolean,
-): ProposalRequest[] => named(checked(group, values, targets), options, single);
-
-const checked = (
-  group: ProposingGroup,
-  values: readonly Uint8Array[],
-  targets: readonly (number | SMCtx)[],
 ): ProposalRequest[] => {
-  const { valueBytesMax, batchProposeMax } = group.tuning;
+  const { batchProposeMax } = group.tuning;
   if (values.length < 1 || values.length > batchProposeMax || targets.length !== values.length) {
     throw new GaiosError(
       'INVALID_ARGUMENT',
@@ -54,13 +60,28 @@ const checked = (
     );
   }
   let bytes = 0;
-  const requests = values.map((payload, index) => {
-    if (!isBytes(payload))
-      throw new GaiosError('INVALID_ARGUMENT', 'a value is not a Uint8Array, or its memory was transferred');
-    bytes += payload.length;
-    return { smId: checkedSmId(group, smIdOf(targets[index])), payload };
+  const requests = values.map((value, index) => {
+    const plain = checked(group, value, targets[index]);
+    bytes += value.length;
+    return withConditions(plain, options);
   });
-  if (bytes <= valueBytesMax) return requests;
+  checkSize(group, bytes);
+  if (options.requestId === undefined) return requests;
+  throw new GaiosError('INVALID_ARGUMENT', 'a requestId is for a single value, not for a batch');
+};
+
+const checked = (
+  group: ProposingGroup,
+  payload: Uint8Array,
+  target: number | SMCtx | undefined,
+): ProposalRequest => {
+  if (!isBytes(payload))
+    throw new GaiosError('INVALID_ARGUMENT', 'a value is not a Uint8Array, or its memory was transferred');
+  return { smId: checkedSmId(group, smIdOf(target)), payload };
+};
+
+const checkSize = ({ tuning: { valueBytesMax } }: ProposingGroup, bytes: number): void => {
+  if (bytes <= valueBytesMax) return;
   throw new GaiosError('VALUE_TOO_LARGE', `${bytes} bytes, at most ${valueBytesMax} are accepted`, {
     facts: { bytes, valueBytesMax },
   });
@@ -77,9 +98,8 @@ const smIdOf = (target: number | SMCtx | null | undefined): number => {
 
 const checkedSmId = ({ machines, groupIdx }: ProposingGroup, smId: number): number => {
   if (smId === 0) return smId;
-  const facts = { groupIdx, smId };
   if (!Number.isInteger(smId) || smId < 0 || smId >= RESERVED_SM_ID) {
-    throw new GaiosError('INVALID_ARGUMENT', `${smId} is not a valid smId`, { facts });
+    throw new GaiosError('INVALID_ARGUMENT', `${smId} is not a valid smId`, { facts: { groupIdx, smId } });
   }
   // Every replica would stall on a value for an unknown machine.
   if (machines.get(smId) === undefined) throw noMachine(groupIdx, smId);
@@ -94,18 +114,13 @@ export const noMachine = (groupIdx: number, smId: number): GaiosError =>
 export const contextsOf = (targets: readonly (number | SMCtx)[]): (SMCtx | undefined)[] =>
   targets.map((target) => (typeof target === 'number' ? undefined : target));
 
-/** Puts the request id and the master's version in front of each value. */
-const named = (
-  requests: ProposalRequest[],
-  { requestId, ifMasterVersion, confirm }: ProposeOptions,
-  single: boolean,
-): ProposalRequest[] => {
-  const marked = confirm === undefined ? requests : requests.map(wrapToConfirm);
-  const fenced =
-    ifMasterVersion === undefined ? marked : marked.map((request) => wrapCondition(ifMasterVersion, request));
-  if (requestId === undefined) return fenced;
-  if (!single) throw new GaiosError('INVALID_ARGUMENT', 'a requestId is for a single value, not for a batch');
-  return fenced.map((request) => wrapRequest(requestId, request));
+/** Puts the wish for a confirmation and the master's version in front of the value. */
+const withConditions = (
+  request: ProposalRequest,
+  { ifMasterVersion, confirm }: ProposeOptions,
+): ProposalRequest => {
+  const marked = confirm === undefined ? request : wrapToConfirm(request);
+  return ifMasterVersion === undefined ? marked : wrapCondition(ifMasterVersion, marked);
 };
 
 export const isBytes = (value: unknown): value is Uint8Array =>
