@@ -69,6 +69,8 @@ export interface ReplicaOptions {
   readonly lease?: LeaseOptions;
   /** How many commits the disk has under way at once. Absent: one. May change. */
   readonly disk?: { readonly commitsAtOnce?: number };
+  /** When this node last began to write for any of its groups, on the clock of `nowMs`. Absent: never. May change. */
+  readonly activity?: { readonly wroteAtMs: number };
   /**
    * The last instance that is damaged in the log and that no peer has any more; 0 or absent: there is none. May change.
    */

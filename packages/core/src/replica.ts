@@ -33,6 +33,7 @@ import type {
 } from './replica-api.ts';
 import { Relay } from './relay.ts';
 import { Session } from './session.ts';
+import { sharedDeadline } from './shared-time.ts';
 import { restoreState, type ReplicaState } from './state.ts';
 import { Steps } from './steps.ts';
 import { Telling } from './telling.ts';
@@ -388,7 +389,7 @@ export class Replica implements ReplicaInputs {
       this.#forwarding.deadlineMs,
       this.#lease.deadlineMs,
       state.proposer.transferUntilMs,
-      this.#out.hasLazyMeta ? state.nowMs + this.#options.tuning.retryMinMs : Infinity,
+      this.#out.hasLazyMeta ? sharedDeadline(state.nowMs, this.#options.tuning.retryMinMs) : Infinity,
     );
   }
 

@@ -26,6 +26,7 @@ import type { Reader } from './reader.ts';
 import type { Proposed, ReplicaOptions, ReplicaSteps } from './replica-api.ts';
 import type { ReplicaState } from './state.ts';
 import type { Session } from './session.ts';
+import { sharedDeadline } from './shared-time.ts';
 import type { Telling } from './telling.ts';
 
 /** What follows from a vote that decides nothing. */
@@ -128,7 +129,8 @@ export class Steps implements ReplicaSteps {
 
   get deadlineMs(): number {
     // The row with `chosenUpTo` is written after `retryMinMs` at the latest (`Replica.deadlineMs`).
-    return Math.min(this.#parts.telling.deadlineMs, this.#state.nowMs + this.#options.tuning.retryMinMs);
+    const metaMs = sharedDeadline(this.#state.nowMs, this.#options.tuning.retryMinMs);
+    return Math.min(this.#parts.telling.deadlineMs, metaMs);
   }
 
   #take(): Effects {

@@ -9,6 +9,7 @@ import { appended } from './lists.ts';
 import type { InstanceValue, MessageOf } from './messages.ts';
 import type { Outbox } from './outbox.ts';
 import type { ReplicaOptions } from './replica-api.ts';
+import { sharedDeadline } from './shared-time.ts';
 import type { Flight, ReplicaState, Told } from './state.ts';
 import { Trailing } from './trailing.ts';
 
@@ -81,7 +82,7 @@ export class Telling {
   }
 
   /**
-   * Tells members what is chosen. Members that wait for it are told at once. The others are told after
+   * Tells members what is chosen. Members that wait for it are told at once. The others are told within
    * `announceDelayMs`, since under load the next `Accept` tells them at no cost. Trailing voters that are owed an
    * `Accept` learn it from that message.
    */
@@ -102,7 +103,7 @@ export class Telling {
     }
     if (!isBehind) proposer.announceAtMs = Infinity;
     else if (proposer.announceAtMs === Infinity)
-      proposer.announceAtMs = nowMs + this.#options.tuning.announceDelayMs;
+      proposer.announceAtMs = sharedDeadline(nowMs, this.#options.tuning.announceDelayMs);
   }
 
   /**

@@ -23,16 +23,18 @@ const PERIOD_MS = 50;
 const tuning = { ...plain, announceDelayMs: DELAY_MS, windowInstances: 8 };
 const five = configuration([1, 2, 3, 4, 5].map((nodeId) => member(nodeId)));
 
+const activity = { wroteAtMs: -Infinity };
 let s: Step;
 let leader: Leader;
 let seq: number;
 
 /** Node 1 leads and all others are up. Its first instance, 2, was chosen long ago. */
 const begin = (config: Configuration = three, more: Partial<typeof tuning> = {}): void => {
+  activity.wroteAtMs = -Infinity;
   s = step(config);
   seq = 0;
   for (const nodeId of votersOf(config)) if (nodeId !== 1) up(nodeId);
-  leader = leaderOver(s, { tuning: { ...tuning, ...more } });
+  leader = leaderOver(s, { activity, tuning: { ...tuning, ...more } });
   leader.lead();
   for (const nodeId of votersOf(config)) leader.vote(nodeId, 2);
   leader.conclude();
@@ -79,6 +81,54 @@ const choose = (...instanceIds: readonly number[]): void => {
 const trailing = (): readonly number[] => s.state.proposer.trailing.voters;
 
 beforeEach(() => begin());
+
+describe('the first proposal of a group after a pause', () => {
+  /** Proposes an instance after a pause of the group, and lets it be chosen. Returns who was sent it at once. */
+  const sparse = (idleMs: number): string[] => {
+    s.state.nowMs += 10 * PERIOD_MS;
+    turn();
+    s.state.nowMs += 10 * PERIOD_MS;
+    activity.wroteAtMs = s.state.nowMs - idleMs;
+    const to = Object.keys(propose());
+    choose(s.state.proposer.next - 1);
+    return to;
+  };
+
+  test('goes to all voters at once if the node has been idle for a period', () => {
+    expect(sparse(PERIOD_MS)).toEqual(['2', '3']);
+  });
+
+  test('waits for the end of the present period if other groups keep the node busy', () => {
+    expect(sparse(PERIOD_MS - 1)).toEqual(['2']);
+    turn();
+    s.state.nowMs += PERIOD_MS - 1;
+    expect(turn()).toEqual({ 2: ['..3'] });
+    s.state.nowMs += 1;
+    expect(turn()).toEqual({ 3: ['3..3'] });
+  });
+
+  test('is sent after all if the needed voter is silent', () => {
+    activity.wroteAtMs = s.state.nowMs;
+    expect(propose()).toEqual({ 2: ['3..2'] });
+    s.state.nowMs = leader.telling.deadlineMs;
+    expect([s.state.nowMs, turn()]).toEqual([100 + DELAY_MS, { 3: ['3..2'] }]);
+  });
+
+  test('goes to all voters at once if it begins a reign', () => {
+    s.state.proposer.readyAt = 0;
+    expect(sparse(0)).toEqual(['2', '3']);
+  });
+
+  test('shows who is quicker with every sixteenth instance', () => {
+    const instanceIds = Array.from({ length: 40 }, (_, at) => at + 3);
+    expect(instanceIds.filter(() => sparse(0).length === 2)).toEqual([16, 32]);
+  });
+
+  test('and with each one while the trailing voter may be the quicker one', () => {
+    s.state.proposer.trailing.overtaken = 1;
+    expect([sparse(0), sparse(0)]).toEqual([['2', '3'], ['2']]);
+  });
+});
 
 describe('a voter that trails', () => {
   test('is sent everything that has gathered in one message, which also says that it is chosen', () => {

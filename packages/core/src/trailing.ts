@@ -35,6 +35,8 @@ const LAST_SHARE = 1 / 8;
 const OVERTAKEN_MAX = 16;
 /** How many times it counts if a voter was quicker although it was sent the instance later. */
 const OVERTAKEN_LATE = 4;
+/** A group that rarely proposes on a busy node sends every so many instances to all voters, to see who is quicker. */
+const PROBE_INSTANCES = 16;
 
 export class Trailing {
   readonly #state: ReplicaState;
@@ -95,20 +97,23 @@ export class Trailing {
 
   /**
    * Adds proposals to what is owed, and returns true; or returns false if they must be sent at once. That is the case
-   * if the period is over, if one of them is a change of configuration (nothing follows it until it is concluded), if a
-   * trailing voter made one of them and waits for it, or if the list would exceed a window or `OWED_BYTES_MAX`.
+   * if the period is over (but see `#joinsOtherGroups`), if one of them is a change of configuration (nothing follows
+   * it until it is concluded), if a trailing voter made one of them and waits for it, or if the list would exceed a
+   * window or `OWED_BYTES_MAX`.
    */
   defer(entries: readonly InstanceValue[]): boolean {
     const { proposer, nowMs } = this.#state;
     const { trailing, changeAt } = proposer;
     const { windowInstances } = this.#options.tuning;
-    if (trailing.voters.length === 0 || nowMs >= this.#dueMs || changeAt !== 0) return false;
+    if (trailing.voters.length === 0 || changeAt !== 0) return false;
+    if (nowMs >= this.#dueMs && !this.#joinsOtherGroups(entries)) return false;
     let bytes = trailing.owedBytes;
     for (const entry of entries) {
       bytes += entry.value.length;
       if (this.#isOfTheirs(entry)) return false;
     }
     if (trailing.owed.length + entries.length > windowInstances || bytes > OWED_BYTES_MAX) return false;
+    if (!this.owes) this.#beginPeriod();
     for (const entry of entries) {
       const flight = proposer.inflight.get(entry.instanceId);
       if (flight !== undefined) flight.isLate = true;
@@ -118,16 +123,11 @@ export class Trailing {
     return true;
   }
 
-  /**
-   * Returns what is owed, which is sent now. All groups of a node use the same times, so their messages share a
-   * payload.
-   */
+  /** Returns what is owed, which is sent now. */
   take(): readonly InstanceValue[] {
-    const { proposer, nowMs } = this.#state;
-    const { trailing } = proposer;
+    const { trailing } = this.#state.proposer;
     const { owed } = trailing;
-    const periodMs = PERIOD * this.#options.tuning.announceDelayMs;
-    if (trailing.voters.length > 0) trailing.dueMs = (Math.floor(nowMs / periodMs) + 1) * periodMs;
+    if (trailing.voters.length > 0) this.#beginPeriod();
     if (owed.length === 0) return owed;
     trailing.owed = NONE;
     trailing.owedBytes = 0;
@@ -179,6 +179,29 @@ export class Trailing {
     const [rank, better] = [this.#rank(nodeId), this.#rank(awaited)];
     trailing.ranks.set(nodeId, better).set(awaited, rank);
     return true;
+  }
+
+  get #periodMs(): number {
+    return PERIOD * this.#options.tuning.announceDelayMs;
+  }
+
+  /** All groups of a node use the same times, so their messages share a payload. */
+  #beginPeriod(): void {
+    const { proposer, nowMs } = this.#state;
+    proposer.trailing.dueMs = (Math.floor(nowMs / this.#periodMs) + 1) * this.#periodMs;
+  }
+
+  /**
+   * Whether to hold back the first proposals after a pause. On an idle node there is nothing to gain. But a load that is
+   * spread over many groups consists of such proposals only, and the trailing voters would write each one by itself.
+   */
+  #joinsOtherGroups(entries: readonly InstanceValue[]): boolean {
+    const { proposer, learner, nowMs } = this.#state;
+    const { wroteAtMs = -Infinity } = this.#options.activity ?? {};
+    if (this.owes || nowMs - wroteAtMs >= this.#periodMs || proposer.trailing.overtaken > 0) return false;
+    // The first instances of a reign tell the others who the master is.
+    if (proposer.readyAt === 0 || proposer.readyAt > learner.chosenUpTo) return false;
+    return entries.every(({ instanceId }) => instanceId % PROBE_INSTANCES !== 0);
   }
 
   /** Whether a trailing voter has a proposal in this instance. */

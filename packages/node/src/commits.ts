@@ -49,6 +49,8 @@ export interface CommitsParts {
 }
 
 export class Commits {
+  /** When the last commit with a write of a group was started. */
+  wroteAtMs = -Infinity;
   readonly #parts: CommitsParts;
   #gathering: Gathered[] = [];
   #record: { readonly bytes: Uint8Array; readonly done: () => void } | undefined;
@@ -154,7 +156,9 @@ export class Commits {
       ...(record ? [record.done] : []),
     ];
     this.#whenDurable = [];
-    this.#underWay.push({ gathered, sinceMs: clock.monotonicMs(), done });
+    const sinceMs = clock.monotonicMs();
+    if (gathered.length > 0) this.wroteAtMs = sinceMs;
+    this.#underWay.push({ gathered, sinceMs, done });
     storage
       .commit(writes, record?.bytes ?? this.#parts.alongside?.())
       .then(this.#committed, (error: unknown) => this.#fail(error));

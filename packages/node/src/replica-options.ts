@@ -21,6 +21,7 @@ import { encodeMasterRecord } from '@gaios/master';
 import { VALUE_BYTES_MAX } from '@gaios/proto';
 import { chainChecksum } from './adapters/checksum.ts';
 import { allocateUnsafe } from './adapters/memory.ts';
+import type { Commits } from './commits.ts';
 import type { GroupBirth } from './group-birth.ts';
 import type { Tuning } from './option-rows.ts';
 import { isBytes } from './proposing.ts';
@@ -29,6 +30,7 @@ import type { Telemetry } from './telemetry.ts';
 export interface ReplicaOptionsParts {
   readonly self: Identity;
   readonly storage: Pick<LogStorage, 'commitsAtOnce'>;
+  readonly driver: { readonly commits: Pick<Commits, 'wroteAtMs'> };
   readonly random: Random;
   readonly telemetry: Telemetry;
   readonly birth: GroupBirth;
@@ -59,6 +61,7 @@ export const replicaOptions = (
     drainBeforePropose: changeValueBeforePropose,
     lease,
     disk: parts.storage,
+    activity: parts.driver.commits,
     damage: parts.rows,
     ...(parts.followNodeId === undefined ? {} : { followNodeId: parts.followNodeId }),
     ports: {
