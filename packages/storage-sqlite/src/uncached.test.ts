@@ -73,7 +73,8 @@ test('a piece that is too large is written in the ordinary way', () => {
   expect(readFileSync(path).equals(Buffer.alloc(uncachedBytesMax + 1, 1))).toBe(true);
 });
 
-test('so is one that the file system refuses', () => {
+test.each([0, 1])('so is one that the file system refuses, after it has taken %i', (taken) => {
+  if (taken > 0) append(emptyFile('earlier'), pieceOf(2, 100), 0);
   const path = emptyFile('segment');
   // As a disk with larger blocks would refuse the beginning of a page.
   append(path, pieceOf(1, 100), 1);

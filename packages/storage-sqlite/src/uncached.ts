@@ -2,8 +2,8 @@
  * Writes that bypass the kernel's page cache (`O_DIRECT`, Linux). A segment is hardly ever read again, but an ordinary
  * write takes new pages of memory for all of it. For 126 KB with their sync, that is half of the time and of the CPU.
  *
- * Such a write waits for the disk, and is still durable only after a sync of the file. Where the system, the file system
- * or the runtime does not allow it, `write` says so, and the caller writes as usual.
+ * Such a write waits for the disk, and is still durable only after a sync of the file. Where the system or the file
+ * system does not allow it, `write` says so, and the caller writes as usual.
  */
 
 import { closeSync, constants, openSync } from 'node:fs';
@@ -13,21 +13,13 @@ import type { Piece } from './files.ts';
 /** Larger pieces are left to the kernel, which gives the disk many parts of them at once. */
 export const uncachedBytesMax = 2 ** 20;
 
-const wasmPageBytes = 2 ** 16;
-
-declare const WebAssembly: {
-  readonly Memory: new (pages: { initial: number; maximum: number }) => { readonly buffer: ArrayBuffer };
-};
-
-/** The memory must begin at a page, and JavaScript has no other such memory. Throws under `--jitless` or `ulimit -v`. */
-function alignedMemory(): Buffer {
-  const pages = uncachedBytesMax / wasmPageBytes;
-  return Buffer.from(new WebAssembly.Memory({ initial: pages, maximum: pages }).buffer);
-}
+/** Memory from `malloc` begins at a multiple of this. */
+const allocationBytes = 8;
 
 /** Writes to one file at a time, which stays open until `close` or until another file is written. */
 export class UncachedWriter {
   readonly #fileBytesMax: number;
+  /** Aligned as the disk needs it. */
   #memory: Buffer | undefined;
   #file: { readonly path: string; readonly descriptor: number } | undefined;
   #isRefused = !('O_DIRECT' in constants);
@@ -41,23 +33,11 @@ export class UncachedWriter {
    * Writes the piece to an existing file, and zeros up to the end of its last page. `position` is the beginning of a
    * page. Returns false if the piece must be written in the ordinary way. Throws if the disk fails.
    */
-  write(path: string, { bytes, at, length }: Piece, position: number): boolean {
-    if (this.#isRefused || length > uncachedBytesMax) return false;
-    const opened = this.#open(path);
-    if (opened === undefined) return false;
-    const { memory, descriptor } = opened;
-    const padded = Math.ceil(length / pageBytes) * pageBytes;
-    bytes.copy(memory, 0, at, at + length);
-    memory.fill(0, length, padded);
-    try {
-      writeFully(descriptor, { bytes: memory, at: 0, length: padded }, position, this.#fileBytesMax);
-      return true;
-    } catch (error) {
-      // The disk's blocks are larger than a page, or the file system refuses only now.
-      if ((error as NodeJS.ErrnoException).code !== 'EINVAL') throw error;
-      this.#isRefused = true;
-      return false;
-    }
+  write(path: string, piece: Piece, position: number): boolean {
+    if (this.#isRefused || piece.length > uncachedBytesMax) return false;
+    const descriptor = this.#open(path);
+    this.#isRefused = descriptor === undefined || !this.#writePadded(descriptor, piece, position);
+    return !this.#isRefused;
   }
 
   close(): void {
@@ -66,16 +46,47 @@ export class UncachedWriter {
     if (file !== undefined) closeSync(file.descriptor);
   }
 
-  /** Any failure ends the attempts: if it concerns the disk, the ordinary write meets it too. */
-  #open(path: string): { readonly memory: Buffer; readonly descriptor: number } | undefined {
+  /** Undefined after any failure: if it concerns the disk, the ordinary write meets it too. */
+  #open(path: string): number | undefined {
     if (this.#file?.path !== path) this.close();
     try {
-      this.#memory ??= alignedMemory();
       this.#file ??= { path, descriptor: openSync(path, constants.O_WRONLY | constants.O_DIRECT) };
-      return { memory: this.#memory, descriptor: this.#file.descriptor };
+      return this.#file.descriptor;
     } catch {
-      this.#isRefused = true;
       return undefined;
+    }
+  }
+
+  #writePadded(descriptor: number, { bytes, at, length }: Piece, position: number): boolean {
+    const memory = (this.#memory ??= this.#findMemory(descriptor, position));
+    if (memory === undefined) return false;
+    const padded = Math.ceil(length / pageBytes) * pageBytes;
+    bytes.copy(memory, 0, at, at + length);
+    memory.fill(0, length, padded);
+    return this.#attempt(descriptor, { bytes: memory, at: 0, length: padded }, position);
+  }
+
+  /**
+   * JavaScript does not tell where its memory is. So this writes zeros, where the first piece is about to go, from one
+   * address after the other until the kernel takes them. (`WebAssembly.Memory` is aligned, but reserves 10 GB of
+   * addresses, which under `ulimit -v` the rest of the process then lacks.)
+   */
+  #findMemory(descriptor: number, position: number): Buffer | undefined {
+    const bytes = Buffer.alloc(uncachedBytesMax + pageBytes);
+    for (let at = 0; at < pageBytes; at += allocationBytes) {
+      if (this.#attempt(descriptor, { bytes, at, length: pageBytes }, position)) return bytes.subarray(at);
+    }
+    return undefined;
+  }
+
+  /** Returns false if the memory or the position is not aligned well enough, or the file system refuses only now. */
+  #attempt(descriptor: number, piece: Piece, position: number): boolean {
+    try {
+      writeFully(descriptor, piece, position, this.#fileBytesMax);
+      return true;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'EINVAL') return false;
+      throw error;
     }
   }
 }
