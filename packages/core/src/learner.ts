@@ -218,6 +218,12 @@ export class Learner {
     learner.inquireAtMs = nowMs + learner.inquireMs;
   }
 
+  /** Nobody may have been up when this replica heard that it is behind, and it cannot count on hearing that again. */
+  peerUp(nodeId: number): void {
+    this.#state.learner.keptFrom.delete(nodeId);
+    this.#inquireLater();
+  }
+
   peerDown(nodeId: number): void {
     const { learner } = this.#state;
     learner.heard.delete(nodeId);

@@ -245,20 +245,24 @@ export class Replica implements ReplicaInputs {
 
   peerUp(nodeId: number, storageId: string): void {
     if (nodeId === this.#options.self.nodeId || this.state.stopped !== undefined) return;
-    const { disks, leader } = this.state;
-    this.state.alive.add(nodeId);
+    const { alive, disks, leader } = this.state;
+    const wasDown = !alive.has(nodeId);
+    alive.add(nodeId);
     // The leader was the disk that this node had before.
     if (leader.nodeId === nodeId && disks.has(nodeId) && disks.get(nodeId) !== storageId)
       this.#following.leave();
     disks.set(nodeId, storageId);
     this.state.proposer.gapsTold.delete(nodeId);
-    this.state.learner.keptFrom.delete(nodeId);
+    this.#learner.peerUp(nodeId);
     if (this.state.proposer.role === 'leader') {
       this.#telling.regroup();
       this.#telling.greet(nodeId);
     }
     this.#proposer.repeat(nodeId);
-    if (leader.nodeId === nodeId) this.#session.resendFrom(0);
+    if (leader.nodeId !== nodeId) return;
+    this.#session.resendFrom(0);
+    // The leader was heard while it counted as down, so no `peerDown` would have told of a restart since then.
+    if (wasDown) this.#following.askForWord(leader.ballot);
   }
 
   peerDown(nodeId: number): void {

@@ -25,6 +25,39 @@ test('a node that asks for instances beyond what is known here is asked for the 
   expect(kindsOnWire(lab)).toContain('2>3 AskForLearn');
 });
 
+describe('a node that has heard of a leader while it saw all peers as down', () => {
+  /** Node 3 is told that so many instances are chosen that it lacks. Nobody leads afterwards, so nobody tells it again. */
+  const told = (missed: number): Lab => {
+    const lab = new Lab();
+    lab.elect(1);
+    pass(lab);
+    for (const peer of [1, 2]) lab.peerDown(3, peer);
+    for (let count = 0; count < missed; count++) lab.propose(1, 'x');
+    lab.run(between(1, 2));
+    lab.drop(() => true);
+    lab.peerUp(1, 3);
+    lab.run(isKind('ProposerSendSuccess'));
+    lab.input(1, (replica) => replica.resign('test'));
+    lab.drop(() => true);
+    expect(view(lab, 3).leader).toBe(1);
+    return lab;
+  };
+
+  test('learns what it lacks when any peer is up again', () => {
+    const lab = told(1);
+    lab.peerUp(3, 2);
+    pass(lab, 5, between(2, 3));
+    expect(lab.texts(3)).toEqual(['x']);
+  });
+
+  test('finds out that the reign is over when the leader is up again', () => {
+    const lab = told(0);
+    lab.peerUp(3, 1);
+    lab.run();
+    expect(view(lab, 3).leader).toBe(0);
+  });
+});
+
 describe('after a change of configuration', () => {
   /** Node 1 leads with the promises of nodes 1 and 2, and adds node 4. A quorum of four needs a third promise. */
   const regathering = (): Lab => {
