@@ -115,8 +115,9 @@ describe('the first proposal of a group after a pause', () => {
   });
 
   test('goes to all voters at once if it begins a reign', () => {
+    activity.wroteAtMs = s.state.nowMs;
     s.state.proposer.readyAt = 0;
-    expect(sparse(0)).toEqual(['2', '3']);
+    expect(propose()).toEqual({ 2: ['3..2'], 3: ['3..2'] });
   });
 
   test('shows who is quicker with every sixteenth instance', () => {
@@ -129,6 +130,17 @@ describe('the first proposal of a group after a pause', () => {
     expect([sparse(0), sparse(0)]).toEqual([['2', '3'], ['2']]);
   });
 });
+
+test.each([100, 101, 102.4])(
+  'what any group has chosen at %d ms is announced at the same moment',
+  (nowMs) => {
+    s.state.nowMs = nowMs;
+    propose();
+    choose(3);
+    turn();
+    expect(leader.telling.deadlineMs).toBe(100 + DELAY_MS);
+  },
+);
 
 describe('a voter that trails', () => {
   test('is sent everything that has gathered in one message, which also says that it is chosen', () => {
@@ -153,6 +165,7 @@ describe('a voter that trails', () => {
       choose(id);
     }
     s.state.nowMs = 151;
+    activity.wroteAtMs = 150;
     expect(propose()).toEqual({ 2: ['5..4'], 3: ['4,5..4'] });
   });
 
