@@ -167,6 +167,7 @@ describe('a voter that trails', () => {
     s.state.nowMs = 151;
     activity.wroteAtMs = 150;
     expect(propose()).toEqual({ 2: ['5..4'], 3: ['4,5..4'] });
+    expect(s.state.proposer.inflight.get(5)?.isLate).toBe(false);
   });
 
   test('is sent the same message as the others if it is owed nothing', () => {
