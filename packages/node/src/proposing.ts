@@ -63,10 +63,11 @@ export const requestsOf = (
   const requests = values.map((value, index) => {
     const plain = checked(group, value, targets[index]);
     bytes += value.length;
-    return withConditions(plain, options);
+    return plain;
   });
   checkSize(group, bytes);
-  if (options.requestId === undefined) return requests;
+  const conditional = requests.map((plain) => withConditions(plain, options));
+  if (options.requestId === undefined) return conditional;
   throw new GaiosError('INVALID_ARGUMENT', 'a requestId is for a single value, not for a batch');
 };
 
