@@ -1,12 +1,13 @@
 /** Longer version: `pnpm --filter @gaios/example-kv run abuse -- flood --commands 10000`. */
 
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 
+import { needs } from '../../../test/support/needs.ts';
 import { flood } from './support/flood.ts';
 
 const LONG_MS = 300_000;
 
-test(
+needs('/proc')(
   'an overloaded cluster refuses commands early and reliably, and its memory is bounded',
   async () => {
     const { answered, busy, clusterdown, offeredBytes, mayGrowBytes } = await flood();

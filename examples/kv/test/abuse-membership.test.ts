@@ -3,14 +3,15 @@
  * `pnpm --filter @gaios/example-kv run abuse -- membership --rounds 10`.
  */
 
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 
+import { needs } from '../../../test/support/needs.ts';
 import { TestCluster } from './support/cluster.ts';
 import { changeMemberships } from './support/membership.ts';
 
 const LONG_MS = 240_000;
 
-test(
+needs('redis-benchmark')(
   'a cluster grows, shrinks, moves, loses a disk and refuses a copy of a node',
   async () => {
     const cluster = await TestCluster.start({ nodeCount: 5, founders: 3, control: true, groups: 4 });

@@ -1,20 +1,19 @@
 /**
- * Checks with strace that a write is on the disks of a quorum before it is acknowledged. If strace does not work here,
- * the test is skipped, and its title says why. More writes: `pnpm --filter @gaios/example-kv run abuse -- syncs`.
+ * Checks with strace that a write is on the disks of a quorum before it is acknowledged.
+ * More writes: `pnpm --filter @gaios/example-kv run abuse -- syncs`.
  */
 
 import { describe, expect, test } from '@jest/globals';
 
+import { needs } from '../../../test/support/needs.ts';
 import { checkSyncs, syncedWrite } from './support/sync-check.ts';
-import { parseTrace, whyNoStrace } from './support/strace.ts';
+import { parseTrace } from './support/strace.ts';
 
 const LONG_MS = 120_000;
 const WRITES = 4;
 
-const missing = whyNoStrace();
-
-(missing === undefined ? test : test.skip)(
-  `a quorum syncs each write between its receipt and its acknowledgement${missing === undefined ? '' : ` (SKIPPED: ${missing})`}`,
+needs('strace')(
+  'a quorum syncs each write between its receipt and its acknowledgement',
   async () => {
     // Throws if a write was acknowledged too early.
     await checkSyncs(WRITES);

@@ -3,6 +3,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
 
+import { needs } from '../../../../test/support/needs.ts';
 import { runTool } from './tools.ts';
 
 /** `port` is called when the tests run. */
@@ -14,7 +15,7 @@ export const clientSuite = (name: string, port: () => number): void => {
       return stdout;
     };
 
-    test('commands as arguments', async () => {
+    needs('redis-cli')('commands as arguments', async () => {
       expect(await cli(['FLUSHALL'])).toBe('OK\n');
       expect(await cli(['SET', 'cli', 'a value'])).toBe('OK\n');
       expect(await cli(['GET', 'cli'])).toBe('a value\n');
@@ -24,7 +25,7 @@ export const clientSuite = (name: string, port: () => number): void => {
       expect(await cli(['--no-raw', 'SELECT', '5'])).toBe('(error) ERR DB index is out of range\n');
     });
 
-    test('commands on stdin, and a value on stdin', async () => {
+    needs('redis-cli')('commands on stdin, and a value on stdin', async () => {
       expect(await cli([], 'SET a 1\nINCR a\nGET a\nHELLO 2 SETNAME x\nCLIENT GETNAME\n')).toMatch(
         /^OK\n2\n2\nserver\nredis\n[^]*\nx\n$/,
       );
@@ -33,12 +34,12 @@ export const clientSuite = (name: string, port: () => number): void => {
       expect(await cli(['GET', 'bytes'])).toBe(`${value.toString('latin1')}\n`);
     });
 
-    test('the connection works after RESP3 was refused', async () => {
+    needs('redis-cli')('the connection works after RESP3 was refused', async () => {
       const { stdout } = await runTool('redis-cli', ['-p', String(port()), '-3', 'PING']);
       expect(stdout).toContain('PONG');
     });
 
-    test('--pipe loads a protocol stream', async () => {
+    needs('redis-cli')('--pipe loads a protocol stream', async () => {
       const lines = Array.from({ length: 1_000 }, (_, index) => `SET pipe:${index} ${index}\r\n`).join('');
       expect(await cli(['--pipe'], lines)).toContain('errors: 0, replies: 1000');
       expect(await cli(['GET', 'pipe:999'])).toBe('999\n');
@@ -61,7 +62,7 @@ export const clientSuite = (name: string, port: () => number): void => {
         .map((line) => line.split(',')[0] ?? '');
     };
 
-    test('all benchmarks of supported commands', async () => {
+    needs('redis-benchmark')('all benchmarks of supported commands', async () => {
       const names = await benchmark(['-n', '1000', '-c', '20', '-t', 'ping,set,get,incr,mset']);
       expect(names).toEqual(
         ['test', 'PING_INLINE', 'PING_MBULK', 'SET', 'GET', 'INCR', 'MSET (10 keys)'].map(
@@ -70,7 +71,7 @@ export const clientSuite = (name: string, port: () => number): void => {
       );
     });
 
-    test('pipelined, with random keys and large values', async () => {
+    needs('redis-benchmark')('pipelined, with random keys and large values', async () => {
       const small = ['-n', '4000', '-c', '10', '-P', '64', '-r', '1000', '-t', 'set,get,incr'];
       expect(await benchmark(small)).toHaveLength(4);
       const large = ['-n', '100', '-c', '4', '-d', '200000', '-t', 'set,get'];

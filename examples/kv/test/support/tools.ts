@@ -1,6 +1,4 @@
-/**
- * Runs redis-cli and redis-benchmark. If they are missing, the tests fail rather than being skipped.
- */
+/** Runs redis-cli and redis-benchmark. */
 
 import { spawn } from 'node:child_process';
 

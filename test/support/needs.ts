@@ -1,0 +1,42 @@
+/**
+ * For tests that need more than Node, npm and a compiler. Where it is missing they are skipped, and their titles say
+ * what to install. `npm test` repeats that in its last lines, and with `CI=true` it counts a skip as a failure.
+ */
+
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { test } from '@jest/globals';
+
+interface Requirement {
+  readonly isMet: () => boolean;
+  readonly remedy: string;
+}
+
+/** The program is run, since a container may have it and forbid its use. */
+const program = (debianPackage: string, name: string, ...args: string[]): Requirement => ({
+  isMet: () => spawnSync(name, args, { stdio: 'ignore' }).status === 0,
+  remedy: `install the package ${debianPackage}`,
+});
+
+/** `.ci/run` installs the packages that are named here. */
+const requirements = {
+  git: program('git', 'git', '--version'),
+  openssl: program('openssl', 'openssl', 'version'),
+  'redis-benchmark': program('redis-tools', 'redis-benchmark', '--version'),
+  'redis-cli': program('redis-tools', 'redis-cli', '--version'),
+  strace: program('strace', 'strace', '-o', '/dev/null', 'true'),
+  '/proc': { isMet: () => existsSync('/proc/self/status'), remedy: 'run on Linux' },
+  root: { isMet: () => process.getuid?.() === 0, remedy: 'run as root' },
+} satisfies Record<string, Requirement>;
+
+type Name = keyof typeof requirements;
+type Test = (title: string, body: () => void | Promise<void>, timeoutMs?: number) => void;
+
+/** Used in the place of `test`: `needs('strace')('a quorum syncs', async () => { … })`. */
+export const needs = (...names: Name[]): Test => {
+  const missing = names.find((name) => !requirements[name].isMet());
+  if (missing === undefined) return test;
+  const note = `[needs ${missing}: ${requirements[missing].remedy}]`;
+  // oxlint-disable-next-line jest/no-disabled-tests, jest/expect-expect -- the caller's test
+  return (title, body) => test.skip(`${title} ${note}`, body);
+};
