@@ -5,10 +5,17 @@ const roots = ['packages', 'examples'].flatMap((parent) =>
   readdirSync(new URL(parent, import.meta.url)).map((name) => `${parent}/${name}`),
 );
 
+/** `npm test` runs the quick tests and `npm run test:long` the others. Jest by itself finds both. */
+const testMatch = {
+  all: ['<rootDir>/**/*.test.ts'],
+  quick: ['<rootDir>/**/*.test.ts', '!**/*.long.test.ts'],
+  long: ['<rootDir>/**/*.long.test.ts'],
+}[process.env.GAIOS_TESTS ?? 'all'];
+
 const project = (directory) => ({
   displayName: directory,
   rootDir: directory,
-  testMatch: ['<rootDir>/**/*.test.ts'],
+  testMatch,
   testEnvironment: 'node',
   setupFiles: [new URL('scripts/jest-realm.js', import.meta.url).pathname],
   // Workspace packages resolve to their TypeScript sources: no build before the tests.

@@ -8,7 +8,10 @@ export default class SummaryReporter {
   onRunComplete(_contexts, results) {
     const passed = results.numPassedTests;
     const failed = results.numFailedTests + results.numRuntimeErrorTestSuites;
-    const skipped = results.numPendingTests + results.numTodoTests;
+    const skipped = results.testResults
+      .flatMap((file) => file.testResults)
+      .filter(({ status }) => status !== 'passed' && status !== 'failed')
+      .map(({ fullName }) => fullName);
     const file = process.env.GAIOS_TEST_SUMMARY;
     if (file !== undefined) writeFileSync(file, JSON.stringify({ passed, failed, skipped }));
     // Print at the exit, because Jest's own summary comes after this call.

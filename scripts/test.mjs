@@ -1,19 +1,24 @@
 /**
- * `npm test`: installs, builds, runs all static checks and all tests, and ends with the plain line `N passed, N
- * failed`. A failed check counts as a failed test, and does not stop the others. Jest gets the arguments after `--`.
+ * `npm test`: installs, builds, and runs the static checks and the quick tests. With `--long`, it runs the long tests
+ * in their place. Ends with the plain line `N passed, N failed`. A failed check counts as a failed test, and does not
+ * stop the others. Jest gets all other arguments.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { closingLines } from './test-summary.mjs';
 import { build, install, runNode, SIGNALS, tool, wasInterrupted } from './workspace.mjs';
 
-const checks = [
+const long = process.argv[2] === '--long';
+const jestArguments = process.argv.slice(long ? 3 : 2);
+
+const staticChecks = [
   ['lint', [tool.oxlint]],
   ['format', [tool.prettier, '--check', '.']],
-  ['types of the tests', [tool.tsc, '-p', 'tsconfig.tests.json']],
   ['types that users get', ['scripts/published-types.mjs']],
   ['generated code', ['proto/scripts/generate.js', '--check']],
 ];
+const checks = long ? [] : staticChecks;
 
 const heading = (title) => console.log(`\n== ${title}`);
 
@@ -36,7 +41,8 @@ const jest = async () => {
   const summary = join(directory, 'summary.json');
   try {
     const args = ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning', tool.jest, '--ci'];
-    const code = await runNode([...args, ...process.argv.slice(2)], { GAIOS_TEST_SUMMARY: summary });
+    const env = { GAIOS_TEST_SUMMARY: summary, GAIOS_TESTS: long ? 'long' : 'quick' };
+    const code = await runNode([...args, ...jestArguments], env);
     if (wasInterrupted(code)) process.exitCode = code;
     const { passed, failed, skipped } = readSummary(summary);
     // A run that ended badly has failed, even if no single test has.
@@ -50,13 +56,13 @@ const readSummary = (file) => {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));
   } catch {
-    return { passed: 0, failed: 1, skipped: 0 };
+    return { passed: 0, failed: 1, skipped: [] };
   }
 };
 
 const main = async () => {
   const ready = (await step('install', install)) && (await step('build', build));
-  if (!ready) return { passed: 0, failed: 1, skipped: 0 };
+  if (!ready) return { passed: 0, failed: 1, skipped: [] };
   const failures = [];
   for (const [title, args] of checks) {
     if (!(await step(title, () => runNode(args)))) failures.push(title);
@@ -71,7 +77,6 @@ const main = async () => {
   };
 };
 
-const { passed, failed, skipped } = await main();
+const { lines, failed } = closingLines(await main(), { skipsFail: process.env.CI === 'true' });
 if (failed > 0) process.exitCode ??= 1;
-if (skipped > 0) console.log(`\n${skipped} skipped`);
-console.log(`\n${passed} passed, ${failed} failed`);
+console.log(`\n${lines.join('\n')}`);

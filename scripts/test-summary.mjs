@@ -1,0 +1,24 @@
+/** The last lines of `npm test`. */
+
+/** What test/support/needs.ts appends to the title of a test that it skips. */
+const NEEDS = / \[needs (.+)\]$/;
+
+/**
+ * `skipped` holds the titles of the skipped tests. They are listed by what they need; those that a filter left out are
+ * only counted. Returns the lines, and the number of failures that the last one states.
+ */
+export const closingLines = ({ passed, failed, skipped }, { skipsFail }) => {
+  const titlesByNeed = new Map();
+  for (const title of skipped) {
+    const need = NEEDS.exec(title)?.[1];
+    if (need !== undefined) titlesByNeed.set(need, [...(titlesByNeed.get(need) ?? []), title]);
+  }
+  const lines = [...titlesByNeed].flatMap(([need, titles]) => [
+    `Skipped without ${need}`,
+    ...titles.map((title) => `  ${title.replace(NEEDS, '')}`),
+  ]);
+  if (skipped.length > 0)
+    lines.push(`${skipped.length} skipped${skipsFail ? ', which fails with CI=true' : ''}`);
+  const failures = failed + (skipsFail ? skipped.length : 0);
+  return { lines: [...lines, `${passed} passed, ${failures} failed`], failed: failures };
+};
