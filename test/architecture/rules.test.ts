@@ -26,6 +26,7 @@ const LIBRARIES = 'libraries are declared, and the pure layers have none';
 const INSIDE = 'relative imports stay inside their package';
 const CIRCLES = 'there are no import cycles';
 const FORMS = 'named exports only, no enums, no namespaces';
+const LISTED = 'exports are listed by name';
 const PURE = 'the pure layers use no clock, randomness, process or promise';
 const PROMISES = 'core does not mention promises';
 const PORTS = 'the runtime uses time and randomness only through its ports';
@@ -52,6 +53,8 @@ const broken: readonly (readonly [string, Sources])[] = [
   [FORMS, core(`export default class X {}`)],
   [FORMS, core(`enum X { A }`)],
   [FORMS, core(`namespace X { export const a = 1; }`)],
+  [LISTED, core(`export * from './y.ts';`)],
+  [LISTED, core(`export type * from './y.ts';`)],
   [PURE, core(`const now = Date.now();`)],
   [PURE, core(`const born = new Date();`)],
   [PURE, core(`const { random } = Math; const x = Math.random();`)],
@@ -101,6 +104,7 @@ const kept: readonly (readonly [string, Sources])[] = [
     },
   ],
   [FORMS, core(`export const x = 1; export interface Y {}`)],
+  [LISTED, core(`export { x, type Y } from './y.ts'; import * as z from './z.ts';`)],
   // Property names, words in comments and strings, and types do not count as uses.
   [
     PURE,

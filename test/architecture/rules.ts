@@ -177,6 +177,14 @@ export const noCycles: Rule = ({ files }) => {
 export const namedExportsAndNoEnums: Rule = ({ files }) =>
   files.flatMap(({ path, forms }) => [...forms].map((form) => `${path} has a ${form}`));
 
+/** What an entry exports is public for ever, so no name may get there unnoticed. */
+export const exportsAreListed: Rule = ({ files }) =>
+  files.flatMap(({ path, imports }) =>
+    imports
+      .filter(({ exportsAll }) => exportsAll)
+      .map(({ specifier }) => `${path} has an export * from ${specifier}`),
+  );
+
 const CLOCKS = ['Date', 'performance', 'setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'];
 const DICE = ['Math.random', 'crypto'];
 const PROCESS = ['process', 'console', 'Buffer', 'globalThis', 'require', 'fetch', 'WebSocket', 'Worker'];
@@ -244,6 +252,7 @@ export const rules: Readonly<Record<string, Rule>> = {
   'relative imports stay inside their package': relativeImportsStayInside,
   'there are no import cycles': noCycles,
   'named exports only, no enums, no namespaces': namedExportsAndNoEnums,
+  'exports are listed by name': exportsAreListed,
   'the pure layers use no clock, randomness, process or promise': pureLayersAreFunctions,
   'core does not mention promises': coreKnowsNoPromises,
   'the runtime uses time and randomness only through its ports': runtimeUsesItsPorts,

@@ -8,6 +8,8 @@ import { parseSync } from '@swc/core';
 
 export interface Import {
   readonly specifier: string;
+  /** It is an `export *`. */
+  readonly exportsAll?: boolean;
   /** The compiler erases the import, so it runs no code. */
   readonly typeOnly: boolean;
 }
@@ -77,7 +79,8 @@ const nameOf = (node: unknown): string =>
 
 const noteImport = (node: Syntax, facts: Facts): void => {
   if (!isSyntax(node['source'])) return;
-  facts.imports.push({ specifier: nameOf(node['source']), typeOnly: isTypeOnly(node) });
+  const exportsAll = node['type'] === 'ExportAllDeclaration';
+  facts.imports.push({ specifier: nameOf(node['source']), exportsAll, typeOnly: isTypeOnly(node) });
 };
 
 /** `import type { … }`, or an import in which every name is marked with `type`. */

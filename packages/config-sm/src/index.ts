@@ -1,8 +1,28 @@
 /** `@gaios/config-sm`: the members of a group, how they change, and which groups there are. It does no I/O. */
-export * from './changer-api.ts';
+export type {
+  ChangerEffects,
+  ChangeReport,
+  ChangeRequest,
+  ChangerOptions,
+  ChangerOutcome,
+  ProgressEvent,
+  ProgressMap,
+  ProposalFate,
+} from './changer-api.ts';
 export { MembershipChanger } from './changer.ts';
 export type { CoreRules } from './core-rules.ts';
-export * from './directory-commands.ts';
+export {
+  areGids,
+  decodeCommand,
+  encodeCommand,
+  GROUP_IDX_MAX,
+  GROUP_KIND_LENGTH_MAX,
+  GROUP_KINDS_MAX,
+  problemOf,
+  type DirectoryCommand,
+  type DirectoryCommandKind,
+  type DirectoryCommandMap,
+} from './directory-commands.ts';
 export { errorOf, GroupDirectory, type DirectoryOptions, type DirectoryResult } from './directory.ts';
 export { decodeDirectory, encodeDirectory, type DirectoryState } from './directory-state.ts';
 export type { Announcement, GroupEntry, GroupState } from './directory-state.ts';
@@ -14,8 +34,16 @@ export {
   type DutyEffects,
   type DutyEvent,
 } from './duties.ts';
-export type * from './fact-messages.ts';
-export * from './facts.ts';
+export type { FactMessage, FactMessageKind, FactMessageMap, FactMessageOf } from './fact-messages.ts';
+export {
+  CAUGHT_UP_LAG_INSTANCES,
+  readyAmong,
+  report,
+  type GroupFacts,
+  type Missing,
+  type NodeFacts,
+  type NodeReport,
+} from './facts.ts';
 export { quorumsMeet, sidesOf, type SideQuorum } from './quorums.ts';
 export { newAddresses, shapeOf, toTarget, type Target, type TargetMember } from './members.ts';
 export { decodeMembership, encodeMembership } from './membership-state.ts';

@@ -1,10 +1,10 @@
 /** `@gaios/master`: support between nodes, on which leases rest, and the record of a group's master. It does no I/O. */
-export * from './drift.ts';
-export * from './lead-messages.ts';
+export { countedMs, waitedMs } from './drift.ts';
+export type { LeadMessage, LeadMessageKind, LeadMessageMap, LeadMessageOf } from './lead-messages.ts';
 export { decodeMasterRecord, encodeMasterRecord, type MasterRecord } from './master-record.ts';
-export * from './master-state-machine.ts';
-export * from './node-record.ts';
-export * from './pair-messages.ts';
+export { MasterStateMachine, type RecordedMaster } from './master-state-machine.ts';
+export { decodeNodeRecord, encodeNodeRecord, type NodeRecord, type SeenDisk } from './node-record.ts';
+export type { PairMessage, PairMessageKind, PairMessageMap, PairMessageOf } from './pair-messages.ts';
 export {
   Support,
   type PairSend,

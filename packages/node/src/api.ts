@@ -465,7 +465,15 @@ export interface NodeEvents extends CheckpointEvents {
   paused: [event: { durationMs: number }];
 }
 
-export type * from './checkpoints/api.ts';
+export type {
+  CheckpointEvents,
+  CheckpointFailure,
+  CheckpointInfo,
+  CheckpointOptions,
+  CheckpointProgress,
+  CheckpointsApi,
+  CheckpointStatus,
+} from './checkpoints/api.ts';
 
 export type { MembershipOperation, Plan, ProgressEvent, StepKind, TargetMember } from '@gaios/config-sm';
 

@@ -1,11 +1,76 @@
 /** `@gaios/sm-base`: the interfaces that state machines, storages and transports implement. */
-export * from './address.ts';
-export * from './errors.ts';
-export * from './file-system.ts';
-export * from './ports.ts';
-export * from './snapshot-state-machine.ts';
-export * from './state-machine.ts';
-export * from './request.ts';
-export * from './sm-ctx.ts';
-export * from './sm-fac.ts';
-export * from './value.ts';
+export { formatAddress, parseAddress, requireAddress, type HostPort } from './address.ts';
+export {
+  errorCodes,
+  GaiosError,
+  InvariantViolation,
+  type ErrorCode,
+  type GaiosErrorOptions,
+  type Outcome,
+} from './errors.ts';
+export type { FileStat, FileSystem, OpenFile, OpenMode } from './file-system.ts';
+export type {
+  Channel,
+  ChosenValue,
+  Clock,
+  GroupMeta,
+  GroupWrite,
+  Identity,
+  LinkState,
+  Logger,
+  LogLevel,
+  LogRecord,
+  LogStorage,
+  Metrics,
+  PeerAddress,
+  PeerStatus,
+  Random,
+  ReadRange,
+  RefusalKind,
+  StoredGroup,
+  Timer,
+  Transport,
+  TransportHandlers,
+} from './ports.ts';
+export { isSnapshotMachine, SnapshotStateMachine, type Snapshot } from './snapshot-state-machine.ts';
+export {
+  AUDIT_SM_ID,
+  CHECKPOINT_SM_ID,
+  DIRECTORY_SM_ID,
+  EXECUTED_BEFORE,
+  MASTER_SM_ID,
+  RESERVED_SM_ID,
+  StateMachine,
+  SYSTEM_SM_ID,
+  TypedStateMachine,
+  type CheckpointFiles,
+  type ExecuteContext,
+  type ExecutedBefore,
+  type OperationCodec,
+  type QueryContext,
+} from './state-machine.ts';
+export {
+  checkRequestId,
+  isSoundValue,
+  isWrapped,
+  REQUEST_ID_BYTES_MAX,
+  unwrapRequest,
+  wrapCondition,
+  wrapRequest,
+  wrapToConfirm,
+  wrapValue,
+  type AddressedValue,
+  type RequestId,
+  type UnwrappedValue,
+} from './request.ts';
+export { SMCtx } from './sm-ctx.ts';
+export { SMFac } from './sm-fac.ts';
+export {
+  BATCH_OVERHEAD_BYTES,
+  changesConfiguration,
+  decodeBatch,
+  encodeBatch,
+  PROPOSAL_OVERHEAD_BYTES,
+  type Batch,
+  type Proposal,
+} from './value.ts';

@@ -1,18 +1,35 @@
 /** `@gaios/testkit/sim`: simulates whole clusters of real nodes from a seed. */
 
-export * from './checkers/calls.ts';
-export * from './checkers/changes.ts';
-export * from './checkers/leadership.ts';
-export * from './checkers/leases.ts';
-export * from './checkers/linearizability.ts';
-export * from './checkers/log.ts';
-export * from './checkers/masters.ts';
-export * from './checkers/memberships.ts';
-export * from './checkers/neighbours.ts';
-export * from './checkers/operations.ts';
-export * from './checkers/progress.ts';
-export * from './checkers/reads.ts';
-export * from './checkers/shipping.ts';
+export { Calls, type CallEnd, type CallResult, type ProposeCall } from './checkers/calls.ts';
+export { Changes, type ChangeCall, type ChangeEnd } from './checkers/changes.ts';
+export {
+  leaderlessLimitMs,
+  Leadership,
+  type GroupSeen,
+  type Pace,
+  type WorldSeen,
+} from './checkers/leadership.ts';
+export { Leases } from './checkers/leases.ts';
+export {
+  checkLinearizable,
+  type HistoryEntry,
+  type Linearizability,
+  type Model,
+} from './checkers/linearizability.ts';
+export { LogChecker, type AppliedChange, type Chain } from './checkers/log.ts';
+export { Masters } from './checkers/masters.ts';
+export { Memberships, textOfMembers, type Told } from './checkers/memberships.ts';
+export { checkNeighbours } from './checkers/neighbours.ts';
+export {
+  Operations,
+  type ExecutedOperation,
+  type LoadedState,
+  type Place,
+  type Proposer,
+} from './checkers/operations.ts';
+export { Progress, type GroupProgress } from './checkers/progress.ts';
+export { Reads, type ReadCall, type ReadLevel, type ReadsOptions } from './checkers/reads.ts';
+export { Shipping, type CheckpointMessage, type Shipper, type ShippingOptions } from './checkers/shipping.ts';
 export { SimViolation } from './checkers/violation.ts';
 export type { PlannedOperation } from './clients.ts';
 export type { FaultDraw, FaultPlan, FaultRow } from './fault.ts';
@@ -27,7 +44,7 @@ export {
   type FaultKind,
   type FaultOptions,
 } from './faults.ts';
-export * from './kv-machine.ts';
+export { applyKv, decodeKv, encodeKv, KV_SM_ID, KvFile, KvMachine, type KvOperation } from './kv-machine.ts';
 export {
   drawScenario,
   mixes,
@@ -39,8 +56,23 @@ export {
 } from './scenario.ts';
 export { losable, type Shape } from './shape.ts';
 export { shrink } from './shrink.ts';
-export * from './simulate.ts';
+export {
+  runScenario,
+  simulate,
+  type RunOptions,
+  type SimulateOptions,
+  type SimulationReport,
+} from './simulate.ts';
 export type { ChangeCounts } from './operator.ts';
 export type { Failure } from './watcher.ts';
-export * from './workload.ts';
+export {
+  KvWorkload,
+  registerModel,
+  type ClientCall,
+  type KeyOperation,
+  type KvWorkloadOptions,
+  type Workload,
+  type WorkloadConsistency,
+  type WorkloadOperation,
+} from './workload.ts';
 export { TrapSprung, withTraps } from './traps.ts';
