@@ -1,0 +1,47 @@
+/**
+ * Rewrites `api/`, the report of everything that the published packages export: one file for each entry. With `--check`
+ * it writes nothing, and fails if a file is out of date. Needs a build.
+ */
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { apiReports } from './api-report.mjs';
+import { root } from './workspace.mjs';
+
+const { values } = parseArgs({ options: { check: { type: 'boolean' } } });
+const folder = join(root, 'api');
+
+/** The declaration file of each published entry, by the name under which users import it. */
+const entries = new Map(
+  ['proto', ...readdirSync(join(root, 'packages')).map((name) => join('packages', name))]
+    .filter((each) => existsSync(join(root, each, 'package.json')))
+    .map((each) => [each, JSON.parse(readFileSync(join(root, each, 'package.json'), 'utf8'))])
+    .filter(([, manifest]) => !manifest.private)
+    .flatMap(([each, { name, exports }]) =>
+      Object.entries(exports)
+        .filter(([, { types }]) => types !== undefined)
+        .map(([subpath, { types }]) => [name + subpath.slice(1), join(root, each, types)]),
+    ),
+);
+
+/** `@gaios/testkit/sim` is reported in `@gaios.testkit.sim.txt`. */
+const fileOf = (entry) => `${entry.replaceAll('/', '.')}.txt`;
+const wanted = new Map([...apiReports(entries)].map(([entry, report]) => [fileOf(entry), report]));
+
+const present = existsSync(folder) ? readdirSync(folder).filter((file) => file.endsWith('.txt')) : [];
+const read = (file) => (present.includes(file) ? readFileSync(join(folder, file), 'utf8') : undefined);
+const outdated = [...new Set([...wanted.keys(), ...present])].filter(
+  (file) => read(file) !== wanted.get(file),
+);
+
+if (!values.check) {
+  mkdirSync(folder, { recursive: true });
+  for (const file of outdated) {
+    if (wanted.has(file)) writeFileSync(join(folder, file), wanted.get(file));
+    else rmSync(join(folder, file));
+  }
+} else if (outdated.length > 0) {
+  for (const file of outdated) console.error(`api/${file} is out of date`);
+  console.error('Run `pnpm api` and review the diff: a program written against a release must keep working.');
+  process.exitCode = 1;
+}
