@@ -41,7 +41,9 @@ const isOwn = (symbol) =>
 const has = (node, flag) => (ts.getCombinedModifierFlags(node) & flag) !== 0;
 const hasMembers = (node) => ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node);
 const indent = (text) => text.replaceAll(/^/gm, '  ');
-const byKey = ([a], [b]) => Number(a > b) - Number(a < b);
+/** Not `localeCompare`, whose order depends on the machine. */
+const byText = (a, b) => Number(a > b) - Number(a < b);
+const byKey = ([a], [b]) => byText(a, b);
 
 /** The sort is stable, so overloads keep their order, which has a meaning. */
 const block = (members) =>
@@ -78,7 +80,7 @@ class Report {
       `// The exports of '${entry}', written by \`pnpm api\`. Types that another entry exports are in its report.`,
       ...exports.toSorted(byKey).map(([, text]) => text),
       ...(others.length > 0
-        ? ['// Not exported, but part of the types above.', ...new Set(others.toSorted())]
+        ? ['// Not exported, but part of the types above.', ...new Set(others.toSorted(byText))]
         : []),
     ].join('\n\n')}\n`;
   }
@@ -118,7 +120,7 @@ class Report {
     const kind = ts.isClassDeclaration(node) ? 'class' : 'interface';
     const abstract = has(node, ts.ModifierFlags.Abstract) ? 'abstract ' : '';
     const parameters = node.typeParameters?.map((each) => this.#text(each, new Map())).join(', ');
-    const heritage = bases.length > 0 ? ` extends ${[...new Set(bases)].toSorted().join(', ')}` : '';
+    const heritage = bases.length > 0 ? ` extends ${[...new Set(bases)].toSorted(byText).join(', ')}` : '';
     return `${abstract}${kind} ${node.name.text}${parameters ? `<${parameters}>` : ''}${heritage} ${block(visible)}`;
   }
 
@@ -172,7 +174,7 @@ class Report {
       return block(node.members.map((each) => [this.#key(each), this.#text(each, bound)]));
     }
     if (ts.isUnionTypeNode(node)) {
-      const members = node.types.map((each) => this.#text(each, bound)).toSorted();
+      const members = node.types.map((each) => this.#text(each, bound)).toSorted(byText);
       const line = members.join(' | ');
       return line.length <= UNION_CHARACTERS_MAX
         ? line
