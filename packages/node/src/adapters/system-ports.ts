@@ -6,11 +6,15 @@
 import { randomBytes } from 'node:crypto';
 import { uptime } from 'node:os';
 import type { Clock, Random } from '@gaios/sm-base';
+import { uptimeOf } from './uptime.ts';
+
+const monotonicMs = (): number => performance.now();
+const wallMs = (): number => Date.now();
 
 export const systemClock: Clock = {
-  monotonicMs: () => performance.now(),
-  uptimeMs: () => uptime() * 1000,
-  wallMs: () => Date.now(),
+  monotonicMs,
+  wallMs,
+  ...uptimeOf({ name: process.platform, monotonicMs, wallMs, uptimeSeconds: uptime }),
   setTimer(delayMs, callback) {
     const timer = setTimeout(callback, delayMs);
     timer.unref();
