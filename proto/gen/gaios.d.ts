@@ -227,6 +227,9 @@ export namespace gaios {
             /** Heartbeat commits. */
             commits: number;
 
+            /** Heartbeat wallMs. */
+            wallMs: number;
+
             /**
              * Encodes the specified Heartbeat message. Does not implicitly {@link gaios.v1.Heartbeat.verify|verify} messages.
              * @param message Heartbeat message or plain object to encode
@@ -262,6 +265,9 @@ export namespace gaios {
 
                 /** Heartbeat commits */
                 commits?: number;
+
+                /** Heartbeat wallMs */
+                wallMs?: number;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

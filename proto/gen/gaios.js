@@ -546,6 +546,7 @@ export const gaios = $root.gaios = (() => {
              * @property {number} [echo] Heartbeat echo
              * @property {Array.<number>} [supports] Heartbeat supports
              * @property {number} [commits] Heartbeat commits
+             * @property {number} [wallMs] Heartbeat wallMs
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -611,6 +612,14 @@ export const gaios = $root.gaios = (() => {
             Heartbeat.prototype.commits = 0;
 
             /**
+             * Heartbeat wallMs.
+             * @member {number} wallMs
+             * @memberof gaios.v1.Heartbeat
+             * @instance
+             */
+            Heartbeat.prototype.wallMs = 0;
+
+            /**
              * Encodes the specified Heartbeat message. Does not implicitly {@link gaios.v1.Heartbeat.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Heartbeat
@@ -634,6 +643,8 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).uint32s(message.supports);
                 if (message.commits != null && $Object.hasOwnProperty.call(message, "commits") && !$Object.is(message.commits, 0))
                     writer.uint32(/* id 4, wireType 1 =*/33).double(message.commits);
+                if (message.wallMs != null && $Object.hasOwnProperty.call(message, "wallMs") && !$Object.is(message.wallMs, 0))
+                    writer.uint32(/* id 5, wireType 1 =*/41).double(message.wallMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -717,6 +728,15 @@ export const gaios = $root.gaios = (() => {
                                 message.commits = value;
                             else
                                 delete message.commits;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.wallMs = value;
+                            else
+                                delete message.wallMs;
                             continue;
                         }
                     }

@@ -45,6 +45,11 @@ export const unsigned32 = integer(0, U32_MAX);
 /** Counts from 1. `counterOrNone` is 0 before the first. */
 export const counter = integer(1, Number.MAX_SAFE_INTEGER);
 export const counterOrNone = integer(0, Number.MAX_SAFE_INTEGER);
+/** 0 on the wire, and undefined in our messages, if the sender has none or does not know the field. */
+export const counterIfAny: Field<number | undefined, number> = {
+  decode: (wire, name) => (wire === 0 ? undefined : counter.decode(wire, name)),
+  encode: (value) => value ?? 0,
+};
 
 export const ballot: Field<number, number> = {
   decode: (wire, name) => {

@@ -17,6 +17,7 @@ import {
   bytes,
   bytesUpTo,
   counter,
+  counterIfAny,
   counterOrNone,
   duration,
   type Field,
@@ -51,7 +52,13 @@ type Specs<M extends object> = {
 
 /** Support between nodes, independent of groups. */
 const pairSpecs: Specs<PairMessageMap> = {
-  Heartbeat: { seq: counter, echo: counterOrNone, supports: list(node, 0), commits: counterOrNone },
+  Heartbeat: {
+    seq: counter,
+    echo: counterOrNone,
+    supports: list(node, 0),
+    commits: counterOrNone,
+    wallMs: counterIfAny,
+  },
   HeartbeatAnswer: { boot, seq: counter, epoch: counterOrNone, durationMs: duration },
   DropSupport: { epoch: counter },
   SupportDropped: { boot, epoch: counter },

@@ -144,7 +144,7 @@ const groupMessage = record({
 });
 
 const byPairKind: { readonly [K in PairMessageKind]: Arbitrary<PairMessageMap[K]> } = {
-  Heartbeat: record({ seq, echo: counter, supports: few(nodeId), commits: counter }),
+  Heartbeat: record({ seq, echo: counter, supports: few(nodeId), commits: counter, wallMs: seq }),
   HeartbeatAnswer: record({
     boot,
     seq,

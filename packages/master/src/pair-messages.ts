@@ -14,6 +14,8 @@ export interface PairMessageMap {
     readonly supports: readonly number[];
     /** `LogStorage.commits` of the sender; 0: none, or not known. */
     readonly commits: number;
+    /** The sender's wall clock, in whole ms since 1970, at least 1. Older releases send none. */
+    readonly wallMs?: number | undefined;
   };
   /** The sender supports the receiver at this epoch, for `durationMs` from the arrival of the heartbeat. */
   HeartbeatAnswer: {

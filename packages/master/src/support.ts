@@ -121,14 +121,22 @@ export class Support implements SupportTable {
 
   /**
    * Sends a heartbeat to each of these peers. The reading must have been taken before. `commits`: those of this node's
-   * disk.
+   * disk. `wallMs`: its wall clock.
    */
-  beat(peers: readonly number[], readingMs: number, commits = 0): void {
+  beat(peers: readonly number[], readingMs: number, commits = 0, wallMs?: number): void {
     const seq = ++this.#seq;
     this.#holdings.sending(seq, readingMs);
     const supports = this.#grants.supported;
+    const clock = wallMs === undefined ? {} : { wallMs };
     for (const to of peers) {
-      this.#send(to, { kind: 'Heartbeat', seq, echo: this.#holdings.echoTo(to), supports, commits });
+      this.#send(to, {
+        kind: 'Heartbeat',
+        seq,
+        echo: this.#holdings.echoTo(to),
+        supports,
+        commits,
+        ...clock,
+      });
     }
     if (this.#stopping === 'dropping') this.#askToDrop();
   }

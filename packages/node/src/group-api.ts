@@ -5,6 +5,7 @@ import type { Member, RowMessage, StoredReplica, SupportTable } from '@gaios/cor
 import type { FactMessage, TargetMember } from '@gaios/config-sm';
 import type { NodeEvents } from './api.ts';
 import type { Balanced } from './balancer.ts';
+import type { ClockWarnings } from './clock-warnings.ts';
 import type { Coalescing } from './coalescing.ts';
 import type { Deadlines } from './deadlines.ts';
 import type { Driver } from './driver.ts';
@@ -14,6 +15,7 @@ import type { GroupBirth } from './group-birth.ts';
 import type { MakeReplica } from './guarded-replica.ts';
 import type { LeaseClock } from './lease-clock.ts';
 import type { Tuning } from './option-rows.ts';
+import type { PeerClocks } from './peer-clocks.ts';
 import type { Telemetry } from './telemetry.ts';
 
 /** What a group shares with the other groups of its node. */
@@ -55,6 +57,8 @@ export interface GroupShared {
   readonly hasSlept: () => boolean;
   /** The clock for lease checks that wait until the end of the turn. */
   readonly leaseClock: LeaseClock;
+  readonly peerClocks: PeerClocks;
+  readonly clockWarnings: ClockWarnings;
   /** The configuration of the group has changed. */
   readonly membersChanged: (groupIdx: number, peers: readonly Member[]) => void;
   /** Gaios's own machines of a group, besides those that every group has. */

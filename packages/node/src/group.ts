@@ -50,6 +50,7 @@ import { ReplayState } from './replay-state.ts';
 import { RowRepairs } from './row-repairs.ts';
 import { rowRepairsHost } from './row-repairs-host.ts';
 import type { LongLoad, Stall } from './stalls.ts';
+import { Timestamps } from './timestamps.ts';
 import { Waiters } from './waiters.ts';
 
 export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHost, Released, ReplicaGuard {
@@ -76,6 +77,7 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
   readonly disk: DiskSteps;
   readonly rows: RowRepairs;
   readonly steps: GroupSteps;
+  readonly timestamps: Timestamps;
   readonly #shared: GroupShared;
   readonly #replica: GuardedReplica;
   readonly #others: OtherVoters;
@@ -156,10 +158,12 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
       limits: tuning,
       deadlines,
     });
+    const { peerClocks, clockWarnings: warnings } = shared;
+    this.timestamps = new Timestamps({ group: this, log: state, peerClocks, warnings, limits: tuning });
     const { lease } = this.leadership;
     const options = replicaOptions(
       groupIdx,
-      { birth, lease, rows: this.rows, ...shared },
+      { birth, lease, rows: this.rows, timestamps: this.timestamps, ...shared },
       tuning,
       this.machines,
     );

@@ -141,6 +141,14 @@ export const optionRows = {
     reason:
       'assumed limit for the drift of each monotonic clock against true time; leases rest on it. chrony slews clocks by up to 83,333 ppm. With ntpd (500 ppm) or a steady clock, 1,000 is safe and makes leases a fifth longer',
   },
+  maxClockSkewMs: {
+    unit: 'ms',
+    default: 1_000,
+    min: 10,
+    max: 24 * hour,
+    reason:
+      "how far a leader's wall clock may be from the median of the voters' clocks. Beyond it, the median becomes nowMs, and the node warns. Must be well above the time that a heartbeat travels",
+  },
   masterLeaseMs: {
     unit: 'ms',
     default: 24 * hour,

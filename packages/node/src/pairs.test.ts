@@ -251,3 +251,15 @@ test('a clean stop waits until the peers no longer rely on support', async () =>
   expect(reasons).toEqual(['this node is stopping']);
   expect(decodeNodeRecord(rig.records.at(-1) ?? new Uint8Array(1))?.cleanBoot).toBe(3);
 });
+
+test("heartbeats carry the wall clock, and a peer's counts until the computer sleeps", () => {
+  const rig = setUp();
+  meet(rig);
+  expect(beats(rig).at(-1)?.wallMs).toBe(rig.clock.wallMs());
+  rig.pairs.received(peer, { kind: 'Heartbeat', seq: 3, echo: 1, supports: [], commits: 0, wallMs: 5 });
+  const own = { nowMs: rig.clock.monotonicMs() + 2, wallMs: 100 };
+  expect(rig.pairs.clocks.medianMs([1, 2], own)).toBe(7);
+  rig.sleep.ms = 500;
+  rig.pairs.leaseReading();
+  expect(rig.pairs.clocks.medianMs([1, 2], own)).toBe(-Infinity);
+});

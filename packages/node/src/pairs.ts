@@ -22,6 +22,7 @@ import {
 } from '@gaios/master';
 import { encodePayload } from '@gaios/proto';
 import type { Deadlines, Due } from './deadlines.ts';
+import { PeerClocks } from './peer-clocks.ts';
 import type { Telemetry } from './telemetry.ts';
 
 export interface PairLimits {
@@ -83,6 +84,7 @@ export class Pairs implements Due {
   dueMs = Infinity;
   heapIndex = -1;
   readonly support: Support;
+  readonly clocks: PeerClocks;
   readonly #parts: PairsParts;
   readonly #peers = new Map<number, Peer>();
   #lastSeenMs: number;
@@ -108,6 +110,7 @@ export class Pairs implements Due {
       record,
       startMs: this.#lastSeenMs,
     });
+    this.clocks = new PeerClocks({ nodeId: self.nodeId, ageMaxMs: limits.electionTimeoutMs });
   }
 
   /**
@@ -220,8 +223,12 @@ export class Pairs implements Due {
     if (peer === undefined || identity?.boot !== from.boot || identity.storageId !== from.storageId) return;
     const isFirst = !peer.heard;
     peer.heard = true;
-    this.support.receive(from, message, this.#parts.clock.monotonicMs());
-    if (message.kind === 'Heartbeat') this.#parts.heartbeat(from, message);
+    const readingMs = this.#parts.clock.monotonicMs();
+    this.support.receive(from, message, readingMs);
+    if (message.kind === 'Heartbeat') {
+      this.clocks.heard(from.nodeId, { wallMs: message.wallMs, atMs: readingMs });
+      this.#parts.heartbeat(from, message);
+    }
     this.#settle();
     // The next heartbeat is sent at once, so that the two nodes support each other after two round trips, not after as
     // many intervals.
@@ -253,7 +260,9 @@ export class Pairs implements Due {
     const connected = nodeIds.filter((nodeId) => this.#peers.get(nodeId)?.identity !== undefined);
     const readingMs = this.#parts.clock.monotonicMs();
     if (connected.length === 0 || !this.#lendsLife(readingMs)) return;
-    this.support.beat(connected, readingMs, this.#parts.commits());
+    // Peers would refuse a heartbeat with a time before 1970, and a wrong clock must not cost a node its support.
+    const wallMs = Math.max(1, Math.floor(this.#parts.clock.wallMs()));
+    this.support.beat(connected, readingMs, this.#parts.commits(), wallMs);
     this.#settle();
   }
 
@@ -273,6 +282,7 @@ export class Pairs implements Due {
     telemetry.tell('paused', { durationMs: Math.round(sleepMs) });
     this.#sleptMs += sleepMs;
     this.support.suspended();
+    this.clocks.clear();
   }
 
   /**

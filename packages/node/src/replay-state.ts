@@ -122,6 +122,11 @@ export class ReplayState {
     return this.#configurationBallot;
   }
 
+  /** The agreed time of the last instance that was opened. */
+  get nowMs(): number {
+    return this.#nowMs;
+  }
+
   snapshot(): ReplaySnapshot {
     return {
       configuration: this.#configuration,

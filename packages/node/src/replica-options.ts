@@ -24,13 +24,15 @@ import { allocateUnsafe } from './adapters/memory.ts';
 import type { Commits } from './commits.ts';
 import type { GroupBirth } from './group-birth.ts';
 import type { Tuning } from './option-rows.ts';
+import type { ClockReading } from './peer-clocks.ts';
 import { isBytes } from './proposing.ts';
 import type { Telemetry } from './telemetry.ts';
+import type { Timestamps } from './timestamps.ts';
 
 export interface ReplicaOptionsParts {
   readonly self: Identity;
   readonly storage: Pick<LogStorage, 'commitsAtOnce'>;
-  readonly driver: { readonly commits: Pick<Commits, 'wroteAtMs'> };
+  readonly driver: ClockReading & { readonly commits: Pick<Commits, 'wroteAtMs'> };
   readonly random: Random;
   readonly telemetry: Telemetry;
   readonly birth: GroupBirth;
@@ -39,6 +41,7 @@ export interface ReplicaOptionsParts {
   readonly followNodeId: number | undefined;
   readonly useMaster: (groupIdx: number) => boolean;
   readonly rows: { readonly lostUpTo: number };
+  readonly timestamps: Timestamps;
 }
 
 /** `tuning` and `machines` are the group's own objects. They may change while the replica uses them. */
@@ -50,6 +53,12 @@ export const replicaOptions = (
 ): ReplicaOptions => {
   const { self, birth, lease, random, changeValueBeforePropose, telemetry } = parts;
   const change = (batch: Batch): Batch => beforePropose(groupIdx, machines, telemetry, batch);
+  const { timestamps, driver } = parts;
+  const stamped = (batch: Batch): Batch => {
+    // A no-op carries no time, but it may be what begins a reign.
+    const timeMs = timestamps.next(driver);
+    return timeMs === batch.timeMs || batch.proposals.length === 0 ? batch : { ...batch, timeMs };
+  };
   return {
     groupIdx,
     self,
@@ -65,7 +74,8 @@ export const replicaOptions = (
     damage: parts.rows,
     ...(parts.followNodeId === undefined ? {} : { followNodeId: parts.followNodeId }),
     ports: {
-      frame: (batch) => encodeBatch(changeValueBeforePropose ? change(batch) : batch, allocateUnsafe),
+      frame: (batch) =>
+        encodeBatch(stamped(changeValueBeforePropose ? change(batch) : batch), allocateUnsafe),
       unframe: decodeBatch,
       changesConfiguration,
       chain: chainChecksum,

@@ -22,6 +22,7 @@ import { encodePayload } from '@gaios/proto';
 import type { GroupInfo } from './api.ts';
 import { Balancer, type Balanced } from './balancer.ts';
 import { CheckpointHost } from './checkpoints/host.ts';
+import { ClockWarnings, skewLines } from './clock-warnings.ts';
 import { Closing, LAST_WORK_MS } from './closing.ts';
 import { Coalescing } from './coalescing.ts';
 import { Commits } from './commits.ts';
@@ -285,8 +286,15 @@ export class Runtime {
       ...this.#refusals.lines,
       ...this.#strangers.lines,
       ...this.#seenDisks.lines,
+      ...this.#clockLines,
       ...(self === undefined ? [] : movedLines(self, this.#configurations)),
     ];
+  }
+
+  get #clockLines(): readonly string[] {
+    const { clock } = this.ports;
+    const own = { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
+    return skewLines(this.groups.all.flatMap(({ timestamps }) => timestamps.skews(own)));
   }
 
   /** The reason that is given to a node that is not a peer. */
@@ -446,6 +454,8 @@ export class Runtime {
       leaseReading: () => this.#pairs.leaseReading(),
       hasSlept: () => this.#pairs.hasSlept,
       leaseClock: this.#leaseClock,
+      peerClocks: this.#pairs.clocks,
+      clockWarnings: new ClockWarnings(parts.telemetry, clock),
       membersChanged: (groupIdx, peers) => {
         this.#peerBook.set(groupIdx, peers);
         this.checkpoints.membersChanged(groupIdx);
