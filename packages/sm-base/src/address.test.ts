@@ -1,7 +1,7 @@
 import { isIP, isIPv6 } from 'node:net';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { formatAddress, parseAddress, requireAddress } from './address.ts';
+import { formatAddress, isSameAddress, parseAddress, requireAddress } from './address.ts';
 
 test.each([
   ['localhost:7101', 'localhost', 7101],
@@ -65,3 +65,12 @@ test('the address of a node needs a port other than 0', () => {
     expect(() => requireAddress(wrong)).toThrow(expect.objectContaining({ code: 'INVALID_ADDRESS' }));
   }
 });
+
+test.each([
+  ['Node-1.Example:7101', 'node-1.example:7101', true],
+  ['[FE80::A%eth0]:1', '[fe80::a%eth0]:1', true],
+  ['[fe80::a%ETH0]:1', '[fe80::a%eth0]:1', false],
+  ['node-1:7101', 'node-1:7102', false],
+  ['/run/A.sock', '/run/a.sock', false],
+  ['node-1:7101', undefined, false],
+])('%s is the same address as %s: %s', (one, other, same) => expect(isSameAddress(one, other)).toBe(same));

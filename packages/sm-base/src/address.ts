@@ -41,6 +41,18 @@ export function formatAddress({ host, port }: HostPort): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
+/** Whether two addresses are the same. Host names compare without case (RFC 4343), and so do the digits of IPv6. */
+export function isSameAddress(one: string | undefined, other: string | undefined): boolean {
+  return comparable(one) === comparable(other);
+}
+
+/** Other transports may have addresses of another form, in which case counts. It does in the name of an interface. */
+const comparable = (address: string | undefined): string | undefined => {
+  const parsed = typeof address === 'string' ? parseAddress(address) : undefined;
+  if (parsed === undefined) return address;
+  return formatAddress({ ...parsed, host: parsed.host.replace(/^[^%]+/, (host) => host.toLowerCase()) });
+};
+
 /** Parses an address at which other nodes can reach a node; its port is not 0. @throws GaiosError INVALID_ADDRESS */
 export function requireAddress(address: unknown): HostPort {
   const parsed = typeof address === 'string' ? parseAddress(address) : undefined;

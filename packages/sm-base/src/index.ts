@@ -1,5 +1,5 @@
 /** `@gaios/sm-base`: the interfaces that state machines, storages and transports implement. */
-export { formatAddress, parseAddress, requireAddress, type HostPort } from './address.ts';
+export { formatAddress, isSameAddress, parseAddress, requireAddress, type HostPort } from './address.ts';
 export {
   errorCodes,
   GaiosError,
@@ -32,6 +32,7 @@ export type {
   Transport,
   TransportHandlers,
 } from './ports.ts';
+export { trimSecret } from './secret.ts';
 export { isSnapshotMachine, SnapshotStateMachine, type Snapshot } from './snapshot-state-machine.ts';
 export {
   AUDIT_SM_ID,

@@ -127,6 +127,8 @@ export interface PeerStatus {
   readonly state: LinkState;
   /** Why the link is down or refused, for people. */
   readonly reason?: string;
+  /** With TLS, while the link is up: when the peer's certificate expires, ms since 1970. */
+  readonly certificateExpiresMs?: number;
   readonly queuedBytes: number;
   /** The number of messages dropped since the start because a queue was full. */
   readonly dropped: number;
