@@ -89,6 +89,9 @@ const packageOf = (specifier: string): string =>
 /** These files load sources from a folder that they create, so the path of the import is computed. */
 const COMPUTED_IMPORTS = new Set(['packages/testkit/src/planted/loader.ts']);
 
+/** Tools of the workspace, by the file that may import them. These files are not published. */
+const TOOLS: Readonly<Record<string, string>> = { 'packages/testkit/src/planted/bundle.ts': 'esbuild' };
+
 const isRelative = (specifier: string): boolean => specifier.startsWith('.');
 const resolve = (file: SourceFile, specifier: string): string =>
   posix.join(posix.dirname(file.path), specifier);
@@ -137,6 +140,7 @@ export const librariesAreDeclared: Rule = ({ files, dependencies }) =>
       .filter(
         ({ specifier }) => !isRelative(specifier) && !specifier.startsWith('#') && !isBuiltin(specifier),
       )
+      .filter(({ specifier }) => specifier !== TOOLS[file.path])
       .filter(({ specifier }) => specifier !== '?' || !COMPUTED_IMPORTS.has(file.path))
       .filter(({ specifier }) =>
         layers[folder]?.pure ? !inWorkspace(specifier) : !declared.includes(packageOf(specifier)),

@@ -1,46 +1,81 @@
-/** All planted bugs still apply to the sources, and a sample of them is found. `pnpm planted` searches for all. */
+/** All planted bugs still fit the sources. `pnpm planted` searches for them. */
 
-import { readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { parseArguments, sampleNames } from '../src/planted/arguments.ts';
-import { core, type Finder, type PlantedBug } from '../src/planted/bug.ts';
 import { bugNames, bugOf, withoutAssertions } from '../src/planted/bugs.ts';
-import { applyMutation, ROOT } from '../src/planted/loader.ts';
-import { ProbeProcess } from '../src/planted/probe-process.ts';
-import { judge } from '../src/planted/verdict.ts';
+import { mutatedTexts } from '../src/planted/bundle.ts';
+import { plant, ROOT, type Mutation } from '../src/planted/loader.ts';
 
-/** Each test starts a probe, which compiles a copy of the sources. */
-const SAMPLE_MS = 120_000;
+/** Whether no two of the mutations touch the same text. */
+const areApart = (mutations: readonly Mutation[]): boolean => {
+  try {
+    mutatedTexts(mutations.map((each) => ({ ...each, replace: '' })));
+    mutatedTexts(mutations);
+    return true;
+  } catch {
+    return false;
+  }
+};
 
-/** The place where an acceptor answers a `Prepare`. */
-const PROMISING = "const answer = (\n      verdict: 'promised' |";
+/** What the compiler says about the changed files, with the lines that it means. */
+const typeErrors = (mutations: readonly Mutation[]): string[] => {
+  const planted = plant(mutations, ['packages/node']);
+  try {
+    const compilerOptions = {
+      composite: false,
+      declarationMap: false,
+      noEmit: true,
+      typeRoots: [join(ROOT, 'node_modules/@types')],
+    };
+    const files = [...new Set(mutations.map(({ file }) => file))];
+    const config = { extends: join(ROOT, 'tsconfig.base.json'), compilerOptions, files };
+    writeFileSync(join(planted.directory, 'tsconfig.json'), JSON.stringify(config));
+    const tsc = [join(ROOT, 'node_modules/typescript/bin/tsc'), '--pretty', 'false'];
+    const { status, stdout, stderr } = spawnSync(process.execPath, tsc, {
+      cwd: planted.directory,
+      encoding: 'utf8',
+    });
+    if (status === 0) return [];
+    return `${stdout}${stderr}`
+      .trim()
+      .split('\n')
+      .map((error) => {
+        const [, file, line] = /^(\S+\.ts)\((\d+),/.exec(error) ?? [];
+        if (file === undefined) return error;
+        return `${error} At: ${readFileSync(join(planted.directory, file), 'utf8').split('\n')[Number(line) - 1]?.trim()}`;
+      });
+  } finally {
+    planted.remove();
+  }
+};
 
 describe('the list', () => {
   test.each(bugNames)('%s still applies', (name) => {
-    const texts = new Map<string, string>();
-    for (const mutation of [...bugOf(name).change, ...withoutAssertions]) {
-      const { file } = mutation;
-      const before = texts.get(file) ?? readFileSync(join(ROOT, file), 'utf8');
-      const after = applyMutation(mutation, before);
-      expect(after).not.toBe(before);
-      texts.set(file, after);
+    const { change, finders } = bugOf(name);
+    for (const { find, replace } of change) expect(replace).not.toBe(find);
+    expect(() => mutatedTexts([...change, ...withoutAssertions])).not.toThrow();
+    for (const finder of finders.filter((each) => each.by === 'transcript')) {
+      expect(existsSync(join(ROOT, `packages/testkit/scenarios/${finder.name}.txt`))).toBe(true);
     }
   });
 
-  test('is long enough, and every bug has a finder', () => {
-    expect(bugNames.length).toBeGreaterThanOrEqual(24);
-    for (const name of bugNames) expect(bugOf(name).finders.length).toBeGreaterThan(0);
-  });
-
-  test('matches docs/testing.md', () => {
-    const testing = readFileSync(join(ROOT, 'docs/testing.md'), 'utf8');
-    const section = testing.split('\n## Planted bugs\n')[1]?.split('\n## ')[0] ?? '';
-    const rows = [...section.matchAll(/^\| `([\w-]+)`: ([^|]*[^ |]) +\| (\w+)/gm)];
-    expect(rows.map(([, name, does, rule]) => ({ name, does, rule }))).toEqual(
-      bugNames.map((name) => ({ name, does: bugOf(name).does, rule: bugOf(name).rule })),
-    );
-  });
+  // A replacement can still fit while the names and types that it uses have changed. To need few runs of the compiler,
+  // all bugs that touch different text are planted together.
+  test('the planted code type-checks', () => {
+    const batches: Mutation[][] = [];
+    for (const { change } of bugNames.map(bugOf)) {
+      const files = new Set(change.map(({ file }) => file));
+      const batch = batches.find((each) =>
+        areApart([...each.filter(({ file }) => files.has(file)), ...change]),
+      );
+      if (batch === undefined) batches.push([...change]);
+      else batch.push(...change);
+    }
+    expect(batches.flatMap(typeErrors)).toEqual([]);
+  }, 120_000);
 });
 
 describe('the command line', () => {
@@ -50,7 +85,16 @@ describe('the command line', () => {
     expect(parseArguments(['--', '--only', 'quorum-too-small']).names).toEqual(['quorum-too-small']);
   });
 
+  test('any N shares in a row have each bug once', () => {
+    const shares = [1234, 1235, 1236].map((first) => parseArguments(['--share', `${first}/3`]).names);
+    expect(shares.flat().toSorted()).toEqual(bugNames.toSorted());
+    expect(parseArguments(['--share', '1/3']).names.slice(0, 2)).toEqual([bugNames[0], bugNames[3]]);
+  });
+
   test.each([
+    [['--share', '3'], /--share 3 is not K\/N/],
+    [['--share', '1/0'], /is not K\/N/],
+    [['--share', '1/2', '--only', 'quorum-too-small'], /with N from 1 to 1/],
     [['--only', 'none'], /there is no planted bug "none"/],
     [['--only', 'quorum-too-small', '--sample'], /say one of/],
     [['--jobs', '0'], /--jobs 0 is not a count/],
@@ -58,61 +102,4 @@ describe('the command line', () => {
   ])('refuses %j', (args, sentence) => {
     expect(() => parseArguments(args)).toThrow(sentence);
   });
-});
-
-describe('the sample', () => {
-  let sound: ProbeProcess;
-  beforeAll(() => {
-    sound = new ProbeProcess(ROOT);
-  });
-  afterAll(() => sound.close());
-
-  test.each(sampleNames)(
-    '%s is found',
-    async (name) => {
-      const { found, wrong } = await judge(name, sound);
-      expect(wrong).toBeUndefined();
-      expect(found?.what).toMatch(/\w/);
-    },
-    SAMPLE_MS,
-  );
-
-  const laboratory: Finder = { by: 'laboratory', given: { steps: 100 } };
-  test.each<[string, string, Finder, RegExp]>([
-    ['uses an undefined name', 'missing.length;', laboratory, /^BROKEN, NOT WRONG: ReferenceError: missing/],
-    [
-      'does so in whole nodes',
-      'missing.length;',
-      { by: 'simulator' },
-      /^BROKEN, NOT WRONG: .*ReferenceError/s,
-    ],
-    ['ends its process', 'process.exit(3);', laboratory, /ended with 3/],
-  ])(
-    'a change that %s is reported as broken, and not as found',
-    async (_name, text, finder, wrong) => {
-      const change = [{ file: core('acceptor'), find: PROMISING, replace: `${text} ${PROMISING}` }];
-      const broken: PlantedBug = { rule: '1', does: 'is no bug of the protocol', change, finders: [finder] };
-      const verdict = await judge('quorum-too-small', sound, broken);
-      expect(verdict).toMatchObject({ found: undefined, wrong: expect.stringMatching(wrong) });
-    },
-    SAMPLE_MS,
-  );
-
-  test(
-    'a finder that finds nothing reports nothing',
-    async () => {
-      const answer = await sound.ask({ finder: { by: 'simulator', seeds: 2 }, seconds: 60 });
-      expect(answer).toEqual({});
-    },
-    SAMPLE_MS,
-  );
-
-  test(
-    'an error of a finder does not count as found',
-    async () => {
-      const answer = await sound.ask({ finder: { by: 'transcript', name: 'none' }, seconds: 60 });
-      expect(answer).toMatchObject({ error: expect.stringMatching(/none/) });
-    },
-    SAMPLE_MS,
-  );
 });

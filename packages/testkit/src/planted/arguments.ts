@@ -6,16 +6,15 @@ import { bugNames, bugOf, type BugName } from './bugs.ts';
 export const usage = `pnpm planted             plants every bug and shows what finds it; exits with 1 if one survives or no longer applies
   --only NAME            only this bug; may be given several times
   --sample               only bugs that are found within seconds, as in every test run
+  --share K/N            only every N-th bug, from number K on; K counts modulo N, so it may be the number of a build
   --list                 list all bugs: name, rule and what it does
   --jobs J               processes (default: one per core)
-  --markdown             also print the table of docs/testing.md
   --help                 show this text`;
 
 export interface Arguments {
   readonly names: readonly BugName[];
   readonly list: boolean;
   readonly help: boolean;
-  readonly markdown: boolean;
   readonly jobs: number | undefined;
 }
 
@@ -26,19 +25,29 @@ export const parseArguments = (args: readonly string[]): Arguments => {
     options: {
       only: { type: 'string', multiple: true },
       sample: { type: 'boolean', default: false },
+      share: { type: 'string' },
       list: { type: 'boolean', default: false },
-      markdown: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
       jobs: { type: 'string' },
     },
   });
-  const { only, sample, list, help, markdown } = values;
+  const { only, sample, share, list, help } = values;
   if (only !== undefined && sample) throw new RangeError('say one of --only and --sample');
   const jobs = values.jobs === undefined ? undefined : Number(values.jobs);
   if (jobs !== undefined && (!Number.isSafeInteger(jobs) || jobs < 1)) {
     throw new RangeError(`--jobs ${values.jobs} is not a count`);
   }
-  return { names: only === undefined ? namesOf(sample) : only.map(nameOf), list, help, markdown, jobs };
+  const names = only === undefined ? namesOf(sample) : only.map(nameOf);
+  return { names: share === undefined ? names : shareOf(names, share), list, help, jobs };
+};
+
+/** Neighbours in the list cost about the same, so shares take turns. */
+const shareOf = (names: readonly BugName[], text: string): BugName[] => {
+  const [, first = 0, count = 0] = /^(\d{1,15})\/(\d{1,15})$/.exec(text)?.map(Number) ?? [];
+  if (count < 1 || count > names.length) {
+    throw new RangeError(`--share ${text} is not K/N, with N from 1 to ${names.length}`);
+  }
+  return names.filter((_, index) => (index + 1) % count === first % count);
 };
 
 const namesOf = (sample: boolean): BugName[] => (sample ? sampleNames : bugNames);

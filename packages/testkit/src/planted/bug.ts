@@ -5,15 +5,27 @@
 import type { ChaosOptions } from '../lab-chaos.ts';
 import type { NemesisName } from '../leases/nemeses.ts';
 import type { ChangeName, PlainOptions } from '../model/scenarios.ts';
+import type { Fault } from '../sim/faults.ts';
 import type { ScenarioOptions } from '../sim/scenario.ts';
 import type { Mutation } from './loader.ts';
 import type { MasterCheck } from './masters.ts';
+
+/** A write, or a read by the lease. */
+export interface Call {
+  readonly kind: 'write' | 'lease';
+  readonly atMs: number;
+  readonly nodeId: number;
+}
 
 /** Simulation of whole nodes under faults, from seed 1 on: `pnpm sim`. */
 export interface BySimulator {
   readonly by: 'simulator';
   /** Overrides what the seed would draw. */
   readonly given?: Omit<ScenarioOptions, 'seed'>;
+  /** These faults instead of drawn ones, for a bug that shows only if faults coincide. */
+  readonly schedule?: readonly Fault[];
+  /** These calls to group 0 instead of drawn ones. */
+  readonly calls?: readonly Call[];
   readonly seeds?: number;
 }
 
@@ -90,6 +102,24 @@ export interface PlantedBug {
 
 /** The finder of most bugs: whole nodes, with everything drawn from the seed. */
 export const simulator: BySimulator = { by: 'simulator' };
+
+/** Three voters of one busy group, whose leases expire soon. A run is short, and any of them may lead at first. */
+const busy = {
+  voters: 3,
+  learners: 0,
+  groups: 1,
+  simulatedMs: 2_000,
+  operationsPerSecond: 200,
+  tuning: { heartbeatIntervalMs: 20, electionTimeoutMs: 110 },
+  faults: false,
+} as const satisfies BySimulator['given'];
+
+/** A busy group under exactly these faults. The seed draws only the calls, and the delays of network and disks. */
+export const scheduled = (schedule: readonly Fault[], given: BySimulator['given'] = {}): BySimulator => ({
+  by: 'simulator',
+  given: { ...busy, ...given },
+  schedule,
+});
 
 /** The attack on leases, with this nemesis or with random faults. */
 export const leases = (nemesis?: NemesisName): ByLeases =>

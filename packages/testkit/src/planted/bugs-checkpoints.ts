@@ -84,7 +84,7 @@ export const checkpointBugs = {
         replace: 'reports nothing for what was chosen long ago (rule 3).',
       },
     ],
-    finders: [laboratory],
+    finders: [{ by: 'transcript', name: 'truncated-acceptor-alone' }],
   },
   'log-cut-too-far': {
     rule: '6',

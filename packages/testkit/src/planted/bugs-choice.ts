@@ -3,7 +3,7 @@
  * 5).
  */
 
-import { core, simulator, type ByLaboratory, type PlantedBug } from './bug.ts';
+import { core, scheduled, simulator, type ByLaboratory, type PlantedBug } from './bug.ts';
 
 const changes: ByLaboratory = {
   by: 'laboratory',
@@ -28,7 +28,7 @@ export const choiceBugs = {
           'this.#state.learner.chosenUpTo = next.instanceId - 1;\n      this.#parts.learner.conclude(this.#state.proposer.ballot, next.value);',
       },
     ],
-    finders: [simulator],
+    finders: [{ by: 'laboratory', given: { steps: 900, order: 0.2, weights: { propose: 15 } } }],
   },
   'prepare-kept-across-change': {
     rule: '4',
@@ -101,7 +101,7 @@ export const choiceBugs = {
         replace: 'const byLeader = instanceId <= leader.chosenUpTo;',
       },
     ],
-    finders: [simulator],
+    finders: [{ by: 'transcript', name: 'phxpaxos-s3' }],
   },
   'acceptance-proves-choice': {
     rule: '5',
@@ -174,6 +174,6 @@ export const choiceBugs = {
         replace: 'if (continued(body, startChecksum(frame)) === -1)',
       },
     ],
-    finders: [simulator],
+    finders: [scheduled([{ kind: 'corruption', atMs: 500, durationMs: 1_000, nodes: [1, 2], amount: 0.1 }])],
   },
 } as const satisfies Readonly<Record<string, PlantedBug>>;

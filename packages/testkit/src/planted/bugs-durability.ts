@@ -3,7 +3,7 @@
  * and restarts that forget something (rules 1, 2 and 6).
  */
 
-import { core, node, simulator, type PlantedBug } from './bug.ts';
+import { core, node, scheduled, simulator, type PlantedBug } from './bug.ts';
 
 export const durabilityBugs = {
   'vote-before-write': {
@@ -113,7 +113,7 @@ export const durabilityBugs = {
         file: node('commits'),
         find: '    this.#underWay.push({ gathered,',
         replace:
-          '    for (const [group, { seq }] of gathered) group.persisted(seq);\n    this.#underWay.push({ gathered,',
+          '    for (const { group, seq } of gathered) group.persisted(seq);\n    this.#underWay.push({ gathered,',
       },
     ],
     finders: [simulator],
@@ -128,13 +128,19 @@ export const durabilityBugs = {
         replace: 'this.#committed',
       },
     ],
-    finders: [simulator],
+    finders: [scheduled([{ kind: 'failingDisk', atMs: 500, durationMs: 1_000, nodes: [2], amount: 0 }])],
   },
   'last-commit-ends-first': {
     rule: '1',
     does: 'when the first of several commits ends, the runtime treats the last one as durable',
     change: [{ file: node('commits'), find: 'this.#underWay.shift()', replace: 'this.#underWay.pop()' }],
-    finders: [simulator],
+    // Only a slow disk has several commits under way.
+    finders: [
+      scheduled([
+        { kind: 'slowDisk', atMs: 500, durationMs: 1_000, nodes: [2], amount: 50 },
+        { kind: 'slowDisk', atMs: 500, durationMs: 1_000, nodes: [3], amount: 50 },
+      ]),
+    ],
   },
   'prepare-before-promise': {
     rule: '2',
@@ -159,7 +165,7 @@ export const durabilityBugs = {
           "proposer.role = 'preparing';\n    const isOwn = acceptor.promisedTo === this.#self.storageId && this.#state.leader.ballot < acceptor.promised;\n    proposer.ballot = isOwn ? acceptor.promised : ballotAbove(this.#self.nodeId, acceptor.promised, proposer.highestSeen);",
       },
     ],
-    finders: [simulator],
+    finders: [{ by: 'transcript', name: 'replies-of-an-old-ballot' }],
   },
   'execution-before-disk': {
     rule: '6',

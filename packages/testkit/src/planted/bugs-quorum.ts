@@ -150,7 +150,7 @@ export const quorumBugs = {
           "leading.conclude();\n      if (message.verdict === 'refused') leading.outbid(from, message.promised);",
       },
     ],
-    finders: [simulator],
+    finders: [{ by: 'transcript', name: 'refused-acceptance' }],
   },
   'stale-votes-counted': {
     rule: '2',

@@ -1,6 +1,6 @@
 /** Planted bugs in reads that miss something (docs/service.md, "What a read sees"), and in keeping groups apart. */
 
-import { core, node, simulator, type ByLaboratory, type BySimulator, type PlantedBug } from './bug.ts';
+import { core, node, scheduled, simulator, type ByLaboratory, type PlantedBug } from './bug.ts';
 
 /** Reads and elections all the time. */
 const readers: ByLaboratory = {
@@ -12,16 +12,15 @@ const readers: ByLaboratory = {
 const leased = { voters: 3, learners: 0, groups: 1, simulatedMs: 6_000, operationsPerSecond: 200 } as const;
 /** Support, and therefore leases, expire soon. */
 const quick = { heartbeatIntervalMs: 20, electionTimeoutMs: 110, maxPending: 10_000 } as const;
-const byLease: BySimulator = {
-  by: 'simulator',
-  given: {
-    ...leased,
-    faults: {
-      kinds: ['isolateLeader', 'succession', 'pause', 'suspend', 'slowDisk', 'delay', 'powerLoss'],
-      everyMs: 500,
-    },
-  },
-};
+
+/**
+ * Node 1 is paused, and if it led, a successor acknowledges writes meanwhile. It is also cut off, so that it does not
+ * hear of the successor before it handles the reads that have waited for it.
+ */
+const pausedLeader = scheduled([
+  { kind: 'partition', atMs: 500, durationMs: 1_400, nodes: [1], amount: 1 },
+  { kind: 'pause', atMs: 500, durationMs: 1_200, nodes: [1], amount: 0 },
+]);
 
 export const readBugs = {
   'read-unconfirmed': {
@@ -34,16 +33,7 @@ export const readBugs = {
         replace: '',
       },
     ],
-    finders: [
-      {
-        by: 'simulator',
-        given: {
-          learners: 0,
-          operationsPerSecond: 40,
-          faults: { kinds: ['isolateLeader', 'succession', 'oneWay'], everyMs: 800 },
-        },
-      },
-    ],
+    finders: [{ by: 'transcript', name: 'bug-read-confirmed-by-others' }],
   },
   'read-before-execution': {
     rule: 'reads',
@@ -68,7 +58,7 @@ export const readBugs = {
         replace: "return proposer.role === 'leader' && executedUpTo >= 0;",
       },
     ],
-    finders: [simulator, readers],
+    finders: [{ by: 'transcript', name: 'bug-read-before-own-instance' }],
   },
   'read-within-instance': {
     rule: 'reads',
@@ -132,7 +122,7 @@ export const readBugs = {
           '    const { round } = reader;\n    if (round === undefined) reader.waiting = appended(reader.waiting, readId);\n    else (round.local as number[]).push(readId);',
       },
     ],
-    finders: [simulator, readers],
+    finders: [{ by: 'transcript', name: 'bug-read-round-too-early' }],
   },
   'lease-read-before-execution': {
     rule: 'reads',
@@ -144,7 +134,8 @@ export const readBugs = {
         replace: 'else this.#query(read);',
       },
     ],
-    finders: [byLease],
+    // The followers are a quorum, so the leader knows of chosen values long before its disk has them.
+    finders: [scheduled([{ kind: 'slowDisk', atMs: 500, durationMs: 1_400, nodes: [1], amount: 50 }])],
   },
   'lease-read-before-own-instance': {
     rule: 'reads',
@@ -185,12 +176,15 @@ export const readBugs = {
           'this.#replica.leaseIndex(Math.min(leaseReading(), (this as unknown as { lookedMs: number }).lookedMs))',
       },
     ],
+    // The group must have no turn between the pause and the read, since that would renew the reading. So it is idle,
+    // and no earlier call waits for node 1.
     finders: [
       {
-        by: 'simulator',
-        // The old leader must not process messages of the new one before the read. Otherwise it would know that it was
-        // deposed.
-        given: { ...leased, faults: { kinds: ['pause', 'isolateLeader', 'partition'], everyMs: 250 } },
+        ...pausedLeader,
+        calls: [
+          { kind: 'write', atMs: 1_200, nodeId: 2 },
+          { kind: 'lease', atMs: 1_500, nodeId: 1 },
+        ],
       },
     ],
   },
@@ -327,11 +321,6 @@ export const readBugs = {
         replace: 'this.#readingMs = (this as { keptMs?: number }).keptMs ??= this.#read();',
       },
     ],
-    finders: [
-      {
-        by: 'simulator',
-        given: { ...leased, faults: { kinds: ['pause', 'isolateLeader', 'partition'], everyMs: 250 } },
-      },
-    ],
+    finders: [pausedLeader],
   },
 } as const satisfies Readonly<Record<string, PlantedBug>>;

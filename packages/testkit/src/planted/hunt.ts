@@ -7,10 +7,22 @@ import { attackLeases } from '../leases/attack.ts';
 import { checkModel } from '../model/model.ts';
 import { changeScenario, rivalScenario, smallScenario, type Scenario } from '../model/scenarios.ts';
 import { runTranscript } from '../scenario/index.ts';
+import type { PlannedOperation } from '../sim/clients.ts';
+import { encodeKv, KV_SM_ID } from '../sim/kv-machine.ts';
 import { drawScenario } from '../sim/scenario.ts';
 import { runScenario } from '../sim/simulate.ts';
+import type { Workload } from '../sim/workload.ts';
 import { wordsOf } from '../words.ts';
-import type { ByLaboratory, ByLeases, ByMasters, ByModel, BySimulator, ByTranscript, Finder } from './bug.ts';
+import type {
+  ByLaboratory,
+  ByLeases,
+  ByMasters,
+  ByModel,
+  BySimulator,
+  ByTranscript,
+  Call,
+  Finder,
+} from './bug.ts';
 import { masterChecks } from './masters.ts';
 
 export interface Find {
@@ -67,10 +79,34 @@ const messageOf = (run: () => unknown): string | undefined => {
   }
 };
 
+const plannedOf = ({ atMs, nodeId }: Call, index: number): PlannedOperation => ({
+  atMs,
+  nodeId,
+  groupIdx: 0,
+  index,
+  timeoutMs: 1_000,
+  abortMs: 0,
+});
+
+const workloadOf = (calls: readonly Call[]): Workload => ({
+  operation: (index) => {
+    const [smId, key, id] = [KV_SM_ID, 'k', String(index)];
+    return calls[index]?.kind === 'lease'
+      ? { kind: 'read', smId, query: key, consistency: 'lease' }
+      : { kind: 'propose', smId, values: [encodeKv({ id, kind: 'set', key, value: id })] };
+  },
+});
+
 const hunters = {
-  simulator: ({ given, seeds = SEEDS }: BySimulator, limits: HuntLimits) =>
+  simulator: ({ given, schedule, calls, seeds = SEEDS }: BySimulator, limits: HuntLimits) =>
     bySeeds(seeds, limits, async (seed) => {
-      const { failure } = await runScenario(drawScenario({ ...given, seed }));
+      const drawn = drawScenario({ ...given, seed });
+      const faults = schedule ?? drawn.faults;
+      const operations = calls?.map(plannedOf) ?? drawn.operations;
+      const { failure } = await runScenario(
+        { ...drawn, faults, operations },
+        calls && { workload: workloadOf(calls) },
+      );
       return failure?.message;
     }),
 
@@ -103,7 +139,7 @@ const hunters = {
   },
 
   transcript: ({ name }: ByTranscript) => {
-    const expected = readFileSync(new URL(`../../scenarios/${name}.txt`, import.meta.url), 'utf8');
+    const expected = readFileSync(`packages/testkit/scenarios/${name}.txt`, 'utf8');
     const { text, errors } = runTranscript(expected);
     const lines = expected.split('\n');
     const at = text.split('\n').findIndex((line, index) => line !== lines[index]);

@@ -1,11 +1,10 @@
-/** The `pnpm planted` command: plants each bug in a copy of the sources, and shows what finds it. See `--help`. */
+/** The `pnpm planted` command: plants each bug in turn, and shows what finds it. See `--help`. */
 
 import { availableParallelism } from 'node:os';
 import { parseArguments, usage, type Arguments } from './arguments.ts';
 import { bugOf, type BugName } from './bugs.ts';
-import { ROOT } from './loader.ts';
 import { ProbeProcess } from './probe-process.ts';
-import { lineOf, markdownOf, summaryOf } from './report.ts';
+import { lineOf, summaryOf } from './report.ts';
 import { judge, type Verdict } from './verdict.ts';
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
@@ -19,7 +18,7 @@ const judgeAll = async (
   const verdicts: Verdict[] = [];
   let next = 0;
   const work = async (): Promise<void> => {
-    const sound = new ProbeProcess(ROOT);
+    const sound = await ProbeProcess.start();
     for (let at = next++; at < names.length; at = next++) {
       const verdict = await judge(names[at] as BugName, sound);
       verdicts[at] = verdict;
@@ -31,10 +30,9 @@ const judgeAll = async (
   return verdicts;
 };
 
-const run = async ({ names, jobs, markdown }: Arguments): Promise<boolean> => {
+const run = async ({ names, jobs }: Arguments): Promise<boolean> => {
   const startMs = performance.now();
   const verdicts = await judgeAll(names, jobs ?? availableParallelism(), (verdict) => say(lineOf(verdict)));
-  if (markdown) for (const line of markdownOf(verdicts)) say(line);
   say(summaryOf(verdicts, (performance.now() - startMs) / 1000));
   return verdicts.every(({ wrong }) => wrong === undefined);
 };

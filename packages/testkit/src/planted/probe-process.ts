@@ -1,23 +1,36 @@
 /** Starts and controls a process that runs finders (probe.ts). */
 
 import { fork, type ChildProcess } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ROOT } from './loader.ts';
+import { bundle } from './bundle.ts';
+import { ROOT, type Mutation } from './loader.ts';
 import type { ProbeAnswer, ProbeOrder } from './probe.ts';
 
 /** A process is considered to hang if it has not answered after this many times its limit of processor time. */
 const GRACE = 10;
+const PROGRAM = 'probe.mjs';
 
 export class ProbeProcess {
   readonly #process: ChildProcess;
+  readonly #directory: string;
 
-  /** `directory` contains the packages, with or without planted bugs. */
-  constructor(directory: string) {
-    this.#process = fork(join(directory, 'packages/testkit/src/planted/probe.ts'), [], {
-      // The tools of the repository compile the copy.
-      cwd: ROOT,
-      execArgv: ['--conditions=@gaios/source', '--import', 'tsx'],
-    });
+  /** Without mutations, the process runs the sound sources. @throws Error if a mutation does not apply */
+  static async start(mutations: readonly Mutation[] = []): Promise<ProbeProcess> {
+    const directory = mkdtempSync(join(tmpdir(), 'gaios-planted-'));
+    try {
+      await bundle('packages/testkit/src/planted/probe.ts', mutations, join(directory, PROGRAM));
+      return new ProbeProcess(directory);
+    } catch (error) {
+      rmSync(directory, { recursive: true, force: true });
+      throw error;
+    }
+  }
+
+  private constructor(directory: string) {
+    this.#directory = directory;
+    this.#process = fork(join(directory, PROGRAM), [], { cwd: ROOT, execArgv: [] });
   }
 
   ask(order: ProbeOrder): Promise<ProbeAnswer> {
@@ -44,5 +57,6 @@ export class ProbeProcess {
 
   close(): void {
     this.#process.kill('SIGKILL');
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 }

@@ -1,5 +1,6 @@
 /**
- * The process that runs finders. It is started on a copy of the sources with a planted bug, or on the sound sources.
+ * The process that runs finders. It is compiled from the sources with a planted bug, or from the sound sources, and
+ * runs in the root directory of the repository.
  */
 
 import type { Finder } from './bug.ts';

@@ -40,24 +40,6 @@ export const lineOf = (verdict: Verdict): string => {
   return `${name} | ${bugOf(name).rule} | ${failed}${text}${behind} | ${seconds.toFixed(1)} s`;
 };
 
-const cell = (text: string): string => text.replaceAll('|', '\\|');
-
-const rowOf = ({ name, found, outside, wrong }: Verdict): string => {
-  const { rule, does } = bugOf(name);
-  const by = (each: Found): string => `${each.finder.by}: ${brief(each.what)}`;
-  const seen = found === undefined ? (wrong ?? '') : by(found);
-  const behind = outside === undefined ? '' : `; assertions off, ${by(outside)}`;
-  const after = [found, outside].flatMap((each) => (each === undefined ? [] : [effort(each)])).join('; ');
-  return `| \`${name}\`: ${cell(does)} | ${rule} | ${cell(seen + behind)} | ${after} |`;
-};
-
-/** The table in docs/testing.md. */
-export const markdownOf = (verdicts: readonly Verdict[]): string[] => [
-  '| planted bug | rule | found by | after |',
-  '| --- | --- | --- | --- |',
-  ...verdicts.map(rowOf),
-];
-
 export const summaryOf = (verdicts: readonly Verdict[], seconds: number): string => {
   const wrong = verdicts.filter((verdict) => verdict.wrong !== undefined).map(({ name }) => name);
   const end = wrong.length === 0 ? 'all found' : `NOT FOUND: ${wrong.join(', ')}`;

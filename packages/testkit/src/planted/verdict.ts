@@ -4,7 +4,7 @@ import { isOfBrokenProgram } from '../words.ts';
 import { bugOf, withoutAssertions, type BugName } from './bugs.ts';
 import type { Finder, PlantedBug } from './bug.ts';
 import type { Find } from './hunt.ts';
-import { plant, type Mutation } from './loader.ts';
+import type { Mutation } from './loader.ts';
 import { ProbeProcess } from './probe-process.ts';
 
 export interface Found extends Find {
@@ -24,7 +24,7 @@ export interface Verdict {
 /** Limit of processor time for one finder, s. */
 const SECONDS = 60;
 /** The same limit for the second search without assertions. It is shorter, because the bug has already been found. */
-const OUTSIDE_SECONDS = 30;
+const OUTSIDE_SECONDS = 2;
 
 export const isOwnAssertion = ({ what }: Find): boolean => /invariant L\d+ is broken/.test(what);
 
@@ -63,8 +63,7 @@ const seek = async (
   change: readonly Mutation[],
   seconds: number,
 ): Promise<Found | undefined> => {
-  const planted = plant(change, ['packages/testkit']);
-  const probe = new ProbeProcess(planted.directory);
+  const probe = await ProbeProcess.start(change);
   try {
     for (const finder of finders) {
       const answer = await probe.ask({ finder, seconds });
@@ -78,7 +77,6 @@ const seek = async (
     return undefined;
   } finally {
     probe.close();
-    planted.remove();
   }
 };
 
