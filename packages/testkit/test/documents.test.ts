@@ -1,6 +1,6 @@
 /** Compares the tables of docs/protocol.md, docs/service.md, docs/invariants.md and docs/testing.md with the code. */
 
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { invariants, Replica } from '@gaios/core';
 import { messageKinds } from '@gaios/proto';
@@ -69,10 +69,13 @@ describe('docs/invariants.md', () => {
 describe('docs/testing.md', () => {
   const testing = read('testing.md');
 
-  test('has a row for every invariant and every fault of the checklist, in order', () => {
-    const numbers = (count: number): string[] => Array.from({ length: count }, (_, i) => String(i + 1));
-    expect(firstCells(testing, 'Invariants')).toEqual(numbers(22));
-    expect(firstCells(testing, 'Faults')).toEqual(numbers(32));
+  test('says for every checker of the simulator which invariant it checks', () => {
+    const helpers = ['violation.ts', 'neighbours.ts'];
+    const checkers = readdirSync(new URL('../src/sim/checkers', import.meta.url)).filter(
+      (name) => !helpers.includes(name) && !name.endsWith('.test.ts'),
+    );
+    const table = testing.split('\n## Invariants\n')[1]?.split('\n## ')[0] ?? '';
+    expect(checkers.filter((name) => !table.includes(`\`${name}\``))).toEqual([]);
   });
 
   test('names every fault of the simulator, and no other', () => {
