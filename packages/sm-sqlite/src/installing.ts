@@ -3,14 +3,13 @@
 import { constants } from 'node:fs';
 import { copyFile, lstat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
-import { fileURLToPath } from 'node:url';
 import { GaiosError } from '@gaios/sm-base';
 
 import { openConnection, type ConnectionOptions } from './connection.ts';
 import { toGaiosError, type Facts } from './errors.ts';
 import { CHECKPOINT_FILE, removeDatabase, syncPath, type MachineFolder } from './folder.ts';
-import { verifyTwice, type Verdict } from './second-look.ts';
+import { quickCheck } from './quick-check.ts';
+import { verifyTwice } from './second-look.ts';
 
 export interface Received {
   readonly directory: string;
@@ -76,7 +75,7 @@ const checkInstance = (
 };
 
 const verifyPages = async (path: string, facts: Facts): Promise<void> => {
-  const { verdict, code, message } = await verifyTwice(path, () => inWorker(path));
+  const { verdict, code, message } = await verifyTwice(path, () => quickCheck(path));
   if (verdict === 'ok') return;
   if (verdict !== undefined) throw refused('damaged', verdict, facts);
   // An I/O error or a full disk does not mean that the checkpoint is damaged.
@@ -86,23 +85,6 @@ const verifyPages = async (path: string, facts: Facts): Promise<void> => {
     code === 'SQLITE_CORRUPT' || (error instanceof GaiosError && error.code === 'STORAGE_DAMAGED');
   throw isDamaged ? refused('damaged', error.message, facts) : error;
 };
-
-const inWorker = (path: string): Promise<Verdict> =>
-  new Promise((resolve, reject) => {
-    const file = fileURLToPath(import.meta.resolve('#verify'));
-    // Some arguments of the process, such as --input-type, are not allowed for a worker with a file.
-    const worker = new Worker(file, { workerData: { path }, execArgv: [] });
-    let answer: Verdict = {
-      code: 'unknown',
-      message: 'the thread that checks the database ended without a result',
-    };
-    worker.on('message', (verdict: Verdict) => {
-      answer = verdict;
-    });
-    worker.once('error', reject);
-    // The worker has closed the file only when it exits.
-    worker.once('exit', () => resolve(answer));
-  });
 
 const refused = (reason: 'files' | 'damaged' | 'instance', detail: string, facts: Facts): GaiosError =>
   new GaiosError('MACHINE_CHECKPOINT_REFUSED', detail, { facts: { ...facts, reason } });

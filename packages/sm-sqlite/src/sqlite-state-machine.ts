@@ -12,6 +12,7 @@ import { toGaiosError } from './errors.ts';
 import { removeGroupFolder, setAsideGroupFolder } from './folder.ts';
 import { GroupState } from './group-state.ts';
 import type { MachineDatabase, Migration, ReadDatabase } from './machine-database.ts';
+import { findSqlite } from './quick-check.ts';
 import { toSettings, type Settings, type SqliteMachineOptions } from './settings.ts';
 
 /**
@@ -31,10 +32,12 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
   readonly #groups = new Map<number, GroupState>();
   #closed = false;
 
-  /** @throws GaiosError `INVALID_OPTIONS`, `facts.violations` */
+  /** @throws GaiosError `INVALID_OPTIONS`, `facts.violations`; `STORAGE_NOT_COMPILED` in a bundle without SQLite */
   constructor(options: SqliteMachineOptions) {
     super();
     this.#settings = toSettings(options);
+    // What is missing must show now, and not when a checkpoint has to be loaded.
+    findSqlite();
   }
 
   /**

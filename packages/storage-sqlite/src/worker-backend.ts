@@ -1,5 +1,6 @@
 /** The engine in a worker thread. The event loop never waits for the disk, but each request costs a hop. */
 
+import { existsSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { GaiosError } from '@gaios/sm-base';
 import type { ChosenValue, GroupWrite, Identity, LogRecord, ReadRange, StoredGroup } from '@gaios/sm-base';
@@ -140,9 +141,24 @@ class WorkerLink {
  * TypeScript loader: a worker does not inherit the loader of the tests, and Node 20 has none of its own.
  */
 function startWorker(engineOptions: EngineOptions): Worker {
-  const url = import.meta.resolve('#worker');
+  const url = findWorker();
+  if (url === undefined) {
+    const problem = 'needs a file that a bundle lacks: keep gaios out of the bundle (--packages=external)';
+    const violations = [{ option: 'largeValueMode', value: true, problem }];
+    throw new GaiosError('INVALID_OPTIONS', `largeValueMode ${problem}`, { facts: { violations } });
+  }
   const execArgv = url.endsWith('.mjs') ? ['--conditions=@gaios/source'] : [];
   return new Worker(new URL(url), { workerData: { engineOptions }, execArgv });
+}
+
+/** In a bundle, `import.meta` is the bundle's: the name is unknown there, or leads to no file. */
+function findWorker(): string | undefined {
+  try {
+    const url = import.meta.resolve('#worker');
+    return existsSync(new URL(url)) ? url : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 function unexpected(reply: WorkerReply): GaiosError {

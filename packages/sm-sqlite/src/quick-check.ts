@@ -1,0 +1,57 @@
+/** Checks a whole database in a separate thread, because this takes seconds for a gigabyte. */
+
+// Not `{ createRequire }`: the usual banner of an ES module bundle declares that name, too.
+import NodeModule from 'node:module';
+import { Worker } from 'node:worker_threads';
+import { GaiosError } from '@gaios/sm-base';
+
+import type { Verdict } from './second-look.ts';
+
+/** The thread's program is text, because a bundler would leave a file behind and rewrite a function. */
+const PROGRAM = `
+const { parentPort, workerData: { path, sqlite } } = process.getBuiltinModule('node:worker_threads');
+const Database = process.getBuiltinModule('node:module').createRequire(sqlite)(sqlite);
+let database;
+try {
+  database = new Database(path, { timeout: 0, fileMustExist: true });
+  database.pragma('locking_mode = exclusive'); // avoids the shared-memory file
+  parentPort.postMessage({ verdict: String(database.pragma('quick_check(1)', { simple: true })) });
+} catch (error) {
+  parentPort.postMessage({ code: String(error.code), message: String(error.message) });
+} finally {
+  database?.close();
+}`;
+
+/** Returns the file from which the thread loads SQLite. @throws GaiosError `STORAGE_NOT_COMPILED` */
+export const findSqlite = (): string => {
+  try {
+    // A CommonJS bundle has no `import.meta`.
+    const here = (import.meta as Partial<ImportMeta>).url ?? __filename;
+    return NodeModule.createRequire(here).resolve('better-sqlite3');
+  } catch (cause) {
+    const detail =
+      'better-sqlite3 is not installed: bundle with --external:better-sqlite3, and install it beside the bundle';
+    throw new GaiosError('STORAGE_NOT_COMPILED', detail, { cause });
+  }
+};
+
+/** The verdict is `ok`, or the first fault that SQLite finds. */
+export const quickCheck = (path: string): Promise<Verdict> =>
+  new Promise((resolve, reject) => {
+    // The arguments of the process, such as its loaders, are of no use to the thread.
+    const worker = new Worker(PROGRAM, {
+      eval: true,
+      workerData: { path, sqlite: findSqlite() },
+      execArgv: [],
+    });
+    let answer: Verdict = {
+      code: 'unknown',
+      message: 'the thread that checks the database ended without a result',
+    };
+    worker.on('message', (verdict: Verdict) => {
+      answer = verdict;
+    });
+    worker.once('error', reject);
+    // The worker has closed the file only when it exits.
+    worker.once('exit', () => resolve(answer));
+  });
