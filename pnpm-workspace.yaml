@@ -18,7 +18,6 @@ overrides:
   '@types/node': ^20.19.43
 
 catalog:
-  '@types/better-sqlite3': ^9.6.0
   better-sqlite3: ^12.11.1
   commander: 14.0.3
   eventemitter3: ^5.0.4

@@ -8,7 +8,6 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
-  readFileSync,
   realpathSync,
   rmSync,
   symlinkSync,
@@ -16,7 +15,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { root, runNode, tool } from './workspace.mjs';
+import { manifestOf, publishedFolders, root, runNode, tool } from './workspace.mjs';
 
 const compilerOptions = {
   strict: true,
@@ -28,12 +27,6 @@ const compilerOptions = {
   // Resolve imports of linked packages from the place of the link, so that the rest of this workspace is out of sight.
   preserveSymlinks: true,
 };
-
-const manifestOf = (folder) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-
-const published = ['proto', ...readdirSync(join(root, 'packages')).map((name) => join('packages', name))]
-  .map((folder) => join(root, folder))
-  .filter((folder) => existsSync(join(folder, 'package.json')) && !manifestOf(folder).private);
 
 /** Finds a dependency as Node does: beside the package, or in a folder above. */
 const find = (name, from) => {
@@ -78,4 +71,4 @@ const check = async (folder) => {
   }
 };
 
-for (const folder of published) if ((await check(folder)) !== 0) process.exitCode = 1;
+for (const folder of publishedFolders()) if ((await check(folder)) !== 0) process.exitCode = 1;

@@ -4,18 +4,33 @@
  */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+if (process.platform === 'win32') {
+  console.error('Gaios does not run on Windows, which cannot sync a folder to disk: use WSL.');
+  process.exit(1);
+}
+
 const PNPM = 'pnpm@12.21.0';
+/** `npm pack --dry-run` passes its flag on in the environment, and npx would then not fetch pnpm. */
+const NOT_DRY = { npm_config_dry_run: 'false' };
 export const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 /** Signals repeated within this time count as one, because a terminal and npm both pass on Ctrl-C. */
 const SAME_SIGNAL_MS = 1000;
 
 export const root = fileURLToPath(new URL('..', import.meta.url));
 const STAMP = join(root, 'node_modules', '.gaios-installed');
+
+export const manifestOf = (folder) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+
+/** The folders of the packages that users install. */
+export const publishedFolders = () =>
+  ['proto', ...readdirSync(join(root, 'packages')).map((name) => join('packages', name))]
+    .map((folder) => join(root, folder))
+    .filter((folder) => existsSync(join(folder, 'package.json')) && !manifestOf(folder).private);
 
 /** Paths of the workspace's tools, which are run with node directly. */
 export const tool = {
@@ -29,15 +44,13 @@ export const tool = {
  * Runs a command in the root folder and resolves with its exit code. Signals are forwarded. The child has its own
  * process group, so that it receives each signal only once, and may take its time to end.
  */
-export const run = (command, args, env = {}) =>
+export const run = (command, args, env = {}, stdout = process.stdout) =>
   new Promise((settle) => {
-    const posix = process.platform !== 'win32';
     const child = spawn(command, args, {
       cwd: root,
       env: { ...process.env, ...env },
-      stdio: ['ignore', 'inherit', 'inherit'],
-      detached: posix,
-      shell: !posix,
+      stdio: ['ignore', stdout, 'inherit'],
+      detached: true,
     });
     const stopForwarding = forwardSignals(child);
     child.on('error', (error) => {
@@ -72,13 +85,20 @@ const forwardSignals = (child) => {
   };
 };
 
-/** Installs the dependencies from the lockfile, unless they are installed already. Resolves with an exit code. */
-export const install = async () => {
-  const wanted = fingerprint();
-  if (existsSync(STAMP) && readFileSync(STAMP, 'utf8') === wanted) return 0;
-  console.log(`Installing dependencies with ${PNPM} (the first time compiles SQLite, about a minute)`);
+/**
+ * Installs the dependencies from the lockfile, unless they are installed already. Resolves with an exit code. A build
+ * does not need SQLite compiled; what `compile: false` leaves out, a later call makes up for.
+ */
+export const install = async ({ compile = true, stdout = process.stdout } = {}) => {
+  const compiled = fingerprint();
+  const wanted = compile ? compiled : `${compiled}not compiled\n`;
+  if (existsSync(STAMP) && [compiled, wanted].includes(readFileSync(STAMP, 'utf8'))) return 0;
+  const note = compile ? ' (the first time compiles SQLite, about a minute)' : '';
+  stdout.write(`Installing dependencies with ${PNPM}${note}\n`);
   rmSync(STAMP, { force: true });
-  const code = await run('npx', ['--yes', PNPM, 'install', '--frozen-lockfile'], nodeHeaders());
+  const pnpm = (...args) => run('npx', ['--yes', PNPM, ...args], { ...nodeHeaders(), ...NOT_DRY }, stdout);
+  let code = await pnpm('install', '--frozen-lockfile', ...(compile ? [] : ['--ignore-scripts']));
+  if (code === 0 && compile) code = await pnpm('rebuild', '--recursive', '--pending');
   if (code === 0) writeFileSync(STAMP, wanted);
   return code;
 };
@@ -100,4 +120,4 @@ const nodeHeaders = () => {
   return there ? { npm_config_nodedir: prefix } : {};
 };
 
-export const build = () => runNode([tool.tsc, '-b']);
+export const build = ({ stdout } = {}) => run(process.execPath, [tool.tsc, '-b'], {}, stdout);

@@ -1,0 +1,87 @@
+/**
+ * Assembles the package that the root manifest describes: all published packages of the workspace as one, `gaios`. Each
+ * is copied once, so each class exists once, and their imports of each other become relative. Needs a build.
+ */
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
+import { manifestOf, publishedFolders } from './workspace.mjs';
+
+/** `gaios/sqlite` is `@gaios/sm-sqlite`. A package's own subpaths come along, as in `gaios/testkit/cluster`. */
+const subpaths = {
+  sqlite: '@gaios/sm-sqlite',
+  testkit: '@gaios/testkit',
+};
+
+/** A module's name in an import, an export, a dynamic import or `import.meta.resolve`. */
+const SPECIFIER = /(\bfrom |\bimport |\bimport\(|\bimport\.meta\.resolve\()(['"])([^'"\n]+)\2/g;
+
+export const assemble = (destination) => {
+  const packages = publishedFolders().map((folder) => ({
+    folder,
+    manifest: manifestOf(folder),
+    copy: join(destination, 'packages', basename(folder)),
+  }));
+  const entries = new Map(packages.flatMap((each) => targetsOf(each, 'exports')));
+  rmSync(destination, { recursive: true, force: true });
+  for (const each of packages) copy(each, new Map([...entries, ...targetsOf(each, 'imports')]), destination);
+
+  const writeEntry = (name, target) => {
+    const file = join(destination, name);
+    const text = `export * from '${specifierOf(target, file, destination)}';\n`;
+    for (const extension of ['.js', '.d.ts']) write(file + extension, text);
+  };
+  writeEntry('index', entries.get('gaios'));
+  for (const [subpath, name] of Object.entries(subpaths)) {
+    if (!entries.has(name)) throw new Error(`gaios/${subpath}: no published package is named ${name}`);
+    for (const [entry, target] of entries)
+      if (`${entry}/`.startsWith(`${name}/`))
+        writeEntry(join('subpaths', entry.replace(name, subpath)), target);
+  }
+
+  const cli = packages.find(({ manifest }) => manifest.bin?.gaios !== undefined);
+  const bin = join(destination, 'bin.js');
+  const main = specifierOf(join(cli.copy, cli.manifest.bin.gaios), bin, destination);
+  write(bin, `#!/usr/bin/env node\nimport '${main}';\n`, { mode: 0o755 });
+};
+
+/** The `exports` or `imports` of a manifest, as pairs of a specifier and the file that it means in the copy. */
+const targetsOf = ({ manifest, copy }, field) =>
+  Object.entries(manifest[field] ?? {}).map(([key, target]) => [
+    field === 'exports' ? join(manifest.name, key) : key,
+    join(copy, target.default ?? target),
+  ]);
+
+/** Always names the package. In a user's bundle, a short `./worker.js` could find a file of the user. */
+const specifierOf = (target, importer, destination) =>
+  `${relative(dirname(importer), destination) || '.'}/${relative(destination, target)}`;
+
+const copy = ({ folder, manifest, copy: to }, targets, destination) => {
+  for (const file of filesOf(folder, manifest.files)) {
+    const importer = join(to, file);
+    const relink = (whole, keyword, quote, specifier) =>
+      targets.has(specifier)
+        ? keyword + quote + specifierOf(targets.get(specifier), importer, destination) + quote
+        : whole;
+    const bytes = readFileSync(join(folder, file));
+    write(importer, /\.(m?js|d\.ts)$/.test(file) ? bytes.toString().replace(SPECIFIER, relink) : bytes);
+  }
+};
+
+/** What the `files` of a manifest select: folders, less the patterns that begin with `!`. */
+const filesOf = (folder, patterns) => {
+  const excluded = patterns.filter((each) => each.startsWith('!')).map((each) => toRegExp(each.slice(1)));
+  return patterns
+    .filter((each) => !each.startsWith('!'))
+    .flatMap((each) => readdirSync(join(folder, each), { recursive: true }).map((file) => join(each, file)))
+    .filter((file) => statSync(join(folder, file)).isFile() && !excluded.some((each) => each.test(file)));
+};
+
+const toRegExp = (pattern) => {
+  const parts = { '**/': '(.*/)?', '*': '[^/]*', '.': '\\.' };
+  return new RegExp(`^${pattern.replace(/\*\*\/|\*|\./g, (part) => parts[part])}(/|$)`);
+};
+
+const write = (file, contents, options) => {
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, contents, options);
+};
