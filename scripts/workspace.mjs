@@ -9,11 +9,6 @@ import { constants } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-if (process.platform === 'win32') {
-  console.error('Gaios does not run on Windows, which cannot sync a folder to disk: use WSL.');
-  process.exit(1);
-}
-
 const PNPM = 'pnpm@12.21.0';
 /** `npm pack --dry-run` passes its flag on in the environment, and npx would then not fetch pnpm. */
 const NOT_DRY = { npm_config_dry_run: 'false' };
