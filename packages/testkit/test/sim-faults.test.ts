@@ -27,6 +27,7 @@ const ofGroups: readonly FaultKind[] = [
   'handOver',
   'transfer',
   'hangLeader',
+  'leaderWallJump',
 ];
 const permanent = faultKinds.filter((kind) => 'permanent' in faultAtlas[kind]);
 

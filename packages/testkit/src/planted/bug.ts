@@ -85,6 +85,7 @@ export type Rule =
   | 'reads'
   | 'lease'
   | 'master'
+  | 'time'
   | 'groups'
   | 'bootstrap'
   | 'checkpoint';

@@ -9,6 +9,7 @@ import { masterBugs } from './bugs-masters.ts';
 import { membershipBugs } from './bugs-membership.ts';
 import { quorumBugs } from './bugs-quorum.ts';
 import { readBugs } from './bugs-reads.ts';
+import { timeBugs } from './bugs-time.ts';
 import { core, type PlantedBug } from './bug.ts';
 import type { Mutation } from './loader.ts';
 
@@ -20,6 +21,7 @@ export const plantedBugs = {
   ...readBugs,
   ...leaseBugs,
   ...masterBugs,
+  ...timeBugs,
   ...checkpointBugs,
   ...membershipBugs,
 } as const;

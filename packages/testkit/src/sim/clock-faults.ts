@@ -6,6 +6,7 @@
 import { drawNodes, type FaultRow } from './fault.ts';
 
 const MILLION = 1_000_000;
+const YEAR_MS = 365 * 86_400_000;
 /** Just below the default of maxClockDriftPpm. */
 const DRIFT_MAX_PPM = 89_999;
 
@@ -64,6 +65,23 @@ export const clockFaults = {
     }),
     begin: (world, { nodes: [nodeId = 0], amount }) => {
       const { machineClock } = world.node(nodeId);
+      machineClock.setWallOffset(amount);
+      return () => machineClock.setWallOffset(0);
+    },
+  },
+  leaderWallJump: {
+    does: 'the time of day at the leader of a group is wrong by amount ms, up to a year, until the fault ends',
+    weight: 1,
+    namesGroup: true,
+    draw: (random, { groups }) => ({
+      durationMs: random.between(10, 3_000),
+      nodes: [random.below(groups)],
+      amount: Math.floor(random.between(-YEAR_MS / 2, YEAR_MS)),
+    }),
+    begin: (world, { nodes: [groupIdx = 0], amount }) => {
+      const leader = world.leaderOf(groupIdx);
+      if (leader === 0) return undefined;
+      const { machineClock } = world.node(leader);
       machineClock.setWallOffset(amount);
       return () => machineClock.setWallOffset(0);
     },

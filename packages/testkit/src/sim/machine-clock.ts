@@ -32,6 +32,8 @@ export class MachineClock {
   #wallOffsetMs = 0;
   /** Number of jumps so far. */
   jumps = 0;
+  /** The most by which the time of day has been ahead so far. */
+  furthestAheadMs = 0;
 
   /** `startMs`: the monotonic clocks of different machines are unrelated. */
   constructor(clock: VirtualClock, startMs: number) {
@@ -96,6 +98,7 @@ export class MachineClock {
   /** Changes the time of day, forwards or back. */
   setWallOffset(ms: number): void {
     this.#wallOffsetMs = ms;
+    this.furthestAheadMs = Math.max(this.furthestAheadMs, ms);
   }
 
   /** In steps of a hundredth of a second, as Linux reports it. */

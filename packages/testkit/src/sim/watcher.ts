@@ -16,6 +16,7 @@ import { Operations } from './checkers/operations.ts';
 import { Progress } from './checkers/progress.ts';
 import { Reads } from './checkers/reads.ts';
 import { Shipping } from './checkers/shipping.ts';
+import type { AgreedTime } from './checkers/time.ts';
 import { SimViolation } from './checkers/violation.ts';
 import { CheckpointEyes } from './checkpoint-eyes.ts';
 import { Changes } from './checkers/changes.ts';
@@ -57,6 +58,8 @@ export interface WatcherOptions {
   readonly leases: boolean;
   /** Clocks do not jump. */
   readonly clocksGoOn: boolean;
+  /** Absent if monotonic clocks do not keep their bound. */
+  readonly time?: AgreedTime | undefined;
   /** How long a sender of a checkpoint keeps log for a receiver that is silent, ms. */
   readonly holdMs: number;
 }
@@ -278,6 +281,7 @@ export class Watcher {
     this.tell(node.nodeId, `executes ${groupIdx}/${instanceId}.${batchIndex}: ${text}`);
     this.reads.seen(groupIdx, instanceId, this.#options.nowMs());
     this.check(() => this.logs[groupIdx]?.executed(node.nodeId, instanceId, value));
+    this.check(() => this.#options.time?.executed(context));
     this.check(() =>
       this.operations.executed(`${life}/${groupIdx}`, {
         groupIdx,

@@ -15,6 +15,7 @@ import { Roster, votersIn } from './roster.ts';
 import { losable, nodeIdsOf, type Shape } from './shape.ts';
 import { SimNode } from './sim-node.ts';
 import { Trace } from './trace.ts';
+import { AgreedTime } from './checkers/time.ts';
 import { SimViolation } from './checkers/violation.ts';
 import { Watcher } from './watcher.ts';
 
@@ -70,6 +71,7 @@ export class World implements FaultyWorld {
       groupCount: groups,
       leases: options.leaseReads,
       clocksGoOn: options.clocksGoOn,
+      time: options.clocksGoOn ? this.#timeChecker() : undefined,
       holdMs: tuning.checkpointHoldMs ?? optionRows.checkpointHoldMs.default,
     });
     this.watcher.checkpoints.isOn = options.hasFiles;
@@ -173,6 +175,18 @@ export class World implements FaultyWorld {
       if (group?.leader === nodeId && group.ballot > best.ballot) best = { nodeId, ballot: group.ballot };
     }
     return best.nodeId;
+  }
+
+  #timeChecker(): AgreedTime {
+    return new AgreedTime({
+      trueMs: () => this.clock.wallMs(),
+      votersAheadMs: () => {
+        const all = this.nodes.map(({ machineClock }) => machineClock.furthestAheadMs);
+        // If the membership changes, any node may have been the only voter.
+        return this.changes ? [Math.max(...all)] : all.slice(0, this.voters);
+      },
+      maxClockSkewMs: this.#optionOf('maxClockSkewMs'),
+    });
   }
 
   #optionOf(name: OptionName): number {
