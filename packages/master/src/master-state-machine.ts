@@ -12,7 +12,7 @@ import { decodeMasterRecord, encodeMasterRecord, RECORD_BYTES, type MasterRecord
 
 export interface RecordedMaster extends MasterRecord {
   /**
-   * The instance of the first record of this reign. Together with the group's gid it is a fencing token. It grows with
+   * The instance of the first record of this reign. Under one gid of the group it is a fencing token. It grows with
    * every new reign, and with every new process of the same node.
    */
   readonly version: number;

@@ -303,7 +303,7 @@ export interface WaitTarget {
 export interface KnownMaster {
   /** 0: none is known. */
   readonly node: number;
-  /** A fencing token, to be compared together with the group's `gid`. 0 if `node` is 0. */
+  /** A fencing token, comparable only under the same `gid` of the group. 0 if `node` is 0. */
   readonly version: number;
 }
 

@@ -11,7 +11,10 @@ export interface ExecuteContext {
   readonly instanceId: number;
   /** The position of the operation in its instance, from 0. */
   readonly batchIndex: number;
-  /** The time that the replicas have agreed on, in ms since 1970. Never decreases within a group. */
+  /**
+   * The time that the replicas have agreed on, in ms since 1970: the leader's wall clock, checked against those of the
+   * other voters (`tuning.maxClockSkewMs`). Never decreases within a group.
+   */
   readonly nowMs: number;
   /** The proposer's object; set only in the process that proposed the operation. */
   readonly smCtx?: SMCtx;
