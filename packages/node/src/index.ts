@@ -18,6 +18,7 @@ export {
   isWrapped,
   MASTER_SM_ID,
   parseAddress,
+  printable,
   PROPOSAL_OVERHEAD_BYTES,
   REQUEST_ID_BYTES_MAX,
   requireAddress,

@@ -66,6 +66,7 @@ export {
 } from './request.ts';
 export { SMCtx } from './sm-ctx.ts';
 export { SMFac } from './sm-fac.ts';
+export { parseJson, printable } from './text.ts';
 export {
   BATCH_OVERHEAD_BYTES,
   changesConfiguration,

@@ -1,6 +1,7 @@
 /** The answers of the admin port, as JSON. */
 
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
+import { reasonOf } from '../driver.ts';
 
 export interface Answer {
   readonly code: number;
@@ -43,7 +44,7 @@ const statusOf: Partial<Record<ErrorCode, number>> = {
 export const errorAnswer = (error: unknown): Answer =>
   error instanceof GaiosError
     ? { code: statusOf[error.code] ?? 500, body: { error: wireError(error) } }
-    : failure(500, error instanceof Error ? error.message : String(error));
+    : failure(500, reasonOf(error));
 
 export interface WireError {
   readonly code?: ErrorCode;
@@ -53,15 +54,37 @@ export interface WireError {
 }
 
 export const wireError = (error: unknown): WireError => {
-  if (!(error instanceof GaiosError))
-    return { message: error instanceof Error ? error.message : String(error) };
+  if (!(error instanceof GaiosError)) return { message: reasonOf(error) };
   const { code, message, facts, outcome } = error;
   return { code, message, facts, ...(outcome === undefined ? {} : { outcome }) };
 };
 
+/** Deeper than every answer, and less deep than what `parseJson` of a client accepts. */
+const DEPTH_MAX = 24;
+
 /**
  * Encodes errors as everywhere else. JSON has no infinity, so a number that is infinite, since it is not known, becomes
  * null.
+ *
+ * Never throws, although the facts of an error may be anything that a machine has put there. A bigint becomes text, and
+ * what is too deep, contains itself or cannot be read is left out.
  */
-export const toJson = (value: unknown): string =>
-  JSON.stringify(value, (_key, each: unknown) => (each instanceof GaiosError ? wireError(each) : each));
+export const toJson = (value: unknown): string => JSON.stringify(plain(value, []));
+
+const LEFT_OUT = '(left out)';
+
+const plain = (value: unknown, within: readonly unknown[]): unknown => {
+  if (typeof value === 'bigint') return String(value);
+  if (typeof value === 'function') return undefined;
+  if (typeof value !== 'object' || value === null) return value;
+  if (within.length >= DEPTH_MAX || within.includes(value)) return LEFT_OUT;
+  const path = [...within, value];
+  try {
+    if (Array.isArray(value)) return value.map((each) => plain(each, path));
+    if ('toJSON' in value && typeof value.toJSON === 'function') return plain(value.toJSON(), path);
+    const fields = Object.entries(value instanceof GaiosError ? wireError(value) : value);
+    return Object.fromEntries(fields.map(([name, each]) => [name, plain(each, path)]));
+  } catch {
+    return LEFT_OUT;
+  }
+};

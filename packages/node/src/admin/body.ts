@@ -1,7 +1,7 @@
 /** Reads and checks the bodies of requests to the admin port. */
 
 import type { IncomingMessage } from 'node:http';
-import { GaiosError } from '@gaios/sm-base';
+import { GaiosError, parseJson } from '@gaios/sm-base';
 
 /** A membership of 128 nodes with the longest possible names has about 45 KB. */
 const BODY_BYTES_MAX = 65_536;
@@ -29,9 +29,9 @@ export type Fields = Readonly<Record<string, unknown>>;
 export const parseBody = (body: Buffer): Fields => {
   let value: unknown;
   try {
-    value = JSON.parse(body.toString('utf8'));
+    value = parseJson(body.toString('utf8'));
   } catch (cause) {
-    throw new GaiosError('INVALID_ARGUMENT', 'the body is not JSON', { cause });
+    throw new GaiosError('INVALID_ARGUMENT', 'the body is not JSON, or is nested too deeply', { cause });
   }
   return fieldsOf(value, 'the body');
 };

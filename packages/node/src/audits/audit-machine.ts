@@ -8,7 +8,7 @@
  * there again after a restart.
  */
 
-import { AUDIT_SM_ID, GaiosError, StateMachine, type ExecuteContext } from '@gaios/sm-base';
+import { AUDIT_SM_ID, GaiosError, parseJson, StateMachine, type ExecuteContext } from '@gaios/sm-base';
 import type { FrameworkMachine } from '../framework-state.ts';
 import { completed, decodeAudit, type GotResults, type Report } from './values.ts';
 import { differences, verdictOf, type Verdict } from './verdict.ts';
@@ -109,7 +109,7 @@ export class AuditMachine extends StateMachine<void> implements FrameworkMachine
 
 const decodeLooks = (bytes: Uint8Array): Look[] => {
   try {
-    const looks = JSON.parse(new TextDecoder().decode(bytes)) as StoredLook[];
+    const looks = parseJson(new TextDecoder().decode(bytes)) as StoredLook[];
     return looks.map(({ instanceId, reports, differing }) => ({
       instanceId,
       reports: new Map(reports.map((report) => [report.nodeId, report])),

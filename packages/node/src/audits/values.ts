@@ -1,5 +1,7 @@
 /** The values that audits write to the log (audit-machine.ts), and their encoding. */
 
+import { parseJson } from '@gaios/sm-base';
+
 /** What one replica has found at a look. Hashes are in hex. */
 export interface Finding {
   /** Hash of the results of all operations since the last look; '': this process has not executed all of them. */
@@ -44,7 +46,7 @@ export const encodeAudit = (value: AuditValue): Uint8Array => new TextEncoder().
 /** Returns undefined if the value is invalid or of a later version. All replicas decide this in the same way. */
 export const decodeAudit = (bytes: Uint8Array): AuditValue | undefined => {
   try {
-    const value = JSON.parse(new TextDecoder().decode(bytes)) as Said | null;
+    const value = parseJson(new TextDecoder().decode(bytes)) as Said | null;
     if (value?.kind === 'look') return { kind: 'look' };
     if (value?.kind === 'results') return isResults(value) ? value : undefined;
     return value?.kind === 'found' ? toReport(value) : undefined;
