@@ -1,5 +1,7 @@
 /** Everything that a command uses of its process: output, environment, signals. Tests pass their own. */
 
+import { printable } from '@gaios/sm-base';
+
 export interface CliIo {
   /** Results: tables or JSON. */
   out(text: string): void;
@@ -11,6 +13,24 @@ export interface CliIo {
   /** Aborted by the first Ctrl-C or SIGTERM. */
   readonly signal: AbortSignal;
 }
+
+const printableLines = (text: string): string => text.split('\n').map(printable).join('\n');
+
+/**
+ * Lets no control character reach the terminal, whichever command prints it, except for line feeds and the carriage
+ * return with which a progress bar begins. A command passes text from outside through `printable`, which keeps it on
+ * its line.
+ */
+export const textOnly = (io: CliIo): CliIo => ({
+  out: (text) => io.out(printableLines(text)),
+  err: (text) =>
+    io.err(
+      io.isTerminal && text.startsWith('\r') ? `\r${printableLines(text.slice(1))}` : printableLines(text),
+    ),
+  isTerminal: io.isTerminal,
+  env: io.env,
+  signal: io.signal,
+});
 
 export const processIo = (): CliIo => {
   const stop = new AbortController();

@@ -4,7 +4,7 @@ import { Command, CommanderError } from 'commander';
 import { version } from 'gaios';
 import { commands } from './commands.ts';
 import { CliError, exitCodes, tellFailure } from './failure.ts';
-import type { CliIo } from './io.ts';
+import { textOnly, type CliIo } from './io.ts';
 
 const EXIT_CODES = `
 Exit codes: ${exitCodes.ok} done, ${exitCodes.failed} refused or failed, ${exitCodes.usage} invalid command line, \
@@ -12,7 +12,8 @@ ${exitCodes.unreachable} no node could be reached, ${exitCodes.interrupted} inte
 `;
 
 /** Resolves with the exit code; never rejects. */
-export const run = async (argv: readonly string[], io: CliIo): Promise<number> => {
+export const run = async (argv: readonly string[], given: CliIo): Promise<number> => {
+  const io = textOnly(given);
   const json = argv.includes('--json');
   const program = build(io, json);
   try {

@@ -1,5 +1,7 @@
 /** Text tables. Columns are as wide as their content, and aligned to the left, or to the right for numbers. */
 
+import { printable } from '@gaios/sm-base';
+
 export type Cell = string | number | undefined;
 
 /** The text ends with a newline. */
@@ -17,7 +19,7 @@ export const table = (head: readonly string[], rows: readonly (readonly Cell[])[
   return `${[head, ...texts].map(line).join('\n')}\n`;
 };
 
-const textOf = (cell: Cell): string => (cell === undefined ? '-' : String(cell));
+const textOf = (cell: Cell): string => (cell === undefined ? '-' : printable(String(cell)));
 
 /** Sorted numbers, with runs as ranges: `0-3,7`. */
 export const ranges = (numbers: readonly number[]): string => {

@@ -1,5 +1,6 @@
 /** Formats memberships, plans and results of changes for people. Groups with the same text share one entry. */
 
+import { printable } from '@gaios/sm-base';
 import type { Membership } from 'gaios';
 import { ranges, table } from '../table.ts';
 import type {
@@ -107,4 +108,4 @@ export const failedGroups = ({ groups }: ChangeAnswer): ChangedGroup[] =>
   groups.filter((group) => 'error' in group);
 
 const errorText = ({ code, message }: WireError): string =>
-  code === undefined ? message : `${code}: ${message}`;
+  printable(code === undefined ? message : `${code}: ${message}`);

@@ -1,6 +1,7 @@
 /** `gaios ready`: checks whether nodes are serving, or may be stopped without loss of service. For rolling restarts. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { printable } from '@gaios/sm-base';
 import type { Readiness } from 'gaios';
 import type { AdminClient } from '../admin-client.ts';
 import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
@@ -69,4 +70,4 @@ const look = async (client: AdminClient, path: string, timeout: number): Promise
 const lineOf = ({ admin, ready, reasons }: Look): string =>
   ready
     ? `${admin} is ready\n`
-    : `${admin} is not ready\n${reasons.map((reason) => `  ${reason}\n`).join('')}`;
+    : `${admin} is not ready\n${reasons.map((reason) => `  ${printable(reason)}\n`).join('')}`;

@@ -1,5 +1,6 @@
 /** `gaios status`: shows the named nodes, and the groups as these nodes see them. */
 
+import { printable } from '@gaios/sm-base';
 import type { NodeStatus } from 'gaios';
 import type { AdminClient } from '../admin-client.ts';
 import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
@@ -38,7 +39,7 @@ const toJson = (heard: readonly HeardStatus[]): unknown => ({
 
 const toText = (heard: readonly HeardStatus[]): string => {
   const answers = heard.flatMap((each) => ('answer' in each ? [each.answer] : []));
-  const failures = heard.flatMap((each) => ('error' in each ? [`${each.error.message}\n`] : []));
+  const failures = heard.flatMap((each) => ('error' in each ? [`${printable(each.error.message)}\n`] : []));
   const nodes = table(
     ['node', 'admin', 'state', 'version', 'boot', 'leads', 'groups', 'peers'],
     heard.flatMap((each) => ('answer' in each ? [nodeRow(each.client, each.answer)] : [])),
@@ -117,5 +118,5 @@ export const remarks = (answers: readonly NodeStatus[]): string[] => {
       membershipSteps.map((step) => `node ${nodeId}: group ${groupIdx}: ${step}`),
     ),
   ]);
-  return lines.length === 0 ? [] : ['\n', ...lines.map((line) => `${line}\n`)];
+  return lines.length === 0 ? [] : ['\n', ...lines.map((line) => `${printable(line)}\n`)];
 };
