@@ -8,6 +8,10 @@ import { RESERVED_SM_ID, type StateMachine } from './state-machine.ts';
 const METHODS = ['execute', 'getCheckpointInstanceId'] as const;
 
 const whyInvalid = (machine: StateMachine, smId: number): string | undefined => {
+  if (typeof machine === 'function' && smId === undefined)
+    return 'a state machine must be an object, not a class or a function: create it with `new`';
+  if (typeof smId !== 'number')
+    return `a state machine must be an object whose smId is a number from 1 to ${RESERVED_SM_ID - 1}, not of type ${typeof smId}`;
   if (!Number.isInteger(smId) || smId < 1 || smId >= RESERVED_SM_ID)
     return `smId ${smId} is not from 1 to ${RESERVED_SM_ID - 1}`;
   // Not by `instanceof`: the user's class may extend that of another copy of this package.

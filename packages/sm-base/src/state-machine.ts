@@ -3,6 +3,7 @@
  * `execute` must depend only on the state, the value and `context.nowMs`.
  */
 
+import { GaiosError } from './errors.ts';
 import type { SMCtx } from './sm-ctx.ts';
 
 /** The position and the time of an operation. The same on all replicas, except `smCtx`. */
@@ -178,6 +179,7 @@ export abstract class StateMachine<R = unknown> {
 /** Converts operations to bytes and back, for `TypedStateMachine`. */
 export interface OperationCodec<Op> {
   encode(operation: Op): Uint8Array;
+  /** Throws if the bytes are no operation. This must depend on the bytes only. */
   decode(value: Uint8Array): Op;
 }
 
@@ -187,7 +189,41 @@ export abstract class TypedStateMachine<Op, R = unknown> extends StateMachine<R>
 
   abstract apply(operation: Op, context: ExecuteContext): R | Promise<R>;
 
+  /**
+   * Returns the result of a value for which `codec.decode` throws. Without this method, such a value stalls the whole
+   * group, until all nodes run code that can decode it.
+   *
+   * All replicas must decide alike. So propose a new kind of operation only when all nodes can decode it, or throw here
+   * for values that a later version may have written.
+   */
+  applyUndecodable?(error: unknown, value: Uint8Array, context: ExecuteContext): R | Promise<R>;
+
   override execute(value: Uint8Array, context: ExecuteContext): R | Promise<R> {
-    return this.apply(this.codec.decode(value), context);
+    if (typeof (this.codec as Partial<OperationCodec<Op>> | undefined)?.decode !== 'function') {
+      const detail = `state machine ${this.smId} must have a codec with decode(value)`;
+      throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { smId: this.smId } });
+    }
+    let operation: Op;
+    try {
+      operation = this.codec.decode(value);
+    } catch (error) {
+      return undecodable(this, error, value, context);
+    }
+    if (!(operation instanceof Promise)) return this.apply(operation, context);
+    // An `async decode`. Its rejection must not end the process.
+    return operation.then(
+      (decoded: Op) => this.apply(decoded, context),
+      (error: unknown) => undecodable(this, error, value, context),
+    );
   }
 }
+
+const undecodable = <Op, R>(
+  machine: TypedStateMachine<Op, R>,
+  error: unknown,
+  value: Uint8Array,
+  context: ExecuteContext,
+): R | Promise<R> => {
+  if (machine.applyUndecodable === undefined) throw error;
+  return machine.applyUndecodable(error, value, context);
+};
