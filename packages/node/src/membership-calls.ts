@@ -1,6 +1,5 @@
 /** The calls of `Node` about membership (docs/membership.md). Each one becomes a `MembershipOperation`. */
 
-import { EventEmitter } from 'eventemitter3';
 import { requireOperation, type MembershipOperation, type Plan } from '@gaios/config-sm';
 import type {
   ChangedMembership,
@@ -8,13 +7,13 @@ import type {
   GroupChange,
   Membership,
   MembershipApi,
-  NodeEvents,
   TargetMember,
 } from './api.ts';
 import { inTurn, introduce } from './group-turns.ts';
+import { GuardedEmitter } from './hooks.ts';
 import type { GroupMembership } from './membership.ts';
 
-export abstract class MembershipCalls extends EventEmitter<NodeEvents> implements MembershipApi {
+export abstract class MembershipCalls extends GuardedEmitter implements MembershipApi {
   abstract get nodeId(): number;
 
   /** @throws GaiosError UNKNOWN_GROUP */

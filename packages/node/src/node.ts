@@ -23,7 +23,9 @@ import type { Balancer } from './balancer.ts';
 import { checkCallOptions, checkTarget, NO_OPTIONS } from './call-options.ts';
 import { checkConsistency } from './consistency.ts';
 import type { Group } from './group.ts';
+import { callHook, guardLogger, guardMetrics } from './hooks.ts';
 import { readInstances } from './log-reader.ts';
+import { checkpointInstanceOf } from './machine-answers.ts';
 import { MasterCalls } from './master-calls.ts';
 import type { DirectoryHost } from './directory-host.ts';
 import type { GroupMembership } from './membership.ts';
@@ -35,7 +37,7 @@ import { readNodeRecord, readStored } from './recovery.ts';
 import { whyNotRestart, whyNotServing, type Readiness } from './readiness.ts';
 import { Runtime, type RuntimePorts } from './runtime.ts';
 import { groupStatus } from './status.ts';
-import { quietLogger, Telemetry } from './telemetry.ts';
+import { Telemetry } from './telemetry.ts';
 import { version } from './version.ts';
 
 /**
@@ -69,8 +71,10 @@ export class Node extends MasterCalls implements NodeApi {
    */
   static async run(options: NodeOptions): Promise<Node> {
     const checked = checkOptions(options);
-    const { logger } = options;
-    const quiet = logger === undefined ? options : { ...options, logger: quietLogger(logger) };
+    const logger = options.logger && guardLogger(options.logger);
+    const metrics = options.metrics && guardMetrics(options.metrics, logger);
+    // From here on, and in transport and storage, only the guarded ones are known.
+    const quiet = { ...options, logger, metrics };
     const node = new Node(quiet);
     node.#timeoutMs = checked.tuning.timeoutMs;
     const ports = await openPorts(quiet, checked, (peer) => node.#runtime?.whyUnknown(peer));
@@ -260,6 +264,8 @@ export class Node extends MasterCalls implements NodeApi {
    */
   addStateMachine(groupIdx: number, machine: StateMachine): void {
     const group = this.#group(groupIdx);
+    // A value that is no machine at all is refused by `add`.
+    if (typeof machine?.getCheckpointInstanceId === 'function') checkpointInstanceOf(machine, groupIdx);
     this.checkpoints.checkAdded(group, machine);
     group.machines.add(machine);
     group.executor.machineAdded(machine);
@@ -399,11 +405,11 @@ export class Node extends MasterCalls implements NodeApi {
   }
 
   #tellUser(name: string, tell: () => void): void {
-    try {
-      tell();
-    } catch (error) {
-      this.#telemetry.log('error', `${name} threw`, { error });
-    }
+    callHook(tell, (error) => this.#telemetry.log('error', `${name} threw`, { error }));
+  }
+
+  protected override listenerFailed(event: string, error: unknown): void {
+    this.#telemetry.log('error', 'an event listener threw', { event, error });
   }
 
   protected override membershipOf(groupIdx: number): GroupMembership {

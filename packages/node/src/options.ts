@@ -4,10 +4,13 @@ import { GaiosError, parseAddress } from '@gaios/sm-base';
 import { GROUP_KIND_LENGTH_MAX, GROUP_KINDS_MAX } from '@gaios/config-sm';
 import { countedMs } from '@gaios/master';
 import type { NodeAddress, NodeOptions } from './api.ts';
+import { reasonOf } from './driver.ts';
+import { abandon, callHook, guardLogger } from './hooks.ts';
 import { SLEEP_SLACK_MS } from './pairs.ts';
 import { PRIORITY_MAX } from './ranking.ts';
 import { isLoopbackIp } from '@gaios/transport-ws';
-import { shapeViolations, type Violation } from './option-shapes.ts';
+import { shapeViolations, whatIs, type Violation } from './option-shapes.ts';
+import { isThenable } from './thenable.ts';
 import { optionRelations, optionRows, type OptionName, type OptionRow, type Tuning } from './option-rows.ts';
 
 /** The options as the rest of the package uses them. */
@@ -70,8 +73,7 @@ export const checkOptions = (options: NodeOptions): CheckedOptions => {
     balanceMasters: options.balanceMasters ?? false,
     useCheckpointReplayer: options.useCheckpointReplayer ?? true,
     followNodeId: options.followNodeId,
-    useMaster:
-      typeof options.useMaster === 'function' ? options.useMaster : () => options.useMaster !== false,
+    useMaster: (groupIdx) => usesMaster(options, groupIdx),
     tuning,
   };
 };
@@ -111,9 +113,13 @@ export const invalidOptions = (violations: readonly Violation[]): GaiosError => 
 
 const show = (value: unknown): string => {
   if (typeof value === 'function') return 'a function';
-  return value === undefined || typeof value === 'number'
-    ? String(value)
-    : (JSON.stringify(value) ?? typeof value);
+  if (value === undefined || typeof value === 'number') return String(value);
+  try {
+    return isThenable(value) ? whatIs(value) : (JSON.stringify(value) ?? typeof value);
+  } catch {
+    // A bigint, or an object that contains itself.
+    return whatIs(value);
+  }
 };
 
 const isInteger = (value: unknown, min: number, max: number): boolean =>
@@ -161,32 +167,53 @@ const checkPriorities = ({ masterPriority, groupCount }: NodeOptions, violations
   );
   if (masterPriority === undefined) return priorities;
   for (const groupIdx of priorities.keys()) {
-    const value = typeof masterPriority === 'function' ? masterPriority(groupIdx) : masterPriority;
-    if (!isInteger(value, 0, PRIORITY_MAX)) {
-      const problem = `must be an integer from 0 to ${PRIORITY_MAX}, also for group ${groupIdx}`;
-      violations.push({ option: 'masterPriority', value, problem });
+    const answer = askPriority(masterPriority, groupIdx);
+    if (typeof answer !== 'number') {
+      violations.push(answer);
       break;
     }
-    priorities[groupIdx] = value;
+    priorities[groupIdx] = answer;
   }
   return priorities;
 };
 
+const askPriority = (masterPriority: NodeOptions['masterPriority'], groupIdx: number): number | Violation => {
+  let problem = `must be an integer from 0 to ${PRIORITY_MAX}, also for group ${groupIdx}`;
+  const value = callHook(
+    () => (typeof masterPriority === 'function' ? masterPriority(groupIdx) : masterPriority),
+    (error) => (problem += `; the function threw: ${reasonOf(error)}`),
+  );
+  return isInteger(value, 0, PRIORITY_MAX) ? (value as number) : { option: 'masterPriority', value, problem };
+};
+
 /**
  * The priority of a group that was created later. The user's function is called once per group. If it returns an
- * invalid value or throws, the default applies: timers call this method, so nobody would catch the error. A function
- * that knows only the first groups may well throw.
+ * invalid value or throws, this is logged and the default applies: timers call this method, so nobody would catch the
+ * error. A function that knows only the first groups may well throw.
  */
-const laterPriority = ({ masterPriority }: NodeOptions, known: number[], groupIdx: number): number => {
-  let value: unknown;
-  try {
-    value = typeof masterPriority === 'function' ? masterPriority(groupIdx) : masterPriority;
-  } catch {
-    value = undefined;
-  }
-  const priority = isInteger(value, 0, PRIORITY_MAX) ? (value as number) : PRIORITY_MAX;
+const laterPriority = (options: NodeOptions, known: number[], groupIdx: number): number => {
+  const answer = askPriority(options.masterPriority ?? PRIORITY_MAX, groupIdx);
+  if (typeof answer !== 'number') warn(options, 'the group gets the default priority', groupIdx, answer);
+  const priority = typeof answer === 'number' ? answer : PRIORITY_MAX;
   known[groupIdx] = priority;
   return priority;
+};
+
+/** If the user's function throws, the group does not start, as with `stateMachines`. */
+const usesMaster = (options: NodeOptions, groupIdx: number): boolean => {
+  const { useMaster = true } = options;
+  const value: unknown = typeof useMaster === 'function' ? useMaster(groupIdx) : useMaster;
+  if (isThenable(value)) {
+    abandon(value);
+    const violation = { option: 'useMaster', value, problem: 'must return true or false' };
+    warn(options, 'the group gets a master', groupIdx, violation);
+  }
+  return Boolean(value);
+};
+
+const warn = ({ logger }: NodeOptions, message: string, groupIdx: number, violation: Violation): void => {
+  if (logger !== undefined)
+    guardLogger(logger).log('warn', message, { groupIdx, error: invalidOptions([violation]) });
 };
 
 const checkGroups = ({ groupKinds, onGroupChange }: NodeOptions, violations: Violation[]): void => {

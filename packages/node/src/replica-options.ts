@@ -25,6 +25,7 @@ import type { Commits } from './commits.ts';
 import type { GroupBirth } from './group-birth.ts';
 import type { Tuning } from './option-rows.ts';
 import type { ClockReading } from './peer-clocks.ts';
+import { abandon } from './hooks.ts';
 import { isBytes } from './proposing.ts';
 import type { Telemetry } from './telemetry.ts';
 import type { Timestamps } from './timestamps.ts';
@@ -109,8 +110,10 @@ const beforePropose = (groupIdx: number, machines: SMFac, telemetry: Telemetry, 
     try {
       const changed = machine.beforePropose?.(groupIdx, payload) ?? payload;
       // For example a promise. Encoded, it would become another value, or stop each leader in turn.
-      if (!isBytes(changed))
+      if (!isBytes(changed)) {
+        abandon(changed);
         throw new GaiosError('INVALID_ARGUMENT', 'beforePropose must return a Uint8Array');
+      }
       const grownTo = bytes + changed.length - payload.length;
       // No other node would accept the value. It would exist on this disk only, and a leader with this disk could not
       // get anything chosen any more.

@@ -1,7 +1,6 @@
 /**
- * Sends each event to its listeners, to the logger at the event's level, and to the metrics. Nothing here may fail the
- * node: if a listener throws, this is only logged. An event that a peer can cause as often as it likes does not fill
- * the log.
+ * Sends each event to its listeners, to the logger at the event's level, and to the metrics. All three are guarded
+ * (hooks.ts). An event that a peer can cause as often as it likes does not fill the log.
  */
 
 import type { EventEmitter } from 'eventemitter3';
@@ -85,20 +84,6 @@ const eventRows: { readonly [K in EventName]: EventRow } = {
 };
 
 /**
- * Ignores errors of the user's logger. A logger that cannot write some value, such as an error that contains itself,
- * would throw on every node at the same event and end them all.
- */
-export const quietLogger = (logger: Logger): Logger => ({
-  log(level, message, facts) {
-    try {
-      logger.log(level, message, facts);
-    } catch {
-      // There is no other place to report this.
-    }
-  },
-});
-
-/**
  * Interval between two log lines about rejected messages of the same peer, ms. A peer that is broken, or of a later
  * version, may send such messages in each turn.
  */
@@ -136,16 +121,12 @@ export class Telemetry {
       this.#logger?.log(level, message, { ...event[0], ...more });
     if (counter !== undefined) this.#metrics?.count(counter);
     if (!this.wants(name)) return;
-    try {
-      // eventemitter3 types the arguments by a conditional type that a generic K does not resolve.
-      (this.#emitter.emit as (name: EventName, ...args: unknown[]) => boolean).call(
-        this.#emitter,
-        name,
-        ...event,
-      );
-    } catch (error) {
-      this.#logger?.log('error', 'an event listener threw', { event: name, error });
-    }
+    // eventemitter3 types the arguments by a conditional type that a generic K does not resolve.
+    (this.#emitter.emit as (name: EventName, ...args: unknown[]) => boolean).call(
+      this.#emitter,
+      name,
+      ...event,
+    );
   }
 
   /** Additional facts for the log line. Undefined: do not log, since there was a line about that peer a moment ago. */

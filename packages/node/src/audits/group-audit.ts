@@ -16,6 +16,7 @@ import {
   type StateMachine,
 } from '@gaios/sm-base';
 import { appended, NONE, votersOf, withoutFirst } from '@gaios/core';
+import { checkStateHash } from '../machine-answers.ts';
 import { encodeResult } from '../result-bytes.ts';
 import type { Telemetry } from '../telemetry.ts';
 import { AuditMachine, type AuditHooks, type Look } from './audit-machine.ts';
@@ -191,7 +192,9 @@ export class GroupAudit implements AuditHooks {
     for (const machine of machines) {
       try {
         const hash = await machine.stateHash?.(groupIdx);
-        if (hash !== undefined) states[machine.smId] = createHash('sha256').update(hash).digest('hex');
+        if (hash === undefined) continue;
+        const bytes = checkStateHash(hash, { groupIdx, smId: machine.smId });
+        states[machine.smId] = createHash('sha256').update(bytes).digest('hex');
       } catch (error) {
         const facts = { groupIdx, smId: machine.smId, error };
         telemetry.log('warn', 'stateHash of a machine failed; the audit continues without it', facts);

@@ -1,0 +1,55 @@
+/**
+ * Checks what state machines return. JavaScript has no compiler to do so, and a wrong shape would show much later, or
+ * never. What has only one meaning is accepted.
+ */
+
+import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import { abandon } from './hooks.ts';
+import { whatIs } from './option-shapes.ts';
+
+export interface Asked {
+  readonly groupIdx: number;
+  readonly smId: number;
+}
+
+const wrongAnswer = (facts: Asked, method: string, expected: string, got: string): GaiosError =>
+  new GaiosError(
+    'INVALID_ARGUMENT',
+    `${method}() of state machine ${facts.smId} must return ${expected}; it returned ${got}`,
+    { facts: { ...facts, method } },
+  );
+
+/**
+ * The last instance that a machine's own state contains. Nothing, and -1 as in phxpaxos, mean 0. Database drivers return
+ * large integers as bigints or digits.
+ *
+ * @throws GaiosError INVALID_ARGUMENT, and what the machine throws
+ */
+export const checkpointInstanceOf = (machine: StateMachine, groupIdx: number): number => {
+  const answer: unknown = machine.getCheckpointInstanceId(groupIdx) ?? 0;
+  const isDigits = typeof answer === 'bigint' || (typeof answer === 'string' && /^-?\d+$/.test(answer));
+  const instanceId = isDigits ? Number(answer) : answer;
+  if (Number.isSafeInteger(instanceId)) return Math.max(0, instanceId as number);
+  abandon(answer);
+  const got = typeof answer === 'number' ? String(answer) : whatIs(answer);
+  throw wrongAnswer(
+    { groupIdx, smId: machine.smId },
+    'getCheckpointInstanceId',
+    'an integer, 0 for none',
+    got,
+  );
+};
+
+/** @throws GaiosError INVALID_ARGUMENT */
+export const checkResults = (results: unknown, count: number, asked: Asked): readonly unknown[] => {
+  if (Array.isArray(results) && results.length === count) return results;
+  const got = Array.isArray(results) ? `an array of ${results.length}` : whatIs(results);
+  throw wrongAnswer(asked, 'executeBatch', `an array with one result for each operation, here ${count}`, got);
+};
+
+/** Text is hashed as UTF-8. @throws GaiosError INVALID_ARGUMENT */
+export const checkStateHash = (hash: unknown, asked: Asked): Uint8Array | string => {
+  if (typeof hash === 'string') return hash;
+  if (ArrayBuffer.isView(hash)) return new Uint8Array(hash.buffer, hash.byteOffset, hash.byteLength);
+  throw wrongAnswer(asked, 'stateHash', 'a Uint8Array', whatIs(hash));
+};
