@@ -15,9 +15,28 @@ export interface ReplayOperation {
   readonly value: Uint8Array;
 }
 
+/** Sizes the batches of one state machine by the time that they take. */
+interface BatchLimit {
+  readonly count: number;
+  begin(): void;
+  end(count: number): void;
+}
+
+/** The time that the replay shares with all other work of state machines. */
+interface SharedSlice {
+  mayWork(): boolean;
+  /** A call of a state machine has returned. */
+  worked(): void;
+  /** Resolves when there may be time again. */
+  next(): Promise<void>;
+  newBatchLimit(): BatchLimit;
+}
+
 export interface ReplayerPorts {
   readonly groupIdx: number;
   readonly time: Time;
+  /** Without it, only `sliceCount` makes the replay yield. */
+  readonly slice?: SharedSlice;
   /** The last instance that the active state has executed. */
   availableUpTo(): number;
   /** See `LogStorage.read`. */
@@ -70,6 +89,7 @@ export class Replayer {
   readonly #retry: Alarm;
   /** For each state machine, the instance that its checkpoint state already contained when the replay began. */
   readonly #held = new Map<number, number>();
+  readonly #batchLimits = new Map<number, BatchLimit | undefined>();
   #instanceId: number;
   /** The operations of instances that are already open. Kept until `#choose`, since no instance can be opened twice. */
   #opened: readonly ReplayOperation[] = [];
@@ -213,19 +233,25 @@ export class Replayer {
   }
 
   async #execute(): Promise<void> {
-    let slice = this.#options.sliceCount;
+    const { slice } = this.#ports;
+    let countLeft = this.#options.sliceCount;
     while (this.#next < this.#operations.length && this.#mayGoOn) {
       const first = this.#operations[this.#next];
       if (first === undefined) break;
+      if (slice?.mayWork() === false) {
+        await slice.next();
+        continue;
+      }
       const working = this.#one(first);
+      slice?.worked();
       this.#working = working;
       const count = await working;
       this.#attempt = 0;
       this.#next += count;
-      slice -= count;
+      countLeft -= count;
       this.#instanceId = Math.max(this.#instanceId, (this.#operations[this.#next]?.instanceId ?? 1) - 1);
-      if (slice > 0) continue;
-      slice = this.#options.sliceCount;
+      if (countLeft > 0) continue;
+      countLeft = this.#options.sliceCount;
       await sleep(this.#ports.time, 0);
     }
     if (this.#next >= this.#operations.length) this.#reached(this.#openUpTo);
@@ -237,17 +263,24 @@ export class Replayer {
       await machine?.executeForCheckpoint?.(copyOf(first), this.#context(first));
       return 1;
     }
-    const operations = this.#sameMachine(first.smId);
+    const limit = this.#batchLimits.get(first.smId) ?? this.#ports.slice?.newBatchLimit();
+    this.#batchLimits.set(first.smId, limit);
+    const operations = this.#sameMachine(
+      first.smId,
+      Math.min(limit?.count ?? Infinity, this.#options.batchMax),
+    );
+    limit?.begin();
     await machine.executeBatchForCheckpoint(
       operations.map(copyOf),
       operations.map((operation) => this.#context(operation)),
     );
+    limit?.end(operations.length);
     return operations.length;
   }
 
-  #sameMachine(smId: number): readonly ReplayOperation[] {
+  #sameMachine(smId: number, countMax: number): readonly ReplayOperation[] {
     let end = this.#next;
-    const last = Math.min(this.#operations.length, this.#next + this.#options.batchMax);
+    const last = Math.min(this.#operations.length, this.#next + countMax);
     while (end < last && this.#operations[end]?.smId === smId) end++;
     return this.#operations.slice(this.#next, end);
   }

@@ -115,6 +115,7 @@ class Rig {
       commits,
       coalescing,
       () => {},
+      10,
     );
   }
 

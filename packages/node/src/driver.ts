@@ -13,6 +13,7 @@ import type { Coalescing } from './coalescing.ts';
 import type { Commits, Committer } from './commits.ts';
 import type { Held } from './held.ts';
 import type { Outbox } from './outbox.ts';
+import { TimeSlice } from './time-slice.ts';
 
 /** A group, as its driver sees it. */
 export interface Driven extends Committer {
@@ -33,12 +34,16 @@ const ROUNDS_MAX = 64;
 export class Driver {
   readonly outbox: Outbox;
   readonly commits: Commits;
+  /** The time that the state machines of all groups may take before the event loop goes on. */
+  readonly slice: TimeSlice;
   readonly #coalescing: Pick<Coalescing, 'ship'>;
   readonly #clock: Clock;
   /** Called at the end of each turn, so that the watch over the peers notices pauses. */
   readonly #observe: (nowMs: number) => void;
   #marked: Driven[] = [];
   #later: Driven[] = [];
+  /** The group in whose turn the slice ran out. It goes last in the next turn, so that the groups take turns. */
+  #usedUp: Driven | undefined;
   #scheduled = false;
   /**
    * Whether a callback of the clock is pending. That of a flushed turn serves the next turn. With one for each, they
@@ -61,7 +66,9 @@ export class Driver {
     commits: Commits,
     coalescing: Pick<Coalescing, 'ship'>,
     observe: (nowMs: number) => void,
+    sliceMs: number,
   ) {
+    this.slice = new TimeSlice(clock, sliceMs, () => this.begin());
     this.#clock = clock;
     this.outbox = outbox;
     this.commits = commits;
@@ -128,7 +135,10 @@ export class Driver {
   readonly #onDeferred = (): void => {
     this.#deferred = false;
     this.#hurried = false;
+    // This turn has a slice of its own. Flushed turns and the promises of machines share another, until the next round.
+    this.slice.renew();
     this.#endIfScheduled();
+    this.slice.renew();
   };
 
   readonly #endIfScheduled = (): void => {
@@ -152,7 +162,10 @@ export class Driver {
     this.#observe(this.nowMs);
     const later = this.#later;
     this.#later = [];
-    for (const group of later) this.mark(group);
+    const usedUp = this.#usedUp;
+    this.#usedUp = undefined;
+    for (const group of later) if (group !== usedUp) this.mark(group);
+    if (usedUp !== undefined && later.includes(usedUp)) this.mark(usedUp);
     if (this.#marked.length > 0) this.begin();
   }
 
@@ -161,7 +174,9 @@ export class Driver {
     this.#marked = [];
     for (const group of groups) {
       group.marked = false;
+      const wasOver = this.slice.isOver;
       const effects = group.turn();
+      if (!wasOver && this.slice.isOver) this.#usedUp = group;
       if (effects !== undefined) this.perform(group, effects);
     }
   }
@@ -193,5 +208,10 @@ export class Driver {
 /** The reason why a group or node has stopped, for people. Used for both status and errors, so that they agree. */
 export const reasonOf = (error: unknown): string => {
   if (error instanceof InvariantViolation) return `a rule is broken: ${error.message}`;
-  return error instanceof Error ? error.message : String(error);
+  try {
+    return String(error instanceof Error ? (error.message as unknown) : error);
+  } catch {
+    // A machine may throw anything, such as an object without a prototype.
+    return 'an error that has no text';
+  }
 };

@@ -7,6 +7,7 @@ import type { FrameworkMachine } from './framework-state.ts';
 import type { LogFeedHost, LogFeedLimits } from './log-feed.ts';
 import type { Operation, ReplayState } from './replay-state.ts';
 import type { StallsHost } from './stalls.ts';
+import type { TimeSlice } from './time-slice.ts';
 
 /**
  * Why an own proposal will never be executed. `jumped`: not known, because a checkpoint replaced the instances that
@@ -63,6 +64,8 @@ export interface ExecutorParts {
   readonly master: { readonly version: number };
   readonly limits: ExecutorLimits;
   readonly deadlines: Deadlines;
+  /** Shared by all groups of the node. */
+  readonly slice: TimeSlice;
   /** The last instance that is known to be chosen in the log on disk. */
   readonly chosenUpTo: number;
   /** The first instance in the log. Default 1. If it is higher, execution has to begin with a checkpoint. */

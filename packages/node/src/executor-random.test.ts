@@ -15,6 +15,7 @@ import type { ExecutorHost } from './executor-api.ts';
 import { Executor } from './executor.ts';
 import type { Jump } from './jump.ts';
 import { ReplayState } from './replay-state.ts';
+import { TimeSlice } from './time-slice.ts';
 
 const SEEDS = Number(process.env['GAIOS_SEEDS'] ?? 60);
 const LENGTH = 40;
@@ -53,6 +54,7 @@ class Host implements ExecutorHost {
     });
     this.machines = new SMFac(0, machines, [system]);
     this.executor = new Executor({
+      slice: new TimeSlice({ monotonicMs: () => 0 }, 10, () => {}),
       host: this,
       machines: this.machines,
       state: new ReplayState(self, { members, life: 0 }),

@@ -18,6 +18,7 @@ import { Executor } from './executor.ts';
 import type { Query } from './queries.ts';
 import type { Stall } from './stalls.ts';
 import { ReplayState } from './replay-state.ts';
+import { TimeSlice } from './time-slice.ts';
 
 const self = { nodeId: 1, storageId: 'a'.repeat(32), boot: 1 };
 const members: Member[] = [{ nodeId: 1, address: 'a:1', role: 'voter', storageId: self.storageId }];
@@ -138,6 +139,7 @@ const start = (
   const host = new Host();
   const { chosenUpTo = 0, ...rest } = more;
   host.executor = new Executor({
+    slice: new TimeSlice({ monotonicMs: () => 0 }, 10, () => {}),
     host,
     machines: new SMFac(0, machines, [system(host)]),
     state: new ReplayState(self, { members, life: 0 }),

@@ -2,7 +2,7 @@
  * Runs the users' state machines of one group, in the order of instances. Two operations never run at the same time,
  * and queries run only between instances (rule 6). Synchronous machines run without a promise. A machine that throws is
  * tried again for ever, and its operation is never skipped. Meanwhile the group executes nothing else; other groups go
- * on.
+ * on. Operations and queries yield to the event loop when the node's time slice is over (time-slice.ts).
  */
 
 import type { GaiosError } from '@gaios/sm-base';
@@ -21,6 +21,7 @@ import { freezeFramework } from './framework-state.ts';
 import type { ExecutorParts, Skip } from './executor-api.ts';
 import { Jumps, missingMachine, type Jump } from './jump.ts';
 import { LogFeed } from './log-feed.ts';
+import { checkpointInstanceOf, checkResults } from './machine-answers.ts';
 import { MachineRecords } from './machine-records.ts';
 import { OwnProposals, type Remembered } from './own-proposals.ts';
 import { Queries, type Query } from './queries.ts';
@@ -29,6 +30,7 @@ import { decodeResult, encodeResult } from './result-bytes.ts';
 import { Rests } from './rests.ts';
 import { Stalls, type LongLoad, type Place, type Stall, type WaitsFor } from './stalls.ts';
 import { isThenable } from './thenable.ts';
+import type { TimeSlice } from './time-slice.ts';
 
 export class Executor {
   readonly #parts: ExecutorParts;
@@ -46,11 +48,17 @@ export class Executor {
   #checksum = 0;
   /** The instance after which execution last waited for queries. */
   #waitedAt = -1;
+  /**
+   * Queries have used up a slice. Further ones wait until this instance is executed, or operations have had a slice,
+   * too. Otherwise slow queries would keep operations waiting for ever.
+   */
+  #queriesWaitFor = 0;
   /** The operation that an asynchronous machine is executing; the first one of a batch. */
   #awaited: Operation | undefined;
   #openedBytes = 0;
   #stopped = false;
-  #slice = 0;
+  /** How many more operations this turn may execute. */
+  #countLeft = 0;
   #onIdle: (() => void)[] = [];
   /** The last `executedUpTo` that the group was told. */
   #reported = 0;
@@ -79,6 +87,11 @@ export class Executor {
 
   get executedUpTo(): number {
     return this.#executedUpTo;
+  }
+
+  /** The time that all groups of the node share. */
+  get slice(): TimeSlice {
+    return this.#parts.slice;
   }
 
   /** Chained checksum at `executedUpTo`. */
@@ -227,7 +240,7 @@ export class Executor {
 
   /** Executes what can be executed now, up to a limit. Called once per turn. */
   run(): void {
-    this.#slice = this.#parts.limits.executeSliceCount;
+    this.#countLeft = this.#parts.limits.executeSliceCount;
     this.#continue();
   }
 
@@ -259,7 +272,7 @@ export class Executor {
       this.#stalls.watch();
       return false;
     }
-    if (this.#slice > 0) return true;
+    if (this.#countLeft > 0 && this.#parts.slice.mayWork()) return true;
     this.#parts.host.wake();
     return false;
   }
@@ -269,10 +282,22 @@ export class Executor {
    * queries that overlap, it might wait for ever.
    */
   #beginQueries(): void {
-    const hasWaited =
-      this.#waitedAt === this.#executedUpTo && !this.#stalls.isBlocked && !this.#stalls.isSilent;
-    if (hasWaited && (this.#open[0] ?? this.#openNext()) !== undefined) return;
-    this.#queries.run((smId) => this.#stateAt(smId));
+    const { slice, host } = this.#parts;
+    if (slice.isOver) return host.wake();
+    const hasWaited = this.#waitedAt === this.#executedUpTo || this.#executedUpTo < this.#queriesWaitFor;
+    const couldGoOn = !this.#stalls.isBlocked && !this.#stalls.isSilent;
+    if (hasWaited && couldGoOn && (this.#open[0] ?? this.#openNext()) !== undefined) return;
+    this.#queries.run(slice, (smId) => this.#stateAt(smId));
+    if (!slice.isOver) return;
+    this.#queriesWaitFor = this.#feed.availableUpTo;
+    host.wake();
+  }
+
+  /** A machine has returned from an operation or a batch, possibly with a promise. */
+  #worked(): void {
+    const { slice } = this.#parts;
+    slice.worked();
+    if (slice.isOver) this.#queriesWaitFor = 0;
   }
 
   /** Executes one operation or one batch, or ends an instance. Returns whether there may be more to do. */
@@ -284,7 +309,7 @@ export class Executor {
       this.#finish(instance);
       return true;
     }
-    this.#slice--;
+    this.#countLeft--;
     const { smId, requestId } = operation;
     const answered = requestId && this.#parts.state.clients.find(requestId);
     if (typeof answered === 'object' && answered.smId !== smId) return this.#refuse(operation, 'reused');
@@ -298,9 +323,10 @@ export class Executor {
     // The machine's own state already contains this operation. Its result is lost, but no caller of this process waits
     // for it.
     if (this.holds(smId, operation.instanceId)) return this.#settleOne(operation, EXECUTED_BEFORE);
-    return machine.executeBatch === undefined
-      ? this.#single(machine, operation)
-      : this.#batch(machine, operation);
+    const goesOn =
+      machine.executeBatch === undefined ? this.#single(machine, operation) : this.#batch(machine, operation);
+    this.#worked();
+    return goesOn;
   }
 
   /** Whether the master has changed since the operation was proposed. All replicas come to the same verdict. */
@@ -325,32 +351,41 @@ export class Executor {
       return this.#fail(operation, error, operation.smId === AUDIT_SM_ID ? 'checkpoint' : undefined);
     }
     if (!isThenable(result)) return this.#settleOne(operation, result);
-    return this.#await(result, operation, 1, (value) => [value]);
+    return this.#await(result, operation, (value) => [value]);
   }
 
   #batch(machine: StateMachine, first: Operation): boolean {
-    const operations = this.#sameMachine(first);
+    const limit = (this.#records.of(first.smId).batches ??= this.slice.newBatchLimit());
+    const operations = this.#sameMachine(first, Math.min(limit.count, this.#parts.limits.executeBatchMax));
     const values = operations.map((operation) => operation.value);
     const contexts = operations.map((operation) => this.#context(operation));
     let results: unknown;
+    limit.begin();
     try {
       results = machine.executeBatch?.(values, contexts);
     } catch (error) {
       return this.#fail(first, error);
     }
-    this.#slice -= operations.length - 1;
-    if (!isThenable(results)) return this.#settle(results as readonly unknown[], operations.length);
-    return this.#await(results, first, operations.length, (value) => value as readonly unknown[]);
+    const count = operations.length;
+    this.#countLeft -= count - 1;
+    const ended = (value: unknown): readonly unknown[] => {
+      limit.end(count);
+      // The machine has changed its state, so the batch cannot be tried again: the error stops the group.
+      return checkResults(value, count, { groupIdx: this.#parts.host.groupIdx, smId: first.smId });
+    };
+    if (!isThenable(results)) return this.#settle(ended(results));
+    // Its time may be spent before the promise settles.
+    this.#parts.slice.read();
+    return this.#await(results, first, ended);
   }
 
   /** Consecutive operations of one machine, also across instances. */
-  #sameMachine(first: Operation): Operation[] {
+  #sameMachine(first: Operation, countMax: number): Operation[] {
     const found: Operation[] = [];
     // A request with an id runs alone, because an operation before it in the batch might be the same request.
     if (first.requestId !== undefined) return [first];
-    const { executeBatchMax } = this.#parts.limits;
     const { heldUpTo } = this.#records.of(first.smId);
-    for (let at = 0; found.length < executeBatchMax; at++) {
+    for (let at = 0; found.length < countMax; at++) {
       // Queries start only between two instances, and a batch that goes on might end within an instance again and
       // again.
       if (at > 0 && this.#queries.waiting > 0) return found;
@@ -361,7 +396,7 @@ export class Executor {
         if (operation === undefined || operation.smId !== first.smId || operation.instanceId <= heldUpTo)
           return found;
         if (operation.requestId !== undefined || this.#isFenced(operation)) return found;
-        if (found.push(operation) >= executeBatchMax) return found;
+        if (found.push(operation) >= countMax) return found;
       }
     }
     return found;
@@ -378,7 +413,6 @@ export class Executor {
   #await(
     promise: PromiseLike<unknown>,
     first: Operation,
-    count: number,
     toResults: (value: unknown) => readonly unknown[],
   ): false {
     this.#awaited = first;
@@ -395,7 +429,7 @@ export class Executor {
       this.#continue();
     };
     promise.then(
-      (value) => settled(() => this.#settle(toResults(value), count)),
+      (value) => settled(() => this.#settle(toResults(value))),
       (error: unknown) => settled(() => this.#fail(first, error)),
     );
     return false;
@@ -409,14 +443,8 @@ export class Executor {
     return true;
   }
 
-  /** Ends the next `count` operations, which were executed. */
-  #settle(results: readonly unknown[], count: number): true {
-    if (!Array.isArray(results) || results.length !== count) {
-      throw new InvariantViolation('executeBatch returns one result for each operation', {
-        count,
-        got: results?.length,
-      });
-    }
+  /** Ends as many of the next operations as there are results. */
+  #settle(results: readonly unknown[]): true {
     this.#stalls.end();
     for (const result of results) {
       let instance = this.#open[0];
@@ -548,7 +576,7 @@ export class Executor {
 
   #noteCheckpoint(machine: StateMachine): void {
     const { groupIdx } = this.#parts.host;
-    this.#records.of(machine.smId).heldUpTo = machine.getCheckpointInstanceId(groupIdx);
+    this.#records.of(machine.smId).heldUpTo = checkpointInstanceOf(machine, groupIdx);
   }
 
   /** The error for callers that should not wait. */

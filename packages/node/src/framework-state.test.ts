@@ -32,6 +32,7 @@ import {
 import type { Jump, MachineLoad } from './jump.ts';
 import type { Query } from './queries.ts';
 import { ReplayState } from './replay-state.ts';
+import { TimeSlice } from './time-slice.ts';
 
 const must = <T>(value: T | undefined): T => {
   if (value === undefined) throw new RangeError('nothing is there');
@@ -97,6 +98,7 @@ class Replay implements ExecutorHost {
   constructor(machines: readonly StateMachine[] = []) {
     this.machines = new SMFac(0, machines.length > 0 ? machines : [this.sum], [this.master, this.system]);
     this.executor = new Executor({
+      slice: new TimeSlice({ monotonicMs: () => 0 }, 10, () => {}),
       host: this,
       machines: this.machines,
       state: new ReplayState(self, { members, life: 0 }),

@@ -157,6 +157,7 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
       host: this,
       limits: tuning,
       deadlines,
+      slice: shared.driver.slice,
     });
     const { peerClocks, clockWarnings: warnings } = shared;
     this.timestamps = new Timestamps({ group: this, log: state, peerClocks, warnings, limits: tuning });

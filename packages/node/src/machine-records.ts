@@ -1,5 +1,7 @@
 /** What an executor remembers of each state machine, in one object that nearly every operation finds at once. */
 
+import type { BatchLimit } from './time-slice.ts';
+
 export interface MachineRecord {
   readonly smId: number;
   /**
@@ -12,6 +14,8 @@ export interface MachineRecord {
    * or a checkpoint contained them all. Undefined: the machine never had an operation.
    */
   lastOperation: number | undefined;
+  /** Undefined: the machine never had a batch. */
+  batches: BatchLimit | undefined;
 }
 
 export class MachineRecords {
@@ -22,7 +26,7 @@ export class MachineRecords {
     if (this.#latest?.smId === smId) return this.#latest;
     let record = this.#records.get(smId);
     if (record === undefined)
-      this.#records.set(smId, (record = { smId, heldUpTo: 0, lastOperation: undefined }));
+      this.#records.set(smId, (record = { smId, heldUpTo: 0, lastOperation: undefined, batches: undefined }));
     this.#latest = record;
     return record;
   }

@@ -369,6 +369,13 @@ export const optionRows = {
     max: 1_000_000,
     reason: 'operations that a group executes in one turn before other groups get theirs',
   },
+  executeSliceMs: {
+    unit: 'ms',
+    default: 10,
+    min: 1,
+    max: 60_000,
+    reason: 'how long the state machines of all groups may hold the thread before the event loop goes on',
+  },
   executeBatchMax: {
     unit: 'count',
     default: 1_000,

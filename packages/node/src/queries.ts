@@ -4,6 +4,7 @@ import type { QueryContext, SMFac } from '@gaios/sm-base';
 import { appended, NONE } from '@gaios/core';
 import type { Place } from './stalls.ts';
 import { isThenable } from './thenable.ts';
+import type { TimeSlice } from './time-slice.ts';
 
 /** A read that is ready to run. */
 export interface Query {
@@ -49,11 +50,21 @@ export class Queries {
     this.#waiting = appended(this.#waiting, query);
   }
 
-  /** Starts all waiting reads. `stateAt` returns the last instance that is part of a machine's state. */
-  run(stateAt: (smId: number) => number): void {
+  /**
+   * Starts the waiting reads, the oldest first, until the slice is over. `stateAt` returns the last instance that is
+   * part of a machine's state.
+   */
+  run(slice: TimeSlice, stateAt: (smId: number) => number): void {
     const queries = this.#waiting;
     this.#waiting = NONE;
-    for (const query of queries) if (!query.done) this.#run(query, stateAt(query.smId));
+    let next = 0;
+    for (; next < queries.length && slice.mayWork(); next++) {
+      const query = queries[next] as Query;
+      if (query.done) continue;
+      this.#run(query, stateAt(query.smId));
+      slice.worked();
+    }
+    if (next < queries.length) this.#waiting = [...queries.slice(next), ...this.#waiting];
   }
 
   failAll(error: unknown): void {

@@ -35,6 +35,7 @@ import type { GroupShared } from './group-api.ts';
 import type { GroupBirth } from './group-birth.ts';
 import { GroupTable } from './group-table.ts';
 import type { MakeReplica } from './guarded-replica.ts';
+import { abandon } from './hooks.ts';
 import { Inbound } from './inbound.ts';
 import { whatIs } from './option-shapes.ts';
 import { invalidOptions, type CheckedOptions } from './options.ts';
@@ -139,8 +140,13 @@ export class Runtime {
       receive: (from, message) => this.#inbound.single(from, message),
       flush: () => this.#driver.flush(),
     });
-    this.#driver = new Driver(clock, outbox, this.#commits, this.#coalescing, (nowMs) =>
-      this.#turnEnded(nowMs),
+    this.#driver = new Driver(
+      clock,
+      outbox,
+      this.#commits,
+      this.#coalescing,
+      (nowMs) => this.#turnEnded(nowMs),
+      tuning.executeSliceMs,
     );
     this.#pairs = new Pairs({
       self: storage.identity,
@@ -581,6 +587,7 @@ const machinesOf = (
   if (kind === '' || known === undefined || known.includes(kind)) {
     const machines: unknown = stateMachines(groupIdx, kind, life);
     if (Array.isArray(machines)) return machines;
+    abandon(machines);
     const problem = `must return an array of machines; it did not for group ${groupIdx}`;
     throw invalidOptions([{ option: 'stateMachines', value: whatIs(machines), problem }]);
   }

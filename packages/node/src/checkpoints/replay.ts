@@ -81,6 +81,7 @@ export class GroupReplay {
       {
         groupIdx,
         time: shared.time,
+        slice: executor.slice,
         availableUpTo: () => Math.min(executor.executedUpTo, this.#heldAt),
         read: (range) => group.readLog(range),
         open: (instanceId, value) => second.open(instanceId, value),
