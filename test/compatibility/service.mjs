@@ -1,0 +1,109 @@
+/**
+ * A service that was written against the first release, and runs unchanged on any build: `service.mjs CHECKOUT OPTIONS`.
+ * Each group has two lists, one in memory (smId 1) and one in SQLite (smId 2). An operation appends its value and returns
+ * the new length, so a lost or repeated operation shows. The parent calls the node by messages (`processes.ts`).
+ */
+import { createHash } from 'node:crypto';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { pathToFileURL } from 'node:url';
+
+const [checkout, optionsJson] = process.argv.slice(2);
+const options = JSON.parse(optionsJson);
+
+// The example depends on both packages, so they are found wherever a checkout keeps them.
+const require = createRequire(join(checkout, 'examples/kv/package.json'));
+const load = (name) => import(pathToFileURL(require.resolve(name)).href);
+const { Node, SnapshotStateMachine } = await load('gaios');
+const { SqliteStateMachine } = await load('@gaios/sm-sqlite');
+
+const base64 = (bytes) => Buffer.from(bytes).toString('base64');
+
+/** How many operations each machine has executed in this process. The rest of its state came from files. */
+const executed = { 1: 0, 2: 0 };
+
+class MemoryList extends SnapshotStateMachine {
+  smId = 1;
+  #values = [];
+
+  execute(value) {
+    executed[1]++;
+    return this.#values.push(base64(value));
+  }
+
+  query() {
+    return [...this.#values];
+  }
+
+  stateHash() {
+    return createHash('sha256').update(JSON.stringify(this.#values)).digest();
+  }
+
+  beginSnapshot() {
+    const bytes = Buffer.from(JSON.stringify(this.#values));
+    return { bytes: ReadableStream.from([bytes]), abort() {} };
+  }
+
+  async loadSnapshot(_groupIdx, bytes) {
+    this.#values = JSON.parse((await buffer(bytes)).toString());
+  }
+}
+
+class SqliteList extends SqliteStateMachine {
+  smId = 2;
+  migrations = ['CREATE TABLE list (position INTEGER PRIMARY KEY, value BLOB NOT NULL) STRICT'];
+
+  apply(database, value) {
+    executed[2]++;
+    return database.run('INSERT INTO list (value) VALUES (?)', value).lastInsertRowid;
+  }
+
+  query(_query, { groupIdx }) {
+    const rows = this.read(groupIdx, (database) => database.all('SELECT value FROM list ORDER BY position'));
+    return rows.map(({ value }) => base64(value));
+  }
+
+  stateHash(groupIdx) {
+    return this.digest(groupIdx);
+  }
+}
+
+const sqliteList = new SqliteList({ directory: join(options.dataDir, 'machines') });
+const node = await Node.run({ ...options, stateMachines: () => [new MemoryList(), sqliteList] });
+
+/** None of these may occur. */
+const FAULTS = [
+  'auditDivergence',
+  'checkpointDivergence',
+  'checkpointRemoved',
+  'copyRefused',
+  'diskReplaced',
+  'divergence',
+  'groupStopped',
+  'logDamaged',
+  'logRepaired',
+  'machineSetAside',
+  'messageRejected',
+  'peerRefused',
+  'stalled',
+  'storageError',
+];
+for (const name of FAULTS) node.on(name, (event) => process.send({ fault: { name, event } }));
+node.on('checkpointInstalled', (installed) => process.send({ installed }));
+
+const close = async () => {
+  await node.close();
+  sqliteList.close();
+};
+const ownMethods = { close, executed: () => executed };
+
+process.on('message', ({ id, method, args }) => {
+  const call = async () => await (ownMethods[method] ?? node[method]).apply(node, args);
+  call().then(
+    (result) => process.send({ id, result }),
+    ({ code, message }) => process.send({ id, error: { code, message } }),
+  );
+});
+process.on('disconnect', () => process.exit());
+process.send({ id: 0 });
