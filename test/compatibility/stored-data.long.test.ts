@@ -1,0 +1,131 @@
+/** This build opens what releases wrote, and finds every value. See README.md. */
+
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { alone, gaios, killAll, run, Service, startKv, thisCheckout } from './processes.ts';
+
+const DATA = fileURLToPath(new URL('data', import.meta.url));
+const archives = readdirSync(DATA, { recursive: true, encoding: 'utf8' }).filter((path) =>
+  path.endsWith('.tar.gz'),
+);
+
+let scratch = '';
+beforeEach(() => {
+  scratch = mkdtempSync(join(tmpdir(), 'gaios-stored-'));
+});
+afterEach(async () => {
+  await killAll();
+  rmSync(scratch, { recursive: true, force: true });
+});
+
+/** An unpacked folder is a copy, whose contents a node would set aside. These are the operator's ways to vouch for it. */
+const adopt = async (folder, { killed }) => {
+  if (killed) rmSync(join(folder, 'gaios.place'));
+  else await gaios(thisCheckout, 'disk', 'adopt', '--yes', folder);
+};
+
+const expectNothingSetAside = (folder) =>
+  expect(
+    readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => path.includes('set-aside')),
+  ).toEqual([]);
+
+/** Each machine has its values in order, a repeated request is not executed again, and a new one is appended. */
+const expectState = async (service, operations) => {
+  const groups = new Set(operations.map(({ groupIdx }) => groupIdx));
+  expect(groups.size).toBeGreaterThan(0);
+  for (const groupIdx of groups) {
+    for (const smId of [1, 2]) {
+      const own = operations.filter((each) => each.groupIdx === groupIdx && each.smId === smId);
+      expect(await service.list(groupIdx, smId)).toEqual(own.map(({ value }) => value));
+      const repeat = async ({ value, requestId, instanceId, batchIndex, result, isResultKept }) => {
+        const reply = await service
+          .call('propose', groupIdx, Buffer.from(value, 'base64'), smId, { requestId })
+          .catch(({ code }) => code);
+        const first = { instanceId, batchIndex, result };
+        expect(isResultKept ? [first] : [first, 'RESULT_LOST']).toContainEqual(reply);
+      };
+      await Promise.all(own.filter(({ requestId }) => requestId !== undefined).map(repeat));
+      expect(await service.call('propose', groupIdx, Buffer.from('new'), smId)).toMatchObject({
+        result: own.length + 1,
+      });
+    }
+  }
+  expect(service.faults).toEqual([]);
+};
+
+/** The group has its identity, its checkpoints, and each value of its log at the same place. */
+const expectGroup = async (
+  service,
+  { groupIdx, gid, kind, members, minChosen, chosenUpTo, checkpoints },
+  operations,
+) => {
+  await service.call('readBarrier', groupIdx);
+  const { groups } = await service.call('status');
+  expect(groups.find((each) => each.groupIdx === groupIdx)).toMatchObject({ gid, kind, members, minChosen });
+  const stored = checkpoints?.stored ?? [];
+  expect(await service.call('listCheckpoints', groupIdx)).toMatchObject(stored);
+  for (const { id } of stored) await service.call('verifyCheckpoint', groupIdx, id);
+
+  const log = await service.call('readLog', groupIdx, minChosen, chosenUpTo);
+  const logged = log.flatMap(({ instanceId, values }) =>
+    values
+      .filter(({ smId }) => smId === 1 || smId === 2)
+      .map(({ smId, value }) => [instanceId, smId, Buffer.from(value).toString('base64')]),
+  );
+  const kept = operations.filter((each) => each.groupIdx === groupIdx && each.instanceId >= minChosen);
+  expect(logged).toEqual(kept.map(({ instanceId, smId, value }) => [instanceId, smId, value]));
+};
+
+const expectByKind = {
+  async service(folder, written) {
+    const { storageId, boot, groups, directory, operations, checkpointed } = written;
+    await adopt(folder, written);
+    const service = await Service.start(thisCheckout, alone(folder));
+    expect(await service.call('status')).toMatchObject({ storageId, boot: boot + 1 });
+    for (const group of groups) await expectGroup(service, group, operations);
+    expect(await service.call('showGroups')).toMatchObject(directory);
+    // The checkpoints and the databases were read, and not rebuilt from the log.
+    const replayed = operations.slice(checkpointed).filter(({ smId }) => smId === 1);
+    expect(await service.call('executed')).toEqual({ 1: replayed.length, 2: 0 });
+    await expectState(service, operations);
+  },
+
+  async backup(folder, { operations }) {
+    const out = join(scratch, 'restored');
+    const options = alone(join(out, 'node-1'));
+    await gaios(
+      thisCheckout,
+      'checkpoint',
+      'import',
+      folder,
+      '--node',
+      `1=${options.nodes[0].address}`,
+      '--out',
+      out,
+    );
+    await expectState(await Service.start(thisCheckout, options), operations);
+  },
+
+  async kv(folder, written) {
+    await adopt(folder, written);
+    const kv = await startKv(thisCheckout, { dataDir: folder, machine: written.machine });
+    const keys = Object.keys(written.entries);
+    const found = await Promise.all(keys.map(async (key) => [key, await kv.send('GET', key)]));
+    expect(Object.fromEntries(found)).toEqual(written.entries);
+    expect(await kv.send('DBSIZE')).toBe(keys.length);
+  },
+};
+
+test.each(archives)(
+  '%s opens whole',
+  async (archive) => {
+    await run('tar', ['-xzf', join(DATA, archive), '-C', scratch]);
+    const written = JSON.parse(readFileSync(join(scratch, 'written.json'), 'utf8'));
+    await expectByKind[written.kind](join(scratch, 'data'), written);
+    expectNothingSetAside(scratch);
+  },
+  120_000,
+);

@@ -1,0 +1,183 @@
+/**
+ * Lets a built checkout write the data folders that `stored-data.long.test.ts` opens: `write-data.ts CHECKOUT`. Each archive
+ * holds the folder `data`, and in `written.json` what was acknowledged to the writer.
+ */
+
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { alone, EAGER_CLEANING, gaios, killAll, run, Service, startKv } from './processes.ts';
+
+if (process.argv.length !== 3) throw new Error('usage: write-data.ts CHECKOUT');
+const checkout = resolve(process.argv[2] ?? '');
+const commit = (await run('git', ['-C', checkout, 'rev-parse', '--short=7', 'HEAD'])).stdout.trim();
+const target = join(import.meta.dirname, 'data', commit);
+if (existsSync(target)) throw new Error(`${target} exists, and what a release wrote is never replaced`);
+
+const GROUPS = [0, 1, 5];
+
+/** Text, every byte, nothing, and enough for a commit that goes straight to a segment. */
+const valuesOf = (label: string): Buffer[] => [
+  Buffer.from(`${label}: zażółć 🐢`),
+  Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)),
+  Buffer.alloc(0),
+  ...(label.startsWith('group 1') ? [Buffer.alloc(100 * 1024, label)] : []),
+];
+
+/**
+ * Writes to both machines of each group: with request ids, without, and in a batch. The results of a SQLite machine
+ * outlive the process only if it makes a checkpoint after them.
+ */
+const writeRound = async (service: Service, round: number, isCheckpointed = false): Promise<object[]> => {
+  const operations: object[] = [];
+  for (const groupIdx of GROUPS) {
+    for (const smId of [1, 2]) {
+      const values = valuesOf(`group ${groupIdx}, machine ${smId}, round ${round}`);
+      const note = (value: Buffer, facts: object) =>
+        operations.push({
+          groupIdx,
+          smId,
+          value: value.toString('base64'),
+          isResultKept: smId === 1 || isCheckpointed,
+          ...facts,
+        });
+      for (const [index, value] of values.entries()) {
+        const requestId =
+          index === 1 ? undefined : { clientId: `client ${smId}`, number: 10 * round + index };
+        note(value, { requestId, ...(await service.call('propose', groupIdx, value, smId, { requestId })) });
+      }
+      const batch = values.slice(0, 2);
+      const results = await service.call('batchPropose', groupIdx, batch, smId);
+      batch.forEach((value, index) => note(value, results[index]));
+    }
+  }
+  return operations;
+};
+
+/** Group 4 is destroyed, and group 5 is in its second life. */
+const createGroups = async (service: Service): Promise<void> => {
+  for (const groupIdx of [4, 5]) {
+    await service.call('createGroup', { groupIdx, members: [1], kind: 'first' });
+    for (const smId of [1, 2]) await service.call('propose', groupIdx, Buffer.from('destroyed'), smId);
+    await service.call('destroyGroup', groupIdx);
+  }
+  await service.call('createGroup', { groupIdx: 5, members: [1], kind: 'second' });
+};
+
+/** The restart moves the first round to a segment. The last round is in the journal, and after the checkpoints. */
+const writeService = async (
+  dataDir: string,
+  { checkpoints, ending }: { checkpoints: boolean; ending: 'close' | 'kill' },
+) => {
+  const options = { ...alone(dataDir), checkpoints, tuning: EAGER_CLEANING };
+  const first = await Service.start(checkout, options);
+  await createGroups(first);
+  const operations = await writeRound(first, 1);
+  await first.close();
+
+  const service = await Service.start(checkout, options);
+  operations.push(...(await writeRound(service, 2, checkpoints)));
+  const checkpointed = checkpoints ? operations.length : 0;
+  if (checkpoints) for (const groupIdx of GROUPS) await service.deleteLog(groupIdx, 1);
+  operations.push(...(await writeRound(service, 3)));
+  const { storageId, boot, groups } = await service.call('status');
+  const directory = await service.call('showGroups');
+  await service[ending]();
+  return {
+    kind: 'service',
+    killed: ending === 'kill',
+    storageId,
+    boot,
+    groups,
+    directory,
+    operations,
+    checkpointed,
+  };
+};
+
+const writeBackup = async (folder: string) => {
+  const source = `${folder}-source`;
+  const { operations, checkpointed } = await writeService(source, { checkpoints: true, ending: 'close' });
+  await gaios(checkout, 'checkpoint', 'export', source, '--to', folder);
+  return { kind: 'backup', operations: operations.slice(0, checkpointed) };
+};
+
+/** Every kind of change, before a checkpoint and after it. */
+const writeKv = async (dataDir: string, machine: string) => {
+  const secretFile = `${dataDir}-secret`;
+  writeFileSync(secretFile, 'not a secret at all', { mode: 0o600 });
+  const kv = await startKv(checkout, { dataDir, machine, secretFile });
+  const entries: Record<string, string> = {};
+  for (const round of ['before', 'after']) {
+    const key = (name: string) => `${round}:${name}`;
+    if (round === 'before') {
+      await kv.send('SET', 'flushed', 'x');
+      await kv.send('FLUSHALL');
+    }
+    await kv.send(
+      'MSET',
+      ...['appended', 'swapped', 'replaced', 'deleted', 'taken'].flatMap((name) => [key(name), 'old']),
+    );
+    await kv.send('SET', key('bytes'), '\0\r\n\xff');
+    await kv.send('SET', key('empty'), '');
+    await kv.send('SET', key('absent'), 'x', 'XX');
+    await kv.send('SETNX', key('new'), 'first');
+    await kv.send('SETNX', key('new'), 'second');
+    await kv.send('APPEND', key('appended'), ' and new');
+    await kv.send('GAIOS.CAS', key('swapped'), 'old', 'new');
+    await kv.send('GETSET', key('replaced'), 'other');
+    await kv.send('DEL', key('deleted'));
+    await kv.send('GETDEL', key('taken'));
+    await kv.send('INCRBY', key('number'), '43');
+    await kv.send('DECR', key('number'));
+    const left = {
+      bytes: '\0\r\n\xff',
+      empty: '',
+      new: 'first',
+      appended: 'old and new',
+      swapped: 'new',
+      replaced: 'other',
+      number: '42',
+    };
+    for (const [name, value] of Object.entries(left)) entries[key(name)] = value;
+    if (round === 'before') {
+      await gaios(
+        checkout,
+        'checkpoint',
+        'create',
+        '--admin',
+        kv.controlAddress,
+        '--secret-file',
+        secretFile,
+      );
+    }
+  }
+  await kv.close();
+  return { kind: 'kv', machine, entries };
+};
+
+const writers: Record<string, (folder: string) => Promise<object>> = {
+  'log-closed': (folder) => writeService(folder, { checkpoints: false, ending: 'close' }),
+  'log-killed': (folder) => writeService(folder, { checkpoints: false, ending: 'kill' }),
+  'checkpoints-closed': (folder) => writeService(folder, { checkpoints: true, ending: 'close' }),
+  'checkpoints-killed': (folder) => writeService(folder, { checkpoints: true, ending: 'kill' }),
+  backup: writeBackup,
+  'kv-memory': (folder) => writeKv(folder, 'memory'),
+  'kv-sqlite': (folder) => writeKv(folder, 'sqlite'),
+};
+
+const scratch = mkdtempSync(join(tmpdir(), 'gaios-data-'));
+const unfinished = `${target}.unfinished`;
+try {
+  mkdirSync(unfinished, { recursive: true });
+  for (const [name, write] of Object.entries(writers)) {
+    const folder = join(scratch, name);
+    mkdirSync(folder);
+    writeFileSync(join(folder, 'written.json'), JSON.stringify(await write(join(folder, 'data'))));
+    await run('tar', ['-czf', join(unfinished, `${name}.tar.gz`), '-C', folder, 'written.json', 'data']);
+  }
+  renameSync(unfinished, target);
+} finally {
+  await killAll();
+  for (const folder of [scratch, unfinished]) rmSync(folder, { recursive: true, force: true });
+}
