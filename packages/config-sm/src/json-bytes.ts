@@ -1,5 +1,7 @@
 /** JSON in ASCII bytes. This package has no text encoder, and its values are small and rarely written. */
 
+import { parseJson } from '@gaios/sm-base';
+
 export const toBytes = (value: unknown): Uint8Array => {
   const text = JSON.stringify(value).replace(
     /[\u007f-\uffff]/g,
@@ -13,7 +15,7 @@ export const fromBytes = (bytes: Uint8Array): Readonly<Record<string, unknown>> 
   let text = '';
   for (const byte of bytes) text += String.fromCharCode(byte);
   try {
-    const value = JSON.parse(text) as unknown;
+    const value = parseJson(text);
     return isRecord(value) ? value : undefined;
   } catch {
     return undefined;

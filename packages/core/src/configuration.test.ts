@@ -163,3 +163,12 @@ describe('voters, members and bound disks', () => {
     expect([boundStorage(joint, 4), boundStorage(joint, 9)]).toEqual([disk(4), '']);
   });
 });
+
+test('a stored configuration that is nested without bound is none', () => {
+  const withField = (json: string): Uint8Array =>
+    bytes(
+      `{"ballot":1,"configuration":{"members":[{"nodeId":1,"address":"a","storageId":"","role":"voter","more":${json}}]}}`,
+    );
+  expect(decodeConcluded(withField('[]'))).toMatchObject({ ballot: 1 });
+  expect(decodeConcluded(withField(`${'['.repeat(10_000)}${']'.repeat(10_000)}`))).toBeUndefined();
+});

@@ -288,11 +288,20 @@ const inOrder = (_key: string, value: unknown): unknown =>
     ? value
     : Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)));
 
+/** As in `parseJson` of sm-base, of which the core takes only types. What is deeper could not be encoded again. */
+const DEPTH_MAX = 32;
+
+const isDeeper = (value: unknown, levels: number): boolean =>
+  typeof value === 'object' &&
+  value !== null &&
+  (levels === 0 || Object.values(value).some((each) => isDeeper(each, levels - 1)));
+
 const fromBytes = (bytes: Uint8Array): unknown => {
   let text = '';
   for (const byte of bytes) text += String.fromCharCode(byte);
   try {
-    return (JSON.parse(text) as unknown) ?? undefined;
+    const value: unknown = JSON.parse(text);
+    return isDeeper(value, DEPTH_MAX) ? undefined : (value ?? undefined);
   } catch {
     return undefined;
   }

@@ -4,7 +4,7 @@
  * executed.
  */
 
-import { CHECKPOINT_SM_ID, StateMachine, type ExecuteContext } from '@gaios/sm-base';
+import { CHECKPOINT_SM_ID, parseJson, StateMachine, type ExecuteContext } from '@gaios/sm-base';
 import type { ProposalRequest } from '@gaios/core';
 import type { FrameworkMachine } from '../framework-state.ts';
 
@@ -33,8 +33,7 @@ export const markerOf = (value: MarkerValue): readonly ProposalRequest[] => [
 /** Returns undefined if the value is invalid or of a later version. All replicas decide this in the same way. */
 export const decodeMarker = (bytes: Uint8Array): MarkerValue | undefined => {
   try {
-    const value = JSON.parse(new TextDecoder().decode(bytes)) as
-      Partial<MadeReport> | { kind: 'take' } | null;
+    const value = parseJson(new TextDecoder().decode(bytes)) as Partial<MadeReport> | { kind: 'take' } | null;
     if (value?.kind === 'take') return { kind: 'take' };
     return value !== null && isReport(value) ? value : undefined;
   } catch {
