@@ -13,6 +13,8 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
+import { printable } from 'gaios';
+
 import { HOST, listen, StartupError } from './listen.ts';
 import type { MachineKind } from './machine-kind.ts';
 import { textOfLevel, type ReadLevel } from './read-level.ts';
@@ -43,8 +45,8 @@ const WAITING_LINE_MS = 10_000;
 /** A child normally stops within 15 s. It is killed after this time, so that everything ends within 20 s. */
 const KILL_AFTER_MS = 17_000;
 
-const say = (line: string): void => {
-  process.stdout.write(`${line}\n`);
+const say = (text: string): void => {
+  process.stdout.write(`${text.split('\n').map(printable).join('\n')}\n`);
 };
 
 const folderOf = (options: ClusterOptions, nodeId: number): string => join(options.dataDir, `node-${nodeId}`);
@@ -152,7 +154,7 @@ class Child {
     this.#passOn(this.process.stdout, (line) => say(`[${nodeId}] ${line}`));
     this.#passOn(this.process.stderr, (line) => {
       this.lastError = line;
-      process.stderr.write(`[${nodeId}] ${line}\n`);
+      process.stderr.write(`[${nodeId}] ${printable(line)}\n`);
     });
   }
 

@@ -1,7 +1,7 @@
 /** The command line: `serve` runs one node, `cluster` runs three. */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
-import type { NodeAddress } from 'gaios';
+import { printable, type NodeAddress } from 'gaios';
 
 import { cluster, type ClusterOptions } from './cluster.ts';
 import { StartupError } from './listen.ts';
@@ -68,7 +68,8 @@ const run = async (work: () => Promise<number>): Promise<never> => {
     process.exit(await work());
   } catch (error) {
     const expected = error instanceof StartupError;
-    process.stderr.write(`error: ${expected ? error.message : ((error as Error).stack ?? String(error))}\n`);
+    const text = expected ? error.message : ((error as Error).stack ?? String(error));
+    process.stderr.write(`error: ${text.split('\n').map(printable).join('\n')}\n`);
     process.exit(1);
   }
 };

@@ -3,7 +3,15 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { GaiosError, Node, pinoLogger, promMetrics, type NodeAddress, type StateMachine } from 'gaios';
+import {
+  GaiosError,
+  Node,
+  pinoLogger,
+  printable,
+  promMetrics,
+  type NodeAddress,
+  type StateMachine,
+} from 'gaios';
 import { pino } from 'pino';
 import * as promClient from 'prom-client';
 
@@ -125,7 +133,7 @@ const hasForeignKey = async (node: Node, groupIdx: number, groups: number): Prom
 };
 
 const say = (line: string): void => {
-  process.stdout.write(`${line}\n`);
+  process.stdout.write(`${printable(line)}\n`);
 };
 
 const servingLine = (
@@ -162,7 +170,12 @@ const runNode = async (options: ServeOptions, machine: () => StateMachine): Prom
   const secret = options.secretFile === undefined ? {} : { secret: readSecret(options.secretFile) };
   const control = controlPort === undefined ? {} : { adminAddress: `${HOST}:${controlPort}` };
   const logger = pino(
-    { level: options.logLevel, base: { node: options.nodeId } },
+    {
+      level: options.logLevel,
+      base: { node: options.nodeId },
+      // JSON leaves some control characters as they are.
+      hooks: { streamWrite: (line) => `${printable(line.trimEnd())}\n` },
+    },
     pino.destination({ dest: 2, sync: true }),
   );
   promClient.collectDefaultMetrics();

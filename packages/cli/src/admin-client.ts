@@ -10,6 +10,7 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import type { PeerCertificate } from 'node:tls';
 import { parseAddress, proveRequest, type NodeStatus } from 'gaios';
+import { parseJson, printable } from '@gaios/sm-base';
 import { CliError } from './failure.ts';
 
 export interface Credentials {
@@ -115,7 +116,7 @@ export class AdminClient {
     let last: unknown;
     try {
       for await (const line of createInterface({ input: response, crlfDelay: Infinity })) {
-        last = JSON.parse(line);
+        last = parseJson(line);
         const { progress } = last as { progress?: unknown };
         if (progress !== undefined) onProgress?.(progress);
       }
@@ -165,7 +166,7 @@ export class AdminClient {
   #answerOf({ statusCode = 0 }: IncomingMessage, body: string, also: readonly number[] = []): unknown {
     let value: unknown;
     try {
-      value = JSON.parse(body);
+      value = parseJson(body);
     } catch (cause) {
       throw new CliError(`${this.address} answered with status ${statusCode}, and not in JSON`, { cause });
     }
@@ -174,9 +175,11 @@ export class AdminClient {
   }
 
   #refusal(error: unknown, statusCode: number): CliError {
-    if (typeof error === 'string') return new CliError(`${this.address}: ${error}`);
+    if (typeof error === 'string') return new CliError(`${this.address}: ${printable(error)}`);
     const { code, message, facts, outcome } = (error ?? {}) as Partial<CliError>;
-    return new CliError(message ?? `${this.address} answered with status ${statusCode}`, {
+    // `tellFailure` escapes the messages of errors that have a code.
+    const said = code === undefined && typeof message === 'string' ? printable(message) : message;
+    return new CliError(said ?? `${this.address} answered with status ${statusCode}`, {
       ...(code === undefined ? {} : { code }),
       ...(facts === undefined ? {} : { facts }),
       ...(outcome === undefined ? {} : { outcome }),

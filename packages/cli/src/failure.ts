@@ -1,6 +1,6 @@
 /** Failures of a command: an exit code for scripts, and a message for people. */
 
-import { GaiosError } from 'gaios';
+import { GaiosError, printable } from 'gaios';
 import type { CliIo } from './io.ts';
 
 export const exitCodes = {
@@ -55,7 +55,8 @@ export const tellFailure = (error: unknown, io: CliIo, json: boolean): number =>
       `${JSON.stringify({ error: { ...(code && { code }), message, facts, ...(outcome && { outcome }) } })}\n`,
     );
   } else {
-    io.err(`error: ${code === undefined ? '' : `${code}: `}${message}${factsLine(facts)}\n`);
+    // An error with a code may quote a state machine or a file. Only the command's own messages have several lines.
+    io.err(`error: ${code === undefined ? message : printable(`${code}: ${message}`)}${factsLine(facts)}\n`);
   }
   return exitCodes[exit];
 };

@@ -12,8 +12,9 @@ ${exitCodes.unreachable} no node could be reached, ${exitCodes.interrupted} inte
 `;
 
 /** Resolves with the exit code; never rejects. */
-export const run = async (argv: readonly string[], given: CliIo): Promise<number> => {
-  const io = textOnly(given);
+export const run = (argv: readonly string[], io: CliIo): Promise<number> => runWith(argv, textOnly(io));
+
+const runWith = async (argv: readonly string[], io: CliIo): Promise<number> => {
   const json = argv.includes('--json');
   const program = build(io, json);
   try {

@@ -1,0 +1,75 @@
+/** Text from outside, such as the error of a state machine, cannot control the terminal or forge a line. */
+
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { afterEach, expect, test } from '@jest/globals';
+import { StateMachine, type Node } from 'gaios';
+import { closeAll, closesLater, runAlone } from '../../node/test/alone.ts';
+import { gaios } from './support.ts';
+
+const RAW = 'bad\u001b[2J\r\nforged\u009b\u202e';
+const SHOWN = String.raw`bad\u001b[2J\r\nforged\u009b\u202e`;
+afterEach(closeAll);
+
+class Broken extends StateMachine {
+  readonly smId = 1;
+  execute(): never {
+    throw new Error(RAW);
+  }
+}
+
+const stalledNode = async (): Promise<Node> => {
+  const tuning = { executeRetryMinMs: 1, closeDrainMs: 0 };
+  const node = await runAlone({ stateMachines: () => [new Broken()], tuning });
+  const stalled = new Promise<void>((resolve) =>
+    node.on('stalled', ({ attempt }) => attempt > 1 && resolve()),
+  );
+  node.propose(0, Uint8Array.of(1), 1).catch(() => {});
+  await stalled;
+  return node;
+};
+
+/** An admin port that always gives the same answer. */
+const answering = async (status: number, body: string): Promise<string> => {
+  const server = createServer((_request, response) => response.writeHead(status).end(body));
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  closesLater(() => void server.close());
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+};
+
+test.each(['status', 'ready'])(
+  '%s shows the error of a machine as text; its JSON keeps it',
+  async (command) => {
+    const args = [command, '--admin', (await stalledNode()).adminAddress ?? ''];
+    expect((await gaios(args)).out).toContain(SHOWN);
+    const { out } = await gaios([...args, '--json']);
+    expect(out).toContain(SHOWN);
+    expect(JSON.stringify(JSON.parse(out))).toContain(JSON.stringify(RAW).slice(1, -1));
+  },
+);
+
+test.each([[{ code: 'GROUP_STALLED', message: RAW }], [{ message: RAW }], [RAW]])(
+  'a refusal is one line: %#',
+  async (error) => {
+    const { err } = await gaios([
+      'member',
+      'list',
+      '--admin',
+      await answering(503, JSON.stringify({ error })),
+    ]);
+    expect(err).toContain(SHOWN);
+    expect(err.trimEnd()).not.toContain('\n');
+  },
+);
+
+test('an argument that is quoted in a message has no control characters', async () => {
+  expect((await gaios(['\u001b[2J'])).err).toContain(String.raw`\u001b[2J`);
+});
+
+test('an answer that is nested without bound is refused', async () => {
+  const admin = await answering(400, `{"error":{"facts":{"a":${'['.repeat(10_000)}${']'.repeat(10_000)}}}}`);
+  expect(await gaios(['member', 'list', '--admin', admin])).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('not in JSON'),
+  });
+});
