@@ -203,20 +203,23 @@ export abstract class TypedStateMachine<Op, R = unknown> extends StateMachine<R>
       const detail = `state machine ${this.smId} must have a codec with decode(value)`;
       throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { smId: this.smId } });
     }
-    let operation: Op;
+    let operation: Op | Promise<Op>;
     try {
       operation = this.codec.decode(value);
     } catch (error) {
       return undecodable(this, error, value, context);
     }
-    if (!(operation instanceof Promise)) return this.apply(operation, context);
+    if (!isPromised(operation)) return this.apply(operation, context);
     // An `async decode`. Its rejection must not end the process.
     return operation.then(
-      (decoded: Op) => this.apply(decoded, context),
+      (decoded) => this.apply(decoded, context),
       (error: unknown) => undecodable(this, error, value, context),
     );
   }
 }
+
+const isPromised = <Op>(operation: Op | Promise<Op>): operation is Promise<Op> =>
+  typeof (operation as Partial<Promise<Op>> | null | undefined)?.then === 'function';
 
 const undecodable = <Op, R>(
   machine: TypedStateMachine<Op, R>,
