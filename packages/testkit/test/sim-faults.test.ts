@@ -83,7 +83,7 @@ describe('every kind', () => {
   });
 
   test.each<[FaultKind, Fault]>(
-    plainKinds.map((kind) => [
+    [...plainKinds, 'slowMachine' as const].map((kind) => [
       kind,
       { kind, atMs: 1_500, ...faultAtlas[kind].draw(new SeededRandom(5), quiet), durationMs: 1_500 },
     ]),

@@ -12,6 +12,7 @@ import { leaseFaults } from './lease-faults.ts';
 import { networkFaults } from './network-faults.ts';
 import { processFaults } from './process-faults.ts';
 import { lostDiskFaults } from './lost-disk-faults.ts';
+import { machineFaults } from './machine-faults.ts';
 import { membershipFaults } from './membership-faults.ts';
 import { losable, type Shape } from './shape.ts';
 import { storageFaults } from './storage-faults.ts';
@@ -25,6 +26,7 @@ export const faultAtlas = {
   ...lostDiskFaults,
   ...membershipFaults,
   ...checkpointFaults,
+  ...machineFaults,
 };
 
 export type FaultKind = keyof typeof faultAtlas;
@@ -39,9 +41,11 @@ export const faultKinds = Object.keys(faultAtlas) as FaultKind[];
 export const changeKinds = Object.keys({ ...lostDiskFaults, ...membershipFaults }) as FaultKind[];
 /** Faults of checkpoints and their files, for runs that make checkpoints. */
 export const checkpointKinds = Object.keys(checkpointFaults) as FaultKind[];
+/** Faults of state machines, which runs draw apart from the others. */
+export const machineKinds = Object.keys(machineFaults) as FaultKind[];
 /** All other faults. */
 export const plainKinds = faultKinds.filter(
-  (kind) => !changeKinds.includes(kind) && !checkpointKinds.includes(kind),
+  (kind) => !changeKinds.includes(kind) && !checkpointKinds.includes(kind) && !machineKinds.includes(kind),
 );
 
 export const faultRow = (kind: FaultKind): FaultRow => faultAtlas[kind];

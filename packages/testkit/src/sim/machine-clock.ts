@@ -29,6 +29,8 @@ export class MachineClock {
   /** Uptime minus monotonic time, not counting the present sleep. */
   #sleptMs = 0;
   #latestMs = 0;
+  /** The local time until which the present callback has worked (`work`). */
+  #workedUntilMs = 0;
   #wallOffsetMs = 0;
   /** Number of jumps so far. */
   jumps = 0;
@@ -45,10 +47,10 @@ export class MachineClock {
   /** The clock port of a process on this machine. */
   of(process: Process): Clock {
     return {
-      monotonicMs: () => this.monotonicMs(),
+      monotonicMs: () => Math.max(this.monotonicMs(), this.#workedUntilMs),
       uptimeMs: () => this.#uptimeMs(),
       wallMs: () => Math.floor(this.#clock.wallMs() + this.#wallOffsetMs),
-      setTimer: (delayMs, callback) => this.#setTimer(delayMs, () => process.enter(callback)),
+      setTimer: (delayMs, callback) => this.#setTimer(delayMs + this.#aheadMs, () => process.enter(callback)),
       defer: (callback) => this.#clock.defer(() => process.enter(callback)),
     };
   }
@@ -95,6 +97,19 @@ export class MachineClock {
     this.#rearm();
   }
 
+  /**
+   * Lets time pass within a callback. True time cannot, so the process reads a later time until true time has caught up.
+   * Returns how long that takes; the caller must pause the process for so long.
+   */
+  work(ms: number): number {
+    this.#workedUntilMs = this.monotonicMs() + this.#aheadMs + ms;
+    return this.#aheadMs;
+  }
+
+  get #aheadMs(): number {
+    return Math.max(0, this.#workedUntilMs - this.monotonicMs());
+  }
+
   /** Changes the time of day, forwards or back. */
   setWallOffset(ms: number): void {
     this.#wallOffsetMs = ms;
@@ -104,7 +119,7 @@ export class MachineClock {
   /** In steps of a hundredth of a second, as Linux reports it. */
   #uptimeMs(): number {
     const asleepMs = this.isAsleep ? this.#passedMs * this.#rate : 0;
-    const uptimeMs = this.monotonicMs() + this.#sleptMs + asleepMs;
+    const uptimeMs = this.monotonicMs() + this.#aheadMs + this.#sleptMs + asleepMs;
     return Math.floor(uptimeMs / UPTIME_STEP_MS) * UPTIME_STEP_MS;
   }
 

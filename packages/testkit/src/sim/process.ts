@@ -18,6 +18,8 @@ export class Process {
   #callsLeft = Infinity;
   /** Time that each callback takes, ms. Above 0, the node is slow. */
   costMs = 0;
+  /** Time that each operation and query of a state machine takes, ms. */
+  machineMs = 0;
 
   /** `died` is called when the process dies because of `dieAfter`. */
   constructor(clock: VirtualClock, died: () => void) {
@@ -46,7 +48,9 @@ export class Process {
 
   /** The process is paused, asleep or slow. */
   get isHindered(): boolean {
-    return this.#asleep || this.costMs > 0 || this.#clock.monotonicMs() < this.#busyUntilMs;
+    return (
+      this.#asleep || this.costMs > 0 || this.machineMs > 0 || this.#clock.monotonicMs() < this.#busyUntilMs
+    );
   }
 
   /** Ends a pause and restores the normal speed. */

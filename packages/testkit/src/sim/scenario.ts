@@ -15,6 +15,7 @@ import {
   checkpointKinds,
   EVERY_MS,
   drawFaults,
+  machineKinds,
   plainKinds,
   type Fault,
   type FaultKind,
@@ -68,6 +69,7 @@ export const drawScenario = (options: ScenarioOptions): Scenario => {
     random.fork(),
     random.fork(),
   ];
+  const ofSlowness = random.fork();
   const isMix = mix !== 'default';
   const changes = drawChanges(ofChanges, mix);
   const drawn = isMix ? drawSmallShape(ofShape) : drawShape(ofShape);
@@ -100,6 +102,9 @@ export const drawScenario = (options: ScenarioOptions): Scenario => {
         : []),
       ...(hasCheckpoints && options.faults === undefined
         ? drawFaults(ofCheckpoints, shape, { kinds: checkpointKinds, everyMs: checkpoints.everyMs })
+        : []),
+      ...(options.faults === undefined && ofSlowness.chance(SLOW)
+        ? drawFaults(ofSlowness, shape, { kinds: machineKinds, everyMs: 2_000 })
         : []),
     ],
     operations: drawOperations(
@@ -159,6 +164,9 @@ const drawFaultOptions = (random: SeededRandom): FaultOptions => {
 
 /** The share of runs in which replicas audit each other. */
 const AUDITED = 0.3;
+
+/** The share of runs in which state machines are slow at times. */
+const SLOW = 0.1;
 
 /** Heartbeat interval and election timeout, ms. */
 const paces = [

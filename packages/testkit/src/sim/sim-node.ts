@@ -262,6 +262,7 @@ export class SimNode {
       balanceMasters,
       stateMachines: (groupIdx) => {
         const made = stateMachines(this, groupIdx);
+        for (const witness of made) witness.works = () => this.#work(process);
         this.checkpoints.witnesses.set(groupIdx, made);
         return made;
       },
@@ -300,6 +301,12 @@ export class SimNode {
       if (error instanceof GaiosError && error.code === 'UNKNOWN_GROUP') return undefined;
       throw error;
     }
+  }
+
+  #work(process: Process): void {
+    // A clock that stands still would never catch up.
+    if (process.machineMs > 0 && this.machineClock.isSound)
+      process.pause(this.machineClock.work(process.machineMs));
   }
 
   #stray(payload: Uint8Array): Uint8Array | undefined {

@@ -46,6 +46,8 @@ type LoadState = NonNullable<StateMachine['loadCheckpointState']>;
 export class Witness extends StateMachine {
   readonly smId: number;
   readonly inner: StateMachine;
+  /** Called for each operation and query, so that they can take time. */
+  works = (): void => {};
   readonly #tells: WitnessTells;
   declare executeBatch?: NonNullable<StateMachine['executeBatch']>;
   declare query?: NonNullable<StateMachine['query']>;
@@ -68,8 +70,10 @@ export class Witness extends StateMachine {
     for (const name of handedOn) {
       if (inner[name] === undefined) continue;
       // Looks the method up at each call, because it may be replaced.
-      const call = (...given: unknown[]): unknown =>
-        (inner[name] as ((...given: unknown[]) => unknown) | undefined)?.apply(inner, given);
+      const call = (...given: unknown[]): unknown => {
+        if (name === 'query' || name === 'executeForCheckpoint') this.works();
+        return (inner[name] as ((...given: unknown[]) => unknown) | undefined)?.apply(inner, given);
+      };
       Object.defineProperty(this, name, { value: call });
     }
     if (inner.loadCheckpointState !== undefined) {
@@ -96,6 +100,7 @@ export class Witness extends StateMachine {
 
   execute(value: Uint8Array, context: ExecuteContext): unknown {
     this.#tells.before(context);
+    this.works();
     const result = this.inner.execute(value, context);
     const told = (done: unknown): unknown => {
       this.#told(value, context, done, true);
@@ -114,7 +119,10 @@ export class Witness extends StateMachine {
     values: readonly Uint8Array[],
     contexts: readonly ExecuteContext[],
   ): unknown[] | Promise<unknown[]> {
-    for (const context of contexts) this.#tells.before(context);
+    for (const context of contexts) {
+      this.#tells.before(context);
+      this.works();
+    }
     const results = this.inner.executeBatch?.(values, contexts) ?? [];
     const told = (done: unknown[]): unknown[] => {
       // No states are reported here. Only the state after the whole batch is known, and replicas may cut batches
