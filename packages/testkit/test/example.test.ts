@@ -14,13 +14,26 @@ interface Transfer {
 const transfer = (from: string, to: string, amount: number): Uint8Array =>
   Buffer.from(JSON.stringify({ from, to, amount } satisfies Transfer));
 
-/** Every account starts with 100. A transfer without enough money returns false, on every replica alike. */
+/** Never throws: `execute` would be retried for ever. */
+const decode = (value: Uint8Array): Transfer | undefined => {
+  try {
+    const { from, to, amount } = JSON.parse(Buffer.from(value).toString()) as Transfer;
+    const isSound = typeof from === 'string' && typeof to === 'string' && Number.isSafeInteger(amount);
+    return isSound && amount > 0 ? { from, to, amount } : undefined;
+  } catch {
+    return undefined;
+  }
+};
+
+/** Every account starts with 100. A transfer that is invalid or lacks money returns false, on every replica alike. */
 class Bank extends StateMachine<boolean> {
   readonly smId = BANK_ID;
   readonly #balances = new Map<string, number>();
 
   override execute(value: Uint8Array): boolean {
-    const { from, to, amount } = JSON.parse(Buffer.from(value).toString()) as Transfer;
+    const decoded = decode(value);
+    if (decoded === undefined) return false;
+    const { from, to, amount } = decoded;
     if (this.#balance(from) < amount) return false;
     this.#balances.set(from, this.#balance(from) - amount);
     this.#balances.set(to, this.#balance(to) + amount);
