@@ -31,6 +31,8 @@ export interface Refusal {
   readonly reason: string;
 }
 
+export const duplicate: Refusal = { code: 'duplicate', reason: 'there is another connection already' };
+
 const refusalsFrom = 4100;
 const refusalsBelow = 4200;
 /** RFC 6455 section 5.5: a control frame has at most 125 bytes, two of which are the code. */

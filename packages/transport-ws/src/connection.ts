@@ -11,7 +11,7 @@ import { cleanReason, closeCodes, closeName, isRefusal, type CloseName } from '.
 import { frameTypes, sealFrame, sealHeader, type FrameFault } from './frame.ts';
 import type { Handshake, HandshakeResult } from './handshake.ts';
 import { transportOptionRows, type TransportTuning } from './options.ts';
-import { isTlsFailure } from './tls.ts';
+import { certificateExpiresMs, isTlsFailure } from './tls.ts';
 
 export interface Closed {
   readonly name: CloseName | 'other';
@@ -73,13 +73,17 @@ export class Connection {
   #bytesReadSeen = 0;
   /** When something last arrived, by the clock; updated by `heard`. */
   #heardMs: number;
+  /** When `pingIfQuiet` sent a ping after which nothing has arrived. */
+  #pingedMs: number | undefined;
   readonly remoteAddress: string;
+  readonly certificateExpiresMs: number | undefined;
 
   constructor(parts: ConnectionParts) {
     this.#parts = parts;
     this.#socket = parts.socket;
     this.#heardMs = parts.clock.monotonicMs();
     this.remoteAddress = `${parts.socket.remoteAddress ?? '?'} port ${parts.socket.remotePort ?? '?'}`;
+    this.certificateExpiresMs = certificateExpiresMs(parts.socket);
     this.#listen();
     if (this.dialled) this.#write(parts.handshake.begin());
   }
@@ -105,6 +109,16 @@ export class Connection {
   /** Valid only after `onUp`. */
   get session(): string {
     return this.#up!.result.peer.session;
+  }
+
+  /** The same on both sides. Valid only after `onUp`. */
+  get id(): string {
+    return this.#parts.handshake.dialler!.nonce;
+  }
+
+  /** The id of the connection that this one was dialled to replace. */
+  get replaces(): string | undefined {
+    return this.#parts.handshake.dialler?.replaces;
   }
 
   get channel(): Channel {
@@ -155,8 +169,25 @@ export class Connection {
     if (this.#socket.bytesRead !== this.#bytesReadSeen) {
       this.#bytesReadSeen = this.#socket.bytesRead;
       this.#heardMs = nowMs;
+      this.#pingedMs = undefined;
     }
     return this.#heardMs;
+  }
+
+  /** Returns whether nothing has arrived for half of `redialAfterMs`. If so, it pings, once for each such silence. */
+  pingIfQuiet(nowMs: number): boolean {
+    const isQuiet = nowMs - this.heard(nowMs) >= this.#parts.tuning.redialAfterMs / 2;
+    if (isQuiet && this.#pingedMs === undefined) {
+      this.#pingedMs = nowMs;
+      this.ping();
+    }
+    return isQuiet;
+  }
+
+  /** Whether nothing has arrived after that ping, for the other half. A pause of this process alone never does that. */
+  isSilent(nowMs: number): boolean {
+    this.heard(nowMs);
+    return this.#pingedMs !== undefined && nowMs - this.#pingedMs >= this.#parts.tuning.redialAfterMs / 2;
   }
 
   /** Ignores the silence up to now, during which this process itself was not running. */

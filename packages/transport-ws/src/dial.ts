@@ -1,12 +1,15 @@
-/** One attempt to reach a peer: TCP or TLS, then the upgrade. After that, a `Connection` takes over. */
+/** One attempt to reach a peer: DNS, TCP, perhaps TLS, then the upgrade. After that, a `Connection` takes over. */
 
-import { connect, isIP, type Socket } from 'node:net';
+import { isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { IncomingMessage } from 'node:http';
 import { WebSocket, type ClientOptions } from 'ws';
-import { formatAddress, type Clock, type HostPort } from '@gaios/sm-base';
+import { formatAddress, type Clock, type HostPort, type Timer } from '@gaios/sm-base';
 import { isLoopbackIp } from './loopback.ts';
 import type { TransportTls, TransportTuning } from './options.ts';
+import { asksForTls } from './plain-http.ts';
+import { slowLookup, type Resolved, type Resolver } from './resolver.ts';
+import { connectTcp } from './tcp.ts';
 import { clientTls, isTlsFailure } from './tls.ts';
 import { socketOptions, upgradePath } from './socket-options.ts';
 
@@ -18,68 +21,115 @@ export interface DialParts {
   readonly loopbackOnly: boolean;
   readonly tuning: TransportTuning;
   readonly clock: Clock;
+  readonly resolver: Resolver;
   readonly onOpen: (ws: WebSocket, socket: Socket) => void;
   readonly onFailed: (reason: string, refused: boolean) => void;
 }
 
-/** Returns a function that silently gives up the attempt. It has no effect after `onOpen` or `onFailed`. */
-export function dial(parts: DialParts): () => void {
-  const { target, tls, nodeId, clock, tuning } = parts;
-  const { host } = target;
-  const options: ClientOptions = {
-    ...socketOptions(tuning),
-    // Masks protect careless proxies, which do not exist between peers. Both sides skip a mask of zeros.
-    generateMask: (mask) => void mask.fill(0),
-    followRedirects: false,
-    createConnection: () =>
-      tls
-        ? connectTls({ ...target, ...clientTls(tls, nodeId), servername: isIP(host) === 0 ? host : '' })
-        : connect(target),
-  };
-  // The URL does not contain the address: ws would throw for hosts like `node.1` and for link-local addresses with an
-  // interface.
-  const ws = new WebSocket(`${tls ? 'wss' : 'ws'}://gaios${upgradePath}`, options);
-  let socket: Socket | undefined;
-  let over = false;
-  const end = (then: () => void): void => {
-    if (over) return;
-    over = true;
-    timer.cancel();
-    then();
-  };
-  const fail = (reason: string, refused: boolean): void => {
-    end(() => {
-      ws.terminate();
-      parts.onFailed(reason, refused);
+export class Dial {
+  readonly #parts: DialParts;
+  readonly #timer: Timer;
+  #step: 'dns' | 'tcp' | 'upgrade' = 'dns';
+  #abortStep: () => void;
+  #dnsProblem: string | undefined;
+  #over = false;
+
+  constructor(parts: DialParts) {
+    const { target, clock, tuning, resolver } = parts;
+    this.#parts = parts;
+    this.#timer = clock.setTimer(tuning.handshakeTimeoutMs, () =>
+      this.#fail(this.#step === 'dns' ? slowLookup(target.host) : 'no answer in time'),
+    );
+    this.#abortStep = resolver.resolve(target.host, (resolved) => this.#connect(resolved));
+  }
+
+  /** Whether it has got as far as a TCP connection. */
+  get connected(): boolean {
+    return this.#step === 'upgrade';
+  }
+
+  /** Ends the attempt silently. Has no effect after `onOpen` or `onFailed`. */
+  giveUp(): void {
+    if (this.#end()) this.#abortStep();
+  }
+
+  #connect({ addresses, problem }: Resolved): void {
+    const { target, clock, tuning } = this.#parts;
+    if (addresses.length === 0) return this.#fail(problem ?? `DNS has no address for ${target.host}`);
+    this.#step = 'tcp';
+    this.#dnsProblem = problem;
+    this.#abortStep = connectTcp({
+      target,
+      addresses,
+      retryMs: tuning.connectRetryMs,
+      clock,
+      onConnect: (socket) => this.#upgrade(socket),
+      onError: (error) => this.#failWith(error),
     });
-  };
-  const timer = clock.setTimer(tuning.handshakeTimeoutMs, () => fail('no answer in time', false));
-  ws.on('upgrade', (response: IncomingMessage) => {
-    socket = response.socket;
-    socket.setNoDelay(true);
-  });
-  ws.on('error', (error: NodeJS.ErrnoException) =>
-    fail(describe(error, parts), isTlsFailure(error.code ?? '')),
-  );
-  ws.on('close', () => fail('connection lost', false));
-  ws.on('open', () => {
-    if (over || !socket) return;
-    if (parts.loopbackOnly && !isLoopbackIp(socket.remoteAddress ?? '')) {
-      fail(`${socket.remoteAddress} is not on loopback, and there is neither a secret nor TLS`, true);
-      return;
-    }
-    end(() => parts.onOpen(ws, socket!));
-  });
-  return () => end(() => ws.terminate());
+  }
+
+  #upgrade(tcp: Socket): void {
+    const { target, tls, nodeId, tuning, loopbackOnly, onOpen } = this.#parts;
+    const { host } = target;
+    const { remoteAddress = '' } = tcp;
+    const servername = isIP(host) === 0 ? host : '';
+    const socket = tls ? connectTls({ socket: tcp, host, servername, ...clientTls(tls, nodeId) }) : tcp;
+    const options: ClientOptions = {
+      ...socketOptions(tuning),
+      // Masks protect careless proxies, which do not exist between peers. Both sides skip a mask of zeros.
+      generateMask: (mask) => void mask.fill(0),
+      followRedirects: false,
+      createConnection: () => socket,
+    };
+    // The URL does not contain the address: ws would throw for hosts like `node.1` and for link-local addresses with an
+    // interface.
+    const ws = new WebSocket(`${tls ? 'wss' : 'ws'}://gaios${upgradePath}`, options);
+    this.#step = 'upgrade';
+    this.#abortStep = () => ws.terminate();
+    ws.on('unexpected-response', (_request, response: IncomingMessage) => {
+      if (asksForTls(response))
+        this.#fail(`${formatAddress(target)} speaks TLS, and this node does not`, true);
+      else this.#fail(`Unexpected server response: ${response.statusCode}`);
+    });
+    ws.on('error', (error) => this.#failWith(error));
+    ws.on('close', () => this.#fail('connection lost'));
+    ws.on('open', () => {
+      if (loopbackOnly && !isLoopbackIp(remoteAddress))
+        this.#fail(`${remoteAddress} is not on loopback, and there is neither a secret nor TLS`, true);
+      else if (this.#end()) onOpen(ws, socket.setNoDelay(true));
+    });
+  }
+
+  #failWith(error: NodeJS.ErrnoException): void {
+    this.#fail(describe(error, this.#parts), isTlsFailure(error.code ?? ''));
+  }
+
+  #fail(reason: string, refused = false): void {
+    if (!this.#end()) return;
+    this.#abortStep();
+    const dns =
+      this.#dnsProblem === undefined ? '' : ` (its last known address was tried: ${this.#dnsProblem})`;
+    this.#parts.onFailed(reason + dns, refused);
+  }
+
+  /** Returns false if the attempt had already ended. */
+  #end(): boolean {
+    if (this.#over) return false;
+    this.#over = true;
+    this.#timer.cancel();
+    return true;
+  }
 }
 
 function describe(error: NodeJS.ErrnoException, { target, tls }: DialParts): string {
   const address = formatAddress(target);
   if (error.code === 'ECONNREFUSED') return `nobody listens at ${address}`;
-  if (error.code === 'ENOTFOUND') return `${target.host} is unknown`;
   // A TLS server in Node drops a client whose certificate it does not accept without telling it why.
-  if (error.code === 'ECONNRESET' && tls)
-    return `${address} hung up: does it accept this node's certificate?`;
+  if (error.code === 'ECONNRESET')
+    return `${address} hung up: does it ${tls ? "accept this node's certificate" : 'speak TLS'}?`;
+  // OpenSSL's words for an answer that is no TLS record.
+  if (/wrong version number|packet length too long/.test(error.message))
+    return `${address} does not speak TLS, and this node does`;
   // The error has no message if a name has several addresses and each failed for its own reason.
   return error.message || error.code || `${address} cannot be reached`;
 }

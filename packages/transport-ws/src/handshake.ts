@@ -17,6 +17,7 @@
  */
 
 import { createHash, createHmac, createSecretKey, timingSafeEqual, type KeyObject } from 'node:crypto';
+import { trimSecret } from '@gaios/sm-base';
 import { cleanReason, type Refusal } from './close-codes.ts';
 import { commonVersion, decodeHello, encodeHello, type Hello, type Role } from './hello.ts';
 
@@ -62,6 +63,11 @@ export class Handshake {
     if (options.target) this.#ownHello = encodeHello({ ...options.own, ...options.target });
   }
 
+  /** The dialler's hello, whose nonce both sides use as the id of the connection. Known once the hellos are. */
+  get dialler(): Pick<Hello, 'nonce' | 'replaces'> | undefined {
+    return this.role === 'dialler' ? this.#options.own : this.#peer;
+  }
+
   /** Returns the dialler's first message. */
   begin(): Buffer {
     if (!this.#ownHello) throw new Error('the acceptor waits for the dialler');
@@ -104,9 +110,15 @@ export class Handshake {
   }
 
   #proof(body: Buffer, peer: Hello): HandshakeStep {
-    const expected = this.#derive('proof', peer.role);
-    if (body.length !== expected.length || !timingSafeEqual(body, expected)) {
-      return refuse('auth', 'the shared secrets differ');
+    const { secret } = this.#options;
+    const isMadeWith = (key: KeyObject | Buffer | undefined): boolean => {
+      const expected = this.#derive('proof', peer.role, key);
+      return body.length === expected.length && timingSafeEqual(body, expected);
+    };
+    if (!isMadeWith(secret)) {
+      const isClose = secret !== undefined && savedOtherwise(secret).some(isMadeWith);
+      const how = isClose ? ' only by white space, such as a final newline, or by a byte order mark' : '';
+      return refuse('auth', `the shared secrets differ${how}`);
     }
     const refusal = this.#options.admit(peer);
     if (refusal) return { kind: 'refuse', refusal };
@@ -136,12 +148,29 @@ export class Handshake {
     };
   }
 
-  #derive(purpose: 'proof' | 'frames', role: Role): Buffer {
-    return createHmac('sha256', this.#options.secret ?? '')
+  #derive(
+    purpose: 'proof' | 'frames',
+    role: Role,
+    secret: KeyObject | Buffer | undefined = this.#options.secret,
+  ): Buffer {
+    return createHmac('sha256', secret ?? '')
       .update(`gaios ${this.#version} ${purpose} ${role}\n`)
       .update(this.#transcript!)
       .digest();
   }
+}
+
+/**
+ * The secret as editors and shells save it. Only for the reason of a refusal: the secret is its exact bytes, as in
+ * older releases, with which the keys of the frames must agree.
+ */
+function savedOtherwise(secret: KeyObject): Buffer[] {
+  const trimmed = trimSecret(secret.export());
+  return ['', '\uFEFF'].flatMap((start) =>
+    ['', '\n', '\r\n', '\r', '\n\n', ' ', ' \n', ' \r\n'].map((end) =>
+      Buffer.concat([Buffer.from(start), trimmed, Buffer.from(end)]),
+    ),
+  );
 }
 
 function message(type: number, body: Uint8Array): Buffer {

@@ -27,6 +27,8 @@ export interface Hello {
   readonly to: number;
   readonly auth: Auth;
   readonly nonce: string;
+  /** The dialler hears nothing on the connection with this id, and asks to replace it. Older releases ignore this. */
+  readonly replaces?: string;
 }
 
 export type Role = 'dialler' | 'acceptor';
@@ -79,6 +81,7 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
     to,
     auth: auth as Auth,
     nonce,
+    ...(text(fields.replaces) && nonceText.test(fields.replaces) && { replaces: fields.replaces }),
   };
 }
 

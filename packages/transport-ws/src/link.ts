@@ -4,9 +4,12 @@
  * Both sides dial when they have no connection, the higher node id a little later. If this still results in two
  * connections, the one dialled by the lower node id stays. Each side decides this alone, with the same result. The
  * higher node gives up its own dial as soon as it has a connection from the lower one. The lower node never gives up a
- * dial that is under way, and lets the new connection replace the present one. Until then it sends nothing, so that
- * nothing is lost with the old connection. A side whose connection was closed as a duplicate waits for the other one
- * before it reports the peer as down, so the state does not flap.
+ * dial that has reached the peer, and lets the new connection replace the present one. Until then it sends nothing, so
+ * that nothing is lost with the old connection. A side whose connection was closed as a duplicate waits for the other
+ * one before it reports the peer as down, so the state does not flap.
+ *
+ * A side that hears nothing on its connection dials, too, and names that connection in its hello. The new one replaces
+ * it, whoever dialled. If the old one is heard first, the dial is given up: a slow link or a paused peer loses nothing.
  */
 
 import type { Channel, Clock, LinkState, Random, Timer } from '@gaios/sm-base';
@@ -14,6 +17,12 @@ import type { Closed, Connection, ConnectionOwner } from './connection.ts';
 import type { FrameFault } from './frame.ts';
 import type { TransportTuning } from './options.ts';
 import { SendQueue, type QueueBounds } from './queue.ts';
+
+export interface DialAttempt {
+  /** Whether it has got as far as a TCP connection. */
+  isConnected(): boolean;
+  giveUp(): void;
+}
 
 export interface LinkObserver {
   onLinkUp(link: Link, connection: Connection): void;
@@ -25,10 +34,8 @@ export interface LinkObserver {
   onDropped(link: Link, count: number, why: string): void;
   /** A dial failed. `closed` is set if it got as far as a handshake. */
   onDialFailed(link: Link, reason: string, refused: boolean, closed?: Closed): void;
-  /**
-   * Starts an attempt that ends in the link's `onUp`, `onClosed` or `dialFailed`. Returns a function that gives it up.
-   */
-  dial(link: Link): () => void;
+  /** Starts an attempt that ends in the link's `onUp`, `onClosed` or `dialFailed`. */
+  dial(link: Link): DialAttempt;
 }
 
 export interface LinkParts {
@@ -56,7 +63,10 @@ export class Link implements ConnectionOwner {
   /** The peer's session that was last reported as up; undefined while the peer is down. */
   #upSession: string | undefined;
   #upSinceMs = 0;
-  #giveUpDial: (() => void) | undefined;
+  #dial: DialAttempt | undefined;
+  #dialledMs = 0;
+  /** The connection that `redial` was last called for, and when something had last arrived on it. */
+  #silent: { readonly connection: Connection; readonly heardMs: number } | undefined;
   #retry: Timer | undefined;
   #settle: Timer | undefined;
   /** Set while nothing is sent because a dial under way may replace the connection. */
@@ -113,13 +123,28 @@ export class Link implements ConnectionOwner {
     if (!this.#active && !this.#settling) this.#dialAfter(this.#staggerMs());
   }
 
+  /** The connection that is to be replaced, as long as nothing arrives on it. */
+  get silent(): Connection | undefined {
+    const { connection, heardMs } = this.#silent ?? {};
+    if (!connection || connection !== this.#active) return undefined;
+    return connection.heard(this.#parts.clock.monotonicMs()) === heardMs ? connection : undefined;
+  }
+
+  /** Dials a replacement for the present connection, unless a dial is under way. */
+  redial(): void {
+    const connection = this.#active;
+    if (!connection || this.#stopped) return;
+    this.#silent = { connection, heardMs: connection.heard(this.#parts.clock.monotonicMs()) };
+    if (!this.#dial) this.#startDial();
+  }
+
   /** Stops dialling. The connection stays until its owner closes it. */
   stop(): void {
     this.#stopped = true;
     this.#retry?.cancel();
     this.#settle?.cancel();
-    this.#giveUpDial?.();
-    this.#giveUpDial = undefined;
+    this.#dial?.giveUp();
+    this.#dial = undefined;
     this.#release();
   }
 
@@ -150,32 +175,34 @@ export class Link implements ConnectionOwner {
   }
 
   /** Whether a new connection from the same process of the peer should be added or should replace the present one. */
-  wants(dialledBySelf: boolean): boolean {
+  wants(dialledBySelf: boolean, replaces: string | undefined): boolean {
     if (this.#stopped) return false;
     const active = this.#active;
-    return !active || this.#isPreferred(dialledBySelf) || !this.#isPreferred(active.dialled);
+    if (!active || active.id === replaces) return true;
+    return this.#isPreferred(dialledBySelf) || !this.#isPreferred(active.dialled);
   }
 
   // Methods of `ConnectionOwner`
 
   onUp(connection: Connection): void {
-    if (connection.dialled) this.#giveUpDial = undefined;
-    if (!this.wants(connection.dialled)) {
+    if (connection.dialled) this.#dial = undefined;
+    if (!this.wants(connection.dialled, connection.replaces)) {
       connection.close('duplicate', 'there is another connection already');
       return;
     }
     const previous = this.#active;
     this.#active = connection;
+    this.#silent = undefined;
     this.#chunkedBytes = 0;
     this.#retry?.cancel();
     this.#settle?.cancel();
     this.#hold?.cancel();
     this.#hold = undefined;
-    if (this.#giveUpDial && this.#isPreferred(true)) {
+    if (this.#dial?.isConnected() && this.#isPreferred(true)) {
       this.#hold = this.#parts.clock.setTimer(this.#parts.tuning.settleMs, () => this.#release());
     } else {
-      this.#giveUpDial?.();
-      this.#giveUpDial = undefined;
+      this.#dial?.giveUp();
+      this.#dial = undefined;
     }
     this.#tellUp(connection);
     previous?.close('duplicate', 'replaced by another connection');
@@ -201,7 +228,7 @@ export class Link implements ConnectionOwner {
 
   /** `closed` is set if the attempt got as far as a handshake. */
   dialFailed(reason: string, refused: boolean, closed?: Closed): void {
-    this.#giveUpDial = undefined;
+    this.#dial = undefined;
     this.#triesOther = !this.#triesOther;
     this.#parts.observer.onDialFailed(this, reason, refused, closed);
     this.#release();
@@ -210,7 +237,8 @@ export class Link implements ConnectionOwner {
     const refusedAgain = refused && this.#state === 'refused';
     this.#state = refused ? 'refused' : 'down';
     this.#reason = reason;
-    this.#dialAgain(refusedAgain);
+    // A dial that got no answer has waited long enough.
+    this.#dialAgain(refusedAgain, this.#parts.clock.monotonicMs() - this.#dialledMs);
   }
 
   /** If our dial was refused as a duplicate, the connection that won is here or about to come up. */
@@ -219,7 +247,7 @@ export class Link implements ConnectionOwner {
       this.dialFailed(closed.reason, closed.refused, closed);
       return;
     }
-    this.#giveUpDial = undefined;
+    this.#dial = undefined;
     this.#release();
     if (!this.#active && !this.#settling) this.#dialAgain(false);
   }
@@ -286,21 +314,26 @@ export class Link implements ConnectionOwner {
   }
 
   /** Waits half to all of the doubled backoff, so that nodes that failed together do not return together. */
-  #dialAgain(refused: boolean): void {
+  #dialAgain(refused: boolean, waitedMs = 0): void {
     const { tuning, random } = this.#parts;
     const doubled = tuning.backoffMinMs * 2 ** Math.min(this.#failures++, doublingsMax);
     const waitMs = refused ? tuning.refusedRetryMs : Math.min(doubled, tuning.backoffMaxMs);
-    this.#dialAfter(waitMs * (0.5 + random.next() / 2) + this.#staggerMs());
+    this.#dialAfter(Math.max(0, waitMs * (0.5 + random.next() / 2) - waitedMs) + this.#staggerMs());
   }
 
   #dialAfter(delayMs: number): void {
     this.#retry?.cancel();
     if (this.#stopped) return;
     this.#retry = this.#parts.clock.setTimer(delayMs, () => {
-      if (this.#active || this.#giveUpDial || this.#stopped) return;
+      if (this.#active || this.#dial || this.#stopped) return;
       if (this.#state !== 'refused') this.#state = 'connecting';
-      this.#giveUpDial = this.#parts.observer.dial(this);
+      this.#startDial();
     });
+  }
+
+  #startDial(): void {
+    this.#dialledMs = this.#parts.clock.monotonicMs();
+    this.#dial = this.#parts.observer.dial(this);
   }
 
   #bounds(up: boolean): QueueBounds {

@@ -9,6 +9,7 @@ import { WebSocketServer, type WebSocket } from 'ws';
 import { formatAddress, GaiosError, type HostPort, type Metrics } from '@gaios/sm-base';
 import { isLoopbackIp } from './loopback.ts';
 import type { TransportTls, TransportTuning } from './options.ts';
+import { answerPlainHttp } from './plain-http.ts';
 import { socketOptions, upgradePath } from './socket-options.ts';
 import { serverTls } from './tls.ts';
 
@@ -47,7 +48,10 @@ export class Listener {
     this.#server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       this.#upgrade(request, socket as Socket, head);
     });
-    this.#server.on('clientError', (_error, socket) => {
+    this.#server.on('clientError', (error: NodeJS.ErrnoException, socket) => {
+      // By the answer, a client that speaks TLS can tell that this port does not.
+      if (error.code?.startsWith('HPE_') && socket.writable)
+        return this.#refuse(socket as Socket, 'http', 400);
       this.#turnAway('http');
       socket.destroy();
     });
@@ -96,11 +100,9 @@ export class Listener {
     };
     if (!tls) return createHttpServer(options);
     try {
-      return createHttpsServer({
-        ...options,
-        ...serverTls(tls),
-        handshakeTimeout: tuning.handshakeTimeoutMs,
-      });
+      const timeoutMs = tuning.handshakeTimeoutMs;
+      const server = createHttpsServer({ ...options, ...serverTls(tls), handshakeTimeout: timeoutMs });
+      return answerPlainHttp(server, { timeoutMs, onPlain: () => this.#turnAway('tls') });
     } catch (error) {
       const violations = [`tls: ${(error as Error).message}`];
       throw new GaiosError('INVALID_OPTIONS', violations[0], { facts: { violations }, cause: error });

@@ -55,6 +55,20 @@ export const transportOptionRows = {
     unit: 'ms',
     reason: 'the higher node id dials this much later, so that a pair usually makes only one connection',
   },
+  lookupWaitMs: {
+    byDefault: 100,
+    min: 0,
+    max: 120_000,
+    unit: 'ms',
+    reason: 'if a DNS lookup takes longer, a dial goes on with the last good address of the host',
+  },
+  connectRetryMs: {
+    byDefault: 200,
+    min: 10,
+    max: 120_000,
+    unit: 'ms',
+    reason: 'while a dial gets no answer, TCP is tried anew this often; the kernel would wait for seconds',
+  },
   backoffMinMs: {
     byDefault: 50,
     min: 1,
@@ -67,7 +81,7 @@ export const transportOptionRows = {
     min: 1,
     max: 600_000,
     unit: 'ms',
-    reason: 'the wait doubles up to this; a healed partition is noticed within this time',
+    reason: 'the time from one dial to the next doubles up to this',
   },
   refusedRetryMs: {
     byDefault: 10_000,
@@ -89,6 +103,14 @@ export const transportOptionRows = {
     max: 600_000,
     unit: 'ms',
     reason: 'pings reveal peers that vanished without closing the connection',
+  },
+  redialAfterMs: {
+    byDefault: 1_000,
+    min: 40,
+    max: 3_600_000,
+    unit: 'ms',
+    reason:
+      'a peer that is silent for this long is dialled anew, since TCP backs off for seconds; the old connection stays until the new one is up',
   },
   silenceMaxMs: {
     byDefault: 8_000,

@@ -3,8 +3,8 @@
  * copy of one seen before (docs/membership.md), and only one process may run as the peer.
  */
 
-import type { Clock, PeerStatus } from '@gaios/sm-base';
-import type { Refusal } from './close-codes.ts';
+import { isSameAddress, type Clock, type PeerStatus } from '@gaios/sm-base';
+import { duplicate, type Refusal } from './close-codes.ts';
 import type { Connection } from './connection.ts';
 import type { Hello } from './hello.ts';
 import { Link, type LinkParts } from './link.ts';
@@ -30,6 +30,10 @@ export class Peer {
   readonly #parts: PeerParts;
   /** For each storageId the highest boot seen, and the process that had it. Least recently seen first. */
   readonly #boots = new Map<string, Pick<Hello, 'boot' | 'session'>>();
+  /** The processes that came while another one was connected and alive. */
+  readonly #secondSessions = new Set<string>();
+  /** The process because of which the connected one is being probed. */
+  #probedFor: string | undefined;
   #address: string;
 
   constructor(address: string, parts: PeerParts) {
@@ -51,7 +55,7 @@ export class Peer {
    * disk is refused, too, but it may dial.
    */
   judgeDialled(hello: Hello, address: string): Refusal | undefined {
-    if (address !== this.#address && this.#parts.hasOtherDisk(hello)) {
+    if (!isSameAddress(address, this.#address) && this.#parts.hasOtherDisk(hello)) {
       return { code: 'wrongNode', reason: `another node ${this.nodeId} answers at ${address}` };
     }
     return this.restoredCopy(hello);
@@ -66,9 +70,9 @@ export class Peer {
   }
 
   moveTo(address: string): void {
-    if (address === this.#address) return;
+    const hasMoved = !isSameAddress(address, this.#address);
     this.#address = address;
-    for (const link of this.links) link.dialSoon();
+    if (hasMoved) for (const link of this.links) link.dialSoon();
   }
 
   /** Stops both links permanently. */
@@ -81,39 +85,73 @@ export class Peer {
   }
 
   status(): PeerStatus {
-    const { state, reason } = this.consensus;
+    const { state, reason, active } = this.consensus;
+    const certificateExpiresMs = active?.certificateExpiresMs;
     return {
       nodeId: this.nodeId,
       address: this.#address,
       state,
       ...(reason !== undefined && { reason }),
+      ...(certificateExpiresMs !== undefined && { certificateExpiresMs }),
       queuedBytes: this.consensus.queuedBytes + this.bulk.queuedBytes,
       dropped: this.consensus.dropped + this.bulk.dropped,
     };
   }
 
-  /** Decides whether to admit a peer that has proved its hello. */
-  admit(hello: Hello, dialledBySelf: boolean): Refusal | undefined {
-    const refusal = this.#secondProcess(hello) ?? this.#olderBoot(hello) ?? this.restoredCopy(hello);
-    if (refusal) return refusal;
-    this.#remember(hello);
-    const link = hello.channel === 'consensus' ? this.consensus : this.bulk;
-    if (link.wants(dialledBySelf)) return undefined;
-    // The peer dials although it seems to be connected. Perhaps it lost that connection, and this side has not noticed
-    // yet.
-    if (link.active) this.#probe(link.active);
-    return { code: 'duplicate', reason: 'there is another connection already' };
+  /**
+   * Dials anew if the peer has fallen silent. The bulk connection alone proves nothing by its silence: a ping may wait
+   * behind a large transfer.
+   */
+  redialIfSilent(nowMs: number): void {
+    const { consensus, bulk } = this;
+    if (consensus.active?.pingIfQuiet(nowMs) ?? true) bulk.active?.pingIfQuiet(nowMs);
+    const isSilent = consensus.active?.isSilent(nowMs) ?? true;
+    if (isSilent) consensus.redial();
+    if (bulk.silent || (isSilent && bulk.active?.isSilent(nowMs))) bulk.redial();
   }
 
-  #secondProcess(hello: Hello): Refusal | undefined {
-    const active = this.links
-      .map((link) => link.active)
-      .find((connection) => connection && connection.session !== hello.session);
-    if (!active) return undefined;
-    this.#probe(active);
-    const from = `${active.remoteAddress}, boot ${active.peer.boot}`;
+  /** Decides whether to admit a peer that has proved its hello. `replaces` is that of the dialler's hello. */
+  admit(hello: Hello, dialledBySelf: boolean, replaces: string | undefined): Refusal | undefined {
+    const others = this.links.flatMap(({ active }) =>
+      active && active.session !== hello.session ? active : [],
+    );
+    const refusal = this.#secondProcess(hello, others) ?? this.#olderBoot(hello) ?? this.restoredCopy(hello);
+    if (refusal) return refusal;
+    this.#remember(hello);
+    this.#closeSilent(others);
+    const link = hello.channel === 'consensus' ? this.consensus : this.bulk;
+    if (link.wants(dialledBySelf, replaces)) return undefined;
+    // The peer dials although it seems to be connected. Perhaps it lost that connection, and this side has not noticed
+    // yet.
+    if (link.active) this.#probe([link.active]);
+    return duplicate;
+  }
+
+  /**
+   * `others` are the connections of another process. They may be left from before a restart, if the network lost their
+   * end. So the newcomer is a second process only if the first one answers a ping. Until that is known, it is turned
+   * away as a duplicate, after which a node of any release soon dials again.
+   */
+  #secondProcess({ session }: Hello, others: readonly Connection[]): Refusal | undefined {
+    const nowMs = this.#parts.clock.monotonicMs();
+    const living = others.find((connection) => !connection.isSilent(nowMs));
+    if (!living) return undefined;
+    // One probe at a time: a connection ends if too many of its pongs wait behind a large transfer.
+    if (this.#probedFor !== session) {
+      this.#probedFor = session;
+      this.#probe(others, (isAlive) => this.#probed(session, isAlive));
+    }
+    if (!this.#secondSessions.has(session)) return duplicate;
+    const from = `${living.remoteAddress}, boot ${living.peer.boot}`;
     const reason = `node ${this.nodeId} is connected already from ${from}: only one process may be it`;
     return { code: 'secondProcess', reason };
+  }
+
+  #probed(session: string, isSecond: boolean): void {
+    this.#probedFor = undefined;
+    if (!isSecond) return;
+    if (this.#secondSessions.size >= this.#parts.tuning.bootsRememberedMax) this.#secondSessions.clear();
+    this.#secondSessions.add(session);
   }
 
   #olderBoot({ storageId, boot, session }: Hello): Refusal | undefined {
@@ -148,14 +186,21 @@ export class Peer {
       this.#boots.delete(oldest);
   }
 
-  /** Closes the connection unless the other side answers soon. */
-  #probe(connection: Connection): void {
+  /** Closes the connections of one process unless it soon answers on one of them. */
+  #probe(connections: readonly Connection[], then?: (isAlive: boolean) => void): void {
     const { clock, tuning } = this.#parts;
-    const heardMs = connection.heard(clock.monotonicMs());
-    connection.ping();
+    const heard = (connection: Connection): number => connection.heard(clock.monotonicMs());
+    const before = connections.map(heard);
+    for (const connection of connections) connection.ping();
     clock.setTimer(tuning.probeMs, () => {
-      if (connection.heard(clock.monotonicMs()) === heardMs)
-        connection.close('silent', 'no answer to a ping');
+      const isAlive = connections.some((each, at) => each.isUp && heard(each) !== before[at]);
+      if (!isAlive) this.#closeSilent(connections.filter((each) => each.isUp));
+      then?.(isAlive);
     });
+  }
+
+  #closeSilent(connections: readonly Connection[]): void {
+    for (const connection of connections) connection.close('silent', 'no answer to a ping');
+    if (connections.length > 0) for (const link of this.links) link.dialSoon();
   }
 }

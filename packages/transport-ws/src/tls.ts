@@ -33,6 +33,13 @@ export function certificateNodes(socket: Socket): readonly number[] | undefined 
   return socket.authorized ? nodesNamed(socket.getPeerCertificate().subjectaltname) : [];
 }
 
+/** When the peer's certificate expires, by the wall clock; undefined if the connection does not use TLS. */
+export function certificateExpiresMs(socket: Socket): number | undefined {
+  const expiresMs =
+    socket instanceof TLSSocket ? Date.parse(socket.getPeerCertificate()?.valid_to) : Number.NaN;
+  return Number.isNaN(expiresMs) ? undefined : expiresMs;
+}
+
 /** Node quotes names that contain commas. These are never ours, and splitting them could produce one that looks so. */
 export function nodesNamed(subjectAltName: string | undefined): number[] {
   const names = subjectAltName?.match(/(?:[^,"]|"(?:[^"\\]|\\.)*")+/g) ?? [];

@@ -20,13 +20,13 @@ import {
 } from '@gaios/sm-base';
 import type { PeerAddress, PeerStatus, Random, Timer, Transport, TransportHandlers } from '@gaios/sm-base';
 import type { WebSocket } from 'ws';
-import { kindOf, type Refusal } from './close-codes.ts';
+import { duplicate, kindOf, type Refusal } from './close-codes.ts';
 import { Connection, type Closed } from './connection.ts';
-import { dial } from './dial.ts';
+import { Dial } from './dial.ts';
 import type { FrameFault } from './frame.ts';
 import { Handshake, type HandshakeOptions } from './handshake.ts';
-import { protocolVersions, type Auth, type Hello, type Role } from './hello.ts';
-import type { Link, LinkObserver } from './link.ts';
+import { protocolVersions, type Auth, type Hello } from './hello.ts';
+import type { DialAttempt, Link, LinkObserver } from './link.ts';
 import { Listener } from './listener.ts';
 import {
   checkOptions,
@@ -37,6 +37,7 @@ import {
   type TransportTuning,
 } from './options.ts';
 import { Peer } from './peer.ts';
+import { Resolver } from './resolver.ts';
 import { certificateNodes, notNamed } from './tls.ts';
 
 export interface TransportPorts {
@@ -46,10 +47,19 @@ export interface TransportPorts {
   readonly metrics?: Metrics;
 }
 
+interface Dialled {
+  readonly link: Link;
+  readonly address: string;
+  /** The silent connection that the dial is to replace, if any. */
+  readonly present: Connection | undefined;
+}
+
 /** Interval for checking whether everything is sent while closing, ms. */
 const flushPollMs = 5;
 /** How long the peers may take to answer a close frame before their sockets are destroyed, ms. */
 const closeWaitMs = 250;
+/** Silence is measured in steps of this fraction of `redialAfterMs`. */
+const sweepsPerRedial = 8;
 /** Each complaint is logged at most once in this time, ms. The counters include all of them. */
 const complaintEveryMs = 10_000;
 
@@ -60,6 +70,7 @@ export class WebSocketTransport implements Transport {
   readonly #secret: KeyObject | undefined;
   readonly #session = randomBytes(16).toString('hex');
   readonly #listener: Listener;
+  readonly #resolver: Resolver;
   readonly #peers = new Map<number, Peer>();
   /** Every WebSocket that is not closed yet. */
   readonly #open = new Set<WebSocket>();
@@ -72,6 +83,7 @@ export class WebSocketTransport implements Transport {
   #commits: () => number = () => 0;
   #sweepTimer: Timer | undefined;
   #sweptMs = 0;
+  #pingedMs = 0;
   #address: string | undefined;
   #closing: Promise<void> | undefined;
 
@@ -82,6 +94,7 @@ export class WebSocketTransport implements Transport {
     this.#ports = ports;
     this.#secret = options.secret === undefined ? undefined : createSecretKey(Buffer.from(options.secret));
     this.#observer = this.#observe();
+    this.#resolver = new Resolver(ports.clock, this.#tuning.lookupWaitMs);
     this.#listener = new Listener({
       tls: options.tls,
       loopbackOnly: !isSecured(options),
@@ -107,6 +120,7 @@ export class WebSocketTransport implements Transport {
     // Also used while closing. A node that reported fewer commits then would be taken for a restored copy.
     this.#commits = () => handlers.commits?.() ?? 0;
     this.setPeers(this.#options.peers);
+    this.#pingedMs = this.#ports.clock.monotonicMs();
     this.#sweepLater();
   }
 
@@ -133,14 +147,14 @@ export class WebSocketTransport implements Transport {
 
   /** The payload must not be changed afterwards, because large ones are not copied. */
   send(to: number, channel: Channel, payload: Uint8Array): void {
-    const peer = this.#peerToSend(to);
+    const peer = this.#peerToSend(to, channel);
     if (!peer) return;
     if (channel === 'consensus') peer.consensus.send(payload);
     else peer.bulk.send(payload);
   }
 
   sendUrgent(to: number, payload: Uint8Array): void {
-    this.#peerToSend(to)?.consensus.sendUrgent(payload);
+    this.#peerToSend(to, 'consensus')?.consensus.sendUrgent(payload);
   }
 
   peers(): readonly PeerStatus[] {
@@ -179,10 +193,10 @@ export class WebSocketTransport implements Transport {
     return this.#closing !== undefined;
   }
 
-  #peerToSend(to: number): Peer | undefined {
+  #peerToSend(to: number, channel: Channel): Peer | undefined {
     if (this.#closed()) return undefined;
     const peer = this.#peers.get(to);
-    if (!peer) this.#count('dropped', { why: 'unknown-node' });
+    if (!peer) this.#count('dropped', { channel, why: 'unknown-node' });
     return peer;
   }
 
@@ -211,33 +225,35 @@ export class WebSocketTransport implements Transport {
 
   // Connections
 
-  #dial(link: Link): () => void {
+  #dial(link: Link): DialAttempt {
     const { tls } = this.#options;
     const address = this.#peers.get(link.peerId)?.addressFor(link) ?? '';
+    const present = link.active;
     let connection: Connection | undefined;
-    const giveUp = dial({
+    const dial = new Dial({
       nodeId: link.peerId,
       target: parseAddress(address)!,
       tls,
       loopbackOnly: !isSecured(this.#options),
       tuning: this.#tuning,
       clock: this.#ports.clock,
+      resolver: this.#resolver,
       onOpen: (ws, socket) => {
-        const target = { to: link.peerId, channel: link.channel };
-        const handshake = this.#handshake('dialler', socket, target, address);
-        connection = this.#connection(ws, socket, handshake, link);
+        connection = this.#connection(ws, socket, this.#handshake(socket, { link, address, present }), link);
       },
       onFailed: (reason, refused) => link.dialFailed(reason, refused),
     });
-    return () => {
-      giveUp();
-      if (connection && !connection.wasUp)
-        connection.close('duplicate', 'there is another connection already');
+    return {
+      isConnected: () => dial.connected,
+      giveUp: () => {
+        dial.giveUp();
+        if (connection && !connection.wasUp) connection.close(duplicate.code, duplicate.reason);
+      },
     };
   }
 
   #accept(ws: WebSocket, socket: Socket): void {
-    const handshake = this.#handshake('acceptor', socket);
+    const handshake = this.#handshake(socket);
     let link: Link | undefined;
     const connection = this.#connection(ws, socket, handshake, {
       onUp: (up) => {
@@ -284,8 +300,9 @@ export class WebSocketTransport implements Transport {
     return new Connection({ ws, socket, handshake, dialled, tuning: this.#tuning, clock, owner });
   }
 
-  #handshake(role: Role, socket: Socket, target?: Pick<Hello, 'channel' | 'to'>, dialledAt = ''): Handshake {
+  #handshake(socket: Socket, dialled?: Dialled): Handshake {
     const { clusterName, tls } = this.#options;
+    const role = dialled ? 'dialler' : 'acceptor';
     const own: HandshakeOptions['own'] = {
       versions: protocolVersions,
       cluster: clusterName,
@@ -298,17 +315,26 @@ export class WebSocketTransport implements Transport {
       session: this.#session,
       auth: this.#auth(),
       nonce: randomBytes(32).toString('hex'),
+      ...(dialled?.present && { replaces: dialled.present.id }),
     };
     return new Handshake({
       own,
-      ...(target && { target }),
+      ...(dialled && { target: { to: dialled.link.peerId, channel: dialled.link.channel } }),
       secret: this.#secret,
       authenticateFrames: this.#secret !== undefined && !tls,
       messageBytesMax: this.#tuning.handshakeBytesMax,
-      judge: (peer) =>
-        this.#judge(peer, socket) ?? (target && this.#peers.get(target.to)?.judgeDialled(peer, dialledAt)),
-      admit: (peer) => this.#peers.get(peer.nodeId)?.admit(peer, role === 'dialler') ?? this.#unknown(peer),
+      judge: (peer) => this.#judge(peer, socket) ?? (dialled && this.#judgeDialled(peer, dialled)),
+      admit: (peer) => {
+        const { replaces } = dialled ? own : peer;
+        return this.#peers.get(peer.nodeId)?.admit(peer, role === 'dialler', replaces) ?? this.#unknown(peer);
+      },
     });
+  }
+
+  #judgeDialled(peer: Hello, { link, address, present }: Dialled): Refusal | undefined {
+    // The last moment to keep a connection that has come back to life: the proof makes the peer replace it.
+    if (present && present === link.active && !link.silent) return duplicate;
+    return this.#peers.get(link.peerId)?.judgeDialled(peer, address);
   }
 
   #auth(): Auth {
@@ -339,23 +365,30 @@ export class WebSocketTransport implements Transport {
     return connection.channel === 'consensus' ? peer?.consensus : peer?.bulk;
   }
 
-  /** Schedules a sweep, which pings all connections and closes silent ones. One timer serves all. */
+  /** Schedules a sweep, which pings connections, and replaces or closes silent ones. One timer serves all. */
   #sweepLater(): void {
+    const { pingIntervalMs, redialAfterMs } = this.#tuning;
     this.#sweptMs = this.#ports.clock.monotonicMs();
-    this.#sweepTimer = this.#ports.clock.setTimer(this.#tuning.pingIntervalMs, () => this.#sweep());
+    this.#sweepTimer = this.#ports.clock.setTimer(
+      Math.min(pingIntervalMs, redialAfterMs / sweepsPerRedial),
+      () => this.#sweep(),
+    );
   }
 
   #sweep(): void {
     const nowMs = this.#ports.clock.monotonicMs();
     // If this process was suspended, what the peers sent is waiting in sockets that were not read yet.
     const late = nowMs - this.#sweptMs > this.#tuning.pingIntervalMs * 2;
+    const pings = nowMs - this.#pingedMs >= this.#tuning.pingIntervalMs;
+    if (pings) this.#pingedMs = nowMs;
     for (const peer of this.#peers.values()) {
       for (const { active } of peer.links) {
         if (!active) continue;
         if (late) active.forgiveSilence(nowMs);
         if (nowMs - active.heard(nowMs) > this.#tuning.silenceMaxMs) this.#endSilent(active);
-        else active.ping();
+        else if (pings) active.ping();
       }
+      peer.redialIfSilent(nowMs);
     }
     this.#sweepLater();
   }

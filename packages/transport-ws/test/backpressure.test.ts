@@ -86,6 +86,19 @@ test('a slow peer: bulk keeps what is queued and drops the newest', async () => 
   expect(seen).not.toContain(count - 1);
 });
 
+test('dropped payloads are counted with the same labels, whatever the cause', async () => {
+  const node = await startNode({
+    identity: identity(1),
+    secret,
+    peers: [{ nodeId: 2, address: '127.0.0.1:1' }],
+  });
+  node.transport.sendUrgent(2, Buffer.from('down'));
+  node.transport.sendUrgent(3, Buffer.from('unknown'));
+  node.transport.send(3, 'bulk', Buffer.from('unknown'));
+  expect(node.metrics.get('dropped_total channel=consensus')).toBe(2);
+  expect(node.metrics.labelNames.get('gaios_transport_dropped_total')).toEqual(new Set(['channel,why']));
+});
+
 test('little is queued for a peer that is down, and no urgent payloads', async () => {
   const tuning = { downQueueBytesMax: 10 * kib, downQueuePayloadsMax: 50 };
   const peers = [{ nodeId: 2, address: 'localhost:1' }];

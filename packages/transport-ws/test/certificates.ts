@@ -11,33 +11,46 @@ export interface Certificate {
   readonly key: string;
 }
 
+/** Ms since 1970. */
+export interface Validity {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+const always: Validity = { fromMs: Date.UTC(2020, 0, 1), toMs: Date.UTC(2099, 11, 31) };
+
 export class Authority {
   readonly #keys = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   readonly #name: string;
   readonly pem: string;
 
-  constructor(name = 'test authority') {
+  constructor(name = 'test authority', validity = always) {
     this.#name = name;
-    this.pem = this.#issue(name, this.#keys.publicKey, [extension('551d13', sequence(boolean(true)), true)]);
+    this.pem = this.#issue(
+      name,
+      this.#keys.publicKey,
+      [extension('551d13', sequence(boolean(true)), true)],
+      validity,
+    );
   }
 
   /** A certificate for a node. `uris` overrides the names in it. */
-  node(nodeId: number, uris: readonly string[] = [`gaios://node/${nodeId}`]): Certificate {
+  node(nodeId: number, uris: readonly string[] = [`gaios://node/${nodeId}`], validity = always): Certificate {
     const keys = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
     const names = sequence(...uris.map((uri) => der(0x86, Buffer.from(uri))));
-    const cert = this.#issue(`node ${nodeId}`, keys.publicKey, [extension('551d11', names)]);
+    const cert = this.#issue(`node ${nodeId}`, keys.publicKey, [extension('551d11', names)], validity);
     const key = keys.privateKey.export({ type: 'pkcs8', format: 'pem' }) as string;
     return { ca: this.pem, cert, key };
   }
 
-  #issue(subject: string, key: KeyObject, extensions: readonly Buffer[]): string {
+  #issue(subject: string, key: KeyObject, extensions: readonly Buffer[], validity: Validity): string {
     const ecdsaWithSha256 = sequence(der(0x06, Buffer.from('2a8648ce3d040302', 'hex')));
     const toSign = sequence(
       der(0xa0, der(0x02, Buffer.of(2))),
       der(0x02, Buffer.concat([Buffer.of(1), randomBytes(8)])),
       ecdsaWithSha256,
       distinguishedName(this.#name),
-      sequence(time('20200101000000Z'), time('20991231235959Z')),
+      sequence(time(validity.fromMs), time(validity.toMs)),
       distinguishedName(subject),
       key.export({ type: 'spki', format: 'der' }),
       der(0xa3, sequence(...extensions)),
@@ -67,8 +80,8 @@ function boolean(value: boolean): Buffer {
   return der(0x01, Buffer.of(value ? 255 : 0));
 }
 
-function time(text: string): Buffer {
-  return der(0x18, Buffer.from(text));
+function time(atMs: number): Buffer {
+  return der(0x18, Buffer.from(new Date(atMs).toISOString().replaceAll(/[-:T]|\.\d+/g, '')));
 }
 
 function distinguishedName(commonName: string): Buffer {

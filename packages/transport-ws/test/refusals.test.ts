@@ -55,6 +55,8 @@ async function expectRefused(one: TestNode, two: TestNode, reason: string): Prom
 
 const refusals: [string, Partial<NodeSetup>, string][] = [
   ['another secret', { secret: 'another secret, as long' }, 'the shared secrets differ'],
+  ['the secret with a newline', { secret: `${secret}\n` }, 'differ only by white space'],
+  ['the secret with a BOM and CRLF', { secret: `\uFEFF${secret}\r\n` }, 'differ only by white space'],
   ['no secret', {}, 'uses auth'],
   ['another cluster', { secret, clusterName: 'production' }, 'this is cluster'],
 ];
@@ -308,8 +310,7 @@ test('TLS: refuses a certificate of another authority, one of another node, and 
   one.transport.setPeers([addressOf(liar)]);
   await eventually(() => liar.transport.peers()[0]?.state === 'refused');
   expect(liar.transport.peers().at(0)!.reason).toBe('the certificate does not name node 2');
-  await eventually(() => one.transport.peers()[0]?.state === 'refused');
-  expect(one.transport.peers().at(0)!.reason).toBe('the certificate does not name node 2');
+  await eventually(() => one.transport.peers()[0]?.reason === 'the certificate does not name node 2');
 
   const hidden = authority.node(4, ['x:a, URI:gaios://node/2, b']);
   const smuggler = await startNode({ identity: identity(2), tls: hidden, peers: [addressOf(one)] });
@@ -322,8 +323,21 @@ test('TLS: refuses a certificate of another authority, one of another node, and 
   });
   const failed = await new Promise((resolve) => void bare.on('error', resolve).on('open', () => {}));
   expect(String(failed)).toMatch(/certificate required|CERTIFICATE_REQUIRED|socket hang up|ECONNRESET/);
-  await eventually(() => plain.transport.peers()[0]?.state === 'down');
+  await eventually(() => plain.transport.peers()[0]?.state === 'refused');
   expect(one.log.ups).toEqual([]);
+});
+
+test('a node with TLS and one without both say so', async () => {
+  const one = await startNode({ identity: identity(1), tls: new Authority().node(1) });
+  const two = await startNode({ identity: identity(2), secret });
+  introduce(one, two);
+  await expectRefused(one, two, 'TLS, and this node does');
+  expect(one.transport.peers()[0]?.reason).toBe(
+    `${addressOf(two).address} does not speak TLS, and this node does`,
+  );
+  expect(two.transport.peers()[0]?.reason).toBe(
+    `${addressOf(one).address} speaks TLS, and this node does not`,
+  );
 });
 
 const never = (() => undefined) as never;

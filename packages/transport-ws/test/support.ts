@@ -56,8 +56,14 @@ export class Log implements TransportHandlers {
 
 export class Counts implements Metrics {
   readonly counts = new Map<string, number>();
+  /** For each counter, the different sets of label names that it was used with. Prometheus allows only one. */
+  readonly labelNames = new Map<string, Set<string>>();
 
   count(name: string, by = 1, labels: Readonly<Record<string, string>> = {}): void {
+    this.labelNames.set(
+      name,
+      (this.labelNames.get(name) ?? new Set<string>()).add(Object.keys(labels).toSorted().join()),
+    );
     for (const key of [name, ...Object.entries(labels).map(([k, v]) => `${name} ${k}=${v}`)]) {
       this.counts.set(key, (this.counts.get(key) ?? 0) + by);
     }

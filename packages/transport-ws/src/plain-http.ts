@@ -1,0 +1,50 @@
+/** Tells clients that send plain HTTP to a TLS port what is wrong. OpenSSL would hang up on them without a word. */
+
+import type { IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Server } from 'node:tls';
+
+const body = `${JSON.stringify({ error: 'this port speaks TLS, and the request was plain HTTP' })}\n`;
+/** RFC 2817 section 4.2. */
+const answer = [
+  'HTTP/1.1 426 Upgrade Required',
+  'upgrade: TLS/1.3, HTTP/1.1',
+  'connection: upgrade, close',
+  'content-type: application/json',
+  `content-length: ${body.length}`,
+  '',
+  body,
+].join('\r\n');
+
+export interface PlainHttpOptions {
+  /** A client that sends nothing for this long is disconnected, ms. */
+  readonly timeoutMs: number;
+  readonly onPlain?: () => void;
+}
+
+/** Makes a TLS server answer plain HTTP with status 426. Call it before adding listeners for `connection`. */
+export function answerPlainHttp<S extends Server>(server: S, { timeoutMs, onPlain }: PlainHttpOptions): S {
+  const startTls = server.listeners('connection');
+  server.removeAllListeners('connection');
+  server.on('connection', (socket: Socket) => {
+    const destroy = (): void => void socket.destroy();
+    socket.on('error', destroy).setTimeout(timeoutMs, destroy);
+    socket.once('readable', () => {
+      const bytes = socket.read() as Buffer | null;
+      if (bytes === null) return destroy();
+      // A request begins with its method, a TLS handshake with the byte 22.
+      if (/[A-Z]/.test(bytes.toString('latin1', 0, 1))) {
+        onPlain?.();
+        socket.resume().end(answer, destroy);
+        return;
+      }
+      socket.setTimeout(0).unshift(bytes);
+      for (const listener of startTls) listener.call(server, socket);
+    });
+  });
+  return server;
+}
+
+export function asksForTls({ statusCode, headers }: IncomingMessage): boolean {
+  return statusCode === 426 && headers.upgrade?.startsWith('TLS/') === true;
+}

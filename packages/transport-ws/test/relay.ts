@@ -1,0 +1,61 @@
+/** A TCP relay whose connections can fall silent, as they do when a network drops their packets. */
+
+import { once } from 'node:events';
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+
+export class Relay {
+  /** The number of connections that were made through it. */
+  accepted = 0;
+  /** While set, new connections are silent from their start. */
+  isCut = false;
+  readonly #server = createServer((socket) => this.#accept(socket));
+  readonly #port: number;
+  readonly #pairs: { readonly near: Socket; readonly far: Socket; isBulk: boolean; isHeld: boolean }[] = [];
+
+  private constructor(target: string) {
+    this.#port = Number(target.split(':')[1]);
+  }
+
+  static async to(target: string): Promise<Relay> {
+    const relay = new Relay(target);
+    await once(relay.#server.listen(0, '127.0.0.1'), 'listening');
+    return relay;
+  }
+
+  get address(): string {
+    return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+  }
+
+  /** Holds back everything on the present connections, their ends included. */
+  hold(which: 'all' | 'bulk' = 'all'): void {
+    for (const pair of this.#pairs) {
+      if (which === 'bulk' && !pair.isBulk) continue;
+      pair.isHeld = true;
+      pair.near.unpipe().pause();
+      pair.far.unpipe().pause();
+    }
+  }
+
+  /** Lets the oldest `count` connections go on. */
+  release(count: number): void {
+    for (const pair of this.#pairs.slice(0, count)) {
+      if (pair.isHeld) pair.near.pipe(pair.far).pipe(pair.near);
+      pair.isHeld = false;
+    }
+  }
+
+  close(): void {
+    this.#server.close();
+    for (const { near, far } of this.#pairs) for (const socket of [near, far]) socket.destroy();
+  }
+
+  #accept(near: Socket): void {
+    this.accepted++;
+    const far = connect(this.#port, '127.0.0.1');
+    for (const socket of [near, far]) socket.on('error', () => {});
+    const pair = { near, far, isBulk: false, isHeld: this.isCut };
+    this.#pairs.push(pair);
+    far.on('data', (bytes: Buffer) => (pair.isBulk ||= bytes.includes('"channel":"bulk"')));
+    if (!pair.isHeld) near.pipe(far).pipe(near);
+  }
+}
