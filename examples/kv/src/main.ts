@@ -1,5 +1,6 @@
 /** The command line: `serve` runs one node, `cluster` runs three. */
 
+import { existsSync } from 'node:fs';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { printable, type NodeAddress } from 'gaios';
 
@@ -16,6 +17,11 @@ const integer =
     if (value >= min && value <= max) return value;
     throw new InvalidArgumentError(`It must be an integer from ${min} to ${max}.`);
   };
+
+const folder = (text: string): string => {
+  if (!text.startsWith('~') || existsSync(text)) return text;
+  throw new InvalidArgumentError('The shell has not expanded the ~: give the full path.');
+};
 
 const port = integer(1, 65_535);
 const groups = integer(1, 65_536);
@@ -85,7 +91,7 @@ program
   .requiredOption('--nodes <list>', 'all nodes, this one included: 1=host:port,2=host:port,…', nodes)
   .requiredOption('--resp-port <port>', 'port for Redis clients, on 127.0.0.1', port)
   .requiredOption('--admin-port <port>', 'port for /healthz, /metrics and /status, on 127.0.0.1', port)
-  .requiredOption('--data-dir <folder>', 'folder for the data of this node; created if missing')
+  .requiredOption('--data-dir <folder>', 'folder for the data of this node; created if missing', folder)
   .option(
     '--groups <count>',
     'number of groups that the keys are spread over; it can never change',
@@ -110,7 +116,7 @@ program
   .command('cluster')
   .description('run three nodes on this machine until SIGTERM or SIGINT')
   .option('--fresh', 'delete the data of the three nodes first', false)
-  .option('--data-dir <folder>', 'folder for the data of all three nodes', './data')
+  .option('--data-dir <folder>', 'folder for the data of all three nodes', folder, './data')
   .option('--resp-port <port>', 'port of node 1 for Redis clients; the others use the next two', port, 6381)
   .option('--admin-port <port>', 'admin port of node 1; the others use the next two', port, 8081)
   .option(

@@ -66,8 +66,16 @@ export interface NodeOptions {
   readonly nodeId: number;
   /** All initial members, including this node. The same on every node. */
   readonly nodes: readonly NodeAddress[];
-  /** Folder of this node's data. Created if it is missing. Required unless `ports.storage` is given. */
+  /** Folder of this node's data. Created with mode 0700 if it is missing. Required unless `ports.storage` is given. */
   readonly dataDir?: string | undefined;
+  /**
+   * What to do if the data folder looks moved or copied, and so may lack votes (docs/operating.md).
+   * - `rebuild` (default): set its contents aside and learn from the others. If a majority does so, nothing is served
+   *   until their folders are adopted.
+   * - `refuse`: reject with STORAGE_MOVED. The node is down until its folder is adopted or emptied.
+   * - `trust`: go on with it. If it is an old copy, or one of two, acknowledged writes may be lost.
+   */
+  readonly ifMoved?: 'rebuild' | 'refuse' | 'trust' | undefined;
   /** Names the cluster in handshakes, so that nodes of different clusters never talk to each other. Default `gaios`. */
   readonly clusterName?: string | undefined;
   /**

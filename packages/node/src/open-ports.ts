@@ -22,7 +22,9 @@ export const openPorts = async (
   // Created before the storage opens the folder, since its options may be wrong.
   const transport = ports.transport ?? makeTransport(options, checked, { clock, random, whyUnknown });
   const thread = largeValueMode ? 'worker' : 'main';
-  const storage = ports.storage ?? (await SqliteLogStorage.open({ dataDir, nodeId, synchronous, thread }));
+  const ifMoved = options.ifMoved === 'rebuild' ? 'replace' : (options.ifMoved ?? 'replace');
+  const storage =
+    ports.storage ?? (await SqliteLogStorage.open({ dataDir, nodeId, synchronous, thread, ifMoved }));
   return { clock, random, transport, storage };
 };
 

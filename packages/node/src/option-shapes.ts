@@ -48,6 +48,10 @@ const shapes: { readonly [K in keyof Required<NodeOptions>]: Shape } = {
     problem: 'must be an array of { nodeId, address }',
   },
   dataDir: undefined,
+  ifMoved: {
+    is: (value) => value === 'rebuild' || value === 'refuse' || value === 'trust',
+    problem: 'must be rebuild, refuse or trust',
+  },
   clusterName: text,
   groupCount: undefined,
   stateMachines: undefined,

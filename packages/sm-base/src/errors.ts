@@ -105,6 +105,7 @@ export const errorCodes = {
   // Storage
   /** The addon better-sqlite3 was not compiled at all, or for another version of Node.js. */
   STORAGE_NOT_COMPILED: 'SQLite is not compiled for this version of Node.js',
+  STORAGE_UNSUPPORTED: 'Gaios does not run on Windows, which cannot sync a folder: use WSL 2',
   STORAGE_LOCKED: 'the data folder is in use by another process',
   STORAGE_WRONG_NODE: 'the data folder belongs to another node',
   STORAGE_NEWER_FORMAT: 'the data folder was written by a newer version of Gaios',
@@ -120,7 +121,8 @@ export const errorCodes = {
   STORAGE_MOVED: 'the data folder was moved or copied',
   // Commands for a data folder
   DISK_NOT_MOVED: 'the data folder was not moved or copied: there is nothing to adopt',
-  DISK_NOT_CLOSED: 'the data folder was not closed properly: it may lack votes and cannot be adopted',
+  DISK_NOT_CLOSED:
+    'the data folder was not closed properly, and may lack votes; if its node had ended before it was copied, use --force',
   // Offline repair
   /** The histories contradict each other, and neither is in a majority of the folders. */
   REPAIR_UNDECIDED: 'the data folders contain conflicting histories',

@@ -1,5 +1,6 @@
 /** The options of a SQLite state machine, with their defaults and reasons, and fixed sizes. */
 
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { GaiosError } from '@gaios/sm-base';
 
@@ -84,6 +85,9 @@ export const toSettings = (options: Partial<SqliteMachineOptions> = {}): Setting
   const violations: string[] = [];
   const { directory = '', databaseBytesMax } = options;
   if (typeof directory !== 'string' || directory === '') violations.push('directory: must be a path');
+  // A folder that exists under this name may hold data, and stays in use.
+  else if (directory.startsWith('~') && !existsSync(directory))
+    violations.push('directory: begins with ~, which only a shell expands: give the full path');
   if (databaseBytesMax !== undefined && !(databaseBytesMax >= PAGE_BYTES))
     violations.push(`databaseBytesMax: ${databaseBytesMax} is less than the page size, ${PAGE_BYTES}`);
   const numbers = Object.entries(settingRows).map(([name, row]) => {

@@ -36,6 +36,11 @@ test('invalid options are refused with a list of all violations', async () => {
   });
 });
 
+test('a directory whose ~ was not expanded is refused', async () => {
+  const { facts } = await failureOf(() => new Numbers({ directory: '~/machines' }));
+  expect(facts['violations']).toEqual([expect.stringContaining('begins with ~')]);
+});
+
 test('a schema is migrated in one transaction', async () => {
   const directory = bench.folder();
   const first = bench.open(directory);

@@ -11,11 +11,10 @@
  * are faster when a file is overwritten in place.
  */
 
-import { writeSync } from 'node:fs';
 import { GaiosError } from '@gaios/sm-base';
 import type Database from 'better-sqlite3';
 import type { Work } from './background.ts';
-import { closeBesideLog, openAll, SyncedFile } from './files.ts';
+import { closeBesideLog, openAll, SyncedFile, writeFully } from './files.ts';
 import { checkDescriptor, reconsider } from './second-look.ts';
 import { setSynchronous } from './open-database.ts';
 import type { Synchronous } from './database-options.ts';
@@ -66,7 +65,7 @@ export class Checkpoint {
     this.#isCopied = true;
     yield this.#database;
     this.#isCopied = false;
-    writeSync(this.#wal.onTheSpot, noHeader, 0, noHeader.length, 0);
+    writeFully(this.#wal.onTheSpot, { bytes: noHeader, at: 0, length: noHeader.length }, 0);
     yield this.#wal;
   }
 

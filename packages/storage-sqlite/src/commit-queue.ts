@@ -7,6 +7,7 @@
 import type { GaiosError, GroupWrite } from '@gaios/sm-base';
 import type { Backend } from './backend.ts';
 import { toStorageError } from './errors.ts';
+import { isShortage, shortageRetryMs } from './shortage.ts';
 
 /**
  * Limit for the values of all commits in one transaction, bytes. A single larger commit is still accepted. This bounds
@@ -31,8 +32,9 @@ export class CommitQueue {
   readonly #waiting: WaitingCommit[] = [];
   /** Number of transactions. */
   #underWay = 0;
-  /** The transaction under way was added by `alone`. */
+  /** The transaction under way was added by `alone`, or waits for the end of a shortage. */
   #isAlone = false;
+  #isClosing = false;
   /** Number of scheduled calls of `run`. */
   #toRun = 0;
   #whenIdle: () => void = () => {};
@@ -51,8 +53,9 @@ export class CommitQueue {
     return this.#enqueue({ writes: [], nodeRecord: undefined, valueBytes: Infinity, instead });
   }
 
-  /** Resolves when nothing waits or is under way. Nothing may be added after this call. */
+  /** Resolves when nothing waits or is under way. Nothing may be added after this call, and a shortage is final. */
   idle(): Promise<void> {
+    this.#isClosing = true;
     if (this.#toRun === 0 && this.#underWay === 0) return Promise.resolve();
     return new Promise((resolve) => {
       this.#whenIdle = resolve;
@@ -106,9 +109,17 @@ export class CommitQueue {
   }
 
   #fail(failure: GaiosError, batch: readonly WaitingCommit[]): void {
+    if (isShortage(failure) && !this.#isClosing) return this.#postpone(batch);
     this.failure = failure;
     for (const commit of [...batch, ...this.#waiting.splice(0)]) commit.reject(failure);
     this.#ended();
+  }
+
+  /** The engine refuses a transaction for a shortage only when no other is under way, so the order is kept. */
+  #postpone(batch: readonly WaitingCommit[]): void {
+    this.#waiting.unshift(...batch);
+    this.#isAlone = true;
+    setTimeout(() => this.#ended(), shortageRetryMs);
   }
 
   /**

@@ -8,6 +8,7 @@ import type { GroupWrite, LogRecord } from '@gaios/sm-base';
 import type { Overlay } from './overlay.ts';
 import { overheadBytes } from './places.ts';
 import type { ExtentHead, SegmentRow } from './schema.ts';
+import { isShortage } from './shortage.ts';
 import type { EngineSizes } from './sizes.ts';
 import type { Tables } from './tables.ts';
 
@@ -62,6 +63,7 @@ export class Compaction {
     const along: GroupWrite[] = [];
     for (let left = roomOf(own) / (neededShare - 1); this.#heads.length > 0;) {
       const writes = this.#next();
+      if (writes === undefined) break;
       along.push(...writes);
       left -= Math.max(overheadBytes, roomOf(writes));
       if (left <= 0) break;
@@ -69,14 +71,16 @@ export class Compaction {
     return along;
   }
 
-  #next(): readonly GroupWrite[] {
+  /** Undefined during a shortage; a later commit goes on from here. */
+  #next(): readonly GroupWrite[] | undefined {
     const [head] = this.#heads;
     if (head === undefined) return nothing;
     const { groupIdx } = head;
     let records: LogRecord[];
     try {
       records = this.#recordsOf(head);
-    } catch {
+    } catch (error) {
+      if (isShortage(error)) return undefined;
       // The record is damaged. Its next reader gets the error.
       this.#heads = [];
       return nothing;

@@ -11,14 +11,22 @@ import { mayBeOurs } from './errors.ts';
 import { exists } from './files.ts';
 import type { FolderPaths } from './files.ts';
 import { readMarker } from './marker.ts';
-import { asideName, emptyPlace, readPlace, setAside, writePlace } from './place.ts';
+import { asideName, emptyPlace, readPlace, writePlace } from './place.ts';
 import type { ReplacedDisk } from './place.ts';
+import { moveDisks } from './set-aside.ts';
 
 export interface CondemningOptions {
   readonly nodeId: number;
   /** What to do with a folder that may have lost votes: begin with an empty disk (default), or refuse. */
   readonly ifDamaged?: 'replace' | 'refuse';
   readonly synchronous: string;
+}
+
+const whyDamaged = 'what it holds is damaged';
+
+/** Whether the disk was given up for damage, and not because its folder had moved. */
+export function wasCondemned({ why }: ReplacedDisk): boolean {
+  return why.startsWith(whyDamaged);
 }
 
 /** Whether the votes count as lost, so that the node has to start with an empty disk. */
@@ -32,7 +40,7 @@ export function setAsideDamaged(paths: FolderPaths, options: CondemningOptions, 
   const storageId = ownStorageId(paths, options.nodeId);
   if (storageId === undefined) return false;
   condemn(paths, options, storageId, error);
-  setAside(paths, readPlace(paths.place)!, options.synchronous !== 'off');
+  moveDisks(paths, readPlace(paths.place)!, options.synchronous !== 'off');
   return true;
 }
 
@@ -44,7 +52,7 @@ export function condemn(
   error: GaiosError,
 ): ReplacedDisk {
   const place = readPlace(paths.place) ?? { ...emptyPlace, storageId };
-  const why = `what it holds is damaged: ${error.message}`;
+  const why = `${whyDamaged}: ${error.message}`;
   const leaving = place.leaving ?? { storageId, why, keptIn: asideName(paths.folder, storageId) };
   writePlace(paths.place, { ...place, leaving }, synchronous !== 'off');
   return leaving;

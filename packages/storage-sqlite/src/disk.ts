@@ -4,10 +4,15 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { Identity } from '@gaios/sm-base';
+import { wasCondemned } from './condemning.ts';
+import { toStorageError, wrongNode } from './errors.ts';
 import { folderPaths } from './files.ts';
+import type { FolderPaths } from './files.ts';
+import { FolderLock } from './folder-lock.ts';
 import { OfflineFolder } from './offline.ts';
-import { measure, readPlace, writePlace } from './place.ts';
+import { asideName, emptyPlace, measure, readPlace, writePlace } from './place.ts';
 import type { FileMark, ReplacedDisk } from './place.ts';
+import { asidePaths, moveDisks } from './set-aside.ts';
 
 export interface DiskReport {
   readonly folder: string;
@@ -22,6 +27,8 @@ export interface DiskReport {
   readonly mark: FileMark;
   /** The disk that this one replaces. */
   readonly replaced?: ReplacedDisk;
+  /** Set if that disk was given up for damage. It must not be adopted then. */
+  readonly replacedForDamage?: true;
 }
 
 /** Changes nothing. Throws like `OfflineFolder.open`. */
@@ -34,16 +41,40 @@ export function describeDisk(dataDir: string): DiskReport {
   }
 }
 
+export interface AdoptOptions {
+  /** Also adopts a disk that was not closed in order. */
+  readonly force?: boolean;
+  /** Adopts the disk that was set aside in this subfolder. The present disk is set aside in its turn. */
+  readonly keptIn?: string | undefined;
+}
+
 /**
- * Accepts the present place of the folder from now on. @throws GaiosError like `OfflineFolder.open`; DISK_NOT_MOVED;
- * DISK_NOT_CLOSED
+ * Accepts the present place of the folder from now on. Whether the checkpoints fit the log, and whether a disk was
+ * bound, is not known here: `gaios disk adopt` checks that first.
+ * @throws GaiosError like `OfflineFolder.open`; DISK_NOT_MOVED; DISK_NOT_CLOSED
  */
-export function adoptDisk(dataDir: string): DiskReport {
-  const offline = OfflineFolder.open(dataDir);
+export function adoptDisk(dataDir: string, { force = false, keptIn }: AdoptOptions = {}): DiskReport {
+  const paths = folderPaths(dataDir);
+  try {
+    return keptIn === undefined ? adoptPresent(paths, force) : adoptSetAside(paths, keptIn, force);
+  } catch (error) {
+    throw toStorageError(error, { folder: paths.folder });
+  }
+}
+
+/** @throws GaiosError DISK_NOT_MOVED, DISK_NOT_CLOSED */
+export function checkAdoptable(report: DiskReport, { force = false, keptIn }: AdoptOptions = {}): void {
+  const facts = { folder: report.folder };
+  if (keptIn === undefined && report.place !== 'moved')
+    throw new GaiosError('DISK_NOT_MOVED', undefined, { facts });
+  if (!report.closedCleanly && !force) throw new GaiosError('DISK_NOT_CLOSED', undefined, { facts });
+}
+
+function adoptPresent({ folder, place }: FolderPaths, force: boolean): DiskReport {
+  const offline = OfflineFolder.open(folder);
   try {
     const report = reportOf(offline);
-    checkAdoptable(report);
-    const { place } = folderPaths(dataDir);
+    checkAdoptable(report, { force });
     writePlace(place, { ...readPlace(place)!, mark: report.mark }, true);
     const { why: _, ...rest } = report;
     return { ...rest, place: 'same' };
@@ -52,10 +83,23 @@ export function adoptDisk(dataDir: string): DiskReport {
   }
 }
 
-/** @throws GaiosError DISK_NOT_MOVED, DISK_NOT_CLOSED */
-export function checkAdoptable({ place, closedCleanly, folder }: DiskReport): void {
-  if (place !== 'moved') throw new GaiosError('DISK_NOT_MOVED', undefined, { facts: { folder } });
-  if (!closedCleanly) throw new GaiosError('DISK_NOT_CLOSED', undefined, { facts: { folder } });
+function adoptSetAside(paths: FolderPaths, keptIn: string, force: boolean): DiskReport {
+  const { folder } = paths;
+  const { nodeId, storageId } = describeDisk(folder).identity;
+  const lock = FolderLock.acquire(paths);
+  try {
+    const kept = describeDisk(asidePaths(paths, keptIn).folder);
+    if (kept.identity.nodeId !== nodeId) throw wrongNode(kept.identity.nodeId, nodeId);
+    checkAdoptable(kept, { force, keptIn });
+    const why = `disk ${kept.identity.storageId} was adopted in its place`;
+    const leaving = { storageId, why, keptIn: asideName(folder, storageId) };
+    const place = { ...(readPlace(paths.place) ?? emptyPlace), leaving, returning: keptIn };
+    writePlace(paths.place, place, true);
+    moveDisks(paths, place, true);
+  } finally {
+    lock.release();
+  }
+  return describeDisk(folder);
 }
 
 function reportOf(offline: OfflineFolder): DiskReport {
@@ -74,5 +118,6 @@ function reportOf(offline: OfflineFolder): DiskReport {
     ...(why === undefined ? {} : { why }),
     mark,
     ...(place?.replaced === undefined ? {} : { replaced: place.replaced }),
+    ...(place?.replaced !== undefined && wasCondemned(place.replaced) && { replacedForDamage: true }),
   };
 }

@@ -37,6 +37,7 @@ import type { ReplacedDisk } from './place.ts';
 import { findPlace } from './placing.ts';
 import { checkFiles, lookTwice } from './second-look.ts';
 import { Segments } from './segments.ts';
+import { isShortage } from './shortage.ts';
 import { engineSizes } from './sizes.ts';
 import type { EngineSizes } from './sizes.ts';
 import type { Tables } from './tables.ts';
@@ -49,8 +50,8 @@ export interface EngineOptions extends DatabaseOptions {
   readonly newStorageId: string;
   /** See `SqliteStorageOptions`. */
   readonly journalBytesMax: number;
-  /** What to do with a folder that was copied or moved (place.ts): begin with an empty disk (default), or refuse. */
-  readonly ifMoved?: 'replace' | 'refuse';
+  /** See `SqliteStorageOptions`. */
+  readonly ifMoved?: 'replace' | 'refuse' | 'trust';
   /** What to do with a folder whose damage may have cost votes (condemning.ts). */
   readonly ifDamaged?: 'replace' | 'refuse';
 }
@@ -92,6 +93,8 @@ export class Engine {
   /** The latest fold. It is running while the background is busy. */
   #fold: Fold | undefined;
   #failure: GaiosError | undefined;
+  /** Why the journal could not turn at the last attempt. */
+  #shortage: GaiosError | undefined;
   #leaving: ReplacedDisk | undefined;
 
   private constructor(
@@ -192,11 +195,12 @@ export class Engine {
   }
 
   /**
-   * Commits everything or nothing, durable on return. After a failure, every later commit throws the same error. Must
-   * not be called while another commit is under way.
+   * Commits everything or nothing, durable on return. After a failure, every later commit throws the same error,
+   * unless it is a shortage (shortage.ts): then nothing was written, and the commit may be repeated after `maintain`.
+   * Must not be called while another commit is under way.
    */
   commit(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): void {
-    if (this.#failure) throw this.#failure;
+    this.#checkRoom();
     if (writes.length === 0 && nodeRecord === undefined) return;
     try {
       const frame = this.#append(writes, nodeRecord);
@@ -211,10 +215,10 @@ export class Engine {
   /**
    * Like `commit`, but a thread of libuv's pool waits for the disk if that is slow. Commits complete in order. While
    * some are under way, another may begin only if there are fewer than `commitsAtOnce`. Throws only the error of an
-   * earlier commit; its own goes to `done`.
+   * earlier commit, or a shortage; its own goes to `done`.
    */
   commitThen(writes: readonly GroupWrite[], nodeRecord: Uint8Array | undefined, done: Done): void {
-    if (this.#failure) throw this.#failure;
+    this.#checkRoom();
     const { last } = this.#underWay;
     if (writes.length === 0 && nodeRecord === undefined && last === undefined) return done(undefined);
     let frame: Frame;
@@ -274,8 +278,10 @@ export class Engine {
       if (this.#underWay.last !== undefined || !this.#isToTurn) return;
       this.#background.finish();
       this.#journal.turn(this.#beginFold().behind);
+      this.#shortage = undefined;
     } catch (error) {
-      this.#fail(error);
+      if (isShortage(error)) this.#shortage = toStorageError(error, { folder: this.#options.dataDir });
+      else this.#fail(error);
     }
   }
 
@@ -289,6 +295,12 @@ export class Engine {
     } finally {
       this.#lock.release();
     }
+  }
+
+  /** While the journal cannot turn, it grows up to its limit. It is in memory too, so commits have to wait then. */
+  #checkRoom(): void {
+    if (this.#failure) throw this.#failure;
+    if (this.#shortage && this.#journal.isFull) throw this.#shortage;
   }
 
   /** Records the boot in the marker, so that its loss is noticed from now on. */
@@ -410,12 +422,21 @@ export class Engine {
     return fold;
   }
 
+  /** During a shortage, this is left to the next opening. */
+  #foldAll(): void {
+    this.#background.finish();
+    try {
+      if (!this.#overlay.isEmpty) this.#beginFold();
+    } catch (error) {
+      if (!isShortage(error)) throw error;
+    }
+    this.#background.finish();
+  }
+
   /** On failure, what could not be moved stays in the journal. */
   #finish(): void {
     try {
-      this.#background.finish();
-      if (!this.#overlay.isEmpty) this.#beginFold();
-      this.#background.finish();
+      this.#foldAll();
       this.#witness.record(this.#lastCommit);
       if (this.#isDurable) this.#witness.sync();
     } catch (error) {

@@ -3,6 +3,7 @@
 import { GaiosError } from '@gaios/sm-base';
 import type { ErrorCode, LogRecord } from '@gaios/sm-base';
 import { formatVersion } from './schema.ts';
+import { isShortage } from './shortage.ts';
 
 /**
  * Damage and a full disk have codes of their own. Every other error from below counts as a failed disk. Errors are
@@ -13,10 +14,24 @@ export function toStorageError(error: unknown, facts: Readonly<Record<string, un
   if (error instanceof GaiosError) return error;
   if (isOfAddon(error)) return notCompiled(error, facts);
   const code = codeOf(error);
+  const path = propertyOf(error, 'path');
+  if (typeof path === 'string' && ['EACCES', 'EPERM', 'EROFS'].includes(code)) {
+    const user = `user ${process.geteuid?.()}`;
+    const why = code === 'EROFS' ? 'its file system is read-only' : `${user} has no permission`;
+    const options = { facts: { ...facts, path, cause: code }, cause: error };
+    return new GaiosError('STORAGE_IO', `${path} may not be written: ${why} (${code})`, options);
+  }
   const detail = String(propertyOf(error, 'message') ?? error);
   const errorCode = errorCodeOf(code);
   const told = errorCode === 'STORAGE_FULL' ? `${whereFull(facts['folder'])}: ${detail}` : detail;
-  return new GaiosError(errorCode, `${told} (${code})`, { facts: { ...facts, cause: code }, cause: error });
+  const all = { ...facts, cause: code, ...(isShortage(error) && { shortage: true }) };
+  return new GaiosError(errorCode, `${told} (${code})`, { facts: all, cause: error });
+}
+
+/** Windows cannot sync a folder (EPERM), so the name of a new file could be lost after it was relied on. */
+export function checkPlatform(): void {
+  const { platform } = process;
+  if (platform === 'win32') throw new GaiosError('STORAGE_UNSUPPORTED', undefined, { facts: { platform } });
 }
 
 /** The addon could not be loaded, or the package `bindings` found none in any of the places that it tried. */

@@ -22,6 +22,8 @@ export interface FolderPaths {
   readonly place: string;
   readonly lock: string;
   readonly pid: string;
+  /** The node's checkpoints. The store only moves them along with the log. */
+  readonly checkpoints: string;
 }
 
 export function folderPaths(dataDir: string): FolderPaths {
@@ -36,6 +38,7 @@ export function folderPaths(dataDir: string): FolderPaths {
     place: join(folder, 'gaios.place'),
     lock: join(folder, 'gaios.lock'),
     pid: join(folder, 'gaios.pid'),
+    checkpoints: join(folder, 'checkpoints'),
   };
 }
 
@@ -58,9 +61,11 @@ export function segmentsIn(folder: string): number[] {
     .filter((segment) => Number.isSafeInteger(segment));
 }
 
-/** Creates the folder and its missing parents. Each name is on disk before anything is put inside. */
+/** Creates the folder, for its owner alone, and its missing parents. Each name is on disk before anything is put inside. */
 export function makeFolder(folder: string): void {
-  const first = mkdirSync(folder, { recursive: true });
+  const firstParent = mkdirSync(dirname(folder), { recursive: true });
+  const own = mkdirSync(folder, { recursive: true, mode: 0o700 });
+  const first = firstParent ?? own;
   if (first === undefined) return;
   for (let made = folder; ; made = dirname(made)) {
     syncPath(dirname(made));
@@ -113,7 +118,9 @@ export function writeFully(
 ): void {
   if (position + length > bytesMax) throw Object.assign(new Error('no space is left'), { code: 'ENOSPC' });
   for (let done = 0; done < length;) {
-    done += writeSync(descriptor, bytes, at + done, length - done, position + done);
+    const written = writeSync(descriptor, bytes, at + done, length - done, position + done);
+    if (written === 0) throw Object.assign(new Error('the disk takes no bytes'), { code: 'EIO' });
+    done += written;
   }
 }
 

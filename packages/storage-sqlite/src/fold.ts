@@ -52,7 +52,10 @@ export class Fold {
   /** Number of groups that are already in the index. */
   #indexed = 0;
 
-  /** Freezes the overlay, which holds exactly what the frames hold: everything up to `upTo`. */
+  /**
+   * Freezes the overlay, which holds exactly what the frames hold: everything up to `upTo`. Before that, it opens the
+   * only file that the fold needs, so a shortage (shortage.ts) leaves everything as it was.
+   */
   constructor(parts: FoldParts, { frames, upTo, into, standsAt }: FoldedLot) {
     this.#parts = parts;
     this.#frames = frames;
@@ -60,6 +63,7 @@ export class Fold {
     this.#place = standsAt ?? into ?? this.#placeBehind(parts.tables.segmentRows().at(-1), frames.length);
     this.#toAppend = standsAt === undefined ? frames.length : 0;
     const { segment, position } = this.#place;
+    if (this.#toAppend > 0) parts.segments.begin(segment);
     this.behind = this.#placeBehind({ segment, bytes: position + frames.length }, 0);
     this.#groups = parts.overlay.freeze().toSorted((a, b) => a.groupIdx - b.groupIdx);
     this.#node = parts.overlay.nodeRecord;

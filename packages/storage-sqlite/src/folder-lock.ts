@@ -9,31 +9,46 @@
  * open, that process checks whether the holder still has the lock file open.
  */
 
-import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { GaiosError } from '@gaios/sm-base';
 import Database from 'better-sqlite3';
 import { codeOf, toStorageError } from './errors.ts';
 import type { FolderPaths } from './files.ts';
+import { checkWritable, keepOwner } from './permissions.ts';
 
 export class FolderLock {
   readonly #database: Database.Database;
-  readonly #pidPath: string;
+  readonly #paths: FolderPaths;
 
-  private constructor(database: Database.Database, pidPath: string) {
+  private constructor(database: Database.Database, paths: FolderPaths) {
     this.#database = database;
-    this.#pidPath = pidPath;
+    this.#paths = paths;
   }
 
   /** Throws STORAGE_LOCKED with `facts: { folder, pid? }`. */
   static acquire(paths: FolderPaths): FolderLock {
-    const database = new Database(paths.lock, { timeout: 0 });
+    checkWritable(paths.folder);
+    let database: Database.Database | undefined;
     try {
+      database = new Database(paths.lock, { timeout: 0 });
       database.exec('BEGIN EXCLUSIVE');
-      if (hasOpen(readPid(paths.pid), paths.lock)) throw lockedBy(paths);
+      const pid = readPid(paths.pid);
+      if (pid !== undefined && pid !== process.pid && hasOpen(pid, paths.lock)) throw lockedBy(paths);
       writeFileSync(paths.pid, `${process.pid}\n`);
     } catch (error) {
-      database.close();
+      database?.close();
       if (codeOf(error).startsWith('SQLITE_BUSY')) throw lockedBy(paths);
+      // SQLite does not say which file it could not create, or why.
+      if (codeOf(error).startsWith('SQLITE_')) accessSync(paths.folder, constants.W_OK);
       const { code, message, facts } = toStorageError(error);
       if (code !== 'STORAGE_DAMAGED') throw error;
       // The lock file holds no data, so this says nothing about the store.
@@ -42,32 +57,39 @@ export class FolderLock {
         cause: error,
       });
     }
-    return new FolderLock(database, paths.pid);
+    return new FolderLock(database, paths);
   }
 
   release(): void {
     if (!this.#database.open) return;
     try {
-      rmSync(this.#pidPath, { force: true });
+      rmSync(this.#paths.pid, { force: true });
     } catch {
       // The next process will see that this one no longer has the folder open.
     }
     this.#database.close();
+    keepOwner(this.#paths.folder);
   }
 }
 
 function lockedBy(paths: FolderPaths): GaiosError {
   const { folder } = paths;
   const pid = readPid(paths.pid);
-  const holder =
-    pid === undefined ? 'another process' : pid === process.pid ? 'this process' : `process ${pid}`;
+  const holder = holderOf(pid, paths.lock);
   const facts = pid === undefined ? { folder } : { folder, pid };
   return new GaiosError('STORAGE_LOCKED', `the data folder ${folder} is in use by ${holder}`, { facts });
 }
 
-/** Also false if the system cannot tell, and for this process. The lock itself is enough then. */
-function hasOpen(pid: number | undefined, path: string): boolean {
-  if (pid === undefined || pid === process.pid) return false;
+function holderOf(pid: number | undefined, lock: string): string {
+  if (pid === undefined) return 'another process';
+  if (pid !== process.pid) return `process ${pid}`;
+  // Each container numbers its processes from 1.
+  const isOwn = !existsSync('/proc/self/fd') || hasOpen('self', lock);
+  return isOwn ? 'this process' : `process ${pid} of another container or host`;
+}
+
+/** Also false if the system cannot tell. The lock itself is enough then. */
+function hasOpen(pid: number | 'self', path: string): boolean {
   const { dev, ino } = statSync(path);
   const isSame = (descriptor: string): boolean => {
     const found = statSync(`/proc/${pid}/fd/${descriptor}`, { throwIfNoEntry: false });

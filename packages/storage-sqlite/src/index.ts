@@ -2,7 +2,7 @@
 export { SqliteLogStorage } from './sqlite-storage.ts';
 export type { SqliteStorageOptions } from './sqlite-storage.ts';
 export { adoptDisk, checkAdoptable, describeDisk } from './disk.ts';
-export type { DiskReport } from './disk.ts';
+export type { AdoptOptions, DiskReport } from './disk.ts';
 export type { FileMark, ReplacedDisk } from './place.ts';
 export { OfflineFolder } from './offline.ts';
 export type { Synchronous } from './database-options.ts';

@@ -24,6 +24,7 @@ import type { Frame } from './journal-frame.ts';
 import { Lot } from './lot.ts';
 import type { LotPlace } from './lot.ts';
 import type { Segments } from './segments.ts';
+import { isShortage } from './shortage.ts';
 import type { EngineSizes } from './sizes.ts';
 import { UncachedWriter } from './uncached.ts';
 
@@ -119,17 +120,24 @@ export class Journal {
   turn(behind: LotPlace): void {
     this.#closeDirect();
     this.#active = this.#active === 0 ? 1 : 0;
-    const isDirect = this.#meanBytes >= this.#sizes.directBytesMin;
-    this.lot.restart(isDirect);
+    if (this.#meanBytes >= this.#sizes.directBytesMin) this.#openDirect(behind);
+    this.lot.restart(this.#direct !== undefined);
     this.#files[this.#active].restart(this.#bytesMax);
-    if (!isDirect) return;
-    const path = this.#segments.make(behind.segment);
-    this.#direct = { place: behind, file: new FrameFile(path, behind.position, this.#fileOptions) };
   }
 
   close(): void {
     for (const file of this.#files) file.close();
     this.#closeDirect();
+  }
+
+  /** During a shortage the lot goes to the journal's own file, which is open. */
+  #openDirect(place: LotPlace): void {
+    try {
+      const path = this.#segments.make(place.segment);
+      this.#direct = { place, file: new FrameFile(path, place.position, this.#fileOptions) };
+    } catch (error) {
+      if (!isShortage(error)) throw error;
+    }
   }
 
   #closeDirect(): void {

@@ -13,10 +13,10 @@
  * checksum. The other two are slots that are written in turn, so that one survives a torn write of the other.
  */
 
-import { closeSync, fsyncSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { closeSync, fsyncSync, openSync, readFileSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { checkFormat, damaged } from './errors.ts';
-import { exists, replaceFile } from './files.ts';
+import { exists, replaceFile, writeFully } from './files.ts';
 import { formatVersion } from './schema.ts';
 
 const sectorBytes = 512;
@@ -114,7 +114,8 @@ export class Witness {
 
   #write(): void {
     writeSlot(this.#bytes, 0, this.#commit, this.#storageId);
-    writeSync(this.#descriptor, this.#bytes, 0, slotBytes, (1 + (this.#commit % 2)) * sectorBytes);
+    const slot = { bytes: this.#bytes, at: 0, length: slotBytes };
+    writeFully(this.#descriptor, slot, (1 + (this.#commit % 2)) * sectorBytes);
   }
 }
 

@@ -7,7 +7,7 @@
 import { GaiosError } from '@gaios/sm-base';
 import type { Identity, LogRecord, ReadRange, StoredGroup } from '@gaios/sm-base';
 import type Database from 'better-sqlite3';
-import { damaged, toStorageError } from './errors.ts';
+import { checkPlatform, damaged, toStorageError } from './errors.ts';
 import { bringBackLog, closeRefused, exists, folderPaths } from './files.ts';
 import type { FolderPaths } from './files.ts';
 import { FolderLock } from './folder-lock.ts';
@@ -65,10 +65,15 @@ export class OfflineFolder {
    * Throws STORAGE_LOCKED, STORAGE_MISSING, STORAGE_NEWER_FORMAT, STORAGE_OLDER_FORMAT, STORAGE_DAMAGED or STORAGE_IO.
    */
   static open(dataDir: string): OfflineFolder {
+    checkPlatform();
     const paths = folderPaths(dataDir);
     const { folder } = paths;
     let lock: FolderLock | undefined;
     try {
+      if (readPlace(paths.place)?.returning !== undefined) {
+        const detail = `the adoption of ${folder} was interrupted: start its node, which completes it`;
+        throw new GaiosError('STORAGE_MISSING', detail, { facts: { folder } });
+      }
       // Checked before locking, which would leave a lock file in a folder that is not ours.
       if (!exists(paths.marker) && !exists(paths.database)) {
         throw new GaiosError('STORAGE_MISSING', `${folder} is not a data folder`, { facts: { folder } });

@@ -32,6 +32,7 @@ export function openDatabase(path: string, options: DatabaseOptions): Database.D
     set(database, 'wal_autocheckpoint', 0, 0); // checkpoint.ts does it
     set(database, 'journal_size_limit', walKeptBytes, walKeptBytes);
     set(database, 'mmap_size', 0); // an I/O error must be an error, not a signal
+    set(database, 'temp_store', 'memory', 2); // the system's folder for temporary files may be read-only
     set(database, 'cell_size_check', 1, 1);
     const { fileBytesMax, pageBytes } = options;
     if (fileBytesMax !== undefined) set(database, 'max_page_count', Math.floor(fileBytesMax / pageBytes));

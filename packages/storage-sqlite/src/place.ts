@@ -9,18 +9,17 @@
  * The place file also records whether the last process closed the store in order, and which disk this one replaced.
  */
 
-import { mkdirSync, readFileSync, renameSync, statfsSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { readFileSync, statfsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { exists, replaceFile, segmentPath, segmentsIn, syncPath } from './files.ts';
-import type { FolderPaths } from './files.ts';
+import { exists, replaceFile } from './files.ts';
 
 /** Distinguishes a file from its copies. */
 export interface FileMark {
   readonly inode: string;
   /** Nanoseconds since 1970; 0 if the system does not tell. */
   readonly born: string;
-  /** The kind of file system, as numbered by `statfs`. */
+  /** The kind of file system, as numbered by `statfs`. Only Linux keeps these numbers from release to release. */
   readonly fileSystem: number;
 }
 
@@ -42,6 +41,8 @@ export interface Place {
   readonly replaced?: ReplacedDisk;
   /** The disk whose files are being moved aside. */
   readonly leaving?: ReplacedDisk;
+  /** The subfolder from which an adopted disk is being moved back. */
+  readonly returning?: string;
 }
 
 export const noMark: FileMark = { inode: '0', born: '0', fileSystem: 0 };
@@ -79,33 +80,13 @@ export function writePlace(path: string, place: Place, durable: boolean): void {
 export function whyMoved(place: Place, now: FileMark): string | undefined {
   const { mark } = place;
   const names = { inode: 'inode', born: 'time of birth', fileSystem: 'file system' } as const;
-  const isTold = mark.born !== '0' && now.born !== '0';
-  const compared = isTold ? (['inode', 'born', 'fileSystem'] as const) : (['inode', 'fileSystem'] as const);
+  const compared: (keyof FileMark)[] = ['inode'];
+  if (mark.born !== '0' && now.born !== '0') compared.push('born');
+  if (process.platform === 'linux') compared.push('fileSystem');
   const differing = compared.filter((each) => mark[each] !== now[each]);
   if (place.storageId === '' || differing.length === 0) return undefined;
   const parts = differing.map((each) => `${names[each]} ${now[each]} was ${mark[each]}`);
   return `the database is not the file that it was: ${parts.join(', ')}`;
-}
-
-/**
- * Moves everything into a subfolder and deletes nothing. If interrupted, it continues at the next opening, because the
- * place file is the last to change and says what is being moved.
- */
-export function setAside(paths: FolderPaths, place: Place, durable: boolean): ReplacedDisk {
-  const { leaving } = place;
-  if (leaving === undefined) throw new Error('no disk is to be set aside');
-  const folder = join(paths.folder, leaving.keptIn);
-  mkdirSync(folder, { recursive: true });
-  const { leaving: _, ...before } = place;
-  writePlace(join(folder, basename(paths.place)), before, durable);
-  const segments = segmentsIn(paths.folder).map((segment) => segmentPath(paths.folder, segment));
-  const logs = [...segments, paths.wal, ...paths.journal];
-  for (const path of [...logs, paths.database, paths.marker]) {
-    if (exists(path)) renameSync(path, join(folder, basename(path)));
-  }
-  if (durable) for (const each of [folder, paths.folder]) syncPath(each);
-  writePlace(paths.place, { ...emptyPlace, replaced: leaving }, durable);
-  return leaving;
 }
 
 export const emptyPlace: Place = { storageId: '', mark: noMark, closedBoot: 0, closedCommit: 0 };

@@ -6,18 +6,19 @@ import { wrongNode } from './errors.ts';
 import { exists } from './files.ts';
 import type { FolderPaths } from './files.ts';
 import { readMarker } from './marker.ts';
-import { asideName, measure, readPlace, setAside, whyMoved, writePlace } from './place.ts';
+import { asideName, measure, readPlace, whyMoved, writePlace } from './place.ts';
 import type { Place } from './place.ts';
+import { moveDisks } from './set-aside.ts';
 
 export interface PlacingOptions {
-  readonly ifMoved?: 'replace' | 'refuse';
+  readonly ifMoved?: 'replace' | 'refuse' | 'trust';
   readonly synchronous: string;
   /** The node that opens the folder. */
   readonly nodeId?: number;
 }
 
 /**
- * Afterwards the folder is in its place, or empty. Throws STORAGE_MOVED if it must be left alone, and
+ * Afterwards the folder is in its place, trusted, or empty. Throws STORAGE_MOVED if it must be left alone, and
  * STORAGE_WRONG_NODE if it belongs to another node.
  */
 export function findPlace(paths: FolderPaths, options: PlacingOptions): void {
@@ -25,25 +26,27 @@ export function findPlace(paths: FolderPaths, options: PlacingOptions): void {
   const durable = synchronous !== 'off';
   const place = readPlace(paths.place);
   if (place === undefined) return;
-  if (place.leaving !== undefined) {
-    setAside(paths, place, durable);
+  if (place.leaving !== undefined || place.returning !== undefined) {
+    moveDisks(paths, place, durable);
     return;
   }
   // A missing or empty database is reported by the next step of the opening.
   const isThere = exists(paths.database) && statSync(paths.database).size > 0;
   const why = isThere ? whyMoved(place, measure(paths.database)) : undefined;
-  if (why === undefined) return;
+  if (why === undefined || ifMoved === 'trust') return;
   const { folder } = paths;
   // A wrong path is more likely than a node that is meant to start anew in the folder of another one.
   const stored = storedNodeId(paths);
   if (nodeId !== undefined && stored !== undefined && stored !== nodeId) throw wrongNode(stored, nodeId);
-  if (ifMoved === 'refuse')
-    throw new GaiosError('STORAGE_MOVED', `${folder}: ${why}`, { facts: { folder, why } });
+  if (ifMoved === 'refuse') {
+    const detail = `${folder}: ${why}; if it is the only copy and the latest, adopt it (gaios disk adopt)`;
+    throw new GaiosError('STORAGE_MOVED', detail, { facts: { folder, why } });
+  }
   const { storageId } = place;
   const leaving = { storageId, why, keptIn: asideName(folder, storageId) };
   const marked: Place = { ...place, leaving };
   writePlace(paths.place, marked, durable);
-  setAside(paths, marked, durable);
+  moveDisks(paths, marked, durable);
 }
 
 /** Undefined if the marker does not tell. A copy may lack it, or have only half of it. */

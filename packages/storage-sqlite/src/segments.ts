@@ -5,8 +5,8 @@
  * where the values in a segment are, and has their checksums.
  */
 
-import { closeSync, openSync, readSync, statSync, unlinkSync } from 'node:fs';
-import { SyncedFile, exists, segmentPath, segmentsIn, syncPath, writeFully } from './files.ts';
+import { closeSync, fsyncSync, openSync, readSync, statSync, unlinkSync } from 'node:fs';
+import { SyncedFile, exists, segmentPath, segmentsIn, writeFully } from './files.ts';
 import type { Piece } from './files.ts';
 import type { JournalBytes } from './journal-file.ts';
 import type { LotPlace } from './lot.ts';
@@ -33,8 +33,14 @@ export class Segments {
   make(segment: number): string {
     const path = segmentPath(this.#folder, segment);
     if (exists(path)) return path;
-    closeSync(openSync(path, 'w'));
-    if (this.#durable) syncPath(this.#folder);
+    // Opened first: if that failed afterwards, the next attempt would find the file and take its name for durable.
+    const folder = openSync(this.#folder, 'r');
+    try {
+      closeSync(openSync(path, 'w'));
+      if (this.#durable) fsyncSync(folder);
+    } finally {
+      closeSync(folder);
+    }
     return path;
   }
 
@@ -47,9 +53,9 @@ export class Segments {
     return this.#synced.file;
   }
 
-  /** May overwrite the remains of a lot that was never finished. */
+  /** May overwrite the remains of a lot that was never finished. After `begin`, it opens no file. */
   write(segment: number, position: number, piece: Piece): void {
-    writeFully(this.#open(segment), piece, position, this.#fileBytesMax);
+    writeFully(this.begin(segment).onTheSpot, piece, position, this.#fileBytesMax);
   }
 
   /**

@@ -4,7 +4,9 @@
  */
 
 import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { GaiosError, InvariantViolation } from '@gaios/sm-base';
 import type {
   ChosenValue,
@@ -21,15 +23,16 @@ import type { Backend } from './backend.ts';
 import { CommitQueue } from './commit-queue.ts';
 import type { EngineOptions } from './engine.ts';
 import type { Synchronous } from './database-options.ts';
-import { toStorageError } from './errors.ts';
+import { checkPlatform, toStorageError } from './errors.ts';
 import { folderPaths } from './files.ts';
 import { readPlace } from './place.ts';
 import type { ReplacedDisk } from './place.ts';
 import { groupMax, instanceMax } from './schema.ts';
+import { isShortage, shortageRetryMs } from './shortage.ts';
 import { WorkerBackend } from './worker-backend.ts';
 
 export interface SqliteStorageOptions {
-  /** The data folder, used by this node alone. Created if missing. */
+  /** The data folder, used by this node alone. Created if missing, with mode 0700. */
   readonly dataDir: string;
   /** 1 … 65535. A folder belongs to the node that created it. */
   readonly nodeId: number;
@@ -52,8 +55,9 @@ export interface SqliteStorageOptions {
   /**
    * What to do with a folder that was copied or moved. It may be an old copy that lacks later promises. `replace`
    * (default) sets its contents aside, and the node begins with an empty disk. `refuse` throws STORAGE_MOVED.
+   * `trust` goes on with it as it is.
    */
-  readonly ifMoved?: 'replace' | 'refuse';
+  readonly ifMoved?: 'replace' | 'refuse' | 'trust';
   /** The same for a folder so damaged that votes may be lost. `refuse` throws STORAGE_DAMAGED. */
   readonly ifDamaged?: 'replace' | 'refuse';
 }
@@ -88,10 +92,11 @@ export class SqliteLogStorage implements LogStorage {
   /**
    * Locks the folder, checks its contents and counts the boot. All of this is durable when the promise resolves.
    * Rejects with STORAGE_LOCKED (`facts.pid`: the process that holds the lock, if known), STORAGE_WRONG_NODE,
-   * STORAGE_NEWER_FORMAT, STORAGE_MISSING (there is a marker but no database), STORAGE_DAMAGED, STORAGE_FULL or
-   * STORAGE_IO.
+   * STORAGE_NEWER_FORMAT, STORAGE_MISSING (there is a marker but no database), STORAGE_DAMAGED, STORAGE_FULL,
+   * STORAGE_IO or STORAGE_UNSUPPORTED.
    */
   static async open(options: SqliteStorageOptions): Promise<SqliteLogStorage> {
+    checkPlatform();
     const engineOptions = toEngineOptions(options);
     const inWorker = (options.thread ?? threadDefault) === 'worker';
     const backend = inWorker ? await WorkerBackend.open(engineOptions) : new MainThreadBackend(engineOptions);
@@ -132,8 +137,15 @@ export class SqliteLogStorage implements LogStorage {
   }
 
   async read(range: ReadRange): Promise<readonly LogRecord[]> {
-    if (this.#closed) throw new GaiosError('STORAGE_CLOSED');
-    return this.#backend.read(range);
+    for (;;) {
+      if (this.#closed) throw new GaiosError('STORAGE_CLOSED');
+      try {
+        return await this.#backend.read(range);
+      } catch (error) {
+        if (!isShortage(error)) throw error;
+      }
+      await sleep(shortageRetryMs);
+    }
   }
 
   async repair(groupIdx: number, offered: readonly ChosenValue[]): Promise<readonly number[]> {
@@ -174,6 +186,12 @@ function toEngineOptions(options: SqliteStorageOptions): EngineOptions {
   if (!isIntegerWithin(nodeId, 1, 65_535)) {
     const facts = { violations: [`nodeId: ${nodeId} is not an integer from 1 to 65535`] };
     throw new GaiosError('INVALID_OPTIONS', undefined, { facts });
+  }
+  // A folder that exists under this name may hold data, and stays in use.
+  if (dataDir.startsWith('~') && !existsSync(dataDir)) {
+    const problem = 'begins with ~, which only a shell expands: give the full path';
+    const facts = { violations: [{ option: 'dataDir', value: dataDir, problem }] };
+    throw new GaiosError('INVALID_OPTIONS', `dataDir ${JSON.stringify(dataDir)} ${problem}`, { facts });
   }
   return {
     // Resolved now, because the process may change its working directory later, as daemons do.

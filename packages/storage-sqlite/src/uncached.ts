@@ -9,6 +9,7 @@
 import { closeSync, constants, openSync } from 'node:fs';
 import { pageBytes, writeFully } from './files.ts';
 import type { Piece } from './files.ts';
+import { isShortage } from './shortage.ts';
 
 /** Larger pieces are left to the kernel, which gives the disk many parts of them at once. */
 export const uncachedBytesMax = 2 ** 20;
@@ -36,7 +37,8 @@ export class UncachedWriter {
   write(path: string, piece: Piece, position: number): boolean {
     if (this.#isRefused || piece.length > uncachedBytesMax) return false;
     const descriptor = this.#open(path);
-    this.#isRefused = descriptor === undefined || !this.#writePadded(descriptor, piece, position);
+    if (descriptor === undefined) return false;
+    this.#isRefused = !this.#writePadded(descriptor, piece, position);
     return !this.#isRefused;
   }
 
@@ -52,7 +54,8 @@ export class UncachedWriter {
     try {
       this.#file ??= { path, descriptor: openSync(path, constants.O_WRONLY | constants.O_DIRECT) };
       return this.#file.descriptor;
-    } catch {
+    } catch (error) {
+      this.#isRefused = !isShortage(error);
       return undefined;
     }
   }

@@ -23,6 +23,7 @@ import {
   type ManifestFile,
 } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
+import { followed } from './target.ts';
 
 export interface FoundCheckpoint extends IdentifiedManifest {
   readonly groupIdx: number;
@@ -69,8 +70,8 @@ export const problemOf = (path: string, error: unknown): Problem => {
 
 /** @throws GaiosError CHECKPOINT_NOT_FOUND if `folder` is no folder; STORAGE_IO */
 export const findCheckpoints = async (folder: string, files: FileSystem = nodeFiles): Promise<Found> => {
-  const inData = join(folder, CHECKPOINTS);
-  const root = (await files.stat(inData))?.kind === 'folder' ? inData : folder;
+  const inData = await followed(join(folder, CHECKPOINTS));
+  const root = (await files.stat(inData))?.kind === 'folder' ? inData : await followed(folder);
   if ((await files.stat(root))?.kind !== 'folder') {
     throw new GaiosError('CHECKPOINT_NOT_FOUND', `${folder} is not a folder`, { facts: { folder } });
   }

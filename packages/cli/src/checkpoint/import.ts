@@ -1,6 +1,6 @@
 /**
  * Builds the data folders of a new cluster from checkpoints. It builds those of all nodes at once, because the nodes
- * must agree on each other's disks and on the gid of each group. The output folder appears by a rename, when it is
+ * must agree on each other's disks and on the gid of each group. They appear in the output folder when all are
  * complete.
  */
 
@@ -15,15 +15,14 @@ import {
   join,
   makeDurableFolder,
   nodeFiles as files,
-  parentOf,
 } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
-import { checkFree } from './export.ts';
 import { findCheckpoints, type FoundCheckpoint } from './find.ts';
 import { newLives, oldGroup, type NewGroup } from './new-life.ts';
 import { readFramework, verifiedPieces, type OnBytes } from './read.ts';
 import { newest, type Selection } from './select.ts';
+import { checkFree, fillTarget } from './target.ts';
 
 export interface ImportOptions extends Selection {
   readonly from: string;
@@ -61,9 +60,7 @@ export const importCheckpoints = async (options: ImportOptions): Promise<Importe
   const old = await Promise.all(
     found.map(async (each) => oldGroup(each.manifest, await readFramework(files, each))),
   );
-  const part = `${out}.part`;
-  await files.remove(part);
-  try {
+  return fillTarget(out, async (part) => {
     const storageIds = await makeDisks(part, nodes);
     const members = nodes
       .map((node): Member => ({ ...node, storageId: storageIds.get(node.nodeId) ?? '' }))
@@ -74,8 +71,6 @@ export const importCheckpoints = async (options: ImportOptions): Promise<Importe
     for (const { nodeId } of members) {
       await fillFolder(nodeFolder(part, nodeId), nodeId, found, groups, { ...options, onBytes });
     }
-    await files.rename(part, out);
-    await files.syncFolder(parentOf(out));
     return {
       nodes: members.map(({ nodeId, storageId }) => ({ nodeId, folder: nodeFolder(out, nodeId), storageId })),
       groups: groups.map(({ groupIdx, instanceId, concluded }) => ({
@@ -84,10 +79,7 @@ export const importCheckpoints = async (options: ImportOptions): Promise<Importe
         instanceId,
       })),
     };
-  } catch (error) {
-    await files.remove(part).catch(() => {});
-    throw error;
-  }
+  });
 };
 
 const repeated = <T>(values: readonly T[]): T | undefined =>

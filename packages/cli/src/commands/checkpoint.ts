@@ -12,6 +12,7 @@ import { findCheckpoints, type Found, type FoundCheckpoint, type Problem } from 
 import { importCheckpoints, type Imported } from '../checkpoint/import.ts';
 import { verify, type OnBytes } from '../checkpoint/read.ts';
 import { meant } from '../checkpoint/select.ts';
+import { targetPath } from '../checkpoint/target.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -96,7 +97,7 @@ export const registerCheckpoint: Register = (parent, io) => {
     .description('copy the newest checkpoint of each group to a new folder, and verify it')
     .addOption(groupOption('only this group'))
     .addOption(idOption())
-    .requiredOption('--to <folder>', 'target folder; it must not exist yet')
+    .requiredOption('--to <folder>', 'target folder; it must be new or empty')
     .argument('<folder>', FOLDER)
     .action((folder: string, flags: ExportFlags) => runExport(folder, flags, io));
   withExamples(withJson(save), 'gaios checkpoint export /srv/gaios --to /backup/monday');
@@ -111,10 +112,7 @@ export const registerCheckpoint: Register = (parent, io) => {
         .argParser(gathered(member))
         .makeOptionMandatory(),
     )
-    .requiredOption(
-      '--out <folder>',
-      'new folder, with a folder node-<id> for each node; it must not exist yet',
-    )
+    .requiredOption('--out <folder>', 'new or empty folder, which gets a folder node-<id> for each node')
     .argument('<export>', 'folder made by export')
     .action((folder: string, flags: ImportFlags) => runImport(folder, flags, io));
   withExamples(
@@ -224,7 +222,7 @@ const chosenOf = (found: Found, flags: Flags, isBroken: boolean): readonly Found
   isBroken && found.checkpoints.filter(inGroups(flags)).length === 0 ? [] : meant(found, selectionOf(flags));
 
 const runExport = async (folder: string, flags: ExportFlags, io: CliIo): Promise<void> => {
-  const to = resolve(flags.to);
+  const to = targetPath(flags.to);
   const bar = barOf(io, 'copying', flags);
   try {
     const options = { from: resolve(folder), to, signal: io.signal, onBegin: bar.begin };
@@ -252,7 +250,7 @@ const runImport = async (
   { node: nodes, ...flags }: ImportFlags,
   io: CliIo,
 ): Promise<void> => {
-  const out = resolve(flags.out);
+  const out = targetPath(flags.out);
   const bar = barOf(io, 'writing', flags);
   try {
     const options = { from: resolve(folder), out, nodes, signal: io.signal, onBegin: bar.begin };

@@ -1,7 +1,8 @@
 /** `gaios disk show|adopt`: inspects and adopts the data folder of a stopped node. */
 
-import { adoptDisk, checkAdoptable, describeDisk, type DiskReport } from '@gaios/storage-sqlite';
+import { adoptDisk, describeDisk, type DiskReport } from '@gaios/storage-sqlite';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import { planAdoption, type Adoption } from '../disk-adoption.ts';
 import { CliError } from '../failure.ts';
 
 interface Flags {
@@ -10,6 +11,7 @@ interface Flags {
 
 interface AdoptFlags extends Flags {
   readonly yes: boolean;
+  readonly force: boolean;
 }
 
 export const registerDisk: Register = (parent, io) => {
@@ -25,18 +27,21 @@ export const registerDisk: Register = (parent, io) => {
   withExamples(withJson(show), 'gaios disk show /srv/gaios');
   const adopt = disk
     .command('adopt')
-    .description('let a node continue with a data folder that was closed cleanly and then moved')
+    .description('let a node continue with a data folder that was moved, also if it has set the disk aside')
     .option('--yes', 'confirm that the folder is the only copy, and the latest one', false)
+    .option(
+      '--force',
+      'also if its node was killed or its disk was full; never for a copy of a running node',
+      false,
+    )
     .argument('<folder>', 'data folder of a stopped node')
-    .action((folder: string, flags: AdoptFlags) => {
-      const before = describeDisk(folder);
-      checkAdoptable(before);
-      if (!flags.yes)
-        throw new CliError(`${vouched(before)}\nIf this is true, run the command with --yes.`, {
-          exit: 'usage',
-        });
-      const after = adoptDisk(folder);
-      io.out(flags.json ? jsonLine(after) : `${vouched(before)}\nAdopted.\n`);
+    .action(async (folder: string, { yes, force, json }: AdoptFlags) => {
+      const adoption = await planAdoption(folder, force);
+      const text = vouched(adoption);
+      if (!yes)
+        throw new CliError(`${text}\nIf this is true, run the command with --yes.`, { exit: 'usage' });
+      const after = adoptDisk(folder, { force, keptIn: adoption.keptIn });
+      io.out(json ? jsonLine(after) : `${text}\nAdopted.\n`);
     });
   withExamples(withJson(adopt), 'gaios disk adopt --yes /srv/gaios');
 };
@@ -55,7 +60,7 @@ const textOf = (report: DiskReport): string => {
     `node      ${identity.nodeId}`,
     `disk      ${identity.storageId}, opened ${identity.boot} times`,
     `holds     ${groups} groups, ${lastCommit} commits`,
-    `closed    ${closedCleanly ? 'cleanly' : 'NOT CLEANLY: its node was killed, or the folder was copied while in use'}`,
+    `closed    ${closedCleanly ? 'cleanly' : 'NOT CLEANLY: its node was killed, its disk was full, or the folder was copied while in use'}`,
     `place     ${placeText(report)}`,
     ...(replaced === undefined
       ? []
@@ -64,7 +69,18 @@ const textOf = (report: DiskReport): string => {
   ].join('\n');
 };
 
-const vouched = ({ folder, identity: { nodeId, storageId, boot } }: DiskReport): string =>
+const vouched = ({ disk, keptIn }: Adoption): string =>
+  [
+    ...(keptIn === undefined
+      ? []
+      : [`The disk in ${keptIn} comes back. The disk that replaced it is set aside.`]),
+    onlyCopy(disk),
+    ...(disk.closedCleanly
+      ? []
+      : ['It was not closed cleanly. You confirm that its node had ended before the copy began.']),
+  ].join('\n');
+
+const onlyCopy = ({ folder, identity: { nodeId, storageId, boot } }: DiskReport): string =>
   `You confirm that ${folder} is the only copy of disk ${storageId} of node ${nodeId}, and the latest one: the disk was opened ${boot} times.
 No node has run on another copy since this one was made, and none ever will. If this is not true, acknowledged writes may
 be lost, and replicas may diverge.`;

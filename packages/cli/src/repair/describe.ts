@@ -10,7 +10,9 @@ export const planText = (plan: RepairPlan): string => {
   const moved = plan.survivors.flatMap(({ folder, moved: why }) =>
     why === undefined
       ? []
-      : [`${folder} HAS BEEN MOVED and must be adopted first (gaios disk adopt): ${why}\n`],
+      : [
+          `${folder} HAS BEEN MOVED and must be adopted first (gaios disk adopt; with --force if its node was killed or its disk was full): ${why}\n`,
+        ],
   );
   const fresh = plan.survivors.flatMap((survivor) => setAsideLine(survivor) ?? []);
   return [foldersText(plan.survivors), ...moved, ...fresh, ...parts, endText(plan)].join('\n');
@@ -22,7 +24,7 @@ const setAsideLine = ({ folder, setAside, groups }: Survivor): string | undefine
   if (setAside === undefined || hasLearned) return undefined;
   return (
     `${folder} HAS A NEW DISK, which is still empty. The old disk is in ${setAside} and may be all that is left:\n` +
-    'do not empty this folder. Move the old disk to a folder of its own, adopt it (gaios disk adopt), and plan again with it\n'
+    'do not empty this folder. Bring the old disk back (gaios disk adopt on this folder), and plan again\n'
   );
 };
 

@@ -1,0 +1,130 @@
+/** A disk is set aside whole and comes back whole, wherever the move is interrupted. */
+
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+
+let renamesLeft = Infinity;
+/** A folder that is a volume of its own. */
+let volume = '/nowhere';
+
+const isInVolume = (path: string): boolean => fs.realpathSync(join(path, '..')).startsWith(volume);
+
+jest.unstable_mockModule('node:fs', () => ({
+  ...fs,
+  fsyncSync: () => {},
+  renameSync: (from: string, to: string) => {
+    if (renamesLeft-- <= 0) throw Object.assign(new Error('interrupted'), { code: 'EIO' });
+    if (isInVolume(from) !== isInVolume(to))
+      throw Object.assign(new Error('another volume'), { code: 'EXDEV' });
+    fs.renameSync(from, to);
+  },
+}));
+const { adoptDisk, describeDisk, SqliteLogStorage } = await import('../src/index.ts');
+const { removeFolder, temporaryFolder } = await import('./folders.ts');
+
+let directory: string;
+beforeEach(() => {
+  directory = fs.realpathSync(temporaryFolder());
+  [renamesLeft, volume] = [Infinity, '/nowhere'];
+});
+afterEach(() => removeFolder(directory));
+
+const meta = {
+  promised: 1,
+  promisedTo: '',
+  chosenUpTo: 0,
+  checksum: 0,
+  minChosen: 1,
+  configuration: new Uint8Array(0),
+};
+const records = [{ instanceId: 1, ballot: 1, chosen: false, value: new Uint8Array([7]) }];
+const open = (dataDir: string) => SqliteLogStorage.open({ dataDir, nodeId: 3, synchronous: 'off' });
+
+const putCheckpoint = (folder: string, groupIdx: number, name: string): void =>
+  void fs.mkdirSync(join(folder, 'checkpoints', String(groupIdx), name), { recursive: true });
+const checkpointsIn = (folder: string): string[] =>
+  [0, 1].flatMap((groupIdx) => {
+    const path = join(folder, 'checkpoints', String(groupIdx));
+    return fs.existsSync(path) ? fs.readdirSync(path) : [];
+  });
+
+/** Returns a copy of a folder with a record and two checkpoints. */
+const moved = async (name: string): Promise<string> => {
+  const home = join(directory, 'home');
+  if (!fs.existsSync(home)) {
+    const storage = await open(home);
+    await storage.commit([{ groupIdx: 0, meta, records }]);
+    await storage.close();
+    for (const groupIdx of [0, 1]) putCheckpoint(home, groupIdx, 'old');
+  }
+  fs.cpSync(home, join(directory, name), { recursive: true });
+  return join(directory, name);
+};
+
+/** Returns the subfolder of the disk that was set aside. */
+const started = async (folder: string): Promise<string> => {
+  const storage = await open(folder);
+  await storage.close();
+  return storage.replaced!.keptIn;
+};
+
+const contentsOf = async (folder: string) => {
+  const storage = await open(folder);
+  const { length } = await storage.read({ groupIdx: 0, from: 1, to: 1, bytesMax: 100 });
+  await storage.close();
+  return { records: length, checkpoints: checkpointsIn(folder) };
+};
+const whole = { records: 1, checkpoints: ['old', 'old'] };
+
+test.each([false, true])('there and back (checkpoints on a volume of their own: %s)', async (isMounted) => {
+  const folder = await moved('copy');
+  if (isMounted) volume = join(folder, 'checkpoints');
+  const keptIn = await started(folder);
+  expect([checkpointsIn(folder), checkpointsIn(join(folder, keptIn))]).toEqual([[], whole.checkpoints]);
+  putCheckpoint(folder, 0, 'new');
+  expect(adoptDisk(folder, { keptIn })).toMatchObject({ place: 'same', closedCleanly: true, groups: 1 });
+  expect(await contentsOf(folder)).toEqual(whole);
+  const aside = fs.readdirSync(folder).filter((name) => name.startsWith('set-aside'));
+  expect(aside.map((name) => checkpointsIn(join(folder, name)))).toEqual([['new']]);
+});
+
+test('setting aside is completed after an interruption at any rename', async () => {
+  for (let renames = 0; renames < 10; renames++) {
+    const folder = await moved(`copy-${renames}`);
+    renamesLeft = renames;
+    await expect(open(folder)).rejects.toMatchObject({ code: 'STORAGE_IO' });
+    renamesLeft = Infinity;
+    const aside = join(folder, await started(folder));
+    adoptDisk(aside);
+    expect(await contentsOf(aside)).toEqual(whole);
+  }
+});
+
+test('an adoption is completed after an interruption at any rename', async () => {
+  let renames = 1;
+  for (let isDone = false; !isDone; renames++) {
+    const folder = await moved(`copy-${renames}`);
+    const keptIn = await started(folder);
+    putCheckpoint(folder, 0, 'new');
+    renamesLeft = renames;
+    try {
+      isDone = adoptDisk(folder, { keptIn }).place === 'same';
+    } catch {
+      // The next opening goes on.
+    }
+    renamesLeft = Infinity;
+    expect(await contentsOf(folder)).toEqual(whole);
+    expect(describeDisk(folder).replaced).toBeUndefined();
+  }
+  expect(renames).toBeGreaterThan(15);
+}, 60_000);
+
+test('checkpoints that the first release left behind belong to the disk that comes back', async () => {
+  const folder = await moved('copy');
+  const keptIn = await started(folder);
+  fs.rmdirSync(join(folder, 'checkpoints'));
+  fs.renameSync(join(folder, keptIn, 'checkpoints'), join(folder, 'checkpoints'));
+  adoptDisk(folder, { keptIn });
+  expect(await contentsOf(folder)).toEqual(whole);
+});
