@@ -13,6 +13,10 @@ import { isShortage } from './shortage.ts';
 export function toStorageError(error: unknown, facts: Readonly<Record<string, unknown>> = {}): GaiosError {
   if (error instanceof GaiosError) return error;
   if (isOfAddon(error)) return notCompiled(error, facts);
+  if (isOfBundledAddon(error)) {
+    const detail = 'SQLite is a native addon and cannot be bundled: bundle with --external:better-sqlite3';
+    return new GaiosError('STORAGE_NOT_COMPILED', detail, { facts, cause: error });
+  }
   const code = codeOf(error);
   const path = propertyOf(error, 'path');
   if (typeof path === 'string' && ['EACCES', 'EPERM', 'EROFS'].includes(code)) {
@@ -37,6 +41,11 @@ export function checkPlatform(): void {
 /** The addon could not be loaded, or the package `bindings` found none in any of the places that it tried. */
 function isOfAddon(error: unknown): boolean {
   return codeOf(error) === 'ERR_DLOPEN_FAILED' || propertyOf(error, 'tries') !== undefined;
+}
+
+/** How the package `bindings` fails inside a bundle: in an ES module, and in CommonJS without a package.json. */
+function isOfBundledAddon(error: unknown): boolean {
+  return /^(__filename is not defined|Could not find module root)/.test(String(propertyOf(error, 'message')));
 }
 
 /** Package managers that run install scripts only on request leave the addon uncompiled, and barely mention it. */
