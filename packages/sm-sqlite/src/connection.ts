@@ -58,6 +58,9 @@ const setUp = (
 ): Connection => {
   // Locks out other processes, and avoids the shared-memory file.
   set(raw, 'locking_mode', 'exclusive');
+  // Statement journals, sorts and temporary tables would go to the system's temp folder, which may be read-only. SQLite
+  // cannot be given another folder for one connection.
+  set(raw, 'temp_store', 2);
   const isNew = isFresh(raw);
   // Check this before the switch to WAL, which would write to a foreign file.
   if (!isNew || mustExist === true) checkOwner(raw, owner, facts);

@@ -19,6 +19,7 @@ import { GaiosError } from '@gaios/sm-base';
 import { CHECKPOINT_FILE } from './folder.ts';
 import { Pace } from './pace.ts';
 import type { Pin, PinnedFile } from './pinned-file.ts';
+import { writeFully } from './write-fully.ts';
 
 export interface CopyOptions {
   readonly directory: string;
@@ -56,7 +57,7 @@ const HISTORY_FIELDS = [24, 40, 92, 96];
 
 const forgetHistory = async (copy: FileHandle): Promise<void> => {
   const one = Buffer.from([0, 0, 0, 1]);
-  for (const at of HISTORY_FIELDS) await copy.write(one, 0, one.length, at);
+  for (const at of HISTORY_FIELDS) await writeFully(copy, one, at);
 };
 
 interface Target {

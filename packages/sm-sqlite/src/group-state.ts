@@ -48,7 +48,13 @@ export class GroupState {
     } catch (error) {
       throw toGaiosError(error, 'STORAGE_IO', { ...options.owner, path: this.#folder.path });
     }
-    this.#folder.removeLeftovers(this.#generation);
+    try {
+      this.#folder.removeLeftovers(this.#generation);
+    } catch (error) {
+      // Otherwise the lock of this connection would refuse every later attempt.
+      this.close();
+      throw toGaiosError(error, 'STORAGE_IO', { ...options.owner, path: this.#folder.path });
+    }
   }
 
   /** All operations up to this instance are in the tables. The next instance may be in part. */

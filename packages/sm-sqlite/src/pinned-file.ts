@@ -15,6 +15,7 @@ import type Database from 'better-sqlite3';
 import { GaiosError } from '@gaios/sm-base';
 
 import { BACKUP_SYNC_BYTES, COPIED_AT_ONCE_BYTES, PAGE_BYTES, type Settings } from './settings.ts';
+import { writeFully } from './write-fully.ts';
 
 const readInPool = promisify(read);
 
@@ -84,7 +85,7 @@ export class PinnedFile {
       const wanted = Math.min(buffer.length, pin.bytes - at);
       const { bytesRead } = await readInPool(this.#descriptor, buffer, 0, wanted, at);
       if (bytesRead === 0) throw new GaiosError('STORAGE_IO', 'the database file has become shorter');
-      await to.write(buffer, 0, bytesRead, at);
+      await writeFully(to, buffer.subarray(0, bytesRead), at);
       at += bytesRead;
       unsynced += bytesRead;
       // Do not write faster than the disk can sync, since the group's log may be on the same disk.

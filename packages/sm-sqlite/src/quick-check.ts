@@ -14,7 +14,8 @@ const Database = process.getBuiltinModule('node:module').createRequire(sqlite)(s
 let database;
 try {
   database = new Database(path, { timeout: 0, fileMustExist: true });
-  database.pragma('locking_mode = exclusive'); // avoids the shared-memory file
+  database.pragma('locking_mode = exclusive');
+  database.pragma('temp_store = memory'); // avoids the shared-memory file
   parentPort.postMessage({ verdict: String(database.pragma('quick_check(1)', { simple: true })) });
 } catch (error) {
   parentPort.postMessage({ code: String(error.code), message: String(error.message) });
