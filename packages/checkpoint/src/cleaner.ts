@@ -38,6 +38,10 @@ export interface CleanerFacts {
    * have to learn. 0 if there is none.
    */
   readonly lostUpTo: number;
+  /** Log below this instance is too large to be kept for `holdCount`. Absent: none is. */
+  readonly holdFrom?: number;
+  /** Log below this instance is too large to be kept for a live peer. Absent: none is. */
+  readonly lagFrom?: number;
   /** The other members. */
   readonly peers: readonly { readonly chosenUpTo: number; readonly isLive: boolean }[];
 }
@@ -96,14 +100,16 @@ export class Cleaner {
   }
 
   /** The first instance that must be kept, regardless of the pace of deletion. */
-  limit({ checkpointInstanceId, holds, lostUpTo, peers }: CleanerFacts): number {
+  limit(facts: CleanerFacts): number {
+    const { checkpointInstanceId, holds, lostUpTo, peers, holdFrom = 1, lagFrom = 1 } = facts;
     const { holdCount, lagCountMax } = this.#options;
     if (checkpointInstanceId === 0) return 1;
     const next = checkpointInstanceId + 1;
     const needed = peers
       .filter(({ chosenUpTo, isLive }) => isLive && checkpointInstanceId - chosenUpTo <= lagCountMax)
-      .map(({ chosenUpTo }) => chosenUpTo + 1);
-    const wanted = Math.min(next - holdCount, ...needed);
+      .map(({ chosenUpTo }) => chosenUpTo + 1)
+      .filter((from) => from >= lagFrom);
+    const wanted = Math.min(Math.max(next - holdCount, holdFrom), ...needed);
     // Peers that still have to learn a lost value get a checkpoint instead.
     const useless = lostUpTo < next ? lostUpTo + 1 : 1;
     return Math.max(1, Math.min(Math.max(wanted, useless), ...holds));

@@ -126,6 +126,13 @@ export class Fetcher {
     else if (this.#state === 'catching-up' && this.#source?.from === peer) this.#report();
   }
 
+  /** The answer of `isCaughtUp` has changed to yes, so the next report need not be waited for. */
+  caughtUp(): void {
+    if (this.#stopped || this.#state !== 'catching-up') return;
+    this.#alarm.cancel();
+    this.#report();
+  }
+
   async stop(): Promise<void> {
     if (this.#stopped) return;
     this.#stopped = true;

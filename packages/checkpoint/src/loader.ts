@@ -41,7 +41,16 @@ export const loadMachine = async (
   }
   await store.verify(checkpoint, [smId]);
   if (isSnapshotMachine(machine)) {
-    await machine.loadCheckpoint(groupIdx, bytesOf(store, checkpoint, smId), held.instanceId);
+    const reading = { isWaiting: false };
+    await machine.loadCheckpoint(
+      groupIdx,
+      watched(bytesOf(store, checkpoint, smId), reading),
+      held.instanceId,
+    );
+    if (reading.isWaiting) {
+      const detail = `loadSnapshot of state machine ${smId} ended while it was still reading: it must return a promise that resolves when the state is loaded`;
+      throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { groupIdx, smId, id } });
+    }
   } else {
     await machine.loadCheckpointState?.(groupIdx, join(folder, machineFolder(smId)), paths, held.instanceId);
   }
@@ -58,6 +67,23 @@ const whyNotLoadable = (machine: StateMachine, paths: readonly string[]): string
   if (paths.length === 1 && paths[0] === SNAPSHOT_PATH) return undefined;
   return `it contains ${paths.join(', ') || 'no files'}, which another kind of machine made, and not ${SNAPSHOT_PATH}`;
 };
+
+/** Notes whether the reader waits for a piece. A reader that has taken all it wants does not. */
+async function* watched(
+  pieces: AsyncIterable<Uint8Array>,
+  reading: { isWaiting: boolean },
+): AsyncGenerator<Uint8Array> {
+  try {
+    reading.isWaiting = true;
+    for await (const piece of pieces) {
+      reading.isWaiting = false;
+      yield piece;
+      reading.isWaiting = true;
+    }
+  } finally {
+    reading.isWaiting = false;
+  }
+}
 
 /** Reads the state machine's file (a `SnapshotStateMachine` has one). The reader may keep or change the pieces. */
 async function* bytesOf(

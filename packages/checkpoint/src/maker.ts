@@ -12,6 +12,7 @@ import {
   type StateMachine,
 } from '@gaios/sm-base';
 import { checkIsFile, piecesOf, withFile } from './file-io.ts';
+import { checkFiles, checkInstanceId, checkPiece, checkSnapshot, ignore } from './machine-results.ts';
 import { checkPath, join } from './names.ts';
 import { needsReplay, type Replayer } from './replayer.ts';
 import type { CheckpointStore, StoredCheckpoint } from './store.ts';
@@ -56,6 +57,8 @@ export interface MakingPorts {
   readonly store: CheckpointStore;
   /** Needed if a state machine builds its checkpoints by replay. Must not be past the frozen instance. */
   readonly replayer?: Replayer;
+  /** The last instance that is chosen by now. If absent, files of any later instance are believed. */
+  readonly chosenUpTo?: () => number;
 }
 
 interface Begun {
@@ -64,6 +67,8 @@ interface Begun {
   readonly snapshot: Snapshot | undefined;
   /** The state machine keeps the pinned state until it is unlocked. */
   isPinned: boolean;
+  /** What `pinCheckpointState` returned. If that is a promise after all, its failure fails the checkpoint. */
+  readonly pinning?: unknown;
   isDone: boolean;
   /** The instance of the state machine's own state when the group was frozen. Its copy must not be older. */
   readonly held: number;
@@ -76,6 +81,7 @@ export class Making {
   /** Set while `run` waits for the replay. */
   #replayer: Replayer | undefined;
   #writer: CheckpointWriter | undefined;
+  #chosenUpTo: (() => number) | undefined;
 
   private constructor(frozen: FrozenGroup, begun: readonly Begun[]) {
     this.#frozen = frozen;
@@ -93,13 +99,12 @@ export class Making {
       throw new GaiosError('CHECKPOINT_NOT_OFFERED', undefined, { facts });
     }
     const begun: Begun[] = [];
+    const sorted = machines.toSorted((a, b) => a.smId - b.smId);
     try {
-      for (const machine of machines.toSorted((a, b) => a.smId - b.smId)) {
-        begun.push(beginWith(machine, frozen));
-      }
+      for (const machine of sorted) begun.push(beginWith(machine, frozen));
     } catch (error) {
       abortAll(begun, frozen);
-      throw failed(frozen, machines[begun.length]?.smId, error);
+      throw failed(frozen, sorted[begun.length]?.smId, error);
     }
     return new Making(frozen, begun);
   }
@@ -113,7 +118,11 @@ export class Making {
    * (`facts.smId`, and its own error as `cause`), and with CHECKPOINT_BAD_NAME, CHECKPOINT_NOT_A_FILE, STORAGE_FULL,
    * STORAGE_IO or ABORTED. After a failure, all files written so far are removed.
    */
-  async run({ store, replayer }: MakingPorts, options: WriterOptions = {}): Promise<StoredCheckpoint> {
+  async run(
+    { store, replayer, chosenUpTo }: MakingPorts,
+    options: WriterOptions = {},
+  ): Promise<StoredCheckpoint> {
+    this.#chosenUpTo = chosenUpTo;
     const { groupIdx, instanceId, framework } = this.#frozen;
     const replays = this.#begun.some(
       ({ machine, snapshot }) => snapshot === undefined && needsReplay(machine),
@@ -173,7 +182,7 @@ export class Making {
     try {
       for await (const piece of bytes) {
         this.#check();
-        yield piece;
+        yield checkPiece(piece);
       }
     } catch (error) {
       throw this.#aborted ? error : failed(this.#frozen, smId, error);
@@ -185,17 +194,18 @@ export class Making {
     const { machine } = begun;
     const { smId } = machine;
     const { groupIdx } = this.#frozen;
+    await this.#ask(smId, () => begun.pinning);
     await this.#ask(smId, () => machine.lockCheckpointState?.(groupIdx, this.#frozen.instanceId));
     // From here on, the `finally` below unlocks it.
     begun.isPinned = false;
     try {
-      const state = await this.#ask(smId, () => machine.getCheckpointState?.(groupIdx));
-      if (state === undefined)
-        throw failed(this.#frozen, smId, new Error('getCheckpointState returned nothing'));
+      const state = await this.#ask(smId, async () =>
+        checkFiles(await machine.getCheckpointState?.(groupIdx)),
+      );
       writer.addMachine(smId, await this.#heldBy(begun, state));
-      for (const path of [...state.files].toSorted()) await this.#copy(smId, state.directory, path, writer);
+      for (const path of state.files) await this.#copy(smId, state.directory, path, writer);
     } finally {
-      machine.unlockCheckpointState?.(groupIdx);
+      ignore(machine.unlockCheckpointState?.(groupIdx));
     }
   }
 
@@ -213,14 +223,21 @@ export class Making {
   async #heldBy({ machine, held }: Begun, state: CheckpointFiles): Promise<number> {
     const { groupIdx, instanceId, lastOperations } = this.#frozen;
     const { smId } = machine;
-    const own = state.instanceId ?? (await this.#ask(smId, () => machine.getCheckpointInstanceId(groupIdx)));
+    const present = await this.#ask(smId, () => instanceOf(machine, groupIdx));
+    const own = state.instanceId ?? present;
     const needed = Math.max(lastOperations.get(smId) ?? 0, Math.min(held, instanceId));
-    if (!Number.isSafeInteger(own) || own < needed) {
+    if (own < needed) {
       throw failed(
         this.#frozen,
         smId,
         new Error(`its checkpoint is of instance ${own}, but must be at least of ${needed}`),
       );
+    }
+    // A node that loads these files would skip all operations up to that instance.
+    const most = Math.max(this.#chosenUpTo?.() ?? Infinity, held, present);
+    if (own > most) {
+      const error = new Error(`its checkpoint is of instance ${own}, but can be at most of ${most}`);
+      throw failed(this.#frozen, smId, error);
     }
     return Math.max(own, instanceId);
   }
@@ -237,13 +254,29 @@ export class Making {
 /** A state machine that builds its files by replay is not pinned, since the replay stops at the right instance. */
 const beginWith = (machine: StateMachine, { groupIdx, instanceId }: FrozenGroup): Begun => {
   if (isSnapshotMachine(machine)) {
-    return { machine, snapshot: machine.beginSnapshot(groupIdx), isPinned: false, isDone: false, held: 0 };
+    const snapshot = checkSnapshot(machine.beginSnapshot(groupIdx));
+    return { machine, snapshot, isPinned: false, isDone: false, held: 0 };
   }
   const isPinned = machine.pinCheckpointState !== undefined && !needsReplay(machine);
-  if (isPinned) machine.pinCheckpointState?.(groupIdx, instanceId);
-  const held = machine.getCheckpointInstanceId(groupIdx);
-  return { machine, snapshot: undefined, isPinned, isDone: false, held };
+  const pinning: unknown = isPinned ? machine.pinCheckpointState?.(groupIdx, instanceId) : undefined;
+  ignore(pinning);
+  try {
+    return {
+      machine,
+      snapshot: undefined,
+      isPinned,
+      pinning,
+      isDone: false,
+      held: instanceOf(machine, groupIdx),
+    };
+  } catch (error) {
+    if (isPinned) ignore(machine.unlockCheckpointState?.(groupIdx));
+    throw error;
+  }
 };
+
+const instanceOf = (machine: StateMachine, groupIdx: number): number =>
+  checkInstanceId('the result of getCheckpointInstanceId', machine.getCheckpointInstanceId(groupIdx));
 
 const abortAll = (begun: readonly Begun[], { groupIdx }: FrozenGroup): void => {
   for (const each of begun) {
@@ -251,7 +284,7 @@ const abortAll = (begun: readonly Begun[], { groupIdx }: FrozenGroup): void => {
     each.isDone = true;
     try {
       each.snapshot?.abort();
-      if (each.isPinned) each.machine.unlockCheckpointState?.(groupIdx);
+      if (each.isPinned) ignore(each.machine.unlockCheckpointState?.(groupIdx));
       each.isPinned = false;
     } catch {
       // The error that ended the checkpoint is already reported.

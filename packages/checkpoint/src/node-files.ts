@@ -69,6 +69,10 @@ class NodeFile implements OpenFile {
       const { bytesWritten } = await attempt('write', this.#path, () =>
         this.#handle.write(bytes, done, bytes.length - done, position + done),
       );
+      if (bytesWritten === 0) {
+        const facts = { path: this.#path, operation: 'write', systemCode: 'unknown' };
+        throw new GaiosError('STORAGE_IO', `write of ${this.#path}: nothing was written`, { facts });
+      }
       done += bytesWritten;
     }
   }

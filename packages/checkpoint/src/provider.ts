@@ -58,6 +58,13 @@ export class Provider {
     return [...this.#holds.values()].map(({ from }) => from);
   }
 
+  /** Keeps no log any more for the receivers that need instances below this one, and returns them. */
+  releaseBelow(instanceId: number): readonly number[] {
+    const peers = [...this.#holds].filter(([, { from }]) => from < instanceId).map(([peer]) => peer);
+    for (const peer of peers) this.#holds.delete(peer);
+    return peers;
+  }
+
   get transfers(): number {
     return this.#senders.size;
   }

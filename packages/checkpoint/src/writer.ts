@@ -195,6 +195,14 @@ export class CheckpointWriter {
       } else await write(piece);
     }
     if (held > 0) await write(gathered.subarray(0, held));
+    // The log is deleted behind this checkpoint before anybody reads it again.
+    const stored = await file.size();
+    if (stored !== size) {
+      const facts = { size, stored };
+      throw new GaiosError('STORAGE_IO', `a file has ${stored} of the ${size} bytes that were written`, {
+        facts,
+      });
+    }
     return { size, sha256: hash.digest('hex') };
   }
 }

@@ -8,7 +8,8 @@ import { StateMachine } from './state-machine.ts';
 /** The state at one moment. Operations that are executed later do not change it. */
 export interface Snapshot {
   /**
-   * Read once, from start to end, in pieces of any size. If it throws, this checkpoint fails and the last one is kept.
+   * Read once, from start to end, in pieces of any size. If it throws, or yields anything but bytes, this checkpoint
+   * fails and the last one is kept.
    */
   readonly bytes: AsyncIterable<Uint8Array>;
   /** Releases the snapshot before its end was read. Also called after `bytes` has thrown. */
@@ -65,7 +66,8 @@ export abstract class SnapshotStateMachine<R = unknown> extends StateMachine<R> 
     const loading = this.loadSnapshot(groupIdx, bytes);
     const note = (): void => void this.#loaded.set(groupIdx, instanceId);
     if (loading === undefined) return note();
-    return loading.then(note);
+    // In plain JavaScript, it may have returned anything.
+    return Promise.resolve(loading).then(note);
   }
 }
 
