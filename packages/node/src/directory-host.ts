@@ -3,6 +3,7 @@
  * according to it, what this node reports to it, and the user's calls.
  */
 
+import { Alarm } from '@gaios/checkpoint';
 import { DIRECTORY_SM_ID, GaiosError, type StateMachine } from '@gaios/sm-base';
 import {
   encodeCommand,
@@ -46,6 +47,9 @@ export interface DirectoryHostParts extends Pick<
   readonly groupChanged: (group: GroupInfo) => void;
 }
 
+/** Time until a group that met a shortage is started again. */
+const START_RETRY_MS = 1_000;
+
 export class DirectoryHost {
   readonly machine: GroupDirectory;
   readonly calls: DirectoryCalls;
@@ -53,6 +57,7 @@ export class DirectoryHost {
   readonly #parts: DirectoryHostParts;
   readonly #duties: DirectoryDuties;
   readonly #starts: SureStarts;
+  readonly #retry: Alarm;
   readonly #replayTo: number;
   #isRead = false;
 
@@ -69,7 +74,18 @@ export class DirectoryHost {
     this.machine = directory;
     const changed = (groupIdx: number): void => this.calls.check(groupIdx);
     const makeSure = (groupIdx: number): void => this.#starts.add(groupIdx);
-    this.lives = new GroupLives({ ...parts, nodeId, groupCount, directory, changed, makeSure });
+    const postponed = new Set<number>();
+    const retry = new Alarm({ deadlines, nowMs }, () => {
+      const due = [...postponed];
+      postponed.clear();
+      for (const groupIdx of due) this.#safely(() => this.lives.look(groupIdx));
+    });
+    this.#retry = retry;
+    const lookLater = (groupIdx: number): void => {
+      postponed.add(groupIdx);
+      if (!retry.isSet) retry.in(START_RETRY_MS);
+    };
+    this.lives = new GroupLives({ ...parts, nodeId, groupCount, directory, changed, makeSure, lookLater });
     this.#starts = new SureStarts({
       deadlines,
       nowMs,
@@ -169,6 +185,7 @@ export class DirectoryHost {
   end(code: 'CLOSED' | 'GROUP_STOPPED', cause?: unknown): void {
     this.#duties.stop();
     this.#starts.stop();
+    this.#retry.cancel();
     this.calls.endAll(code, cause);
   }
 

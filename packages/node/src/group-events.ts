@@ -58,7 +58,10 @@ export const eventHandlers = (
       shared.membersChanged(groupIdx, group.peers);
       hooks.leadershipChanged();
     },
-    notVoting: ({ reason }) => hooks.notVotes(reason),
+    notVoting: ({ reason }) => {
+      hooks.notVotes(reason);
+      telemetry.tell('notVoting', { groupIdx, reason });
+    },
     divergence: ({ instanceId, mine, theirs, peer }) => {
       const facts = { instanceId, mine, theirs, peer };
       telemetry.tell('divergence', { groupIdx, ...facts });
@@ -73,7 +76,10 @@ export const eventHandlers = (
       telemetry.tell('messageRejected', { peer, reason: text });
     },
     needsCheckpoint: ({ from }) => {
-      hooks.notVotes(`no peer has instance ${from} any more`);
+      const reason = `no peer has instance ${from} any more`;
+      hooks.notVotes(reason);
+      // Listeners rely on the event. Its log line would be wrong, since the node keeps its vote.
+      telemetry.emit('notVoting', { groupIdx, reason });
       shared.needsCheckpoint(groupIdx, from);
     },
     needsNoCheckpoint: () => {},

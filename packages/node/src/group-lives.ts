@@ -45,11 +45,23 @@ export interface GroupLivesParts {
   readonly drop: (group: number, dropped: () => void) => void;
   /** Calls `sure` when this node's copy of the directory is certain to be current. */
   readonly makeSure: (groupIdx: number) => void;
+  /** Calls `look` after a while. */
+  readonly lookLater: (groupIdx: number) => void;
   /** Something has happened that a caller may wait for. */
   readonly changed: (groupIdx: number) => void;
 }
 
 const NOTHING: StoredReplica = { stored: undefined, tail: [] };
+
+/** SQLite does not say why it cannot open a file. */
+const SHORTAGES: readonly unknown[] = ['EMFILE', 'ENFILE', 'ENOMEM', 'SQLITE_CANTOPEN', 'SQLITE_NOMEM'];
+const CAUSES_MAX = 4;
+
+/** Whether the error, or one of its causes, is a lack of descriptors or memory that may pass. */
+const isShortage = (error: unknown, depth = 0): boolean => {
+  const { code, cause } = (error ?? {}) as { readonly code?: unknown; readonly cause?: unknown };
+  return SHORTAGES.includes(code) || (depth < CAUSES_MAX && isShortage(cause, depth + 1));
+};
 
 export class GroupLives {
   readonly #parts: GroupLivesParts;
@@ -237,7 +249,9 @@ export class GroupLives {
 
   #start(groupIdx: number, birth: GroupBirth, draining: boolean): void {
     const { table, telemetry } = this.#parts;
-    if (this.#failed.get(groupIdx)?.life === birth.life || this.#haunted.has(groupIdx)) return;
+    const failed = this.#failed.get(groupIdx);
+    const hasFailed = failed?.life === birth.life;
+    if ((hasFailed && !isShortage(failed.error)) || this.#haunted.has(groupIdx)) return;
     try {
       const group = this.#make(groupIdx, birth);
       this.#onDisk.delete(groupIdx);
@@ -252,7 +266,10 @@ export class GroupLives {
       const detail = 'the state machines of the group could not be created';
       const error = isTyped ? cause : new GaiosError('GROUP_STOPPED', detail, { facts, cause });
       this.#failed.set(groupIdx, { life, error });
-      telemetry.tell('groupStopped', { groupIdx, error });
+      if (!isShortage(error)) return telemetry.tell('groupStopped', { groupIdx, error });
+      if (!hasFailed)
+        telemetry.log('warn', 'a group waits until its machines can open their files', { groupIdx, error });
+      this.#parts.lookLater(groupIdx);
     }
   }
 

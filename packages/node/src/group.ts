@@ -183,7 +183,7 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
         if (this.#isRemoved) this.wake();
       },
       leadershipChanged: () => this.leadership.changed(),
-      notVotes: (reason) => this.#notVotes(reason),
+      notVotes: (reason) => void (this.#notVoting = reason),
     });
     this.#checkBinding();
   }
@@ -686,10 +686,5 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
     const isMember = memberOf(view.configuration, nodeId) !== undefined;
     this.#isRemoved = !isMember && view.configuration.formerDisks?.includes(storageId) === true;
     if (gid !== 0 && (bound || !isMember)) this.#notVoting = undefined;
-  }
-
-  #notVotes(reason: string): void {
-    this.#notVoting = reason;
-    this.#shared.telemetry.tell('notVoting', { groupIdx: this.groupIdx, reason });
   }
 }

@@ -229,6 +229,11 @@ export class Runtime {
     });
     const shared = this.#shared(parts);
     const initial = options.nodes.map((node) => ({ ...node, storageId: '' }));
+    // A start that is repeated takes the same machines, since some of them may have locked their files already.
+    const unstarted = new Map<
+      number,
+      { readonly life: number; readonly machines: readonly StateMachine[] }
+    >();
     this.directory = new DirectoryHost({
       options,
       birth: { members: initial, gid: 0, life: 0, kind: '' },
@@ -241,9 +246,12 @@ export class Runtime {
       nextInteger: () => random.nextInteger(),
       isUp: (peer) => this.#pairs.isUp(peer),
       make: (groupIdx, birth, each) => {
-        const machines = machinesOf(parts, groupIdx, birth);
+        const earlier = unstarted.get(groupIdx);
+        const machines = earlier?.life === birth.life ? earlier.machines : machinesOf(parts, groupIdx, birth);
+        unstarted.set(groupIdx, { life: birth.life, machines });
         const group = new Group({ groupIdx, shared, birth, tuning: { ...tuning }, machines, stored: each });
         this.checkpoints.add(group, each);
+        unstarted.delete(groupIdx);
         return group;
       },
       came: (group) => this.#came(group),

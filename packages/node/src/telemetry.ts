@@ -120,6 +120,11 @@ export class Telemetry {
     if (level !== undefined && more !== undefined)
       this.#logger?.log(level, message, { ...event[0], ...more });
     if (counter !== undefined) this.#metrics?.count(counter);
+    this.emit(name, ...event);
+  }
+
+  /** Tells only the listeners. */
+  emit<K extends EventName>(name: K, ...event: NodeEvents[K]): void {
     if (!this.wants(name)) return;
     // eventemitter3 types the arguments by a conditional type that a generic K does not resolve.
     (this.#emitter.emit as (name: EventName, ...args: unknown[]) => boolean).call(

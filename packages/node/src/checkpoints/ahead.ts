@@ -14,6 +14,7 @@ import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import type { StoredReplica } from '@gaios/core';
 import type { StoredCheckpoint } from '@gaios/checkpoint';
 import type { Telemetry } from '../telemetry.ts';
+import { isThenable } from '../thenable.ts';
 import type { CheckpointedGroup } from './shared.ts';
 
 type Machines = Pick<CheckpointedGroup, 'groupIdx' | 'machines' | 'executor'>;
@@ -34,10 +35,39 @@ export const checkAdded = (
   checkpoints: readonly StoredCheckpoint[],
 ): void => {
   // Whether this is a valid machine is checked afterwards.
-  const instanceId = (machine as Partial<StateMachine> | undefined)?.getCheckpointInstanceId?.(groupIdx) ?? 0;
+  if (typeof (machine as Partial<StateMachine> | undefined)?.getCheckpointInstanceId !== 'function') return;
+  const instanceId = instanceOf(machine, groupIdx);
   const loaded = checkpoints.flatMap(({ manifest }) => manifest.machines);
   const isLoaded = loaded.some((each) => each.smId === machine.smId && instanceId <= each.instanceId);
   if (instanceId > end && !isLoaded) throw aheadOfLog(groupIdx, machine.smId, instanceId);
+};
+
+/**
+ * A value such as NaN is neither below nor above any instance, so the machine would load no checkpoint, and go on
+ * without its state. -1 stands for "none" in phxpaxos, and works like 0.
+ */
+const instanceOf = (machine: StateMachine, groupIdx: number): number => {
+  const instanceId = machine.getCheckpointInstanceId(groupIdx);
+  if (Number.isSafeInteger(instanceId) && instanceId >= -1) return Math.max(0, instanceId);
+  // If it is a promise, its rejection must not end the process.
+  Promise.resolve(instanceId).catch(() => {});
+  throw wrongResult(
+    groupIdx,
+    machine,
+    'getCheckpointInstanceId must return an integer from 0 at once',
+    instanceId,
+  );
+};
+
+const wrongResult = (
+  groupIdx: number,
+  { smId }: StateMachine,
+  expected: string,
+  got: unknown,
+): GaiosError => {
+  const type = isThenable(got) ? 'a promise' : `a value of type ${got === null ? 'null' : typeof got}`;
+  const detail = `state machine ${smId}: ${expected}, but got ${typeof got === 'number' ? got : type}`;
+  return new GaiosError('INVALID_ARGUMENT', detail, { facts: { groupIdx, smId } });
 };
 
 const aheadOfLog = (groupIdx: number, smId: number, instanceId: number): GaiosError =>
@@ -47,7 +77,11 @@ const aheadOfLog = (groupIdx: number, smId: number, instanceId: number): GaiosEr
     { facts: { groupIdx, smId, instanceId } },
   );
 
-/** `checkpoints`: those of this disk and this life of the group that the start can use. */
+/**
+ * `checkpoints`: those of this disk and this life of the group that the start can use.
+ *
+ * @throws GaiosError INVALID_ARGUMENT if a machine names no instance, and what the machine throws
+ */
 export const machinesAhead = (
   { groupIdx, machines }: Machines,
   stored: StoredReplica,
@@ -56,7 +90,7 @@ export const machinesAhead = (
   const end = endOf(stored);
   const loaded = checkpoints.flatMap(({ manifest }) => manifest.machines);
   return machines.users().filter((machine) => {
-    const instanceId = machine.getCheckpointInstanceId(groupIdx);
+    const instanceId = instanceOf(machine, groupIdx);
     const isLoaded = loaded.some((each) => each.smId === machine.smId && instanceId <= each.instanceId);
     return instanceId > end && !isLoaded;
   });
@@ -76,7 +110,9 @@ export const setAsideAhead = async (
     const { smId } = machine;
     const instanceId = machine.getCheckpointInstanceId(groupIdx);
     const keptIn = (await machine.setAsideGroup?.(groupIdx)) ?? '';
-    const left = machine.getCheckpointInstanceId(groupIdx);
+    if (typeof keptIn !== 'string')
+      throw wrongResult(groupIdx, machine, 'setAsideGroup must return a path', keptIn);
+    const left = instanceOf(machine, groupIdx);
     if (left !== 0) throw aheadOfLog(groupIdx, smId, left);
     executor.machineAdded(machine);
     telemetry.tell('machineSetAside', { groupIdx, smId, instanceId, keptIn });

@@ -6,7 +6,9 @@
 import type { Identity } from '@gaios/sm-base';
 import type { FactMessageOf } from '@gaios/config-sm';
 import { isStateOf, votersOf } from '@gaios/core';
-import { Alarm, Cleaner, type CleanerFacts } from '@gaios/checkpoint';
+import { Alarm, Cleaner, sleep, type CleanerFacts, type Manifest } from '@gaios/checkpoint';
+import { LogSizes } from './log-sizes.ts';
+import { checkpointRows } from './rows.ts';
 import type { CheckpointedGroup, CheckpointShared } from './shared.ts';
 
 /** How often to check whether the nodes that need the log have got further. */
@@ -14,15 +16,26 @@ const BLOCKED_LOOK_MS = 1_000;
 /** How often to ask these nodes. A thousand groups may wait for the same slow node. */
 const ASK_MS = 10_000;
 
+/** Sizes of the log are known to this share of the smallest bound, but within these limits. */
+const GRAIN = { share: 1 / 64, bytesMin: 256, bytesMax: 1024 * 1024 };
+
+/** Those who need log from a certain instance on. */
+export interface Holders {
+  /** The first instances that receivers of a checkpoint, or this node's own replay, still need. */
+  readonly holds: () => readonly number[];
+  /** Gives up the receivers that need instances below this one, and returns them. */
+  readonly releaseBelow: (instanceId: number) => readonly number[];
+}
+
 interface GroupFacts extends CleanerFacts {
+  readonly holdFrom: number;
   readonly peers: readonly (CleanerFacts['peers'][number] & { readonly nodeId: number })[];
 }
 
 export class GroupCleaning {
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;
-  /** The first instances that other nodes, or this node's own replay, still need. */
-  readonly #holds: () => readonly number[];
+  readonly #holders: Holders;
   readonly #cleaner: Cleaner;
   readonly #alarm: Alarm;
   /**
@@ -30,13 +43,20 @@ export class GroupCleaning {
    * to delete.
    */
   readonly #told = new Map<number, { readonly identity: Identity; readonly chosenUpTo: number }>();
+  /** Undefined until the group has a state. */
+  #sizes: LogSizes | undefined;
+  /**
+   * Log from before the start is measured only after a new checkpoint. Most of it is covered by then, and a start of a
+   * thousand groups does not read all their logs.
+   */
+  #measuring: 'no' | 'due' | 'reading' = 'no';
   #askedMs = -Infinity;
   #stopped = false;
 
-  constructor(shared: CheckpointShared, group: CheckpointedGroup, holds: () => readonly number[]) {
+  constructor(shared: CheckpointShared, group: CheckpointedGroup, holders: Holders) {
     this.#shared = shared;
     this.#group = group;
-    this.#holds = holds;
+    this.#holders = holders;
     this.#cleaner = new Cleaner(shared.cleaner, shared.time.nowMs());
     this.#alarm = new Alarm(shared.time, () => this.look());
   }
@@ -69,6 +89,26 @@ export class GroupCleaning {
     this.#alarm.cancel();
   }
 
+  /** Call when execution begins, or goes on behind a checkpoint. */
+  begin(): void {
+    const { executedUpTo: instanceId, openedBytes: bytes } = this.#group.executor;
+    const { hold, lag } = this.#shared.logBytes;
+    const grainBytes = Math.max(GRAIN.bytesMin, Math.min(GRAIN.share * Math.min(hold, lag), GRAIN.bytesMax));
+    this.#sizes = new LogSizes(grainBytes, { instanceId, bytes });
+    this.look();
+  }
+
+  executed(): void {
+    const { executedUpTo, openedBytes } = this.#group.executor;
+    this.#sizes?.executed(executedUpTo, openedBytes);
+  }
+
+  /** Call when this node has made a checkpoint. */
+  made(): void {
+    if (this.#measuring === 'no') this.#measuring = 'due';
+    this.look();
+  }
+
   /** Call when a peer reports how far it is. */
   heard(identity: Identity, { gid, chosenUpTo }: FactMessageOf<'Facts'>): void {
     if (this.#stopped || gid !== this.#group.view.gid || !this.#isMember(identity.nodeId)) return;
@@ -81,25 +121,76 @@ export class GroupCleaning {
     for (const nodeId of this.#told.keys()) if (!this.#isMember(nodeId)) this.#told.delete(nodeId);
   }
 
-  /** Call when there is a new checkpoint, or when it is time. */
+  /** Call when more log may have become useless, or when it is time. */
   look(): void {
     if (this.#stopped || this.#group.isStopped || this.isPaused) return;
     const { telemetry, time } = this.#shared;
     const { groupIdx } = this.#group;
+    this.#releaseReceivers();
     const facts = this.#facts();
     const before = facts.minChosen;
     const below = this.#cleaner.next(facts, time.nowMs());
     if (below !== undefined && this.#group.truncate(below)) {
+      this.#sizes?.truncated(below);
       telemetry.count('gaios_cleaned_instances_total', below - before);
       telemetry.tell('logCleaned', { groupIdx, minChosen: below });
     }
     this.#arm();
+    if (this.#measuring === 'due') void this.#measure();
+  }
+
+  /** The log that is written during a transfer grows with the checkpoint, so the bound does, too. */
+  #releaseReceivers(): void {
+    const newest = this.#newest;
+    if (newest === undefined) return;
+    const { logBytes, telemetry } = this.#shared;
+    const bytesMax = logBytes.transfer + newest.bytesTotal;
+    for (const peer of this.#holders.releaseBelow(
+      this.#sizes?.firstWithin(newest.instanceId, bytesMax) ?? 1,
+    )) {
+      const message = 'a receiver lacks more log than checkpointHoldBytes, and will need another checkpoint';
+      telemetry.log('warn', message, { groupIdx: this.#group.groupIdx, peer });
+    }
+  }
+
+  /** Reads log from before the start, at the pace of deletion, for as long as it is kept only for lack of its size. */
+  async #measure(): Promise<void> {
+    const { time, cleaner } = this.#shared;
+    this.#measuring = 'reading';
+    for (let floor = this.#unmeasuredFrom; floor !== undefined; floor = this.#unmeasuredFrom) {
+      try {
+        await this.#sizes?.measure((range) => this.#group.readLog(range), floor);
+      } catch {
+        // The read has reported the damage. The next checkpoint leads to another attempt.
+        break;
+      }
+      await sleep(time, cleaner.intervalMs);
+      this.look();
+    }
+    this.#measuring = 'no';
+  }
+
+  /** The first instance that is kept, if the log from there on is not measured and may exceed its bound. */
+  get #unmeasuredFrom(): number | undefined {
+    if (this.#stopped || this.#group.isStopped || this.#sizes === undefined) return undefined;
+    const facts = this.#facts();
+    const isUnbounded = this.#holdBytes === Infinity;
+    const holdFrom = isUnbounded ? facts.checkpointInstanceId + 1 : facts.holdFrom;
+    const from = Math.max(facts.minChosen, this.#cleaner.limit({ ...facts, holdFrom, holds: [] }));
+    return facts.checkpointInstanceId > 0 && from <= this.#sizes.unmeasuredUpTo ? from : undefined;
+  }
+
+  /** Whoever has raised the count wants that log, for example to read it, and has not asked for a bound. */
+  get #holdBytes(): number {
+    const { hold } = this.#shared.logBytes;
+    const { holdLogCount, holdLogBytes } = checkpointRows;
+    return this.holdLogCount > holdLogCount.default && hold === holdLogBytes.default ? Infinity : hold;
   }
 
   #arm(): void {
     const facts = this.#facts();
     const limit = this.#cleaner.limit(facts);
-    const wanted = Math.max(limit, facts.checkpointInstanceId + 1 - this.holdLogCount);
+    const wanted = Math.max(limit, facts.holdFrom, facts.checkpointInstanceId + 1 - this.holdLogCount);
     if (facts.checkpointInstanceId === 0 || wanted <= facts.minChosen) return this.#alarm.cancel();
     const { time, cleaner } = this.#shared;
     const restMs = limit > facts.minChosen ? cleaner.intervalMs : BLOCKED_LOOK_MS;
@@ -120,20 +211,28 @@ export class GroupCleaning {
     }
   }
 
-  #facts(): GroupFacts {
+  /** A received checkpoint counts only when its state is loaded. */
+  get #newest(): Manifest | undefined {
     const { groupIdx, view, executor } = this.#group;
-    // A received checkpoint counts only when its state is loaded.
-    const made = this.#shared.store
+    return this.#shared.store
       .list(groupIdx)
-      .filter(
+      .findLast(
         ({ manifest }) =>
           isStateOf(view.configuration, manifest) && manifest.instanceId <= executor.executedUpTo,
-      );
+      )?.manifest;
+  }
+
+  #facts(): GroupFacts {
+    const { view } = this.#group;
+    const checkpointInstanceId = this.#newest?.instanceId ?? 0;
+    const holds = this.#holders.holds();
     return {
       minChosen: view.minChosen,
-      checkpointInstanceId: made.at(-1)?.manifest.instanceId ?? 0,
+      checkpointInstanceId,
+      holdFrom: this.#sizes?.firstWithin(checkpointInstanceId, this.#holdBytes) ?? 1,
+      lagFrom: this.#sizes?.firstWithin(checkpointInstanceId, this.#shared.logBytes.lag) ?? 1,
       lostUpTo: this.#group.lostUpTo,
-      holds: this.#isAlone ? [view.minChosen, ...this.#holds()] : this.#holds(),
+      holds: this.#isAlone ? [view.minChosen, ...holds] : holds,
       peers: [...this.#group.peersAt()]
         .filter(([peer]) => this.#isMember(peer))
         .map(([nodeId, heard]) => {

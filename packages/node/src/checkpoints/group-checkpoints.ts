@@ -62,8 +62,11 @@ export class GroupCheckpoints {
       lost: () => this.making.owe(),
       wanted: (above) => this.making.wanted(above),
     });
-    this.making = new GroupMaking(shared, group, this.replay, () => this.cleaning.look());
-    this.cleaning = new GroupCleaning(shared, group, () => [...this.shipping.holds(), ...this.#replayHold]);
+    this.making = new GroupMaking(shared, group, this.replay, () => this.cleaning.made());
+    this.cleaning = new GroupCleaning(shared, group, {
+      holds: () => [...this.shipping.holds(), ...this.#replayHold],
+      releaseBelow: (instanceId) => this.shipping.releaseBelow(instanceId),
+    });
     const marker = group.machines.get(CHECKPOINT_SM_ID) as CheckpointMarker;
     marker.onTake = (instanceId) => {
       if (instanceId > this.#replayTo) this.making.marked(instanceId);
@@ -110,6 +113,7 @@ export class GroupCheckpoints {
   executed(): void {
     if (!this.#hasBegun) return;
     this.replay.advance();
+    this.cleaning.executed();
     this.making.executed();
   }
 
@@ -224,7 +228,7 @@ export class GroupCheckpoints {
     this.#starting?.release();
     this.#beginReplay();
     this.making.begin(this.#newest);
-    this.cleaning.look();
+    this.cleaning.begin();
     if (this.isLost) {
       this.#group.waitsForCheckpoint();
       this.#shared.needs(this.groupIdx);
@@ -396,6 +400,6 @@ export class GroupCheckpoints {
     this.#mended(checkpoint);
     this.making.begin(instanceId);
     this.#shared.telemetry.tell('checkpointInstalled', { groupIdx: this.groupIdx, from, id, instanceId });
-    this.cleaning.look();
+    this.cleaning.begin();
   }
 }

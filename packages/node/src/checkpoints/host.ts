@@ -25,6 +25,7 @@ import {
   type Time,
 } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
+import { systemClock } from '../adapters/system-ports.ts';
 import type { NodeOptions } from '../api.ts';
 import type { Deadlines } from '../deadlines.ts';
 import type { FrameworkMachine } from '../framework-state.ts';
@@ -35,6 +36,7 @@ import { checkAdded, endOf, machinesAhead, setAsideAhead } from './ahead.ts';
 import type { CheckpointStatus } from './api.ts';
 import { GroupCheckpoints } from './group-checkpoints.ts';
 import { CheckpointMarker } from './marker.ts';
+import { PatientFiles } from './patient-files.ts';
 import type { CheckpointedGroup, CheckpointShared } from './shared.ts';
 import { Turns } from './turns.ts';
 
@@ -42,6 +44,8 @@ import { Turns } from './turns.ts';
 const WAITING_LOOK_MS = 1_000;
 /** How long the deletion of a group waits for what it is still writing, ms. */
 const LAST_WORK_MS = 2_000;
+/** How long the start of a node waits for a shortage to pass. Later work waits until the node stops. */
+const OPENING_PATIENCE_MS = 10_000;
 /** What may be written or sent at once after a pause: a few chunks, and no more than in a quarter of a second. */
 const BURST_BYTES_MAX = 1024 * 1024;
 const BURST_PER_SECOND = 4;
@@ -77,8 +81,13 @@ export const openCheckpoints = async (
   keep: number,
   telemetry: Telemetry,
 ): Promise<CheckpointStore | undefined> => {
-  const files: FileSystem | undefined = ports.files ?? (dataDir === undefined ? undefined : nodeFiles);
-  if (!checkpoints || files === undefined) return undefined;
+  const given: FileSystem | undefined = ports.files ?? (dataDir === undefined ? undefined : nodeFiles);
+  if (!checkpoints || given === undefined) return undefined;
+  const files = new PatientFiles(given, {
+    clock: ports.clock ?? systemClock,
+    patienceMs: OPENING_PATIENCE_MS,
+    warn: (error) => telemetry.log('warn', 'checkpoints wait for a shortage to pass', { error }),
+  });
   const root =
     dataDir === undefined ? '/checkpoints' : `${resolve(dataDir).replaceAll('\\', '/')}/checkpoints`;
   const onDamaged = (groupIdx: number, id: string, error: unknown): void =>
@@ -107,6 +116,7 @@ export class CheckpointHost {
     const time: Time = { nowMs: () => parts.clock.monotonicMs(), deadlines: parts.deadlines };
     this.#alarm = new Alarm(time, () => this.#admit());
     this.#shared = parts.store === undefined ? undefined : this.#share(parts, parts.store, time);
+    this.#setPatience(Infinity);
   }
 
   get isOn(): boolean {
@@ -215,7 +225,9 @@ export class CheckpointHost {
 
   /** Call when a peer reports how far it is in a group. */
   heard(from: Identity, facts: FactMessageOf<'Facts'>): void {
-    this.#groups.get(facts.groupIdx)?.cleaning.heard(from, facts);
+    const group = this.#groups.get(facts.groupIdx);
+    group?.cleaning.heard(from, facts);
+    group?.shipping.heard(from.nodeId, facts);
   }
 
   executed(groupIdx: number): void {
@@ -233,6 +245,7 @@ export class CheckpointHost {
   /** A group lacks log, from this instance on, that nobody has any more. */
   needed(groupIdx: number, from: number): void {
     this.#parts.telemetry.tell('needsCheckpoint', { groupIdx, from });
+    if (this.#groups.get(groupIdx)?.shipping.awaitsSender() === true) return;
     if (this.isOn) return this.#need(groupIdx);
     const detail =
       'the group cannot go on here: it needs a checkpoint, and `checkpoints: false` refuses them';
@@ -261,8 +274,14 @@ export class CheckpointHost {
 
   async stop(): Promise<void> {
     this.#alarm.cancel();
+    this.#setPatience(0);
     for (const groupIdx of this.#groups.keys()) this.remove(groupIdx);
     await Promise.all([...this.#ending.values()].map((group) => group.stop()));
+  }
+
+  #setPatience(patienceMs: number): void {
+    const files = this.#parts.store?.files;
+    if (files instanceof PatientFiles) files.patienceMs = patienceMs;
   }
 
   #need(groupIdx: number): void {
@@ -316,6 +335,12 @@ export class CheckpointHost {
         lagCountMax: tuning.cleanLagMax,
         settleMs: tuning.cleanSettleMs,
       },
+      logBytes: {
+        hold: tuning.holdLogBytes,
+        lag: tuning.cleanLagBytes,
+        transfer: tuning.checkpointHoldBytes,
+      },
+      valueBytesMax: tuning.valueBytesMax,
       useReplayer,
       timeoutMs: tuning.timeoutMs,
       silenceMs: tuning.executeSilenceMs,

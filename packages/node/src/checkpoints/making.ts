@@ -274,7 +274,8 @@ export class GroupMaking {
       await before.catch(() => {});
       const { replayer } = this.#replay;
       const pace = (bytes: number): Promise<void> => writing.pace(bytes);
-      return making.run({ store, ...(replayer === undefined ? {} : { replayer }) }, { pace });
+      const chosenUpTo = (): number => this.#group.view.chosenUpTo;
+      return making.run({ store, chosenUpTo, ...(replayer === undefined ? {} : { replayer }) }, { pace });
     };
     const written = writes();
     this.#last = written;

@@ -83,6 +83,14 @@ export const checkpointRows = {
     max: 24 * hour,
     reason: 'how long the log is kept for a silent receiver, which may be restarting or gone',
   },
+  checkpointHoldBytes: {
+    unit: 'bytes',
+    default: 4096 * MiB,
+    min: 0,
+    max: 2 ** 50,
+    reason:
+      'log kept for a receiver, beyond the size of a checkpoint; one that is further behind gets another one',
+  },
   holdLogCount: {
     unit: 'count',
     default: 10_000,
@@ -90,6 +98,13 @@ export const checkpointRows = {
     max: 2 ** 47,
     reason:
       'instances kept before the checkpoint, so that a node that is slightly behind does not need a checkpoint',
+  },
+  holdLogBytes: {
+    unit: 'bytes',
+    default: 64 * MiB,
+    min: 0,
+    max: 2 ** 50,
+    reason: 'bounds the size of these instances; the default does not bound a holdLogCount that was raised',
   },
   cleanRowsPerTurn: {
     unit: 'count',
@@ -111,6 +126,13 @@ export const checkpointRows = {
     min: 0,
     max: 2 ** 47,
     reason: 'a live peer that is further behind the checkpoint is sent one, and the log is not kept for it',
+  },
+  cleanLagBytes: {
+    unit: 'bytes',
+    default: 1024 * MiB,
+    min: 0,
+    max: 2 ** 50,
+    reason: 'the same as cleanLagMax, for the size of the log that the peer lacks',
   },
   cleanSettleMs: {
     unit: 'ms',

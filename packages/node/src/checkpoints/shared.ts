@@ -39,6 +39,9 @@ export interface CheckpointShared {
   readonly transfer: TransferOptions;
   readonly policy: PolicyOptions;
   readonly cleaner: CleanerOptions;
+  /** Bounds of the log that is kept: in any case, for a live peer, and for the receiver of a checkpoint. */
+  readonly logBytes: { readonly hold: number; readonly lag: number; readonly transfer: number };
+  readonly valueBytesMax: number;
   readonly useReplayer: boolean;
   readonly timeoutMs: number;
   /** The user is warned of a machine that has given nothing of its checkpoint for this long. */

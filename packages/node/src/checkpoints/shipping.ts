@@ -1,19 +1,22 @@
 /** Sends one group's checkpoints to other nodes, and gets checkpoints from them (`CheckpointExchange`). */
 
 import {
+  Alarm,
   CheckpointExchange,
   type CheckpointMessage,
   type FetcherState,
   type StoredCheckpoint,
   type TransferEvent,
 } from '@gaios/checkpoint';
+import type { FactMessageOf } from '@gaios/config-sm';
 import { isStateOf } from '@gaios/core';
+import { CatchingUp } from './catching-up.ts';
 import type { CheckpointedGroup, CheckpointShared } from './shared.ts';
 
 /** How often the progress of a transfer is reported. */
 const PROGRESS_MS = 100;
-/** A group that lacks no more instances than this has caught up, and learns the rest from the log. */
-const CAUGHT_UP_WITHIN = 1_000;
+/** Time after a load in which the connection to the sender can come back. */
+const SENDER_PATIENCE_MS = 5_000;
 
 type TellEvents = {
   readonly [K in TransferEvent['kind']]: (event: Extract<TransferEvent, { readonly kind: K }>) => void;
@@ -38,6 +41,9 @@ export class GroupShipping {
   #exchange: CheckpointExchange | undefined;
   #toldMs = -Infinity;
   #from = 0;
+  #catchingUp: CatchingUp | undefined;
+  #awaitsSenderUntilMs = -Infinity;
+  #senderAlarm: Alarm | undefined;
   #stopped = false;
 
   constructor(parts: ShippingParts) {
@@ -69,6 +75,30 @@ export class GroupShipping {
     return this.#exchange?.provider.holds() ?? [];
   }
 
+  releaseBelow(instanceId: number): readonly number[] {
+    return this.#exchange?.provider.releaseBelow(instanceId) ?? [];
+  }
+
+  /** Call when a peer reports how far it is. */
+  heard(nodeId: number, facts: FactMessageOf<'Facts'>): void {
+    if (this.state !== 'catching-up') return;
+    this.#catchingUp?.heard(nodeId, facts);
+    if (this.#catchingUp?.isDone === true) this.#exchange?.fetcher.caughtUp();
+  }
+
+  /**
+   * Call when no live peer has the missing log. After a long load, the sender may count as down for a moment, although
+   * it keeps that log. Returns true if the group waits for it, and asks for another checkpoint later if need be.
+   */
+  awaitsSender(): boolean {
+    const { time } = this.#parts.shared;
+    const leftMs = this.#awaitsSenderUntilMs - time.nowMs();
+    if (this.#stopped || this.state !== 'catching-up' || leftMs <= 0) return false;
+    this.#senderAlarm ??= new Alarm(time, () => this.#senderLate());
+    this.#senderAlarm.in(leftMs);
+    return true;
+  }
+
   /** Stops offering this node's checkpoints. */
   withdraw(): void {
     this.#exchange?.provider.withdraw();
@@ -92,6 +122,7 @@ export class GroupShipping {
 
   async stop(): Promise<void> {
     this.#stopped = true;
+    this.#senderAlarm?.cancel();
     await this.#exchange?.stop();
   }
 
@@ -139,11 +170,21 @@ export class GroupShipping {
   }
 
   #isCaughtUp(): boolean {
-    const { group, shared } = this.#parts;
-    const { chosenUpTo, isBehind } = group.view;
-    // The sender may not know yet how far this node is. So what is still missing must be log that every node keeps.
-    const within = Math.min(CAUGHT_UP_WITHIN, shared.cleaner.holdCount);
-    return !isBehind || Math.max(0, ...group.peersAt().values()) - chosenUpTo <= within;
+    if (this.#catchingUp?.isDone !== false) return true;
+    this.#catchingUp.ask();
+    return false;
+  }
+
+  #installed(from: number): void {
+    const { shared, group } = this.#parts;
+    this.#catchingUp = new CatchingUp(shared, group, from);
+    this.#awaitsSenderUntilMs = shared.time.nowMs() + SENDER_PATIENCE_MS;
+    shared.received();
+  }
+
+  #senderLate(): void {
+    const { shared, group } = this.#parts;
+    if (!group.isStopped && group.view.needsFrom > 0) shared.needs(group.groupIdx);
   }
 
   readonly #tell: TellEvents = {
@@ -157,7 +198,7 @@ export class GroupShipping {
       telemetry.tell('checkpointProgress', event);
     },
     received: ({ from }) => void (this.#from = from),
-    installed: () => this.#parts.shared.received(),
+    installed: ({ from }) => this.#installed(from),
     caughtUp: ({ groupIdx, from, id }) =>
       this.#parts.shared.telemetry.tell('checkpointCaughtUp', { groupIdx, from, id }),
     sent: ({ kind: _kind, ...event }) => {

@@ -1,0 +1,93 @@
+/**
+ * Waits out a shortage of descriptors or kernel memory, by repeating the call that was refused. Such a refusal says
+ * nothing about the data, so nothing above this port should take it for damage or for a failed disk.
+ */
+
+import {
+  GaiosError,
+  type Clock,
+  type FileStat,
+  type FileSystem,
+  type OpenFile,
+  type OpenMode,
+} from '@gaios/sm-base';
+
+/** Only opening a file fails like this. */
+const NO_DESCRIPTOR: readonly unknown[] = ['EMFILE', 'ENFILE'];
+const SHORTAGES: readonly unknown[] = [...NO_DESCRIPTOR, 'ENOMEM', 'ENOBUFS', 'EAGAIN'];
+const RETRY_MS = 100;
+
+export class PatientFiles implements FileSystem {
+  /** How long a call waits before it fails after all. A change also applies to calls that are waiting. */
+  patienceMs: number;
+  readonly #inner: FileSystem;
+  readonly #clock: Clock;
+  readonly #warn: (error: GaiosError) => void;
+  #waiting = 0;
+
+  /** `warn` is called once for each shortage. */
+  constructor(
+    inner: FileSystem,
+    options: {
+      readonly clock: Clock;
+      readonly patienceMs: number;
+      readonly warn: (error: GaiosError) => void;
+    },
+  ) {
+    this.#inner = inner;
+    this.#clock = options.clock;
+    this.#warn = options.warn;
+    this.patienceMs = options.patienceMs;
+  }
+
+  makeFolder(path: string): Promise<void> {
+    return this.#call(() => this.#inner.makeFolder(path));
+  }
+
+  list(path: string): Promise<readonly string[]> {
+    return this.#call(() => this.#inner.list(path));
+  }
+
+  stat(path: string): Promise<FileStat | undefined> {
+    return this.#call(() => this.#inner.stat(path));
+  }
+
+  open(path: string, mode: OpenMode): Promise<OpenFile> {
+    return this.#call(() => this.#inner.open(path, mode));
+  }
+
+  rename(from: string, to: string): Promise<void> {
+    return this.#call(() => this.#inner.rename(from, to));
+  }
+
+  remove(path: string): Promise<void> {
+    return this.#call(() => this.#inner.remove(path));
+  }
+
+  /** A sync that has failed is never repeated, since the second one may succeed without having written anything. */
+  syncFolder(path: string): Promise<void> {
+    return this.#call(() => this.#inner.syncFolder(path), NO_DESCRIPTOR);
+  }
+
+  freeBytes(path: string): Promise<number> {
+    return this.#call(async () => (await this.#inner.freeBytes?.(path)) ?? Infinity);
+  }
+
+  async #call<T>(act: () => Promise<T>, passing = SHORTAGES): Promise<T> {
+    let waitedMs = 0;
+    try {
+      for (; ; waitedMs += RETRY_MS) {
+        try {
+          return await act();
+        } catch (error) {
+          const passes = error instanceof GaiosError && passing.includes(error.facts['systemCode']);
+          if (!passes || waitedMs >= this.patienceMs) throw error;
+          if (waitedMs === 0 && this.#waiting++ === 0) this.#warn(error);
+        }
+        await new Promise<void>((resolve) => void this.#clock.setTimer(RETRY_MS, resolve));
+      }
+    } finally {
+      if (waitedMs > 0) this.#waiting--;
+    }
+  }
+}
