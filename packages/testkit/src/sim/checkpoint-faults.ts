@@ -171,6 +171,46 @@ export const checkpointFaults = {
       };
     },
   },
+  shortTransfers: {
+    does: 'reads and writes of files transfer only some of their bytes; amount: probability',
+    weight: 2,
+    draw: (random, shape) => onOne(random, shape, random.between(500, 5_000), random.pick([0.1, 0.5])),
+    begin: (world, { nodes: [nodeId = 0], amount }) => {
+      const { scarcity } = world.node(nodeId).checkpoints;
+      scarcity.shortTransfers = amount;
+      return () => {
+        scarcity.shortTransfers = 0;
+      };
+    },
+  },
+  noDescriptors: {
+    does: 'no file of a checkpoint can be opened until the fault ends',
+    weight: 2,
+    draw: (random, shape) => onOne(random, shape, random.between(50, 3_000), 0),
+    begin: (world, { nodes: [nodeId = 0] }) => {
+      const { scarcity } = world.node(nodeId).checkpoints;
+      scarcity.noDescriptors = true;
+      return () => {
+        scarcity.noDescriptors = false;
+      };
+    },
+  },
+  slowLoad: {
+    does: 'loading a checkpoint holds the thread of any node for amount ms',
+    weight: 3,
+    draw: (random) => ({
+      durationMs: random.between(2_000, 8_000),
+      nodes: [],
+      amount: random.between(200, 3_000),
+    }),
+    begin: (world, { amount }) => {
+      const nodes = world.nodeIds.map((id) => world.node(id));
+      for (const { checkpoints } of nodes) checkpoints.loadMs = amount;
+      return () => {
+        for (const { checkpoints } of nodes) checkpoints.loadMs = 0;
+      };
+    },
+  },
   badChunks: {
     does: 'bits flip in the content of chunks, where the checksums of frames do not notice; amount: probability',
     weight: 3,

@@ -67,4 +67,6 @@ const drawTuning = (random: SeededRandom): CheckpointDraw['tuning'] => ({
   cleanIntervalMs: random.pick([5, 50]),
   cleanLagMax: random.pick([0, 0, 3, 20]),
   cleanSettleMs: random.pick([0, 0, 300, 2_000]),
+  holdLogBytes: random.pick([0, 300, 64 * MiB, 64 * MiB]),
+  cleanLagBytes: random.pick([500, 1024 * MiB]),
 });

@@ -24,6 +24,7 @@ export interface CheckpointSideParts {
 
 export class CheckpointSide {
   readonly #parts: CheckpointSideParts;
+  #process: Process | undefined;
   /** Disturbs the messages with which the node ships checkpoints. */
   readonly trouble: ShippingTrouble;
   /** The files port of the present process; undefined without a volume. */
@@ -32,6 +33,10 @@ export class CheckpointSide {
   readonly witnesses = new Map<number, readonly Witness[]>();
   /** Whether the node's machines fail to provide checkpoints. */
   machinesFail = false;
+  /** How long the load of a checkpoint holds the thread. */
+  loadMs = 0;
+  /** The ways in which the host serves file operations badly. They outlive the process. */
+  readonly scarcity = { shortTransfers: 0, noDescriptors: false };
   /** Whether the checkpoint folder was lost, and the log may need the lost checkpoints. */
   lacksFiles = false;
 
@@ -49,6 +54,7 @@ export class CheckpointSide {
   open(process: Process): SimFiles | undefined {
     const { clock, random, failed } = this.#parts;
     const disk = this.#parts.disk();
+    this.#process = process;
     this.files =
       disk.volume &&
       new SimFiles({
@@ -58,8 +64,20 @@ export class CheckpointSide {
         clock: trueClock(clock, process),
         random: random.fork(),
         failed,
+        scarcity: this.scarcity,
       });
     return this.files;
+  }
+
+  /** Lets the load of a checkpoint take `loadMs`. It ends with the first callback after the pause. */
+  holdThread(): Promise<unknown> | undefined {
+    if (this.loadMs === 0) return undefined;
+    const process = this.#process;
+    process?.pause(this.loadMs);
+    return (
+      process &&
+      new Promise<void>((resolve) => void trueClock(this.#parts.clock, process).setTimer(0, resolve))
+    );
   }
 
   /** Kills the process at operation number `operations` of its volume from now. */

@@ -18,6 +18,8 @@ export interface SimFilesParts {
   readonly random: SeededRandom;
   /** Called when an operation was made to fail. */
   readonly failed: () => void;
+  /** `shortTransfers`: the probability that a read or write ends early. */
+  readonly scarcity?: { readonly shortTransfers: number; readonly noDescriptors: boolean };
 }
 
 /** Duration of an operation, ms. */
@@ -45,7 +47,14 @@ export class SimFiles implements FileSystem {
   }
 
   open(path: string, mode: Parameters<FileSystem['open']>[1]): Promise<OpenFile> {
-    return this.run(async () => new SimFile(this, await this.#parts.inner.open(path, mode)));
+    return this.run(async () => {
+      if (this.#parts.scarcity?.noDescriptors !== true)
+        return new SimFile(this, await this.#parts.inner.open(path, mode));
+      this.#parts.failed();
+      throw new GaiosError('STORAGE_IO', 'a file operation fails', {
+        facts: { injected: true, systemCode: 'EMFILE' },
+      });
+    });
   }
 
   rename(from: string, to: string): Promise<void> {
@@ -58,6 +67,13 @@ export class SimFiles implements FileSystem {
 
   syncFolder(path: string): Promise<void> {
     return this.run(() => this.#parts.inner.syncFolder(path));
+  }
+
+  /** @internal Returns how many of these bytes one system call transfers. */
+  transferred(length: number): number {
+    const { scarcity, random } = this.#parts;
+    const chance = scarcity?.shortTransfers ?? 0;
+    return length > 1 && chance > 0 && random.chance(chance) ? 1 + random.below(length - 1) : length;
   }
 
   /** @internal */
@@ -100,11 +116,16 @@ class SimFile implements OpenFile {
   }
 
   read(buffer: Uint8Array, position: number): Promise<number> {
-    return this.#files.run(() => this.#inner.read(buffer, position));
+    return this.#files.run(() =>
+      this.#inner.read(buffer.subarray(0, this.#files.transferred(buffer.length)), position),
+    );
   }
 
-  write(bytes: Uint8Array, position: number): Promise<void> {
-    return this.#files.run(() => this.#inner.write(bytes, position));
+  /** The port continues a short write. The disk may fail or fill up, or the process die, before the rest is written. */
+  async write(bytes: Uint8Array, position: number): Promise<void> {
+    const length = this.#files.transferred(bytes.length);
+    await this.#files.run(() => this.#inner.write(bytes.subarray(0, length), position));
+    if (length < bytes.length) await this.write(bytes.subarray(length), position + length);
   }
 
   truncate(size: number): Promise<void> {

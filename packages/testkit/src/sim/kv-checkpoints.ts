@@ -34,6 +34,8 @@ export interface KvHost {
   readonly files: FileSystem;
   /** Whether machines currently fail to provide a checkpoint. */
   readonly fails: () => boolean;
+  /** Called when a machine has read a checkpoint. The load ends when the promise resolves. */
+  readonly loaded?: () => Promise<unknown> | undefined;
   /** Returns the state that a machine keeps on the disk, beyond the life of its process. */
   readonly kept: (groupIdx: number, smId: number, make: () => KvFile) => KvFile;
 }
@@ -117,6 +119,7 @@ export class SnapshotKv extends SnapshotStateMachine<string> {
   override async loadSnapshot(_groupIdx: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
     const pieces: Uint8Array[] = [];
     for await (const piece of bytes) pieces.push(piece);
+    await this.#parts.host.loaded?.();
     this.#state = KvState.decode(concat(pieces).subarray(this.#padding.length));
   }
 }
@@ -169,6 +172,7 @@ class KvFolder {
       await file.close();
       entries.push(...KvState.decode(bytes).entries);
     }
+    await this.#parts.host.loaded?.();
     return new KvState(entries);
   }
 }

@@ -311,6 +311,7 @@ const machinesOf =
     return checkpointMachines(plan, groupIdx, {
       files,
       fails: () => node.checkpoints.machinesFail,
+      loaded: () => node.checkpoints.holdThread(),
       kept: (group, smId, make) => node.disk.keep(`${group}/${smId}`, make),
     });
   };
