@@ -3,7 +3,15 @@
  * docs/checkpoints.md).
  */
 
-import { checkpoint, core, node, type ByLaboratory, type BySimulator, type PlantedBug } from './bug.ts';
+import {
+  checkpoint,
+  core,
+  node,
+  scheduled,
+  type ByLaboratory,
+  type BySimulator,
+  type PlantedBug,
+} from './bug.ts';
 
 /** Nodes that delete log and install checkpoints all the time. */
 const laboratory: ByLaboratory = {
@@ -126,7 +134,32 @@ export const checkpointBugs = {
         replace: 'if (chunkCrc(plain) < 0) return',
       },
     ],
-    finders: [shipping],
+    // Node 3 falls behind the logs of the others, and the checkpoint that it needs is damaged on its way.
+    finders: [
+      scheduled(
+        [
+          { kind: 'leftBehind', atMs: 200, durationMs: 1_000, nodes: [3], amount: 0 },
+          { kind: 'badChunks', atMs: 200, durationMs: 1_700, nodes: [1], amount: 0.7 },
+          { kind: 'badChunks', atMs: 200, durationMs: 1_700, nodes: [2], amount: 0.7 },
+          { kind: 'badChunks', atMs: 200, durationMs: 1_700, nodes: [3], amount: 0.7 },
+        ],
+        {
+          mix: 'checkpoints',
+          spares: 0,
+          operationsPerSecond: 50,
+          tuning: {
+            heartbeatIntervalMs: 20,
+            electionTimeoutMs: 110,
+            checkpointEveryInstances: 8,
+            checkpointRestMs: 0,
+            holdLogCount: 0,
+            cleanIntervalMs: 5,
+            cleanLagMax: 3,
+            cleanSettleMs: 0,
+          },
+        },
+      ),
+    ],
   },
   'execution-table-left-out': {
     rule: 'once',

@@ -53,8 +53,14 @@ export const durabilityBugs = {
         replace: 'queueMicrotask(() => this.#voted(',
       },
     ],
-    // The leader's disk has to be slower than a follower's, and that follower has to learn what is chosen meanwhile.
-    finders: [{ by: 'simulator', given: { faults: { kinds: ['slowDisk'], everyMs: 100 } } }],
+    // The leader's disk is slower than a follower's, so that follower learns what is chosen before the leader has it.
+    finders: [
+      scheduled([{ kind: 'slowDisk', atMs: 500, durationMs: 1_400, nodes: [1], amount: 100 }], {
+        groups: 3,
+        operationsPerSecond: 50,
+        tuning: {},
+      }),
+    ],
   },
   'promise-not-written': {
     rule: '1',

@@ -3,7 +3,7 @@
  * docs/protocol.md, "Exactly once").
  */
 
-import { core, node, simulator, type PlantedBug } from './bug.ts';
+import { core, node, scheduled, simulator, type PlantedBug } from './bug.ts';
 
 export const executionBugs = {
   'executed-out-of-order': {
@@ -135,7 +135,16 @@ export const executionBugs = {
         replace: 'Math.max(0 * previousMs, proposedMs);',
       },
     ],
-    finders: [simulator],
+    // The clock of node 1 is a little ahead, and its successors stamp before they have executed its last values.
+    finders: [
+      scheduled(
+        [
+          { kind: 'wallJump', atMs: 0, durationMs: 1_900, nodes: [1], amount: 400 },
+          { kind: 'succession', atMs: 300, durationMs: 1_500, nodes: [0], amount: 10 },
+        ],
+        { operationsPerSecond: 60 },
+      ),
+    ],
   },
   'result-of-an-earlier-life': {
     rule: 'outcome',
@@ -147,7 +156,23 @@ export const executionBugs = {
         replace: 'return nodeId === this.#self.nodeId && boot <= this.#self.boot && storageId',
       },
     ],
-    finders: [simulator],
+    // The first proposal of node 2 is chosen only after the node has restarted and made another first proposal.
+    finders: [
+      {
+        ...scheduled(
+          [
+            { kind: 'hungDisk', atMs: 500, durationMs: 300, nodes: [1], amount: 0 },
+            { kind: 'hungDisk', atMs: 500, durationMs: 300, nodes: [3], amount: 0 },
+            { kind: 'crash', atMs: 550, durationMs: 5, nodes: [2], amount: 1, underWay: 'lost' },
+          ],
+          { tuning: {} },
+        ),
+        calls: [
+          { kind: 'write', atMs: 510, nodeId: 2 },
+          { kind: 'write', atMs: 750, nodeId: 2 },
+        ],
+      },
+    ],
   },
   'sent-said-not-executed': {
     rule: 'outcome',

@@ -268,7 +268,19 @@ export const membershipBugs = {
           "if (configuration.version === 0 && boundStorage(configuration, nodeId) !== storageId) return 'unbound';",
       },
     ],
-    finders: [churn],
+    // Proposals of a node are still on their way when it is removed.
+    finders: [
+      {
+        by: 'simulator',
+        given: {
+          ...churn.given,
+          voters: 4,
+          simulatedMs: 1_500,
+          operationsPerSecond: 200,
+          faults: { kinds: ['removeMember', 'addMember', 'delay', 'slowDisk'], everyMs: 100 },
+        },
+      },
+    ],
   },
   'late-reports-ignored': {
     rule: '4',

@@ -132,7 +132,7 @@ export const quorumBugs = {
           '      const silent = configuration.members.find(({ nodeId }) => !flight.acks.has(nodeId))?.nodeId;\n      flight.acks.add(flight.acks.has(from.nodeId) ? (silent ?? 0) : from.nodeId);',
       },
     ],
-    finders: [simulator],
+    finders: [{ by: 'transcript', name: 'repeated-acceptance' }],
   },
   'refusal-counted': {
     rule: '5',

@@ -1,12 +1,6 @@
 /** Planted bugs in reads that miss something (docs/service.md, "What a read sees"), and in keeping groups apart. */
 
-import { core, node, scheduled, simulator, type ByLaboratory, type PlantedBug } from './bug.ts';
-
-/** Reads and elections all the time. */
-const readers: ByLaboratory = {
-  by: 'laboratory',
-  given: { steps: 900, order: 0.3, batch: 3, weights: { campaign: 4, resign: 1, read: 6 } },
-};
+import { core, node, scheduled, simulator, type PlantedBug } from './bug.ts';
 
 /** A busy group. Faults isolate, pause and slow down its leader. */
 const leased = { voters: 3, learners: 0, groups: 1, simulatedMs: 6_000, operationsPerSecond: 200 } as const;
@@ -147,16 +141,25 @@ export const readBugs = {
         replace: 'return this.#lease.isHeld(readingMs) ? chosenUpTo : 0;',
       },
     ],
+    // The followers have not heard what node 1 got chosen last, and their disks take long over the first instance of
+    // its successor.
     finders: [
       {
-        by: 'simulator',
-        // What the last leader got chosen is announced late, and the next leader needs a long time to write it when it
-        // proposes it again.
-        given: {
-          ...leased,
-          tuning: { announceDelayMs: 50, ...quick },
-          faults: { kinds: ['slowDisk', 'isolateLeader', 'crash'], everyMs: 250 },
-        },
+        ...scheduled(
+          [
+            { kind: 'isolateLeader', atMs: 700, durationMs: 1_200, nodes: [0], amount: 1 },
+            { kind: 'slowDisk', atMs: 700, durationMs: 1_200, nodes: [2], amount: 40 },
+            { kind: 'slowDisk', atMs: 700, durationMs: 1_200, nodes: [3], amount: 40 },
+          ],
+          { tuning: { ...quick, announceDelayMs: 50 } },
+        ),
+        calls: [
+          { kind: 'write', atMs: 695, nodeId: 1 },
+          ...Array.from(
+            { length: 100 },
+            (_, i) => ({ kind: 'lease', atMs: 800 + 3 * i, nodeId: 2 + (i % 2) }) as const,
+          ),
+        ],
       },
     ],
   },
@@ -215,11 +218,15 @@ export const readBugs = {
         replace: 'else this.#last = { index: instanceId, asked: host.moment() };',
       },
     ],
+    // The answers to node 2 take long, while the others go on writing.
     finders: [
-      {
-        by: 'simulator',
-        given: { ...leased, faults: { kinds: ['delay', 'drift'], everyMs: 300 } },
-      },
+      scheduled(
+        [
+          { kind: 'delay', atMs: 300, durationMs: 1_600, nodes: [1, 2], amount: 300 },
+          { kind: 'delay', atMs: 300, durationMs: 1_600, nodes: [3, 2], amount: 300 },
+        ],
+        { tuning: {} },
+      ),
     ],
   },
   'bounded-without-age': {
@@ -309,7 +316,13 @@ export const readBugs = {
         replace: 'const isForeign = gid < 0 && gid !== mine;',
       },
     ],
-    finders: [simulator],
+    finders: [
+      scheduled([{ kind: 'straying', atMs: 200, durationMs: 1_700, nodes: [1, 2, 3], amount: 0.3 }], {
+        groups: 2,
+        operationsPerSecond: 60,
+      }),
+      simulator,
+    ],
   },
   'reading-of-the-clock-kept': {
     rule: 'reads',
