@@ -238,6 +238,7 @@ const placeOf = (dataDir: string, { message, facts }: GaiosError): string => {
   return place.length === 0 ? '' : ` (${place.join(', ')})`;
 };
 
+/** Reading the file in another way would change the secret of clusters that are running. */
 const readSecret = (file: string): string => {
   try {
     return readFileSync(file, 'utf8').trimEnd();

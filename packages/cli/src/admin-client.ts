@@ -4,7 +4,12 @@
  * itself is never sent.
  */
 
-import { request as httpRequest, type IncomingMessage, type RequestOptions } from 'node:http';
+import {
+  request as httpRequest,
+  type IncomingMessage,
+  type OutgoingHttpHeaders,
+  type RequestOptions,
+} from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
@@ -14,11 +19,11 @@ import { parseJson, printable } from '@gaios/sm-base';
 import { CliError } from './failure.ts';
 
 export interface Credentials {
-  /** The shared secret of the nodes. */
-  readonly secret?: string;
+  /** What the shared secret of the nodes may be. They are tried in turn. */
+  readonly secrets?: readonly Uint8Array[];
   /** `adminToken` of the nodes; allows only reading. */
   readonly token?: string;
-  readonly tls?: { readonly ca: string; readonly cert?: string; readonly key?: string };
+  readonly tls?: { readonly ca: Buffer; readonly cert?: Buffer; readonly key?: Buffer };
 }
 
 export interface PostOptions {
@@ -34,7 +39,7 @@ export interface GetOptions {
 }
 
 interface Call {
-  readonly options: RequestOptions;
+  readonly options: Omit<RequestOptions, 'headers'> & { readonly headers?: OutgoingHttpHeaders };
   readonly body?: string;
   readonly signal?: AbortSignal;
 }
@@ -58,13 +63,12 @@ export class AdminClient {
    * @param options `also`: HTTP statuses from 400 on that count as answers; `timeout`: ms, default 10,000
    */
   async get<T>(path: string, { also = [], timeout = LOOK_MS }: GetOptions = {}): Promise<T> {
-    const { token, secret } = this.#credentials;
+    const { token, secrets } = this.#credentials;
     const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
     let response = await this.#send({ options: { path, headers, timeout } });
-    if (response.statusCode === 401 && token === undefined && secret !== undefined) {
+    if (response.statusCode === 401 && token === undefined && secrets !== undefined) {
       response.resume();
-      const authorization = await this.#prove(secret, 'GET', path, '');
-      response = await this.#send({ options: { path, headers: { authorization }, timeout } });
+      response = await this.#sendProved(secrets, { options: { path, timeout } });
     }
     return this.#answerOf(response, await text(response), also) as T;
   }
@@ -81,27 +85,38 @@ export class AdminClient {
    * request, so only what may be repeated is sent this way.
    */
   async post<T>(path: string, fields: unknown, options: PostOptions): Promise<T> {
-    const { secret, tls } = this.#credentials;
+    const { secrets = [], tls } = this.#credentials;
     const body = JSON.stringify(fields);
     const headers: Record<string, string | number> = {
       'content-type': 'application/json',
       'content-length': Buffer.byteLength(body),
     };
-    if (tls?.cert === undefined) {
-      if (secret === undefined) {
-        const how =
-          'this command needs the secret of the nodes (--secret-file) or a certificate (--tls-cert, --tls-key)';
-        throw new CliError(how, { exit: 'usage' });
-      }
-      headers['authorization'] = await this.#prove(secret, 'POST', path, body);
+    if (tls?.cert === undefined && secrets.length === 0) {
+      const how =
+        'this command needs the secret of the nodes (--secret-file) or a certificate (--tls-cert, --tls-key)';
+      throw new CliError(how, { exit: 'usage' });
     }
     const timeout = options.timeoutMs + GRACE_MS;
     const { signal } = options;
-    const response = await this.#send({ options: { method: 'POST', path, headers, timeout }, body, signal });
+    const call = { options: { method: 'POST', path, headers, timeout }, body, signal };
+    const response = await (tls?.cert === undefined ? this.#sendProved(secrets, call) : this.#send(call));
     return (await this.#endOf(response, options)) as T;
   }
 
-  async #prove(secret: string, method: string, path: string, body: string): Promise<string> {
+  /** A request that was answered with 401 has had no effect, so it may be repeated with the next secret. */
+  async #sendProved([secret, ...others]: readonly Uint8Array[], call: Call): Promise<IncomingMessage> {
+    const { method = 'GET', path, headers } = call.options;
+    const authorization = await this.#prove(secret!, method, path!, call.body ?? '');
+    const response = await this.#send({
+      ...call,
+      options: { ...call.options, headers: { ...headers, authorization } },
+    });
+    if (response.statusCode !== 401 || others.length === 0) return response;
+    response.resume();
+    return this.#sendProved(others, call);
+  }
+
+  async #prove(secret: Uint8Array, method: string, path: string, body: string): Promise<string> {
     const response = await this.#send({ options: { path: '/challenge', timeout: LOOK_MS } });
     const answer = this.#answerOf(response, await text(response)) as { challenge?: unknown };
     if (typeof answer.challenge !== 'string')
@@ -156,14 +171,29 @@ export class AdminClient {
   #unreachable(cause: Error, signal?: AbortSignal): CliError {
     if (signal?.aborted === true) return this.#cutOff(signal, cause);
     const { code = '' } = cause as NodeJS.ErrnoException;
-    const why = cause.message === '' ? code : cause.message;
+    const why = this.#tlsMismatch(cause) ?? (cause.message === '' ? code : cause.message);
     return new CliError(`cannot reach the node at ${this.address}: ${why}`, {
       exit: 'unreachable',
       cause,
     });
   }
 
-  #answerOf({ statusCode = 0 }: IncomingMessage, body: string, also: readonly number[] = []): unknown {
+  #tlsMismatch({ code, message }: NodeJS.ErrnoException): string | undefined {
+    // OpenSSL's words for an answer that is no TLS record.
+    if (/wrong version number|packet length too long/.test(message))
+      return 'the port does not speak TLS: leave out --tls-ca, --tls-cert and --tls-key';
+    // The TLS port of an older release hangs up on plain HTTP.
+    const mayBeTls = code === 'ECONNRESET' && this.#credentials.tls === undefined;
+    return mayBeTls ? `${message} (if the port speaks TLS, use --tls-ca)` : undefined;
+  }
+
+  #answerOf(
+    { statusCode = 0, headers }: IncomingMessage,
+    body: string,
+    also: readonly number[] = [],
+  ): unknown {
+    if (statusCode === 426 && headers.upgrade?.startsWith('TLS/') === true)
+      throw this.#unreachable(new Error('the port speaks TLS: use --tls-ca'));
     let value: unknown;
     try {
       value = parseJson(body);

@@ -1,6 +1,7 @@
 /** Options of all commands for live nodes: the admin ports to ask, and the credentials. */
 
 import { readFileSync } from 'node:fs';
+import { isSameAddress, trimSecret } from '@gaios/sm-base';
 import type { Command } from 'commander';
 import { AdminClient, type Credentials } from './admin-client.ts';
 import { CliError } from './failure.ts';
@@ -25,8 +26,8 @@ export const withAdmin = (command: Command): Command =>
   command
     .option(
       '--admin <host:port>',
-      `admin address of a node; may be repeated (or ${ADMIN_VARIABLE}=a:1,b:2)`,
-      (text: string, before: readonly string[] | undefined) => [...(before ?? []), address(text)],
+      `admin address of a node; several with commas, or repeated (or ${ADMIN_VARIABLE}=a:1,b:2)`,
+      (text: string, before: readonly string[] | undefined) => [...(before ?? []), ...addressList(text)],
     )
     .option('--secret-file <file>', `file with the shared secret of the nodes (or ${SECRET_FILE_VARIABLE})`)
     .option(
@@ -39,7 +40,8 @@ export const withAdmin = (command: Command): Command =>
 
 /** One client for each named node, in the same order. @throws CliError usage */
 export const clientsOf = (flags: AdminFlags, io: CliIo): readonly AdminClient[] => {
-  const addresses = [...new Set(flags.admin ?? fromEnvironment(io))];
+  const named = flags.admin ?? fromEnvironment(io);
+  const addresses = named.filter((one, at) => named.findIndex((other) => isSameAddress(one, other)) === at);
   if (addresses.length === 0) {
     throw new CliError(`no node is named: use --admin host:port, or set ${ADMIN_VARIABLE}`, {
       exit: 'usage',
@@ -49,14 +51,18 @@ export const clientsOf = (flags: AdminFlags, io: CliIo): readonly AdminClient[] 
   return addresses.map((each) => new AdminClient(each, credentials));
 };
 
-const fromEnvironment = (io: CliIo): string[] => {
-  const named = (io.env[ADMIN_VARIABLE] ?? '').split(',').map((each) => each.trim());
-  return named.filter((each) => each !== '').map(addressOfVariable);
-};
+/** Addresses that are separated by commas. */
+const addressList = (text: string): string[] =>
+  text
+    .split(',')
+    .map((each) => each.trim())
+    .filter((each) => each !== '')
+    .map((each) => address(each));
 
-const addressOfVariable = (text: string): string => {
+const fromEnvironment = (io: CliIo): string[] => {
+  const text = io.env[ADMIN_VARIABLE] ?? '';
   try {
-    return address(text);
+    return addressList(text);
   } catch (error) {
     throw new CliError(`${ADMIN_VARIABLE}: "${text}": ${(error as Error).message}`, { exit: 'usage' });
   }
@@ -67,10 +73,28 @@ const credentialsOf = (flags: AdminFlags, io: CliIo): Credentials => {
   const token = fileOf('token file', flags.tokenFile ?? io.env[TOKEN_FILE_VARIABLE]);
   return {
     ...tlsOf(flags),
-    // Editors end a file with a newline, which is not part of the secret. Nodes trim their secret file, too.
-    ...(secret === undefined ? {} : { secret: secret.trimEnd() }),
-    ...(token === undefined ? {} : { token: token.trimEnd() }),
+    ...(secret === undefined ? {} : { secrets: secretsOf(secret) }),
+    ...(token === undefined ? {} : { token: tokenOf(token) }),
   };
+};
+
+/** A service may pass the file to its node as bytes or as text, trimmed or not, and the node takes what it gets. */
+const secretsOf = (file: Buffer): Uint8Array[] => {
+  const text = file.toString();
+  const all = [
+    file,
+    trimSecret(file),
+    ...[text, text.trimEnd(), text.trim()].map((each) => Buffer.from(each)),
+  ];
+  return all.filter((one, at) => all.findIndex((other) => Buffer.compare(one, other) === 0) === at);
+};
+
+/** The token as Node puts it into a header: one byte for each character. */
+const tokenOf = (file: Buffer): string => {
+  const token = file.toString().trim();
+  if (!/^(\t|\P{Cc})*$/u.test(token))
+    throw new CliError('token file: a token is one line of text, in UTF-8', { exit: 'usage' });
+  return /[\u0100-\uFFFF]/.test(token) ? Buffer.from(token).toString('latin1') : token;
 };
 
 const tlsOf = ({ tlsCa, tlsCert, tlsKey }: AdminFlags): Pick<Credentials, 'tls'> => {
@@ -86,10 +110,10 @@ const tlsOf = ({ tlsCa, tlsCert, tlsKey }: AdminFlags): Pick<Credentials, 'tls'>
   return { tls: { ca, ...(cert === undefined || key === undefined ? {} : { cert, key }) } };
 };
 
-const fileOf = (what: string, path: string | undefined): string | undefined => {
+const fileOf = (what: string, path: string | undefined): Buffer | undefined => {
   if (path === undefined || path === '') return undefined;
   try {
-    return readFileSync(path, 'utf8');
+    return readFileSync(path);
   } catch (error) {
     throw new CliError(`${what}: ${(error as Error).message}`, { exit: 'usage', cause: error });
   }

@@ -27,7 +27,10 @@ test('with TLS, reading needs only the authority, and changes need a client cert
     expect(await gaios([...add, ...shown])).toMatchObject({ code: 0 });
     const foreign = ['--admin', live.adminOf(1), '--tls-ca', file('other', new Authority('other').pem)];
     expect(await gaios(['status', ...foreign])).toMatchObject({ code: 3 });
-    expect(await gaios(['status', '--admin', live.adminOf(1)])).toMatchObject({ code: 3 });
+    expect(await gaios(['status', '--admin', live.adminOf(1)])).toMatchObject({
+      code: 3,
+      err: expect.stringContaining('the port speaks TLS: use --tls-ca'),
+    });
     const half = await gaios(['status', ...asked, '--tls-cert', join(live.directory, 'cert')]);
     expect(half).toMatchObject({ code: 2, err: expect.stringContaining('must be given together') });
   } finally {

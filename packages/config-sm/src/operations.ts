@@ -1,6 +1,6 @@
 /** The operations that users ask for, and the membership to which each one leads. */
 
-import { GaiosError } from '@gaios/sm-base';
+import { GaiosError, isSameAddress } from '@gaios/sm-base';
 import type { Configuration } from '@gaios/core';
 import { find, toTarget, voterIds, type Target, type TargetMember } from './members.ts';
 import { requireArray, requireNodeId, requireTarget } from './validate.ts';
@@ -110,7 +110,7 @@ const known = (now: Target, nodeId: number): TargetMember => {
 /** The node may already be a learner at the same address, because an earlier call did not finish. */
 const joined = (now: Target, member: TargetMember): Target => {
   const present = find(now, member.nodeId);
-  const isWaiting = present?.role === 'learner' && present.address === member.address;
+  const isWaiting = present?.role === 'learner' && isSameAddress(present.address, member.address);
   return isWaiting ? changed(now, member) : added(now, member);
 };
 

@@ -3,7 +3,7 @@
  * until the group is founded or gone.
  */
 
-import { GaiosError, type ErrorCode } from '@gaios/sm-base';
+import { GaiosError, isSameAddress, type ErrorCode } from '@gaios/sm-base';
 import {
   encodeCommand,
   errorOf,
@@ -215,7 +215,11 @@ export class DirectoryCalls {
       }
       const { address } = node;
       const role = typeof member === 'number' ? 'voter' : (member.role ?? 'voter');
-      if (typeof member === 'number' || member.address === undefined || member.address === address) {
+      if (
+        typeof member === 'number' ||
+        member.address === undefined ||
+        isSameAddress(member.address, address)
+      ) {
         return { nodeId: node.nodeId, address, role };
       }
       const facts = { groupIdx, nodeId, address: member.address, known: address };

@@ -2,6 +2,7 @@
 
 import { checkRequestId, GaiosError, type RequestId, type SMCtx, type StateMachine } from '@gaios/sm-base';
 import { Replica } from '@gaios/core';
+import { systemClock } from './adapters/system-ports.ts';
 import { openAdmin, type AdminServer } from './admin/server.ts';
 import type {
   CallOptions,
@@ -21,6 +22,7 @@ import type {
 import { openCheckpoints, type CheckpointHost } from './checkpoints/host.ts';
 import type { Balancer } from './balancer.ts';
 import { checkCallOptions, checkTarget, NO_OPTIONS } from './call-options.ts';
+import { OwnCertificate } from './certificates.ts';
 import { checkConsistency } from './consistency.ts';
 import type { Group } from './group.ts';
 import { callHook, guardLogger, guardMetrics } from './hooks.ts';
@@ -53,6 +55,7 @@ export class Node extends MasterCalls implements NodeApi {
   readonly #telemetry: Telemetry;
   #runtime!: Runtime;
   #admin: AdminServer | undefined;
+  readonly #certificate: OwnCertificate | undefined;
   #timeoutMs = 0;
   #defaults: CallOptions = {};
   #closing: Promise<void> | undefined;
@@ -60,6 +63,9 @@ export class Node extends MasterCalls implements NodeApi {
   private constructor(options: NodeOptions) {
     super();
     this.#telemetry = new Telemetry(this, options.logger, options.metrics, options.ports?.clock);
+    const { tls, nodeId, ports } = options;
+    const named = ports?.transport === undefined ? nodeId : undefined;
+    this.#certificate = tls && new OwnCertificate(tls, named, ports?.clock ?? systemClock);
   }
 
   /**
@@ -285,7 +291,7 @@ export class Node extends MasterCalls implements NodeApi {
       state: this.#state,
       peers: ports.transport.peers(),
       groups: groups.all.map((group) => groupStatus(group, this.checkpoints)),
-      notices: this.#runtime.notices,
+      notices: [...this.#runtime.notices, ...(this.#certificate?.notices ?? [])],
     };
   }
 
@@ -295,11 +301,15 @@ export class Node extends MasterCalls implements NodeApi {
    * must form a quorum without this node. `reasons` says why not.
    */
   readiness({ forRestart = false }: { readonly forRestart?: boolean } = {}): Readiness {
-    const { options, groups } = this.#runtime;
+    const { options, groups, ports } = this.#runtime;
+    const own = { nodeId: options.nodeId, certificateExpiresMs: this.#certificate?.expiresMs };
     const facts = {
       nodeId: options.nodeId,
       state: this.#state,
       groups: groups.all.map((group) => group.facts),
+      certificates: [own, ...ports.transport.peers()].flatMap(({ nodeId, certificateExpiresMs: endMs }) =>
+        endMs === undefined ? [] : { nodeId, leftMs: endMs - ports.clock.wallMs() },
+      ),
     };
     const reasons = forRestart ? whyNotRestart(facts) : whyNotServing(facts);
     return { ready: reasons.length === 0, reasons };
@@ -386,9 +396,11 @@ export class Node extends MasterCalls implements NodeApi {
     await this.#runtime.start();
     await this.#runtime.replayed();
     this.#telemetry.log('info', 'node runs', { ...identity, version, groups: checked.groupCount });
+    this.#certificate?.watch((notice) => this.#telemetry.log('warn', notice, {}));
   }
 
   async #close(): Promise<void> {
+    this.#certificate?.stop();
     await this.#runtime.close();
     await this.#admin?.close();
   }

@@ -9,6 +9,7 @@ import { systemClock, systemRandom } from './adapters/system-ports.ts';
 import type { NodeOptions } from './api.ts';
 import type { CheckedOptions } from './options.ts';
 import type { Runtime, RuntimePorts } from './runtime.ts';
+import { transportTuning } from './transport-rows.ts';
 
 export const openPorts = async (
   options: NodeOptions,
@@ -30,7 +31,7 @@ export const openPorts = async (
 
 const makeTransport = (
   { listenAddress, secret, tls, logger, metrics }: NodeOptions,
-  { nodeId, nodes, clusterName }: CheckedOptions,
+  { nodeId, nodes, clusterName, tuning }: CheckedOptions,
   parts: Pick<RuntimePorts, 'clock' | 'random'> & Pick<Runtime, 'whyUnknown'>,
 ): WebSocketTransport => {
   const { clock, random, whyUnknown } = parts;
@@ -41,6 +42,7 @@ const makeTransport = (
       listenAddress: listenAddress ?? own?.address ?? '',
       peers: nodes,
       whyUnknown,
+      tuning: transportTuning(tuning),
       ...(secret === undefined ? {} : { secret }),
       ...(tls === undefined ? {} : { tls }),
     },

@@ -5,6 +5,7 @@
  */
 
 import { checkpointRows } from './checkpoints/rows.ts';
+import { transportRows } from './transport-rows.ts';
 
 export interface OptionRow {
   readonly unit: 'ms' | 'bytes' | 'count' | 'percent' | 'ppm';
@@ -430,6 +431,7 @@ export const optionRows = {
     reason: 'requests for a read index under way at once; reads that arrive meanwhile share the next one',
   },
   ...checkpointRows,
+  ...transportRows,
 } as const satisfies Record<string, OptionRow>;
 
 export type OptionName = keyof typeof optionRows;
@@ -455,6 +457,18 @@ export const optionRelations: readonly {
     high: 'masterLeaseMs',
     factor: 3,
     reason: 'a lost heartbeat must not end a lease',
+  },
+  {
+    low: 'transportPingIntervalMs',
+    high: 'transportSilenceMaxMs',
+    factor: 2,
+    reason: 'an idle connection must not count as dead between two pings',
+  },
+  {
+    low: 'transportBackoffMinMs',
+    high: 'transportBackoffMaxMs',
+    factor: 1,
+    reason: 'the wait grows from one to the other',
   },
   { low: 'retryMinMs', high: 'retryMaxMs', factor: 1, reason: 'the wait grows from one to the other' },
   {

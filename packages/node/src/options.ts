@@ -1,6 +1,6 @@
 /** Checks the options of `Node.run` and fills in defaults. Reports all violations at once. */
 
-import { GaiosError, parseAddress } from '@gaios/sm-base';
+import { GaiosError, isSameAddress, parseAddress } from '@gaios/sm-base';
 import { GROUP_KIND_LENGTH_MAX, GROUP_KINDS_MAX } from '@gaios/config-sm';
 import { countedMs } from '@gaios/master';
 import type { NodeAddress, NodeOptions } from './api.ts';
@@ -273,7 +273,7 @@ const checkNodes = (options: NodeOptions, violations: Violation[]): void => {
   const isReachable = (address: string): boolean =>
     options.ports?.transport !== undefined || parseAddress(address) !== undefined;
   const seenIds = new Set<number>();
-  const seenAddresses = new Set<string>();
+  const seenAddresses: string[] = [];
   for (const [index, node] of nodes.entries()) {
     const { nodeId, address, role, ...others } = node ?? {};
     const option = `nodes[${index}]`;
@@ -285,12 +285,12 @@ const checkNodes = (options: NodeOptions, violations: Violation[]): void => {
     if (seenIds.has(nodeId)) add('nodeId', nodeId, 'is named twice');
     if (typeof address !== 'string' || address === '' || !isReachable(address))
       add('address', address, 'must be host:port');
-    if (seenAddresses.has(address)) add('address', address, 'is named twice');
+    if (seenAddresses.some((seen) => isSameAddress(seen, address))) add('address', address, 'is named twice');
     if (role !== undefined && role !== 'voter' && role !== 'learner')
       add('role', role, 'must be voter or learner');
     for (const [field, value] of Object.entries(others)) add(field, value, 'is not an option');
     seenIds.add(nodeId);
-    seenAddresses.add(address);
+    seenAddresses.push(address);
   }
   if (nodes.length > 0 && !seenIds.has(options.nodeId)) {
     violations.push({ option: 'nodeId', value: options.nodeId, problem: 'is not among `nodes`' });
@@ -323,7 +323,8 @@ const checkAdmin = ({ adminAddress, adminToken }: NodeOptions, violations: Viola
   if (adminAddress === undefined) return;
   const parsed = typeof adminAddress === 'string' ? parseAddress(adminAddress) : undefined;
   // A name may resolve to any address, so of all names only `localhost` is accepted.
-  const isLocal = parsed !== undefined && (parsed.host === 'localhost' || isLoopbackIp(parsed.host));
+  const isLocal =
+    parsed !== undefined && (parsed.host.toLowerCase() === 'localhost' || isLoopbackIp(parsed.host));
   if (parsed === undefined) {
     violations.push({ option: 'adminAddress', value: adminAddress, problem: 'must be host:port' });
   } else if (adminToken === undefined && !isLocal) {

@@ -16,7 +16,8 @@ export interface Reason {
     | 'PEER_DOWN'
     | 'PEER_BEHIND'
     | 'NO_QUORUM_WITHOUT'
-    | 'NO_SUCCESSOR';
+    | 'NO_SUCCESSOR'
+    | 'CERTIFICATE_EXPIRED';
   /** For people. */
   readonly text: string;
   readonly nodeId?: number;
@@ -50,7 +51,12 @@ export interface NodeFacts {
   readonly nodeId: number;
   readonly state: NodeStatus['state'];
   readonly groups: Iterable<GroupFacts>;
+  /** With TLS: how long the certificates of this node and of its connected peers are still valid. */
+  readonly certificates: readonly { readonly nodeId: number; readonly leftMs: number }[];
 }
+
+/** A certificate must outlast a restart, which may take this long. */
+const RESTART_MS = 60_000;
 
 /** Merges equal reasons of several groups into one. */
 class Reasons {
@@ -88,6 +94,12 @@ export const whyNotRestart = (facts: NodeFacts): Reason[] => {
   addNodeState(reasons, facts.state);
   for (const group of facts.groups) {
     if (addGroupState(reasons, group)) addMissed(reasons, facts.nodeId, group);
+  }
+  for (const { nodeId, leftMs } of facts.certificates) {
+    if (leftMs > RESTART_MS) continue;
+    const when = leftMs < 0 ? 'has expired' : 'expires within a minute';
+    const text = `the certificate that node ${nodeId} runs with ${when}: no new connection can be opened with it`;
+    reasons.add({ code: 'CERTIFICATE_EXPIRED', nodeId, text });
   }
   return reasons.all;
 };

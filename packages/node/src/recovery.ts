@@ -1,6 +1,6 @@
 /** Reads what a node has on disk: for each group, its metadata and the log above `chosenUpTo`. */
 
-import { GaiosError, type LogRecord, type LogStorage, type StoredGroup } from '@gaios/sm-base';
+import { GaiosError, isSameAddress, type LogRecord, type LogStorage, type StoredGroup } from '@gaios/sm-base';
 import type { Member, StoredReplica } from '@gaios/core';
 import { decodeConcluded } from '@gaios/core';
 import { decodeNodeRecord, type NodeRecord } from '@gaios/master';
@@ -49,8 +49,13 @@ export const memberMismatch = (stored: StoredReplica, initial: readonly Member[]
   const bytes = stored.stored?.meta.configuration;
   const concluded = bytes === undefined || bytes.length === 0 ? undefined : decodeConcluded(bytes);
   if (concluded === undefined) return undefined;
-  const inLog = describe(concluded.configuration.members);
-  const inOptions = describe(initial);
+  const { members } = concluded.configuration;
+  const asInLog = (member: Member): Member => ({
+    ...member,
+    address: members.find(({ address }) => isSameAddress(address, member.address))?.address ?? member.address,
+  });
+  const inLog = describe(members);
+  const inOptions = describe(initial.map(asInLog));
   return inLog === inOptions ? undefined : `the log says ${inLog}, the options say ${inOptions}`;
 };
 

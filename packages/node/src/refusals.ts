@@ -3,7 +3,7 @@
  * replaced disks, and removed nodes.
  */
 
-import type { LogStorage, RefusalKind } from '@gaios/sm-base';
+import { isSameAddress, type LogStorage, type RefusalKind } from '@gaios/sm-base';
 import { memberOf, type Configuration } from '@gaios/core';
 import type { NodeAddress } from './api.ts';
 
@@ -88,11 +88,12 @@ export const movedLines = (
   configurations: readonly Configuration[],
 ): readonly string[] => {
   const onRecord = new Set(configurations.flatMap((each) => memberOf(each, nodeId)?.address ?? []));
-  onRecord.delete(address);
-  return [...onRecord].map(
-    (other) =>
-      `the options of this node name ${address} as its address, but its groups have ${other} on record; if it has moved: gaios member move ${nodeId} ${address}`,
-  );
+  return [...onRecord]
+    .filter((other) => !isSameAddress(other, address))
+    .map(
+      (other) =>
+        `the options of this node name ${address} as its address, but its groups have ${other} on record; if it has moved: gaios member move ${nodeId} ${address}`,
+    );
 };
 
 /**

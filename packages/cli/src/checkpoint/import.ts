@@ -5,7 +5,7 @@
  */
 
 import { randomInt } from 'node:crypto';
-import { GaiosError, type GroupWrite } from '@gaios/sm-base';
+import { GaiosError, isSameAddress, type GroupWrite } from '@gaios/sm-base';
 import { encodeConcluded, type Member } from '@gaios/core';
 import type { TargetMember } from '@gaios/config-sm';
 import {
@@ -82,13 +82,16 @@ export const importCheckpoints = async (options: ImportOptions): Promise<Importe
   });
 };
 
-const repeated = <T>(values: readonly T[]): T | undefined =>
-  values.find((value, at) => values.indexOf(value) !== at);
+const repeated = <T>(values: readonly T[], isSame: (a: T, b: T) => boolean = Object.is): T | undefined =>
+  values.find((value, at) => values.slice(0, at).some((earlier) => isSame(earlier, value)));
 
 const checkNodes = (nodes: readonly TargetMember[]): void => {
   const nodeId = repeated(nodes.map((node) => node.nodeId));
   if (nodeId !== undefined) throw new GaiosError('DUPLICATE_MEMBER', undefined, { facts: { nodeId } });
-  const address = repeated(nodes.map((node) => node.address));
+  const address = repeated(
+    nodes.map((node) => node.address),
+    isSameAddress,
+  );
   if (address !== undefined) throw new GaiosError('ADDRESS_IN_USE', undefined, { facts: { address } });
   if (!nodes.some(({ role }) => role === 'voter')) throw new GaiosError('NO_VOTERS');
 };

@@ -55,7 +55,9 @@ export class Gate {
     if (this.#token === undefined || hasCertificate(request)) return undefined;
     const { authorization } = request.headers;
     const [, token = ''] = /^Bearer (.+)$/i.exec(authorization ?? '') ?? [];
-    if (timingSafeEqual(digest(token), this.#token)) return undefined;
+    // Node reads headers as Latin-1, which its own clients send. Most others send UTF-8.
+    for (const text of [token, Buffer.from(token, 'latin1').toString()])
+      if (text.trim() !== '' && timingSafeEqual(digest(text), this.#token)) return undefined;
     if (this.#verdict(request, NO_BODY) === 'proved') return undefined;
     return failure(401, 'needs `authorization: Bearer <adminToken>`');
   }
@@ -80,8 +82,11 @@ export class Gate {
   }
 }
 
-/** Digests have equal lengths, as `timingSafeEqual` requires. */
-const digest = (token: string): Buffer => createHash('sha256').update(token).digest();
+/**
+ * Digests have equal lengths, as `timingSafeEqual` requires. A header cannot carry the newline or the byte order mark of
+ * a token's file, so they do not count.
+ */
+const digest = (token: string): Buffer => createHash('sha256').update(token.trim()).digest();
 
 const hasCertificate = ({ socket }: IncomingMessage): boolean => {
   if (!(socket instanceof TLSSocket) || !socket.authorized) return false;

@@ -1,5 +1,6 @@
 /** Membership operations as the admin port receives them, and what remains to be done of one that did not finish. */
 
+import { isSameAddress } from '@gaios/sm-base';
 import type { MembershipOperation, TargetMember } from '@gaios/config-sm';
 import type { ChangedMembership, ChangeOptions, Membership, MembershipApi } from '../api.ts';
 import { fieldsOf, invalid, onlyFields } from './body.ts';
@@ -44,7 +45,7 @@ export const restOf = (
 ): MembershipOperation | undefined => {
   const find = (nodeId: number): TargetMember | undefined => members.find((each) => each.nodeId === nodeId);
   const isThere = ({ nodeId, address }: { nodeId: number; address: string }, role: string): boolean =>
-    find(nodeId)?.address === address && find(nodeId)?.role === role;
+    isSameAddress(find(nodeId)?.address, address) && find(nodeId)?.role === role;
   // The configuration is joint. The call itself decides what to do about the change that is under way.
   if (outgoing !== undefined) return operation;
   switch (operation.kind) {
@@ -74,7 +75,7 @@ const restOfReplacement = (
 ): MembershipOperation | undefined => {
   const old = members.find(({ nodeId }) => nodeId === operation.from);
   const next = members.find(({ nodeId }) => nodeId === operation.to?.nodeId);
-  if (next === undefined || next.address !== operation.to.address) return operation;
+  if (next === undefined || !isSameAddress(next.address, operation.to.address)) return operation;
   if (old === undefined) return undefined;
   const target = members
     .filter(({ nodeId }) => nodeId !== operation.from)

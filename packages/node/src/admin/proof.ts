@@ -13,12 +13,14 @@
  */
 
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
-import type { Clock, Random } from '@gaios/sm-base';
+import { trimSecret, type Clock, type Random } from '@gaios/sm-base';
 
 export const PROOF_SCHEME = 'Gaios-HMAC-SHA256';
 
 /** Long enough for a slow link and a body. A recorded request is worthless afterwards. */
 const CHALLENGE_MS = 30_000;
+/** As for the option `secret`. */
+const SECRET_BYTES_MIN = 16;
 const CHALLENGE = /^(\d{1,15})\.([0-9a-f]{14,28})\.([0-9a-f]{64})$/;
 
 export interface AdminRequest {
@@ -47,7 +49,8 @@ const proofOf = (
 export type ProofVerdict = 'proved' | 'absent' | 'wrong' | 'expired' | 'used';
 
 export class ProofChecker {
-  readonly #secret: string | Uint8Array;
+  /** The secret as it was given, and without the white space that its file may have added. */
+  readonly #secrets: readonly Uint8Array[];
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #random: Random;
   readonly #key: Buffer;
@@ -55,7 +58,9 @@ export class ProofChecker {
   readonly #used = new Map<string, number>();
 
   constructor(secret: string | Uint8Array, clock: Pick<Clock, 'monotonicMs'>, random: Random) {
-    this.#secret = secret;
+    const bytes = Buffer.from(secret);
+    const trimmed = trimSecret(bytes);
+    this.#secrets = trimmed.length < SECRET_BYTES_MIN ? [bytes] : [bytes, trimmed];
     this.#clock = clock;
     this.#random = random;
     this.#key = Buffer.from(Array.from({ length: 5 }, () => this.#draw()).join(''), 'hex');
@@ -72,7 +77,7 @@ export class ProofChecker {
     if (scheme.toLowerCase() !== PROOF_SCHEME.toLowerCase()) return 'absent';
     const [, expiresMs = '', drawn = '', seal = ''] = CHALLENGE.exec(challenge) ?? [];
     if (more.length > 0 || !isSame(seal, this.#seal(`${expiresMs}.${drawn}`))) return 'wrong';
-    if (!isSame(proof, proofOf(this.#secret, challenge, request))) return 'wrong';
+    if (!this.#secrets.some((secret) => isSame(proof, proofOf(secret, challenge, request)))) return 'wrong';
     return this.#use(challenge, Number(expiresMs));
   }
 

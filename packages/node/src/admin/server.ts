@@ -13,6 +13,7 @@ import { setMaxListeners } from 'node:events';
 import { createServer as createHttps } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { formatAddress, GaiosError, parseAddress, type Clock, type Random } from '@gaios/sm-base';
+import { answerPlainHttp } from '@gaios/transport-ws';
 import type { NodeOptions, TlsOptions } from '../api.ts';
 import { failure } from './answer.ts';
 import { parseBody, readBody } from './body.ts';
@@ -192,7 +193,8 @@ const makeServer = (tls: TlsOptions | undefined, handler: Handler): Server => {
   const { ca, cert, key } = tls;
   // Probes have no certificate, and may read. gate.ts checks the certificate before a change.
   const shown = { requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.3' } as const;
-  return createHttps({ ...limits, handshakeTimeout: REQUEST_MS, ca, cert, key, ...shown }, handler);
+  const server = createHttps({ ...limits, handshakeTimeout: REQUEST_MS, ca, cert, key, ...shown }, handler);
+  return answerPlainHttp(server, { timeoutMs: REQUEST_MS });
 };
 
 /** Answers what is not HTTP, too large or too slow. */

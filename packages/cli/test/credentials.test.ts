@@ -1,0 +1,69 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, expect, test } from '@jest/globals';
+import { Authority } from '../../transport-ws/test/certificates.ts';
+import { LiveNodes, SECRET } from './nodes.ts';
+
+let live: LiveNodes;
+afterEach(() => live.close());
+
+const start = async (options: object): Promise<void> => {
+  live = await LiveNodes.start({ ids: [1], groupCount: 1, options: () => options });
+};
+const saved = (content: string | Buffer): string => {
+  writeFileSync(join(live.directory, 'file'), content);
+  return join(live.directory, 'file');
+};
+
+const windows = Buffer.from(`\uFEFF${SECRET}\r\n`);
+const binary = Buffer.from('20ff00fe80c3289fa0e2f0908d81aabbccddee0a', 'hex');
+
+test.each([
+  ['LF, as bytes', Buffer.from(`${SECRET}\n`), `${SECRET}\n`],
+  ['BOM and CRLF, as bytes', windows, windows],
+  ['BOM and CRLF, with its end trimmed', windows, windows.toString().trimEnd()],
+  ['BOM and CRLF, trimmed', windows, SECRET],
+  ['CRLF, where the node has LF', Buffer.from(`${SECRET}\r\n`), `${SECRET}\n`],
+  ['binary, as bytes', binary, binary],
+  ['binary, as text', binary, binary.toString().trimEnd()],
+])('the secret file of the nodes works for the command: %s', async (_name, file, secret) => {
+  await start({ secret, adminToken: 'reading needs a proof, too' });
+  const add = ['member', 'add-learner', 2, '127.0.0.1:1', '--secret-file'];
+  expect(await live.run([...add, saved(`another ${SECRET}\n`)])).toMatchObject({ code: 1 });
+  expect(await live.run([...add, saved(file)])).toMatchObject({ code: 0 });
+});
+
+test.each([`${SECRET}\n`, `\uFEFF${SECRET}\r\n`, `${SECRET} ä\n`, `${SECRET} €à\n`])(
+  'the token file of the nodes works for the command: %j',
+  async (adminToken) => {
+    await start({ adminToken });
+    expect(await live.run(['status', '--token-file', saved(adminToken)])).toMatchObject({ code: 0 });
+    expect((await live.run(['status', '--token-file', saved(`x${adminToken}`)])).code).not.toBe(0);
+    const twoLines = await live.run(['status', '--token-file', saved(`a\n${adminToken}`)]);
+    expect(twoLines).toMatchObject({ code: 2, err: expect.stringContaining('one line of text') });
+  },
+);
+
+test('a token of white space lets nobody in', async () => {
+  await start({ adminToken: ' '.repeat(16) });
+  expect((await fetch(`http://${live.adminOf(1)}/status`)).status).toBe(401);
+});
+
+test('--admin takes a list, like its variable, and host names have no case', async () => {
+  await start({ adminAddress: 'LocalHost:0' });
+  const port = live.adminOf(1).split(':').at(-1);
+  const list = `localhost:${port}, LOCALHOST:${port},${live.adminOf(1)},`;
+  const byFlag = await live.run(['status', '--json', '--admin', list]);
+  const byVariable = await live.run(['status', '--json'], { env: { GAIOS_ADMIN: list } });
+  for (const { out } of [byFlag, byVariable])
+    expect(out.match(/"admin":"[^"]*"/g)).toEqual([
+      `"admin":"localhost:${port}"`,
+      `"admin":"${live.adminOf(1)}"`,
+    ]);
+});
+
+test('TLS against a plain port says so', async () => {
+  await start({});
+  const ran = await live.run(['status', '--tls-ca', saved(new Authority().pem)]);
+  expect(ran).toMatchObject({ code: 3, err: expect.stringContaining('the port does not speak TLS') });
+});
