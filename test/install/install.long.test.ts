@@ -1,0 +1,242 @@
+/**
+ * Installs Gaios as the manual says, from a copy of the working tree, and runs the manual's code with it. Needs the npm
+ * registry. The tests build on each other, since an installation takes long.
+ */
+
+import { cpSync, existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect } from '@jest/globals';
+import { needs } from '../support/needs.ts';
+import { exportedNames, threeNodes, typed } from './programs.ts';
+import { codeBlocks, freePorts, offerCompiledSqlite, Project, root } from './project.ts';
+
+const LONG_MS = 900_000;
+const GUIDE = 'docs/service.md';
+
+let scratch: string;
+let env: NodeJS.ProcessEnv;
+
+beforeAll(() => {
+  scratch = realpathSync(mkdtempSync(join(tmpdir(), 'gaios-install-')));
+  env = offerCompiledSqlite(scratch);
+});
+afterEach(() => Project.killAll());
+afterAll(() => rmSync(scratch, { recursive: true, force: true }), LONG_MS);
+
+const lazy = <T>(make: () => Promise<T>): (() => Promise<T>) => {
+  let made: Promise<T> | undefined;
+  return () => (made ??= make());
+};
+
+/** The line of a shell block that contains the words, with this run's folders in the place of the examples. */
+const command = (file: string, words: string): string => {
+  const lines = codeBlocks(file, 'sh').flatMap((block) => block.replaceAll('\\\n', '').split('\n'));
+  const line = lines.find((each) => each.includes(words));
+  if (line === undefined) throw new Error(`${file} has no command with "${words}"`);
+  return line.replace(/\/path\/to\/gaios|\/tmp\/gaios\b/, (example) =>
+    join(scratch, example.startsWith('/tmp') ? 'archives' : 'clone'),
+  );
+};
+
+const clone = lazy(async () => {
+  const project = new Project(join(scratch, 'clone'), env);
+  const files = await new Project(root).run('git ls-files -z --cached --others --exclude-standard');
+  for (const file of files.split('\0'))
+    if (file !== '' && existsSync(join(root, file))) cpSync(join(root, file), join(project.folder, file));
+  await project.run(`git init -q && git add -A
+    git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm copy`);
+  return project;
+});
+
+const archive = lazy(async () => {
+  const project = await clone();
+  return join(project.folder, (await project.run('npm pack --silent')).trim());
+});
+
+const install = async (name: string, installing: string): Promise<Project> => {
+  const project = new Project(join(scratch, name), env);
+  await project.run(command(GUIDE, 'npm init'));
+  await project.run(installing);
+  return project;
+};
+
+const fromArchive = lazy(async () => install('from-archive', `npm install ${await archive()}`));
+
+/** A folder of its own for the data of one test, in which `gaios` resolves to the project's. */
+const folderIn = (project: Project, name: string): Project => new Project(join(project.folder, name), env);
+
+const expectThreeNodes = async (project: Project, sqlite: string, mode = ''): Promise<void> => {
+  const folder = folderIn(project, `three-nodes${mode}`);
+  folder.write('main.js', (await freePorts())(threeNodes(sqlite)));
+  expect(await folder.run(`node main.js ${mode}`)).toBe('200 from a checkpoint\n');
+};
+
+const namesIn = async (project: Project, sqlite: string, testkit: string): Promise<unknown> => {
+  project.write('names.js', exportedNames(sqlite, testkit));
+  return JSON.parse(await project.run('node names.js'));
+};
+
+const expectWholePackage = async (project: Project): Promise<void> => {
+  await expectThreeNodes(project, 'gaios/sqlite');
+  expect(await project.run('npx --no -- gaios --help')).toContain('Usage: gaios');
+  expect(await namesIn(project, 'gaios/sqlite', 'gaios/testkit')).toMatchObject({
+    errors: [true, true, true],
+  });
+  expect(await project.run(`node -p "typeof require('gaios').Node"`)).toBe('function\n');
+  project.write('typed.ts', typed);
+  const types = `--types node --typeRoots ${root}node_modules/@types`;
+  await project.run(
+    `node ${root}node_modules/typescript/bin/tsc --noEmit --strict --module nodenext ${types} typed.ts`,
+  );
+};
+
+needs('git')(
+  'the git URL gives the whole package',
+  async () => {
+    await clone();
+    expect(command(GUIDE, 'npm install git+')).toBe(
+      command('README.md', 'npm install git+').replace(/ +#.*/, ''),
+    );
+    await expectWholePackage(await install('from-git', command('README.md', 'npm install git+')));
+  },
+  LONG_MS,
+);
+
+needs('git')(
+  'the archive that npm pack makes in a fresh clone gives the whole package, and publint has no remark',
+  async () => {
+    const project = await fromArchive();
+    await expectWholePackage(project);
+    await expectThreeNodes(project, 'gaios/sqlite', 'large');
+    expect(await project.run(`${root}node_modules/.bin/publint --strict ${await archive()}`)).toContain(
+      'All good',
+    );
+  },
+  LONG_MS,
+);
+
+needs('git')(
+  'npm install in a clone that pnpm has installed compiles SQLite, and changes no file of the repository',
+  async () => {
+    await archive();
+    const project = await clone();
+    await project.run('npm install');
+    const use = `new (require('better-sqlite3'))().prepare('SELECT 6 * 7').pluck().get()`;
+    expect(await project.run(`cd packages/storage-sqlite && node -p "${use}"`)).toBe('42\n');
+    expect(await project.run('git status --porcelain')).toBe('');
+  },
+  LONG_MS,
+);
+
+needs('git')(
+  'the separate packages work, and export the same names',
+  async () => {
+    await archive();
+    await (await clone()).run(`npm_config_yes=true ${command(GUIDE, '-r pack')}`);
+    const project = await install('from-archives', command(GUIDE, '*.tgz'));
+    await expectThreeNodes(project, '@gaios/sm-sqlite');
+    expect(await project.run('npx --no -- gaios --help')).toContain('Usage: gaios');
+    expect(await namesIn(project, '@gaios/sm-sqlite', '@gaios/testkit')).toEqual(
+      await namesIn(await fromArchive(), 'gaios/sqlite', 'gaios/testkit'),
+    );
+  },
+  LONG_MS,
+);
+
+needs('git')(
+  'the code of the README runs on one node, and then on three',
+  async () => {
+    const folder = folderIn(await fromArchive(), 'readme');
+    const blocks = codeBlocks('README.md', 'js').map(await freePorts());
+    expect(blocks).toHaveLength(2);
+    const [one, three] = blocks as [string, string];
+    folder.write('counter.mjs', one);
+    expect(await folder.run('node counter.mjs && node counter.mjs')).toBe('2 2\n4 4\n');
+
+    folder.write('counter.mjs', one.slice(0, one.indexOf('\n}\n') + 3) + three);
+    const printed = await Promise.all(
+      [1, 2, 3].map((id) => folder.start(`node counter.mjs ${id}`).prints(/\n/)),
+    );
+    expect(printed.toSorted()).toEqual(['2\n', '4\n', '6\n']);
+  },
+  LONG_MS,
+);
+
+needs('git')(
+  'the code of the guide runs on three nodes',
+  async () => {
+    const folder = folderIn(await fromArchive(), 'guide');
+    const movePorts = await freePorts();
+    // A block is a file if its first line names one. The others are options of serve.js, or continue it.
+    const files = new Map<string, string>();
+    for (const block of codeBlocks(GUIDE, 'js').map(movePorts)) {
+      const name = /^\/\/ (\w+\.js)\b/.exec(block)?.[1];
+      const serve = files.get('serve.js')!;
+      if (name !== undefined) files.set(name, block);
+      else if (/^\w+: /.test(block)) files.set('serve.js', serve.replace('Node.run({\n', `$&${block}`));
+      else files.set('serve.js', serve + block);
+    }
+    files.set('serve.js', `${files.get('serve.js')}console.log('end');`);
+    for (const [name, text] of files) folder.write(name, text);
+
+    const printed = await Promise.all(
+      [1, 2, 3].map((id) => folder.start(`node serve.js ${id}`).prints(/end\n/)),
+    );
+    const results = printed.map((text) => /^\{ cents: (\d+) \} (\d+)\n/.exec(text)!.slice(1).map(Number));
+    expect(new Set(results.map(([paid]) => paid)).size).toBe(3);
+    for (const [paid, read] of results) expect(read).toBeGreaterThanOrEqual(paid);
+    const status = /`(npx gaios status [^`]+)`/.exec(readFileSync(join(root, GUIDE), 'utf8'))![1];
+    expect(await folder.run(movePorts(status))).toMatch(/^ +1 .* running /m);
+  },
+  LONG_MS,
+);
+
+/** Bundles with the guide's command, and moves the bundle to a folder in which only SQLite is installed. */
+const bundle = async (name: string, change = (line: string) => line): Promise<Project> => {
+  const project = await fromArchive();
+  project.write('serve.js', (await freePorts())(threeNodes('gaios/sqlite')));
+  await project.run(change(command(GUIDE, 'npx esbuild').replace('npx ', `${root}node_modules/.bin/`)));
+  const deployed = new Project(join(scratch, name));
+  await deployed.run(`mv ${project.folder}/out/* . && mkdir node_modules
+    ln -s ${project.folder}/node_modules/better-sqlite3 node_modules`);
+  return deployed;
+};
+
+const failureOf = async (project: Project, line: string): Promise<string> => {
+  const running = project.start(line);
+  expect(await running.exitCode).toBe(1);
+  return running.stderr;
+};
+
+needs('git')(
+  'a bundle loads a SQLite checkpoint, also minified and as CommonJS',
+  async () => {
+    expect(await (await bundle('bundle')).run('node serve.mjs')).toBe('200 from a checkpoint\n');
+    const asCommonJs = (line: string): string =>
+      line
+        .replace('=esm', '=cjs')
+        .replace('.mjs', '.cjs')
+        .replace(/--banner.*/, '--minify');
+    expect(await (await bundle('commonjs', asCommonJs)).run('node serve.cjs')).toBe(
+      '200 from a checkpoint\n',
+    );
+  },
+  LONG_MS,
+);
+
+needs('git')(
+  'what a bundle lacks shows at the start',
+  async () => {
+    const large = await bundle('large');
+    expect(await failureOf(large, 'node serve.mjs large')).toMatch(
+      /largeValueMode needs a file that a bundle lacks/,
+    );
+
+    const inlined = await bundle('inlined', (line) => line.replace('--external:better-sqlite3', ''));
+    expect(await failureOf(inlined, 'node serve.mjs')).toContain('bundle with --external:better-sqlite3');
+    rmSync(join(inlined.folder, 'node_modules'), { recursive: true });
+    expect(await failureOf(inlined, 'node serve.mjs')).toContain('bundle with --external:better-sqlite3');
+  },
+  LONG_MS,
+);

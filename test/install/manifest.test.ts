@@ -1,0 +1,50 @@
+/** The root manifest describes all published packages as one, and npm reads it, which knows nothing of pnpm. */
+
+import { spawnSync } from 'node:child_process';
+import { readFileSync, realpathSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { manifestOf, publishedFolders, root } from '../../scripts/workspace.mjs';
+
+const manifest = manifestOf(root);
+
+/** The range that a package asks for, looked up in pnpm's catalog if it is there. */
+const rangeOf = (name: string, range: string): string | undefined => {
+  if (range !== 'catalog:') return range;
+  const catalog = readFileSync(join(root, 'pnpm-workspace.yaml'), 'utf8').split('\ncatalog:')[1]!;
+  return new RegExp(`^  '?${name}'?: (.+)$`, 'm').exec(catalog)?.[1];
+};
+
+test.each(['dependencies', 'peerDependencies'])('its %s are those of the published packages', (field) => {
+  const needed = publishedFolders()
+    .flatMap((folder) => Object.entries<string>(manifestOf(folder)[field] ?? {}))
+    .filter(([, range]) => !range.startsWith('workspace:'))
+    .map(([name, range]) => `${name}@${rangeOf(name, range)}`);
+  const declared = Object.entries<string>(manifest[field]).map(([name, range]) => `${name}@${range}`);
+  expect(new Set(declared)).toEqual(new Set(needed));
+});
+
+test('it has no range that only pnpm understands', () => {
+  expect(JSON.stringify(manifest)).not.toMatch(/"(catalog|workspace):/);
+});
+
+test('it has the name and version of packages/node, which is what the workspace itself imports', () => {
+  const { name, version, engines } = manifestOf(join(root, 'packages/node'));
+  expect(manifest).toMatchObject({ name, version, engines });
+  expect(realpathSync(join(root, 'packages/cli/node_modules/gaios'))).toBe(join(root, 'packages/node'));
+});
+
+test.each(['start', 'test', 'test:long', 'prepare'])(
+  'on Windows, its script %s refuses in one line',
+  (name) => {
+    // cmd.exe runs what stands before `&&`, and nothing more if that fails.
+    const [, script] = /^node (\S+) && /.exec(manifest.scripts[name])!;
+    const windows = `data:text/javascript,Object.defineProperty(process, 'platform', { value: 'win32' })`;
+    const run = spawnSync(process.execPath, ['--import', windows, script], { cwd: root, encoding: 'utf8' });
+    expect(run).toMatchObject({
+      status: 1,
+      stdout: '',
+      stderr: expect.stringMatching(/^.*Windows.*use WSL\.\n$/),
+    });
+  },
+);

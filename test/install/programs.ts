@@ -1,0 +1,95 @@
+/** Programs of a user. They are text, because their imports resolve only where Gaios is installed. */
+
+/**
+ * Runs three nodes with SQLite machines. Node 3 misses so much that it has to load a checkpoint, and is then read.
+ * Prints the count, and whether node 3 loaded it instead of executing every operation.
+ */
+export const threeNodes = (sqlite: string): string => `
+import { Node } from 'gaios';
+import { SqliteStateMachine } from '${sqlite}';
+
+class Rows extends SqliteStateMachine {
+  smId = 1;
+  migrations = ['CREATE TABLE rows (value BLOB)'];
+  applied = 0;
+  apply(database, value) {
+    this.applied++;
+    database.run('INSERT INTO rows VALUES (?)', value);
+  }
+  query() {
+    return this.read(0, (database) => database.value('SELECT count(*) FROM rows'));
+  }
+}
+
+const start = async (nodeId) => {
+  const rows = new Rows({ directory: 'data/rows-' + nodeId });
+  const node = await Node.run({
+    nodeId,
+    nodes: [1, 2, 3].map((id) => ({ nodeId: id, address: '127.0.0.1:' + (7000 + id) })),
+    dataDir: 'data/node-' + nodeId,
+    stateMachines: () => [rows],
+    largeValueMode: process.argv[2] === 'large',
+    synchronous: 'off',
+    timeoutMs: 60_000,
+    tuning: {
+      checkpointEveryInstances: 50,
+      checkpointRestMs: 0,
+      holdLogCount: 0,
+      cleanSettleMs: 0,
+      cleanIntervalMs: 10,
+      cleanLagMax: 20,
+    },
+  });
+  return { node, rows, stop: () => node.close().then(() => rows.close()) };
+};
+
+const main = async () => {
+  const [one, two, three] = await Promise.all([1, 2, 3].map(start));
+  await three.node.readBarrier(0);
+  await three.stop();
+  for (let count = 0; count < 200; count++) await one.node.propose(0, Uint8Array.of(count), 1);
+  while ([one, two].some(({ node }) => node.getMinChosenInstanceId(0) < 50))
+    await new Promise((resolve) => setTimeout(resolve, 20));
+  const back = await start(3);
+  const { result } = await back.node.read(0, 1, undefined);
+  console.log(result, back.rows.applied < 200 ? 'from a checkpoint' : 'from the log');
+  await Promise.all([one, two, back].map(({ stop }) => stop()));
+};
+main();
+`;
+
+/** Prints the names that each entry exports, and whether the errors of the parts are of the class that `gaios` has. */
+export const exportedNames = (sqlite: string, testkit: string): string => `
+const [gaios, sqlite, testkit, cluster] = await Promise.all(
+  ['gaios', '${sqlite}', '${testkit}', '${testkit}/cluster'].map((name) => import(name)),
+);
+const errors = await Promise.all(
+  [
+    async () => gaios.Node.run({}),
+    async () => new sqlite.SqliteStateMachine({}),
+    async () => testkit.checkDeterminism(() => 'the same machine twice', []),
+  ].map((fail) => fail().catch((error) => error instanceof gaios.GaiosError)),
+);
+console.log(JSON.stringify({ names: [gaios, sqlite, testkit, cluster].map(Object.keys), errors }));
+`;
+
+export const typed = `
+import { Node, type StateMachine } from 'gaios';
+import { SqliteStateMachine } from 'gaios/sqlite';
+import { checkDeterminism } from 'gaios/testkit';
+import { TestCluster } from 'gaios/testkit/cluster';
+
+class One extends SqliteStateMachine<number> {
+  readonly smId = 1;
+  readonly migrations = [];
+  protected override apply(): number {
+    return 1;
+  }
+}
+const make = (): StateMachine<number> => new One({ directory: 'one' });
+await checkDeterminism(make, []);
+const cluster = await TestCluster.start({ seed: 1, voters: 3, stateMachines: () => [make()] });
+export const node: Node = cluster.node(1);
+// @ts-expect-error the types are not any
+await Node.run({ nodeId: 'one' });
+`;

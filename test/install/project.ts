@@ -1,0 +1,126 @@
+/** A user's folder outside of this repository, and the commands that run in it. */
+
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+export const root = fileURLToPath(new URL('../../', import.meta.url));
+
+/** The blocks of one language in a Markdown file of this repository. */
+export const codeBlocks = (file: string, language: string): string[] =>
+  [...readFileSync(join(root, file), 'utf8').matchAll(/^```(\w*)\n(.*?)^```$/gms)]
+    .filter((match) => match[1] === language)
+    .map((match) => match[2]!);
+
+/** What `npm test` says about this repository must not reach the user's npm. Settings of the machine must. */
+const OF_THIS_RUN =
+  /^(npm_(?!config_)|npm_config_(save|package_lock_only|local_prefix|user_agent)$|INIT_CWD$|NODE_PATH$|FORCE_COLOR$|GIT_(DIR|INDEX_FILE|WORK_TREE)$)/;
+
+export class Running {
+  stdout = '';
+  stderr = '';
+  readonly exitCode: Promise<number | null>;
+  readonly #child: ChildProcess;
+  #hasEnded = false;
+
+  constructor(command: string, cwd: string, env: NodeJS.ProcessEnv) {
+    this.#child = spawn('sh', ['-ec', command], {
+      cwd,
+      env,
+      detached: true,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+    this.#child.stdout!.on('data', (data) => (this.stdout += data));
+    this.#child.stderr!.on('data', (data) => (this.stderr += data));
+    this.exitCode = once(this.#child, 'close').then(([code]) => ((this.#hasEnded = true), code));
+  }
+
+  /** Resolves with the standard output as soon as it matches. */
+  async prints(pattern: RegExp): Promise<string> {
+    while (!pattern.test(this.stdout)) {
+      if (this.#hasEnded) throw new Error(`ended without printing ${pattern}:\n${this.stdout}${this.stderr}`);
+      await new Promise((resolve) => setTimeout(resolve, 20));
+    }
+    return this.stdout;
+  }
+
+  /** Kills the shell and all that it started. */
+  async kill(): Promise<void> {
+    try {
+      if (!this.#hasEnded) process.kill(-this.#child.pid!, 'SIGKILL');
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+    }
+    await this.exitCode;
+  }
+}
+
+export class Project {
+  static readonly #started: Running[] = [];
+  readonly folder: string;
+  readonly #env: NodeJS.ProcessEnv;
+
+  constructor(folder: string, env: NodeJS.ProcessEnv = {}) {
+    this.folder = folder;
+    const inherited = Object.entries(process.env).filter(([name]) => !OF_THIS_RUN.test(name));
+    this.#env = { ...Object.fromEntries(inherited), ...env };
+    mkdirSync(folder, { recursive: true });
+  }
+
+  static async killAll(): Promise<void> {
+    await Promise.all(Project.#started.splice(0).map((each) => each.kill()));
+  }
+
+  write(file: string, text: string): void {
+    writeFileSync(join(this.folder, file), text);
+  }
+
+  start(command: string): Running {
+    const running = new Running(command, this.folder, this.#env);
+    Project.#started.push(running);
+    return running;
+  }
+
+  /** Resolves with the standard output, and rejects unless the command succeeds. */
+  async run(command: string): Promise<string> {
+    const running = this.start(command);
+    if ((await running.exitCode) !== 0)
+      throw new Error(`${command} failed:\n${running.stdout}${running.stderr}`);
+    return running.stdout;
+  }
+}
+
+/**
+ * Offers the SQLite that this workspace has compiled as a prebuilt binary, which spares each installation a minute.
+ * Returns the environment in which the install script of better-sqlite3 finds it. Another version is compiled as usual.
+ */
+export const offerCompiledSqlite = (folder: string): NodeJS.ProcessEnv => {
+  const sqlite = join(root, 'node_modules/better-sqlite3');
+  const { version } = JSON.parse(readFileSync(join(sqlite, 'package.json'), 'utf8'));
+  const { versions, platform, arch } = process;
+  const archive = join(
+    folder,
+    `better-sqlite3-v${version}-node-v${versions.modules}-${platform}-${arch}.tar.gz`,
+  );
+  spawnSync('tar', ['-czf', archive, '-C', sqlite, 'build/Release/better_sqlite3.node']);
+  return { npm_config_better_sqlite3_local_prebuilds: folder };
+};
+
+const isFree = (port: number): Promise<boolean> =>
+  new Promise((resolve) => {
+    const server = createServer().once('error', () => resolve(false));
+    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
+  });
+
+/** Returns a function that moves the ports of the manual, 7000 to 7203, to ones that are free. */
+export const freePorts = async (): Promise<(text: string) => string> => {
+  for (;;) {
+    const shift = 3000 + 4 * Math.floor(Math.random() * 5000);
+    const ports = [7001, 7002, 7003, 7101, 7102, 7103, 7201, 7202, 7203].map((port) => port + shift);
+    if ((await Promise.all(ports.map(isFree))).every(Boolean))
+      return (text) => text.replace(/\b7[0-2]0[0-3]\b/g, (port) => String(Number(port) + shift));
+  }
+};
