@@ -5,7 +5,6 @@
  */
 
 import { votersOf, type ReplicaView } from '@gaios/core';
-import type { ClockWarnings } from './clock-warnings.ts';
 import type { ClockReading, PeerClocks } from './peer-clocks.ts';
 
 export interface TimestampsParts {
@@ -16,7 +15,7 @@ export interface TimestampsParts {
   /** The agreed time of the last instance that this node has begun to execute. */
   readonly log: { readonly nowMs: number };
   readonly peerClocks: PeerClocks;
-  readonly warnings: Pick<ClockWarnings, 'warn'>;
+  readonly warnings: { warn(skew: ClockSkew): void };
   readonly limits: { readonly maxClockSkewMs: number };
 }
 
