@@ -18,6 +18,8 @@ export class Background {
   #work: Work | undefined;
   /** The sync that the pool is doing for the work. */
   #waitsFor: { readonly file: NonNullable<Step> } | undefined;
+  /** Set while the work goes on without waiting for commits. */
+  #hurried: (() => void) | undefined;
 
   /** `failed` receives errors of the work or of a sync while nobody waits for it. No work is running then. */
   constructor(calls: SyncCalls, durable: boolean, failed: (error: unknown) => void) {
@@ -42,7 +44,8 @@ export class Background {
 
   /** Throws what the work throws. */
   step(): void {
-    const file = this.#next();
+    let file = this.#next();
+    while (file === undefined && this.#hurried !== undefined) file = this.#next();
     if (file === undefined) return;
     const waitsFor = (this.#waitsFor = { file });
     this.#calls.later(file.inPool, (error) => {
@@ -50,12 +53,24 @@ export class Background {
       this.#waitsFor = undefined;
       try {
         if (error) throw error;
+        const ended = this.#hurried;
         this.step();
+        if (!this.isBusy) ended?.();
       } catch (thrown) {
-        this.#work = undefined;
+        this.giveUp();
         this.#failed(thrown);
       }
     });
+  }
+
+  /**
+   * Lets the present work go on without pauses, since there may be no further commit to drive it. Calls `ended` if it
+   * ends later than this call. Throws what the work throws.
+   */
+  hurry(ended: () => void): void {
+    if (!this.isBusy) return;
+    this.#hurried = ended;
+    if (this.isReady) this.step();
   }
 
   /** Blocks until all of the work is done. Throws what the work throws. */
@@ -75,11 +90,12 @@ export class Background {
   giveUp(): void {
     this.#work = undefined;
     this.#waitsFor = undefined;
+    this.#hurried = undefined;
   }
 
   #next(): Step {
     const step = this.#work?.next();
-    if (step?.done !== false) this.#work = undefined;
+    if (step?.done !== false) this.giveUp();
     return this.#durable && step?.done === false ? step.value : undefined;
   }
 }

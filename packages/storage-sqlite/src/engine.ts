@@ -35,6 +35,7 @@ import { Overlay } from './overlay.ts';
 import { emptyPlace, measure, readPlace, writePlace } from './place.ts';
 import type { ReplacedDisk } from './place.ts';
 import { findPlace } from './placing.ts';
+import { Reclaimable } from './reclaimable.ts';
 import { checkFiles, lookTwice } from './second-look.ts';
 import { Segments } from './segments.ts';
 import { isShortage } from './shortage.ts';
@@ -79,6 +80,7 @@ export class Engine {
   readonly #background: Background;
   readonly #checkpoint: Checkpoint;
   readonly #compaction: Compaction;
+  readonly #reclaimable: Reclaimable;
   readonly #witness: Witness;
   /** The last durable commit. All commits before it are durable too. */
   #lastCommit: number;
@@ -121,6 +123,7 @@ export class Engine {
     this.#sync = new LogSync(calls);
     this.#background = new Background(calls, this.#isDurable, (error) => this.#fail(error));
     this.#compaction = new Compaction(this.#tables, this.#overlay, sizes);
+    this.#reclaimable = new Reclaimable(this.#tables);
     const { journalBytesMax: bytesMax, fileBytesMax, synchronous } = options;
     const { database: databasePath, wal: walPath } = paths;
     [this.#witness, this.#journal, this.#checkpoint] = openAll<[Witness, Journal, Checkpoint]>(
@@ -275,10 +278,14 @@ export class Engine {
     if (this.#failure) return;
     try {
       this.#goOn();
+      this.#reclaimable.review();
+      const isReclaiming = this.#reclaimable.isDue;
+      if (isReclaiming) this.#background.hurry(() => this.maintain());
       if (this.#underWay.last !== undefined || !this.#isToTurn) return;
       this.#background.finish();
       this.#journal.turn(this.#beginFold().behind);
       this.#shortage = undefined;
+      if (isReclaiming) this.#background.hurry(() => this.maintain());
     } catch (error) {
       if (isShortage(error)) this.#shortage = toStorageError(error, { folder: this.#options.dataDir });
       else this.#fail(error);
@@ -368,6 +375,7 @@ export class Engine {
   #append(writes: readonly GroupWrite[], nodeRecord: Uint8Array | undefined): Frame {
     const { lot } = this.#journal;
     const before = this.#underWay.last;
+    this.#reclaimable.note(writes);
     const along = this.#compaction.take(writes);
     // The moved records come first, so that the commit's own writes override them.
     const all = along.length === 0 ? writes : [...along, ...writes];
@@ -397,7 +405,8 @@ export class Engine {
 
   /** This lot may grow while the previous one is still being folded. Waiting for the fold would block all commits. */
   get #isToTurn(): boolean {
-    return this.#fill >= 1 && (!this.#background.isBusy || this.#journal.isFull);
+    const isDue = this.#fill >= 1 || this.#reclaimable.isDue;
+    return isDue && (!this.#background.isBusy || this.#journal.isFull);
   }
 
   /** Advances the fold just enough to stay ahead of the journal. The work is in proportion to the commits. */
@@ -418,6 +427,7 @@ export class Engine {
     const { lot: frames, place: standsAt } = this.#journal;
     const fold = new Fold(parts, { frames, upTo: this.#lastCommit, standsAt });
     this.#fold = fold;
+    this.#reclaimable.folded();
     this.#background.begin(fold.run());
     return fold;
   }
