@@ -448,8 +448,8 @@ export interface NodeEvents extends CheckpointEvents {
   stalled: [event: { groupIdx: number; instanceId: number; smId: number; error: unknown; attempt: number }];
   resumed: [event: { groupIdx: number }];
   /**
-   * This node does not vote in the group. This ends with the step `bound` of `diskStep`, or when a checkpoint is
-   * installed.
+   * This node does not vote in the group. This ends with the step `bound` of `diskStep`. Also emitted with
+   * `needsCheckpoint`: such a node keeps its vote, but may be too far behind to accept new values.
    */
   notVoting: [event: { groupIdx: number; reason: string }];
   /** The log of this node differs from that of a peer: their checksums at `instanceId` are not equal. */
