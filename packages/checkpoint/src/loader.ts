@@ -2,6 +2,7 @@
 
 import { GaiosError, isSnapshotMachine, type StateMachine } from '@gaios/sm-base';
 import { piecesOf } from './file-io.ts';
+import { instanceOf } from './machine-results.ts';
 import { SNAPSHOT_PATH } from './maker.ts';
 import { join, machineFolder } from './names.ts';
 import type { CheckpointStore, StoredCheckpoint } from './store.ts';
@@ -13,8 +14,7 @@ import type { CheckpointStore, StoredCheckpoint } from './store.ts';
 export const machinesToLoad = (
   { groupIdx, manifest }: StoredCheckpoint,
   machines: readonly StateMachine[],
-): StateMachine[] =>
-  machines.filter((machine) => machine.getCheckpointInstanceId(groupIdx) < manifest.instanceId);
+): StateMachine[] => machines.filter((machine) => instanceOf(machine, groupIdx) < manifest.instanceId);
 
 /**
  * Verifies the state machine's files and has it load them. Returns the instance of the loaded state; execution

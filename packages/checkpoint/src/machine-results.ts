@@ -3,7 +3,7 @@
  * as garbage that matches its hash. Each check throws an error that says what was expected.
  */
 
-import type { CheckpointFiles, Snapshot } from '@gaios/sm-base';
+import type { CheckpointFiles, Snapshot, StateMachine } from '@gaios/sm-base';
 
 const has = (value: unknown, method: PropertyKey): boolean =>
   typeof value === 'object' && value !== null && typeof Reflect.get(value, method) === 'function';
@@ -61,7 +61,14 @@ export const checkFiles = (state: CheckpointFiles | undefined): CheckpointFiles 
     : { ...checked, instanceId: checkInstanceId('`instanceId` of getCheckpointState', instanceId) };
 };
 
-export const checkInstanceId = (what: string, instanceId: number): number => {
-  if (Number.isSafeInteger(instanceId)) return instanceId;
-  throw wrong(`${what} must be an integer`, instanceId);
+/** The last instance that the state machine's own state contains. Nothing, and -1 as in phxpaxos, mean 0. */
+export const instanceOf = (machine: StateMachine, groupIdx: number): number =>
+  checkInstanceId('the result of getCheckpointInstanceId', machine.getCheckpointInstanceId(groupIdx) ?? 0);
+
+/** Database drivers return large integers as bigints or digits. */
+const checkInstanceId = (what: string, given: unknown): number => {
+  const isDigits = typeof given === 'bigint' || (typeof given === 'string' && /^-?\d+$/.test(given));
+  const instanceId = isDigits ? Number(given) : given;
+  if (typeof instanceId === 'number' && Number.isSafeInteger(instanceId)) return Math.max(0, instanceId);
+  throw wrong(`${what} must be an integer`, given);
 };

@@ -12,7 +12,7 @@ import {
   type StateMachine,
 } from '@gaios/sm-base';
 import { checkIsFile, piecesOf, withFile } from './file-io.ts';
-import { checkFiles, checkInstanceId, checkPiece, checkSnapshot, ignore } from './machine-results.ts';
+import { checkFiles, checkPiece, checkSnapshot, ignore, instanceOf } from './machine-results.ts';
 import { checkPath, join } from './names.ts';
 import { needsReplay, type Replayer } from './replayer.ts';
 import type { CheckpointStore, StoredCheckpoint } from './store.ts';
@@ -274,9 +274,6 @@ const beginWith = (machine: StateMachine, { groupIdx, instanceId }: FrozenGroup)
     throw error;
   }
 };
-
-const instanceOf = (machine: StateMachine, groupIdx: number): number =>
-  checkInstanceId('the result of getCheckpointInstanceId', machine.getCheckpointInstanceId(groupIdx));
 
 const abortAll = (begun: readonly Begun[], { groupIdx }: FrozenGroup): void => {
   for (const each of begun) {

@@ -5,6 +5,7 @@
  */
 
 import { GaiosError, type ExecuteContext, type LogRecord, type StateMachine } from '@gaios/sm-base';
+import { instanceOf } from './machine-results.ts';
 import { Alarm, sleep, type Time } from './time.ts';
 
 export interface ReplayOperation {
@@ -290,7 +291,7 @@ export class Replayer {
     if (machine === undefined || !needsReplay(machine)) return false;
     let held = this.#held.get(smId);
     if (held === undefined) {
-      held = machine.getCheckpointInstanceId(this.#ports.groupIdx);
+      held = instanceOf(machine, this.#ports.groupIdx);
       this.#held.set(smId, held);
     }
     return instanceId > held;

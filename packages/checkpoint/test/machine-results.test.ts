@@ -62,7 +62,7 @@ test.each([
   [{ ...good, files: 'db' }, 'must be an array'],
   [{ ...good, files: [1] }, 'must be a path, but got 1'],
   [{ ...good, files: ['db', 'db'] }, 'twice'],
-  [{ ...good, instanceId: '100' }, 'must be an integer'],
+  [{ ...good, instanceId: 'last' }, 'must be an integer'],
   [{ ...good, instanceId: 111 }, 'can be at most of 110'],
 ])('getCheckpointState must not return %p', (state, why) => expectRefused(filesOf(state), why));
 

@@ -12,7 +12,7 @@ export interface Asked {
   readonly smId: number;
 }
 
-const wrongAnswer = (facts: Asked, method: string, expected: string, got: string): GaiosError =>
+export const wrongAnswer = (facts: Asked, method: string, expected: string, got: string): GaiosError =>
   new GaiosError(
     'INVALID_ARGUMENT',
     `${method}() of state machine ${facts.smId} must return ${expected}; it returned ${got}`,

@@ -1,34 +1,19 @@
-/** A node refuses a machine that does not name its instance properly, since it would go on without its state. */
+/** However a machine says that it has no state of its own, it gets its state from the checkpoint. */
 
 import { expect, test } from '@jest/globals';
 import { CheckpointCluster, LogMachine } from './checkpoint-cluster.ts';
 
-const naming = (result: () => unknown, smId?: number) =>
-  Object.assign(new LogMachine(smId), { getCheckpointInstanceId: result });
-
-test.each([
-  ['undefined', () => undefined],
-  ['NaN', () => NaN],
-  ['1.5', () => 1.5],
-  ['string', () => '0'],
-  ['bigint', () => 0n],
-  ['promise', () => Promise.resolve(0)],
-])('getCheckpointInstanceId must not return %s', async (got, result) => {
-  const error = {
-    code: 'INVALID_ARGUMENT',
-    message: expect.stringMatching(`getCheckpointInstanceId must return an integer.*${got}`),
-  };
-  await expect(CheckpointCluster.start({ voters: 1 }, () => naming(result))).rejects.toMatchObject(error);
-  const world = await CheckpointCluster.start({ voters: 1 });
-  expect(() => world.cluster.node(1).addStateMachine(0, naming(result, 9))).toThrow(
-    expect.objectContaining(error),
-  );
-  await world.close();
-});
-
-test('-1, as in phxpaxos, stands for no state', async () => {
-  const world = await CheckpointCluster.start({ voters: 1 }, () => naming(() => -1));
-  await world.propose(1, 2);
-  expect(world.machine(1).log).toEqual(['v1', 'v2']);
-  await world.close();
-});
+test.each([undefined, -1, '0'])(
+  'a machine whose instance is %p keeps its state over a restart',
+  async (none) => {
+    const make = () => Object.assign(new LogMachine(), { getCheckpointInstanceId: () => none });
+    const world = await CheckpointCluster.start({ voters: 1 }, make);
+    await world.propose(1, 30);
+    await world.cleaned([1], 10);
+    await world.cluster.stop(1);
+    await world.boot(1);
+    await world.propose(1, 1);
+    expect(world.machine(1).log).toHaveLength(31);
+    await world.close();
+  },
+);

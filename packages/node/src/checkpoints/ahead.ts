@@ -13,8 +13,8 @@
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import type { StoredReplica } from '@gaios/core';
 import type { StoredCheckpoint } from '@gaios/checkpoint';
+import { checkpointInstanceOf, wrongAnswer } from '../machine-answers.ts';
 import type { Telemetry } from '../telemetry.ts';
-import { isThenable } from '../thenable.ts';
 import type { CheckpointedGroup } from './shared.ts';
 
 type Machines = Pick<CheckpointedGroup, 'groupIdx' | 'machines' | 'executor'>;
@@ -36,38 +36,10 @@ export const checkAdded = (
 ): void => {
   // Whether this is a valid machine is checked afterwards.
   if (typeof (machine as Partial<StateMachine> | undefined)?.getCheckpointInstanceId !== 'function') return;
-  const instanceId = instanceOf(machine, groupIdx);
+  const instanceId = checkpointInstanceOf(machine, groupIdx);
   const loaded = checkpoints.flatMap(({ manifest }) => manifest.machines);
   const isLoaded = loaded.some((each) => each.smId === machine.smId && instanceId <= each.instanceId);
   if (instanceId > end && !isLoaded) throw aheadOfLog(groupIdx, machine.smId, instanceId);
-};
-
-/**
- * A value such as NaN is neither below nor above any instance, so the machine would load no checkpoint, and go on
- * without its state. -1 stands for "none" in phxpaxos, and works like 0.
- */
-const instanceOf = (machine: StateMachine, groupIdx: number): number => {
-  const instanceId = machine.getCheckpointInstanceId(groupIdx);
-  if (Number.isSafeInteger(instanceId) && instanceId >= -1) return Math.max(0, instanceId);
-  // If it is a promise, its rejection must not end the process.
-  Promise.resolve(instanceId).catch(() => {});
-  throw wrongResult(
-    groupIdx,
-    machine,
-    'getCheckpointInstanceId must return an integer from 0 at once',
-    instanceId,
-  );
-};
-
-const wrongResult = (
-  groupIdx: number,
-  { smId }: StateMachine,
-  expected: string,
-  got: unknown,
-): GaiosError => {
-  const type = isThenable(got) ? 'a promise' : `a value of type ${got === null ? 'null' : typeof got}`;
-  const detail = `state machine ${smId}: ${expected}, but got ${typeof got === 'number' ? got : type}`;
-  return new GaiosError('INVALID_ARGUMENT', detail, { facts: { groupIdx, smId } });
 };
 
 const aheadOfLog = (groupIdx: number, smId: number, instanceId: number): GaiosError =>
@@ -90,7 +62,7 @@ export const machinesAhead = (
   const end = endOf(stored);
   const loaded = checkpoints.flatMap(({ manifest }) => manifest.machines);
   return machines.users().filter((machine) => {
-    const instanceId = instanceOf(machine, groupIdx);
+    const instanceId = checkpointInstanceOf(machine, groupIdx);
     const isLoaded = loaded.some((each) => each.smId === machine.smId && instanceId <= each.instanceId);
     return instanceId > end && !isLoaded;
   });
@@ -111,8 +83,8 @@ export const setAsideAhead = async (
     const instanceId = machine.getCheckpointInstanceId(groupIdx);
     const keptIn = (await machine.setAsideGroup?.(groupIdx)) ?? '';
     if (typeof keptIn !== 'string')
-      throw wrongResult(groupIdx, machine, 'setAsideGroup must return a path', keptIn);
-    const left = instanceOf(machine, groupIdx);
+      throw wrongAnswer({ groupIdx, smId }, 'setAsideGroup', 'a path', typeof keptIn);
+    const left = checkpointInstanceOf(machine, groupIdx);
     if (left !== 0) throw aheadOfLog(groupIdx, smId, left);
     executor.machineAdded(machine);
     telemetry.tell('machineSetAside', { groupIdx, smId, instanceId, keptIn });
