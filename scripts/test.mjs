@@ -16,6 +16,7 @@ const staticChecks = [
   ['lint', [tool.oxlint]],
   ['format', [tool.prettier, '--check', '.']],
   ['types that users get', ['scripts/published-types.mjs']],
+  ['API report', ['scripts/api.mjs', '--check']],
   ['generated code', ['proto/scripts/generate.js', '--check']],
 ];
 const checks = long ? [] : staticChecks;
