@@ -1,5 +1,5 @@
 /**
- * The messages for the usual step of many groups (core coalesced-messages.ts). Every proposal waits for both of them, so
+ * The messages for the usual step of many groups (core protocol/coalesced-messages.ts). Every proposal waits for both of them, so
  * their codecs are written by hand, as are those of `Accept` and `AcceptReply` (rows.ts).
  */
 

@@ -1,7 +1,7 @@
 /**
  * The types of all fields of messages that are not for a replica. Each of these messages has its own payload. They are
  * documented in pair-messages.ts and lead-messages.ts of packages/master, fact-messages.ts of packages/config-sm,
- * messages.ts of packages/checkpoint, and row-messages.ts of packages/core.
+ * messages.ts of packages/checkpoint, and protocol/repair-messages.ts of packages/core.
  */
 
 import type { CheckpointMessage, CheckpointMessageMap, FailReason } from '@gaios/checkpoint';

@@ -1,4 +1,4 @@
-/** The types of all fields of the messages between replicas, which packages/core/src/messages.ts documents. */
+/** The types of all fields of the messages between replicas, which packages/core/src/protocol/messages.ts documents. */
 
 import type {
   InstanceValue,

@@ -1,24 +1,24 @@
 /** What a replica does with each message, one row per kind. docs/protocol.md describes the same table. */
 
-import type { Acceptor } from './acceptor.ts';
-import type { Auditor } from './auditor.ts';
-import { ballotNode } from './ballot.ts';
-import { isInitial } from './configuration.ts';
-import type { Following } from './following.ts';
-import type { Forwarding } from './forwarding.ts';
-import type { Leading } from './leading.ts';
-import type { LearnServer } from './learn-server.ts';
-import type { Learner } from './learner.ts';
-import type { Lease } from './lease.ts';
-import type { MessageKind, MessageOf, Speaker } from './messages.ts';
-import type { Outbox } from './outbox.ts';
-import type { Pipeline } from './pipeline.ts';
-import type { Proposer } from './proposer.ts';
-import type { Reader } from './reader.ts';
-import type { Relay } from './relay.ts';
-import type { ReplicaState } from './state.ts';
-import type { Telling } from './telling.ts';
-import type { Voting } from './voting.ts';
+import type { Acceptor } from './acceptor/acceptor.ts';
+import type { Auditor } from './learner/auditor.ts';
+import { ballotNode } from './protocol/ballot.ts';
+import { isInitial } from './protocol/configuration.ts';
+import type { Following } from './follower.ts';
+import type { Forwarding } from './requests/forwarding.ts';
+import type { Leading } from './leader.ts';
+import type { LearnServer } from './learner/learn-server.ts';
+import type { Learner } from './learner/learner.ts';
+import type { Lease } from './acceptor/lease.ts';
+import type { MessageKind, MessageOf, Speaker } from './protocol/messages.ts';
+import type { Outbox } from './state/effect-buffer.ts';
+import type { Pipeline } from './proposer/pipeline.ts';
+import type { Proposer } from './proposer/proposer.ts';
+import type { Reader } from './requests/read-index.ts';
+import type { Relay } from './requests/relay.ts';
+import type { ReplicaState } from './state/state.ts';
+import type { Telling } from './proposer/replication.ts';
+import type { Voting } from './acceptor/voter-status.ts';
 
 export type Handlers = { readonly [K in MessageKind]: (from: Speaker, message: MessageOf<K>) => void };
 

@@ -1,5 +1,5 @@
 /** `@gaios/core`: the Multi-Paxos replica of one group, as a pure state machine. */
-export { appended, NONE, withoutFirst } from './lists.ts';
+export { appended, NONE, withoutFirst } from './util/lists.ts';
 export {
   ballotAbove,
   ballotNode,
@@ -8,7 +8,7 @@ export {
   makeBallot,
   ROUND_MAX,
   type Ballot,
-} from './ballot.ts';
+} from './protocol/ballot.ts';
 export {
   CLIENT_RESULTS,
   CLIENTS_MAX,
@@ -17,7 +17,7 @@ export {
   type ClientRequest,
   type ClientResult,
   type ClientRow,
-} from './client-table.ts';
+} from './exactly-once/client-table.ts';
 export {
   acceptOf,
   acceptReplyOf,
@@ -33,7 +33,7 @@ export {
   type GroupVote,
   type NextInstance,
   type Vote,
-} from './coalesced-messages.ts';
+} from './protocol/coalesced-messages.ts';
 export {
   applyChange,
   boundStorage,
@@ -54,7 +54,7 @@ export {
   type Member,
   type Repair,
   type Role,
-} from './configuration.ts';
+} from './protocol/configuration.ts';
 export type {
   ChosenInstance,
   Effects,
@@ -67,10 +67,10 @@ export type {
   Send,
   Write,
   WriteSeq,
-} from './effects.ts';
-export { admit, agreedTime, type Admission, type ExecutionRow, type ExecutionTable } from './execution.ts';
-export { InstanceMap, isInstanceMap } from './instance-map.ts';
-export { plainInteger } from './integers.ts';
+} from './protocol/effects.ts';
+export { admit, agreedTime, type Admission, type ExecutionRow, type ExecutionTable } from './exactly-once/admission.ts';
+export { InstanceMap, isInstanceMap } from './util/instance-map.ts';
+export { plainInteger } from './util/integers.ts';
 export {
   acceptancesAreSound,
   assertInvariants,
@@ -78,9 +78,9 @@ export {
   BrokenInvariant,
   invariants,
   type Invariant,
-} from './invariants.ts';
-export { checksumAt } from './checksums.ts';
-export { isDecidedAnew, isStateOf } from './eras.ts';
+} from './state/invariants.ts';
+export { checksumAt } from './state/checksums.ts';
+export { isDecidedAnew, isStateOf } from './protocol/generations.ts';
 export type {
   GroupMessage,
   InstanceValue,
@@ -92,8 +92,8 @@ export type {
   ProposalUnit,
   Reported,
   Speaker,
-} from './messages.ts';
-export { mayVote, quorumSystem, type QuorumSystem } from './quorum.ts';
+} from './protocol/messages.ts';
+export { mayVote, quorumSystem, type QuorumSystem } from './protocol/quorum.ts';
 export { Replica } from './replica.ts';
 export type {
   LeaseOptions,
@@ -107,11 +107,11 @@ export type {
   ReplicaTuning,
   ReplicaView,
   StoredReplica,
-} from './replica-api.ts';
-export type { RowMessage, RowMessageKind, RowMessageMap, RowMessageOf } from './row-messages.ts';
-export { indexOfSeq } from './session.ts';
-export { NO_EFFECTS } from './steps.ts';
-export type { HeldSupport, SupportTable } from './support-table.ts';
-export type { CheckpointBase, InstallVerdict } from './checkpoint-base.ts';
-export type { ReplicaState } from './state.ts';
-export { cloneState, stateKey } from './whole-state.ts';
+} from './protocol/replica-api.ts';
+export type { RowMessage, RowMessageKind, RowMessageMap, RowMessageOf } from './protocol/repair-messages.ts';
+export { indexOfSeq } from './requests/session.ts';
+export { NO_EFFECTS } from './steady-state.ts';
+export type { HeldSupport, SupportTable } from './protocol/support-table.ts';
+export type { CheckpointBase, InstallVerdict } from './protocol/checkpoint-base.ts';
+export type { ReplicaState } from './state/state.ts';
+export { cloneState, stateKey } from './state/clone.ts';

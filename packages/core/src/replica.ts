@@ -4,43 +4,43 @@
  */
 
 import type { LogRecord } from '@gaios/sm-base';
-import { Acceptor } from './acceptor.ts';
-import { Auditor } from './auditor.ts';
-import { ballotNode, isBallot, type Ballot } from './ballot.ts';
-import { configurationAfter, votersOf, type Configuration } from './configuration.ts';
-import type { Effects, Load } from './effects.ts';
-import { Following } from './following.ts';
-import { Forwarding } from './forwarding.ts';
+import { Acceptor } from './acceptor/acceptor.ts';
+import { Auditor } from './learner/auditor.ts';
+import { ballotNode, isBallot, type Ballot } from './protocol/ballot.ts';
+import { configurationAfter, votersOf, type Configuration } from './protocol/configuration.ts';
+import type { Effects, Load } from './protocol/effects.ts';
+import { Following } from './follower.ts';
+import { Forwarding } from './requests/forwarding.ts';
 import { handlersOf, type Handlers } from './handlers.ts';
-import { assertInvariants } from './invariants.ts';
-import { Leading } from './leading.ts';
-import { Learner } from './learner.ts';
-import { Lease } from './lease.ts';
-import { LearnServer } from './learn-server.ts';
-import { isFromCertainPast } from './eras.ts';
-import type { Message, MessageKind, Speaker } from './messages.ts';
-import { Outbox } from './outbox.ts';
-import { Pipeline } from './pipeline.ts';
-import { Proposer } from './proposer.ts';
-import { mayVote, quorumSystem } from './quorum.ts';
-import { Reader } from './reader.ts';
+import { assertInvariants } from './state/invariants.ts';
+import { Leading } from './leader.ts';
+import { Learner } from './learner/learner.ts';
+import { Lease } from './acceptor/lease.ts';
+import { LearnServer } from './learner/learn-server.ts';
+import { isFromCertainPast } from './protocol/generations.ts';
+import type { Message, MessageKind, Speaker } from './protocol/messages.ts';
+import { Outbox } from './state/effect-buffer.ts';
+import { Pipeline } from './proposer/pipeline.ts';
+import { Proposer } from './proposer/proposer.ts';
+import { mayVote, quorumSystem } from './protocol/quorum.ts';
+import { Reader } from './requests/read-index.ts';
 import type {
   ProposalRequest,
   ReplicaInputs,
   ReplicaOptions,
   ReplicaView,
   StoredReplica,
-} from './replica-api.ts';
-import { Relay } from './relay.ts';
-import { Session } from './session.ts';
-import { sharedDeadline } from './shared-time.ts';
-import { restoreState, type ReplicaState } from './state.ts';
-import { Steps } from './steps.ts';
-import { Telling } from './telling.ts';
-import type { CheckpointBase, InstallVerdict } from './checkpoint-base.ts';
-import { Truncation } from './truncation.ts';
+} from './protocol/replica-api.ts';
+import { Relay } from './requests/relay.ts';
+import { Session } from './requests/session.ts';
+import { sharedDeadline } from './util/aligned-deadline.ts';
+import { restoreState, type ReplicaState } from './state/state.ts';
+import { Steps } from './steady-state.ts';
+import { Telling } from './proposer/replication.ts';
+import type { CheckpointBase, InstallVerdict } from './protocol/checkpoint-base.ts';
+import { Truncation } from './learner/truncation.ts';
 import { View } from './view.ts';
-import { Voting } from './voting.ts';
+import { Voting } from './acceptor/voter-status.ts';
 
 /** Messages of leaders and candidates. Only the owner of the ballot may send them. */
 const OWNED: ReadonlySet<MessageKind> = new Set([

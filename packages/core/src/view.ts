@@ -1,12 +1,12 @@
 /** The public view of a replica. Each field is computed when it is read, since a turn reads only one or two of them. */
 
-import { ballotNode, type Ballot } from './ballot.ts';
-import type { Configuration } from './configuration.ts';
-import type { Learner } from './learner.ts';
-import type { LearnServer } from './learn-server.ts';
-import type { Numbers, ReplicaView } from './replica-api.ts';
-import type { ProposerRole, ReplicaState } from './state.ts';
-import type { Voting } from './voting.ts';
+import { ballotNode, type Ballot } from './protocol/ballot.ts';
+import type { Configuration } from './protocol/configuration.ts';
+import type { Learner } from './learner/learner.ts';
+import type { LearnServer } from './learner/learn-server.ts';
+import type { Numbers, ReplicaView } from './protocol/replica-api.ts';
+import type { ProposerRole, ReplicaState } from './state/state.ts';
+import type { Voting } from './acceptor/voter-status.ts';
 
 export interface ViewParts {
   readonly learner: Learner;

@@ -1,9 +1,9 @@
 /** A leader for step tests: `Pipeline` and `Telling` with the state of node 1 (step.ts). */
 
-import { Acceptor } from '../src/acceptor.ts';
-import type { ProposalUnit } from '../src/messages.ts';
-import { Pipeline } from '../src/pipeline.ts';
-import { Telling } from '../src/telling.ts';
+import { Acceptor } from '../src/acceptor/acceptor.ts';
+import type { ProposalUnit } from '../src/protocol/messages.ts';
+import { Pipeline } from '../src/proposer/pipeline.ts';
+import { Telling } from '../src/proposer/replication.ts';
 import { bytes, disk, options, speaker, tuning, type Step } from './step.ts';
 
 /** The leader's ballot. */

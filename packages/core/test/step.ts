@@ -1,11 +1,11 @@
 /** For step tests, which give one input to a part of a replica with its own state, and compare all effects. */
 
 import { changesConfiguration, decodeBatch, encodeBatch } from '@gaios/sm-base';
-import type { Configuration, Member } from '../src/configuration.ts';
-import type { Effects } from '../src/effects.ts';
-import { Outbox } from '../src/outbox.ts';
-import type { ReplicaOptions, ReplicaTuning } from '../src/replica-api.ts';
-import { restoreState, type ReplicaState } from '../src/state.ts';
+import type { Configuration, Member } from '../src/protocol/configuration.ts';
+import type { Effects } from '../src/protocol/effects.ts';
+import { Outbox } from '../src/state/effect-buffer.ts';
+import type { ReplicaOptions, ReplicaTuning } from '../src/protocol/replica-api.ts';
+import { restoreState, type ReplicaState } from '../src/state/state.ts';
 
 export const tuning: ReplicaTuning = {
   windowInstances: 4,

@@ -1,5 +1,5 @@
 /**
- * The steps of a settled group (steps.ts) must do exactly what the replica's other inputs do. Whenever a replica of a
+ * The steps of a settled group (steady-state.ts) must do exactly what the replica's other inputs do. Whenever a replica of a
  * chaotic run gets an input for which there is such a step, the step is tried on a copy of the replica, and the state
  * and the effects are compared.
  */
@@ -26,7 +26,7 @@ import {
 import * as core from '@gaios/core';
 import { encodeBatch, SYSTEM_SM_ID } from '@gaios/sm-base';
 import { SeededRandom } from '../../testkit/src/seeded-random.ts';
-import type { Acceptance } from '../src/state.ts';
+import type { Acceptance } from '../src/state/state.ts';
 import { disk } from './step.ts';
 import { Lab, must, runChaos, type ChaosOptions } from './support.ts';
 

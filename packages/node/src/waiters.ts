@@ -41,7 +41,7 @@ export class Waiters {
   readonly #host: WaitersHost;
   readonly #deadlines: Deadlines;
   readonly #clock: Clock;
-  /** Undefined while nobody waits, which is nearly always (core lists.ts). */
+  /** Undefined while nobody waits, which is nearly always (core util/lists.ts). */
   #waiting: Set<Waiter> | undefined;
 
   constructor(host: WaitersHost, deadlines: Deadlines, clock: Clock) {

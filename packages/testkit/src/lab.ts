@@ -3,7 +3,7 @@
  * hand, in one thread, without the runtime and without sockets. A test writes out a schedule of deliveries, losses,
  * syncs and crashes, or draws one from a seed.
  *
- * The laboratory fulfils the obligations of a driver (effects.ts of `@gaios/core`). The checks from outside are in
+ * The laboratory fulfils the obligations of a driver (protocol/effects.ts of `@gaios/core`). The checks from outside are in
  * lab-watch.ts.
  */
 

@@ -215,7 +215,7 @@ describe('each change of configuration can fail', () => {
 
 describe('the loader of planted bugs', () => {
   test('refuses a mutation that does not apply, or applies twice', async () => {
-    const file = 'packages/core/src/acceptor.ts';
+    const file = 'packages/core/src/acceptor/acceptor.ts';
     await expect(loadCore([{ file, find: 'no such text', replace: '' }])).rejects.toThrow(/has 0 of/);
     await expect(loadCore([{ file, find: 'promised', replace: '' }])).rejects.toThrow(/has \d\d of/);
     await expect(loadCore([{ file: 'packages/core/src/none.ts', find: 'a', replace: '' }])).rejects.toThrow(

@@ -3,7 +3,7 @@
  * node after the whole turn, and the letters that the node has sent. Nothing is kept between steps, so equal nodes and
  * inputs give equal results. This allows the checker to take each step only once (space.ts).
  *
- * The obligations of the driver are the same as in lab.ts (effects.ts of `@gaios/core`).
+ * The obligations of the driver are the same as in lab.ts (protocol/effects.ts of `@gaios/core`).
  */
 
 import {

@@ -86,7 +86,7 @@ export interface ModelSetup {
   readonly buries: boolean;
   readonly windowInstances: number;
   /**
-   * Voters whose votes are not needed receive proposals later, when a timer runs out (trailing.ts of `@gaios/core`).
+   * Voters whose votes are not needed receive proposals later, when a timer runs out (proposer/thrifty.ts of `@gaios/core`).
    */
   readonly trails: boolean;
   /** Disks start empty, and instance 1 has to be chosen first. Otherwise it is chosen, and every node knows it. */

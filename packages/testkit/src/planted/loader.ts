@@ -4,7 +4,7 @@
  * inside the repository, on sources (`node --conditions=@gaios/source --import tsx`, or Jest).
  *
  * @example
- * const planted = plant([{ file: 'packages/core/src/acceptor.ts', find: 'a < b', replace: 'a <= b' }]);
+ * const planted = plant([{ file: 'packages/core/src/acceptor/acceptor.ts', find: 'a < b', replace: 'a <= b' }]);
  * const core = await planted.load<typeof import('@gaios/core')>('packages/core');
  * planted.remove();
  */

@@ -1,0 +1,340 @@
+/**
+ * Leases of one group (docs/protocol.md, "Leases"). As a voter, this replica fortifies a leader. While its node then
+ * supports the leader's node at the same epoch, it promises nothing to anybody else and accepts nothing from anybody
+ * else. As a leader, it holds the lease while a quorum has fortified it at epochs that are current and have not
+ * expired. While it holds the lease, no other node gets a value chosen.
+ *
+ * Without a `SupportTable` there are no leases, and nothing here has any effect.
+ */
+
+import { ballotNode, type Ballot } from '../protocol/ballot.ts';
+import { boundStorage, isInitial, membersOf, type Configuration } from '../protocol/configuration.ts';
+import type { MessageMap, Speaker } from '../protocol/messages.ts';
+import type { Outbox } from '../state/effect-buffer.ts';
+import { mayVote, quorumSystem } from '../protocol/quorum.ts';
+import type { LeaseOptions, ReplicaOptions } from '../protocol/replica-api.ts';
+import type { Fortified, ReplicaState } from '../state/state.ts';
+
+export class Lease {
+  readonly #state: ReplicaState;
+  readonly #out: Outbox;
+  readonly #options: ReplicaOptions;
+
+  constructor(state: ReplicaState, out: Outbox, options: ReplicaOptions) {
+    this.#state = state;
+    this.#out = out;
+    this.#options = options;
+  }
+
+  get isOn(): boolean {
+    return this.#options.lease !== undefined;
+  }
+
+  // ---------------------------------------------------------------- as a voter
+
+  /**
+   * Fortifies the leader of this ballot, after an `Accept` or `ProposerSendSuccess` from it was taken. Returns whether
+   * that is new. A candidate is never fortified, since it has not proved that a quorum has promised.
+   */
+  fortify(from: Speaker, ballot: Ballot): boolean {
+    const { lease, acceptor } = this.#state;
+    const { support } = this.#options.lease ?? {};
+    if (support === undefined || from.nodeId === this.#options.self.nodeId) return false;
+    if (isInitial(this.#state.configuration)) return false;
+    if (ballot !== acceptor.promised || ballot === lease.released) return false;
+    const epoch = support.granted(from);
+    const known = lease.fortified;
+    if (epoch === 0 || (known?.ballot === ballot && known.epoch === epoch)) return false;
+    const { nodeId, storageId } = from;
+    lease.fortified = { nodeId, storageId, ballot, epoch };
+    return true;
+  }
+
+  /** Whether an `Accept` of this leader would change nothing here. */
+  isFortifiedBy(leader: Speaker, ballot: Ballot): boolean {
+    if (!this.isOn) return true;
+    const fortified = this.#present();
+    return fortified !== undefined && fortified.ballot === ballot && isOf(fortified, leader);
+  }
+
+  /** Tells the leader at which epoch it is fortified. Sent only when the promise behind it is on disk (rule 1). */
+  answer(from: Speaker, ballot: Ballot): void {
+    const fortified = this.#present();
+    if (fortified?.ballot !== ballot || fortified.nodeId !== from.nodeId) return;
+    const { epoch } = fortified;
+    const { boot } = this.#options.self;
+    this.#out.vote(from.nodeId, { kind: 'Fortified', ballot, proposer: from.storageId, boot, epoch });
+  }
+
+  /**
+   * The owner of the ballot no longer leads at it or any lower one. `by`: the owner's disk; '' if another node says so.
+   */
+  released(ballot: Ballot, by: string): void {
+    const { lease, acceptor } = this.#state;
+    const { fortified } = lease;
+    if (!this.isOn) return;
+    const isTold = (disk: string): boolean => by === '' || disk === '' || by === disk;
+    // Only for exactly this promise. Otherwise the release could later count for another one.
+    if (ballot === acceptor.promised && isTold(acceptor.promisedTo)) lease.released = ballot;
+    if (fortified?.nodeId !== ballotNode(ballot) || ballot < fortified.ballot) return;
+    if (isTold(fortified.storageId)) lease.fortified = undefined;
+  }
+
+  /**
+   * The ballot because of which this candidate (perhaps this node itself) gets no promise; 0: it may get one. It is the
+   * ballot of the fortified leader or, for a while after a start, the promise from before the start.
+   */
+  bondAgainst(candidate: Speaker): Ballot {
+    const { support } = this.#options.lease ?? {};
+    if (support === undefined) return 0;
+    const fortified = this.#present();
+    if (fortified !== undefined) return isOf(fortified, candidate) ? 0 : fortified.ballot;
+    return this.#state.nowMs < support.restartUntilMs ? this.#bondOfRestart(candidate) : 0;
+  }
+
+  /**
+   * A node that was restarted has forgotten whom it supported. That can only have been the owner of its promise. If a
+   * change of configuration has raised the promise since, the owner is not known. Then nobody gets a promise until the
+   * wait is over.
+   */
+  #bondOfRestart(candidate: Speaker): Ballot {
+    const { acceptor, lease } = this.#state;
+    const { promised, promisedTo } = acceptor;
+    if (promised === 0) return 0;
+    if (promisedTo === '') return promised;
+    const owner = ballotNode(promised);
+    if (promised === lease.released || owner === this.#options.self.nodeId) return 0;
+    return candidate.nodeId === owner && promisedTo === candidate.storageId ? 0 : promised;
+  }
+
+  /** The fortification, if the epoch between the two nodes is still the same. */
+  #present(): Fortified | undefined {
+    const { fortified } = this.#state.lease;
+    const { support } = this.#options.lease ?? {};
+    if (fortified === undefined || support?.granted(fortified) !== fortified.epoch) return undefined;
+    return fortified;
+  }
+
+  // ---------------------------------------------------------------- as a leader
+
+  /** This node begins to lead at a new ballot. */
+  lead(): void {
+    const { lease, nowMs, proposer } = this.#state;
+    if (!this.isOn) return;
+    lease.fortifiers.clear();
+    lease.declined.clear();
+    lease.unreleased = proposer.ballot;
+    lease.releasing = undefined;
+    lease.confirmedMs = nowMs;
+    lease.probed.clear();
+    lease.withoutSinceMs = nowMs;
+  }
+
+  fortifiedBy(from: Speaker, message: MessageMap['Fortified']): void {
+    const { proposer, lease } = this.#state;
+    if (proposer.role !== 'leader' || message.ballot !== proposer.ballot) return;
+    if (message.proposer !== this.#options.self.storageId) return;
+    const { boot, epoch } = message;
+    lease.fortifiers.set(from.nodeId, { storageId: from.storageId, boot, epoch });
+    this.review();
+  }
+
+  /**
+   * Whether this node holds the lease, at a reading of the clock taken just now. It needs a quorum of the present
+   * configuration, and of one that is proposed and not concluded yet.
+   */
+  isHeld(readingMs: number): boolean {
+    const { proposer, acceptor, configuration } = this.#state;
+    const { self, lease: options } = this.#options;
+    if (options === undefined || proposer.role !== 'leader' || isInitial(configuration)) return false;
+    if (acceptor.promised !== proposer.ballot || this.#state.stopped !== undefined) return false;
+    // A recovered value may hold a change that was already chosen. Its configuration would have to be counted, too.
+    if (proposer.next <= proposer.recoveredUpTo) return false;
+    if (!mayVote(configuration, self)) return false;
+    return this.#configurations().every((each) => this.#isQuorum(each, options, readingMs));
+  }
+
+  /** Whether this leader and the members that fortified it are a quorum of this configuration (`fortifiersCover`). */
+  covers(configuration: Configuration, readingMs: number): boolean {
+    const { lease: options } = this.#options;
+    if (options === undefined || this.#state.proposer.role !== 'leader') return false;
+    return this.#isQuorum(configuration, options, readingMs);
+  }
+
+  #isQuorum(configuration: Configuration, options: LeaseOptions, readingMs: number): boolean {
+    const { self } = this.#options;
+    const counted = new Set<number>();
+    if (mayVote(configuration, self)) counted.add(self.nodeId);
+    for (const [nodeId, { storageId }] of this.#state.lease.fortifiers) {
+      if (!mayVote(configuration, { nodeId, storageId })) continue;
+      if (this.#countsUntil(nodeId, options) > readingMs) counted.add(nodeId);
+    }
+    return quorumSystem(configuration).isQuorum(counted);
+  }
+
+  /** Until when a fortifier counts. Its answer must name the present epoch between the two nodes. */
+  #countsUntil(nodeId: number, { support, capMs }: LeaseOptions): number {
+    const answered = this.#state.lease.fortifiers.get(nodeId);
+    const held = support.held(nodeId);
+    if (answered === undefined || held === undefined) return -Infinity;
+    const isPresent =
+      answered.storageId === held.storageId && answered.boot === held.boot && answered.epoch === held.epoch;
+    return isPresent ? Math.min(held.untilMs, held.sentMs + capMs) : -Infinity;
+  }
+
+  /** Whether this member supports this node, but has not answered yet that it has fortified it at the present epoch. */
+  isAwaited(nodeId: number): boolean {
+    const { configuration, lease } = this.#state;
+    const { lease: options } = this.#options;
+    const held = options?.support.held(nodeId);
+    if (options === undefined || held === undefined) return false;
+    if (boundStorage(configuration, nodeId) !== held.storageId) return false;
+    if (lease.declined.has(nodeId) && !mayVote(configuration, { nodeId, storageId: held.storageId }))
+      return false;
+    return held.untilMs > this.#state.nowMs && this.#countsUntil(nodeId, options) === -Infinity;
+  }
+
+  /**
+   * A member that has promised a higher ballot cannot fortify this one. If it is a learner, this leader does not wait
+   * for it, since no leader raises its ballot because of a learner.
+   */
+  heardPromise(from: Speaker, promised: Ballot): void {
+    const { lease, proposer } = this.#state;
+    if (this.isOn && promised > proposer.ballot) lease.declined.add(from.nodeId);
+  }
+
+  /** Call when something has changed that the lease rests on. Records since when the lease is missing. */
+  review(): void {
+    const { proposer, lease, nowMs } = this.#state;
+    if (!this.isOn || proposer.role !== 'leader') return;
+    if (this.isHeld(nowMs)) lease.withoutSinceMs = Infinity;
+    else if (lease.withoutSinceMs === Infinity) lease.withoutSinceMs = nowMs;
+  }
+
+  /** A quorum has accepted something at this ballot. */
+  confirmed(): void {
+    if (this.isOn) this.#state.lease.confirmedMs = this.#state.nowMs;
+  }
+
+  /** Handles an answer to `#probe`. */
+  probeAnswered(from: Speaker, message: MessageMap['ConfirmLeaderReply']): void {
+    const { lease, proposer } = this.#state;
+    if (message.round !== 0 || message.ballot !== proposer.ballot || message.promised > message.ballot)
+      return;
+    if (proposer.role !== 'leader' || message.proposer !== this.#options.self.storageId) return;
+    if (!this.#configurations().some((configuration) => mayVote(configuration, from))) return;
+    lease.probed.add(from.nodeId);
+    const isQuorum = this.#configurations().every((each) => quorumSystem(each).isQuorum(lease.probed));
+    if (isQuorum) lease.confirmedMs = Math.max(lease.confirmedMs, lease.probedMs);
+  }
+
+  /**
+   * Whether this leader has had neither the lease nor a quorum that confirmed its ballot for as long as support lasts.
+   * It must then give up, since followers may be bound to it although it cannot lead. Halfway, it asks them.
+   */
+  isForlorn(): boolean {
+    const { lease, proposer, nowMs } = this.#state;
+    const { support } = this.#options.lease ?? {};
+    if (support === undefined || proposer.role !== 'leader' || nowMs < this.#forlornMs(support.durationMs)) {
+      return false;
+    }
+    this.review();
+    if (lease.withoutSinceMs === Infinity) return false;
+    const sinceMs = Math.max(lease.withoutSinceMs, lease.confirmedMs);
+    if (nowMs >= sinceMs + support.durationMs) return true;
+    if (nowMs >= sinceMs + support.durationMs / 2 && lease.probedMs <= sinceMs) this.#probe();
+    return false;
+  }
+
+  #probe(): void {
+    const { lease, proposer, nowMs } = this.#state;
+    const { self } = this.#options;
+    lease.probedMs = nowMs;
+    lease.probed.clear();
+    lease.probed.add(self.nodeId);
+    const { ballot } = proposer;
+    for (const nodeId of this.#others()) this.#out.send(nodeId, { kind: 'ConfirmLeader', ballot, round: 0 });
+  }
+
+  #forlornMs(durationMs: number): number {
+    const { lease, proposer } = this.#state;
+    if (proposer.role !== 'leader' || lease.withoutSinceMs === Infinity) return Infinity;
+    const sinceMs = Math.max(lease.withoutSinceMs, lease.confirmedMs);
+    return sinceMs + (lease.probedMs <= sinceMs ? durationMs / 2 : durationMs);
+  }
+
+  // ---------------------------------------------------------------- release
+
+  /**
+   * Releases the ballot at which this node led, for good: it serves no more reads at this ballot, and needs a new one
+   * to lead again. `Release` is repeated until all members have acknowledged it, or another leader has a higher ballot.
+   * It is sent at once, unless a successor was told already. Returns undefined if there is nothing to release.
+   */
+  release(successor = 0): Ballot | undefined {
+    const { lease, nowMs } = this.#state;
+    const ballot = lease.unreleased;
+    if (!this.isOn || ballot === 0) return undefined;
+    lease.unreleased = 0;
+    this.released(ballot, '');
+    lease.fortifiers.clear();
+    lease.withoutSinceMs = Infinity;
+    const retryMs = this.#options.tuning.retryMinMs;
+    lease.releasing = { ballot, waiting: new Set(this.#others()), retryAtMs: nowMs + retryMs, retryMs };
+    // If the others knew at once, one of them might campaign before the successor's `Prepare` arrives. The successor
+    // tells them itself (`ReleasedTo`).
+    if (successor !== 0) return ballot;
+    for (const nodeId of lease.releasing.waiting) this.#out.send(nodeId, { kind: 'Release', ballot });
+    return ballot;
+  }
+
+  releaseReply(from: Speaker, ballot: Ballot): void {
+    const { lease } = this.#state;
+    if (lease.releasing?.ballot !== ballot) return;
+    lease.releasing.waiting.delete(from.nodeId);
+    if (lease.releasing.waiting.size === 0) lease.releasing = undefined;
+  }
+
+  /** Another node leads at this ballot. If it is higher, the own one need not be released any more. */
+  followed(ballot: Ballot): void {
+    const { lease } = this.#state;
+    if (lease.releasing !== undefined && ballot > lease.releasing.ballot) lease.releasing = undefined;
+  }
+
+  /**
+   * Whether this node led at this ballot, and has not released it because a higher one of its own is to follow at once.
+   */
+  isKept(ballot: Ballot): boolean {
+    return this.#state.lease.unreleased === ballot;
+  }
+
+  tick(): void {
+    const { lease, nowMs } = this.#state;
+    const { releasing } = lease;
+    if (releasing === undefined || nowMs < releasing.retryAtMs) return;
+    for (const nodeId of releasing.waiting) {
+      this.#out.send(nodeId, { kind: 'Release', ballot: releasing.ballot });
+    }
+    releasing.retryMs = Math.min(releasing.retryMs * 2, this.#options.tuning.retryMaxMs);
+    releasing.retryAtMs = nowMs + releasing.retryMs;
+  }
+
+  get deadlineMs(): number {
+    const { support } = this.#options.lease ?? {};
+    if (support === undefined) return Infinity;
+    return Math.min(this.#state.lease.releasing?.retryAtMs ?? Infinity, this.#forlornMs(support.durationMs));
+  }
+
+  #others(): number[] {
+    const all = this.#configurations().flatMap((configuration) => membersOf(configuration));
+    return [...new Set(all)].filter((nodeId) => nodeId !== this.#options.self.nodeId);
+  }
+
+  /** The present configuration, and one that is proposed and not concluded yet. */
+  #configurations(): Configuration[] {
+    const { configuration, proposer } = this.#state;
+    return proposer.proposed === undefined ? [configuration] : [configuration, proposer.proposed];
+  }
+}
+
+const isOf = (fortified: Fortified, { nodeId, storageId }: Speaker): boolean =>
+  fortified.nodeId === nodeId && fortified.storageId === storageId;

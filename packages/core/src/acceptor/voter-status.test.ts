@@ -1,0 +1,24 @@
+import { expect, test } from '@jest/globals';
+import type { Configuration, Member } from '../protocol/configuration.ts';
+import type { Outbox } from '../state/effect-buffer.ts';
+import type { ReplicaState } from '../state/state.ts';
+import { Voting } from './voter-status.ts';
+
+const member = (storageId: string): Member => ({ nodeId: 3, address: 'a:1', role: 'voter', storageId });
+
+/** For node 3 with the disk `new`. */
+const isReplacing = (members: readonly Member[]): boolean => {
+  const configuration: Configuration = { gid: 1, version: 5, members };
+  const state = { configuration } as unknown as ReplicaState;
+  return new Voting(state, {} as Outbox, { nodeId: 3, storageId: 'new' }).isReplacing;
+};
+
+/**
+ * The simulator found a disk that released a ballot of its predecessor, which it had learned with the configuration.
+ */
+test('a disk that is not bound to its node does not speak for the bound one', () => {
+  expect(isReplacing([member('old')])).toBe(true);
+  expect(isReplacing([member('')])).toBe(true);
+  expect(isReplacing([member('new')])).toBe(false);
+  expect(isReplacing([])).toBe(false);
+});

@@ -1,0 +1,74 @@
+/** Whether this replica's vote counts, and whether it answers requests for votes (rule 7). */
+
+import { boundStorage, isInitial, memberOf } from '../protocol/configuration.ts';
+import type { Speaker } from '../protocol/messages.ts';
+import type { Outbox } from '../state/effect-buffer.ts';
+import { mayVote } from '../protocol/quorum.ts';
+import type { ReplicaState } from '../state/state.ts';
+
+export class Voting {
+  readonly #state: ReplicaState;
+  readonly #out: Outbox;
+  readonly #self: Speaker;
+
+  constructor(state: ReplicaState, out: Outbox, self: Speaker) {
+    this.#state = state;
+    this.#out = out;
+    this.#self = self;
+  }
+
+  get mayVote(): boolean {
+    return mayVote(this.#state.configuration, this.#self);
+  }
+
+  /** Whether this disk is bound to this node, as a voter or as a learner that may become one. */
+  get isBound(): boolean {
+    return boundStorage(this.#state.configuration, this.#self.nodeId) === this.#self.storageId;
+  }
+
+  /**
+   * Whether this node is a member, but not with this disk. Then this disk cannot speak for what the other one promised,
+   * or for ballots at which it led.
+   */
+  get isReplacing(): boolean {
+    return memberOf(this.#state.configuration, this.#self.nodeId) !== undefined && !this.isBound;
+  }
+
+  /** Whether the group has a log, of which this disk holds nothing. */
+  get isEmptyInGroup(): boolean {
+    return isInitial(this.#state.configuration) && this.#state.heardGid !== 0;
+  }
+
+  /**
+   * Whether to answer a request for votes. A disk that is not bound does not vote, since it may have forgotten promises
+   * (rule 7). Before this replica has concluded instance 1, it votes for that instance only, and no longer once a gid
+   * has shown that the group already has a log.
+   */
+  answersVotes(instanceId: number): boolean {
+    const { configuration } = this.#state;
+    if (isInitial(configuration)) {
+      if (instanceId === 1 && !this.isEmptyInGroup) return true;
+      this.#say('this disk holds nothing of the group, which has a log already');
+      return false;
+    }
+    const member = memberOf(configuration, this.#self.nodeId);
+    if (member === undefined || member.role === 'learner' || member.storageId === this.#self.storageId)
+      return true;
+    this.#say('another disk is bound to this node');
+    return false;
+  }
+
+  /** Call when the configuration has changed. */
+  review(): void {
+    const member = memberOf(this.#state.configuration, this.#self.nodeId);
+    if (member?.role === 'voter' && member.storageId !== this.#self.storageId) {
+      this.#say('another disk is bound to this node');
+    }
+  }
+
+  #say(reason: string): void {
+    if (this.#state.notVoting === reason) return;
+    this.#state.notVoting = reason;
+    this.#out.event({ kind: 'notVoting', reason });
+  }
+}

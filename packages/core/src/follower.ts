@@ -1,0 +1,187 @@
+/**
+ * Which leader this replica follows, and because of which leader it refuses others (docs/protocol.md, "Leases"). It
+ * follows a leader that has spoken at a ballot which a quorum has promised. While it is bound to a leader, by a
+ * fortification or after a restart, it follows no other. It then only learns from other leaders what is chosen, and
+ * asks the leader that it is bound to whether it still leads.
+ *
+ * An `Accept` or `ProposerSendSuccess` at a higher ballot does prove that a quorum has promised it, but a quorum of the
+ * sender's configuration. If that is an older one, its quorums need not intersect those of the leader that holds the
+ * lease. If bound replicas followed the sender, two nodes could hold the lease.
+ */
+
+import { ballotNode, type Ballot } from './protocol/ballot.ts';
+import type { Learner } from './learner/learner.ts';
+import type { Lease } from './acceptor/lease.ts';
+import type { Speaker } from './protocol/messages.ts';
+import type { Outbox } from './state/effect-buffer.ts';
+import type { Proposer } from './proposer/proposer.ts';
+import type { Reader } from './requests/read-index.ts';
+import type { Session } from './requests/session.ts';
+import type { ReplicaState } from './state/state.ts';
+import type { Telling } from './proposer/replication.ts';
+import type { Voting } from './acceptor/voter-status.ts';
+
+/** What every message of a leader says. */
+export interface LeaderWord {
+  readonly ballot: Ballot;
+  readonly chosenUpTo: number;
+  readonly checksum: number;
+}
+
+export interface FollowingParts {
+  readonly self: Speaker;
+  readonly learner: Learner;
+  readonly lease: Lease;
+  readonly proposer: Proposer;
+  readonly reader: Reader;
+  readonly session: Session;
+  readonly telling: Telling;
+  readonly voting: Voting;
+  readonly stepDown: (reason: string) => void;
+  readonly audit: (from: Speaker, instanceId: number, checksum: number) => void;
+}
+
+export class Following {
+  readonly #state: ReplicaState;
+  readonly #out: Outbox;
+  readonly #parts: FollowingParts;
+
+  constructor(state: ReplicaState, out: Outbox, parts: FollowingParts) {
+    this.#state = state;
+    this.#out = out;
+    this.#parts = parts;
+  }
+
+  // ---------------------------------------------------------------- following
+
+  /**
+   * Handles a message from the owner of a ballot that a quorum has promised. Follows the sender, unless this replica
+   * has promised more or is bound to another leader. Returns false if it is bound: then it must do nothing for the
+   * sender.
+   */
+  heed(from: Speaker, message: LeaderWord): boolean {
+    const { lease } = this.#state;
+    const { ballot } = message;
+    const bond = this.bondAgainst(from);
+    // A lower ballot is refused anyway, and its owner is told of the promise. (Two leaders that both sent
+    // `ProposerSendSuccess` to each other would never stop.)
+    if (bond !== 0 && ballot >= bond) {
+      lease.passedOver = Math.max(lease.passedOver, ballot);
+      this.#parts.proposer.hearBallot(ballot);
+      this.refusedFor(bond, from.nodeId);
+      return false;
+    }
+    if (this.#isFollowable(from, ballot)) this.#obey(from, message);
+    else this.#parts.proposer.hearBallot(ballot);
+    return true;
+  }
+
+  /**
+   * Concludes what the leader says is chosen (rule 5), and asks for what is missing here. This is also done for a
+   * leader that is not followed. What it knows is chosen in any case, and this node may have to learn that it is no
+   * longer a voter, so that its own promise does not matter any more.
+   */
+  believe(from: Speaker, message: LeaderWord): void {
+    this.conclude(from, message);
+    this.#parts.learner.hear(from.nodeId, message.chosenUpTo);
+    this.#parts.audit(from, message.chosenUpTo, message.checksum);
+  }
+
+  /** Concludes what the followed leader says is chosen, as far as the values are held here. */
+  conclude(from: Speaker, { ballot }: LeaderWord): void {
+    const { leader } = this.#state;
+    if (leader.nodeId === from.nodeId && leader.ballot === ballot) this.#parts.learner.advance();
+  }
+
+  follow(nodeId: number, ballot: Ballot): void {
+    const { leader } = this.#state;
+    const changed = leader.nodeId !== nodeId || (nodeId !== 0 && leader.ballot !== ballot);
+    leader.nodeId = nodeId;
+    if (leader.ballot !== ballot) leader.chosenUpTo = 0;
+    leader.ballot = ballot;
+    if (!changed) return;
+    this.#parts.proposer.hearBallot(ballot);
+    if (nodeId !== 0) this.#parts.lease.followed(ballot);
+    this.#parts.reader.leaderChanged();
+    this.#parts.session.resendFrom(0);
+    this.#out.event({ kind: 'leaderChange', leader: nodeId, ballot });
+  }
+
+  /** Stops following any leader. */
+  leave(): void {
+    this.follow(0, this.#state.leader.ballot);
+  }
+
+  /** Nobody leads at this ballot any more. */
+  ended(ballot: Ballot): void {
+    if (this.#state.leader.ballot === ballot) this.leave();
+  }
+
+  /** The leader that this replica follows, if its node is alive; else 0. */
+  get liveLeader(): number {
+    const { leader, alive } = this.#state;
+    return leader.nodeId === this.#parts.self.nodeId || alive.has(leader.nodeId) ? leader.nodeId : 0;
+  }
+
+  #obey(from: Speaker, { ballot, chosenUpTo }: LeaderWord): void {
+    const { leader, proposer, lease } = this.#state;
+    if (proposer.role === 'dry-run' || (proposer.role !== 'follower' && ballot > proposer.ballot)) {
+      this.#parts.stepDown('another node leads at a higher ballot');
+    }
+    if (leader.nodeId !== from.nodeId || leader.ballot !== ballot) this.follow(from.nodeId, ballot);
+    if (lease.passedOver <= ballot) lease.passedOver = 0;
+    leader.chosenUpTo = Math.max(leader.chosenUpTo, chosenUpTo);
+    this.#parts.learner.advance();
+  }
+
+  /**
+   * Whether the owner of this ballot may be followed. The promise of this node matters only if it may vote: only voters
+   * can outbid a leader. A late message from a disk that its node no longer has is ignored. Otherwise this node would
+   * follow a node that does not lead, and let nobody else campaign.
+   */
+  #isFollowable(from: Speaker, ballot: Ballot): boolean {
+    const { acceptor, leader, disks } = this.#state;
+    if (from.nodeId === this.#parts.self.nodeId || ballot < leader.ballot) return false;
+    if ((disks.get(from.nodeId) ?? from.storageId) !== from.storageId) return false;
+    return ballot >= acceptor.promised || !this.#parts.voting.mayVote;
+  }
+
+  // ---------------------------------------------------------------- bonds
+
+  /** The ballot because of which this speaker is refused; 0: none. A leader with the lease refuses everybody else. */
+  bondAgainst(speaker: Speaker): Ballot {
+    const { proposer, nowMs } = this.#state;
+    const { lease, self } = this.#parts;
+    if (speaker.nodeId !== self.nodeId && lease.isHeld(nowMs)) return proposer.ballot;
+    return lease.bondAgainst(speaker);
+  }
+
+  /**
+   * Another node was refused because of this ballot. If this node leads at it, it tells the refused node, which has
+   * lost its leader. Otherwise it asks the owner of the ballot whether it still leads. The owner's `Release` may have
+   * been lost, and nobody may be refused for ever because of a leader that does not exist.
+   */
+  refusedFor(ballot: Ballot, refused: number): void {
+    const { proposer } = this.#state;
+    const owner = ballotNode(ballot);
+    // The refused node owns the ballot itself. After a restart, the owner of a raised promise is not known.
+    if (owner === refused) return;
+    if (owner !== this.#parts.self.nodeId) this.askForWord(ballot);
+    else if (proposer.role === 'leader' && proposer.ballot === ballot) this.#parts.telling.greet(refused);
+  }
+
+  askForWord(ballot: Ballot): void {
+    this.#out.send(ballotNode(ballot), { kind: 'RefusedFor', ballot });
+  }
+
+  /** Asks a leader that was ignored whether it still leads, if this replica is no longer bound to another one. */
+  reconsider(): void {
+    const { lease, leader, disks } = this.#state;
+    const ballot = lease.passedOver;
+    if (ballot === 0) return;
+    const nodeId = ballotNode(ballot);
+    if (this.bondAgainst({ nodeId, storageId: disks.get(nodeId) ?? '' }) !== 0) return;
+    lease.passedOver = 0;
+    if (ballot > leader.ballot) this.askForWord(ballot);
+  }
+}

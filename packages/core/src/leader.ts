@@ -1,0 +1,197 @@
+/**
+ * How this replica becomes leader, keeps leading, hands over and steps down. It acts on the outcome of phase 1, on the
+ * answers of followers, and on promises above its own ballot.
+ */
+
+import { ballotNode, type Ballot } from './protocol/ballot.ts';
+import { boundStorage } from './protocol/configuration.ts';
+import type { Following } from './follower.ts';
+import type { Learner } from './learner/learner.ts';
+import type { Lease } from './acceptor/lease.ts';
+import type { Speaker } from './protocol/messages.ts';
+import type { Outbox } from './state/effect-buffer.ts';
+import type { Pipeline } from './proposer/pipeline.ts';
+import type { Phase1Outcome, Proposer } from './proposer/proposer.ts';
+import { mayVote } from './protocol/quorum.ts';
+import type { Reader } from './requests/read-index.ts';
+import { resetProposer, type ReplicaState } from './state/state.ts';
+import type { Telling } from './proposer/replication.ts';
+import type { Voting } from './acceptor/voter-status.ts';
+
+export interface LeadingParts {
+  readonly self: Speaker;
+  /** How long a transfer may take, ms. */
+  readonly transferMs: number;
+  readonly following: Following;
+  readonly learner: Learner;
+  readonly lease: Lease;
+  readonly pipeline: Pipeline;
+  readonly proposer: Proposer;
+  readonly reader: Reader;
+  readonly telling: Telling;
+  readonly voting: Voting;
+  readonly audit: (from: Speaker, instanceId: number, checksum: number) => void;
+  readonly campaign: () => void;
+}
+
+export class Leading {
+  readonly #state: ReplicaState;
+  readonly #out: Outbox;
+  readonly #parts: LeadingParts;
+
+  constructor(state: ReplicaState, out: Outbox, parts: LeadingParts) {
+    this.#state = state;
+    this.#out = out;
+    this.#parts = parts;
+  }
+
+  phase1(from: Speaker, chosenUpTo: number, outcome: Phase1Outcome): void {
+    if (outcome === 'behind') {
+      this.stepDown('behind: must learn first');
+      this.#parts.learner.hear(from.nodeId, chosenUpTo);
+    } else if (outcome === 'outbid') {
+      this.stepDown('refused');
+    }
+  }
+
+  promised(): void {
+    if (this.#state.proposer.role === 'leader') {
+      this.#parts.pipeline.resume();
+      return;
+    }
+    this.#parts.pipeline.lead();
+    this.#parts.lease.lead();
+    this.#parts.following.follow(this.#parts.self.nodeId, this.#state.proposer.ballot);
+  }
+
+  isMyReign(message: { readonly ballot: Ballot; readonly proposer: string }): boolean {
+    const { proposer } = this.#state;
+    return (
+      proposer.role === 'leader' &&
+      message.ballot === proposer.ballot &&
+      message.proposer === this.#parts.self.storageId
+    );
+  }
+
+  /** Every answer of a follower says how far its log is, and has a checksum to compare. */
+  hearFollower(
+    from: Speaker,
+    message: { readonly verdict?: string; readonly chosenUpTo: number; readonly checksum: number },
+  ): void {
+    this.#parts.telling.acknowledged(from.nodeId, message.chosenUpTo);
+    // What is still in flight here will be chosen shortly. Only what lies beyond was chosen at another ballot.
+    const { chosenUpTo } = message;
+    if (message.verdict === 'chosen' || chosenUpTo >= this.#state.proposer.next) {
+      this.#parts.learner.hear(from.nodeId, chosenUpTo);
+    }
+    this.#parts.audit(from, chosenUpTo, message.checksum);
+  }
+
+  /**
+   * A voter has promised a higher ballot. With the lease, no other node can become leader. So this node chooses an even
+   * higher ballot at once, and its followers stay bound to it meanwhile. Without the lease, it steps down, and finds
+   * out by a dry run whether to lead again.
+   */
+  outbid(from: Speaker, promised: Ballot): void {
+    const { proposer, configuration, nowMs } = this.#state;
+    this.#parts.proposer.hearBallot(promised);
+    if (proposer.role !== 'leader' || promised <= proposer.ballot || !mayVote(configuration, from)) return;
+    if (this.#parts.lease.isHeld(nowMs)) {
+      const reign = proposer.reign === 0 ? proposer.ballot : proposer.reign;
+      this.#leadNoMore('raises its ballot above the promise of a voter', () => {});
+      this.#parts.proposer.prepare();
+      proposer.reign = reign;
+      return;
+    }
+    this.stepDown('a voter promised a higher ballot');
+    // Two nodes could go on outbidding each other if both are needed for a quorum. So the one with the higher id waits
+    // for the regular elections.
+    const owner = ballotNode(promised);
+    if (!this.#state.alive.has(owner) || owner > this.#parts.self.nodeId) this.#parts.campaign();
+  }
+
+  /** Concludes what a quorum has accepted, in order (rule 4). */
+  conclude(): void {
+    for (;;) {
+      const next = this.#parts.pipeline.nextChosen();
+      if (next === undefined) return;
+      this.#parts.lease.confirmed();
+      this.#parts.learner.conclude(this.#state.proposer.ballot, next.value);
+      this.#parts.pipeline.landed(next.instanceId);
+      if (this.#state.proposer.role === 'leader' && next.instanceId === this.#state.configuration.version) {
+        if (this.#parts.proposer.regather()) this.#parts.pipeline.resume();
+      }
+    }
+  }
+
+  /** `successor`: the node that was told to take over. It tells the others. */
+  stepDown(reason: string, successor = 0): void {
+    const { proposer, alive } = this.#state;
+    const { ballot, role } = proposer;
+    const release = (): void => {
+      if (this.#parts.lease.isOn) this.#parts.lease.release(successor);
+      else if (role === 'leader')
+        for (const nodeId of alive) this.#out.send(nodeId, { kind: 'Release', ballot });
+    };
+    if (role === 'leader') return this.#leadNoMore(reason, release);
+    resetProposer(proposer);
+    release();
+  }
+
+  /** `release` tells the other nodes. */
+  #leadNoMore(reason: string, release: () => void): void {
+    const { proposer, lease } = this.#state;
+    const { ballot } = proposer;
+    resetProposer(proposer);
+    lease.fortifiers.clear();
+    this.#out.event({ kind: 'steppedDown', ballot, reason });
+    release();
+    this.#parts.reader.steppedDown();
+    this.#parts.following.ended(ballot);
+  }
+
+  /** Prepares what `handOver` completes; see `ReplicaInputs.transfer`. */
+  transfer(nodeId: number): boolean {
+    const { proposer, configuration, alive, nowMs } = this.#state;
+    const { pipeline, self, transferMs } = this.#parts;
+    const successor = { nodeId, storageId: boundStorage(configuration, nodeId) };
+    if (!pipeline.isReady || nodeId === self.nodeId) return false;
+    if (!mayVote(configuration, successor) || !alive.has(nodeId)) return false;
+    proposer.transferTo = nodeId;
+    proposer.transferUntilMs = nowMs + transferMs;
+    return true;
+  }
+
+  /** Once the window is drained and the successor knows everything that is chosen: lets it lead, and steps down. */
+  handOver(): void {
+    const { proposer, alive, learner, lease, nowMs } = this.#state;
+    const { transferTo: to, ballot } = proposer;
+    if (!alive.has(to)) return this.keepLeading();
+    if (!this.#parts.telling.isDrainedFor(to)) return;
+    this.#out.send(to, { kind: 'Transfer', ballot, chosenUpTo: learner.chosenUpTo });
+    // This node would be the first to campaign again, and would outbid the successor, whose own promise must be on disk
+    // before anybody hears of its ballot.
+    lease.notStandingUntilMs = Math.max(lease.notStandingUntilMs, nowMs + this.#parts.transferMs);
+    this.stepDown(`hands over to ${to}`, to);
+  }
+
+  keepLeading(): void {
+    const { proposer } = this.#state;
+    proposer.transferTo = 0;
+    proposer.transferUntilMs = Infinity;
+  }
+
+  /** Another leader has handed over to this node and released its ballot, so no dry run is needed. */
+  succeed(token: Ballot, chosenUpTo: number): void {
+    const { proposer, acceptor, learner } = this.#state;
+    const isFree = proposer.role === 'follower' || proposer.role === 'dry-run';
+    if (
+      !isFree ||
+      !this.#parts.voting.mayVote ||
+      acceptor.promised > token ||
+      learner.chosenUpTo < chosenUpTo
+    )
+      return;
+    if (this.#parts.lease.bondAgainst(this.#parts.self) === 0) this.#parts.proposer.prepare(token);
+  }
+}

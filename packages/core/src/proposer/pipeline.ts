@@ -1,0 +1,371 @@
+/**
+ * Phase 2 of a leader: a window of instances in flight. The leader proposes what phase 1 recovered, with no-ops for
+ * gaps, and then what waits in its queue. Its own disk is one vote among others, and its own acceptance takes the same
+ * path. replication.ts decides who is sent what, and when.
+ */
+
+import type { Proposal } from '@gaios/sm-base';
+import { SYSTEM_SM_ID_CORE } from '../protocol/system.ts';
+import type { Acceptor } from '../acceptor/acceptor.ts';
+import { appended, NONE } from '../util/lists.ts';
+import {
+  configurationAfter,
+  encodeChange,
+  isInitial,
+  memberOf,
+  type Configuration,
+  type Member,
+} from '../protocol/configuration.ts';
+import type { InstanceValue, MessageOf, ProposalUnit, Speaker } from '../protocol/messages.ts';
+import type { Outbox } from '../state/effect-buffer.ts';
+import { mayVote, quorumSystem } from '../protocol/quorum.ts';
+import type { ReplicaOptions } from '../protocol/replica-api.ts';
+import { unitBytes } from '../requests/session.ts';
+import type { Flight, QueuedUnit, ReplicaState } from '../state/state.ts';
+import type { Telling } from './replication.ts';
+
+export interface PipelineHooks {
+  /** An own unit was cut into an instance. */
+  cut(ownSeq: number): void;
+}
+
+/** The content of one instance. */
+interface Batched {
+  readonly value: Uint8Array;
+  /** Other nodes whose proposals are in the value. */
+  readonly origins: readonly number[];
+}
+
+export type TakeUnit = 'taken' | 'repeat' | 'full' | { readonly gap: number };
+
+export class Pipeline {
+  readonly #state: ReplicaState;
+  readonly #out: Outbox;
+  readonly #options: ReplicaOptions;
+  readonly #acceptor: Acceptor;
+  readonly #telling: Telling;
+  readonly #hooks: PipelineHooks;
+
+  constructor(
+    state: ReplicaState,
+    out: Outbox,
+    options: ReplicaOptions,
+    acceptor: Acceptor,
+    telling: Telling,
+    hooks: PipelineHooks,
+  ) {
+    this.#state = state;
+    this.#out = out;
+    this.#options = options;
+    this.#acceptor = acceptor;
+    this.#telling = telling;
+    this.#hooks = hooks;
+  }
+
+  /** A quorum has promised, so this node leads. */
+  lead(): void {
+    const { proposer } = this.#state;
+    proposer.role = 'leader';
+    proposer.campaignDeadlineMs = Infinity;
+    proposer.next = this.#state.learner.chosenUpTo + 1;
+    this.#telling.lead();
+  }
+
+  /** A quorum of the new configuration has promised as well. The values that it reported are proposed first. */
+  resume(): void {
+    const { proposer } = this.#state;
+    proposer.regathering = false;
+    if (proposer.readyAt <= proposer.recoveredUpTo) proposer.readyAt = 0;
+  }
+
+  /**
+   * Takes a unit into the queue. The units of one node must come in order and without gaps, since execution would skip
+   * a proposal that comes too early. The first one in a reign must be the oldest that its node still waits for.
+   */
+  enqueue(unit: ProposalUnit, ownSeq: number, bytes = unitBytes(unit)): TakeUnit {
+    const { proposer, nowMs } = this.#state;
+    const first = unit[0];
+    if (first === undefined) return 'repeat';
+    const known = proposer.queuedUpTo.get(first.nodeId);
+    const sameBoot = known !== undefined && known.storageId === first.storageId && known.boot === first.boot;
+    const due = Math.max(sameBoot ? known.seq : 0, first.floor - 1) + 1;
+    if (first.seq < due) return 'repeat';
+    if (first.seq > due) return { gap: due };
+    if (ownSeq === 0 && proposer.queueBytes > this.#options.tuning.queueBytes) return 'full';
+    const { nodeId, storageId, boot } = first;
+    const seq = first.seq + unit.length - 1;
+    if (sameBoot) known.seq = seq;
+    else proposer.queuedUpTo.set(nodeId, { storageId, boot, seq });
+    if (proposer.queue.length === 0) proposer.queuedSinceMs = nowMs;
+    proposer.queue = appended(proposer.queue, { unit, bytes, ownSeq });
+    proposer.queueBytes += bytes;
+    return 'taken';
+  }
+
+  /**
+   * Removes an own unit that was given up before it was cut, so that it is never sent. The own units behind it would
+   * have to wait until the floor has passed the gap, so they leave the queue, too, and the session hands them over
+   * again. Returns whether anything was removed.
+   */
+  withdraw(ownSeq: number): boolean {
+    const { proposer } = this.#state;
+    const stays = (queued: QueuedUnit): boolean => queued.ownSeq === 0 || queued.ownSeq < ownSeq;
+    const queue = proposer.queue.filter(stays);
+    if (queue.length === proposer.queue.length) return false;
+    proposer.queue = queue;
+    proposer.queueBytes = queue.reduce((sum, queued) => sum + queued.bytes, 0);
+    const { nodeId, storageId, boot } = this.#options.self;
+    proposer.queuedUpTo.set(nodeId, { storageId, boot, seq: ownSeq - 1 });
+    return true;
+  }
+
+  /** Whether this seq is the next one that this reign would take from its own node. */
+  follows(seq: number): boolean {
+    const { nodeId, storageId, boot } = this.#options.self;
+    const known = this.#state.proposer.queuedUpTo.get(nodeId);
+    return known !== undefined && known.seq < seq && known.boot === boot && known.storageId === storageId;
+  }
+
+  /** Own proposals up to this seq were put into an instance without being queued. */
+  queuedOwn(seq: number): void {
+    const { proposer, nowMs } = this.#state;
+    const known = proposer.queuedUpTo.get(this.#options.self.nodeId);
+    if (known !== undefined) known.seq = seq;
+    proposer.queuedSinceMs = nowMs;
+  }
+
+  /** Runs at the end of a turn: fills the window, and sends everything new in one `Accept` per voter. */
+  pump(): void {
+    const { proposer } = this.#state;
+    if (proposer.role !== 'leader') return;
+    let entries: InstanceValue[] = [];
+    while (!this.#isHeldBack() && this.#hasRoom()) {
+      const batched = this.#nextValue();
+      if (batched === undefined) break;
+      entries = appended(entries, this.launch(batched));
+    }
+    if (entries.length === 0) return;
+    const { self } = this.#options;
+    const { message, to } = this.#telling.propose(entries);
+    for (const nodeId of to) this.#out.send(nodeId, message);
+    // The own vote counts like any other: when its write is durable (rule 1).
+    this.#out.vote(self.nodeId, this.#acceptor.accept(self, message));
+  }
+
+  /** Counts the votes for the instances that the message names. */
+  acceptReply(from: Speaker, message: MessageOf<'AcceptReply'>): void {
+    const { proposer, configuration } = this.#state;
+    for (const instanceId of message.instanceIds) {
+      const flight = proposer.inflight.get(instanceId);
+      if (flight === undefined || !this.#votersAt(instanceId, configuration, from)) continue;
+      flight.acks.add(from.nodeId);
+      this.#telling.accepted(from.nodeId, flight);
+    }
+  }
+
+  /** The next instance in order, if a quorum has accepted it. The caller concludes it, then calls `landed`. */
+  nextChosen(): InstanceValue | undefined {
+    const { proposer, learner, configuration } = this.#state;
+    const instanceId = learner.chosenUpTo + 1;
+    const flight = proposer.role === 'leader' ? proposer.inflight.get(instanceId) : undefined;
+    if (flight === undefined || !quorumSystem(configuration).isQuorum(flight.acks)) return undefined;
+    return { instanceId, value: flight.value };
+  }
+
+  landed(instanceId: number): void {
+    const { proposer } = this.#state;
+    const flight = proposer.inflight.get(instanceId);
+    if (flight === undefined) return;
+    proposer.inflight.delete(instanceId);
+    proposer.inflightBytes -= flight.value.length;
+    for (const nodeId of flight.origins) proposer.askers.add(nodeId);
+    this.#telling.progressed();
+    if (proposer.changeAt === instanceId) {
+      proposer.changeAt = 0;
+      proposer.proposed = undefined;
+      this.#telling.regroup();
+    }
+  }
+
+  /** Without a delay, a batch waits only for room in the window, and only an input makes room. */
+  get deadlineMs(): number {
+    if (this.#state.proposer.role !== 'leader' || this.#options.tuning.batchDelayMs === 0) return Infinity;
+    return this.#batchDueMs();
+  }
+
+  /** Ready to serve reads: the first instance of this reign after all recovered ones is executed. */
+  get isReady(): boolean {
+    const { proposer, executedUpTo } = this.#state;
+    return proposer.role === 'leader' && proposer.readyAt > 0 && executedUpTo >= proposer.readyAt;
+  }
+
+  /** Whether a queued batch may be waiting for everything chosen to be executed. */
+  get waitsForExecution(): boolean {
+    return this.#options.drainBeforePropose && this.#state.proposer.queue.length > 0;
+  }
+
+  /** Nothing is proposed beyond a change of configuration, or while the window drains for a successor. */
+  #isHeldBack(): boolean {
+    const { proposer } = this.#state;
+    return proposer.regathering || proposer.transferTo !== 0 || proposer.changeAt !== 0;
+  }
+
+  /** The window never goes further ahead than acceptors accept, the own one included. */
+  #hasRoom(): boolean {
+    const { proposer } = this.#state;
+    const { windowInstances, windowBytes, acceptAheadInstances } = this.#options.tuning;
+    if (proposer.inflight.size === 0) return true;
+    if (proposer.inflight.size >= acceptAheadInstances) return false;
+    return proposer.inflight.size < windowInstances && proposer.inflightBytes < windowBytes;
+  }
+
+  #nextValue(): Batched | undefined {
+    const { proposer, configuration } = this.#state;
+    const recovered = proposer.recovered.get(proposer.next);
+    if (recovered !== undefined) return { value: recovered.value, origins: [] };
+    if (isInitial(configuration)) return { value: this.#bootstrapValue(configuration), origins: [] };
+    if (proposer.next <= proposer.recoveredUpTo) return this.#noop();
+    if (proposer.readyAt > 0) return this.#cutBatch();
+    proposer.readyAt = proposer.next;
+    return this.#reignValue() ?? this.#cutBatch() ?? this.#noop();
+  }
+
+  /**
+   * The first value that this leader proposes at its ballot. Like the founding of the group, it belongs to no session.
+   */
+  #reignValue(): Batched | undefined {
+    const { proposer, wallMs } = this.#state;
+    const { ports, self } = this.#options;
+    const request = ports.reignValue?.(proposer.ballot, proposer.reign || proposer.ballot);
+    if (request === undefined) return undefined;
+    const { nodeId, storageId, boot } = self;
+    const proposal = { nodeId, storageId, boot, seq: 0, floor: 0, ...request };
+    return { value: ports.frame({ timeMs: wallMs, proposals: [proposal] }), origins: [] };
+  }
+
+  #noop(): Batched {
+    return { value: this.#options.ports.frame({ timeMs: 0, proposals: [] }), origins: [] };
+  }
+
+  /**
+   * Instance 1: the group's identity, and the disks of all initial voters, which have all promised. Learners are bound
+   * if their disk has been seen.
+   */
+  #bootstrapValue(configuration: Configuration): Uint8Array {
+    const { proposer, disks } = this.#state;
+    const diskOf = ({ nodeId, role }: Member): string =>
+      (role === 'voter' ? proposer.promises.get(nodeId)?.storageId : disks.get(nodeId)) ?? '';
+    const members = configuration.members.map((member) => ({ ...member, storageId: diskOf(member) }));
+    const { self, gidProposal: gid, initialGroups } = this.#options;
+    const { nodeId, storageId, boot } = self;
+    const founding = { gid, fromVersion: 0, members };
+    const payload = encodeChange(initialGroups === undefined ? founding : { ...founding, initialGroups });
+    const proposal = { nodeId, storageId, boot, seq: 0, floor: 0, smId: SYSTEM_SM_ID_CORE, payload };
+    return this.#options.ports.frame({ timeMs: this.#state.wallMs, proposals: [proposal] });
+  }
+
+  #cutBatch(): Batched | undefined {
+    const { proposer, learner, executedUpTo } = this.#state;
+    if (proposer.queue.length === 0 || this.#state.nowMs < this.#batchDueMs()) return undefined;
+    if (this.#waitsForDisk()) return undefined;
+    if (
+      this.#options.drainBeforePropose &&
+      (proposer.inflight.size > 0 || executedUpTo < learner.chosenUpTo)
+    ) {
+      return undefined;
+    }
+    const { units, bytes } = this.#takeUnits();
+    proposer.queueBytes -= bytes;
+    proposer.queuedSinceMs = this.#state.nowMs;
+    let origins: number[] = [];
+    let proposals: Proposal[] = [];
+    for (const { unit, ownSeq } of units) {
+      const [first] = unit;
+      if (ownSeq > 0) this.#hooks.cut(ownSeq);
+      else if (first !== undefined && !origins.includes(first.nodeId))
+        origins = appended(origins, first.nodeId);
+      for (const proposal of unit) proposals = appended(proposals, proposal);
+    }
+    const value = this.#options.ports.frame({ timeMs: this.#state.wallMs, proposals });
+    return { value, origins };
+  }
+
+  /**
+   * Group commit. The own disk has as many batches to write as it writes at once, so it could not begin with another
+   * one. What arrives meanwhile becomes a single batch; a full batch does not wait. Without this, there would be as
+   * many small instances in flight as there are turns in a round trip.
+   */
+  #waitsForDisk(): boolean {
+    const { proposer } = this.#state;
+    const { batchCount, batchBytes } = this.#options.tuning;
+    const last = proposer.inflight.get(proposer.next - (this.#options.disk?.commitsAtOnce ?? 1));
+    if (last === undefined || last.acks.has(this.#options.self.nodeId)) return false;
+    // The first batch of a reign does not wait for the writes of recovered instances: callers are waiting for it.
+    const isFirst = this.#options.ports.reignValue === undefined ? proposer.readyAt : proposer.readyAt + 1;
+    if (proposer.next <= isFirst) return false;
+    return proposer.queue.length < batchCount && proposer.queueBytes < batchBytes;
+  }
+
+  #takeUnits(): { units: readonly QueuedUnit[]; bytes: number } {
+    const { queue } = this.#state.proposer;
+    const { batchCount, batchBytes } = this.#options.tuning;
+    let bytes = 0;
+    let count = 0;
+    let end = 0;
+    for (const queued of queue) {
+      if (end > 0 && (count + queued.unit.length > batchCount || bytes + queued.bytes > batchBytes)) break;
+      bytes += queued.bytes;
+      count += queued.unit.length;
+      end++;
+    }
+    if (end === queue.length) {
+      this.#state.proposer.queue = NONE;
+      return { units: queue, bytes };
+    }
+    this.#state.proposer.queue = queue.slice(end);
+    return { units: queue.slice(0, end), bytes };
+  }
+
+  /** When the queued batch may be cut: at once, unless a delay is set and the batch is not full. */
+  #batchDueMs(): number {
+    const { proposer } = this.#state;
+    const { batchDelayMs, batchCount, batchBytes } = this.#options.tuning;
+    if (proposer.queue.length === 0) return Infinity;
+    if (batchDelayMs === 0 || proposer.queue.length >= batchCount || proposer.queueBytes >= batchBytes)
+      return 0;
+    return proposer.queuedSinceMs + batchDelayMs;
+  }
+
+  /** Puts a value in flight at the next instance. */
+  launch({ value, origins }: Batched): InstanceValue {
+    const { proposer } = this.#state;
+    const entry = { instanceId: proposer.next, value };
+    proposer.next++;
+    proposer.recovered.delete(entry.instanceId);
+    const flight: Flight = { value, acks: new Set(), isLate: false, origins };
+    proposer.inflight.set(entry.instanceId, flight);
+    proposer.inflightBytes += value.length;
+    if (this.#options.ports.changesConfiguration(value)) this.#holdForChange(entry);
+    return entry;
+  }
+
+  /** Rule 4: nothing is proposed beyond a change until the change is concluded. */
+  #holdForChange(entry: InstanceValue): void {
+    const { proposer, configuration } = this.#state;
+    proposer.changeAt = entry.instanceId;
+    const { proposals } = this.#options.ports.unframe(entry.value);
+    proposer.proposed = configurationAfter(configuration, entry.instanceId, proposals);
+  }
+
+  /**
+   * Whether a vote counts. For instance 1, only votes of the disks that it binds do; for others, those of bound voters.
+   */
+  #votersAt(instanceId: number, configuration: Configuration, from: Speaker): boolean {
+    if (!isInitial(configuration)) return mayVote(configuration, from);
+    const { proposer } = this.#state;
+    if (instanceId !== 1 || proposer.proposed === undefined) return false;
+    return (
+      memberOf(proposer.proposed, from.nodeId)?.storageId === from.storageId && mayVote(configuration, from)
+    );
+  }
+}

@@ -1,0 +1,273 @@
+/**
+ * What a leader sends to the members, and when: proposed values, what is chosen, and repetitions of what was not
+ * answered. The pipeline decides what is proposed; thrifty.ts decides which voters receive it later.
+ */
+
+import { travelMs } from '../util/bytes.ts';
+import { memberOf, membersOf, votersOf } from '../protocol/configuration.ts';
+import { appended } from '../util/lists.ts';
+import type { InstanceValue, MessageOf } from '../protocol/messages.ts';
+import type { Outbox } from '../state/effect-buffer.ts';
+import type { ReplicaOptions } from '../protocol/replica-api.ts';
+import { sharedDeadline } from '../util/aligned-deadline.ts';
+import type { Flight, ReplicaState, Told } from '../state/state.ts';
+import { Trailing } from './thrifty.ts';
+
+export interface TellingHooks {
+  /** Whether this member must be told who leads until it has fortified the leader (acceptor/lease.ts). */
+  isAwaited?(nodeId: number): boolean;
+}
+
+const NOT_TOLD: Told = { sent: 0, acked: 0 };
+
+export class Telling {
+  readonly #state: ReplicaState;
+  readonly #out: Outbox;
+  readonly #options: ReplicaOptions;
+  readonly #hooks: TellingHooks;
+  readonly #trailing: Trailing;
+
+  constructor(state: ReplicaState, out: Outbox, options: ReplicaOptions, hooks: TellingHooks = {}) {
+    this.#state = state;
+    this.#out = out;
+    this.#options = options;
+    this.#hooks = hooks;
+    this.#trailing = new Trailing(state, options);
+  }
+
+  lead(): void {
+    this.#began();
+    this.#trailing.lead();
+  }
+
+  /**
+   * Makes an `Accept` of proposed values, and returns the live voters that the caller must send it to. The others get it
+   * from here, later or with what they are owed.
+   */
+  propose(entries: readonly InstanceValue[]): { message: MessageOf<'Accept'>; to: readonly number[] } {
+    const { configuration, alive, proposer } = this.#state;
+    if (proposer.inflight.size === entries.length) this.#began();
+    const message = this.#accept(entries);
+    const toTrailing = this.#trailing.defer(entries) ? undefined : this.#withOwed(message);
+    let to: number[] = [];
+    for (const nodeId of votersOf(configuration)) {
+      if (nodeId === this.#options.self.nodeId || !alive.has(nodeId)) continue;
+      const theirs = this.#trailing.has(nodeId) ? toTrailing : message;
+      if (theirs === undefined) continue;
+      if (theirs === message) to = appended(to, nodeId);
+      else this.#out.send(nodeId, theirs);
+      this.#markAnnounced(nodeId);
+    }
+    return { message, to };
+  }
+
+  /** A voter has accepted an instance in flight. */
+  accepted(nodeId: number, flight: Flight): void {
+    if (this.#trailing.accepted(nodeId, flight)) this.regroup();
+  }
+
+  /**
+   * Call when the configuration, the set of live nodes, or the ranking of the voters has changed. Sends what is owed
+   * first, so that a voter that is needed from now on lacks nothing.
+   */
+  regroup(): void {
+    this.#sendOwed();
+    this.#trailing.regroup();
+  }
+
+  /** An instance was chosen. */
+  progressed(): void {
+    this.#trailing.chose();
+    this.#repeatIn(this.#options.tuning.retryMinMs);
+  }
+
+  /**
+   * Tells members what is chosen. Members that wait for it are told at once. The others are told within
+   * `announceDelayMs`, since under load the next `Accept` tells them at no cost. Trailing voters that are owed an
+   * `Accept` learn it from that message.
+   */
+  announce(): void {
+    const { proposer, learner, configuration, nowMs } = this.#state;
+    if (proposer.role !== 'leader') return;
+    if (this.#trailing.isDue) this.#sendOwed();
+    const isDue = this.#options.tuning.announceDelayMs === 0 || nowMs >= proposer.announceAtMs;
+    let isBehind = false;
+    for (const nodeId of membersOf(configuration)) {
+      if (nodeId === this.#options.self.nodeId || !this.#state.alive.has(nodeId)) continue;
+      const known = proposer.announced.get(nodeId);
+      if (known !== undefined && known.sent >= learner.chosenUpTo) continue;
+      if (this.#trailing.owes && this.#trailing.has(nodeId)) continue;
+      const waits = proposer.askers.has(nodeId) || proposer.transferTo === nodeId;
+      if (known === undefined || isDue || waits) this.#sendSuccess(nodeId);
+      else isBehind = true;
+    }
+    if (!isBehind) proposer.announceAtMs = Infinity;
+    else if (proposer.announceAtMs === Infinity)
+      proposer.announceAtMs = sharedDeadline(nowMs, this.#options.tuning.announceDelayMs);
+  }
+
+  /**
+   * Does what `announce` would do right after `propose`. Voters know what is chosen from what was proposed, or will when
+   * they are sent what they are owed. So nobody is left to be told, unless there are learners or somebody waits.
+   */
+  announceWithProposal(): void {
+    const { proposer, configuration } = this.#state;
+    const hasLearners = membersOf(configuration).length > votersOf(configuration).length;
+    if (hasLearners || proposer.askers.size > 0) this.announce();
+    else proposer.announceAtMs = Infinity;
+  }
+
+  /**
+   * A member asks to learn the log.
+   *
+   * If it lacks nothing, it asks because it follows no leader. It may have seen this node as down, which this node need
+   * not notice, or it may not have known this node's new disk yet. So it is told who leads.
+   *
+   * If it is a voter, it may lack only what it is owed, or what it has accepted without knowing that it is chosen. So
+   * that is sent first.
+   */
+  asked(nodeId: number, from: number): void {
+    const { proposer, learner, configuration } = this.#state;
+    if (proposer.role === 'leader' && from > learner.chosenUpTo) return this.greet(nodeId);
+    const known = proposer.announced.get(nodeId);
+    if (known === undefined || known.sent >= learner.chosenUpTo) return;
+    if (!votersOf(configuration).includes(nodeId)) return;
+    proposer.askers.add(nodeId);
+    this.announce();
+  }
+
+  acknowledged(nodeId: number, chosenUpTo: number): void {
+    const told = this.#told(nodeId);
+    told.acked = Math.max(told.acked, chosenUpTo);
+  }
+
+  /**
+   * Tells a member who leads, until it acknowledges that again, and repeats what it has not accepted. Used when a link
+   * comes up, and when a member has lost its leader.
+   */
+  greet(nodeId: number): void {
+    if (memberOf(this.#state.configuration, nodeId) === undefined) return;
+    this.#state.proposer.announced.delete(nodeId);
+    this.#sendSuccess(nodeId);
+    this.#repeatAccepts(nodeId);
+  }
+
+  tick(): void {
+    const { proposer, nowMs, alive } = this.#state;
+    if (proposer.role !== 'leader' || nowMs < proposer.retryAtMs) return;
+    for (const nodeId of membersOf(this.#state.configuration)) {
+      if (nodeId === this.#options.self.nodeId || !alive.has(nodeId)) continue;
+      this.#repeatAccepts(nodeId);
+      if (!this.#isTold(nodeId)) this.#sendSuccess(nodeId);
+    }
+    this.#repeatIn(Math.min(proposer.retryMs * 2, this.#options.tuning.retryMaxMs));
+  }
+
+  get deadlineMs(): number {
+    const { proposer } = this.#state;
+    if (proposer.role !== 'leader' || this.#isQuiet()) return Infinity;
+    return Math.min(proposer.retryAtMs, proposer.announceAtMs, this.#trailing.deadlineMs);
+  }
+
+  /**
+   * Whether this member knows everything that is chosen, except for up to three windows: what it may be owed, as much
+   * that is on its way to it, and as much that was in flight when that was sent.
+   */
+  isCaughtUp(nodeId: number): boolean {
+    const { windowInstances } = this.#options.tuning;
+    return this.#announced(nodeId).acked + 3 * windowInstances >= this.#state.learner.chosenUpTo;
+  }
+
+  /** Whether nothing is in flight and this member knows everything that is chosen. */
+  isDrainedFor(nodeId: number): boolean {
+    const { proposer, learner } = this.#state;
+    if (proposer.inflight.size > 0 || proposer.regathering) return false;
+    return this.#announced(nodeId).acked >= learner.chosenUpTo;
+  }
+
+  /** Nothing was in flight, so the interval between repetitions starts from its minimum. */
+  #began(): void {
+    this.#trailing.began();
+    this.#repeatIn(this.#options.tuning.retryMinMs);
+  }
+
+  #repeatIn(delayMs: number): void {
+    const { proposer, nowMs } = this.#state;
+    proposer.retryMs = delayMs;
+    proposer.retryAtMs = nowMs + delayMs + travelMs(proposer.inflightBytes);
+  }
+
+  #isQuiet(): boolean {
+    const { proposer, alive } = this.#state;
+    if (proposer.inflight.size > 0 || proposer.regathering || this.#trailing.owes) return false;
+    return membersOf(this.#state.configuration).every(
+      (nodeId) => nodeId === this.#options.self.nodeId || !alive.has(nodeId) || this.#isTold(nodeId),
+    );
+  }
+
+  #isTold(nodeId: number): boolean {
+    if (this.#announced(nodeId).acked < this.#state.learner.chosenUpTo) return false;
+    return this.#hooks.isAwaited?.(nodeId) !== true;
+  }
+
+  #announced(nodeId: number): Readonly<Told> {
+    return this.#state.proposer.announced.get(nodeId) ?? NOT_TOLD;
+  }
+
+  /** The entry of this member, for writing. It is created if missing. */
+  #told(nodeId: number): Told {
+    const { announced } = this.#state.proposer;
+    let told = announced.get(nodeId);
+    if (told === undefined) announced.set(nodeId, (told = { sent: 0, acked: 0 }));
+    return told;
+  }
+
+  #repeatAccepts(nodeId: number): void {
+    const { proposer } = this.#state;
+    if (!votersOf(this.#state.configuration).includes(nodeId)) return;
+    const entries: InstanceValue[] = [];
+    for (const [instanceId, flight] of proposer.inflight) {
+      if (!flight.acks.has(nodeId)) entries.push({ instanceId, value: flight.value });
+    }
+    if (entries.length > 0) this.#sendAccept(nodeId, this.#accept(entries));
+  }
+
+  /** Sends what is owed to all trailing voters. */
+  #sendOwed(): void {
+    if (!this.#trailing.owes) return;
+    const message = this.#accept(this.#trailing.take());
+    for (const nodeId of this.#state.proposer.trailing.voters) {
+      if (this.#state.alive.has(nodeId)) this.#sendAccept(nodeId, message);
+    }
+  }
+
+  /** Returns the same message if nothing is owed, so that it is encoded only once. */
+  #withOwed(message: MessageOf<'Accept'>): MessageOf<'Accept'> {
+    const owed = this.#trailing.take();
+    return owed.length === 0 ? message : { ...message, entries: [...owed, ...message.entries] };
+  }
+
+  #sendAccept(nodeId: number, message: MessageOf<'Accept'>): void {
+    this.#out.send(nodeId, message);
+    this.#markAnnounced(nodeId);
+  }
+
+  #accept(entries: readonly InstanceValue[]): MessageOf<'Accept'> {
+    const { chosenUpTo, checksum } = this.#state.learner;
+    return { kind: 'Accept', ballot: this.#state.proposer.ballot, entries, chosenUpTo, checksum };
+  }
+
+  /** Sends what is owed first. Otherwise the voter would ask to learn instances that are only late. */
+  #sendSuccess(nodeId: number): void {
+    if (this.#trailing.has(nodeId)) this.#sendOwed();
+    const { chosenUpTo, checksum } = this.#state.learner;
+    const { ballot } = this.#state.proposer;
+    this.#out.send(nodeId, { kind: 'ProposerSendSuccess', ballot, chosenUpTo, checksum });
+    this.#markAnnounced(nodeId);
+  }
+
+  #markAnnounced(nodeId: number): void {
+    this.#state.proposer.askers.delete(nodeId);
+    this.#told(nodeId).sent = this.#state.learner.chosenUpTo;
+  }
+}

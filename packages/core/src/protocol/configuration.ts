@@ -1,0 +1,308 @@
+/**
+ * The configuration of a group: who votes, who learns, and which disk is bound to each member. Only an instance of the
+ * log replaces it (rule 4). Instance 1 makes the first one from the initial voters (docs/protocol.md, "Instance 1").
+ */
+
+import type { Proposal } from '@gaios/sm-base';
+import type { Ballot } from './ballot.ts';
+import { once } from '../util/once.ts';
+import { SYSTEM_SM_ID_CORE } from './system.ts';
+
+export type Role = 'voter' | 'learner';
+
+export interface Member {
+  readonly nodeId: number;
+  readonly address: string;
+  readonly role: Role;
+  /** The disk that votes and proposes for this member; '' while none is bound. */
+  readonly storageId: string;
+}
+
+export interface Configuration {
+  /** Identifies this life of the group and its current era; 0 before instance 1. */
+  readonly gid: number;
+  /**
+   * Which life of its index the group is, as told by the node that starts it. Absent: the first life, which the options
+   * define. It is on disk before the group is founded and has a gid, so that the files are never taken for those of
+   * another life.
+   */
+  readonly life?: number;
+  /**
+   * Only for group 0: groups 0 … initialGroups-1 were founded with the cluster, as told by the node that founded group
+   * 0. Absent: only group 0 was. A node that is a member of none of the others would not know of them.
+   */
+  readonly initialGroups?: number;
+  /** The instance that made this configuration; 0 for the initial one. */
+  readonly version: number;
+  readonly members: readonly Member[];
+  /** The members of the old side, while a joint change is under way. Quorums of both sides are needed. */
+  readonly outgoing?: readonly Member[];
+  /**
+   * Disks that have lost their binding, in the order in which they lost it. They are never bound again, so a value of
+   * an unbound disk can be skipped for good. Absent: none.
+   */
+  readonly formerDisks?: readonly string[];
+  /** Earlier eras of this group, each ended by an offline repair, oldest first (generations.ts). Absent: none. */
+  readonly formerEras?: readonly FormerEra[];
+}
+
+/**
+ * An era that ended when the group had lost its quorum for good. The repair continued the same group under another gid.
+ */
+export interface FormerEra {
+  readonly gid: number;
+  /** Everything that was chosen in that era up to this instance is still the same. */
+  readonly certainUpTo: number;
+  /** The instance that ended the era: the change of configuration made by the repair. */
+  readonly upTo: number;
+  /** Hash of the plan of the repair. */
+  readonly plan: string;
+}
+
+/** What an offline repair adds to a change: the gid from the next instance on, and what it did to the log. */
+export type Repair = Pick<FormerEra, 'gid' | 'certainUpTo' | 'plan'>;
+
+/**
+ * A configuration, and the ballot at which the change to it was chosen. No lower ballot is used afterwards (rule 4).
+ */
+export interface ConcludedConfiguration {
+  readonly configuration: Configuration;
+  readonly ballot: Ballot;
+}
+
+/** The content of a change: the whole next configuration, and the version that it was made from. */
+export interface ConfigurationChange {
+  readonly gid: number;
+  readonly fromVersion: number;
+  /** Only in the change that founds the group. */
+  readonly initialGroups?: number;
+  readonly members: readonly Member[];
+  readonly outgoing?: readonly Member[];
+  /** Only the offline repair writes this into a log. No node proposes it. */
+  readonly repair?: Repair;
+}
+
+export const initialConfiguration = (members: readonly Member[], life = 0): Configuration => ({
+  gid: 0,
+  ...(life === 0 ? {} : { life }),
+  version: 0,
+  members: shared(members.map((member) => ({ ...member, storageId: '' }))),
+});
+
+export const isInitial = (configuration: Configuration): boolean => configuration.version === 0;
+
+export const memberOf = ({ members, outgoing }: Configuration, nodeId: number): Member | undefined =>
+  memberAmong(members, nodeId) ?? (outgoing === undefined ? undefined : memberAmong(outgoing, nodeId));
+
+/** Called for every message of every group, so it avoids a closure. */
+const memberAmong = (members: readonly Member[], nodeId: number): Member | undefined => {
+  for (const member of members) if (member.nodeId === nodeId) return member;
+  return undefined;
+};
+
+/** The disk that is bound to a node; '' if none is. */
+export const boundStorage = (configuration: Configuration, nodeId: number): string =>
+  memberOf(configuration, nodeId)?.storageId ?? '';
+
+const voterIds = (members: readonly Member[]): number[] =>
+  members.filter((member) => member.role === 'voter').map((member) => member.nodeId);
+
+const votersAmong = once(voterIds);
+const votersOfBoth = once(({ members, outgoing = [] }: Configuration) => [
+  ...new Set([...voterIds(members), ...voterIds(outgoing)]),
+]);
+
+/** Node ids of all voters; of both sides if the configuration is joint. */
+export const votersOf = (configuration: Configuration): readonly number[] =>
+  configuration.outgoing === undefined ? votersAmong(configuration.members) : votersOfBoth(configuration);
+
+const idsOf = once((members: readonly Member[]) => members.map((member) => member.nodeId));
+const idsOfBoth = once(({ members, outgoing = [] }: Configuration) => [
+  ...new Set([...members, ...outgoing].map((member) => member.nodeId)),
+]);
+
+/** Node ids of all members, which all follow the log. */
+export const membersOf = (configuration: Configuration): readonly number[] =>
+  configuration.outgoing === undefined ? idsOf(configuration.members) : idsOfBoth(configuration);
+
+/** A node has only one disk, so both sides of a joint configuration must bind it to the same one. */
+const sidesAgree = (members: readonly Member[], outgoing: readonly Member[] = []): boolean =>
+  outgoing.every((old) =>
+    members.every((member) => member.nodeId !== old.nodeId || member.storageId === old.storageId),
+  );
+
+/**
+ * Whether a side has a voter and names no node twice. Without a voter there is no quorum, and the group could never
+ * change again.
+ */
+const isSide = (members: readonly Member[]): boolean =>
+  voterIds(members).length > 0 && new Set(members.map(({ nodeId }) => nodeId)).size === members.length;
+
+const disksOf = (members: readonly Member[], outgoing: readonly Member[] = []): string[] => [
+  ...new Set([...members, ...outgoing].map(({ storageId }) => storageId).filter((disk) => disk !== '')),
+];
+
+/** Whether a change results in a valid configuration (M2, M3). */
+const isSound = ({ members, outgoing }: ConfigurationChange, former: readonly string[]): boolean => {
+  if (!isSide(members) || (outgoing !== undefined && !isSide(outgoing))) return false;
+  return sidesAgree(members, outgoing) && !disksOf(members, outgoing).some((disk) => former.includes(disk));
+};
+
+/**
+ * Applies a change at an instance. A change has no effect if it was made from another version or for another life of
+ * the group (phxpaxos: gid and version conflict). It has none either if its sides contradict each other or have no
+ * voters, or if it binds a disk that has lost its binding before.
+ */
+export const applyChange = (
+  current: Configuration,
+  change: ConfigurationChange,
+  instanceId: number,
+): Configuration => {
+  const sameLife = isInitial(current) || change.gid === current.gid;
+  const { members, outgoing } = change;
+  const former = current.formerDisks ?? [];
+  if (!sameLife || change.fromVersion !== current.version || !isSound(change, former)) return current;
+  if (change.repair !== undefined && !startsEra(current, change.repair)) return current;
+  const bound = disksOf(members, outgoing);
+  const lost = disksOf(current.members, current.outgoing).filter((disk) => !bound.includes(disk));
+  const formerEras = erasAfter(current, change, instanceId);
+  const { initialGroups } = isInitial(current) ? change : current;
+  return {
+    gid: change.repair?.gid ?? change.gid,
+    ...(current.life === undefined ? {} : { life: current.life }),
+    ...(initialGroups === undefined ? {} : { initialGroups }),
+    version: instanceId,
+    members,
+    ...(outgoing === undefined ? {} : { outgoing }),
+    ...(former.length + lost.length === 0 ? {} : { formerDisks: [...former, ...lost] }),
+    ...(formerEras.length === 0 ? {} : { formerEras }),
+  };
+};
+
+/** A repair needs a gid that was never used. An old gid would let in again the nodes that it has shut out. */
+const startsEra = (current: Configuration, { gid }: Repair): boolean =>
+  !isInitial(current) && gid !== current.gid && !formerErasOf(current).some((era) => era.gid === gid);
+
+const formerErasOf = ({ formerEras = [] }: Configuration): readonly FormerEra[] => formerEras;
+
+const erasAfter = (
+  current: Configuration,
+  { repair }: ConfigurationChange,
+  instanceId: number,
+): readonly FormerEra[] => {
+  if (repair === undefined) return formerErasOf(current);
+  const { certainUpTo, plan } = repair;
+  return [...formerErasOf(current), { gid: current.gid, certainUpTo, upTo: instanceId, plan }];
+};
+
+/** The configuration after an instance that holds these proposals. */
+export const configurationAfter = (
+  current: Configuration,
+  instanceId: number,
+  proposals: readonly Proposal[],
+): Configuration => {
+  let configuration = current;
+  for (const proposal of proposals) {
+    if (proposal.smId !== SYSTEM_SM_ID_CORE) continue;
+    const change = decodeChange(proposal.payload);
+    if (change !== undefined) configuration = applyChange(configuration, change, instanceId);
+  }
+  return configuration;
+};
+
+export const encodeChange = (change: ConfigurationChange): Uint8Array => toBytes(change);
+
+/** Undefined if the bytes are not a change. Such an entry has no effect, on any replica. */
+export const decodeChange = (bytes: Uint8Array): ConfigurationChange | undefined => {
+  const change = fromBytes(bytes) as Partial<ConfigurationChange> | undefined;
+  if (change === undefined || !isId(change.gid) || !isId(change.fromVersion)) return undefined;
+  if (!areMembers(change.members)) return undefined;
+  if (change.outgoing !== undefined && !areMembers(change.outgoing)) return undefined;
+  if (change.repair !== undefined && !isRepair(change.repair)) return undefined;
+  if (change.initialGroups !== undefined && !isId(change.initialGroups)) return undefined;
+  const { members, outgoing } = change;
+  return { ...(change as ConfigurationChange), members: shared(members), ...sharedSide(outgoing) };
+};
+
+export const encodeConcluded = (concluded: ConcludedConfiguration): Uint8Array => toBytes(concluded);
+
+export const decodeConcluded = (bytes: Uint8Array): ConcludedConfiguration | undefined => {
+  const concluded = fromBytes(bytes) as Partial<ConcludedConfiguration> | undefined;
+  if (concluded?.configuration === undefined || !isId(concluded.ballot)) return undefined;
+  const { configuration, ballot } = concluded;
+  if (!areMembers(configuration.members)) return undefined;
+  const members = shared(configuration.members);
+  return { configuration: { ...configuration, members, ...sharedSide(configuration.outgoing) }, ballot };
+};
+
+/** The lists of members in use, by their JSON text. */
+const known = new Map<string, readonly Member[]>();
+const KNOWN_MAX = 64;
+
+/**
+ * Most groups of a process have the same members, and every message of every group reads them. Sharing one list keeps
+ * it in the processor's cache, and what is derived from it (`once`) is computed once.
+ */
+const shared = (members: readonly Member[]): readonly Member[] => {
+  const text = JSON.stringify(members);
+  const same = known.get(text);
+  if (same !== undefined) return same;
+  if (known.size === KNOWN_MAX) known.clear();
+  known.set(text, members);
+  return members;
+};
+
+const sharedSide = (outgoing: readonly Member[] | undefined): Pick<Configuration, 'outgoing'> =>
+  outgoing === undefined ? {} : { outgoing: shared(outgoing) };
+
+const isId = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
+
+const isRepair = (repair: Partial<Repair> | null): boolean =>
+  isId(repair?.gid) && repair.gid > 0 && isId(repair.certainUpTo) && typeof repair.plan === 'string';
+
+const areMembers = (members: unknown): members is readonly Member[] =>
+  Array.isArray(members) &&
+  members.every(
+    (member: Partial<Member> | null) =>
+      isId(member?.nodeId) &&
+      typeof member?.address === 'string' &&
+      typeof member.storageId === 'string' &&
+      (member.role === 'voter' || member.role === 'learner'),
+  );
+
+/**
+ * JSON in ASCII. The core has no text encoder, and configurations are small and rarely written. Equal values have equal
+ * bytes on every node, because the id of a checkpoint depends on them.
+ */
+const toBytes = (value: unknown): Uint8Array => {
+  const text = JSON.stringify(value, inOrder).replace(
+    /[\u007f-\uffff]/g,
+    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+  return Uint8Array.from(text, (char) => char.charCodeAt(0));
+};
+
+/** Sorts the fields of objects by name. */
+const inOrder = (_key: string, value: unknown): unknown =>
+  typeof value !== 'object' || value === null || Array.isArray(value)
+    ? value
+    : Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)));
+
+/** As in `parseJson` of sm-base, of which the core takes only types. What is deeper could not be encoded again. */
+const DEPTH_MAX = 32;
+
+const isDeeper = (value: unknown, levels: number): boolean =>
+  typeof value === 'object' &&
+  value !== null &&
+  (levels === 0 || Object.values(value).some((each) => isDeeper(each, levels - 1)));
+
+const fromBytes = (bytes: Uint8Array): unknown => {
+  let text = '';
+  for (const byte of bytes) text += String.fromCharCode(byte);
+  try {
+    const value: unknown = JSON.parse(text);
+    return isDeeper(value, DEPTH_MAX) ? undefined : (value ?? undefined);
+  } catch {
+    return undefined;
+  }
+};

@@ -1,0 +1,194 @@
+/**
+ * All messages of the protocol, in this order: election, choice, learning, forwarding, reading, auditing. Each message
+ * has one entry here, one handler (handlers.ts) and one row in the codec (proto). The names are those of phxpaxos where
+ * it has the same message; docs/protocol.md compares them.
+ *
+ * A message travels with its group index and `gid` (`GroupMessage`). The identity of its sender (`Speaker`) comes from
+ * the authenticated connection, so a vote always names the disk that remembers it (rule 7).
+ */
+
+import type { Proposal } from '@gaios/sm-base';
+import type { Ballot } from './ballot.ts';
+
+/** The sender of a message, and its disk. */
+export interface Speaker {
+  readonly nodeId: number;
+  readonly storageId: string;
+}
+
+/** What an acceptor reports about one instance in phase 1. */
+export interface Reported {
+  readonly instanceId: number;
+  readonly ballot: Ballot;
+  /** The acceptor knows that the value is chosen. Otherwise it has only accepted it. */
+  readonly chosen: boolean;
+  readonly value: Uint8Array;
+}
+
+export interface InstanceValue {
+  readonly instanceId: number;
+  readonly value: Uint8Array;
+}
+
+/** A chosen value, and a ballot at which it was chosen. */
+export interface LearnedValue extends InstanceValue {
+  readonly ballot: Ballot;
+}
+
+/** One proposal, or several that must share an instance. */
+export type ProposalUnit = readonly Proposal[];
+
+export interface MessageMap {
+  /** Asks whether the receiver would promise this ballot. Changes no state. */
+  PrepareDryRun: { readonly ballot: Ballot; readonly from: number };
+  /** Never counts as a promise. */
+  PrepareDryRunReply: {
+    readonly ballot: Ballot;
+    /** storageId of the candidate that asked. */
+    readonly proposer: string;
+    readonly granted: boolean;
+    /** The acceptor's current promise. */
+    readonly promised: Ballot;
+    /** The live leader that the acceptor follows; 0 if none. */
+    readonly leader: number;
+    readonly chosenUpTo: number;
+    readonly minChosen: number;
+  };
+  /** Phase 1a, for all instances `>= from`. */
+  Prepare: { readonly ballot: Ballot; readonly from: number };
+  /** Phase 1b, in pages. `next` is the instance to ask from for the next page; 0 on the last page. */
+  PrepareReply: {
+    readonly ballot: Ballot;
+    readonly proposer: string;
+    readonly from: number;
+    readonly verdict: 'promised' | 'refused' | 'chosen';
+    readonly promised: Ballot;
+    readonly chosenUpTo: number;
+    readonly minChosen: number;
+    readonly accepted: readonly Reported[];
+    readonly next: number;
+  };
+  /** Phase 2a for several instances. Also carries the leader's `chosenUpTo` and the chained checksum there. */
+  Accept: {
+    readonly ballot: Ballot;
+    readonly entries: readonly InstanceValue[];
+    readonly chosenUpTo: number;
+    readonly checksum: number;
+  };
+  /** Phase 2b. `refused` comes with the higher promise. `chosen`: all of these instances are already chosen here. */
+  AcceptReply: {
+    readonly ballot: Ballot;
+    readonly proposer: string;
+    readonly verdict: 'accepted' | 'refused' | 'chosen';
+    readonly instanceIds: readonly number[];
+    readonly promised: Ballot;
+    readonly chosenUpTo: number;
+    readonly checksum: number;
+  };
+  /** The leader of `ballot` says what is chosen, if no `Accept` can carry it, and that it leads. */
+  ProposerSendSuccess: { readonly ballot: Ballot; readonly chosenUpTo: number; readonly checksum: number };
+  ProposerSendSuccessReply: {
+    readonly ballot: Ballot;
+    readonly proposer: string;
+    readonly promised: Ballot;
+    readonly chosenUpTo: number;
+    readonly checksum: number;
+  };
+  /**
+   * The sender no longer leads at this ballot, and never will again. Others may campaign at once, and no longer fortify
+   * the sender at this ballot or a lower one.
+   */
+  Release: { readonly ballot: Ballot };
+  ReleaseReply: { readonly ballot: Ballot };
+  /**
+   * The sender has fortified the receiver at this ballot, and at this epoch of the sender's current boot (acceptor/lease.ts).
+   */
+  Fortified: {
+    readonly ballot: Ballot;
+    readonly proposer: string;
+    readonly boot: number;
+    readonly epoch: number;
+  };
+  /**
+   * The sender refuses others because of this ballot of the receiver. Does the receiver still lead? It answers
+   * `ProposerSendSuccess` or `Release`.
+   */
+  RefusedFor: { readonly ballot: Ballot };
+  /**
+   * The receiver is to lead in the sender's place. Everything up to `chosenUpTo` is chosen, and the ballot is released.
+   */
+  Transfer: { readonly ballot: Ballot; readonly chosenUpTo: number };
+  /**
+   * The owner of this ballot released it in favour of the sender. Precedes the sender's `Prepare`, and counts as a
+   * `Release`.
+   */
+  ReleasedTo: { readonly ballot: Ballot };
+  /** The sender needs everything from `from` on. What does the receiver have? */
+  AskForLearn: { readonly from: number };
+  /** `leader`: the node that the sender follows, if any. */
+  SendNowInstanceId: {
+    readonly chosenUpTo: number;
+    readonly minChosen: number;
+    readonly leader?: number | undefined;
+  };
+  ConfirmAskForLearn: { readonly from: number };
+  SendLearnValue: { readonly entries: readonly LearnedValue[]; readonly chosenUpTo: number };
+  SendLearnValueAck: { readonly upTo: number };
+  /**
+   * Proposals of another node for the leader, in the order in which they were made. `origin`, here and below: if a peer
+   * relays the message (requests/relay.ts), the node that it comes from or that the answer is for.
+   */
+  SendNewValue: {
+    readonly boot: number;
+    readonly units: readonly ProposalUnit[];
+    readonly origin?: number | undefined;
+  };
+  /** Not taken. Send again from `expected` (`gap`), later (`full`), or to another node (`not-leader`). */
+  SendNewValueReply: {
+    readonly boot: number;
+    readonly verdict: 'gap' | 'full' | 'not-leader';
+    readonly expected: number;
+    readonly leader: number;
+    readonly ballot: Ballot;
+    readonly origin?: number | undefined;
+  };
+  /** A follower asks the leader for a read index. `boot` and `requestId` identify the request. */
+  AskForReadIndex: {
+    readonly boot: number;
+    readonly requestId: number;
+    readonly origin?: number | undefined;
+  };
+  ReadIndex: {
+    readonly boot: number;
+    readonly requestId: number;
+    /** 0: no index. Ask again, or ask another node. */
+    readonly instanceId: number;
+    readonly origin?: number | undefined;
+  };
+  /** Has the receiver promised a ballot above the sender's? */
+  ConfirmLeader: { readonly ballot: Ballot; readonly round: number };
+  ConfirmLeaderReply: {
+    readonly ballot: Ballot;
+    readonly proposer: string;
+    readonly round: number;
+    readonly promised: Ballot;
+  };
+  /** The sender's chained checksum at an instance. What is the receiver's? */
+  CompareChecksum: { readonly instanceId: number; readonly checksum: number };
+  CompareChecksumReply: { readonly instanceId: number; readonly checksum: number };
+}
+
+export type MessageKind = keyof MessageMap;
+export type MessageOf<K extends MessageKind> = { readonly kind: K } & MessageMap[K];
+export type Message = { [K in MessageKind]: MessageOf<K> }[MessageKind];
+
+/**
+ * A message as it travels. `gid` is 0 until the sender has concluded instance 1. `life` says from the first message on
+ * which life of its index the group is; absent: the first one, which the options define.
+ */
+export interface GroupMessage {
+  readonly groupIdx: number;
+  readonly life?: number;
+  readonly gid: number;
+  readonly message: Message;
+}

@@ -1,0 +1,187 @@
+/**
+ * Collects the effects of a turn, and makes votes wait for the disk: a vote leaves only when every write that its
+ * replica has requested before it is durable (rule 1). Anything else may leave at once.
+ */
+
+import type { LogRecord } from '@gaios/sm-base';
+import type {
+  ChosenInstance,
+  Effects,
+  Load,
+  ReadVerdict,
+  ReplicaEvent,
+  Send,
+  Write,
+  WriteSeq,
+} from '../protocol/effects.ts';
+import type { Message } from '../protocol/messages.ts';
+import type { ReplicaState } from './state.ts';
+import { appended, NONE } from '../util/lists.ts';
+import { encodeConcluded, isInitial, type Configuration } from '../protocol/configuration.ts';
+
+const NO_BYTES = new Uint8Array(0);
+
+export class Outbox {
+  readonly #state: ReplicaState;
+  #records: readonly LogRecord[] = NONE;
+  #metaUrgent = false;
+  /** 0: nothing is deleted. */
+  #deleteBelow = 0;
+  /** 0: no checkpoint was installed. */
+  #installed = 0;
+  #sends: readonly Send[] = NONE;
+  #chosen: readonly ChosenInstance[] = NONE;
+  #chosenAfter: WriteSeq = 0;
+  #loads: readonly Load[] = NONE;
+  #reads: readonly ReadVerdict[] = NONE;
+  #events: readonly ReplicaEvent[] = NONE;
+  #isEmpty = true;
+  /** The configuration as last encoded. It is in every meta row and hardly ever changes. */
+  #encoded: { readonly of: Configuration; readonly bytes: Uint8Array } | undefined;
+
+  constructor(state: ReplicaState) {
+    this.#state = state;
+  }
+
+  /** The write that covers everything requested so far. */
+  get latestWrite(): WriteSeq {
+    return this.#state.writeSeq + (this.#records.length > 0 || this.#metaUrgent ? 1 : 0);
+  }
+
+  /** Whether `chosenUpTo` is ahead of what was written. The next write includes it. */
+  get hasLazyMeta(): boolean {
+    return this.#state.metaDirty;
+  }
+
+  /** Whether nothing was requested since the last `take`. `chosenUpTo` may still be ahead of what was written. */
+  get isEmpty(): boolean {
+    return this.#isEmpty;
+  }
+
+  /** Returns the write that will hold the record. */
+  record(record: LogRecord): WriteSeq {
+    this.#isEmpty = false;
+    this.#records = appended(this.#records, record);
+    return this.#state.writeSeq + 1;
+  }
+
+  /**
+   * Something in the meta row has changed. `urgent`: a message or an execution depends on it, so it is written in this
+   * turn.
+   */
+  meta(urgent: boolean): WriteSeq {
+    this.#state.metaDirty = true;
+    if (urgent) {
+      this.#metaUrgent = true;
+      this.#isEmpty = false;
+    }
+    return this.#state.writeSeq + 1;
+  }
+
+  /** The log below this instance is deleted. `minChosen` says so already. */
+  truncate(below: number): void {
+    this.#deleteBelow = Math.max(this.#deleteBelow, below);
+    this.meta(true);
+  }
+
+  /** A checkpoint has replaced everything up to this instance. */
+  installed(instanceId: number): void {
+    this.#installed = instanceId;
+  }
+
+  /** Leaves at once. `gid`: that of the receiver's era, if it is not the present one (protocol/generations.ts). */
+  send(to: number, message: Message, gid?: number): void {
+    this.#push(to, message, 0, gid);
+  }
+
+  /** Leaves when everything written so far is durable. For all messages that speak of a promise or an acceptance. */
+  vote(to: number, message: Message): void {
+    this.#push(to, message, this.latestWrite);
+  }
+
+  chosen(instance: ChosenInstance, after: WriteSeq): void {
+    this.#isEmpty = false;
+    this.#chosen = appended(this.#chosen, instance);
+    this.#chosenAfter = Math.max(this.#chosenAfter, after);
+  }
+
+  load(load: Omit<Load, 'after'>): void {
+    this.#isEmpty = false;
+    this.#loads = appended(this.#loads, { after: this.latestWrite, ...load });
+  }
+
+  read(verdict: ReadVerdict): void {
+    this.#isEmpty = false;
+    this.#reads = appended(this.#reads, verdict);
+  }
+
+  event(event: ReplicaEvent): void {
+    this.#isEmpty = false;
+    this.#events = appended(this.#events, event);
+  }
+
+  take(): Effects {
+    const effects: Effects = {
+      write: this.#takeWrite(),
+      sends: this.#sends,
+      chosen: this.#chosen,
+      chosenAfter: this.#chosenAfter,
+      loads: this.#loads,
+      reads: this.#reads,
+      events: this.#events,
+    };
+    this.#sends = NONE;
+    this.#chosen = NONE;
+    this.#loads = NONE;
+    this.#reads = NONE;
+    this.#events = NONE;
+    this.#chosenAfter = 0;
+    this.#isEmpty = true;
+    if (this.#installed === 0) return effects;
+    // The installation has requested a write in this very turn.
+    const installed = { instanceId: this.#installed, after: this.#state.writeSeq };
+    this.#installed = 0;
+    return { installed, ...effects };
+  }
+
+  #push(to: number, message: Message, after: WriteSeq, gid = this.#state.configuration.gid): void {
+    this.#isEmpty = false;
+    this.#sends = appended(this.#sends, { to, gid, message, after });
+  }
+
+  #takeWrite(): Write | undefined {
+    if (this.#records.length === 0 && !this.#metaUrgent) return undefined;
+    const seq = ++this.#state.writeSeq;
+    const records = this.#records;
+    this.#records = NONE;
+    const withMeta = this.#state.metaDirty;
+    this.#state.metaDirty = false;
+    this.#metaUrgent = false;
+    if (!withMeta) return { seq, records };
+    const meta = this.#metaRow();
+    const deleteBelow = this.#deleteBelow;
+    this.#deleteBelow = 0;
+    return deleteBelow === 0 ? { seq, records, meta } : { seq, records, meta, deleteBelow };
+  }
+
+  #metaRow(): NonNullable<Write['meta']> {
+    const { acceptor, learner } = this.#state;
+    return {
+      promised: acceptor.promised,
+      promisedTo: acceptor.promisedTo,
+      chosenUpTo: learner.chosenUpTo,
+      checksum: learner.checksum,
+      minChosen: learner.minChosen,
+      configuration: this.#configurationBytes(),
+    };
+  }
+
+  #configurationBytes(): Uint8Array {
+    const { configuration, configurationBallot: ballot } = this.#state;
+    if (isInitial(configuration) && configuration.life === undefined) return NO_BYTES;
+    if (this.#encoded?.of !== configuration) {
+      this.#encoded = { of: configuration, bytes: encodeConcluded({ configuration, ballot }) };
+    }
+    return this.#encoded.bytes;
+  }
+}

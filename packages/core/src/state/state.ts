@@ -1,0 +1,495 @@
+/**
+ * The whole state of a replica as plain data: numbers, strings, bytes, arrays, Sets, Maps and `InstanceMap`s. So the
+ * simulator and the model checker can clone, compare and hash it (clone.ts).
+ */
+
+import type { Ballot } from '../protocol/ballot.ts';
+import {
+  decodeConcluded,
+  initialConfiguration,
+  type Configuration,
+  type ConcludedConfiguration,
+} from '../protocol/configuration.ts';
+import type { WriteSeq } from '../protocol/effects.ts';
+import { InstanceMap } from '../util/instance-map.ts';
+import { NONE } from '../util/lists.ts';
+import type { ProposalRequest, ReplicaOptions, StoredReplica } from '../protocol/replica-api.ts';
+import type { InstanceValue, ProposalUnit } from '../protocol/messages.ts';
+
+/** A value that was accepted at an instance, or learned as chosen above a gap. */
+export interface Acceptance {
+  readonly ballot: Ballot;
+  readonly value: Uint8Array;
+  readonly chosen: boolean;
+  /** The write that makes it durable; 0 if it was on disk at the start. */
+  readonly writeSeq: WriteSeq;
+}
+
+export interface AcceptorState {
+  promised: Ballot;
+  /** storageId of the proposer that got the promise; '' if not known. */
+  promisedTo: string;
+  /** Until then, the owner of the promise may still ask for the rest of this acceptor's report; 0: it has all of it. */
+  askedUntilMs: number;
+  /** Only instances above `chosenUpTo`. */
+  readonly accepted: InstanceMap<Acceptance>;
+}
+
+/** A learning stream that this replica asked for. */
+export interface LearnAsk {
+  readonly peer: number;
+  phase: 'asked' | 'confirmed';
+  deadlineMs: number;
+}
+
+/** A learning stream that this replica serves. */
+export interface LearnStream {
+  next: number;
+  loading: boolean;
+  /** Pages that were sent and not acknowledged, in order. */
+  unacked: { readonly upTo: number; readonly bytes: number }[];
+}
+
+export interface LearnerState {
+  chosenUpTo: number;
+  minChosen: number;
+  checksum: number;
+  /** Chained checksums of the most recent instances up to `chosenUpTo`, for comparison with peers (checksums.ts). */
+  readonly checksums: number[];
+  /** The highest `chosenUpTo` heard from each peer. */
+  readonly heard: Map<number, number>;
+  /** The first instance that is still in each peer's log, as the peer said last. Absent: not known, and taken for 1. */
+  readonly keptFrom: Map<number, number>;
+  /** The instance from which on this replica has said that it needs a checkpoint; 0: it needs none. */
+  needsFrom: number;
+  /** For each live peer that lags: the first instance that it has not acknowledged. It needs the log from there on. */
+  readonly asked: Map<number, number>;
+  ask: LearnAsk | undefined;
+  /** The highest instance that any peer said is chosen. */
+  known: number;
+  /** When to ask all live peers, because none is known to have what is missing; and the interval after that. */
+  inquireAtMs: number;
+  inquireMs: number;
+  /**
+   * How long to wait for a page, in units of `retryMaxMs`. Grows with each page that is late, until nothing is missing.
+   */
+  patience: number;
+  readonly streams: Map<number, LearnStream>;
+}
+
+/** The leader that this replica follows, as far as known. It has proved that a quorum promised `ballot`. */
+export interface LeaderState {
+  /** 0: none. */
+  nodeId: number;
+  ballot: Ballot;
+  chosenUpTo: number;
+}
+
+export interface Promise1 {
+  readonly storageId: string;
+  /** First instance of the page that is awaited; 0: all pages have arrived. */
+  next: number;
+}
+
+export interface Flight {
+  readonly value: Uint8Array;
+  readonly acks: Set<number>;
+  /** Trailing voters were sent it later than the others. */
+  isLate: boolean;
+  /** Other nodes whose proposals are in the value. */
+  readonly origins: readonly number[];
+}
+
+/** The `chosenUpTo` that a member was sent, and the one that it has acknowledged. */
+export interface Told {
+  sent: number;
+  acked: number;
+}
+
+export interface QueuedUnit {
+  readonly unit: ProposalUnit;
+  readonly bytes: number;
+  /** For an own unit, its first seq, to mark it as sent when it is cut into an instance; 0 for a forwarded unit. */
+  readonly ownSeq: number;
+}
+
+export interface QueuedUpTo {
+  readonly storageId: string;
+  readonly boot: number;
+  seq: number;
+}
+
+/** See proposer/thrifty.ts. */
+export interface TrailingState {
+  /** Live voters whose votes are not needed. */
+  voters: readonly number[];
+  /** Proposed instances that have not been sent to them yet, in order. */
+  owed: readonly InstanceValue[];
+  owedBytes: number;
+  /** When they are next sent what they are owed. */
+  dueMs: number;
+  /** Since when the leader has waited for the next instance to be chosen, and how long that usually takes. */
+  waitsSinceMs: number;
+  usualMs: number;
+  /** How often a trailing voter was quicker than a needed one since the needed ones last came first. */
+  overtaken: number;
+  /** Ranks of the voters that have changed places. The others have their default rank. */
+  readonly ranks: Map<number, number>;
+}
+
+export type ProposerRole = 'follower' | 'dry-run' | 'preparing' | 'leader';
+
+export interface ProposerState {
+  role: ProposerRole;
+  /** Own ballot. Has no meaning for a follower. */
+  ballot: Ballot;
+  /** First instance asked for in phase 1. */
+  from: number;
+  /** The highest ballot heard of. */
+  highestSeen: Ballot;
+  campaignDeadlineMs: number;
+  /** Answers to the dry run, by voter: whether it was granted. */
+  readonly grants: Map<number, boolean>;
+  /** Promises at `ballot`, by voter. */
+  readonly promises: Map<number, Promise1>;
+  /** For each instance that is not proposed again yet: the value that was reported at the highest ballot. */
+  readonly recovered: Map<
+    number,
+    { readonly ballot: Ballot; readonly value: Uint8Array; readonly chosen: boolean }
+  >;
+  /** Highest instance reported in phase 1. */
+  recoveredUpTo: number;
+  /** Next instance to propose. */
+  next: number;
+  readonly inflight: InstanceMap<Flight>;
+  inflightBytes: number;
+  /** Instance in flight that may change the configuration; 0: none. */
+  changeAt: number;
+  /** The configuration that this instance would make. */
+  proposed: Configuration | undefined;
+  /** After a change of configuration: waiting until a quorum of the new one has promised. */
+  regathering: boolean;
+  /** The first instance of this reign after all recovered ones; 0: not proposed yet. */
+  readyAt: number;
+  queue: readonly QueuedUnit[];
+  queueBytes: number;
+  queuedSinceMs: number;
+  /** For each node, the last seq that this reign has taken into its queue. */
+  readonly queuedUpTo: Map<number, QueuedUpTo>;
+  /** For each node, the missing seq that it was last told about. */
+  readonly gapsTold: Map<number, number>;
+  /** `chosenUpTo` last sent to, and last acknowledged by, each member. */
+  readonly announced: Map<number, Told>;
+  /** Members that wait to be told what is chosen. */
+  readonly askers: Set<number>;
+  /** When to announce to the other members what is chosen, unless an `Accept` does it before. */
+  announceAtMs: number;
+  readonly trailing: TrailingState;
+  retryAtMs: number;
+  retryMs: number;
+  /** The node that this leader is handing over to while its window drains, 0: none; and when it gives up on that. */
+  transferTo: number;
+  transferUntilMs: number;
+  /** For a candidate: the ballot that was released in its favour; 0: none. */
+  token: Ballot;
+  /**
+   * The ballot at which this node began to lead, if it has raised its ballot since without a break; 0: the current one.
+   */
+  reign: Ballot;
+}
+
+/** The leader that this replica is bound to: it promises nothing to others while the two nodes are at this epoch. */
+export interface Fortified {
+  readonly nodeId: number;
+  readonly storageId: string;
+  readonly ballot: Ballot;
+  readonly epoch: number;
+}
+
+/** See requests/relay.ts. */
+export interface RelayState {
+  /** The peer to use as a relay, since it follows a leader; 0: none. */
+  via: number;
+}
+
+/** See acceptor/lease.ts. */
+export interface LeaseState {
+  fortified: Fortified | undefined;
+  /** The last promised ballot that its owner has released; 0: none. */
+  released: Ballot;
+  /** For a leader: the last `Fortified` of each voter at the current ballot. */
+  readonly fortifiers: Map<
+    number,
+    { readonly storageId: string; readonly boot: number; readonly epoch: number }
+  >;
+  /** The ballot at which this node led and that it has not released yet; 0: none. */
+  unreleased: Ballot;
+  releasing:
+    | { readonly ballot: Ballot; readonly waiting: Set<number>; retryAtMs: number; retryMs: number }
+    | undefined;
+  /** Since when this leader has been without the lease; Infinity: it holds the lease. */
+  withoutSinceMs: number;
+  /** When a quorum was last seen to have promised no higher ballot. */
+  confirmedMs: number;
+  /** When a quorum was last asked for that, and which nodes have answered. */
+  probedMs: number;
+  readonly probed: Set<number>;
+  /** Members that have promised a higher ballot than the one at which this node leads. */
+  readonly declined: Set<number>;
+  /** The ballot of a leader that was ignored because this replica was bound to another one; 0: none. */
+  passedOver: Ballot;
+  /** This replica does not campaign before then, because it was dropped as leader or has handed over. */
+  notStandingUntilMs: number;
+}
+
+const initialLease = (): LeaseState => ({
+  fortified: undefined,
+  released: 0,
+  fortifiers: new Map(),
+  unreleased: 0,
+  releasing: undefined,
+  withoutSinceMs: Infinity,
+  confirmedMs: 0,
+  probedMs: 0,
+  probed: new Set(),
+  declined: new Set(),
+  passedOver: 0,
+  notStandingUntilMs: 0,
+});
+
+/** Own proposals that must share an instance. */
+export interface SessionUnit {
+  readonly firstSeq: number;
+  readonly requests: readonly ProposalRequest[];
+  readonly bytes: number;
+  /** Whether it has ever left the session: it was cut into an instance here, or forwarded. */
+  sent: boolean;
+  /** Ballot of the reign to which it was last handed; 0: hand it over (again). */
+  handedTo: Ballot;
+  /** Seqs of the unit that execution has settled. Undefined for a unit with one seq, which is settled at once. */
+  readonly settled: Set<number> | undefined;
+}
+
+export interface SessionState {
+  nextSeq: number;
+  /** Sorted by first seq. Not a Map, for the reason given in util/instance-map.ts. */
+  readonly units: SessionUnit[];
+  /**
+   * Everything before this seq has been handed to the reign of `handedBallot`, without a gap. 0: begin at the floor.
+   */
+  handedBefore: number;
+  handedBallot: Ballot;
+  /** When to hand over again what is waited for, unless the lowest seq has passed `watchedSeq` by then. */
+  retryAtMs: number;
+  retryMs: number;
+  watchedSeq: number;
+}
+
+export interface RemoteRead {
+  readonly peer: number;
+  /** The node to answer: the peer itself, or the one that relayed its request. */
+  readonly via: number;
+  readonly boot: number;
+  readonly requestId: number;
+}
+
+/** A round of `ConfirmLeader`. */
+export interface ReadRound {
+  readonly round: number;
+  readonly index: number;
+  readonly local: readonly number[];
+  readonly remote: readonly RemoteRead[];
+  readonly acks: Set<number>;
+  retryAtMs: number;
+}
+
+/** A request to the leader for a read index. */
+export interface ReadAsk {
+  readonly requestId: number;
+  readonly ballot: Ballot;
+  readonly local: readonly number[];
+  retryAtMs: number;
+}
+
+export interface ReaderState {
+  nextId: number;
+  waiting: readonly number[];
+  waitingRemote: readonly RemoteRead[];
+  round: ReadRound | undefined;
+  ask: ReadAsk | undefined;
+}
+
+export interface ReplicaState {
+  nowMs: number;
+  wallMs: number;
+  writeSeq: WriteSeq;
+  /** `chosenUpTo` is ahead of the last meta row that was written. The next write includes it. */
+  metaDirty: boolean;
+  stopped: string | undefined;
+  notVoting: string;
+  /** The gid that a peer last named; 0: none has named one. */
+  heardGid: number;
+  executedUpTo: number;
+  /** The configuration of instance `chosenUpTo + 1`. */
+  configuration: Configuration;
+  /** The ballot at which the last change was chosen (rule 4). */
+  configurationBallot: Ballot;
+  readonly alive: Set<number>;
+  /** The disk that each peer last had. */
+  readonly disks: Map<number, string>;
+  readonly differing: Map<number, number>;
+  readonly leader: LeaderState;
+  readonly acceptor: AcceptorState;
+  readonly learner: LearnerState;
+  readonly proposer: ProposerState;
+  readonly session: SessionState;
+  readonly reader: ReaderState;
+  readonly lease: LeaseState;
+  readonly relay: RelayState;
+}
+
+export const initialSession = (nextSeq = 1): SessionState => ({
+  nextSeq,
+  units: [],
+  handedBefore: 0,
+  handedBallot: 0,
+  retryAtMs: Infinity,
+  retryMs: 0,
+  watchedSeq: 0,
+});
+
+const initialProposer = (ranks = new Map<number, number>()): ProposerState => ({
+  role: 'follower',
+  ballot: 0,
+  from: 0,
+  highestSeen: 0,
+  campaignDeadlineMs: Infinity,
+  grants: new Map(),
+  promises: new Map(),
+  recovered: new Map(),
+  recoveredUpTo: 0,
+  next: 0,
+  inflight: new InstanceMap(),
+  inflightBytes: 0,
+  changeAt: 0,
+  proposed: undefined,
+  regathering: false,
+  readyAt: 0,
+  queue: NONE,
+  queueBytes: 0,
+  queuedSinceMs: 0,
+  queuedUpTo: new Map(),
+  gapsTold: new Map(),
+  announced: new Map(),
+  askers: new Set(),
+  announceAtMs: Infinity,
+  trailing: {
+    voters: NONE,
+    owed: NONE,
+    owedBytes: 0,
+    dueMs: 0,
+    waitsSinceMs: 0,
+    usualMs: 0,
+    overtaken: 0,
+    ranks,
+  },
+  retryAtMs: Infinity,
+  retryMs: 0,
+  transferTo: 0,
+  transferUntilMs: Infinity,
+  token: 0,
+  reign: 0,
+});
+
+/** For `heardGid`: the group has a gid, but it is not known here. */
+const SOME_GID = -1;
+
+const storedConfiguration = (options: ReplicaOptions, stored: StoredReplica): ConcludedConfiguration => {
+  const bytes = stored.stored?.meta.configuration;
+  const concluded = bytes === undefined || bytes.length === 0 ? undefined : decodeConcluded(bytes);
+  return (
+    concluded ?? { configuration: initialConfiguration(options.initialMembers, options.life), ballot: 0 }
+  );
+};
+
+/**
+ * Requests are identified by boot and id, and a new disk counts its boots from 1 again. So its ids start at another
+ * number. Otherwise, a late answer to the lost disk could be taken for an answer to this one.
+ */
+const firstRequestId = (storageId: string): number =>
+  (Number.parseInt(storageId.slice(-8), 16) || 0) * 2 ** 20 + 1;
+
+/** The state of a replica that starts from what its disk holds. */
+export const restoreState = (options: ReplicaOptions, stored: StoredReplica): ReplicaState => {
+  const meta = stored.stored?.meta;
+  const { configuration, ballot } = storedConfiguration(options, stored);
+  const promised = meta?.promised ?? 0;
+  const raised = ballot > promised;
+  const accepted = new InstanceMap<Acceptance>();
+  for (const record of stored.tail) {
+    accepted.set(record.instanceId, {
+      ballot: record.ballot,
+      value: record.value,
+      chosen: record.chosen,
+      writeSeq: 0,
+    });
+  }
+  return {
+    nowMs: 0,
+    wallMs: 0,
+    writeSeq: 0,
+    metaDirty: false,
+    stopped: undefined,
+    notVoting: '',
+    heardGid: stored.hadLog === true ? SOME_GID : 0,
+    executedUpTo: 0,
+    configuration,
+    configurationBallot: ballot,
+    alive: new Set(),
+    disks: new Map(),
+    differing: new Map(),
+    leader: { nodeId: 0, ballot: 0, chosenUpTo: 0 },
+    acceptor: {
+      // Rule 4: the promise is at least the ballot of the last change of configuration.
+      promised: raised ? ballot : promised,
+      promisedTo: raised ? '' : (meta?.promisedTo ?? ''),
+      askedUntilMs: 0,
+      accepted,
+    },
+    learner: {
+      chosenUpTo: meta?.chosenUpTo ?? 0,
+      minChosen: meta?.minChosen ?? 1,
+      checksum: meta?.checksum ?? 0,
+      checksums: meta === undefined ? [] : [meta.checksum],
+      heard: new Map(),
+      keptFrom: new Map(),
+      needsFrom: 0,
+      asked: new Map(),
+      ask: undefined,
+      known: 0,
+      inquireAtMs: Infinity,
+      inquireMs: 0,
+      patience: 1,
+      streams: new Map(),
+    },
+    proposer: initialProposer(),
+    session: initialSession(stored.numbers?.seq),
+    reader: {
+      nextId: stored.numbers?.requestId ?? firstRequestId(options.self.storageId),
+      waiting: NONE,
+      waitingRemote: NONE,
+      round: undefined,
+      ask: undefined,
+    },
+    lease: initialLease(),
+    relay: { via: 0 },
+  };
+};
+
+/**
+ * Makes the proposer a follower with nothing in flight. It still knows the highest ballot and the ranks of the voters.
+ */
+export const resetProposer = (proposer: ProposerState): void => {
+  const { highestSeen, trailing } = proposer;
+  Object.assign(proposer, initialProposer(trailing.ranks), { highestSeen });
+};

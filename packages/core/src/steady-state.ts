@@ -1,0 +1,183 @@
+/**
+ * The usual step of a settled group: its leader proposes the next instance, a follower accepts it, and the leader
+ * counts the vote. A node takes this step for many groups at once, with one message in each direction
+ * (packages/node/src/coalescing.ts).
+ *
+ * Each method does exactly what the replica would do with the same proposals, `Accept` or `AcceptReply` (steps.test.ts
+ * compares them). If anything else is under way in the group, it returns undefined and leaves the step to them. So this
+ * file states no rule of the protocol a second time. It only says when nothing but this step is to be done.
+ */
+
+import type { Acceptor } from './acceptor/acceptor.ts';
+import type { Ballot } from './protocol/ballot.ts';
+import type { NextInstance, Vote } from './protocol/coalesced-messages.ts';
+import type { Effects } from './protocol/effects.ts';
+import type { Forwarding } from './requests/forwarding.ts';
+import { assertInvariants } from './state/invariants.ts';
+import { NONE } from './util/lists.ts';
+import type { Leading } from './leader.ts';
+import type { Learner } from './learner/learner.ts';
+import type { Lease } from './acceptor/lease.ts';
+import type { Speaker } from './protocol/messages.ts';
+import type { Outbox } from './state/effect-buffer.ts';
+import type { Pipeline } from './proposer/pipeline.ts';
+import { mayVote } from './protocol/quorum.ts';
+import type { Reader } from './requests/read-index.ts';
+import type { Proposed, ReplicaOptions, ReplicaSteps } from './protocol/replica-api.ts';
+import type { ReplicaState } from './state/state.ts';
+import type { Session } from './requests/session.ts';
+import { sharedDeadline } from './util/aligned-deadline.ts';
+import type { Telling } from './proposer/replication.ts';
+
+/** What follows from a vote that decides nothing. */
+export const NO_EFFECTS: Effects = {
+  write: undefined,
+  sends: NONE,
+  chosen: NONE,
+  chosenAfter: 0,
+  loads: NONE,
+  reads: NONE,
+  events: NONE,
+};
+
+export interface StepParts {
+  readonly acceptor: Acceptor;
+  readonly forwarding: Forwarding;
+  readonly leading: Leading;
+  readonly learner: Learner;
+  readonly lease: Lease;
+  readonly pipeline: Pipeline;
+  readonly reader: Reader;
+  readonly session: Session;
+  readonly telling: Telling;
+}
+
+export class Steps implements ReplicaSteps {
+  readonly #state: ReplicaState;
+  readonly #out: Outbox;
+  readonly #options: ReplicaOptions;
+  readonly #parts: StepParts;
+
+  constructor(state: ReplicaState, out: Outbox, options: ReplicaOptions, parts: StepParts) {
+    this.#state = state;
+    this.#out = out;
+    this.#options = options;
+    this.#parts = parts;
+  }
+
+  propose(bytesMax: number): Proposed | undefined {
+    const { proposer, learner, wallMs } = this.#state;
+    const { acceptor, pipeline, session, telling } = this.#parts;
+    const { ports, tuning } = this.#options;
+    if (!this.#mayPropose) return undefined;
+    const { ballot } = proposer;
+    const proposals = session.allFor(ballot, Math.min(tuning.batchBytes, bytesMax), tuning.batchCount);
+    const [first] = proposals;
+    if (first === undefined || !pipeline.follows(first.seq)) return undefined;
+    const value = ports.frame({ timeMs: wallMs, proposals });
+    if (ports.changesConfiguration(value)) return undefined;
+    session.handedAll(ballot);
+    pipeline.queuedOwn(first.seq + proposals.length - 1);
+    const entry = pipeline.launch({ value, origins: NONE });
+    const { to } = telling.propose([entry]);
+    acceptor.hold(ballot, entry);
+    telling.announceWithProposal();
+    const next: NextInstance = { instanceId: entry.instanceId, ballot, value, checksum: learner.checksum };
+    return { next, to, effects: this.#take() };
+  }
+
+  accept(from: Speaker, gid: number, next: NextInstance): Effects | undefined {
+    const { leader, learner } = this.#state;
+    const { acceptor, learner: learning } = this.#parts;
+    const { ballot, instanceId, value, checksum } = next;
+    if (!this.#isSettledUnder(from, ballot, gid) || !this.#isNext(instanceId, ballot)) return undefined;
+    leader.chosenUpTo = Math.max(leader.chosenUpTo, instanceId - 1);
+    learning.advance();
+    // The handler of `Accept` goes on from here, and reports the difference.
+    if (learner.checksum !== checksum) return undefined;
+    this.#state.heardGid = gid;
+    learning.hear(from.nodeId, instanceId - 1);
+    acceptor.hold(ballot, { instanceId, value });
+    return this.#take();
+  }
+
+  count(
+    voters: readonly Speaker[],
+    gid: number,
+    { ballot, instanceId, checksum }: Vote,
+  ): Effects | undefined {
+    const { proposer, learner, configuration } = this.#state;
+    const { forwarding, leading, telling } = this.#parts;
+    if (proposer.role !== 'leader' || proposer.ballot !== ballot || proposer.inflight.size !== 1)
+      return undefined;
+    const flight = proposer.inflight.get(instanceId);
+    if (flight === undefined || proposer.changeAt !== 0 || gid !== configuration.gid) return undefined;
+    if (learner.checksum !== checksum) return undefined;
+    for (const voter of voters) if (!mayVote(configuration, voter)) return undefined;
+    if (proposer.queue.length > 0 || forwarding.isDue || this.#hasOtherWork) return undefined;
+    this.#state.heardGid = gid;
+    for (const { nodeId } of voters) {
+      telling.acknowledged(nodeId, instanceId - 1);
+      flight.acks.add(nodeId);
+      telling.accepted(nodeId, flight);
+    }
+    leading.conclude();
+    if (this.#out.isEmpty) return NO_EFFECTS;
+    telling.announce();
+    return this.#take();
+  }
+
+  get deadlineMs(): number {
+    // The row with `chosenUpTo` is written after `retryMinMs` at the latest (`Replica.deadlineMs`).
+    const metaMs = sharedDeadline(this.#state.nowMs, this.#options.tuning.retryMinMs);
+    return Math.min(this.#parts.telling.deadlineMs, metaMs);
+  }
+
+  #take(): Effects {
+    const effects = this.#out.take();
+    assertInvariants(this.#state, this.#options);
+    return effects;
+  }
+
+  /** Whether a leader has nothing to do but to propose what waits in its session. */
+  get #mayPropose(): boolean {
+    const { proposer, acceptor } = this.#state;
+    const { tuning, drainBeforePropose } = this.#options;
+    if (!this.#parts.pipeline.isReady || this.#hasOtherWork) return false;
+    if (proposer.inflight.size + proposer.queue.length + acceptor.accepted.size > 0) return false;
+    return !proposer.regathering && !drainBeforePropose && tuning.batchDelayMs === 0;
+  }
+
+  /** Whether this replica follows the sender at this ballot, and has nothing else to do. */
+  #isSettledUnder(from: Speaker, ballot: Ballot, gid: number): boolean {
+    const { acceptor, leader, proposer, configuration, disks, lease } = this.#state;
+    if (leader.nodeId !== from.nodeId || leader.ballot !== ballot || acceptor.promised !== ballot)
+      return false;
+    if (acceptor.promisedTo !== from.storageId || gid === 0 || gid !== configuration.gid) return false;
+    if ((disks.get(from.nodeId) ?? from.storageId) !== from.storageId) return false;
+    if (proposer.role !== 'follower' || lease.passedOver !== 0 || this.#hasOtherWork) return false;
+    if (this.#parts.forwarding.isDue) return false;
+    return this.#parts.lease.isFortifiedBy(from, ballot) && mayVote(configuration, this.#options.self);
+  }
+
+  /** Whether at most the instance before it is not concluded yet, and will be by this message. */
+  #isNext(instanceId: number, ballot: Ballot): boolean {
+    const { acceptor, learner } = this.#state;
+    const { size } = acceptor.accepted;
+    if (size > 1 || learner.chosenUpTo + size !== instanceId - 1) return false;
+    if (learner.known >= instanceId || learner.ask !== undefined || learner.needsFrom !== 0) return false;
+    const held = size === 0 ? undefined : acceptor.accepted.get(instanceId - 1);
+    if (held === undefined) return size === 0;
+    return held.ballot === ballot && !held.chosen && !this.#options.ports.changesConfiguration(held.value);
+  }
+
+  get #hasOtherWork(): boolean {
+    const { stopped, proposer } = this.#state;
+    return (
+      stopped !== undefined ||
+      proposer.transferTo !== 0 ||
+      this.#parts.reader.hasWaiting ||
+      !this.#out.isEmpty
+    );
+  }
+}
