@@ -4,15 +4,15 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { Identity } from '@gaios/sm-base';
-import { wasCondemned } from './condemning.ts';
-import { toStorageError, wrongNode } from './errors.ts';
-import { folderPaths } from './files.ts';
-import type { FolderPaths } from './files.ts';
-import { FolderLock } from './folder-lock.ts';
+import { wasCondemned } from './folder/quarantine.ts';
+import { toStorageError, wrongNode } from './base/errors.ts';
+import { folderPaths } from './folder/files.ts';
+import type { FolderPaths } from './folder/files.ts';
+import { FolderLock } from './folder/lock.ts';
 import { OfflineFolder } from './offline.ts';
-import { asideName, emptyPlace, measure, readPlace, writePlace } from './place.ts';
-import type { FileMark, ReplacedDisk } from './place.ts';
-import { asidePaths, moveDisks } from './set-aside.ts';
+import { asideName, emptyPlace, measure, readPlace, writePlace } from './folder/identity.ts';
+import type { FileMark, ReplacedDisk } from './folder/identity.ts';
+import { asidePaths, moveDisks } from './folder/set-aside.ts';
 
 export interface DiskReport {
   readonly folder: string;

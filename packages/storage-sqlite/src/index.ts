@@ -3,6 +3,6 @@ export { SqliteLogStorage } from './sqlite-storage.ts';
 export type { SqliteStorageOptions } from './sqlite-storage.ts';
 export { adoptDisk, checkAdoptable, describeDisk } from './disk.ts';
 export type { AdoptOptions, DiskReport } from './disk.ts';
-export type { FileMark, ReplacedDisk } from './place.ts';
+export type { FileMark, ReplacedDisk } from './folder/identity.ts';
 export { OfflineFolder } from './offline.ts';
-export type { Synchronous } from './database-options.ts';
+export type { Synchronous } from './base/database-options.ts';

@@ -7,18 +7,18 @@
 import { GaiosError } from '@gaios/sm-base';
 import type { Identity, LogRecord, ReadRange, StoredGroup } from '@gaios/sm-base';
 import type Database from 'better-sqlite3';
-import { checkPlatform, damaged, toStorageError } from './errors.ts';
-import { bringBackLog, closeRefused, exists, folderPaths } from './files.ts';
-import type { FolderPaths } from './files.ts';
-import { FolderLock } from './folder-lock.ts';
-import { readMarker } from './marker.ts';
-import { openDatabase } from './open-database.ts';
-import { examine, readAll } from './opening.ts';
-import type { Overlay } from './overlay.ts';
-import { measure, readPlace, whyMoved, type ReplacedDisk } from './place.ts';
-import { checkFiles, lookTwice } from './second-look.ts';
-import { Segments } from './segments.ts';
-import type { Tables } from './tables.ts';
+import { checkPlatform, damaged, toStorageError } from './base/errors.ts';
+import { bringBackLog, closeRefused, exists, folderPaths } from './folder/files.ts';
+import type { FolderPaths } from './folder/files.ts';
+import { FolderLock } from './folder/lock.ts';
+import { readMarker } from './folder/marker.ts';
+import { openDatabase } from './tables/open-database.ts';
+import { examine, readAll } from './engine/recovery.ts';
+import type { Overlay } from './engine/memtable.ts';
+import { measure, readPlace, whyMoved, type ReplacedDisk } from './folder/identity.ts';
+import { checkFiles, lookTwice } from './folder/confirm-corruption.ts';
+import { Segments } from './journal/segments.ts';
+import type { Tables } from './tables/tables.ts';
 
 /** The page size matters only when a file is created, which never happens here. */
 const settings = { synchronous: 'full', pageBytes: 4096, fileBytesMax: undefined } as const;

@@ -1,6 +1,6 @@
 /**
  * `LogStorage` on SQLite: `await SqliteLogStorage.open({ dataDir, nodeId })`. Commits pass through a queue
- * (commit-queue.ts) to the engine, which runs in this thread or in a worker.
+ * (backend/commit-queue.ts) to the engine, which runs in this thread or in a worker.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -18,18 +18,18 @@ import type {
   ReadRange,
   StoredGroup,
 } from '@gaios/sm-base';
-import { MainThreadBackend } from './backend.ts';
-import type { Backend } from './backend.ts';
-import { CommitQueue } from './commit-queue.ts';
-import type { EngineOptions } from './engine.ts';
-import type { Synchronous } from './database-options.ts';
-import { checkPlatform, toStorageError } from './errors.ts';
-import { folderPaths } from './files.ts';
-import { readPlace } from './place.ts';
-import type { ReplacedDisk } from './place.ts';
-import { groupMax, instanceMax } from './schema.ts';
-import { isShortage, shortageRetryMs } from './shortage.ts';
-import { WorkerBackend } from './worker-backend.ts';
+import { MainThreadBackend } from './backend/backend.ts';
+import type { Backend } from './backend/backend.ts';
+import { CommitQueue } from './backend/commit-queue.ts';
+import type { EngineOptions } from './engine/engine.ts';
+import type { Synchronous } from './base/database-options.ts';
+import { checkPlatform, toStorageError } from './base/errors.ts';
+import { folderPaths } from './folder/files.ts';
+import { readPlace } from './folder/identity.ts';
+import type { ReplacedDisk } from './folder/identity.ts';
+import { groupMax, instanceMax } from './tables/schema.ts';
+import { isShortage, shortageRetryMs } from './base/shortage.ts';
+import { WorkerBackend } from './backend/worker-backend.ts';
 
 export interface SqliteStorageOptions {
   /** The data folder, used by this node alone. Created if missing, with mode 0700. */
@@ -63,7 +63,7 @@ export interface SqliteStorageOptions {
 }
 
 /**
- * On the main thread, a commit needs no hop to another thread, and libuv's pool waits for a slow disk (log-sync.ts).
+ * On the main thread, a commit needs no hop to another thread, and libuv's pool waits for a slow disk (journal/sync.ts).
  * What remains on the event loop is computing and copying, a few ms for a MiB. With three nodes on two cores, the
  * worker has 0.8 to 0.9 times the throughput for small values, and a lone client waits 0.1 to 0.2 ms longer. The worker
  * pays off for large values, which would block the event loop for too long.

@@ -7,7 +7,7 @@
 import { existsSync, fstatSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SeededRandom } from '@gaios/testkit';
-import type { SyncCalls } from '../src/log-sync.ts';
+import type { SyncCalls } from '../src/journal/sync.ts';
 import { fileNames } from './folders.ts';
 
 export type Files = Map<string, Buffer>;

@@ -10,10 +10,10 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GroupMeta, GroupWrite } from '@gaios/sm-base';
 import { GaiosError } from '@gaios/sm-base';
-import { Engine } from '../src/engine.ts';
-import type { EngineOptions } from '../src/engine.ts';
-import type { SyncCalls } from '../src/log-sync.ts';
-import { engineSizes } from '../src/sizes.ts';
+import { Engine } from '../src/engine/engine.ts';
+import type { EngineOptions } from '../src/engine/engine.ts';
+import type { SyncCalls } from '../src/journal/sync.ts';
+import { engineSizes } from '../src/base/sizes.ts';
 import { removeFolder, temporaryFolder } from './folders.ts';
 
 const names = {

@@ -4,10 +4,10 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { mkdirSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
-import { Extents } from '../src/extents.ts';
-import { closeBesideLog } from '../src/files.ts';
+import { Extents } from '../src/tables/extents.ts';
+import { closeBesideLog } from '../src/folder/files.ts';
 import { OfflineFolder, SqliteLogStorage } from '../src/index.ts';
-import { Tables } from '../src/tables.ts';
+import { Tables } from '../src/tables/tables.ts';
 import { removeFolder, temporaryFolder } from './folders.ts';
 
 let dataDir: string;

@@ -4,8 +4,8 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
-import { segmentPath } from '../src/files.ts';
-import { Places } from '../src/places.ts';
+import { segmentPath } from '../src/folder/files.ts';
+import { Places } from '../src/tables/value-pointers.ts';
 
 export function temporaryFolder(): string {
   return mkdtempSync(join(tmpdir(), 'gaios-storage-'));

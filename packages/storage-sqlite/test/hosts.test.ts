@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { needs } from '../../../test/support/needs.ts';
 import { describeDisk, SqliteLogStorage } from '../src/index.ts';
-import { openDatabase } from '../src/open-database.ts';
-import { readPlace, writePlace } from '../src/place.ts';
+import { openDatabase } from '../src/tables/open-database.ts';
+import { readPlace, writePlace } from '../src/folder/identity.ts';
 import { removeFolder, temporaryFolder } from './folders.ts';
 
 const { platform } = process;

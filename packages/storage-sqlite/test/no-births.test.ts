@@ -12,7 +12,7 @@ const statSync = (path: PathLike, options?: StatSyncOptions): unknown => {
   return stats;
 };
 jest.unstable_mockModule('node:fs', () => ({ ...fs, statSync }));
-const { measure, whyMoved, emptyPlace } = await import('../src/place.ts');
+const { measure, whyMoved, emptyPlace } = await import('../src/folder/identity.ts');
 
 test('a database does not seem to have moved after it was written', () => {
   const folder = temporaryFolder();

@@ -6,7 +6,7 @@
 
 import { statSync } from 'node:fs';
 import type { SeededRandom } from '@gaios/testkit';
-import { Tables } from '../src/tables.ts';
+import { Tables } from '../src/tables/tables.ts';
 import { mixed } from './chance-disk.ts';
 import type { ChanceDisk, Files } from './chance-disk.ts';
 

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { adoptDisk, describeDisk, OfflineFolder, SqliteLogStorage } from '../src/index.ts';
 import type { SqliteStorageOptions } from '../src/index.ts';
-import { folderPaths } from '../src/files.ts';
-import { asideName, readPlace, writePlace } from '../src/place.ts';
+import { folderPaths } from '../src/folder/files.ts';
+import { asideName, readPlace, writePlace } from '../src/folder/identity.ts';
 import { removeFolder, temporaryFolder } from './folders.ts';
 
 let directory: string;

@@ -8,8 +8,8 @@ import { expect, test } from '@jest/globals';
 import { existsSync, fstatSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GroupWrite } from '@gaios/sm-base';
-import { Engine } from '../src/engine.ts';
-import type { EngineOptions } from '../src/engine.ts';
+import { Engine } from '../src/engine/engine.ts';
+import type { EngineOptions } from '../src/engine/engine.ts';
 import { copyFolder, fileNames, removeFolder, temporaryFolder } from './folders.ts';
 
 type Files = Map<string, Buffer>;

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
-import { Engine } from '../src/engine.ts';
-import { systemCalls } from '../src/log-sync.ts';
-import { engineSizes } from '../src/sizes.ts';
+import { Engine } from '../src/engine/engine.ts';
+import { systemCalls } from '../src/journal/sync.ts';
+import { engineSizes } from '../src/base/sizes.ts';
 
 test('segments that a deletion has emptied are removed, although nothing more is committed', async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'gaios-reclaiming-'));

@@ -9,8 +9,8 @@ import { mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync 
 import { join } from 'node:path';
 import { GaiosError } from '@gaios/sm-base';
 import type { GroupMeta, GroupWrite, LogRecord } from '@gaios/sm-base';
-import { Compaction } from '../src/compaction.ts';
-import { Engine } from '../src/engine.ts';
+import { Compaction } from '../src/engine/compaction.ts';
+import { Engine } from '../src/engine/engine.ts';
 import { SqliteLogStorage } from '../src/index.ts';
 import { damageValue, fileNames, removeFolder, tamper, temporaryFolder } from './folders.ts';
 

@@ -31,11 +31,11 @@ jest.unstable_mockModule('node:fs', () => ({
     setImmediate(done, syncError ?? null),
 }));
 const { describeDisk, SqliteLogStorage } = await import('../src/index.ts');
-const { Engine } = await import('../src/engine.ts');
-const { segmentsIn } = await import('../src/files.ts');
-const { readMarker } = await import('../src/marker.ts');
-const { Segments } = await import('../src/segments.ts');
-const { engineSizes } = await import('../src/sizes.ts');
+const { Engine } = await import('../src/engine/engine.ts');
+const { segmentsIn } = await import('../src/folder/files.ts');
+const { readMarker } = await import('../src/folder/marker.ts');
+const { Segments } = await import('../src/journal/segments.ts');
+const { engineSizes } = await import('../src/base/sizes.ts');
 const { removeFolder, temporaryFolder } = await import('./folders.ts');
 
 let dataDir: string;

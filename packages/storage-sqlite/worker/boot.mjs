@@ -2,4 +2,4 @@
 import { register } from 'tsx/esm/api';
 
 register();
-await import(new URL('../src/worker.ts', import.meta.url).href);
+await import(new URL('../src/backend/worker.ts', import.meta.url).href);

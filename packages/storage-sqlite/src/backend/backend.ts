@@ -1,0 +1,95 @@
+/** Where the engine runs: in the calling thread or in a worker. Both backends execute calls one at a time, in order. */
+
+import { GaiosError } from '@gaios/sm-base';
+import type { ChosenValue, GroupWrite, Identity, LogRecord, ReadRange, StoredGroup } from '@gaios/sm-base';
+import { Engine } from '../engine/engine.ts';
+import type { EngineOptions } from '../engine/engine.ts';
+
+export interface Backend {
+  readonly identity: Identity;
+  readonly created: boolean;
+  /** As far as this thread knows. */
+  readonly commits: number;
+  commit(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): Promise<void>;
+  /** How many commits may be under way now. */
+  readonly commitsAtOnce: number;
+  /** Call it after each commit, once the callers waiting for the commit have been answered. */
+  maintain(): void;
+  nodeRecord(): Promise<Uint8Array>;
+  groups(): Promise<readonly StoredGroup[]>;
+  read(range: ReadRange): Promise<readonly LogRecord[]>;
+  /** See `Engine.mend`. */
+  mend(groupIdx: number, offered: readonly ChosenValue[]): Promise<readonly LogRecord[]>;
+  close(): Promise<void>;
+}
+
+/** The engine in the calling thread, without a hop. SQLite's work blocks the event loop; a slow disk's syncs do not. */
+export class MainThreadBackend implements Backend {
+  readonly identity: Identity;
+  readonly created: boolean;
+  readonly #engine: Engine;
+
+  constructor(options: EngineOptions) {
+    this.#engine = Engine.open(options);
+    this.identity = this.#engine.identity;
+    this.created = this.#engine.created;
+  }
+
+  get commits(): number {
+    return this.#engine.commits;
+  }
+
+  get commitsAtOnce(): number {
+    return this.#engine.commitsAtOnce;
+  }
+
+  commit(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#engine.commitThen(writes, nodeRecord, (failure) => {
+        if (failure !== undefined) reject(failure);
+        else resolve();
+      });
+    });
+  }
+
+  maintain(): void {
+    this.#engine.maintain();
+  }
+
+  nodeRecord(): Promise<Uint8Array> {
+    return attempt(() => this.#engine.nodeRecord());
+  }
+
+  groups(): Promise<readonly StoredGroup[]> {
+    return attempt(() => this.#engine.groups());
+  }
+
+  read(range: ReadRange): Promise<readonly LogRecord[]> {
+    return attempt(() => this.#engine.read(range));
+  }
+
+  mend(groupIdx: number, offered: readonly ChosenValue[]): Promise<readonly LogRecord[]> {
+    return attempt(() => this.#engine.mend(groupIdx, offered));
+  }
+
+  close(): Promise<void> {
+    return attempt(() => this.#engine.close());
+  }
+}
+
+function attempt<T>(body: () => T): Promise<T> {
+  return new Promise((resolve) => {
+    resolve(body());
+  });
+}
+
+/** A `GaiosError` as the worker sends it. */
+export interface ErrorMessage {
+  readonly code: GaiosError['code'];
+  readonly message: string;
+  readonly facts: Readonly<Record<string, unknown>>;
+}
+
+export function fromErrorMessage({ code, message, facts }: ErrorMessage): GaiosError {
+  return new GaiosError(code, message, { facts });
+}

@@ -1,0 +1,155 @@
+/**
+ * The queue in front of the engine. It keeps as many transactions under way as the engine accepts; commits that arrive
+ * in the meantime form the next one. There is no timer: a lone commit starts at once, and a slower disk gets larger
+ * batches.
+ */
+
+import type { GaiosError, GroupWrite } from '@gaios/sm-base';
+import type { Backend } from './backend.ts';
+import { toStorageError } from '../base/errors.ts';
+import { isShortage, shortageRetryMs } from '../base/shortage.ts';
+
+/**
+ * Limit for the values of all commits in one transaction, bytes. A single larger commit is still accepted. This bounds
+ * the duration of a transaction (about 40 ms, where 50 MiB take 240) and the copy that is made for the worker.
+ */
+const batchBytesMax = 8 * 2 ** 20;
+
+interface WaitingCommit {
+  readonly writes: readonly GroupWrite[];
+  readonly nodeRecord: Uint8Array | undefined;
+  readonly valueBytes: number;
+  /** See `alone`. */
+  readonly instead?: () => Promise<void>;
+  readonly resolve: () => void;
+  readonly reject: (error: GaiosError) => void;
+}
+
+export class CommitQueue {
+  /** The error of the first commit that failed. No commit is accepted after it. */
+  failure: GaiosError | undefined;
+  readonly #backend: Pick<Backend, 'commit' | 'commitsAtOnce' | 'maintain'>;
+  readonly #waiting: WaitingCommit[] = [];
+  /** Number of transactions. */
+  #underWay = 0;
+  /** The transaction under way was added by `alone`, or waits for the end of a shortage. */
+  #isAlone = false;
+  #isClosing = false;
+  /** Number of scheduled calls of `run`. */
+  #toRun = 0;
+  #whenIdle: () => void = () => {};
+
+  constructor(backend: Pick<Backend, 'commit' | 'commitsAtOnce' | 'maintain'>) {
+    this.#backend = backend;
+  }
+
+  /** Resolves when the commit is durable. Commits resolve in call order. */
+  add(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): Promise<void> {
+    return this.#enqueue({ writes, nodeRecord, valueBytes: valueBytesOf(writes) });
+  }
+
+  /** Runs `instead` in its turn, with nothing else under way. For writes that depend on the stored state. */
+  alone(instead: () => Promise<void>): Promise<void> {
+    return this.#enqueue({ writes: [], nodeRecord: undefined, valueBytes: Infinity, instead });
+  }
+
+  /** Resolves when nothing waits or is under way. Nothing may be added after this call, and a shortage is final. */
+  idle(): Promise<void> {
+    this.#isClosing = true;
+    if (this.#toRun === 0 && this.#underWay === 0) return Promise.resolve();
+    return new Promise((resolve) => {
+      this.#whenIdle = resolve;
+    });
+  }
+
+  #enqueue(commit: Omit<WaitingCommit, 'resolve' | 'reject'>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#waiting.push({ resolve, reject, ...commit });
+      if (this.#toRun > 0 || !this.#hasRoom) return;
+      this.#toRun++;
+      // A microtask, so that further commits of this turn join the same transaction.
+      queueMicrotask(this.#run);
+    });
+  }
+
+  get #hasRoom(): boolean {
+    if (this.#underWay === 0) return true;
+    if (this.#isAlone || this.#waiting[0]?.instead !== undefined) return false;
+    return this.#underWay < this.#backend.commitsAtOnce;
+  }
+
+  /** Starts a transaction. It uses callbacks because an async loop would create several more promises for each one. */
+  readonly #run = (): void => {
+    this.#toRun--;
+    if (this.#waiting.length === 0) {
+      if (this.#underWay === 0 && this.#toRun === 0) this.#whenIdle();
+      return;
+    }
+    if (!this.#hasRoom) return;
+    this.#underWay++;
+    const batch = this.#waiting.splice(0, batchLength(this.#waiting));
+    this.#write(batch).then(
+      () => this.#succeed(batch),
+      (error: unknown) => this.#fail(toStorageError(error), batch),
+    );
+  };
+
+  #write(batch: readonly WaitingCommit[]): Promise<void> {
+    const { instead, writes: first } = batch[0]!;
+    this.#isAlone = instead !== undefined;
+    if (instead !== undefined) return instead();
+    const writes = batch.length === 1 ? first : batch.flatMap((commit) => commit.writes);
+    const nodeRecord = batch.findLast((commit) => commit.nodeRecord)?.nodeRecord;
+    return this.#backend.commit(writes, nodeRecord);
+  }
+
+  #succeed(batch: readonly WaitingCommit[]): void {
+    for (const commit of batch) commit.resolve();
+    this.#ended();
+  }
+
+  #fail(failure: GaiosError, batch: readonly WaitingCommit[]): void {
+    if (isShortage(failure) && !this.#isClosing) return this.#postpone(batch);
+    this.failure = failure;
+    for (const commit of [...batch, ...this.#waiting.splice(0)]) commit.reject(failure);
+    this.#ended();
+  }
+
+  /** The engine refuses a transaction for a shortage only when no other is under way, so the order is kept. */
+  #postpone(batch: readonly WaitingCommit[]): void {
+    this.#waiting.unshift(...batch);
+    this.#isAlone = true;
+    setTimeout(() => this.#ended(), shortageRetryMs);
+  }
+
+  /**
+   * Starts the next transaction only after a turn of the event loop. So it includes the commits that the callers make
+   * when they are answered, and other work gets its turn.
+   */
+  #ended(): void {
+    this.#underWay--;
+    this.#toRun++;
+    setImmediate(this.#goOn);
+  }
+
+  readonly #goOn = (): void => {
+    this.#backend.maintain();
+    this.#run();
+  };
+}
+
+/** How many of the waiting commits go into the next transaction; at least one. */
+function batchLength(waiting: readonly WaitingCommit[]): number {
+  let bytes = waiting[0]?.valueBytes ?? 0;
+  for (let length = 1; length < waiting.length; length++) {
+    bytes += waiting[length]!.valueBytes;
+    if (bytes > batchBytesMax) return length;
+  }
+  return waiting.length;
+}
+
+function valueBytesOf(writes: readonly GroupWrite[]): number {
+  let bytes = 0;
+  for (const { records = [] } of writes) for (const { value } of records) bytes += value.length;
+  return bytes;
+}

@@ -1,0 +1,123 @@
+/** Translates errors of SQLite and the file system into the typed errors of the port. */
+
+import { GaiosError } from '@gaios/sm-base';
+import type { ErrorCode, LogRecord } from '@gaios/sm-base';
+import { formatVersion } from '../tables/schema.ts';
+import { isShortage } from './shortage.ts';
+
+/**
+ * Damage and a full disk have codes of their own. Every other error from below counts as a failed disk. Errors are
+ * recognized by code and not by class, because an addon that is loaded twice in a process throws the class of its first
+ * load.
+ */
+export function toStorageError(error: unknown, facts: Readonly<Record<string, unknown>> = {}): GaiosError {
+  if (error instanceof GaiosError) return error;
+  if (isOfAddon(error)) return notCompiled(error, facts);
+  if (isOfBundledAddon(error)) {
+    const detail = 'SQLite is a native addon and cannot be bundled: bundle with --external:better-sqlite3';
+    return new GaiosError('STORAGE_NOT_COMPILED', detail, { facts, cause: error });
+  }
+  const code = codeOf(error);
+  const path = propertyOf(error, 'path');
+  if (typeof path === 'string' && ['EACCES', 'EPERM', 'EROFS'].includes(code)) {
+    const user = `user ${process.geteuid?.()}`;
+    const why = code === 'EROFS' ? 'its file system is read-only' : `${user} has no permission`;
+    const options = { facts: { ...facts, path, cause: code }, cause: error };
+    return new GaiosError('STORAGE_IO', `${path} may not be written: ${why} (${code})`, options);
+  }
+  const detail = String(propertyOf(error, 'message') ?? error);
+  const errorCode = errorCodeOf(code);
+  const told = errorCode === 'STORAGE_FULL' ? `${whereFull(facts['folder'])}: ${detail}` : detail;
+  const all = { ...facts, cause: code, ...(isShortage(error) && { shortage: true }) };
+  return new GaiosError(errorCode, `${told} (${code})`, { facts: all, cause: error });
+}
+
+/** Windows cannot sync a folder (EPERM), so the name of a new file could be lost after it was relied on. */
+export function checkPlatform(): void {
+  const { platform } = process;
+  if (platform === 'win32') throw new GaiosError('STORAGE_UNSUPPORTED', undefined, { facts: { platform } });
+}
+
+/** The addon could not be loaded, or the package `bindings` found none in any of the places that it tried. */
+function isOfAddon(error: unknown): boolean {
+  return codeOf(error) === 'ERR_DLOPEN_FAILED' || propertyOf(error, 'tries') !== undefined;
+}
+
+/** How the package `bindings` fails inside a bundle: in an ES module, and in CommonJS without a package.json. */
+function isOfBundledAddon(error: unknown): boolean {
+  return /^(__filename is not defined|Could not find module root)/.test(String(propertyOf(error, 'message')));
+}
+
+/** Package managers that run install scripts only on request leave the addon uncompiled, and barely mention it. */
+function notCompiled(error: unknown, facts: Readonly<Record<string, unknown>>): GaiosError {
+  const way = 'let better-sqlite3 run its install script (npm install-scripts approve, pnpm approve-builds)';
+  const detail = `SQLite is not compiled for Node.js ${process.version}: ${way}, then npm rebuild better-sqlite3`;
+  return new GaiosError('STORAGE_NOT_COMPILED', detail, { facts, cause: error });
+}
+
+/** The original message names neither the folder nor the remedy. */
+function whereFull(folder: unknown): string {
+  const where = typeof folder === 'string' ? ` of ${folder}` : '';
+  return `the disk${where} is full: free some space and start the node again`;
+}
+
+export function wrongNode(storedNodeId: number, nodeId: number): GaiosError {
+  const detail = `the data folder belongs to node ${storedNodeId}, not ${nodeId}`;
+  return new GaiosError('STORAGE_WRONG_NODE', detail, { facts: { storedNodeId, nodeId } });
+}
+
+/** Throws unless the format is the present one. NaN means that no format could be read; the caller handles that. */
+export function checkFormat(format: number): void {
+  const facts = { format, formatKnown: formatVersion };
+  if (format > formatVersion) throw new GaiosError('STORAGE_NEWER_FORMAT', undefined, { facts });
+  if (format > 0 && format < formatVersion)
+    throw new GaiosError('STORAGE_OLDER_FORMAT', undefined, { facts });
+}
+
+export function damaged(detail: string, facts: Readonly<Record<string, unknown>> = {}): GaiosError {
+  return new GaiosError('STORAGE_DAMAGED', detail, { facts });
+}
+
+/** A row whose head is intact, so that its lost value can be identified. */
+export type ValueDamage = Pick<LogRecord, 'instanceId' | 'ballot' | 'chosen'> & {
+  readonly groupIdx: number;
+  readonly valueChecksum: number;
+};
+
+/** The error for a row of which only the value is damaged. */
+export function valueDamaged(detail: string, row: ValueDamage): GaiosError {
+  const { groupIdx, instanceId, ballot, chosen, valueChecksum } = row;
+  return damaged(detail, { groupIdx, instanceId, part: 'value', ballot, chosen, valueChecksum });
+}
+
+export function valueDamageOf({ code, facts }: GaiosError): ValueDamage | undefined {
+  return code === 'STORAGE_DAMAGED' && facts['part'] === 'value'
+    ? (facts as unknown as ValueDamage)
+    : undefined;
+}
+
+/**
+ * Whether a statement failed without SQLite blaming the database. That may be damage, but it may also be a bug in
+ * Gaios, which all replicas would hit at the same instance. So no disk is given up for it.
+ */
+export function mayBeOurs({ facts }: GaiosError): boolean {
+  return errorsOfStatements.test(String(facts['cause']));
+}
+
+export function codeOf(error: unknown): string {
+  const code = propertyOf(error, 'code');
+  return typeof code === 'string' ? code : 'unknown';
+}
+
+function propertyOf(error: unknown, name: string): unknown {
+  return typeof error === 'object' && error !== null ? Reflect.get(error, name) : undefined;
+}
+
+/** The statements are fixed, and were valid for the schema as created. */
+const errorsOfStatements = /^SQLITE_(SCHEMA|ERROR|TOOBIG|MISMATCH|CONSTRAINT|RANGE)/;
+
+function errorCodeOf(code: string): ErrorCode {
+  if (code === 'SQLITE_FULL' || code === 'ENOSPC' || code === 'EDQUOT') return 'STORAGE_FULL';
+  const isDamage = /^SQLITE_(CORRUPT|NOTADB|FORMAT)/.test(code) || errorsOfStatements.test(code);
+  return isDamage ? 'STORAGE_DAMAGED' : 'STORAGE_IO';
+}

@@ -1,0 +1,456 @@
+/**
+ * The store itself, synchronous: one folder, one SQLite connection. It runs in the thread that calls it;
+ * sqlite-storage.ts puts it into the main thread or a worker.
+ *
+ * A commit is one frame in the journal (journal/journal.ts). Once durable, the frame is added to the overlay (memtable.ts),
+ * which answers reads together with the index (tables/extents.ts). When a journal file is full, a fold (flush.ts) moves its
+ * contents into a segment (journal/segments.ts) and the index.
+ */
+
+import { randomBytes } from 'node:crypto';
+import { GaiosError } from '@gaios/sm-base';
+import type { ChosenValue, GroupWrite, Identity, LogRecord, ReadRange, StoredGroup } from '@gaios/sm-base';
+import type Database from 'better-sqlite3';
+import { Background } from './background.ts';
+import { Checkpoint } from './wal-checkpoint.ts';
+import { CommitsUnderWay } from '../journal/in-flight.ts';
+import type { Done } from '../journal/in-flight.ts';
+import { Compaction } from './compaction.ts';
+import { condemn, isCondemned, setAsideDamaged } from '../folder/quarantine.ts';
+import { toStorageError } from '../base/errors.ts';
+import { bringBackLog, closeRefused, folderPaths, makeFolder, openAll, pageBytes } from '../folder/files.ts';
+import { FolderLock } from '../folder/lock.ts';
+import { Fold } from './flush.ts';
+import { Journal } from '../journal/journal.ts';
+import { FrameEncoder, saltBytes } from '../journal/frame.ts';
+import type { Frame } from '../journal/frame.ts';
+import { LogSync, systemCalls } from '../journal/sync.ts';
+import type { SyncCalls } from '../journal/sync.ts';
+import { createMarker, Witness } from '../folder/marker.ts';
+import { isEmpty, openDatabase } from '../tables/open-database.ts';
+import type { DatabaseOptions } from '../base/database-options.ts';
+import { beginBoot, create, examine, load } from './recovery.ts';
+import type { Found } from './recovery.ts';
+import { Overlay } from './memtable.ts';
+import { emptyPlace, measure, readPlace, writePlace } from '../folder/identity.ts';
+import type { ReplacedDisk } from '../folder/identity.ts';
+import { findPlace } from '../folder/placing.ts';
+import { Reclaimable } from './reclaimable.ts';
+import { checkFiles, lookTwice } from '../folder/confirm-corruption.ts';
+import { Segments } from '../journal/segments.ts';
+import { isShortage } from '../base/shortage.ts';
+import { engineSizes } from '../base/sizes.ts';
+import type { EngineSizes } from '../base/sizes.ts';
+import type { Tables } from '../tables/tables.ts';
+
+/** Plain data, so that it can be sent to a worker. */
+export interface EngineOptions extends DatabaseOptions {
+  readonly dataDir: string;
+  readonly nodeId: number;
+  /** Used if the folder is empty: 32 lower-case hex digits. */
+  readonly newStorageId: string;
+  /** See `SqliteStorageOptions`. */
+  readonly journalBytesMax: number;
+  /** See `SqliteStorageOptions`. */
+  readonly ifMoved?: 'replace' | 'refuse' | 'trust';
+  /** What to do with a folder whose damage may have cost votes (folder/quarantine.ts). */
+  readonly ifDamaged?: 'replace' | 'refuse';
+}
+
+/** A fold finishes by the time the other journal file is filled to 1/`foldLead`. */
+const foldLead = 2;
+
+interface EngineParts {
+  readonly calls: SyncCalls;
+  readonly sizes: EngineSizes;
+}
+
+export class Engine {
+  readonly identity: Identity;
+  readonly created: boolean;
+  readonly #options: EngineOptions;
+  readonly #sizes: EngineSizes;
+  readonly #lock: FolderLock;
+  readonly #tables: Tables;
+  readonly #segments: Segments;
+  readonly #overlay: Overlay;
+  readonly #journal: Journal;
+  readonly #encoder: FrameEncoder;
+  readonly #sync: LogSync;
+  readonly #background: Background;
+  readonly #checkpoint: Checkpoint;
+  readonly #compaction: Compaction;
+  readonly #reclaimable: Reclaimable;
+  readonly #witness: Witness;
+  /** The last durable commit. All commits before it are durable too. */
+  #lastCommit: number;
+  /** Commits after `#lastCommit`. */
+  readonly #underWay = new CommitsUnderWay(
+    (frame) => {
+      this.#settle(frame);
+      this.#witness.recordSoon(frame.commit);
+    },
+    (error) => this.#fail(error),
+  );
+  /** The latest fold. It is running while the background is busy. */
+  #fold: Fold | undefined;
+  #failure: GaiosError | undefined;
+  /** Why the journal could not turn at the last attempt. */
+  #shortage: GaiosError | undefined;
+  #leaving: ReplacedDisk | undefined;
+
+  private constructor(
+    options: EngineOptions,
+    lock: FolderLock,
+    database: Database.Database,
+    found: Found,
+    { calls, sizes }: EngineParts,
+  ) {
+    const paths = folderPaths(options.dataDir);
+    const salt = randomBytes(saltBytes);
+    this.#options = options;
+    this.#sizes = sizes;
+    this.#lock = lock;
+    this.#tables = found.tables;
+    this.created = found.created;
+    this.#lastCommit = beginBoot(database, found, paths, { salt, synchronous: options.synchronous });
+    const { nodeId, storageId, boot } = this.#tables.store;
+    this.identity = { nodeId, storageId, boot };
+    if (found.created) createMarker(paths.marker, { nodeId, storageId }, this.#lastCommit);
+    this.#segments = found.segments;
+    this.#overlay = new Overlay(this.#tables);
+    this.#encoder = new FrameEncoder({ salt, tailOf: (groupIdx) => this.#overlay.tailOf(groupIdx) });
+    this.#sync = new LogSync(calls);
+    this.#background = new Background(calls, this.#isDurable, (error) => this.#fail(error));
+    this.#compaction = new Compaction(this.#tables, this.#overlay, sizes);
+    this.#reclaimable = new Reclaimable(this.#tables);
+    const { journalBytesMax: bytesMax, fileBytesMax, synchronous } = options;
+    const { database: databasePath, wal: walPath } = paths;
+    [this.#witness, this.#journal, this.#checkpoint] = openAll<[Witness, Journal, Checkpoint]>(
+      [
+        () => new Witness(paths.marker, storageId, (error) => this.#fail(error)),
+        () => new Journal(paths.journal, found.segments, { bytesMax, sizes, fileBytesMax }),
+        () => new Checkpoint({ database, synchronous, databasePath, walPath }),
+      ],
+      (file) => file.close(),
+    );
+  }
+
+  /**
+   * Throws a `GaiosError` with a storage code, and then leaves the folder unlocked. `calls` and `sizes` are for tests.
+   */
+  static open(
+    options: EngineOptions,
+    calls: SyncCalls = systemCalls,
+    sizes: EngineSizes = engineSizes,
+  ): Engine {
+    const parts = { calls, sizes };
+    const paths = folderPaths(options.dataDir);
+    let lock: FolderLock | undefined;
+    try {
+      makeFolder(paths.folder);
+      lock = FolderLock.acquire(paths);
+      bringBackLog(paths.wal);
+      findPlace(paths, options);
+      return Engine.#openLocked(options, parts, lock);
+    } catch (error) {
+      const refused = toStorageError(error, { folder: paths.folder });
+      try {
+        if (lock && setAsideDamaged(paths, options, refused)) return Engine.#openLocked(options, parts, lock);
+      } catch (second) {
+        lock?.release();
+        throw toStorageError(second, { folder: paths.folder });
+      }
+      lock?.release();
+      throw refused;
+    }
+  }
+
+  static #openLocked(options: EngineOptions, parts: EngineParts, lock: FolderLock): Engine {
+    const { database, wal } = folderPaths(options.dataDir);
+    return lookTwice(
+      () => checkFiles([database, wal]),
+      () => Engine.#openOnce(options, parts, lock),
+    );
+  }
+
+  static #openOnce(options: EngineOptions, parts: EngineParts, lock: FolderLock): Engine {
+    const paths = folderPaths(options.dataDir);
+    const segments = new Segments(paths.folder, options.synchronous !== 'off', options.fileBytesMax);
+    let database: Database.Database | undefined;
+    let engine: Engine | undefined;
+    try {
+      const marker = examine(paths, options.nodeId);
+      database = openDatabase(paths.database, options);
+      const found = isEmpty(database)
+        ? create(database, options, marker, segments)
+        : load(database, options, marker, paths, { segments, ...parts });
+      engine = new Engine(options, lock, database, found, parts);
+      engine.#begin();
+      return engine;
+    } catch (error) {
+      if (engine !== undefined) engine.#closeFiles();
+      segments.close();
+      const refused = toStorageError(error, { folder: paths.folder });
+      if (database) closeRefused(database, paths.wal, refused);
+      throw refused;
+    }
+  }
+
+  /**
+   * Commits everything or nothing, durable on return. After a failure, every later commit throws the same error,
+   * unless it is a shortage (base/shortage.ts): then nothing was written, and the commit may be repeated after `maintain`.
+   * Must not be called while another commit is under way.
+   */
+  commit(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): void {
+    this.#checkRoom();
+    if (writes.length === 0 && nodeRecord === undefined) return;
+    try {
+      const frame = this.#append(writes, nodeRecord);
+      if (this.#isDurable) this.#sync.now(this.#journal.descriptorOf(frame));
+      this.#settle(frame);
+      this.#witness.record(frame.commit);
+    } catch (error) {
+      throw this.#fail(error);
+    }
+  }
+
+  /**
+   * Like `commit`, but a thread of libuv's pool waits for the disk if that is slow. Commits complete in order. While
+   * some are under way, another may begin only if there are fewer than `commitsAtOnce`. Throws only the error of an
+   * earlier commit, or a shortage; its own goes to `done`.
+   */
+  commitThen(writes: readonly GroupWrite[], nodeRecord: Uint8Array | undefined, done: Done): void {
+    this.#checkRoom();
+    const { last } = this.#underWay;
+    if (writes.length === 0 && nodeRecord === undefined && last === undefined) return done(undefined);
+    let frame: Frame;
+    try {
+      frame = this.#append(writes, nodeRecord);
+    } catch (error) {
+      return done(this.#fail(error));
+    }
+    const synced = this.#underWay.begin(frame, done);
+    if (this.#isDurable) this.#sync.run(this.#journal.descriptorOf(frame), synced);
+    else synced(undefined);
+  }
+
+  /**
+   * How many commits may be under way now. More than one pays off only on a slow disk. It must be one when the journal
+   * is about to turn to its other file, and during a compaction: the records that compaction adds to a commit may be
+   * the subject of another commit under way.
+   */
+  get commitsAtOnce(): number {
+    const isOne = !this.#sync.isSlow || this.#compaction.isBusy || this.#isToTurn;
+    return isOne ? 1 : this.#sizes.commitsAtOnceMax;
+  }
+
+  /**
+   * See `LogStorage.commits`. Each opening is a commit too, and counts one boot, so boots are subtracted. The
+   * difference is negative only in a file of a format whose openings were not commits.
+   */
+  get commits(): number {
+    return Math.max(0, this.#lastCommit - this.identity.boot);
+  }
+
+  groups(): StoredGroup[] {
+    return this.#reading({}, () => this.#overlay.groups());
+  }
+
+  nodeRecord(): Uint8Array {
+    return this.#reading({}, () => this.#overlay.nodeRecord ?? this.#tables.node().record);
+  }
+
+  read(range: ReadRange): LogRecord[] {
+    return this.#reading({ groupIdx: range.groupIdx }, () => this.#overlay.read(range));
+  }
+
+  /** Returns the records to write for those of the offered values that repair damage. The caller commits them. */
+  mend(groupIdx: number, offered: readonly ChosenValue[]): LogRecord[] {
+    return this.#overlay.mend(groupIdx, offered);
+  }
+
+  /**
+   * Does a slice of the work that is due between commits. It is separate from `commit` so that no acknowledgement waits
+   * for it. If it fails, the journal remains valid, and the next commit reports the failure.
+   */
+  maintain(): void {
+    if (this.#failure) return;
+    try {
+      this.#goOn();
+      this.#reclaimable.review();
+      const isReclaiming = this.#reclaimable.isDue;
+      if (isReclaiming) this.#background.hurry(() => this.maintain());
+      if (this.#underWay.last !== undefined || !this.#isToTurn) return;
+      this.#background.finish();
+      this.#journal.turn(this.#beginFold().behind);
+      this.#shortage = undefined;
+      if (isReclaiming) this.#background.hurry(() => this.maintain());
+    } catch (error) {
+      if (isShortage(error)) this.#shortage = toStorageError(error, { folder: this.#options.dataDir });
+      else this.#fail(error);
+    }
+  }
+
+  close(): void {
+    try {
+      if (!this.#failure) this.#finish();
+      this.#closeFiles();
+      if (!this.#failure) this.#place(this.identity.boot, this.#lastCommit);
+    } catch (error) {
+      throw toStorageError(error, { folder: this.#options.dataDir });
+    } finally {
+      this.#lock.release();
+    }
+  }
+
+  /** While the journal cannot turn, it grows up to its limit. It is in memory too, so commits have to wait then. */
+  #checkRoom(): void {
+    if (this.#failure) throw this.#failure;
+    if (this.#shortage && this.#journal.isFull) throw this.#shortage;
+  }
+
+  /** Records the boot in the marker, so that its loss is noticed from now on. */
+  #begin(): void {
+    this.#witness.record(this.#lastCommit);
+    if (this.#isDurable) this.#witness.sync();
+    this.#place(0, 0);
+  }
+
+  #closeFiles(): void {
+    this.#witness.close();
+    this.#journal.close();
+    this.#segments.close();
+    this.#checkpoint.close();
+  }
+
+  /** If damage may have cost a vote, marks the folder, and the next opening gives up this disk. */
+  #reading<T>(facts: Readonly<Record<string, unknown>>, read: () => T): T {
+    try {
+      return lookTwice(() => this.#checkpoint.checkReadable(), read);
+    } catch (error) {
+      const refused = toStorageError(error, facts);
+      if (refused.code !== 'STORAGE_DAMAGED') throw refused;
+      const repairable = this.#overlay.isRepairable(refused);
+      if (!repairable) this.#condemn(refused);
+      throw new GaiosError('STORAGE_DAMAGED', refused.message, { facts: { ...refused.facts, repairable } });
+    }
+  }
+
+  #condemn(damage: GaiosError): void {
+    if (!isCondemned(damage, this.#options)) return;
+    const paths = folderPaths(this.#options.dataDir);
+    try {
+      this.#leaving ??= condemn(paths, this.#options, this.identity.storageId, damage);
+    } catch {
+      // The disk may be full as well. The reader must hear of the damage in any case, and the next read tries again.
+    }
+  }
+
+  /** Records which file the database is and, when closing, that the store was closed in order. */
+  #place(closedBoot: number, closedCommit: number): void {
+    const { place, database } = folderPaths(this.#options.dataDir);
+    const { replaced } = readPlace(place) ?? emptyPlace;
+    const { storageId } = this.identity;
+    const leaving = this.#leaving === undefined ? {} : { leaving: this.#leaving };
+    const about = replaced === undefined ? leaving : { replaced, ...leaving };
+    const mark = measure(database);
+    writePlace(place, { storageId, mark, closedBoot, closedCommit, ...about }, this.#isDurable);
+  }
+
+  get #isDurable(): boolean {
+    return this.#options.synchronous !== 'off';
+  }
+
+  #fail(error: unknown): GaiosError {
+    this.#background.giveUp();
+    const failure = toStorageError(this.#checkpoint.judge(error), { folder: this.#options.dataDir });
+    // The next opening might not notice this damage, and the node would fail again and again.
+    if (!this.#overlay.isRepairable(failure)) this.#condemn(failure);
+    this.#failure = failure;
+    return failure;
+  }
+
+  /** Writes the frame to the journal. It is not durable yet. */
+  #append(writes: readonly GroupWrite[], nodeRecord: Uint8Array | undefined): Frame {
+    const { lot } = this.#journal;
+    const before = this.#underWay.last;
+    this.#reclaimable.note(writes);
+    const along = this.#compaction.take(writes);
+    // The moved records come first, so that the commit's own writes override them.
+    const all = along.length === 0 ? writes : [...along, ...writes];
+    const isInSegment = this.#journal.place !== undefined;
+    // Starts a new page: a page that is on its way to the disk must not be written again until the disk has it, and one
+    // that has bypassed the cache would have to be read first.
+    if (before !== undefined || isInSegment) lot.align(pageBytes);
+    const commit = (before?.commit ?? this.#lastCommit) + 1;
+    const frame = this.#encoder.encode({ commit, durable: this.#lastCommit, writes: all, nodeRecord }, lot);
+    // This thread may wait for the write only if it is going to wait for the sync anyway.
+    const mayWait = this.#isDurable && !this.#sync.isSlow;
+    if (isInSegment && mayWait) this.#sync.ahead(() => this.#journal.append(frame, true));
+    else this.#journal.append(frame);
+    return frame;
+  }
+
+  /** Called when the frame is durable. From now on, reads see it. */
+  #settle(frame: Frame): void {
+    this.#lastCommit = frame.commit;
+    this.#overlay.apply(frame);
+  }
+
+  /** How full the journal file is. At 1 or more it is time to turn to the other one. */
+  get #fill(): number {
+    return this.#journal.fillWith(this.#overlay.groupCount);
+  }
+
+  /** This lot may grow while the previous one is still being folded. Waiting for the fold would block all commits. */
+  get #isToTurn(): boolean {
+    const isDue = this.#fill >= 1 || this.#reclaimable.isDue;
+    return isDue && (!this.#background.isBusy || this.#journal.isFull);
+  }
+
+  /** Advances the fold just enough to stay ahead of the journal. The work is in proportion to the commits. */
+  #goOn(): void {
+    const isDue = ({ progress }: Fold): boolean => progress === 1 || progress <= foldLead * this.#fill;
+    while (this.#background.isReady && this.#fold !== undefined && isDue(this.#fold)) this.#background.step();
+  }
+
+  #beginFold(): Fold {
+    this.#compaction.review();
+    const parts = {
+      tables: this.#tables,
+      overlay: this.#overlay,
+      segments: this.#segments,
+      checkpoint: this.#checkpoint,
+      sizes: this.#sizes,
+    };
+    const { lot: frames, place: standsAt } = this.#journal;
+    const fold = new Fold(parts, { frames, upTo: this.#lastCommit, standsAt });
+    this.#fold = fold;
+    this.#reclaimable.folded();
+    this.#background.begin(fold.run());
+    return fold;
+  }
+
+  /** During a shortage, this is left to the next opening. */
+  #foldAll(): void {
+    this.#background.finish();
+    try {
+      if (!this.#overlay.isEmpty) this.#beginFold();
+    } catch (error) {
+      if (!isShortage(error)) throw error;
+    }
+    this.#background.finish();
+  }
+
+  /** On failure, what could not be moved stays in the journal. */
+  #finish(): void {
+    try {
+      this.#foldAll();
+      this.#witness.record(this.#lastCommit);
+      if (this.#isDurable) this.#witness.sync();
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+}

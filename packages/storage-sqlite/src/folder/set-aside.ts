@@ -1,0 +1,109 @@
+/**
+ * Moves a disk, which is a log and its checkpoints, into a subfolder of the data folder, and back. Nothing of it is
+ * deleted. The place file says what is being moved and is the last to change, so the next opening completes a move that
+ * was interrupted.
+ */
+
+import { mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, symlinkSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { codeOf } from '../base/errors.ts';
+import { exists, folderPaths, segmentPath, segmentsIn, syncPath } from './files.ts';
+import type { FolderPaths } from './files.ts';
+import { emptyPlace, measure, readPlace, writePlace } from './identity.ts';
+import type { Place } from './identity.ts';
+
+/** Carries out the moves that the place file announces. No file of the store may be open. */
+export function moveDisks(paths: FolderPaths, place: Place, durable: boolean): void {
+  if (place.leaving !== undefined) setAside(paths, place, place.leaving, durable);
+  if (place.returning !== undefined) bringBack(paths, asidePaths(paths, place.returning));
+}
+
+export function asidePaths({ folder }: FolderPaths, keptIn: string): FolderPaths {
+  return folderPaths(join(folder, keptIn));
+}
+
+function setAside(
+  paths: FolderPaths,
+  place: Place,
+  leaving: NonNullable<Place['leaving']>,
+  durable: boolean,
+): void {
+  const { leaving: _, returning, ...before } = place;
+  const aside = asidePaths(paths, leaving.keptIn);
+  mkdirSync(aside.folder, { recursive: true });
+  writePlace(aside.place, before, durable);
+  moveFiles([...logFiles(paths), paths.database, paths.marker], aside);
+  // The first release left the checkpoints behind when it set a disk aside. Those belong to the disk that returns.
+  const areOwn = returning === undefined || exists(asidePaths(paths, returning).checkpoints);
+  if (areOwn) setCheckpointsAside(paths, aside);
+  if (durable) syncFolders(aside, paths);
+  const next = returning === undefined ? {} : { returning };
+  writePlace(paths.place, { ...emptyPlace, replaced: leaving, ...next }, durable);
+}
+
+/** The folder `checkpoints` stays, since it may be a link or a mount point. */
+function setCheckpointsAside(paths: FolderPaths, aside: FolderPaths): void {
+  mkdirSync(aside.checkpoints, { recursive: true });
+  try {
+    moveCheckpoints(paths, aside);
+  } catch (error) {
+    if (codeOf(error) !== 'EXDEV') throw error;
+    // They are on a volume of their own, and are set aside there.
+    const name = basename(aside.folder);
+    mkdirSync(join(paths.checkpoints, name), { recursive: true });
+    rmdirSync(aside.checkpoints);
+    symlinkSync(join('..', basename(paths.checkpoints), name), aside.checkpoints);
+    moveCheckpoints(paths, aside);
+  }
+}
+
+/** The marker comes first and the database last. In between, every release refuses the folder (STORAGE_MISSING). */
+function bringBack(paths: FolderPaths, aside: FolderPaths): void {
+  moveFiles([aside.marker], paths);
+  syncPath(paths.folder);
+  moveFiles(logFiles(aside), paths);
+  moveCheckpoints(aside, paths);
+  syncFolders(paths, aside);
+  moveFiles([aside.database], paths);
+  syncFolders(paths, aside);
+  writePlace(paths.place, { ...(readPlace(aside.place) ?? emptyPlace), mark: measure(paths.database) }, true);
+  removeEmptied(paths, aside);
+}
+
+function removeEmptied(paths: FolderPaths, aside: FolderPaths): void {
+  const isLinked = exists(join(paths.checkpoints, basename(aside.folder)));
+  try {
+    for (const path of [aside.place, aside.lock, aside.pid]) rmSync(path, { force: true });
+    if (isLinked) {
+      rmdirSync(join(paths.checkpoints, basename(aside.folder)));
+      rmSync(aside.checkpoints);
+    } else if (exists(aside.checkpoints)) rmdirSync(aside.checkpoints);
+    rmdirSync(aside.folder);
+  } catch {
+    // Somebody has put other files there.
+  }
+}
+
+function logFiles({ folder, wal, journal }: FolderPaths): string[] {
+  return [...segmentsIn(folder).map((segment) => segmentPath(folder, segment)), wal, ...journal];
+}
+
+function moveFiles(files: readonly string[], { folder }: FolderPaths): void {
+  for (const path of files) if (exists(path)) renameSync(path, join(folder, basename(path)));
+}
+
+/** Each group has a folder that is named by its index. */
+function moveCheckpoints(from: FolderPaths, to: FolderPaths): void {
+  const names = exists(from.checkpoints) ? readdirSync(from.checkpoints) : [];
+  for (const name of names.filter((each) => /^\d+$/.test(each))) {
+    mkdirSync(to.checkpoints, { recursive: true });
+    renameSync(join(from.checkpoints, name), join(to.checkpoints, name));
+  }
+}
+
+function syncFolders(...all: readonly FolderPaths[]): void {
+  for (const { checkpoints, folder } of all) {
+    if (exists(checkpoints)) syncPath(checkpoints);
+    syncPath(folder);
+  }
+}
