@@ -27,7 +27,7 @@ export const PAYLOAD_FIELDS_MAX = 2 ** 21;
 export const FRAMEWORK_FIELDS_MAX = 2 ** 23;
 
 /**
- * Copies from packages/checkpoint/src/bounds.ts, from which this package may import only types. A test compares them.
+ * Copies from packages/checkpoint/src/base/limits.ts, from which this package may import only types. A test compares them.
  */
 export const CHUNK_BYTES_MAX = 1024 * 1024;
 export const MANIFEST_BYTES_MAX = 4 * 1024 * 1024;

@@ -115,7 +115,7 @@ const kept: readonly (readonly [string, Sources])[] = [
   [PURE, base(`export interface X { f(): Promise<void> }`)],
   [PROMISES, base(`export interface X { f(): Promise<void> }`)],
   [PORTS, { 'packages/node/src/adapters/system-ports.ts': `setImmediate(f);` }],
-  [FILES, { 'packages/checkpoint/src/node-files.ts': `import { open } from 'node:fs/promises';` }],
+  [FILES, { 'packages/checkpoint/src/adapters/node-files.ts': `import { open } from 'node:fs/promises';` }],
   [FILES, checkpoint(`import { createHash } from 'node:crypto';`)],
   [PORTS, runtime(`clock.setTimer(1, f); process.on('exit', f);`)],
 ];

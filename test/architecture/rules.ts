@@ -234,8 +234,8 @@ export const runtimeUsesItsPorts: Rule = ({ files }) =>
 
 /** Files of packages/checkpoint that may use the disk and threads directly, because they implement the ports. */
 const CHECKPOINT_EDGES = new Set([
-  'packages/checkpoint/src/node-files.ts',
-  'packages/checkpoint/src/node-compression.ts',
+  'packages/checkpoint/src/adapters/node-files.ts',
+  'packages/checkpoint/src/adapters/node-compression.ts',
 ]);
 
 /** This allows tests to simulate crashes, full disks and lost chunks. Hashes are pure functions and need no port. */

@@ -19,14 +19,14 @@ export {
   RECEIVE_QUEUE_BYTES,
   RECEIVE_QUEUE_CHUNKS,
   SIZE_MAX,
-} from './bounds.ts';
-export { chooseSender, helps, type Offer, type Wanted } from './choice.ts';
-export { chunkCrc, hashesCrc } from './chunk.ts';
-export { Cleaner, CLEANER_DEFAULTS, type CleanerFacts, type CleanerOptions } from './cleaner.ts';
-export type { Compression } from './compression.ts';
-export { CheckpointExchange, type ExchangePorts } from './exchange.ts';
-export { Fetcher, type FetcherPorts, type FetcherState } from './fetcher.ts';
-export { loadMachine, machinesToLoad } from './loader.ts';
+} from './base/limits.ts';
+export { chooseSender, helps, type Offer, type Wanted } from './transfer/sender-choice.ts';
+export { chunkCrc, hashesCrc } from './transfer/message-checksums.ts';
+export { Cleaner, CLEANER_DEFAULTS, type CleanerFacts, type CleanerOptions } from './retention/cleaner.ts';
+export type { Compression } from './base/compression.ts';
+export { CheckpointExchange, type ExchangePorts } from './transfer/exchange.ts';
+export { Fetcher, type FetcherPorts, type FetcherState } from './transfer/fetcher.ts';
+export { loadMachine, machinesToLoad } from './creation/loader.ts';
 export {
   Making,
   offeredBy,
@@ -35,7 +35,7 @@ export {
   type FrozenGroup,
   type MakingPorts,
   type Offered,
-} from './maker.ts';
+} from './creation/maker.ts';
 export {
   checkManifest,
   compareManifests,
@@ -48,14 +48,14 @@ export {
   type ManifestFile,
   type ManifestMachine,
   type SealedManifest,
-} from './manifest.ts';
+} from './store/manifest.ts';
 export type {
   CheckpointMessage,
   CheckpointMessageKind,
   CheckpointMessageMap,
   CheckpointMessageOf,
   FailReason,
-} from './messages.ts';
+} from './transfer/messages.ts';
 export {
   checkPath,
   checkpointId,
@@ -72,14 +72,14 @@ export {
   parentOf,
   PROGRESS,
   RECEIVING,
-} from './names.ts';
-export { directCompression, threadCompression } from './node-compression.ts';
-export { nodeFiles } from './node-files.ts';
-export { TRANSFER_DEFAULTS, transferOptions, type TransferEvent, type TransferOptions } from './options.ts';
-export { CheckpointPolicy, POLICY_DEFAULTS, type PolicyOptions } from './policy.ts';
-export { Provider, type ProviderPorts, type SharedLoad } from './provider.ts';
-export { Receiver, type ReceiverEnd, type ReceiverPorts, type ReceiverTask } from './receiver.ts';
-export { ReceivingFolder, type Position } from './receiving.ts';
+} from './base/names.ts';
+export { directCompression, threadCompression } from './adapters/node-compression.ts';
+export { nodeFiles } from './adapters/node-files.ts';
+export { TRANSFER_DEFAULTS, transferOptions, type TransferEvent, type TransferOptions } from './base/options.ts';
+export { CheckpointPolicy, POLICY_DEFAULTS, type PolicyOptions } from './retention/policy.ts';
+export { Provider, type ProviderPorts, type SharedLoad } from './transfer/provider.ts';
+export { Receiver, type ReceiverEnd, type ReceiverPorts, type ReceiverTask } from './transfer/receiver.ts';
+export { ReceivingFolder, type Position } from './transfer/staging.ts';
 export {
   needsReplay,
   Replayer,
@@ -87,18 +87,18 @@ export {
   type ReplayerOptions,
   type ReplayerPorts,
   type ReplayOperation,
-} from './replayer.ts';
-export { Sender, type SenderPorts, type SenderTask } from './sender.ts';
+} from './creation/replayer.ts';
+export { Sender, type SenderPorts, type SenderTask } from './transfer/sender.ts';
 export {
   CheckpointStore,
   type Pin,
   type StoredCheckpoint,
   type StoreOptions,
   type StorePorts,
-} from './store.ts';
-export { Alarm, sleep, type DeadlineBook, type Due, type Time } from './time.ts';
-export { TokenBucket } from './token-bucket.ts';
-export { CheckpointWriter, type CheckpointFacts, type WriterOptions } from './writer.ts';
+} from './store/store.ts';
+export { Alarm, sleep, type DeadlineBook, type Due, type Time } from './base/time.ts';
+export { TokenBucket } from './transfer/token-bucket.ts';
+export { CheckpointWriter, type CheckpointFacts, type WriterOptions } from './store/writer.ts';
 export {
   checkIsFile,
   checkRoom,
@@ -109,4 +109,4 @@ export {
   readFile,
   withFile,
   writeFile,
-} from './file-io.ts';
+} from './base/file-io.ts';

@@ -1,7 +1,7 @@
 /** Tests which checkpoints count as being read. */
 
 import { expect, test } from '@jest/globals';
-import { Pins } from '../src/pins.ts';
+import { Pins } from '../src/store/pins.ts';
 
 test('a checkpoint is pinned until everybody has released it, and nothing of it is kept after that', () => {
   const pins = new Pins<{ readonly id: string }>();

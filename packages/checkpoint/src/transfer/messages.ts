@@ -91,7 +91,7 @@ export interface CheckpointMessageMap {
     readonly kept: Uint8Array;
     readonly encoding: 'plain' | 'deflate';
     readonly data: Uint8Array;
-    /** CRC-32 of all fields above except the group (chunk.ts). */
+    /** CRC-32 of all fields above except the group (message-checksums.ts). */
     readonly crc: number;
   };
   SendFileAck: {

@@ -6,7 +6,7 @@
 
 import { GaiosError, type ExecuteContext, type LogRecord, type StateMachine } from '@gaios/sm-base';
 import { instanceOf } from './machine-results.ts';
-import { Alarm, sleep, type Time } from './time.ts';
+import { Alarm, sleep, type Time } from '../base/time.ts';
 
 export interface ReplayOperation {
   readonly instanceId: number;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { manifestCodec } from '@gaios/proto';
-import { FILES_MAX } from './bounds.ts';
+import { FILES_MAX } from '../base/limits.ts';
 import { sealManifest, unsealManifest, type Manifest } from './manifest.ts';
 
 const sha256 = 'cd'.repeat(32);

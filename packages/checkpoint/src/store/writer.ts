@@ -5,8 +5,8 @@
 
 import { createHash } from 'node:crypto';
 import { GaiosError, type FileSystem, type OpenFile } from '@gaios/sm-base';
-import { COPY_BYTES, FRAMEWORK_BYTES_MAX } from './bounds.ts';
-import { checkRoom, makeDurableFolder, writeFile } from './file-io.ts';
+import { COPY_BYTES, FRAMEWORK_BYTES_MAX } from '../base/limits.ts';
+import { checkRoom, makeDurableFolder, writeFile } from '../base/file-io.ts';
 import { sealManifest, type Manifest, type ManifestFile, type ManifestMachine } from './manifest.ts';
 import {
   checkPath,
@@ -18,7 +18,7 @@ import {
   MAKING,
   MANIFEST_NAME,
   parentOf,
-} from './names.ts';
+} from '../base/names.ts';
 import type { CheckpointStore, StoredCheckpoint } from './store.ts';
 
 /** The contents of a manifest that are not derived from the files. */

@@ -11,12 +11,12 @@ import {
   type Snapshot,
   type StateMachine,
 } from '@gaios/sm-base';
-import { checkIsFile, piecesOf, withFile } from './file-io.ts';
+import { checkIsFile, piecesOf, withFile } from '../base/file-io.ts';
 import { checkFiles, checkPiece, checkSnapshot, ignore, instanceOf } from './machine-results.ts';
-import { checkPath, join } from './names.ts';
+import { checkPath, join } from '../base/names.ts';
 import { needsReplay, type Replayer } from './replayer.ts';
-import type { CheckpointStore, StoredCheckpoint } from './store.ts';
-import { CheckpointWriter, type WriterOptions } from './writer.ts';
+import type { CheckpointStore, StoredCheckpoint } from '../store/store.ts';
+import { CheckpointWriter, type WriterOptions } from '../store/writer.ts';
 
 /** The name of the only file of a `SnapshotStateMachine`. */
 export const SNAPSHOT_PATH = 'snapshot';

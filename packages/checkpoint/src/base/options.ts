@@ -1,7 +1,7 @@
 /** The options of transfers and their defaults. packages/node defines which of them users can set. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { BLOCK_BYTES, CHUNK_BYTES_MAX } from './bounds.ts';
+import { BLOCK_BYTES, CHUNK_BYTES_MAX } from './limits.ts';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;

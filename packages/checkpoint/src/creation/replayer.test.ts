@@ -1,7 +1,7 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import { StateMachine, type ExecuteContext, type LogRecord } from '@gaios/sm-base';
 import { VirtualClock } from '@gaios/testkit';
-import { timeOf } from '../test/world.ts';
+import { timeOf } from '../../test/world.ts';
 import { needsReplay, Replayer, type ReplayOperation } from './replayer.ts';
 
 class Shadow extends StateMachine<void> {

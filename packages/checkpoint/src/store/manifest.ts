@@ -7,8 +7,8 @@
 
 import { createHash } from 'node:crypto';
 import { GaiosError } from '@gaios/sm-base';
-import { FILES_MAX, MACHINES_MAX, MANIFEST_BYTES_MAX } from './bounds.ts';
-import { checkPath, checkpointId, foldersWithin, FRAMEWORK_PATH, FRAMEWORK_SM_ID } from './names.ts';
+import { FILES_MAX, MACHINES_MAX, MANIFEST_BYTES_MAX } from '../base/limits.ts';
+import { checkPath, checkpointId, foldersWithin, FRAMEWORK_PATH, FRAMEWORK_SM_ID } from '../base/names.ts';
 
 export interface ManifestMachine {
   readonly smId: number;
@@ -19,7 +19,7 @@ export interface ManifestMachine {
 export interface ManifestFile {
   /** 0 for the framework's state. */
   readonly smId: number;
-  /** Relative to the state machine's folder (names.ts). */
+  /** Relative to the state machine's folder (base/names.ts). */
   readonly path: string;
   readonly size: number;
   /** 64 lower-case hex characters. */

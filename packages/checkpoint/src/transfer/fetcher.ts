@@ -10,13 +10,13 @@
  */
 
 import { GaiosError, type Random } from '@gaios/sm-base';
-import { chooseSender, helps, type Offer } from './choice.ts';
+import { chooseSender, helps, type Offer } from './sender-choice.ts';
 import type { CheckpointMessage, CheckpointMessageOf, FailReason } from './messages.ts';
-import type { TransferOptions } from './options.ts';
+import type { TransferOptions } from '../base/options.ts';
 import { Receiver, type ReceiverEnd, type ReceiverPorts } from './receiver.ts';
-import { ReceivingFolder } from './receiving.ts';
-import type { Pin, StoredCheckpoint } from './store.ts';
-import { Alarm } from './time.ts';
+import { ReceivingFolder } from './staging.ts';
+import type { Pin, StoredCheckpoint } from '../store/store.ts';
+import { Alarm } from '../base/time.ts';
 
 export interface FetcherPorts extends ReceiverPorts {
   readonly groupIdx: number;

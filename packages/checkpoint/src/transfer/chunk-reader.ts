@@ -10,15 +10,15 @@ import {
   DIFFERENCE_BYTES_MIN,
   HASH_PAGE_BLOCKS,
   HASH_PAGE_BYTES,
-} from './bounds.ts';
+} from '../base/limits.ts';
 import { differenceOf } from './block-hashes.ts';
-import type { Compression } from './compression.ts';
-import { readExactly } from './file-io.ts';
-import type { ManifestFile } from './manifest.ts';
+import type { Compression } from '../base/compression.ts';
+import { readExactly } from '../base/file-io.ts';
+import type { ManifestFile } from '../store/manifest.ts';
 import type { CheckpointMessageOf } from './messages.ts';
 import { ReadBuffers, type ReadBuffer } from './read-buffers.ts';
-import type { Position } from './receiving.ts';
-import type { CheckpointStore, StoredCheckpoint } from './store.ts';
+import type { Position } from './staging.ts';
+import type { CheckpointStore, StoredCheckpoint } from '../store/store.ts';
 
 export type ChunkBody = Pick<
   CheckpointMessageOf<'SendFile'>,

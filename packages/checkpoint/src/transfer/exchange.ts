@@ -4,7 +4,7 @@
 
 import { Fetcher, type FetcherPorts } from './fetcher.ts';
 import type { CheckpointMessage, CheckpointMessageKind, CheckpointMessageOf } from './messages.ts';
-import type { TransferOptions } from './options.ts';
+import type { TransferOptions } from '../base/options.ts';
 import { Provider, type ProviderPorts } from './provider.ts';
 
 export interface ExchangePorts extends FetcherPorts, ProviderPorts {}

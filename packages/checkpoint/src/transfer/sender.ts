@@ -6,14 +6,14 @@
  * The sender stores nothing on disk. If it restarts, the receiver notices the silence and requests the rest.
  */
 
-import type { Compression } from './compression.ts';
-import { chunkCrc, hashesCrc } from './chunk.ts';
-import { Chunks, type Chunk, type ChunkBody, type PageName } from './chunks.ts';
+import type { Compression } from '../base/compression.ts';
+import { chunkCrc, hashesCrc } from './message-checksums.ts';
+import { Chunks, type Chunk, type ChunkBody, type PageName } from './chunk-reader.ts';
 import type { CheckpointMessage, CheckpointMessageOf, FailReason } from './messages.ts';
-import type { TransferEvent, TransferOptions } from './options.ts';
-import type { Position } from './receiving.ts';
-import type { CheckpointStore, Pin } from './store.ts';
-import { Alarm, type Time } from './time.ts';
+import type { TransferEvent, TransferOptions } from '../base/options.ts';
+import type { Position } from './staging.ts';
+import type { CheckpointStore, Pin } from '../store/store.ts';
+import { Alarm, type Time } from '../base/time.ts';
 import type { TokenBucket } from './token-bucket.ts';
 
 type SendFile = CheckpointMessageOf<'SendFile'>;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { MemoryVolume, SeededRandom } from '@gaios/testkit';
 import { differenceOf, hashBlocks, hashPage, isKept, missingBytes } from './block-hashes.ts';
-import { BLOCK_BYTES, BLOCK_HASH_BYTES, HASH_PAGE_BLOCKS } from './bounds.ts';
+import { BLOCK_BYTES, BLOCK_HASH_BYTES, HASH_PAGE_BLOCKS } from '../base/limits.ts';
 
 const random = new SeededRandom(1);
 

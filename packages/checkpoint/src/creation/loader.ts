@@ -1,11 +1,11 @@
 /** Loads state machines from a checkpoint. */
 
 import { GaiosError, isSnapshotMachine, type StateMachine } from '@gaios/sm-base';
-import { piecesOf } from './file-io.ts';
+import { piecesOf } from '../base/file-io.ts';
 import { instanceOf } from './machine-results.ts';
 import { SNAPSHOT_PATH } from './maker.ts';
-import { join, machineFolder } from './names.ts';
-import type { CheckpointStore, StoredCheckpoint } from './store.ts';
+import { join, machineFolder } from '../base/names.ts';
+import type { CheckpointStore, StoredCheckpoint } from '../store/store.ts';
 
 /**
  * The state machines whose own state is older than the checkpoint, and so may lack instances that the log no longer

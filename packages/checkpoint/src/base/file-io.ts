@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { GaiosError, type FileSystem, type OpenFile } from '@gaios/sm-base';
-import { COPY_BYTES, LOG_ROOM_BYTES } from './bounds.ts';
+import { COPY_BYTES, LOG_ROOM_BYTES } from './limits.ts';
 import { join, parentOf } from './names.ts';
 
 /** Fills the whole buffer. Rejects with CHECKPOINT_DAMAGED if the file is too short. */

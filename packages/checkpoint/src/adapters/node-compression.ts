@@ -2,7 +2,7 @@
 
 import { promisify } from 'node:util';
 import { deflateRaw, deflateRawSync, inflateRaw, inflateRawSync } from 'node:zlib';
-import type { Compression } from './compression.ts';
+import type { Compression } from '../base/compression.ts';
 
 /** The fastest level. On a fast network, stronger compression would take longer than it saves. */
 const LEVEL = 1;

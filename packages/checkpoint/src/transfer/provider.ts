@@ -3,12 +3,12 @@
  * the log after the checkpoint until the receivers have caught up, so that they do not need a second checkpoint.
  */
 
-import { BLOCK_BYTES } from './bounds.ts';
-import type { Manifest } from './manifest.ts';
+import { BLOCK_BYTES } from '../base/limits.ts';
+import type { Manifest } from '../store/manifest.ts';
 import type { CheckpointMessageOf, FailReason } from './messages.ts';
-import type { TransferOptions } from './options.ts';
+import type { TransferOptions } from '../base/options.ts';
 import { Sender, type SenderPorts } from './sender.ts';
-import type { StoredCheckpoint } from './store.ts';
+import type { StoredCheckpoint } from '../store/store.ts';
 
 /** The number of transfers in progress. Shared by all groups of a node. */
 export interface SharedLoad {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { VirtualClock } from '@gaios/testkit';
-import { timeOf } from '../test/world.ts';
+import { timeOf } from '../../test/world.ts';
 import { TokenBucket } from './token-bucket.ts';
 
 test('allows a burst, and then the configured rate', async () => {

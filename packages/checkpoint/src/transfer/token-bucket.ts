@@ -3,7 +3,7 @@
  * until the debt is repaid. So even a piece larger than the bucket passes, and the average rate is kept.
  */
 
-import { sleep, type Time } from './time.ts';
+import { sleep, type Time } from '../base/time.ts';
 
 export class TokenBucket {
   readonly #time: Time;

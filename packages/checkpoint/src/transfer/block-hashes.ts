@@ -5,8 +5,8 @@
 
 import { createHash } from 'node:crypto';
 import type { OpenFile } from '@gaios/sm-base';
-import { BLOCK_BYTES, BLOCK_HASH_BYTES, COPY_BYTES, HASH_PAGE_BLOCKS } from './bounds.ts';
-import { readExactly } from './file-io.ts';
+import { BLOCK_BYTES, BLOCK_HASH_BYTES, COPY_BYTES, HASH_PAGE_BLOCKS } from '../base/limits.ts';
+import { readExactly } from '../base/file-io.ts';
 
 /** Hashes each block of `bytes`, which start at a block boundary. The last block may be shorter. */
 export const hashBlocks = (bytes: Uint8Array): Uint8Array => {

@@ -14,16 +14,16 @@ import {
   CHUNK_BYTES_MAX,
   RECEIVE_QUEUE_BYTES,
   RECEIVE_QUEUE_CHUNKS,
-} from './bounds.ts';
-import { chunkCrc, hashesCrc } from './chunk.ts';
-import type { Compression } from './compression.ts';
-import { readExactly, withFile } from './file-io.ts';
-import { unsealManifest, type Manifest, type ManifestFile } from './manifest.ts';
+} from '../base/limits.ts';
+import { chunkCrc, hashesCrc } from './message-checksums.ts';
+import type { Compression } from '../base/compression.ts';
+import { readExactly, withFile } from '../base/file-io.ts';
+import { unsealManifest, type Manifest, type ManifestFile } from '../store/manifest.ts';
 import type { CheckpointMessage, CheckpointMessageOf, FailReason } from './messages.ts';
-import type { TransferEvent, TransferOptions } from './options.ts';
-import { ReceivingFolder } from './receiving.ts';
-import type { CheckpointStore, Pin, StoredCheckpoint } from './store.ts';
-import { Alarm, type Time } from './time.ts';
+import type { TransferEvent, TransferOptions } from '../base/options.ts';
+import { ReceivingFolder } from './staging.ts';
+import type { CheckpointStore, Pin, StoredCheckpoint } from '../store/store.ts';
+import { Alarm, type Time } from '../base/time.ts';
 
 type SendFile = CheckpointMessageOf<'SendFile'>;
 

@@ -5,7 +5,7 @@
  *                         /sm-0/framework      the framework's state
  *                         /sm-<smId>/<path>    the files of a state machine
  *   <root>/<groupIdx>/.making/…                a checkpoint that is being made (writer.ts)
- *   <root>/<groupIdx>/.receiving/…             a checkpoint that is being received, with its position (receiving.ts)
+ *   <root>/<groupIdx>/.receiving/…             a checkpoint that is being received, with its position (transfer/staging.ts)
  *   <root>/<groupIdx>/.gone-<id>/…             a checkpoint that is being removed
  *   <root>/<groupIdx>/differs-<instanceId>     an empty folder: this replica's state differs up to this instance
  *
@@ -14,8 +14,8 @@
  */
 
 import { GaiosError, type FileSystem, type OpenFile } from '@gaios/sm-base';
-import { FRAMEWORK_BYTES_MAX, MANIFEST_BYTES_MAX } from './bounds.ts';
-import { checkIsFile, hashFile, makeDurableFolder, readFile, withFile } from './file-io.ts';
+import { FRAMEWORK_BYTES_MAX, MANIFEST_BYTES_MAX } from '../base/limits.ts';
+import { checkIsFile, hashFile, makeDurableFolder, readFile, withFile } from '../base/file-io.ts';
 import {
   unsealManifest,
   type IdentifiedManifest,
@@ -32,7 +32,7 @@ import {
   MAKING,
   MANIFEST_NAME,
   parentOf,
-} from './names.ts';
+} from '../base/names.ts';
 import { Pins } from './pins.ts';
 
 /** A complete checkpoint of this node. */
