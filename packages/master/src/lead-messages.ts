@@ -1,6 +1,6 @@
 /**
  * Messages between nodes about who should lead a group, sent with the option `balanceMasters` (packages/node,
- * balancer.ts).
+ * leadership/balancer.ts).
  */
 
 export interface LeadMessageMap {

@@ -2,8 +2,8 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { boundStorage } from '@gaios/core';
-import type { CallOptions, GroupInfo, GroupsApi, MembershipOperation, NewGroup } from './api.ts';
-import { noneInGroup0, type DirectoryHost } from './directory-host.ts';
+import type { CallOptions, GroupInfo, GroupsApi, MembershipOperation, NewGroup } from './api/types.ts';
+import { noneInGroup0, type DirectoryHost } from './directory/manager.ts';
 import { MembershipCalls } from './membership-calls.ts';
 
 export abstract class GroupCalls extends MembershipCalls implements GroupsApi {

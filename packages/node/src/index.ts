@@ -120,17 +120,17 @@ export type {
   TargetMember,
   TlsOptions,
   WaitTarget,
-} from './api.ts';
-export { bounded, session } from './consistency.ts';
+} from './api/types.ts';
+export { bounded, session } from './api/consistency.ts';
 export { Node } from './node.ts';
-export { optionRows, type OptionName, type OptionRow } from './option-rows.ts';
-export type { Violation } from './option-shapes.ts';
-export type { Readiness, Reason } from './readiness.ts';
-export { metricRows, type MetricName } from './metric-rows.ts';
+export { optionRows, type OptionName, type OptionRow } from './api/tuning.ts';
+export type { Violation } from './api/option-shapes.ts';
+export type { Readiness, Reason } from './api/readiness.ts';
+export { metricRows, type MetricName } from './api/metrics.ts';
 export { pinoLogger, type PinoLike } from './adapters/pino-logger.ts';
 export { promMetrics, type PromClientLike } from './adapters/prom-metrics.ts';
 export { chainChecksum } from './adapters/checksum.ts';
 export { systemClock, systemRandom } from './adapters/system-ports.ts';
-export { encodeResult } from './result-bytes.ts';
+export { encodeResult } from './execution/result-bytes.ts';
 export { version } from './version.ts';
 export { PROOF_SCHEME, proveRequest, type AdminRequest } from './admin/proof.ts';

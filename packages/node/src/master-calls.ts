@@ -1,11 +1,11 @@
 /** The calls of `Node` about the master of a group, and the lease that it rests on (docs/master.md). */
 
 import { GaiosError } from '@gaios/sm-base';
-import type { CallOptions, KnownMaster } from './api.ts';
-import type { Balancer } from './balancer.ts';
-import { CheckpointCalls } from './checkpoints/calls.ts';
-import type { GroupMaster } from './master.ts';
-import { checkRow } from './options.ts';
+import type { CallOptions, KnownMaster } from './api/types.ts';
+import type { Balancer } from './leadership/balancer.ts';
+import { CheckpointCalls } from './calls.ts';
+import type { GroupMaster } from './leadership/master.ts';
+import { checkRow } from './api/options.ts';
 
 /** The loss of one or two heartbeats must not end a lease. */
 const LEASE_BEATS = 3;

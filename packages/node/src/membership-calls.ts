@@ -8,10 +8,10 @@ import type {
   Membership,
   MembershipApi,
   TargetMember,
-} from './api.ts';
-import { inTurn, introduce } from './group-turns.ts';
-import { GuardedEmitter } from './hooks.ts';
-import type { GroupMembership } from './membership.ts';
+} from './api/types.ts';
+import { inTurn, introduce } from './membership/rollout.ts';
+import { GuardedEmitter } from './api/hooks.ts';
+import type { GroupMembership } from './membership/membership.ts';
 
 export abstract class MembershipCalls extends GuardedEmitter implements MembershipApi {
   abstract get nodeId(): number;

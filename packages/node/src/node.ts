@@ -18,28 +18,28 @@ import type {
   ReadResult,
   RequestOutcome,
   WaitTarget,
-} from './api.ts';
-import { openCheckpoints, type CheckpointHost } from './checkpoints/host.ts';
-import type { Balancer } from './balancer.ts';
-import { checkCallOptions, checkTarget, NO_OPTIONS } from './call-options.ts';
-import { OwnCertificate } from './certificates.ts';
-import { checkConsistency } from './consistency.ts';
-import type { Group } from './group.ts';
-import { callHook, guardLogger, guardMetrics } from './hooks.ts';
-import { readInstances } from './log-reader.ts';
-import { checkpointInstanceOf } from './machine-answers.ts';
+} from './api/types.ts';
+import { openCheckpoints, type CheckpointHost } from './checkpoints/manager.ts';
+import type { Balancer } from './leadership/balancer.ts';
+import { checkCallOptions, checkTarget, NO_OPTIONS } from './api/call-options.ts';
+import { OwnCertificate } from './runtime/certificates.ts';
+import { checkConsistency } from './api/consistency.ts';
+import type { Group } from './group/group.ts';
+import { callHook, guardLogger, guardMetrics } from './api/hooks.ts';
+import { readInstances } from './requests/log-reader.ts';
+import { checkpointInstanceOf } from './api/machine-results.ts';
 import { MasterCalls } from './master-calls.ts';
-import type { DirectoryHost } from './directory-host.ts';
-import type { GroupMembership } from './membership.ts';
-import { closePorts, openPorts } from './open-ports.ts';
-import { checkOptions, checkRow, type CheckedOptions } from './options.ts';
-import type { ProposeCall } from './proposals.ts';
-import { contextsOf, noMachine, notExecuted, requestOf, requestsOf, targetsOf } from './proposing.ts';
-import { readNodeRecord, readStored } from './recovery.ts';
-import { whyNotRestart, whyNotServing, type Readiness } from './readiness.ts';
-import { Runtime, type RuntimePorts } from './runtime.ts';
-import { groupStatus } from './status.ts';
-import { Telemetry } from './telemetry.ts';
+import type { DirectoryHost } from './directory/manager.ts';
+import type { GroupMembership } from './membership/membership.ts';
+import { closePorts, openPorts } from './runtime/open-ports.ts';
+import { checkOptions, checkRow, type CheckedOptions } from './api/options.ts';
+import type { ProposeCall } from './requests/proposals.ts';
+import { contextsOf, noMachine, notExecuted, requestOf, requestsOf, targetsOf } from './requests/validate-proposal.ts';
+import { readNodeRecord, readStored } from './recovery/stored-state.ts';
+import { whyNotRestart, whyNotServing, type Readiness } from './api/readiness.ts';
+import { Runtime, type RuntimePorts } from './runtime/runtime.ts';
+import { groupStatus } from './runtime/status.ts';
+import { Telemetry } from './api/telemetry.ts';
 import { version } from './version.ts';
 
 /**

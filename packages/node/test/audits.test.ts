@@ -9,7 +9,7 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { CHECKPOINT_SM_ID } from '@gaios/sm-base';
 import type { ExecuteContext, GaiosError } from 'gaios';
 import { CheckpointCluster, LOG, LogMachine } from './checkpoint-cluster.ts';
-import { Proposals } from '../src/proposals.ts';
+import { Proposals } from '../src/requests/proposals.ts';
 import { Counter, text } from './machines.ts';
 
 const INTERVAL = 10;

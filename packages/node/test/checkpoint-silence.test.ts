@@ -6,8 +6,8 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { decodePayload } from '@gaios/proto';
 import type { Snapshot, StateMachine } from 'gaios';
-import { Group } from '../src/group.ts';
-import type { Tuning } from '../src/option-rows.ts';
+import { Group } from '../src/group/group.ts';
+import type { Tuning } from '../src/api/tuning.ts';
 import { CheckpointCluster, LOG, LogMachine } from './checkpoint-cluster.ts';
 
 /** The group whose machine does not answer. */

@@ -12,7 +12,7 @@ import {
 } from 'gaios';
 import { VALUE_BYTES_MAX } from '@gaios/proto';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import { optionRows } from '../src/option-rows.ts';
+import { optionRows } from '../src/api/tuning.ts';
 import { Counter, COUNTER, text, untext } from './machines.ts';
 
 /** Default of electionTimeoutMs. */

@@ -6,8 +6,8 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { encodeFrameworkState } from '@gaios/proto';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { Group } from '../src/group.ts';
-import type { LocalCheckpoint } from '../src/installation.ts';
+import { Group } from '../src/group/group.ts';
+import type { LocalCheckpoint } from '../src/execution/installation.ts';
 import { Counter, COUNTER, countersIn, text } from './machines.ts';
 
 let cluster: TestCluster;

@@ -14,7 +14,7 @@ import { refuseChance } from './determinism.ts';
 import { toGaiosError, type Facts } from './errors.ts';
 import type { Migration, ReadDatabase } from './machine-database.ts';
 import { checkOwner, createOwnTable, isFresh, migrate, PositionRow, type Owner } from './schema.ts';
-import { lookTwice } from './second-look.ts';
+import { lookTwice } from './confirm-corruption.ts';
 import { PAGE_BYTES, type Settings } from './settings.ts';
 import { OpenDatabase, ReadOnlyDatabase, Statements } from './statements.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { Writable } from 'node:stream';
 import { pino } from 'pino';
 import client from 'prom-client';
-import { metricRows } from '../metric-rows.ts';
+import { metricRows } from '../api/metrics.ts';
 import { pinoLogger } from './pino-logger.ts';
 import { promMetrics } from './prom-metrics.ts';
 import { systemRandom } from './system-ports.ts';

@@ -1,7 +1,7 @@
 /** Passes metrics to prom-client, which the user installs and exposes. */
 
 import type { Metrics } from '@gaios/sm-base';
-import { metricRows, type MetricRow } from '../metric-rows.ts';
+import { metricRows, type MetricRow } from '../api/metrics.ts';
 
 interface Named<Registry> {
   readonly name: string;

@@ -1,6 +1,6 @@
 /**
  * `Clock.uptimeMs` for each platform. A sleep of the computer shows as a gain of the uptime on the monotonic clock, and
- * leases need to see it to within `SLEEP_SLACK_MS` (pairs.ts). Not every `os.uptime()` is that precise.
+ * leases need to see it to within `SLEEP_SLACK_MS` (peers/liveness.ts). Not every `os.uptime()` is that precise.
  */
 
 import type { Clock } from '@gaios/sm-base';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { GroupStatus, NodeStatus } from '../api.ts';
+import type { GroupStatus, NodeStatus } from '../api/types.ts';
 import { movesToBalance } from './balance.ts';
 
 const voters = [1, 2, 3].map((nodeId) => ({ nodeId, address: `a:${nodeId}`, role: 'voter' as const }));

@@ -2,7 +2,7 @@
  * Decides which groups a node should hand over, and to whom, so that all nodes lead about the same number of groups.
  */
 
-import type { NodeStatus } from '../api.ts';
+import type { NodeStatus } from '../api/types.ts';
 
 export interface Move {
   readonly groupIdx: number;

@@ -2,8 +2,8 @@
 
 import type { MembershipOperation } from '@gaios/config-sm';
 import { GaiosError } from '@gaios/sm-base';
-import type { ChangedMembership, ChangeOptions, NodeEvents } from '../api.ts';
-import { inTurn, introduce } from '../group-turns.ts';
+import type { ChangedMembership, ChangeOptions, NodeEvents } from '../api/types.ts';
+import { inTurn, introduce } from '../membership/rollout.ts';
 import { booleanField, integerField, invalid, onlyFields, type Fields } from './body.ts';
 import { carryOut, operationOf, restOf } from './operations.ts';
 import {

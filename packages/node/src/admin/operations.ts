@@ -2,7 +2,7 @@
 
 import { isSameAddress } from '@gaios/sm-base';
 import type { MembershipOperation, TargetMember } from '@gaios/config-sm';
-import type { ChangedMembership, ChangeOptions, Membership, MembershipApi } from '../api.ts';
+import type { ChangedMembership, ChangeOptions, Membership, MembershipApi } from '../api/types.ts';
 import { fieldsOf, invalid, onlyFields } from './body.ts';
 
 /** The fields of each kind besides `kind`. The operation itself checks ids and addresses. */

@@ -14,7 +14,7 @@ import { createServer as createHttps } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { formatAddress, GaiosError, parseAddress, type Clock, type Random } from '@gaios/sm-base';
 import { answerPlainHttp } from '@gaios/transport-ws';
-import type { NodeOptions, TlsOptions } from '../api.ts';
+import type { NodeOptions, TlsOptions } from '../api/types.ts';
 import { failure } from './answer.ts';
 import { parseBody, readBody } from './body.ts';
 import { Gate } from './gate.ts';

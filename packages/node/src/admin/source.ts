@@ -1,8 +1,8 @@
 /** What the admin port needs of its node, and the types of its endpoints. */
 
 import type { EventEmitter } from 'eventemitter3';
-import type { NodeApi, NodeEvents } from '../api.ts';
-import type { Readiness } from '../readiness.ts';
+import type { NodeApi, NodeEvents } from '../api/types.ts';
+import type { Readiness } from '../api/readiness.ts';
 import type { Answer } from './answer.ts';
 import { integerField, invalid, type Fields } from './body.ts';
 

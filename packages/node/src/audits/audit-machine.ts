@@ -9,7 +9,7 @@
  */
 
 import { AUDIT_SM_ID, GaiosError, parseJson, StateMachine, type ExecuteContext } from '@gaios/sm-base';
-import type { FrameworkMachine } from '../framework-state.ts';
+import type { FrameworkMachine } from '../execution/framework-state.ts';
 import { completed, decodeAudit, type GotResults, type Report } from './values.ts';
 import { differences, verdictOf, type Verdict } from './verdict.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import type { Configuration } from '@gaios/core';
 import { VirtualClock } from '@gaios/testkit';
-import type { ProposeCall } from '../proposals.ts';
-import type { Operation } from '../replay-state.ts';
-import type { Confirmation } from './confirmation.ts';
+import type { ProposeCall } from '../requests/proposals.ts';
+import type { Operation } from '../execution/replay-state.ts';
+import type { Confirmation } from '../requests/confirmation.ts';
 import { Confirmations } from './confirmations.ts';
 
 const votedBy = (...nodeIds: readonly number[]): Configuration => ({

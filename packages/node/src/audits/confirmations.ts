@@ -6,10 +6,10 @@
 import { createHash } from 'node:crypto';
 import { EXECUTED_BEFORE, GaiosError, type Clock, type ErrorCode } from '@gaios/sm-base';
 import { appended, NONE, votersOf, type Configuration } from '@gaios/core';
-import { limited } from '../limited.ts';
-import type { Proposals, ProposeCall } from '../proposals.ts';
-import type { Operation } from '../replay-state.ts';
-import { Confirmation } from './confirmation.ts';
+import { limited } from '../util/with-timeout.ts';
+import type { Proposals, ProposeCall } from '../requests/proposals.ts';
+import type { Operation } from '../execution/replay-state.ts';
+import { Confirmation } from '../requests/confirmation.ts';
 import type { GotResult, GotResults } from './values.ts';
 
 /**
@@ -82,7 +82,7 @@ export class Confirmations {
     }
   }
 
-  /** An operation with `confirm` was executed. `result`: as bytes (result-bytes.ts), if it has any. */
+  /** An operation with `confirm` was executed. `result`: as bytes (execution/result-bytes.ts), if it has any. */
   executed(operation: Operation, result: Uint8Array | undefined | typeof EXECUTED_BEFORE): void {
     const { instanceId, batchIndex, ownSeq } = operation;
     const digest = result === EXECUTED_BEFORE ? '' : digestOf(result);

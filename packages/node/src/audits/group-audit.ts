@@ -16,9 +16,9 @@ import {
   type StateMachine,
 } from '@gaios/sm-base';
 import { appended, NONE, votersOf, withoutFirst } from '@gaios/core';
-import { checkStateHash } from '../machine-answers.ts';
-import { encodeResult } from '../result-bytes.ts';
-import type { Telemetry } from '../telemetry.ts';
+import { checkStateHash } from '../api/machine-results.ts';
+import { encodeResult } from '../execution/result-bytes.ts';
+import type { Telemetry } from '../api/telemetry.ts';
 import { AuditMachine, type AuditHooks, type Look } from './audit-machine.ts';
 import { Confirmations, type ConfirmingGroup } from './confirmations.ts';
 import { completed, encodeAudit, type AuditValue, type Finding, type GotResults } from './values.ts';
@@ -32,7 +32,7 @@ const OWN_KEPT = 4;
  */
 const SPEAKS_WHILE: readonly ErrorCode[] = ['GROUP_STALLED', 'GROUP_DRAINING'];
 const NOTHING: Finding = { results: '', states: {} };
-/** Stands for a result that has no bytes (result-bytes.ts). */
+/** Stands for a result that has no bytes (execution/result-bytes.ts). */
 const NO_BYTES = Uint8Array.of(255);
 
 /** The part of a group that audits use. */

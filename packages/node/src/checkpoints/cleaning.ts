@@ -8,8 +8,8 @@ import type { FactMessageOf } from '@gaios/config-sm';
 import { isStateOf, votersOf } from '@gaios/core';
 import { Alarm, Cleaner, sleep, type CleanerFacts, type Manifest } from '@gaios/checkpoint';
 import { LogSizes } from './log-sizes.ts';
-import { checkpointRows } from './rows.ts';
-import type { CheckpointedGroup, CheckpointShared } from './shared.ts';
+import { checkpointRows } from '../api/rows.ts';
+import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 /** How often to check whether the nodes that need the log have got further. */
 const BLOCKED_LOOK_MS = 1_000;
@@ -257,7 +257,7 @@ export class GroupCleaning {
   /**
    * Whether this node reaches none of the nodes that it needs. It deletes no log then. The log does not grow anyway,
    * and the others may be refusing this node because its disk is an old copy. If such a copy gained commits of its own,
-   * the others would no longer recognise it (seen-disks.ts).
+   * the others would no longer recognise it (peers/rollback-detector.ts).
    */
   get #isAlone(): boolean {
     const { members, view } = this.#group;

@@ -12,16 +12,16 @@ import {
   type Pin,
   type StoredCheckpoint,
 } from '@gaios/checkpoint';
-import type { LocalCheckpoint } from '../installation.ts';
-import { machinesAhead, setAsideAhead } from './ahead.ts';
-import type { CheckpointStatus } from './api.ts';
-import { candidates, isUnusable, localCheckpoint, verifyForStart } from './begin.ts';
+import type { LocalCheckpoint } from '../execution/installation.ts';
+import { machinesAhead, setAsideAhead } from './ahead-of-log.ts';
+import type { CheckpointStatus } from '../api/checkpoint-types.ts';
+import { candidates, isUnusable, localCheckpoint, verifyForStart } from './startup.ts';
 import { GroupCleaning } from './cleaning.ts';
-import { GroupMaking } from './making.ts';
+import { GroupMaking } from './creation.ts';
 import type { CheckpointMarker } from './marker.ts';
 import { GroupReplay } from './replay.ts';
-import { infoOf, type CheckpointedGroup, type CheckpointShared } from './shared.ts';
-import { GroupShipping } from './shipping.ts';
+import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
+import { GroupShipping } from './transfer.ts';
 
 /** Time until the replay tries again to read a checkpoint. */
 const REPLAY_RETRY_MS = 10_000;

@@ -6,7 +6,7 @@
 
 import { CHECKPOINT_SM_ID, parseJson, StateMachine, type ExecuteContext } from '@gaios/sm-base';
 import type { ProposalRequest } from '@gaios/core';
-import type { FrameworkMachine } from '../framework-state.ts';
+import type { FrameworkMachine } from '../execution/framework-state.ts';
 
 /** What a replica's checkpoint at a marker contains. Hashes are in hex. */
 export interface MadeReport {

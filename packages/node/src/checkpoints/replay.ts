@@ -7,9 +7,9 @@ import { MASTER_SM_ID, RESERVED_SM_ID } from '@gaios/sm-base';
 import type { CheckpointBase } from '@gaios/core';
 import { MasterStateMachine } from '@gaios/master';
 import { needsReplay, Replayer, type ReplayOperation } from '@gaios/checkpoint';
-import { restoreFramework } from '../framework-state.ts';
-import { ReplayState, type Operation } from '../replay-state.ts';
-import type { CheckpointedGroup, CheckpointShared } from './shared.ts';
+import { restoreFramework } from '../execution/framework-state.ts';
+import { ReplayState, type Operation } from '../execution/replay-state.ts';
+import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 /**
  * Decides for each instance which operations the replay executes. These are the same that the main execution has

@@ -1,0 +1,69 @@
+/**
+ * Checks the options of a call before anything is done. A misspelt option must not be ignored: without its `requestId`,
+ * a repeated request would be executed again.
+ */
+
+import { GaiosError } from '@gaios/sm-base';
+import type { CallOptions, ChangeOptions, ProposeOptions, ReadOptions, WaitTarget } from './types.ts';
+
+/** A call must end, so Infinity is refused, and so is NaN. */
+const TIMEOUT_MAX_MS = 24 * 3_600_000;
+
+/** Shared by all calls without options, which are most. */
+export const NO_OPTIONS: CallOptions = {};
+
+type Names<T> = { readonly [K in keyof Required<T>]: true };
+
+const optionNames: Names<ProposeOptions & ReadOptions & ChangeOptions> = {
+  timeoutMs: true,
+  signal: true,
+  waitForRoom: true,
+  requestId: true,
+  ifMasterVersion: true,
+  confirm: true,
+  consistency: true,
+  version: true,
+  force: true,
+};
+const targetNames: Names<WaitTarget> = { groupIdx: true, executedUpTo: true, leader: true, master: true };
+
+/** @throws GaiosError INVALID_ARGUMENT */
+export const checkCallOptions = (options: CallOptions & Pick<ProposeOptions, 'confirm'>): void => {
+  if (options === NO_OPTIONS) return;
+  checkNames('an option', options, optionNames);
+  const { timeoutMs = 0, signal } = options;
+  if (typeof timeoutMs !== 'number' || !(timeoutMs >= 0 && timeoutMs <= TIMEOUT_MAX_MS)) {
+    throw invalid(`timeoutMs ${String(timeoutMs)} is not a number from 0 to ${TIMEOUT_MAX_MS}`);
+  }
+  if (signal !== undefined && !isSignal(signal)) throw invalid('signal is not an AbortSignal');
+  const { confirm = 'majority' } = options;
+  if (confirm !== 'majority') throw invalid(`confirm must be 'majority', not ${String(confirm)}`);
+};
+
+/** @throws GaiosError INVALID_ARGUMENT */
+export const checkTarget = (target: WaitTarget): void => {
+  checkNames('anything to wait for', target, targetNames);
+  const { executedUpTo, leader, master } = target;
+  // A target that is undefined by mistake would count as reached at once.
+  if (executedUpTo === undefined && leader === undefined && master === undefined)
+    throw invalid('nothing to wait for: executedUpTo, leader or master');
+  if (executedUpTo !== undefined && !(Number.isSafeInteger(executedUpTo) && executedUpTo >= 0))
+    throw invalid(`executedUpTo ${String(executedUpTo)} is not an instance`);
+  for (const node of [leader, master]) {
+    if (node !== undefined && node !== true && !(Number.isInteger(node) && node >= 1))
+      throw invalid(`${String(node)} is neither true nor a node id`);
+  }
+};
+
+const checkNames = (what: string, given: object, names: Readonly<Record<string, true>>): void => {
+  // Callers in JavaScript may pass anything.
+  if (typeof given !== 'object' || (given as unknown) === null)
+    throw invalid(`must be an object with any of ${Object.keys(names).join(', ')}`);
+  for (const name in given) if (!Object.hasOwn(names, name)) throw invalid(`${name} is not ${what}`);
+};
+
+/** Checks the shape, not the class: a signal may come from another realm or from a library. */
+const isSignal = (signal: Partial<AbortSignal> | null): boolean =>
+  typeof signal?.aborted === 'boolean' && typeof signal.addEventListener === 'function';
+
+const invalid = (detail: string): GaiosError => new GaiosError('INVALID_ARGUMENT', detail);

@@ -1,0 +1,93 @@
+/** The types of checkpoints that users see. `checkpoint-types.ts` exports them. */
+
+/** A checkpoint on this node's disk. */
+export interface CheckpointInfo {
+  /** Consists of the instance and a hash of the content. Equal content has the same id on all nodes. */
+  readonly id: string;
+  /** The checkpoint holds everything up to this instance. The log from the next one on belongs to it. */
+  readonly instanceId: number;
+  readonly bytes: number;
+}
+
+export interface CheckpointFailure {
+  readonly groupIdx: number;
+  readonly stage: 'make' | 'send' | 'receive';
+  /** 0: the failure concerns this node alone. */
+  readonly peer: number;
+  readonly id: string;
+  readonly reason: string;
+  readonly error?: unknown;
+}
+
+export interface CheckpointProgress {
+  readonly groupIdx: number;
+  readonly side: 'sender' | 'receiver';
+  readonly peer: number;
+  readonly id: string;
+  readonly bytesDone: number;
+  readonly bytesTotal: number;
+}
+
+export interface CheckpointStatus {
+  /** The checkpoints on disk, oldest first. */
+  readonly stored: readonly CheckpointInfo[];
+  readonly making: boolean;
+  /** What the group does to get a checkpoint of another node. */
+  readonly receiving: 'idle' | 'asking' | 'waiting' | 'receiving' | 'installing' | 'catching-up';
+  /** The number of nodes to which a checkpoint is being sent. */
+  readonly sending: number;
+  readonly holdLogCount: number;
+  readonly cleanerPaused: boolean;
+  /** Absent: no machine builds its checkpoints by replay. */
+  readonly replayer?: { readonly instanceId: number; readonly paused: boolean };
+  /** The machines that offer no checkpoints. If there are any, the group has none. */
+  readonly notOfferedBy: readonly number[];
+}
+
+/** `timeoutMs` is in ms. Both fields are as for every call. */
+export interface CheckpointOptions {
+  readonly timeoutMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The calls for checkpoints, at any node. All but `checkpoint` concern this node alone. */
+export interface CheckpointsApi {
+  checkpoint(groupIdx: number, options?: CheckpointOptions): Promise<CheckpointInfo>;
+  listCheckpoints(groupIdx: number): readonly CheckpointInfo[];
+  verifyCheckpoint(groupIdx: number, id: string): Promise<void>;
+  pauseCheckpointReplayer(groupIdx?: number): void;
+  continueCheckpointReplayer(groupIdx?: number): void;
+  pauseLogCleaner(groupIdx?: number): void;
+  continueLogCleaner(groupIdx?: number): void;
+  setHoldLogCount(groupIdx: number, count: number): void;
+}
+
+/** Part of `NodeEvents`. */
+export interface CheckpointEvents {
+  /** This node lacks log from `from` on that is deleted everywhere. It asks the others for a checkpoint. */
+  needsCheckpoint: [event: { groupIdx: number; from: number }];
+  checkpointMade: [event: { groupIdx: number; durationMs: number } & CheckpointInfo];
+  /** A checkpoint could not be made, sent or received. It is tried again, and what was there before is unchanged. */
+  checkpointFailed: [event: CheckpointFailure];
+  /** The progress of a transfer, about ten times per second. */
+  checkpointProgress: [event: CheckpointProgress];
+  checkpointSent: [event: { groupIdx: number; to: number; id: string; bytesSent: number }];
+  /** `from` 0: the checkpoint was already on this disk. */
+  checkpointInstalled: [event: { groupIdx: number; from: number; id: string; instanceId: number }];
+  /** This node has caught up. The sender need not keep log for it any more. */
+  checkpointCaughtUp: [event: { groupIdx: number; from: number; id: string }];
+  /** The checkpoint was damaged, or is of no use to this group, for example from another life of it. */
+  checkpointRemoved: [event: { groupIdx: number; id: string; error: unknown }];
+  /** Two nodes made different checkpoints of the same instance (`node.checkpoint`). */
+  checkpointDivergence: [
+    event: { groupIdx: number; instanceId: number; peer: number; differences: readonly string[] },
+  ];
+  /** Some machines offer no checkpoints. Emitted once per process. */
+  checkpointNotOffered: [event: { groupIdx: number; smIds: readonly number[] }];
+  /**
+   * At the start, a machine held instances that the log of this node lacks. `keptIn`: where the machine has put its
+   * state.
+   */
+  machineSetAside: [event: { groupIdx: number; smId: number; instanceId: number; keptIn: string }];
+  logCleaned: [event: { groupIdx: number; minChosen: number }];
+}

@@ -1,0 +1,92 @@
+/**
+ * Finds state machines that hold more than the log of this node. This cannot happen as long as the two stay together
+ * (rule 6). Either the log was lost or set aside, or the state was left behind by another life of the group, or by
+ * another cluster. Nothing tells which. So the state cannot be used, since it lacks what the log has under the same
+ * instances. It cannot be deleted either, since it may be the last copy.
+ *
+ * There is one exception: a state that was loaded with a checkpoint. A machine that goes on while its checkpoint is
+ * copied is at a later instance there than the checkpoint itself, and a slow disk may not have written the end of the log
+ * yet. The node is then ahead of its log until it has learned that log. This is known as long as the checkpoint is on
+ * this disk.
+ */
+
+import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import type { StoredReplica } from '@gaios/core';
+import type { StoredCheckpoint } from '@gaios/checkpoint';
+import { checkpointInstanceOf, wrongAnswer } from '../api/machine-results.ts';
+import type { Telemetry } from '../api/telemetry.ts';
+import type { CheckpointedGroup } from './types.ts';
+
+type Machines = Pick<CheckpointedGroup, 'groupIdx' | 'machines' | 'executor'>;
+
+/** The last instance of which this disk has anything; 0: the log is empty. */
+export const endOf = ({ stored, tail }: StoredReplica): number =>
+  Math.max(stored?.meta.chosenUpTo ?? 0, tail.at(-1)?.instanceId ?? 0);
+
+/**
+ * Refuses a machine that is added later and is ahead of the log, before anything else of the group knows it.
+ *
+ * @throws GaiosError MACHINE_AHEAD_OF_LOG, and what the machine throws
+ */
+export const checkAdded = (
+  groupIdx: number,
+  machine: StateMachine,
+  end: number,
+  checkpoints: readonly StoredCheckpoint[],
+): void => {
+  // Whether this is a valid machine is checked afterwards.
+  if (typeof (machine as Partial<StateMachine> | undefined)?.getCheckpointInstanceId !== 'function') return;
+  const instanceId = checkpointInstanceOf(machine, groupIdx);
+  const loaded = checkpoints.flatMap(({ manifest }) => manifest.machines);
+  const isLoaded = loaded.some((each) => each.smId === machine.smId && instanceId <= each.instanceId);
+  if (instanceId > end && !isLoaded) throw aheadOfLog(groupIdx, machine.smId, instanceId);
+};
+
+const aheadOfLog = (groupIdx: number, smId: number, instanceId: number): GaiosError =>
+  new GaiosError(
+    'MACHINE_AHEAD_OF_LOG',
+    `state machine ${smId} holds instance ${instanceId} of group ${groupIdx}, and the log of this node does not: move its state away, or bring the log back`,
+    { facts: { groupIdx, smId, instanceId } },
+  );
+
+/**
+ * `checkpoints`: those of this disk and this life of the group that the start can use.
+ *
+ * @throws GaiosError INVALID_ARGUMENT if a machine names no instance, and what the machine throws
+ */
+export const machinesAhead = (
+  { groupIdx, machines }: Machines,
+  stored: StoredReplica,
+  checkpoints: readonly StoredCheckpoint[],
+): StateMachine[] => {
+  const end = endOf(stored);
+  const loaded = checkpoints.flatMap(({ manifest }) => manifest.machines);
+  return machines.users().filter((machine) => {
+    const instanceId = checkpointInstanceOf(machine, groupIdx);
+    const isLoaded = loaded.some((each) => each.smId === machine.smId && instanceId <= each.instanceId);
+    return instanceId > end && !isLoaded;
+  });
+};
+
+/**
+ * Lets the machines put their states away before anything is executed. They begin empty, and get everything from the
+ * log or a checkpoint. Rejects with MACHINE_AHEAD_OF_LOG if a machine keeps its state, or with the machine's own error.
+ * Nothing is lost in these cases.
+ */
+export const setAsideAhead = async (
+  { groupIdx, executor }: Machines,
+  ahead: readonly StateMachine[],
+  telemetry: Telemetry,
+): Promise<void> => {
+  for (const machine of ahead) {
+    const { smId } = machine;
+    const instanceId = machine.getCheckpointInstanceId(groupIdx);
+    const keptIn = (await machine.setAsideGroup?.(groupIdx)) ?? '';
+    if (typeof keptIn !== 'string')
+      throw wrongAnswer({ groupIdx, smId }, 'setAsideGroup', 'a path', typeof keptIn);
+    const left = checkpointInstanceOf(machine, groupIdx);
+    if (left !== 0) throw aheadOfLog(groupIdx, smId, left);
+    executor.machineAdded(machine);
+    telemetry.tell('machineSetAside', { groupIdx, smId, instanceId, keptIn });
+  }
+};

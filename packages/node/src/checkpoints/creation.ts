@@ -1,0 +1,381 @@
+/** Decides when a group makes a checkpoint, and makes it: automatically (by policy), or at a marker in the log. */
+
+import { createHash, type Hash } from 'node:crypto';
+import { GaiosError } from '@gaios/sm-base';
+import { encodeConcluded, isDecidedAnew } from '@gaios/core';
+import {
+  Alarm,
+  CheckpointPolicy,
+  Making,
+  withoutCheckpoints,
+  type FrozenGroup,
+  type StoredCheckpoint,
+} from '@gaios/checkpoint';
+import { frameworkPieces, type FrameworkState } from '@gaios/proto';
+import { comparablePieces } from '../execution/framework-state.ts';
+import type { GroupReplay } from './replay.ts';
+import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
+import { differences, markerOf, type MadeReport } from './marker.ts';
+
+/** How often the policy is asked while a checkpoint is owed. Nothing else may happen in the group. */
+const RETRY_LOOK_MS = 5_000;
+/** Markers whose results are remembered. */
+const MARKERS_MAX = 16;
+
+interface Frozen {
+  readonly making: Making;
+  /**
+   * At a marker: the hash of the part of the framework's state that is equal on all replicas. Complete when that state
+   * is written.
+   */
+  readonly framework: Hash | undefined;
+}
+
+export class GroupMaking {
+  readonly #shared: CheckpointShared;
+  readonly #group: CheckpointedGroup;
+  readonly #replay: GroupReplay;
+  readonly #made: () => void;
+  readonly #alarm: Alarm;
+  #policy: CheckpointPolicy | undefined;
+  #bytes = 0;
+  /** An automatic checkpoint is being made, or waits for its turn. There is one at a time. */
+  #isDue = false;
+  /** The last checkpoint failed, or the newest one was lost. */
+  #isOwed = false;
+  #underWay: Making | undefined;
+  #last: Promise<unknown> = Promise.resolve();
+  #saidWithout = false;
+  #stopped = false;
+  readonly #markers = new Map<number, Promise<StoredCheckpoint>>();
+  readonly #own = new Map<number, MadeReport>();
+  readonly #others: MadeReport[] = [];
+
+  constructor(shared: CheckpointShared, group: CheckpointedGroup, replay: GroupReplay, made: () => void) {
+    this.#shared = shared;
+    this.#group = group;
+    this.#replay = replay;
+    this.#made = made;
+    this.#alarm = new Alarm(shared.time, () => this.#look());
+  }
+
+  get isUnderWay(): boolean {
+    return this.#underWay !== undefined;
+  }
+
+  /** The machines that offer no checkpoints. If there are any, the group has none. */
+  get without(): readonly number[] {
+    return withoutCheckpoints(this.#group.machines.users());
+  }
+
+  /** The group's state is that of a checkpoint at this instance; 0: that of the beginning of the log. */
+  begin(instanceId: number): void {
+    const { policy, time } = this.#shared;
+    if (this.#policy === undefined) this.#policy = new CheckpointPolicy(policy, instanceId, time.nowMs());
+    else this.#policy.made(instanceId, time.nowMs());
+    this.#bytes = this.#group.executor.openedBytes;
+  }
+
+  /**
+   * Another node needs a checkpoint above this instance, and there is none. In a quiet group the policy would not make
+   * one.
+   */
+  wanted(above: number): void {
+    if (this.#group.executor.executedUpTo > above) this.owe();
+  }
+
+  /** A new checkpoint is due as soon as possible, for example because the newest one was damaged, and is removed. */
+  owe(): void {
+    const left = this.#shared.store.newest(this.#group.groupIdx);
+    this.#policy?.owe(left?.manifest.instanceId ?? 0);
+    this.#isOwed = true;
+    // An alarm that was set before may come too late.
+    this.#alarm.in(RETRY_LOOK_MS);
+    this.#look();
+  }
+
+  /** Call when more was executed. */
+  executed(): void {
+    if (this.#policy === undefined) return;
+    const { openedBytes } = this.#group.executor;
+    this.#policy.executed(openedBytes - this.#bytes);
+    this.#bytes = openedBytes;
+    this.#look();
+  }
+
+  /** Call when a marker is executed. The checkpoint holds exactly what is up to its instance. */
+  marked(instanceId: number): void {
+    const taken = this.#take(instanceId);
+    this.#markers.set(instanceId, taken);
+    for (const old of this.#markers.keys()) if (this.#markers.size > MARKERS_MAX) this.#markers.delete(old);
+    const looks = (): void => this.#look();
+    taken.then(looks, looks);
+  }
+
+  /** The checkpoint of a marker that was executed here. */
+  async at(instanceId: number): Promise<StoredCheckpoint> {
+    const made = this.#markers.get(instanceId);
+    if (made !== undefined) return made.catch((error: unknown) => this.#later(instanceId, error));
+    const facts = { groupIdx: this.#group.groupIdx, instanceId };
+    throw new GaiosError('CHECKPOINT_NOT_FOUND', 'this node jumped over that instance', { facts });
+  }
+
+  /** If a later marker has replaced this one, its checkpoint holds more, and is returned instead. */
+  #later(instanceId: number, error: unknown): Promise<StoredCheckpoint> {
+    const next = [...this.#markers.keys()].find((each) => each > instanceId);
+    const isReplaced = !this.#stopped && error instanceof GaiosError && error.code === 'ABORTED';
+    if (!isReplaced || next === undefined) throw error;
+    return this.at(next);
+  }
+
+  /** Call for each report in the log, of this node or of another. */
+  reported(report: MadeReport): void {
+    if (report.nodeId === this.#shared.self.nodeId) return;
+    this.#others.push(report);
+    if (this.#others.length > MARKERS_MAX) this.#others.shift();
+    this.#compare(report.instanceId);
+  }
+
+  /** What is being written is of no use any more. */
+  abort(): void {
+    this.#underWay?.abort();
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#alarm.cancel();
+    this.abort();
+  }
+
+  /** Resolves when nothing is being written any more. */
+  async idle(): Promise<void> {
+    await this.#last.catch(() => {});
+  }
+
+  #look(): void {
+    const { time } = this.#shared;
+    const { executedUpTo } = this.#group.executor;
+    // A checkpoint at a marker was requested, and is not aborted for an automatic one.
+    if (this.#stopped || this.#isDue || this.isUnderWay || this.#policy === undefined) return;
+    if (!this.#policy.isDue(executedUpTo, time.nowMs())) {
+      const { everyMs } = this.#shared.policy;
+      const lookMs = this.#isOwed ? RETRY_LOOK_MS : everyMs;
+      if (lookMs > 0 && !this.#alarm.isSet) this.#alarm.in(lookMs);
+      return;
+    }
+    const isPaused = this.#group.executor.isStalled || this.#replay.replayer?.isPaused === true;
+    const mayBegin = !isPaused && !isDecidedAnew(this.#group.view.configuration, executedUpTo);
+    if (!mayBegin) {
+      if (!this.#alarm.isSet) this.#alarm.in(RETRY_LOOK_MS);
+      return;
+    }
+    // A machine that offers no checkpoints stays in the group, so this is checked less and less often.
+    if (!this.#mayOffer()) return this.#policy.failed(time.nowMs());
+    this.#isDue = true;
+    this.#take(0).then(
+      () => this.#settled(),
+      () => this.#settled(),
+    );
+  }
+
+  /** What was executed meanwhile may call for another checkpoint. */
+  #settled(): void {
+    this.#isDue = false;
+    this.#look();
+  }
+
+  #mayOffer(): boolean {
+    const smIds = this.without;
+    if (smIds.length === 0) return true;
+    const { groupIdx } = this.#group;
+    if (!this.#saidWithout) this.#shared.telemetry.tell('checkpointNotOffered', { groupIdx, smIds });
+    this.#saidWithout = true;
+    return false;
+  }
+
+  /** `at` 0: an automatic checkpoint, as of the instance that is executed when it is this group's turn. */
+  async #take(at: number): Promise<StoredCheckpoint> {
+    const { groupIdx } = this.#group;
+    const { telemetry, time, makings } = this.#shared;
+    const sinceMs = time.nowMs();
+    try {
+      // At a marker, the state is frozen when its instance is executed, however long the checkpoint waits to be
+      // written.
+      const frozen = at > 0 ? await this.#freeze(at) : undefined;
+      const write = async (pass?: () => void): Promise<StoredCheckpoint> =>
+        this.#write(frozen ?? (await this.#freeze(0)), pass);
+      // A checkpoint that waits for its replay, which may be paused, does not make other groups wait.
+      const made = await (this.#replay.replayer === undefined ? makings.take(write) : write());
+      this.#isOwed = false;
+      this.#policy?.made(made.manifest.instanceId, time.nowMs());
+      telemetry.tell('checkpointMade', { groupIdx, durationMs: time.nowMs() - sinceMs, ...infoOf(made) });
+      this.#made();
+      // An automatic checkpoint may have become due meanwhile.
+      if (at > 0) this.#look();
+      return made;
+    } catch (error) {
+      this.#failed(error);
+      throw error;
+    }
+  }
+
+  #failed(error: unknown): void {
+    if (this.#stopped || isPutOff(error)) return;
+    const { groupIdx } = this.#group;
+    this.#isOwed = true;
+    this.#policy?.failed(this.#shared.time.nowMs());
+    this.#alarm.in(RETRY_LOOK_MS);
+    const reason = error instanceof Error ? error.message : String(error);
+    this.#shared.telemetry.tell('checkpointFailed', {
+      groupIdx,
+      stage: 'make',
+      peer: 0,
+      id: '',
+      reason,
+      error,
+    });
+  }
+
+  #freeze(at: number): Promise<Frozen> {
+    const { executor, machines, groupIdx, view } = this.#group;
+    return executor.between(() => {
+      if (this.#stopped) throw new GaiosError('CLOSED');
+      // A requested checkpoint continues. The automatic one is made afterwards.
+      if (at === 0 && this.#underWay !== undefined) throw new GaiosError('ABORTED');
+      // A machine can give only one checkpoint at a time, and this one was requested.
+      this.#underWay?.abort();
+      const { base, state } = executor.freezeFramework();
+      const { instanceId, checksum } = base;
+      const framework = at === 0 ? undefined : createHash('sha256');
+      if (isDecidedAnew(view.configuration, instanceId)) throw new GaiosError('ABORTED');
+      const group: FrozenGroup = {
+        groupIdx,
+        gid: base.configuration.gid,
+        instanceId,
+        checksum,
+        configuration: encodeConcluded({ configuration: base.configuration, ballot: base.ballot }),
+        framework: framework === undefined ? frameworkPieces(state) : hashedPieces(state, framework),
+        lastOperations: new Map(executor.lastOperations),
+      };
+      // A machine that never had an operation is not named, so that a start without it does not miss it.
+      const used = machines.users().filter(({ smId }) => group.lastOperations.has(smId));
+      const making = Making.freeze(group, used);
+      this.#replay.hold(instanceId);
+      this.#underWay = making;
+      return { making, framework };
+    }, at);
+  }
+
+  /** `pass`: lets the next group begin. */
+  async #write({ making, framework }: Frozen, pass?: () => void): Promise<StoredCheckpoint> {
+    const { store, writing } = this.#shared;
+    const before = this.#last;
+    const writes = async (): Promise<StoredCheckpoint> => {
+      await before.catch(() => {});
+      const { replayer } = this.#replay;
+      const pace = (bytes: number): Promise<void> => writing.pace(bytes);
+      const chosenUpTo = (): number => this.#group.view.chosenUpTo;
+      return making.run({ store, chosenUpTo, ...(replayer === undefined ? {} : { replayer }) }, { pace });
+    };
+    const written = writes();
+    this.#last = written;
+    const silence = this.#watch(making, pass);
+    try {
+      const made = await written;
+      this.#note(made, framework);
+      return made;
+    } finally {
+      silence.cancel();
+      if (this.#underWay === making) {
+        this.#underWay = undefined;
+        this.#replay.letGo();
+      }
+    }
+  }
+
+  /**
+   * Warns if a machine takes long to give its checkpoint, and lets the next group begin. The machine may never finish.
+   */
+  #watch(making: Making, pass?: () => void): Alarm {
+    const { time, silenceMs, telemetry } = this.#shared;
+    const { groupIdx } = this.#group;
+    let written = making.bytesWritten;
+    const alarm = new Alarm(time, () => {
+      if (making.bytesWritten > written || this.#replay.replayer?.isPaused === true) {
+        written = making.bytesWritten;
+        return alarm.in(silenceMs);
+      }
+      telemetry.log('warn', 'a state machine is still giving its checkpoint', { groupIdx, written });
+      pass?.();
+    });
+    alarm.in(silenceMs);
+    return alarm;
+  }
+
+  // ---------------------------------------------------------------- what others made of the same instance
+
+  #note({ manifest }: StoredCheckpoint, framework: Hash | undefined): void {
+    const { instanceId } = manifest;
+    if (framework === undefined || !this.#markers.has(instanceId)) return;
+    const machines: Record<string, string> = {};
+    for (const { smId, instanceId: held } of manifest.machines) {
+      if (held !== instanceId) continue;
+      const files = manifest.files.filter((file) => file.smId === smId);
+      const content = files.map(({ path, size, sha256 }) => `${path} ${size} ${sha256}`).join('\n');
+      machines[smId] = createHash('sha256').update(content).digest('hex');
+    }
+    const { nodeId } = this.#shared.self;
+    const report: MadeReport = {
+      kind: 'made',
+      nodeId,
+      instanceId,
+      framework: framework.digest('hex'),
+      machines,
+    };
+    this.#own.set(instanceId, report);
+    for (const old of this.#own.keys()) if (this.#own.size > MARKERS_MAX) this.#own.delete(old);
+    this.#compare(instanceId);
+    this.#say(report);
+  }
+
+  /** Proposes the report only once. If it is lost, this replica is not compared. */
+  #say(report: MadeReport): void {
+    const { proposals } = this.#group;
+    if (this.#stopped || this.#group.refusal(true) !== undefined) return;
+    const { timeoutMs } = this.#shared;
+    const options = { timeoutMs, waitForRoom: true };
+    proposals
+      .start({ requests: markerOf(report), contexts: [undefined], single: true, options, isAside: true })
+      .catch((error: unknown) =>
+        this.#shared.telemetry.log('debug', 'the others could not be told of a checkpoint', { error }),
+      );
+  }
+
+  #compare(instanceId: number): void {
+    const mine = this.#own.get(instanceId);
+    if (mine === undefined) return;
+    const { groupIdx } = this.#group;
+    for (const theirs of this.#others.filter((each) => each.instanceId === instanceId)) {
+      const found = differences(mine, theirs);
+      if (found.length === 0) continue;
+      const facts = { groupIdx, instanceId, peer: theirs.nodeId, differences: found };
+      this.#shared.telemetry.tell('checkpointDivergence', facts);
+    }
+  }
+}
+
+/** Whether the checkpoint was only postponed: a marker has replaced it, or the group is stalled. It remains due. */
+const isPutOff = (error: unknown): boolean =>
+  error instanceof GaiosError && (error.code === 'ABORTED' || error.code === 'GROUP_STALLED');
+
+/**
+ * Hashes the pieces while they are written. Hashing the state of many clients at once would block the event loop for
+ * longer than a lease lasts.
+ */
+function* hashedPieces(state: FrameworkState, hash: Hash): Generator<Uint8Array> {
+  const comparable = comparablePieces(state);
+  for (const piece of frameworkPieces(state)) {
+    hash.update(comparable.next().value ?? '');
+    yield piece;
+  }
+}

@@ -1,0 +1,355 @@
+/** The checkpoints of a node: its store, what all groups share, and one `GroupCheckpoints` for each running group. */
+
+import { resolve } from 'node:path';
+import {
+  GaiosError,
+  type Clock,
+  type FileSystem,
+  type Identity,
+  type Random,
+  type SMFac,
+  type StateMachine,
+} from '@gaios/sm-base';
+import type { FactMessage, FactMessageOf } from '@gaios/config-sm';
+import type { StoredReplica } from '@gaios/core';
+import {
+  Alarm,
+  CheckpointStore,
+  directCompression,
+  nodeFiles,
+  threadCompression,
+  TokenBucket,
+  transferOptions,
+  POLICY_DEFAULTS,
+  type CheckpointMessage,
+  type Time,
+} from '@gaios/checkpoint';
+import { manifestCodec } from '@gaios/proto';
+import { systemClock } from '../adapters/system-ports.ts';
+import type { NodeOptions } from '../api/types.ts';
+import type { Deadlines } from '../util/deadlines.ts';
+import type { FrameworkMachine } from '../execution/framework-state.ts';
+import { limited, type Limits } from '../util/with-timeout.ts';
+import type { Tuning } from '../api/tuning.ts';
+import type { Telemetry } from '../api/telemetry.ts';
+import { checkAdded, endOf, machinesAhead, setAsideAhead } from './ahead-of-log.ts';
+import type { CheckpointStatus } from '../api/checkpoint-types.ts';
+import { GroupCheckpoints } from './group-checkpoints.ts';
+import { CheckpointMarker } from './marker.ts';
+import { PatientFiles } from './retrying-files.ts';
+import type { CheckpointedGroup, CheckpointShared } from './types.ts';
+import { Turns } from '../util/semaphore.ts';
+
+/** How often groups that wait for their turn to ask look whether there is room. */
+const WAITING_LOOK_MS = 1_000;
+/** How long the deletion of a group waits for what it is still writing, ms. */
+const LAST_WORK_MS = 2_000;
+/** How long the start of a node waits for a shortage to pass. Later work waits until the node stops. */
+const OPENING_PATIENCE_MS = 10_000;
+/** What may be written or sent at once after a pause: a few chunks, and no more than in a quarter of a second. */
+const BURST_BYTES_MAX = 1024 * 1024;
+const BURST_PER_SECOND = 4;
+
+export interface CheckpointParts {
+  readonly self: Identity;
+  /** Absent: this node keeps no checkpoints. */
+  readonly store: CheckpointStore | undefined;
+  /** Compresses in this thread, so that every run of a test is the same. */
+  readonly isDirect: boolean;
+  readonly useReplayer: boolean;
+  readonly tuning: Tuning;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly deadlines: Deadlines;
+  readonly telemetry: Telemetry;
+  readonly send: (to: number, message: CheckpointMessage) => void;
+  /**
+   * Creates the machines that the directory names for a group. @throws GaiosError UNKNOWN_KIND, and what the user's
+   * function throws
+   */
+  readonly machinesOf: (groupIdx: number) => readonly StateMachine[];
+  readonly isUp: (nodeId: number) => boolean;
+  readonly speaker: (nodeId: number) => Identity | undefined;
+  readonly sendFacts: (to: number, message: FactMessage) => void;
+}
+
+/**
+ * Rejects with STORAGE_IO, STORAGE_FULL. Returns undefined if there is no place for checkpoints, or none are wanted.
+ */
+export const openCheckpoints = async (
+  { checkpoints = true, dataDir, ports = {} }: NodeOptions,
+  keep: number,
+  telemetry: Telemetry,
+): Promise<CheckpointStore | undefined> => {
+  const given: FileSystem | undefined = ports.files ?? (dataDir === undefined ? undefined : nodeFiles);
+  if (!checkpoints || given === undefined) return undefined;
+  const files = new PatientFiles(given, {
+    clock: ports.clock ?? systemClock,
+    patienceMs: OPENING_PATIENCE_MS,
+    warn: (error) => telemetry.log('warn', 'checkpoints wait for a shortage to pass', { error }),
+  });
+  const root =
+    dataDir === undefined ? '/checkpoints' : `${resolve(dataDir).replaceAll('\\', '/')}/checkpoints`;
+  const onDamaged = (groupIdx: number, id: string, error: unknown): void =>
+    telemetry.tell('checkpointRemoved', { groupIdx, id, error });
+  return CheckpointStore.open({ files, codec: manifestCodec, onDamaged }, { root, keep });
+};
+
+const bucketOf = (time: Time, perSecond: number): TokenBucket =>
+  new TokenBucket(time, perSecond, Math.min(BURST_BYTES_MAX, perSecond / BURST_PER_SECOND));
+
+const noCheckpoint = (): undefined => undefined;
+
+export class CheckpointHost {
+  readonly #parts: CheckpointParts;
+  readonly #shared: CheckpointShared | undefined;
+  readonly #groups = new Map<number, GroupCheckpoints>();
+  /** For each group that runs or is being ended: its machines, and the end of its log when it began. */
+  readonly #begun = new Map<number, { readonly machines: Pick<SMFac, 'users'>; readonly end: number }>();
+  /** Groups that need a checkpoint and wait for room. */
+  readonly #waiting = new Set<number>();
+  readonly #alarm: Alarm;
+  readonly #ending = new Map<number, GroupCheckpoints>();
+
+  constructor(parts: CheckpointParts) {
+    this.#parts = parts;
+    const time: Time = { nowMs: () => parts.clock.monotonicMs(), deadlines: parts.deadlines };
+    this.#alarm = new Alarm(time, () => this.#admit());
+    this.#shared = parts.store === undefined ? undefined : this.#share(parts, parts.store, time);
+    this.#setPatience(Infinity);
+  }
+
+  get isOn(): boolean {
+    return this.#shared !== undefined;
+  }
+
+  get store(): CheckpointStore {
+    if (this.#parts.store !== undefined) return this.#parts.store;
+    throw new GaiosError('CHECKPOINT_NOT_OFFERED', 'this node keeps no checkpoints');
+  }
+
+  /** The built-in machine for a new group. */
+  builtIn(): StateMachine & FrameworkMachine {
+    return new CheckpointMarker();
+  }
+
+  /** Call when a group begins to run, before it executes anything. */
+  add(group: CheckpointedGroup, stored: StoredReplica): void {
+    const { groupIdx, machines } = group;
+    this.#begun.set(groupIdx, { machines, end: endOf(stored) });
+    if (this.#shared !== undefined) {
+      this.#groups.set(groupIdx, new GroupCheckpoints(this.#shared, group, stored));
+      return;
+    }
+    const ahead = machinesAhead(group, stored, []);
+    const prepared = setAsideAhead(group, ahead, this.#parts.telemetry);
+    prepared.catch((error: unknown) => group.stop(error));
+    if (ahead.length > 0) void group.installations.begin(prepared.then(noCheckpoint, noCheckpoint));
+    const minChosen = stored.stored?.meta.minChosen ?? 1;
+    if (minChosen <= 1) return;
+    const facts = { groupIdx, instanceId: 1, minChosen };
+    const detail =
+      'its log begins after a checkpoint, and with `checkpoints: false` the node does not read it';
+    group.stop(new GaiosError('STORAGE_DAMAGED', detail, { facts }));
+  }
+
+  /** Call before a machine is added. @throws GaiosError MACHINE_AHEAD_OF_LOG, and what the machine throws */
+  checkAdded({ groupIdx, view }: Pick<CheckpointedGroup, 'groupIdx' | 'view'>, machine: StateMachine): void {
+    const end = Math.max(view.chosenUpTo, this.#begun.get(groupIdx)?.end ?? 0);
+    checkAdded(groupIdx, machine, end, this.#parts.store?.list(groupIdx) ?? []);
+  }
+
+  /** Call when a group no longer runs. */
+  remove(groupIdx: number): void {
+    const group = this.#groups.get(groupIdx);
+    if (group === undefined) return;
+    this.#groups.delete(groupIdx);
+    this.#waiting.delete(groupIdx);
+    this.#ending.set(groupIdx, group);
+    void group.stop().finally(() => {
+      if (this.#ending.get(groupIdx) === group) this.#ending.delete(groupIdx);
+    });
+  }
+
+  /** The group has stopped. It remains visible, but does nothing for its checkpoints any more. */
+  groupStopped(groupIdx: number): void {
+    this.#waiting.delete(groupIdx);
+    void this.#groups.get(groupIdx)?.stop();
+  }
+
+  /** Deletes everything that is kept of a destroyed group, before its log is deleted. */
+  async forget(groupIdx: number): Promise<void> {
+    // Waits only for a limited time for a machine that is giving its checkpoint, since it may never finish. A replay
+    // must have ended.
+    const group = this.#ending.get(groupIdx);
+    const ended = group?.stop() ?? Promise.resolve();
+    await this.limited(ended, { timeoutMs: LAST_WORK_MS, facts: { groupIdx } }).catch(() => {});
+    await group?.replay.stop();
+    await this.removeStates(groupIdx, async () => {
+      await this.#parts.store?.removeGroup(groupIdx);
+      // If the group has not run since the start, an earlier process had begun to delete it.
+      return this.#begun.get(groupIdx)?.machines.users() ?? this.#parts.machinesOf(groupIdx);
+    });
+    this.#begun.delete(groupIdx);
+  }
+
+  /** Lets these machines delete what they keep of a group that is gone. */
+  async removeStates(
+    groupIdx: number,
+    machinesOf: () => readonly StateMachine[] | Promise<readonly StateMachine[]>,
+  ): Promise<void> {
+    try {
+      for (const machine of await machinesOf()) await machine.removeGroup?.(groupIdx);
+    } catch (error) {
+      const detail = 'what is left of a destroyed group could not be deleted';
+      this.#parts.telemetry.log('error', detail, { groupIdx, error });
+    }
+  }
+
+  at(groupIdx: number): GroupCheckpoints | undefined {
+    return this.#groups.get(groupIdx);
+  }
+
+  get all(): readonly GroupCheckpoints[] {
+    return [...this.#groups.values()];
+  }
+
+  status(groupIdx: number): { readonly checkpoints?: CheckpointStatus } {
+    const group = this.#groups.get(groupIdx);
+    return group === undefined ? {} : { checkpoints: group.status };
+  }
+
+  receive(from: number, message: CheckpointMessage): void {
+    this.#groups.get(message.groupIdx)?.receive(from, message);
+  }
+
+  /** Call when a peer reports how far it is in a group. */
+  heard(from: Identity, facts: FactMessageOf<'Facts'>): void {
+    const group = this.#groups.get(facts.groupIdx);
+    group?.cleaning.heard(from, facts);
+    group?.shipping.heard(from.nodeId, facts);
+  }
+
+  executed(groupIdx: number): void {
+    this.#groups.get(groupIdx)?.executed();
+  }
+
+  peerUp(peer: number): void {
+    for (const group of this.#groups.values()) group.shipping.reconnected(peer);
+  }
+
+  membersChanged(groupIdx: number): void {
+    this.#groups.get(groupIdx)?.membersChanged();
+  }
+
+  /** A group lacks log, from this instance on, that nobody has any more. */
+  needed(groupIdx: number, from: number): void {
+    this.#parts.telemetry.tell('needsCheckpoint', { groupIdx, from });
+    if (this.#groups.get(groupIdx)?.shipping.awaitsSender() === true) return;
+    if (this.isOn) return this.#need(groupIdx);
+    const detail =
+      'the group cannot go on here: it needs a checkpoint, and `checkpoints: false` refuses them';
+    this.#parts.telemetry.log('error', detail, { groupIdx, from });
+  }
+
+  /** The machines of the group differ from those of the others, and need their state. */
+  differs(groupIdx: number): void {
+    this.#groups.get(groupIdx)?.differs();
+  }
+
+  /**
+   * Damaged values in the log of a group cannot be repaired any more. The group needs a checkpoint if it still has to
+   * execute them. Otherwise the log up to them may be deleted, since nobody can learn it.
+   */
+  rowsGone(groupIdx: number): void {
+    const group = this.#groups.get(groupIdx);
+    if (group?.isLost === true) this.#need(groupIdx);
+    else group?.cleaning.look();
+  }
+
+  /** Rejects with TIMEOUT or ABORTED if the caller no longer waits. The work continues. */
+  limited<T>(work: Promise<T>, limits: Limits): Promise<T> {
+    return limited(this.#parts.clock, work, limits);
+  }
+
+  async stop(): Promise<void> {
+    this.#alarm.cancel();
+    this.#setPatience(0);
+    for (const groupIdx of this.#groups.keys()) this.remove(groupIdx);
+    await Promise.all([...this.#ending.values()].map((group) => group.stop()));
+  }
+
+  #setPatience(patienceMs: number): void {
+    const files = this.#parts.store?.files;
+    if (files instanceof PatientFiles) files.patienceMs = patienceMs;
+  }
+
+  #need(groupIdx: number): void {
+    // A group that is already getting a checkpoint would otherwise be sent a second one.
+    if (this.#groups.get(groupIdx)?.shipping.mayNeed === true) this.#waiting.add(groupIdx);
+    this.#admit();
+  }
+
+  /** Lets waiting groups ask for a checkpoint, as far as there is room. They share memory and disk. */
+  #admit(): void {
+    const { checkpointReceivesMax } = this.#parts.tuning;
+    let busy = this.all.filter(({ shipping }) => shipping.isBusy).length;
+    for (const groupIdx of this.#waiting) {
+      if (busy >= checkpointReceivesMax) break;
+      this.#waiting.delete(groupIdx);
+      this.#groups.get(groupIdx)?.shipping.need();
+      busy++;
+    }
+    if (this.#waiting.size > 0) this.#alarm.in(WAITING_LOOK_MS);
+  }
+
+  #share(parts: CheckpointParts, store: CheckpointStore, time: Time): CheckpointShared {
+    const { tuning, self, random, telemetry, send, isUp, speaker, sendFacts, useReplayer } = parts;
+    return {
+      self,
+      store,
+      time,
+      random,
+      telemetry,
+      compression: parts.isDirect ? directCompression : threadCompression,
+      sending: bucketOf(time, tuning.checkpointSendBytes),
+      writing: bucketOf(time, tuning.checkpointWriteBytes),
+      load: { transfers: 0 },
+      makings: new Turns(tuning.checkpointMakingsMax),
+      transfer: transferOptions({
+        rateBytesPerSecond: tuning.checkpointSendBytes,
+        transfersMax: tuning.checkpointSendsMax,
+        holdMs: tuning.checkpointHoldMs,
+      }),
+      policy: {
+        ...POLICY_DEFAULTS,
+        everyInstances: tuning.checkpointEveryInstances,
+        everyBytes: tuning.checkpointEveryBytes,
+        everyMs: tuning.checkpointEveryMs,
+        restMs: tuning.checkpointRestMs,
+      },
+      cleaner: {
+        holdCount: tuning.holdLogCount,
+        rowsPerTurn: tuning.cleanRowsPerTurn,
+        intervalMs: tuning.cleanIntervalMs,
+        lagCountMax: tuning.cleanLagMax,
+        settleMs: tuning.cleanSettleMs,
+      },
+      logBytes: {
+        hold: tuning.holdLogBytes,
+        lag: tuning.cleanLagBytes,
+        transfer: tuning.checkpointHoldBytes,
+      },
+      valueBytesMax: tuning.valueBytesMax,
+      useReplayer,
+      timeoutMs: tuning.timeoutMs,
+      silenceMs: tuning.executeSilenceMs,
+      send,
+      isUp,
+      speaker,
+      sendFacts,
+      needs: (groupIdx) => this.#need(groupIdx),
+      received: () => this.#admit(),
+    };
+  }
+}

@@ -1,0 +1,94 @@
+/**
+ * Chooses the checkpoint with which a group starts: the newest one that is intact and from which the log continues. A
+ * checkpoint above the log on disk belongs to an interrupted installation, which is completed.
+ */
+
+import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import { decodeConcluded, isStateOf, type CheckpointBase, type ReplicaView } from '@gaios/core';
+import { loadMachine, machinesToLoad, type StoredCheckpoint } from '@gaios/checkpoint';
+import { decodeFramework } from '../execution/framework-state.ts';
+import type { LocalCheckpoint } from '../execution/installation.ts';
+import type { CheckpointedGroup, CheckpointShared } from './types.ts';
+
+/**
+ * `ready`: awaited before any machine loads. Rejects with CHECKPOINT_DAMAGED if the framework's part does not match its
+ * hash, or is not a state of this group.
+ */
+export const localCheckpoint = async (
+  { store }: Pick<CheckpointShared, 'store'>,
+  group: Pick<CheckpointedGroup, 'machines'>,
+  checkpoint: StoredCheckpoint,
+  ready?: () => Promise<void>,
+): Promise<LocalCheckpoint> => {
+  const base = baseOf(checkpoint);
+  const state = await store.framework(checkpoint);
+  decodeFramework(state, base);
+  const loads = checkpoint.manifest.machines.map(({ smId, instanceId }) => ({
+    smId,
+    instanceId,
+    load: async (): Promise<void> => {
+      await ready?.();
+      const machine = group.machines.get(smId);
+      if (machine !== undefined) await loadMachine(store, checkpoint, machine);
+    },
+  }));
+  return { base, state, loads: [...loads, ...newcomers(group.machines.users(), checkpoint)] };
+};
+
+/** Machines that had no operation when the checkpoint was made. It names all machines that had one. */
+const newcomers = (
+  machines: readonly StateMachine[],
+  { manifest }: StoredCheckpoint,
+): LocalCheckpoint['loads'] =>
+  machines
+    .filter(({ smId }) => !manifest.machines.some((each) => each.smId === smId))
+    .map(({ smId }) => ({ smId, instanceId: manifest.instanceId }));
+
+const baseOf = ({ id, manifest }: StoredCheckpoint): CheckpointBase => {
+  const { instanceId, checksum, configuration: bytes } = manifest;
+  const concluded = decodeConcluded(bytes);
+  if (concluded !== undefined) return { instanceId, checksum, ...concluded };
+  throw new GaiosError('CHECKPOINT_DAMAGED', 'its configuration cannot be read', { facts: { id } });
+};
+
+export interface Candidates {
+  /** A checkpoint above the log, which has to be installed. */
+  readonly above: StoredCheckpoint | undefined;
+  /** Checkpoints from which the log continues, newest first. */
+  readonly usable: readonly StoredCheckpoint[];
+  /** Checkpoints of another life of the group. */
+  readonly foreign: readonly StoredCheckpoint[];
+}
+
+export const candidates = (
+  stored: readonly StoredCheckpoint[],
+  log: Pick<ReplicaView, 'configuration' | 'chosenUpTo' | 'minChosen'>,
+): Candidates => {
+  const { configuration, chosenUpTo, minChosen } = log;
+  // A node that knows of no group yet cannot tell which checkpoints belong to it. It asks the others.
+  if (configuration.gid === 0) return { above: undefined, usable: [], foreign: [] };
+  const isOwn = ({ manifest }: StoredCheckpoint): boolean => isStateOf(configuration, manifest);
+  const own = stored.filter(isOwn);
+  return {
+    above: own.findLast(({ manifest }) => manifest.instanceId > chosenUpTo),
+    usable: own
+      .filter(({ manifest: { instanceId } }) => instanceId <= chosenUpTo && instanceId >= minChosen - 1)
+      .toReversed(),
+    foreign: stored.filter((each) => !isOwn(each)),
+  };
+};
+
+/** Checks the parts that a start needs. Rejects with CHECKPOINT_DAMAGED. */
+export const verifyForStart = async (
+  { store }: Pick<CheckpointShared, 'store'>,
+  machines: readonly StateMachine[],
+  checkpoint: StoredCheckpoint,
+): Promise<void> => {
+  const behind = machinesToLoad(checkpoint, machines).map(({ smId }) => smId);
+  await store.verify(checkpoint, behind);
+};
+
+/** Whether the checkpoint itself is at fault, so that another one may work. */
+export const isUnusable = (error: unknown): boolean =>
+  error instanceof GaiosError &&
+  ['CHECKPOINT_DAMAGED', 'CHECKPOINT_NOT_A_FILE', 'STORAGE_DAMAGED'].includes(error.code);

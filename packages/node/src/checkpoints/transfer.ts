@@ -1,0 +1,215 @@
+/** Sends one group's checkpoints to other nodes, and gets checkpoints from them (`CheckpointExchange`). */
+
+import {
+  Alarm,
+  CheckpointExchange,
+  type CheckpointMessage,
+  type FetcherState,
+  type StoredCheckpoint,
+  type TransferEvent,
+} from '@gaios/checkpoint';
+import type { FactMessageOf } from '@gaios/config-sm';
+import { isStateOf } from '@gaios/core';
+import { CatchingUp } from './catch-up.ts';
+import type { CheckpointedGroup, CheckpointShared } from './types.ts';
+
+/** How often the progress of a transfer is reported. */
+const PROGRESS_MS = 100;
+/** Time after a load in which the connection to the sender can come back. */
+const SENDER_PATIENCE_MS = 5_000;
+
+type TellEvents = {
+  readonly [K in TransferEvent['kind']]: (event: Extract<TransferEvent, { readonly kind: K }>) => void;
+};
+
+export interface ShippingParts {
+  readonly shared: CheckpointShared;
+  readonly group: CheckpointedGroup;
+  /** Only a checkpoint above this instance helps the group. */
+  readonly has: () => number;
+  /** Whether the checkpoints of this node may be given to others. */
+  readonly isSound: () => boolean;
+  readonly install: (checkpoint: StoredCheckpoint, from: number) => Promise<void>;
+  /** The newest checkpoint of this node was damaged, and is removed. */
+  readonly lost: () => void;
+  /** Another node needs a checkpoint above this instance. */
+  readonly wanted: (above: number) => void;
+}
+
+export class GroupShipping {
+  readonly #parts: ShippingParts;
+  #exchange: CheckpointExchange | undefined;
+  #toldMs = -Infinity;
+  #from = 0;
+  #catchingUp: CatchingUp | undefined;
+  #awaitsSenderUntilMs = -Infinity;
+  #senderAlarm: Alarm | undefined;
+  #stopped = false;
+
+  constructor(parts: ShippingParts) {
+    this.#parts = parts;
+  }
+
+  get state(): FetcherState {
+    return this.#exchange?.fetcher.state ?? 'idle';
+  }
+
+  /** Whether the group takes up one of the places for groups that ask or receive. */
+  get isBusy(): boolean {
+    if (this.#stopped) return false;
+    // A machine that never finishes loading does not keep other groups from their checkpoints.
+    if (this.state === 'installing') return this.#parts.group.executor.longLoad === undefined;
+    return this.state === 'asking' || this.state === 'receiving';
+  }
+
+  /** Whether the group may ask for a checkpoint, since it is not getting one yet. */
+  get mayNeed(): boolean {
+    return this.state === 'idle' || this.state === 'catching-up';
+  }
+
+  get sending(): number {
+    return this.#exchange?.provider.transfers ?? 0;
+  }
+
+  holds(): readonly number[] {
+    return this.#exchange?.provider.holds() ?? [];
+  }
+
+  releaseBelow(instanceId: number): readonly number[] {
+    return this.#exchange?.provider.releaseBelow(instanceId) ?? [];
+  }
+
+  /** Call when a peer reports how far it is. */
+  heard(nodeId: number, facts: FactMessageOf<'Facts'>): void {
+    if (this.state !== 'catching-up') return;
+    this.#catchingUp?.heard(nodeId, facts);
+    if (this.#catchingUp?.isDone === true) this.#exchange?.fetcher.caughtUp();
+  }
+
+  /**
+   * Call when no live peer has the missing log. After a long load, the sender may count as down for a moment, although
+   * it keeps that log. Returns true if the group waits for it, and asks for another checkpoint later if need be.
+   */
+  awaitsSender(): boolean {
+    const { time } = this.#parts.shared;
+    const leftMs = this.#awaitsSenderUntilMs - time.nowMs();
+    if (this.#stopped || this.state !== 'catching-up' || leftMs <= 0) return false;
+    this.#senderAlarm ??= new Alarm(time, () => this.#senderLate());
+    this.#senderAlarm.in(leftMs);
+    return true;
+  }
+
+  /** Stops offering this node's checkpoints. */
+  withdraw(): void {
+    this.#exchange?.provider.withdraw();
+  }
+
+  need(): void {
+    this.#made().fetcher.need();
+  }
+
+  receive(from: number, message: CheckpointMessage): void {
+    if (!this.#stopped) this.#made().receive(from, message);
+  }
+
+  reconnected(peer: number): void {
+    this.#exchange?.reconnected(peer);
+  }
+
+  forget(isMember: (nodeId: number) => boolean, known: readonly number[]): void {
+    for (const nodeId of known) if (!isMember(nodeId)) this.#exchange?.provider.forget(nodeId);
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    this.#senderAlarm?.cancel();
+    await this.#exchange?.stop();
+  }
+
+  /** Created when first needed. Most groups never send or receive a checkpoint. */
+  #made(): CheckpointExchange {
+    this.#exchange ??= this.#make();
+    return this.#exchange;
+  }
+
+  #make(): CheckpointExchange {
+    const { shared, group, has, isSound, install, lost, wanted } = this.#parts;
+    const { self, sending: bucket, transfer, isUp } = shared;
+    const { groupIdx } = group;
+    const ports = {
+      ...shared,
+      groupIdx,
+      bucket,
+      event: (event: TransferEvent) => (this.#tell[event.kind] as (event: TransferEvent) => void)(event),
+      gid: () => group.view.gid || group.birth.gid,
+      // A node that knows nothing of the group yet trusts a sender that speaks for the group.
+      isOurs: (state: Parameters<typeof isStateOf>[1]) =>
+        group.view.gid === 0 || isStateOf(group.view.configuration, state),
+      // A node with an empty disk knows the members only from its options, and all of these may have left. The leader
+      // is a member.
+      peers: () => {
+        const known = new Set([...group.peers.map(({ nodeId }) => nodeId), group.view.leader]);
+        return [...known].filter((nodeId) => nodeId !== 0 && nodeId !== self.nodeId);
+      },
+      isUp,
+      chosenUpTo: has,
+      minChosen: () => group.view.minChosen,
+      isLeader: () => group.leads,
+      isSound: () => isSound(),
+      // No checkpoint is needed if the log reaches back to what was executed, and nobody has more.
+      isNeeded: () => group.executor.differs || has() < group.view.chosenUpTo || group.view.isBehind,
+      isCaughtUp: () => this.#isCaughtUp(),
+      install: (checkpoint: StoredCheckpoint) => install(checkpoint, this.#from),
+      lost: ({ id }: StoredCheckpoint) => {
+        shared.telemetry.tell('checkpointRemoved', { groupIdx, id, error: new Error('it is damaged') });
+        lost();
+      },
+      wanted,
+    };
+    return new CheckpointExchange(ports, transfer);
+  }
+
+  #isCaughtUp(): boolean {
+    if (this.#catchingUp?.isDone !== false) return true;
+    this.#catchingUp.ask();
+    return false;
+  }
+
+  #installed(from: number): void {
+    const { shared, group } = this.#parts;
+    this.#catchingUp = new CatchingUp(shared, group, from);
+    this.#awaitsSenderUntilMs = shared.time.nowMs() + SENDER_PATIENCE_MS;
+    shared.received();
+  }
+
+  #senderLate(): void {
+    const { shared, group } = this.#parts;
+    if (!group.isStopped && group.view.needsFrom > 0) shared.needs(group.groupIdx);
+  }
+
+  readonly #tell: TellEvents = {
+    asking: () => {},
+    receiving: ({ from }) => void (this.#from = from),
+    progress: ({ kind: _kind, ...event }) => {
+      const { time, telemetry } = this.#parts.shared;
+      const isLast = event.bytesDone >= event.bytesTotal;
+      if (!isLast && time.nowMs() < this.#toldMs + PROGRESS_MS) return;
+      this.#toldMs = time.nowMs();
+      telemetry.tell('checkpointProgress', event);
+    },
+    received: ({ from }) => void (this.#from = from),
+    installed: ({ from }) => this.#installed(from),
+    caughtUp: ({ groupIdx, from, id }) =>
+      this.#parts.shared.telemetry.tell('checkpointCaughtUp', { groupIdx, from, id }),
+    sent: ({ kind: _kind, ...event }) => {
+      const { telemetry } = this.#parts.shared;
+      telemetry.count('gaios_checkpoint_sent_bytes_total', event.bytesSent);
+      telemetry.tell('checkpointSent', event);
+    },
+    failed: ({ kind: _kind, side, ...event }) => {
+      const stage = side === 'sender' ? 'send' : 'receive';
+      this.#parts.shared.telemetry.tell('checkpointFailed', { stage, ...event });
+      if (side === 'receiver') this.#parts.shared.received();
+    },
+  };
+}

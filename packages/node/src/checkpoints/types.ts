@@ -1,0 +1,97 @@
+/** What the checkpoints of all groups of a node share, and the part of a group that its checkpoints use. */
+
+import type { Identity, LogRecord, Random, SMFac } from '@gaios/sm-base';
+import type { FactMessage } from '@gaios/config-sm';
+import type { Member, ReplicaView } from '@gaios/core';
+import type {
+  CheckpointMessage,
+  CheckpointStore,
+  CleanerOptions,
+  Compression,
+  PolicyOptions,
+  SharedLoad,
+  StoredCheckpoint,
+  Time,
+  TokenBucket,
+  TransferOptions,
+} from '@gaios/checkpoint';
+import type { Executor } from '../execution/executor.ts';
+import type { GroupBirth } from '../recovery/bootstrap.ts';
+import type { Installations } from '../execution/installation.ts';
+import type { Proposals } from '../requests/proposals.ts';
+import type { Telemetry } from '../api/telemetry.ts';
+import type { CheckpointInfo } from '../api/checkpoint-types.ts';
+import type { Turns } from '../util/semaphore.ts';
+
+export interface CheckpointShared {
+  readonly self: Identity;
+  readonly store: CheckpointStore;
+  readonly time: Time;
+  readonly random: Random;
+  readonly telemetry: Telemetry;
+  readonly compression: Compression;
+  /** Limits for the rates of sending and writing. */
+  readonly sending: TokenBucket;
+  readonly writing: TokenBucket;
+  readonly load: SharedLoad;
+  /** Limits how many groups write a checkpoint at the same time. */
+  readonly makings: Turns;
+  readonly transfer: TransferOptions;
+  readonly policy: PolicyOptions;
+  readonly cleaner: CleanerOptions;
+  /** Bounds of the log that is kept: in any case, for a live peer, and for the receiver of a checkpoint. */
+  readonly logBytes: { readonly hold: number; readonly lag: number; readonly transfer: number };
+  readonly valueBytesMax: number;
+  readonly useReplayer: boolean;
+  readonly timeoutMs: number;
+  /** The user is warned of a machine that has given nothing of its checkpoint for this long. */
+  readonly silenceMs: number;
+  readonly send: (to: number, message: CheckpointMessage) => void;
+  readonly isUp: (nodeId: number) => boolean;
+  /** The process that answers as that node, while it is up. */
+  readonly speaker: (nodeId: number) => Identity | undefined;
+  readonly sendFacts: (to: number, message: FactMessage) => void;
+  /** A group lacks log that cannot be learned. */
+  readonly needs: (groupIdx: number) => void;
+  /** A group has stopped asking or receiving, so another one may begin. */
+  readonly received: () => void;
+}
+
+/** The part of a group that its checkpoints use. */
+export interface CheckpointedGroup {
+  readonly groupIdx: number;
+  readonly birth: GroupBirth;
+  readonly view: ReplicaView;
+  readonly members: readonly Member[];
+  /** Nodes that may have what this node lacks. */
+  readonly peers: readonly Member[];
+  readonly machines: SMFac;
+  readonly executor: Executor;
+  readonly installations: Installations;
+  readonly proposals: Proposals;
+  readonly isStopped: boolean;
+  /** The log that this node had on disk at its start is executed, or never will be. */
+  readonly hasReplayed: boolean;
+  /** The value that the group has to execute next is damaged, and nobody has it any more. */
+  readonly lacksRow: boolean;
+  /** The last instance with such a value, executed or not; 0: there is none. */
+  readonly lostUpTo: number;
+  readonly leads: boolean;
+  truncate(below: number): boolean;
+  peersAt(): ReadonlyMap<number, number>;
+  refusal(forProposal: boolean): Error | undefined;
+  /** The group needs a checkpoint before it can execute its log. */
+  waitsForCheckpoint(): void;
+  stop(error: unknown): void;
+  readLog(range: {
+    readonly from: number;
+    readonly to: number;
+    readonly bytesMax: number;
+  }): Promise<readonly LogRecord[]>;
+}
+
+export const infoOf = ({ id, manifest }: StoredCheckpoint): CheckpointInfo => ({
+  id,
+  instanceId: manifest.instanceId,
+  bytes: manifest.bytesTotal,
+});

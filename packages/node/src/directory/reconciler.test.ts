@@ -1,0 +1,142 @@
+import { expect, test } from '@jest/globals';
+import { encodeConcluded, type FormerEra, type Member, type StoredReplica } from '@gaios/core';
+import { GROUP_IDX_MAX, type GroupEntry } from '@gaios/config-sm';
+import type { Group } from '../group/group.ts';
+import { GroupLives, type GroupLivesParts } from './reconciler.ts';
+import { GroupTable } from '../group/table.ts';
+
+const SELF = 3;
+const GROUP = 7;
+
+const members = (...nodeIds: readonly number[]): Member[] =>
+  nodeIds.map((nodeId) => ({ nodeId, address: `n${nodeId}:1`, role: 'voter', storageId: '' }));
+
+/** What the disk holds of the group, with the membership in its own log. */
+const stored = (
+  version: number,
+  nodeIds: readonly number[],
+  gid = 500,
+  ...ended: number[]
+): StoredReplica => {
+  const formerEras = ended.map((each): FormerEra => ({ gid: each, certainUpTo: 5, upTo: 6, plan: 'p' }));
+  const configuration = { gid, life: 1, version, members: members(...nodeIds), formerEras };
+  const meta = {
+    promised: 0,
+    promisedTo: '',
+    chosenUpTo: 90,
+    checksum: 0,
+    minChosen: 1,
+    configuration: encodeConcluded({ configuration, ballot: 1 }),
+  };
+  return { stored: { groupIdx: GROUP, meta }, tail: [] };
+};
+
+/** What happens to the group at a start if the directory lists other members as of instance 50. */
+const fateOf = (disk: StoredReplica): string => {
+  const entry: GroupEntry = {
+    groupIdx: GROUP,
+    gid: 500,
+    life: 1,
+    state: 'live',
+    version: 50,
+    members: members(1, 2),
+    kind: '',
+  };
+  let fate = 'left alone';
+  const lives = new GroupLives({
+    nodeId: SELF,
+    groupCount: 1,
+    stored: new Map([[GROUP, disk]]),
+    table: new GroupTable(),
+    directory: { get: () => entry, entries: [entry] },
+    make: () => {
+      fate = 'started';
+      return { groupIdx: GROUP };
+    },
+    came: () => {},
+    drop: () => {
+      fate = 'deleted';
+    },
+  } as unknown as GroupLivesParts);
+  lives.look(GROUP);
+  return fate;
+};
+
+test.each([
+  ['its log names it, but is older', stored(40, [1, 2, SELF]), 'deleted'],
+  ['its log names it, and is newer', stored(60, [1, 2, SELF]), 'started'],
+  ['its log is newer, and does not name it either', stored(60, [1, 2]), 'deleted'],
+  [
+    'a repair has made it a member, and continued from an earlier instance',
+    stored(40, [SELF], 501, 500),
+    'started',
+  ],
+])('a node that is not a member according to the directory: %s', (_name, disk, fate) => {
+  expect(fateOf(disk)).toBe(fate);
+});
+
+test('an unknown group in messages of peers is looked up once, if its index is valid', () => {
+  const asked: number[] = [];
+  const lives = new GroupLives({
+    groupCount: 1,
+    stored: new Map(),
+    table: new GroupTable(),
+    makeSure: (groupIdx: number) => asked.push(groupIdx),
+  } as unknown as GroupLivesParts);
+  for (const groupIdx of [GROUP, GROUP_IDX_MAX + 1, GROUP]) lives.met(groupIdx);
+  expect([asked, lives.groupCount]).toEqual([[GROUP], GROUP + 1]);
+});
+
+test('a raised groupCount is not ignored in silence once there is a directory', () => {
+  const told: unknown[] = [];
+  const read = (groupCount: number): void =>
+    new GroupLives({
+      groupCount,
+      stored: new Map(),
+      table: new GroupTable(),
+      directory: { get: (groupIdx: number) => (groupIdx < 4 ? {} : undefined), entries: [{}] },
+      telemetry: { log: (level: string, _text: string, facts: unknown) => told.push([level, facts]) },
+    } as unknown as GroupLivesParts).directoryRead();
+  read(4);
+  expect(told).toEqual([]);
+  read(6);
+  expect(told).toEqual([['warn', { groupCount: 6, missing: [4, 5] }]]);
+});
+
+test('a group that ends during a membership change is deleted only once, so that its successor is not deleted', () => {
+  let entry = { groupIdx: GROUP, gid: 500, life: 1, state: 'live', version: 50, members: members(1, 2) };
+  let ended = (): void => {};
+  const table = new GroupTable();
+  table.add({
+    groupIdx: GROUP,
+    birth: { life: 1 },
+    view: {},
+    membership: {
+      isChanging: (then: () => void) => {
+        ended = then;
+        return true;
+      },
+    },
+    // This ends the membership change, too.
+    retire: () => {
+      const then = ended;
+      ended = () => {};
+      then();
+    },
+  } as unknown as Group);
+  const dropped: number[] = [];
+  const lives = new GroupLives({
+    nodeId: SELF,
+    stored: new Map(),
+    table,
+    directory: { get: () => entry },
+    went: () => dropped.push(GROUP),
+    idle: () => Promise.resolve(true),
+    drop: () => {},
+  } as unknown as GroupLivesParts);
+  lives.look(GROUP);
+  expect(dropped).toEqual([]);
+  entry = { ...entry, state: 'destroyed' };
+  lives.look(GROUP);
+  expect(dropped).toEqual([GROUP]);
+});

@@ -1,0 +1,340 @@
+/**
+ * Decides which groups run on this node: those of the options until there is a directory of groups, and then those of
+ * which the directory names this node a member. Every decision follows from what the directory says now, what runs, and
+ * what the disk holds. So after a crash at any step, repeating the decision completes it.
+ *
+ * The data on disk says to which life of its index it belongs (docs/membership.md, "Kinds and lives"). An older life is
+ * deleted durably before the next one starts. A younger life is left alone, because this node has not executed the
+ * directory that far yet.
+ */
+
+import { GaiosError } from '@gaios/sm-base';
+import type { Configuration, Numbers, StoredReplica } from '@gaios/core';
+import { GROUP_IDX_MAX, type GroupDirectory, type GroupEntry } from '@gaios/config-sm';
+import type { Group } from '../group/group.ts';
+import type { EndCode } from '../group/types.ts';
+import { birthOf, foundedCount, isSameLife, storedLife, type GroupBirth } from '../recovery/bootstrap.ts';
+import type { GroupTable } from '../group/table.ts';
+import type { Telemetry } from '../api/telemetry.ts';
+
+export interface GroupLivesParts {
+  readonly nodeId: number;
+  /** What the options say about the initial groups. */
+  readonly birth: GroupBirth;
+  readonly groupCount: number;
+  /**
+   * This node must not found the initial groups. Either its disk replaces one that may have voted, or the options
+   * forbid it.
+   */
+  readonly hadLog: boolean;
+  /** What the disk held at the start. */
+  readonly stored: ReadonlyMap<number, StoredReplica>;
+  readonly table: GroupTable;
+  readonly telemetry: Telemetry;
+  readonly directory: Pick<GroupDirectory, 'get' | 'entries'>;
+  /** @throws what the user's `stateMachines` throws */
+  readonly make: (groupIdx: number, birth: GroupBirth, stored: StoredReplica) => Group;
+  /** `came`: the group runs from now on. `went`: it no longer runs. */
+  readonly came: (group: Group) => void;
+  readonly went: (group: Group) => void;
+  /** Waits for the group's machines, but not for ever. Returns false if they are still busy. */
+  readonly idle: (group: Group) => Promise<boolean>;
+  /** Waits for the group's machines as long as it takes, and deletes what they left. */
+  readonly outlast: (group: Group) => Promise<void>;
+  /** Deletes everything that the disk holds of the group. Calls `dropped` when that is durable. */
+  readonly drop: (group: number, dropped: () => void) => void;
+  /** Calls `sure` when this node's copy of the directory is certain to be current. */
+  readonly makeSure: (groupIdx: number) => void;
+  /** Calls `look` after a while. */
+  readonly lookLater: (groupIdx: number) => void;
+  /** Something has happened that a caller may wait for. */
+  readonly changed: (groupIdx: number) => void;
+}
+
+const NOTHING: StoredReplica = { stored: undefined, tail: [] };
+
+/** SQLite does not say why it cannot open a file. */
+const SHORTAGES: readonly unknown[] = ['EMFILE', 'ENFILE', 'ENOMEM', 'SQLITE_CANTOPEN', 'SQLITE_NOMEM'];
+const CAUSES_MAX = 4;
+
+/** Whether the error, or one of its causes, is a lack of descriptors or memory that may pass. */
+const isShortage = (error: unknown, depth = 0): boolean => {
+  const { code, cause } = (error ?? {}) as { readonly code?: unknown; readonly cause?: unknown };
+  return SHORTAGES.includes(code) || (depth < CAUSES_MAX && isShortage(cause, depth + 1));
+};
+
+export class GroupLives {
+  readonly #parts: GroupLivesParts;
+  /** Groups that are on disk and do not run. */
+  readonly #onDisk: Map<number, StoredReplica>;
+  /** Groups that are being ended or deleted. */
+  readonly #leaving = new Set<number>();
+  /**
+   * Groups that are gone while a machine of theirs is still busy. It may write to files that the next life would use,
+   * so the next life has to wait.
+   */
+  readonly #haunted = new Set<number>();
+  /** Groups that this node is a member of but cannot run, and why. */
+  readonly #failed = new Map<number, { readonly life: number; readonly error: GaiosError }>();
+  /** Initial groups that neither the options nor the disk name. Peers have founded them with this node as a member. */
+  readonly #met = new Set<number>();
+  /** Groups of the options that peers want to found together with this node. */
+  readonly #missed = new Set<number>();
+  /** For groups that have ended here: where the numbers of another replica have to continue. */
+  readonly #numbers = new Map<number, Numbers>();
+  #hasBegun = false;
+
+  constructor(parts: GroupLivesParts) {
+    this.#parts = parts;
+    this.#onDisk = new Map(parts.stored);
+  }
+
+  /** Number of initial groups, as far as this node knows. */
+  get groupCount(): number {
+    const { groupCount, table } = this.#parts;
+    const founded = foundedCount(table.at(0)?.view.configuration) ?? 1;
+    return Math.max(groupCount, founded, ...[...this.#met].map((groupIdx) => groupIdx + 1));
+  }
+
+  /**
+   * Starts group 0 and the initial groups that certainly exist: all of them on a new node, and later those that were
+   * founded. The directory tells what became of the others.
+   */
+  begin(): void {
+    const isNew = (this.#onDisk.get(0)?.stored?.meta.chosenUpTo ?? 0) === 0;
+    for (let groupIdx = 0; groupIdx < this.#parts.groupCount; groupIdx++) {
+      const stored = this.#onDisk.get(groupIdx) ?? NOTHING;
+      const { life, gid } = storedLife(stored);
+      if (groupIdx === 0 || (life === 0 && (isNew || gid !== 0))) this.#startInitial(groupIdx);
+    }
+  }
+
+  /**
+   * This node has executed what its disk holds of the directory. If there is no directory, the missing initial groups
+   * may start, once that is certain.
+   */
+  directoryRead(): void {
+    this.#hasBegun = true;
+    const { directory, groupCount, table } = this.#parts;
+    if (directory.entries.length > 0) return this.#warnOfMissing();
+    for (let groupIdx = 1; groupIdx < groupCount; groupIdx++) {
+      if (table.at(groupIdx) === undefined) this.#parts.makeSure(groupIdx);
+    }
+  }
+
+  /** Once there is a directory, the options found no groups. Somebody who has raised `groupCount` would wait in vain. */
+  #warnOfMissing(): void {
+    const { directory, groupCount, telemetry } = this.#parts;
+    const all = Array.from({ length: groupCount }, (_, groupIdx) => groupIdx);
+    const missing = all.filter((groupIdx) => directory.get(groupIdx) === undefined);
+    if (missing.length === 0) return;
+    const detail =
+      'some groups of `groupCount` do not exist: `createGroup` or `destroyGroup` was used before, so create them with `createGroup`';
+    telemetry.log('warn', detail, { groupCount, missing });
+  }
+
+  /**
+   * A peer speaks of an initial group that this node does not know. Its options name fewer groups than those of the
+   * first start, and its disk, which would know the group, is new.
+   */
+  met(groupIdx: number): void {
+    if (groupIdx > GROUP_IDX_MAX || this.#met.has(groupIdx)) return;
+    this.#met.add(groupIdx);
+    this.#parts.makeSure(groupIdx);
+  }
+
+  /**
+   * A peer waits for this node to found a group of the options. This node did not start it, because its disk had
+   * nothing of the group and there was a directory already.
+   */
+  missed(groupIdx: number): void {
+    if (groupIdx >= this.#parts.groupCount || this.#missed.has(groupIdx)) return;
+    this.#missed.add(groupIdx);
+    this.#parts.makeSure(groupIdx);
+  }
+
+  /** What this node knows of the directory was current at some time after `makeSure` was called. */
+  sure(groupIdx: number): void {
+    const { directory, table } = this.#parts;
+    const entry = directory.get(groupIdx);
+    if (table.at(groupIdx) !== undefined || this.#leaving.has(groupIdx)) return;
+    if (entry !== undefined) this.#lookAtDisk(entry, true);
+    else if (directory.entries.length === 0 && groupIdx < this.groupCount) this.#startInitial(groupIdx);
+  }
+
+  /** The directory has news of a group. */
+  look(groupIdx: number): void {
+    const entry = this.#parts.directory.get(groupIdx);
+    if (entry === undefined || groupIdx === 0 || this.#leaving.has(groupIdx)) return;
+    const running = this.#parts.table.at(groupIdx);
+    if (running === undefined) this.#lookAtDisk(entry);
+    else if (running.birth.life < entry.life || entry.state === 'destroyed') this.#end(running, entry);
+    else if (entry.version > 0 && hasLeft(entry, this.#parts.nodeId, running.view.configuration)) {
+      // If this node was asked for the change, the caller has to be told first that it is done.
+      if (!running.membership.isChanging(() => this.look(groupIdx))) this.#end(running, entry);
+    } else running.draining = entry.state === 'draining';
+  }
+
+  /** Whether this node still has anything of this life of a group, or of an older one. */
+  holds(groupIdx: number, life: number): boolean {
+    if (this.#leaving.has(groupIdx)) return true;
+    const running = this.#parts.table.at(groupIdx);
+    const disk = this.#onDisk.get(groupIdx);
+    return (
+      (running !== undefined && running.birth.life <= life) ||
+      (disk !== undefined && storedLife(disk).life <= life)
+    );
+  }
+
+  /**
+   * Whether this life of a group has ended here, so that this disk never votes in it again. The group must not run
+   * here.
+   */
+  isOver(groupIdx: number, life: number): boolean {
+    const entry = this.#parts.directory.get(groupIdx);
+    if (entry === undefined || life !== entry.life) return life < (entry?.life ?? 0);
+    return entry.state === 'destroyed' || !isMember(entry, this.#parts.nodeId);
+  }
+
+  /** Why a group does not run here. */
+  absence(groupIdx: number): GaiosError {
+    const { table, directory } = this.#parts;
+    const entry = directory.get(groupIdx);
+    const failed = this.#failed.get(groupIdx);
+    if (failed !== undefined) return failed.error;
+    if (entry === undefined) {
+      const facts = { groupIdx, groupCount: table.size };
+      return new GaiosError('UNKNOWN_GROUP', `there is no group ${groupIdx} here`, { facts });
+    }
+    const { state, gid, members } = entry;
+    if (state === 'destroyed')
+      return new GaiosError('UNKNOWN_GROUP', 'the group was destroyed', { facts: { groupIdx, state, gid } });
+    if (!isMember(entry, this.#parts.nodeId)) return notMember(entry);
+    const detail = 'this node does not run the group yet';
+    return new GaiosError('UNKNOWN_GROUP', detail, { facts: { groupIdx, state, gid, members } });
+  }
+
+  #lookAtDisk(entry: GroupEntry, isSure = false): void {
+    const { groupIdx } = entry;
+    const stored = this.#onDisk.get(groupIdx);
+    const disk = stored === undefined ? undefined : storedLife(stored);
+    const isOld = disk !== undefined && !isSameLife(disk, entry);
+    if (isOld && disk.life > entry.life) return;
+    if (isOld || (disk !== undefined && entry.state === 'destroyed')) return this.#drop(groupIdx);
+    if (entry.state === 'destroyed') return void this.#failed.delete(groupIdx);
+    if (disk !== undefined && hasLeft(entry, this.#parts.nodeId, disk.configuration)) {
+      return this.#drop(groupIdx);
+    }
+    // If there is something on disk, it says that this node is a member, and is newer than the directory.
+    const isOut = disk === undefined && !isMember(entry, this.#parts.nodeId);
+    // An initial group whose members never changed. Its members know it from their options.
+    const isByOptions =
+      entry.life === 0 && entry.version === 0 && disk === undefined && !this.#met.has(groupIdx);
+    if (isByOptions && isSure && this.#missed.has(groupIdx) && !isOut) return this.#startInitial(groupIdx);
+    if (isOut || (isByOptions && (this.#hasBegun || groupIdx >= this.#parts.groupCount))) return;
+    if (disk === undefined && !isSure) return this.#parts.makeSure(groupIdx);
+    this.#start(groupIdx, birthOf(entry, this.#parts.nodeId), entry.state === 'draining');
+  }
+
+  #startInitial(groupIdx: number): void {
+    const { birth, groupCount: initialGroups } = this.#parts;
+    const group = this.#make(
+      groupIdx,
+      groupIdx === 0 && initialGroups > 1 ? { ...birth, initialGroups } : birth,
+    );
+    this.#onDisk.delete(groupIdx);
+    this.#parts.table.add(group);
+    this.#parts.came(group);
+  }
+
+  #start(groupIdx: number, birth: GroupBirth, draining: boolean): void {
+    const { table, telemetry } = this.#parts;
+    const failed = this.#failed.get(groupIdx);
+    const hasFailed = failed?.life === birth.life;
+    if ((hasFailed && !isShortage(failed.error)) || this.#haunted.has(groupIdx)) return;
+    try {
+      const group = this.#make(groupIdx, birth);
+      this.#onDisk.delete(groupIdx);
+      this.#failed.delete(groupIdx);
+      group.draining = draining;
+      table.add(group);
+      this.#parts.came(group);
+    } catch (cause) {
+      const { kind, life } = birth;
+      const facts = { groupIdx, kind };
+      const isTyped = cause instanceof GaiosError && cause.code === 'UNKNOWN_KIND';
+      const detail = 'the state machines of the group could not be created';
+      const error = isTyped ? cause : new GaiosError('GROUP_STOPPED', detail, { facts, cause });
+      this.#failed.set(groupIdx, { life, error });
+      if (!isShortage(error)) return telemetry.tell('groupStopped', { groupIdx, error });
+      if (!hasFailed)
+        telemetry.log('warn', 'a group waits until its machines can open their files', { groupIdx, error });
+      this.#parts.lookLater(groupIdx);
+    }
+  }
+
+  #make(groupIdx: number, birth: GroupBirth): Group {
+    const { hadLog, make } = this.#parts;
+    const numbers = this.#numbers.get(groupIdx);
+    const onDisk = this.#onDisk.get(groupIdx) ?? NOTHING;
+    const stored = numbers === undefined ? onDisk : { ...onDisk, numbers };
+    return make(groupIdx, birth, hadLog && birth.life === 0 ? { ...stored, hadLog } : stored);
+  }
+
+  #end(group: Group, entry: GroupEntry): void {
+    const { groupIdx, birth } = group;
+    const isGone = entry.state === 'destroyed' || birth.life < entry.life;
+    const code: EndCode = isGone ? 'GROUP_DESTROYED' : 'NOT_A_MEMBER';
+    const facts = { groupIdx, gid: group.gid };
+    // First, because whoever is told of the end calls `look` again, and nothing may be deleted twice.
+    this.#leaving.add(groupIdx);
+    group.retire(isGone ? new GaiosError(code, undefined, { facts }) : notMember(entry), code);
+    this.#numbers.set(groupIdx, group.view.numbers);
+    this.#parts.table.delete(groupIdx);
+    this.#parts.went(group);
+    void this.#delete(group);
+  }
+
+  async #delete(group: Group): Promise<void> {
+    const { groupIdx } = group;
+    const { idle, outlast, telemetry } = this.#parts;
+    if (await idle(group)) return this.#drop(groupIdx);
+    this.#haunted.add(groupIdx);
+    const detail =
+      'a state machine is still busy for a group that has ended: the next group with this index has to wait';
+    telemetry.log('warn', detail, { groupIdx });
+    await new Promise<void>((resolve) => this.#drop(groupIdx, resolve));
+    await outlast(group);
+    this.#haunted.delete(groupIdx);
+    this.look(groupIdx);
+  }
+
+  #drop(groupIdx: number, dropped?: () => void): void {
+    this.#leaving.add(groupIdx);
+    this.#parts.drop(groupIdx, () => {
+      this.#onDisk.delete(groupIdx);
+      this.#leaving.delete(groupIdx);
+      this.look(groupIdx);
+      this.#parts.changed(groupIdx);
+      dropped?.();
+    });
+  }
+}
+
+const isMember = ({ members }: GroupEntry, nodeId: number): boolean =>
+  members.some((member) => member.nodeId === nodeId);
+
+/**
+ * Whether the node is no longer a member. Its own log may know a younger membership than the directory, which is not
+ * told when only a disk is bound. Versions are instances, and a repair may continue from an earlier instance than the
+ * one that the directory has. So if the log says that the directory's era is over, the directory does not count.
+ */
+const hasLeft = (entry: GroupEntry, nodeId: number, own: Configuration | undefined): boolean => {
+  if (isMember(entry, nodeId)) return false;
+  const { version = 0, members = [], outgoing = [], formerEras = [] } = own ?? {};
+  const isYounger = version > entry.version || formerEras.some((era) => era.gid === entry.gid);
+  return !isYounger || ![...members, ...outgoing].some((member) => member.nodeId === nodeId);
+};
+
+const notMember = ({ groupIdx, gid, members }: GroupEntry): GaiosError =>
+  new GaiosError('NOT_A_MEMBER', undefined, { facts: { groupIdx, gid, members } });

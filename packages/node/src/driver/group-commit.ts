@@ -1,0 +1,215 @@
+/**
+ * Group commit: all groups' writes of one turn become one transaction with one fsync. While the storage has as many
+ * commits under way as it can write at once, further writes gather for the next one. No timer is involved.
+ */
+
+import type { Clock, GroupMeta, GroupWrite, LogRecord, LogStorage } from '@gaios/sm-base';
+import type { Write, WriteSeq } from '@gaios/core';
+import type { Telemetry } from '../api/telemetry.ts';
+
+/** A group, which is told when its writes are durable. */
+export interface Committer {
+  readonly groupIdx: number;
+  /** Belongs to `Commits`: what the next commit will write for the group. */
+  gathered?: Gathered | undefined;
+  persisted(upTo: WriteSeq): void;
+}
+
+export interface Gathered {
+  readonly group: Committer;
+  meta: GroupMeta | undefined;
+  /** The replica's own array, until more records come. Then the same array as `own`. */
+  records: readonly LogRecord[];
+  own: LogRecord[] | undefined;
+  /** Later writes never contain records below it. */
+  deleteBelow: number | undefined;
+  seq: WriteSeq;
+}
+
+interface UnderWay {
+  readonly gathered: readonly Gathered[];
+  readonly sinceMs: number;
+  readonly done: readonly (() => void)[];
+}
+
+const NO_DROPS: readonly [groupIdx: number, done: () => void][] = [];
+
+type Writable<T> = { -readonly [K in keyof T]: T[K] };
+
+export interface CommitsParts {
+  readonly storage: LogStorage;
+  readonly clock: Clock;
+  readonly telemetry: Telemetry;
+  /** The record of the node that is worth writing if there is a commit anyway. */
+  readonly alongside?: () => Uint8Array | undefined;
+  /** Writes have become durable, and what waited for them may go on. */
+  readonly done: () => void;
+  /** The storage has failed. Nothing becomes durable any more. */
+  readonly failed: (error: unknown) => void;
+}
+
+export class Commits {
+  /** When the last commit with a write of a group was started. */
+  wroteAtMs = -Infinity;
+  readonly #parts: CommitsParts;
+  #gathering: Gathered[] = [];
+  #record: { readonly bytes: Uint8Array; readonly done: () => void } | undefined;
+  /** Called when the gathered writes are durable. */
+  #whenDurable: (() => void)[] = [];
+  readonly #drops = new Map<number, () => void>();
+  /** In the order in which they were started. */
+  readonly #underWay: UnderWay[] = [];
+  #failed = false;
+  #whenIdle: (() => void)[] = [];
+
+  constructor(parts: CommitsParts) {
+    this.#parts = parts;
+  }
+
+  /** When the oldest commit that is under way was started. */
+  get underWaySinceMs(): number | undefined {
+    return this.#underWay[0]?.sinceMs;
+  }
+
+  /** Whether the end of the turn will write something for a group. */
+  get isGathering(): boolean {
+    return this.#gathering.length > 0;
+  }
+
+  gather(group: Committer, write: Write): void {
+    const { gathered } = group;
+    if (gathered === undefined) {
+      const { meta, records, deleteBelow, seq } = write;
+      group.gathered = { group, meta, records, own: undefined, deleteBelow, seq };
+      this.#gathering.push(group.gathered);
+      return;
+    }
+    gathered.meta = write.meta ?? gathered.meta;
+    gathered.deleteBelow = write.deleteBelow ?? gathered.deleteBelow;
+    if (write.records.length > 0) {
+      gathered.own ??= [...gathered.records];
+      for (const record of write.records) gathered.own.push(record);
+      gathered.records = gathered.own;
+    }
+    gathered.seq = write.seq;
+  }
+
+  /**
+   * Deletes everything that the store has of a group, and discards its gathered writes. Nobody may write under its
+   * index before `done` is called.
+   */
+  gatherDrop(groupIdx: number, done: () => void): void {
+    this.#gathering = this.#gathering.filter(({ group }) => {
+      if (group.groupIdx === groupIdx) group.gathered = undefined;
+      return group.groupIdx !== groupIdx;
+    });
+    this.#drops.set(groupIdx, done);
+  }
+
+  /**
+   * Replaces the record that the node keeps beside its groups. If an earlier one is not written yet, both `done` are
+   * called.
+   */
+  gatherRecord(bytes: Uint8Array, done: () => void): void {
+    const before = this.#record?.done;
+    this.#record = {
+      bytes,
+      done: () => {
+        before?.();
+        done();
+      },
+    };
+  }
+
+  /** Calls back when everything that is gathered now is durable. Something must be gathered. */
+  whenDurable(done: () => void): void {
+    this.#whenDurable.push(done);
+  }
+
+  /** Starts a commit if there is something to write and the storage has room. Called at the end of each turn. */
+  start(): void {
+    if (this.#failed) return;
+    const { storage, clock } = this.#parts;
+    const count = this.#underWay.length;
+    if (this.#hasNothing) {
+      if (count === 0) for (const idle of this.#whenIdle.splice(0)) idle();
+      return;
+    }
+    if (count > 0 && count >= (storage.commitsAtOnce ?? 1)) return;
+    const gathered = this.#gathering;
+    const record = this.#record;
+    const drops = this.#drops.size === 0 ? NO_DROPS : [...this.#drops];
+    if (drops.length > 0) this.#drops.clear();
+    this.#gathering = [];
+    this.#record = undefined;
+    const writes: GroupWrite[] = drops.map(([groupIdx]) => ({ groupIdx, drop: true }));
+    for (const { group, meta, records, deleteBelow } of gathered) {
+      group.gathered = undefined;
+      const write: Writable<GroupWrite> = { groupIdx: group.groupIdx, records };
+      if (meta !== undefined) write.meta = meta;
+      if (deleteBelow !== undefined) write.deleteBelow = deleteBelow;
+      writes.push(write);
+    }
+    const done = [
+      ...this.#whenDurable,
+      ...drops.map(([, dropped]) => dropped),
+      ...(record ? [record.done] : []),
+    ];
+    this.#whenDurable = [];
+    const sinceMs = clock.monotonicMs();
+    if (gathered.length > 0) this.wroteAtMs = sinceMs;
+    this.#underWay.push({ gathered, sinceMs, done });
+    storage
+      .commit(writes, record?.bytes ?? this.#parts.alongside?.())
+      .then(this.#committed, (error: unknown) => this.#fail(error));
+  }
+
+  /** Resolves when everything is written, or when nothing will ever be written again. */
+  idle(): Promise<void> {
+    if (this.#failed || (this.#underWay.length === 0 && this.#hasNothing)) return Promise.resolve();
+    return new Promise((resolve) => this.#whenIdle.push(resolve));
+  }
+
+  stop(): void {
+    this.#failed = true;
+    this.#gathering = [];
+    this.#drops.clear();
+    for (const idle of this.#whenIdle.splice(0)) idle();
+  }
+
+  get #hasNothing(): boolean {
+    return this.#gathering.length === 0 && this.#record === undefined && this.#drops.size === 0;
+  }
+
+  /** The oldest commit has ended. Commits end in order. */
+  readonly #committed = (): void => {
+    const commit = this.#failed ? undefined : this.#underWay.shift();
+    if (commit === undefined) return;
+    this.#measure(commit);
+    for (const { group, seq } of commit.gathered) group.persisted(seq);
+    for (const tell of commit.done) tell();
+    this.#parts.done();
+  };
+
+  #fail(error: unknown): void {
+    if (this.#failed) return;
+    this.stop();
+    this.#parts.failed(error);
+  }
+
+  #measure({ gathered, sinceMs }: UnderWay): void {
+    const { telemetry, clock } = this.#parts;
+    if (!telemetry.measures && !telemetry.wants('commit')) return;
+    const durationMs = clock.monotonicMs() - sinceMs;
+    let count = 0;
+    let bytes = 0;
+    for (const { records } of gathered) {
+      count += records.length;
+      for (const { value } of records) bytes += value.length;
+    }
+    telemetry.count('gaios_commits_total');
+    telemetry.count('gaios_committed_bytes_total', bytes);
+    telemetry.observe('gaios_commit_ms', durationMs);
+    telemetry.tell('commit', { groups: gathered.length, records: count, bytes, durationMs });
+  }
+}

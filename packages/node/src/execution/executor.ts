@@ -1,0 +1,586 @@
+/**
+ * Runs the users' state machines of one group, in the order of instances. Two operations never run at the same time,
+ * and queries run only between instances (rule 6). Synchronous machines run without a promise. A machine that throws is
+ * tried again for ever, and its operation is never skipped. Meanwhile the group executes nothing else; other groups go
+ * on. Operations and queries yield to the event loop when the node's time slice is over (util/time-slice.ts).
+ */
+
+import type { GaiosError } from '@gaios/sm-base';
+import {
+  AUDIT_SM_ID,
+  EXECUTED_BEFORE,
+  InvariantViolation,
+  type ExecuteContext,
+  type RequestId,
+  type StateMachine,
+} from '@gaios/sm-base';
+import { appended, NONE, withoutFirst, type CheckpointBase, type ClientResult } from '@gaios/core';
+import type { FrameworkState } from '@gaios/proto';
+import type { QueuedValue } from './execution-queue.ts';
+import { freezeFramework } from './framework-state.ts';
+import type { ExecutorParts, Skip } from './types.ts';
+import { Jumps, missingMachine, type Jump } from './restore.ts';
+import { LogFeed } from './log-feed.ts';
+import { checkpointInstanceOf, checkResults } from '../api/machine-results.ts';
+import { MachineRecords } from './machine-records.ts';
+import { OwnProposals, type Remembered } from './own-proposals.ts';
+import { Queries, type Query } from './queries.ts';
+import { renewed, type OpenInstance, type Operation } from './replay-state.ts';
+import { decodeResult, encodeResult } from './result-bytes.ts';
+import { Rests } from './barriers.ts';
+import { Stalls, type LongLoad, type Place, type Stall, type WaitsFor } from './stalls.ts';
+import { isThenable } from '../util/thenable.ts';
+import type { TimeSlice } from '../util/time-slice.ts';
+
+export class Executor {
+  readonly #parts: ExecutorParts;
+  readonly #feed: LogFeed;
+  readonly #queries: Queries;
+  readonly #stalls: Stalls;
+  readonly #jumps: Jumps;
+  readonly #rests = new Rests();
+  readonly #records = new MachineRecords();
+  /** Opened instances. There is more than one only while a batch across instances is put together. */
+  #open: readonly OpenInstance[] = NONE;
+  /** Position of the next operation in the first open instance. */
+  #next = 0;
+  #executedUpTo = 0;
+  #checksum = 0;
+  /** The instance after which execution last waited for queries. */
+  #waitedAt = -1;
+  /**
+   * Queries have used up a slice. Further ones wait until this instance is executed, or operations have had a slice,
+   * too. Otherwise slow queries would keep operations waiting for ever.
+   */
+  #queriesWaitFor = 0;
+  /** The operation that an asynchronous machine is executing; the first one of a batch. */
+  #awaited: Operation | undefined;
+  #openedBytes = 0;
+  #stopped = false;
+  /** How many more operations this turn may execute. */
+  #countLeft = 0;
+  #onIdle: (() => void)[] = [];
+  /** The last `executedUpTo` that the group was told. */
+  #reported = 0;
+  readonly #own: OwnProposals;
+
+  constructor(parts: ExecutorParts) {
+    this.#parts = parts;
+    const { host, machines, limits, deadlines, chosenUpTo } = parts;
+    this.#own = new OwnProposals(host);
+    this.#feed = new LogFeed(host, limits, chosenUpTo);
+    this.#queries = new Queries(host.groupIdx, machines, () => this.#queryEnded());
+    const awaited = (): Place | undefined => this.#awaited ?? this.#jumps.awaited ?? this.#queries.awaited;
+    const stalled = (): void => this.#endWaiting();
+    this.#stalls = new Stalls({ host, limits, deadlines, awaited, stalled, retry: () => host.wake() });
+    this.#jumps = new Jumps({
+      ...parts,
+      records: this.#records,
+      stalls: this.#stalls,
+      executor: this,
+      fail: (instance, error, waitsFor) => this.#fail(instance, error, waitsFor),
+      land: (jump) => this.#land(jump),
+      loaded: () => this.#noteIdle(),
+    });
+    for (const machine of machines.all()) this.#noteCheckpoint(machine);
+  }
+
+  get executedUpTo(): number {
+    return this.#executedUpTo;
+  }
+
+  /** The time that all groups of the node share. */
+  get slice(): TimeSlice {
+    return this.#parts.slice;
+  }
+
+  /** Chained checksum at `executedUpTo`. */
+  get checksum(): number {
+    return this.#checksum;
+  }
+
+  /** Bytes of log that this process has executed or begun to execute. */
+  get openedBytes(): number {
+    return this.#openedBytes;
+  }
+
+  /**
+   * For each machine that ever had an operation: the last instance with one that this process executed. 0: this process
+   * executed none, because the machine's own state or a checkpoint contained them all.
+   */
+  get lastOperations(): ReadonlyMap<number, number> {
+    return this.#records.lastOperations;
+  }
+
+  /** The log begins after the next instance to execute. A checkpoint has to come first. */
+  get lacksLog(): boolean {
+    return this.#executedUpTo + 1 < (this.#parts.minChosen ?? 1) && !this.#jumps.isUnderWay;
+  }
+
+  /** Whether execution waits for a checkpoint that is being loaded or looked for. */
+  get isJumping(): boolean {
+    return this.#jumps.isUnderWay;
+  }
+
+  /** The last instance that is chosen and on this node's disk. */
+  get availableUpTo(): number {
+    return this.#feed.availableUpTo;
+  }
+
+  /** What is remembered of a client's request. */
+  answerTo(
+    requestId: RequestId,
+  ): (Omit<ClientResult, 'smId' | 'number'> & { readonly isLost?: true }) | 'expired' | undefined {
+    const { clients } = this.#parts.state;
+    const known = clients.find(requestId);
+    if (known === undefined) return clients.mayHaveForgotten(requestId) ? 'expired' : undefined;
+    if (known === 'expired') return known;
+    const { result, instanceId, batchIndex } = known;
+    const at = { instanceId, batchIndex };
+    return result === undefined ? { ...at, result, isLost: true } : { ...at, result: decodeResult(result) };
+  }
+
+  get stall(): Stall | undefined {
+    return this.#stalls.current;
+  }
+
+  get longLoad(): LongLoad | undefined {
+    return this.#stalls.longLoad;
+  }
+
+  /** Whether the machines of this replica are known to differ from those of the others. */
+  get differs(): boolean {
+    return this.#stalls.current?.waitsFor === 'checkpoint';
+  }
+
+  /** Whether a machine's own state contains that instance, even if this executor has not reached it yet. */
+  holds(smId: number, instanceId: number): boolean {
+    return instanceId <= this.#records.of(smId).heldUpTo;
+  }
+
+  /** Whether a machine has failed so often that callers should not wait for it. */
+  get isStalled(): boolean {
+    return this.#stalls.isStalled;
+  }
+
+  /** Whether no machine is executing, answering a query or loading. */
+  get idle(): boolean {
+    return (this.#awaited ?? this.#queries.awaited ?? this.#jumps.awaited) === undefined;
+  }
+
+  /** Resolves when the executor is `idle`. The caller makes sure that nothing new begins. */
+  whenIdle(): Promise<void> {
+    if (this.idle) return Promise.resolve();
+    return new Promise((resolve) => this.#onIdle.push(resolve));
+  }
+
+  /** Adds a chosen value that is on disk. */
+  add(value: QueuedValue): void {
+    this.#feed.add(value);
+  }
+
+  /**
+   * Runs `take` synchronously at a moment when exactly everything up to one instance is executed: up to `at`, or, if
+   * that is 0, up to the next instance where this is possible. Rejects with what `take` throws, and with `CLOSED` if
+   * the executor stops first. With `at` 0 it also rejects with `GROUP_STALLED`, because nobody knows when a stall ends.
+   */
+  between<T>(take: () => T, at = 0): Promise<T> {
+    if (at === 0 && this.isStalled) return Promise.reject(this.stalledError());
+    const taken = this.#rests.add(take, at);
+    this.#parts.host.wake();
+    return taken;
+  }
+
+  /** What a checkpoint of the present instance contains of the framework and of the log. Call this within `between`. */
+  freezeFramework(): { readonly base: CheckpointBase; readonly state: FrameworkState } {
+    const { state, builtIn } = this.#parts;
+    const instanceId = this.#executedUpTo;
+    if (this.#open.length > 0) throw new InvariantViolation('a checkpoint is taken between two instances');
+    const { configuration, configurationBallot: ballot } = state;
+    const base = { instanceId, checksum: this.#checksum, configuration, ballot };
+    return { base, state: freezeFramework(instanceId, state, builtIn) };
+  }
+
+  /**
+   * Stops execution until the checkpoint has taken effect, and resolves then. Several jumps run one after the other.
+   */
+  jump(jump: Jump | Promise<Jump | undefined>): Promise<void> {
+    this.#feed.hold();
+    const done = this.#jumps.add(jump);
+    // The group cannot lead meanwhile.
+    this.#parts.host.wake();
+    return done;
+  }
+
+  query(query: Query): void {
+    if (this.#refusesQueries) query.fail(this.stalledError());
+    else this.#queries.add(query);
+  }
+
+  machineAdded(machine: StateMachine): void {
+    this.#noteCheckpoint(machine);
+    this.#stalls.retry();
+  }
+
+  /**
+   * The state of this replica is known to differ from the others. Nothing is executed or answered until a checkpoint of
+   * theirs has replaced it.
+   */
+  standStill(instanceId: number, error: GaiosError): void {
+    this.#fail({ instanceId, smId: AUDIT_SM_ID }, error, 'checkpoint');
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#feed.stop();
+    this.#stalls.stop();
+    this.#rests.stop();
+    this.#jumps.stop();
+  }
+
+  /** Executes what can be executed now, up to a limit. Called once per turn. */
+  run(): void {
+    this.#countLeft = this.#parts.limits.executeSliceCount;
+    this.#continue();
+  }
+
+  #continue(): void {
+    try {
+      do while (this.#mayGoOn() && this.#step());
+      while (
+        // The report may have released reads that waited for this instance.
+        this.#report() &&
+        this.#queries.waiting > 0
+      );
+    } catch (error) {
+      this.#parts.host.stop(error);
+    }
+  }
+
+  #mayGoOn(): boolean {
+    if (this.#stopped || this.#awaited !== undefined) return false;
+    if (this.#jumps.isUnderWay) {
+      // The jump waits for queries that are under way.
+      if (this.#queries.awaited !== undefined) this.#stalls.watch();
+      return false;
+    }
+    if (this.#open.length === 0) this.#rests.take(this.#executedUpTo);
+    if (this.#next === 0 && this.#queries.waiting > 0) this.#beginQueries();
+    if (this.#stalls.isBlocked) return false;
+    if (this.#queries.awaited !== undefined) {
+      this.#waitedAt = this.#executedUpTo;
+      this.#stalls.watch();
+      return false;
+    }
+    if (this.#countLeft > 0 && this.#parts.slice.mayWork()) return true;
+    this.#parts.host.wake();
+    return false;
+  }
+
+  /**
+   * Starts the waiting queries. Not if execution has already waited for others at this instance and could go on: with
+   * queries that overlap, it might wait for ever.
+   */
+  #beginQueries(): void {
+    const { slice, host } = this.#parts;
+    if (slice.isOver) return host.wake();
+    const hasWaited = this.#waitedAt === this.#executedUpTo || this.#executedUpTo < this.#queriesWaitFor;
+    const couldGoOn = !this.#stalls.isBlocked && !this.#stalls.isSilent;
+    if (hasWaited && couldGoOn && (this.#open[0] ?? this.#openNext()) !== undefined) return;
+    this.#queries.run(slice, (smId) => this.#stateAt(smId));
+    if (!slice.isOver) return;
+    this.#queriesWaitFor = this.#feed.availableUpTo;
+    host.wake();
+  }
+
+  /** A machine has returned from an operation or a batch, possibly with a promise. */
+  #worked(): void {
+    const { slice } = this.#parts;
+    slice.worked();
+    if (slice.isOver) this.#queriesWaitFor = 0;
+  }
+
+  /** Executes one operation or one batch, or ends an instance. Returns whether there may be more to do. */
+  #step(): boolean {
+    const instance = this.#open[0] ?? this.#openNext();
+    if (instance === undefined) return false;
+    const operation = instance.operations[this.#next];
+    if (operation === undefined) {
+      this.#finish(instance);
+      return true;
+    }
+    this.#countLeft--;
+    const { smId, requestId } = operation;
+    const answered = requestId && this.#parts.state.clients.find(requestId);
+    if (typeof answered === 'object' && answered.smId !== smId) return this.#refuse(operation, 'reused');
+    if (answered !== undefined) return this.#settleOne(operation, undefined, answered);
+    if (this.#isFenced(operation)) return this.#refuse(operation, 'master-changed');
+    if (smId === 0) return this.#settleOne(operation, undefined);
+    const machine = this.#parts.machines.get(smId);
+    if (machine === undefined) {
+      return this.#fail(operation, missingMachine(this.#parts.host.groupIdx, operation), 'machine');
+    }
+    // The machine's own state already contains this operation. Its result is lost, but no caller of this process waits
+    // for it.
+    if (this.holds(smId, operation.instanceId)) return this.#settleOne(operation, EXECUTED_BEFORE);
+    const goesOn =
+      machine.executeBatch === undefined ? this.#single(machine, operation) : this.#batch(machine, operation);
+    this.#worked();
+    return goesOn;
+  }
+
+  /** Whether the master has changed since the operation was proposed. All replicas come to the same verdict. */
+  #isFenced({ ifMasterVersion }: Operation): boolean {
+    return ifMasterVersion !== undefined && ifMasterVersion !== this.#parts.master.version;
+  }
+
+  /** Skips the operation. Its request id is not recorded, so the request may be proposed again. */
+  #refuse({ ownSeq }: Operation, why: Skip): true {
+    this.#stalls.end();
+    this.#next++;
+    if (ownSeq > 0) this.#own.skipped(ownSeq, why);
+    return true;
+  }
+
+  #single(machine: StateMachine, operation: Operation): boolean {
+    let result: unknown;
+    try {
+      result = machine.execute(operation.value, this.#context(operation));
+    } catch (error) {
+      // A difference between replicas does not go away by trying again.
+      return this.#fail(operation, error, operation.smId === AUDIT_SM_ID ? 'checkpoint' : undefined);
+    }
+    if (!isThenable(result)) return this.#settleOne(operation, result);
+    return this.#await(result, operation, (value) => [value]);
+  }
+
+  #batch(machine: StateMachine, first: Operation): boolean {
+    const limit = (this.#records.of(first.smId).batches ??= this.slice.newBatchLimit());
+    const operations = this.#sameMachine(first, Math.min(limit.count, this.#parts.limits.executeBatchMax));
+    const values = operations.map((operation) => operation.value);
+    const contexts = operations.map((operation) => this.#context(operation));
+    let results: unknown;
+    limit.begin();
+    try {
+      results = machine.executeBatch?.(values, contexts);
+    } catch (error) {
+      return this.#fail(first, error);
+    }
+    const count = operations.length;
+    this.#countLeft -= count - 1;
+    const ended = (value: unknown): readonly unknown[] => {
+      limit.end(count);
+      // The machine has changed its state, so the batch cannot be tried again: the error stops the group.
+      return checkResults(value, count, { groupIdx: this.#parts.host.groupIdx, smId: first.smId });
+    };
+    if (!isThenable(results)) return this.#settle(ended(results));
+    // Its time may be spent before the promise settles.
+    this.#parts.slice.read();
+    return this.#await(results, first, ended);
+  }
+
+  /** Consecutive operations of one machine, also across instances. */
+  #sameMachine(first: Operation, countMax: number): Operation[] {
+    const found: Operation[] = [];
+    // A request with an id runs alone, because an operation before it in the batch might be the same request.
+    if (first.requestId !== undefined) return [first];
+    const { heldUpTo } = this.#records.of(first.smId);
+    for (let at = 0; found.length < countMax; at++) {
+      // Queries start only between two instances, and a batch that goes on might end within an instance again and
+      // again.
+      if (at > 0 && this.#queries.waiting > 0) return found;
+      const instance = this.#open[at] ?? this.#openNext();
+      if (instance === undefined) return found;
+      for (let i = at === 0 ? this.#next : 0; i < instance.operations.length; i++) {
+        const operation = instance.operations[i];
+        if (operation === undefined || operation.smId !== first.smId || operation.instanceId <= heldUpTo)
+          return found;
+        if (operation.requestId !== undefined || this.#isFenced(operation)) return found;
+        if (found.push(operation) >= countMax) return found;
+      }
+    }
+    return found;
+  }
+
+  #context({ instanceId, batchIndex, nowMs, ownSeq }: Operation): ExecuteContext {
+    const { groupIdx } = this.#parts.host;
+    const smCtx = ownSeq > 0 ? this.#parts.host.contextOf(ownSeq) : undefined;
+    return smCtx === undefined
+      ? { groupIdx, instanceId, batchIndex, nowMs }
+      : { groupIdx, instanceId, batchIndex, nowMs, smCtx };
+  }
+
+  #await(
+    promise: PromiseLike<unknown>,
+    first: Operation,
+    toResults: (value: unknown) => readonly unknown[],
+  ): false {
+    this.#awaited = first;
+    this.#stalls.watch();
+    const settled = (end: () => void): void => {
+      this.#awaited = undefined;
+      this.#noteIdle();
+      if (this.#stopped) return;
+      try {
+        end();
+      } catch (error) {
+        this.#parts.host.stop(error);
+      }
+      this.#continue();
+    };
+    promise.then(
+      (value) => settled(() => this.#settle(toResults(value))),
+      (error: unknown) => settled(() => this.#fail(first, error)),
+    );
+    return false;
+  }
+
+  /** Ends the next operation. `answered`: its request was executed before, so this copy was not. */
+  #settleOne(operation: Operation, result: unknown, answered?: Remembered): true {
+    this.#stalls.end();
+    this.#next++;
+    this.#conclude(operation, result, answered);
+    return true;
+  }
+
+  /** Ends as many of the next operations as there are results. */
+  #settle(results: readonly unknown[]): true {
+    this.#stalls.end();
+    for (const result of results) {
+      let instance = this.#open[0];
+      while (instance !== undefined && this.#next >= instance.operations.length) {
+        this.#finish(instance);
+        instance = this.#open[0];
+      }
+      const operation = instance?.operations[this.#next++];
+      if (operation !== undefined) this.#conclude(operation, result);
+    }
+    return true;
+  }
+
+  /** Records the result under the request id, and tells the proposer if it is in this process. */
+  #conclude(operation: Operation, result: unknown, answered?: Remembered): void {
+    const { smId, instanceId, batchIndex, ownSeq, requestId } = operation;
+    const { clients } = this.#parts.state;
+    if (answered === undefined) {
+      this.#records.noteOperation(smId, result === EXECUTED_BEFORE ? 0 : instanceId);
+      if (this.#parts.audit?.isOn === true) this.#parts.audit.executed(smId, result);
+    }
+    if (operation.toConfirm) this.#toConfirm(operation, result, answered);
+    if (answered === undefined && requestId !== undefined) {
+      const kept = result === EXECUTED_BEFORE ? undefined : encodeResult(result);
+      const { clientId, number } = requestId;
+      clients.record(clientId, { number, smId, instanceId, batchIndex, result: kept });
+    }
+    if (ownSeq === 0) return;
+    if (answered !== undefined) this.#own.answered(ownSeq, answered);
+    else if (result === EXECUTED_BEFORE) this.#own.skipped(ownSeq, 'repeat');
+    else this.#own.executed(ownSeq, instanceId, batchIndex, result);
+  }
+
+  /** Reports the result for `confirm`. A repeated request has the result of its first copy. */
+  #toConfirm(operation: Operation, result: unknown, answered?: Remembered): void {
+    if (answered === 'expired') return;
+    const got =
+      answered === undefined && result !== EXECUTED_BEFORE ? encodeResult(result) : answered?.result;
+    const isLost = got === undefined && (answered !== undefined || result === EXECUTED_BEFORE);
+    this.#parts.audit?.confirmations.executed(operation, isLost ? EXECUTED_BEFORE : got);
+  }
+
+  #finish(instance: OpenInstance): void {
+    this.#open = withoutFirst(this.#open);
+    this.#next = 0;
+    this.#executedUpTo = instance.instanceId;
+    this.#checksum = instance.checksum;
+    for (const { seq, why } of instance.ownSkips) {
+      if (why === 'early') this.#own.early(seq);
+      else this.#own.skipped(seq, why);
+    }
+  }
+
+  #openNext(): OpenInstance | undefined {
+    if (this.#rests.holds(this.#open.at(-1)?.instanceId ?? this.#executedUpTo)) return undefined;
+    if (this.lacksLog) return undefined;
+    const next = this.#feed.take();
+    if (next === undefined) return undefined;
+    this.#openedBytes += next.value.length;
+    const instance = this.#parts.state.open(next.instanceId, next.value, next.ballot, next.checksum);
+    this.#open = appended(this.#open, instance);
+    return instance;
+  }
+
+  /** Tells the group how far execution got, once for everything that was executed in one go. */
+  #report(): boolean {
+    if (this.#executedUpTo === this.#reported && this.#own.isEmpty) return false;
+    this.#reported = this.#executedUpTo;
+    this.#parts.host.progressed(this.#executedUpTo, this.#own.take());
+    return true;
+  }
+
+  /** Returns true, because queries that waited for this operation may run now. */
+  #fail(operation: Pick<Operation, 'instanceId' | 'smId'>, error: unknown, waitsFor?: WaitsFor): true {
+    this.#open = this.#open.map(renewed);
+    this.#stalls.fail(operation, error, waitsFor);
+    return true;
+  }
+
+  /**
+   * Whether the group is stalled in a way that lets no query run: its state is wrong, or it stopped within an instance,
+   * during a jump, or in an operation that does not answer.
+   */
+  get #refusesQueries(): boolean {
+    if (!this.isStalled) return false;
+    if (this.differs) return true;
+    return this.#next > 0 || this.#jumps.isUnderWay || (this.#awaited !== undefined && this.#stalls.isSilent);
+  }
+
+  #endWaiting(): void {
+    if (this.#refusesQueries) this.#queries.failAll(this.stalledError());
+    if (this.isStalled) this.#rests.giveUp(this.stalledError());
+  }
+
+  // ---------------------------------------------------------------- jumps
+
+  /** The machines and the log have reached the checkpoint. Execution continues behind it. */
+  #land({ base: { instanceId, checksum }, loads }: Jump): void {
+    for (const { smId, load } of loads) if (load !== undefined) this.#records.noteOperation(smId, 0);
+    this.#open = NONE;
+    this.#next = 0;
+    this.#executedUpTo = instanceId;
+    this.#checksum = checksum;
+    this.#feed.jump(instanceId);
+    this.#stalls.end();
+    this.#parts.audit?.jumped();
+    this.#own.jumped(this.#parts.state);
+    this.#report();
+  }
+
+  #noteIdle(): void {
+    if (this.#onIdle.length > 0 && this.idle) for (const resolve of this.#onIdle.splice(0)) resolve();
+  }
+
+  #queryEnded(): void {
+    this.#noteIdle();
+    if (this.#stopped) return;
+    this.#stalls.heard();
+    this.#continue();
+  }
+
+  /**
+   * The instance that a query of this machine sees. After a start, a machine's own state may contain more than the log
+   * knows to be chosen.
+   */
+  #stateAt(smId: number): number {
+    return Math.max(this.#executedUpTo, this.#records.of(smId).heldUpTo);
+  }
+
+  #noteCheckpoint(machine: StateMachine): void {
+    const { groupIdx } = this.#parts.host;
+    this.#records.of(machine.smId).heldUpTo = checkpointInstanceOf(machine, groupIdx);
+  }
+
+  /** The error for callers that should not wait. */
+  stalledError(): GaiosError {
+    return this.#stalls.error();
+  }
+}

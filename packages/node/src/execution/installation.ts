@@ -1,0 +1,103 @@
+/**
+ * Installs checkpoints that replace the log of a group (docs/checkpoints.md): one at the start, if the log begins too
+ * late, and any number while the process runs. The caller has verified the files and made them durable on this disk.
+ * First the log records the checkpoint, and when that is durable, the machines load it.
+ */
+
+import { GaiosError, type SMFac } from '@gaios/sm-base';
+import type { CheckpointBase, InstallVerdict } from '@gaios/core';
+import { decodeFramework } from './framework-state.ts';
+import { incomplete, type Jump } from './restore.ts';
+
+/** A checkpoint whose files are on this disk. */
+export type LocalCheckpoint = Omit<Jump, 'ready'>;
+
+export interface InstallationsParts {
+  readonly groupIdx: number;
+  readonly machines: SMFac;
+  /** The replica's `install`. */
+  readonly install: (base: CheckpointBase) => InstallVerdict;
+  readonly jump: (jump: Jump | Promise<Jump | undefined>) => Promise<void>;
+}
+
+export class Installations {
+  readonly #parts: InstallationsParts;
+  #waiting: { readonly instanceId: number; readonly resolve: () => void }[] = [];
+  #stopped = false;
+
+  constructor(parts: InstallationsParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * For the start, before anything is executed: the log on disk continues behind this checkpoint. Nothing is executed
+   * while the checkpoint is looked for. Machines that already contain more do not load it. Resolves when execution
+   * continues, or when the group has stopped.
+   */
+  begin(checkpoint: LocalCheckpoint | Promise<LocalCheckpoint | undefined>): Promise<void> {
+    return this.#parts.jump(checkpoint);
+  }
+
+  /**
+   * For the running process, whose replica goes on voting meanwhile. Resolves when execution continues behind the
+   * checkpoint. If the verdict is not `installed`, nothing was changed. Also changes nothing if it rejects, with
+   * STORAGE_DAMAGED or STORAGE_NEWER_FORMAT.
+   */
+  async install(checkpoint: LocalCheckpoint): Promise<InstallVerdict> {
+    const { verdict, landed } = this.start(checkpoint);
+    await landed;
+    return this.#stopped ? 'stopped' : verdict;
+  }
+
+  /**
+   * The same as `install`, but returns the verdict at once.
+   * @throws GaiosError STORAGE_DAMAGED, STORAGE_NEWER_FORMAT
+   */
+  start(checkpoint: LocalCheckpoint): { readonly verdict: InstallVerdict; readonly landed: Promise<void> } {
+    const { base, state } = checkpoint;
+    this.#check(checkpoint);
+    decodeFramework(state, base);
+    const verdict = this.#stopped ? 'stopped' : this.#parts.install(base);
+    if (verdict !== 'installed') return { verdict, landed: Promise.resolve() };
+    const ready = new Promise<void>((resolve) =>
+      this.#waiting.push({ instanceId: base.instanceId, resolve }),
+    );
+    return { verdict, landed: this.#parts.jump({ ...checkpoint, ready }) };
+  }
+
+  /** The log on disk records that a checkpoint covers everything up to this instance. */
+  durable(instanceId: number): void {
+    const due = this.#waiting.filter((each) => each.instanceId <= instanceId);
+    this.#waiting = this.#waiting.filter((each) => each.instanceId > instanceId);
+    for (const { resolve } of due) resolve();
+  }
+
+  /** Nothing becomes durable any more. Releases everybody who waits for it. */
+  stop(): void {
+    this.#stopped = true;
+    for (const { resolve } of this.#waiting.splice(0)) resolve();
+  }
+
+  #check(checkpoint: LocalCheckpoint): void {
+    const { groupIdx, machines } = this.#parts;
+    const { base, loads } = checkpoint;
+    const loaded = new Set(loads.map(({ smId }) => smId));
+    const missing = machines.users().filter(({ smId }) => !loaded.has(smId));
+    if (missing.length > 0)
+      throw incomplete(
+        groupIdx,
+        checkpoint,
+        missing.map(({ smId }) => smId),
+      );
+    const short = loads.find(({ instanceId }) => instanceId < base.instanceId);
+    if (short === undefined) return;
+    const { smId, instanceId } = short;
+    throw new GaiosError(
+      'STORAGE_DAMAGED',
+      `state machine ${smId} is at instance ${instanceId}, which is below the checkpoint`,
+      {
+        facts: { groupIdx, smId, instanceId, checkpoint: base.instanceId },
+      },
+    );
+  }
+}

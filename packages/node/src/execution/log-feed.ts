@@ -1,0 +1,105 @@
+/**
+ * Gives the executor its next value, from memory or from the log. The log is needed after a start, and when memory was
+ * too small.
+ */
+
+import type { LogRecord } from '@gaios/sm-base';
+import { repairableOf } from '../recovery/log-repair.ts';
+import { ExecutionQueue, type QueuedValue } from './execution-queue.ts';
+
+export interface LogFeedHost {
+  readLog(range: {
+    readonly from: number;
+    readonly to: number;
+    readonly bytesMax: number;
+  }): Promise<readonly LogRecord[]>;
+  /** There may be a new value to take. */
+  wake(): void;
+  /** The log cannot be read. */
+  stop(error: unknown): void;
+}
+
+export interface LogFeedLimits {
+  readonly executeQueueBytes: number;
+  readonly executePageBytes: number;
+}
+
+export class LogFeed {
+  readonly #host: LogFeedHost;
+  readonly #limits: LogFeedLimits;
+  readonly #queue: ExecutionQueue;
+  #fetching = false;
+  #jumps = 0;
+  #stopped = false;
+
+  constructor(host: LogFeedHost, limits: LogFeedLimits, chosenUpTo: number) {
+    this.#host = host;
+    this.#limits = limits;
+    this.#queue = new ExecutionQueue(limits.executeQueueBytes, 0, chosenUpTo);
+  }
+
+  /** The last instance that is chosen and on this node's disk. */
+  get availableUpTo(): number {
+    return this.#queue.availableUpTo;
+  }
+
+  add(value: QueuedValue): void {
+    this.#queue.add(value);
+  }
+
+  /** A jump is about to follow, so the page that is being read is of no use. */
+  hold(): void {
+    this.#jumps++;
+    this.#fetching = false;
+  }
+
+  /** Execution continues behind this instance. A page that is being read belongs to the part that was skipped. */
+  jump(executedUpTo: number): void {
+    this.hold();
+    this.#queue.jump(executedUpTo);
+  }
+
+  /**
+   * Returns undefined if no value is in memory. If the log has the next one, it is being read, and `wake` is called
+   * afterwards.
+   */
+  take(): QueuedValue | undefined {
+    const next = this.#queue.take();
+    if (next === undefined && !this.#fetching && this.#queue.missing !== undefined)
+      void this.#fetch(this.#queue.missing);
+    return next;
+  }
+
+  stop(): void {
+    this.#stopped = true;
+  }
+
+  async #fetch(missing: { readonly from: number; readonly to: number }): Promise<void> {
+    this.#fetching = true;
+    const jumps = this.#jumps;
+    try {
+      const page = await this.#host.readLog({ ...missing, bytesMax: this.#limits.executePageBytes });
+      if (this.#isOver(jumps)) return;
+      this.#fetching = false;
+      this.#queue.page(page);
+      this.#host.wake();
+    } catch (error) {
+      if (this.#isOver(jumps)) return;
+      this.#fetching = false;
+      // No peer could repair the damaged value yet. The next `take` tries again.
+      if (repairableOf(error) === undefined) this.#host.stop(error);
+      else this.#host.wake();
+    }
+  }
+
+  /**
+   * Whether the page that was read is of no use any more. If so, wakes the host, because there may be another one to
+   * read.
+   */
+  #isOver(jumps: number): boolean {
+    if (this.#stopped) return true;
+    if (jumps === this.#jumps) return false;
+    this.#host.wake();
+    return true;
+  }
+}

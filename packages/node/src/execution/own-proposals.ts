@@ -1,0 +1,73 @@
+/**
+ * Reports what became of this process's own proposals while the log is executed. The callers get their results. The
+ * replica learns which proposals are finished, and which came too early and must be proposed again.
+ */
+
+import { appended, NONE, type ClientResult } from '@gaios/core';
+import type { ExecutorHost, Skip } from './types.ts';
+import { fateOf } from './restore.ts';
+import type { ReplayState } from './replay-state.ts';
+import { decodeResult } from './result-bytes.ts';
+
+/** The remembered answer to a request that was executed before. `result` is undefined if it is lost. */
+export type Remembered =
+  Pick<ClientResult<Uint8Array | undefined>, 'instanceId' | 'batchIndex' | 'result'> | 'expired';
+
+type Host = Pick<ExecutorHost, 'executedOwn' | 'skippedOwn' | 'waitingOwn'>;
+
+export class OwnProposals {
+  readonly #host: Host;
+  #done: readonly number[] = NONE;
+  #early: readonly number[] = NONE;
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  /** Whether nothing was reported since the last `take`. */
+  get isEmpty(): boolean {
+    return this.#done.length === 0 && this.#early.length === 0;
+  }
+
+  take(): { readonly done: readonly number[]; readonly early: readonly number[] } {
+    const [done, early] = [this.#done, this.#early];
+    this.#done = NONE;
+    this.#early = NONE;
+    return { done, early };
+  }
+
+  executed(seq: number, instanceId: number, batchIndex: number, result: unknown): void {
+    this.#host.executedOwn(seq, instanceId, batchIndex, result);
+    this.#done = appended(this.#done, seq);
+  }
+
+  skipped(seq: number, why: Skip): void {
+    this.#host.skippedOwn(seq, why);
+    this.#done = appended(this.#done, seq);
+  }
+
+  early(seq: number): void {
+    this.#early = appended(this.#early, seq);
+  }
+
+  /** The request was executed before, on this node or according to a checkpoint. */
+  answered(seq: number, answer: Remembered): void {
+    if (answer === 'expired') return this.skipped(seq, 'expired');
+    const { instanceId, batchIndex, result } = answer;
+    if (result === undefined) this.skipped(seq, 'repeat');
+    else this.executed(seq, instanceId, batchIndex, decodeResult(result));
+  }
+
+  /**
+   * Called after execution jumped to a checkpoint, which may cover own proposals. Those that may still be executed are
+   * proposed again. `state` is the state of the checkpoint.
+   */
+  jumped(state: ReplayState): void {
+    for (const [seq, request] of this.#host.waitingOwn()) {
+      const fate = fateOf(state, seq, request);
+      if (fate.kind === 'waits') this.early(seq);
+      if (fate.kind === 'executed') this.answered(seq, fate);
+      if (fate.kind === 'over') this.skipped(seq, fate.why);
+    }
+  }
+}

@@ -1,0 +1,225 @@
+/**
+ * The replicated state that belongs to no state machine: the exactly-once table, the configuration of each instance,
+ * the agreed time and the chained checksum. It is a pure function of the log, so it is the same on every replica.
+ */
+
+import {
+  decodeBatch,
+  isWrapped,
+  MASTER_SM_ID,
+  SYSTEM_SM_ID,
+  unwrapRequest,
+  type Identity,
+  type Proposal,
+  type RequestId,
+} from '@gaios/sm-base';
+import {
+  admit,
+  agreedTime,
+  appended,
+  ClientTable,
+  configurationAfter,
+  initialConfiguration,
+  type Admission,
+  type ClientRow,
+  type Configuration,
+  type ExecutionRow,
+  type ExecutionTable,
+} from '@gaios/core';
+import { chainChecksum } from '../adapters/checksum.ts';
+import { ofCopy } from '../adapters/memory.ts';
+import type { GroupBirth } from '../recovery/bootstrap.ts';
+
+/** A proposal that is to be executed. */
+export interface Operation {
+  readonly instanceId: number;
+  readonly batchIndex: number;
+  readonly nowMs: number;
+  readonly smId: number;
+  readonly value: Uint8Array;
+  /** The proposal's seq if this process made it, else 0. */
+  readonly ownSeq: number;
+  readonly requestId: RequestId | undefined;
+  /** The operation is executed only if the master has this version. */
+  readonly ifMasterVersion: number | undefined;
+  /** The caller waits until a majority has reported its result. */
+  readonly toConfirm: boolean;
+}
+
+export interface OwnSkip {
+  readonly seq: number;
+  readonly why: Exclude<Admission, 'execute'>;
+}
+
+/** A decoded instance. */
+export interface OpenInstance {
+  readonly instanceId: number;
+  /** The chosen value, unchanged. */
+  readonly value: Uint8Array;
+  readonly operations: readonly Operation[];
+  readonly ownSkips: readonly OwnSkip[];
+  readonly checksum: number;
+}
+
+/**
+ * The whole state, as of the last instance that was opened. Replicas at the same instance have equal snapshots, except
+ * for `configurationBallot`.
+ */
+export interface ReplaySnapshot {
+  readonly configuration: Configuration;
+  /**
+   * The ballot at which this node saw the last change chosen, as far as its log tells (rule 4). It may differ between
+   * nodes.
+   */
+  readonly configurationBallot: number;
+  readonly nowMs: number;
+  readonly checksum: number;
+  /** By node id. */
+  readonly executions: readonly (readonly [nodeId: number, row: Readonly<ExecutionRow>])[];
+  readonly clients: readonly ClientRow<Uint8Array | undefined>[];
+}
+
+const noSkips: readonly OwnSkip[] = [];
+
+/**
+ * Returns the instance with fresh copies of its values. A machine that threw may have changed those that it was given.
+ */
+export const renewed = (instance: OpenInstance): OpenInstance => {
+  const { proposals } = ofCopy(instance.value, decodeBatch);
+  const operations = instance.operations.map((operation) => {
+    const proposal = proposals[operation.batchIndex];
+    if (proposal === undefined) return operation;
+    const { payload } = isWrapped(proposal.smId) ? unwrapRequest(proposal) : proposal;
+    return { ...operation, value: payload };
+  });
+  return { ...instance, operations };
+};
+
+export class ReplayState {
+  readonly table: ExecutionTable = new Map();
+  /** Results (result-bytes.ts) by request id, written as operations are executed. Undefined: the result is lost. */
+  readonly clients = new ClientTable<Uint8Array>((result) => result?.length ?? 0);
+  readonly #self: Identity;
+  #configuration: Configuration;
+  #configurationBallot = 0;
+  #nowMs = 0;
+  #checksum = 0;
+
+  constructor(self: Identity, { members, life }: Pick<GroupBirth, 'members' | 'life'>) {
+    this.#self = self;
+    this.#configuration = initialConfiguration(members, life);
+  }
+
+  get self(): Identity {
+    return this.#self;
+  }
+
+  get configuration(): Configuration {
+    return this.#configuration;
+  }
+
+  get configurationBallot(): number {
+    return this.#configurationBallot;
+  }
+
+  /** The agreed time of the last instance that was opened. */
+  get nowMs(): number {
+    return this.#nowMs;
+  }
+
+  snapshot(): ReplaySnapshot {
+    return {
+      configuration: this.#configuration,
+      configurationBallot: this.#configurationBallot,
+      nowMs: this.#nowMs,
+      checksum: this.#checksum,
+      executions: [...this.table].toSorted(([a], [b]) => a - b),
+      clients: this.clients.state(),
+    };
+  }
+
+  /** Replaces the whole state. */
+  restore(snapshot: ReplaySnapshot): void {
+    this.#configuration = snapshot.configuration;
+    this.#configurationBallot = snapshot.configurationBallot;
+    this.#nowMs = snapshot.nowMs;
+    this.#checksum = snapshot.checksum;
+    this.table.clear();
+    for (const [nodeId, row] of snapshot.executions) this.table.set(nodeId, { ...row });
+    this.clients.restore(snapshot.clients);
+  }
+
+  /**
+   * Decodes the next instance and decides which of its proposals are executed. `checksum`: the chained checksum up to
+   * this instance, if the replica has computed it.
+   * @throws GaiosError STORAGE_DAMAGED
+   */
+  open(instanceId: number, value: Uint8Array, ballot: number, checksum?: number): OpenInstance {
+    // Copied, because machines may keep and change what they are given, and the replica still sends these bytes to
+    // others.
+    const batch = ofCopy(value, decodeBatch);
+    this.#checksum = checksum ?? chainChecksum(this.#checksum, value);
+    this.#nowMs = agreedTime(this.#nowMs, batch.timeMs);
+    let operations: Operation[] = [];
+    let ownSkips = noSkips as OwnSkip[];
+    let mayChange = false;
+    let batchIndex = -1;
+    for (const proposal of batch.proposals) {
+      batchIndex++;
+      const isChange = proposal.smId === SYSTEM_SM_ID;
+      if (isChange) mayChange = true;
+      // Proposed by the replica itself, like the first configuration. Nobody waits for it, and no user's machine
+      // executes it.
+      if (proposal.seq === 0) {
+        if (isChange || proposal.smId === MASTER_SM_ID)
+          operations = appended(operations, this.#operation(proposal, instanceId, batchIndex, 0));
+        continue;
+      }
+      const admission = admit(this.table, this.#configuration, proposal);
+      const ownSeq = this.#isOwn(proposal) ? proposal.seq : 0;
+      // The core applies every change of the configuration without looking at the table, so the membership machine has
+      // to execute it as well.
+      if (admission === 'execute' || isChange) {
+        const waitedFor = admission === 'execute' ? ownSeq : 0;
+        operations = appended(operations, this.#operation(proposal, instanceId, batchIndex, waitedFor));
+      }
+      if (admission !== 'execute' && ownSeq > 0) ownSkips = [...ownSkips, { seq: ownSeq, why: admission }];
+    }
+    if (mayChange) this.#configurationAfter(instanceId, batch.proposals, ballot);
+    return { instanceId, value, operations, ownSkips, checksum: this.#checksum };
+  }
+
+  #configurationAfter(instanceId: number, proposals: readonly Proposal[], ballot: number): void {
+    const after = configurationAfter(this.#configuration, instanceId, proposals);
+    if (after !== this.#configuration) this.#configurationBallot = ballot;
+    this.#configuration = after;
+  }
+
+  #operation(proposal: Proposal, instanceId: number, batchIndex: number, ownSeq: number): Operation {
+    let { smId, payload: value } = proposal;
+    let requestId: RequestId | undefined;
+    let ifMasterVersion: number | undefined;
+    let toConfirm: true | undefined;
+    if (isWrapped(smId)) {
+      ({ smId, payload: value, requestId, ifMasterVersion, toConfirm } = unwrapRequest(proposal));
+      // The core ignores a wrapped change, so the membership machine must not execute it either.
+      if (smId === SYSTEM_SM_ID) smId = 0;
+    }
+    const nowMs = this.#nowMs;
+    return {
+      instanceId,
+      batchIndex,
+      nowMs,
+      smId,
+      value,
+      ownSeq,
+      requestId,
+      ifMasterVersion,
+      toConfirm: toConfirm === true,
+    };
+  }
+
+  #isOwn({ nodeId, storageId, boot }: Proposal): boolean {
+    return nodeId === this.#self.nodeId && boot === this.#self.boot && storageId === this.#self.storageId;
+  }
+}

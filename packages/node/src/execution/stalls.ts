@@ -1,0 +1,245 @@
+/**
+ * Handles a state machine that cannot go on (docs/service.md, "Rules for state machines"). A failed operation is
+ * retried with backoff, forever, and never skipped. Callers get an error once it has failed often enough.
+ *
+ * If a promise does not settle, that is reported as well, but the operation is not retried: nobody knows what it has
+ * already done, or what a query still reads. Loading a checkpoint may rightly take long. That is reported, too, but
+ * does not count as a stall.
+ */
+
+import { GaiosError } from '@gaios/sm-base';
+import type { Deadlines, Due } from '../util/deadlines.ts';
+import { reasonOf } from '../driver/driver.ts';
+
+export type WaitsFor = 'machine' | 'checkpoint';
+
+export interface Stall {
+  readonly instanceId: number;
+  readonly smId: number;
+  readonly error: unknown;
+  readonly attempt: number;
+  /**
+   * What must happen before execution can go on; until then, retries are useless. `machine`: the machine is missing and
+   * has to be added. `checkpoint`: the machines of this replica differ from those of the others and need a checkpoint
+   * from them.
+   */
+  readonly waitsFor?: WaitsFor | undefined;
+  /** The operation was started, and its promise has not settled. */
+  readonly silent?: true;
+}
+
+/** The instance that cannot be executed, and the machine that it waits for. */
+export interface Place extends Pick<Stall, 'instanceId' | 'smId'> {
+  /** The instance waits for a query. */
+  readonly isQuery?: true;
+  /** The machine is loading a checkpoint. */
+  readonly isLoad?: true;
+}
+
+/** A machine that has been loading its checkpoint for `sinceMs`. */
+export interface LongLoad extends Pick<Stall, 'instanceId' | 'smId'> {
+  readonly sinceMs: number;
+}
+
+export interface StallsHost {
+  readonly groupIdx: number;
+  nowMs(): number;
+  stalled(stall: Stall): void;
+  resumed(): void;
+  loadsLong(load: LongLoad): void;
+}
+
+export interface StallsParts {
+  readonly host: StallsHost;
+  readonly limits: {
+    readonly executeRetryMinMs: number;
+    readonly executeRetryMaxMs: number;
+    readonly executeSilenceMs: number;
+  };
+  readonly deadlines: Deadlines;
+  /** What execution waits for now. Returns the same object as long as it waits for the same promise. */
+  readonly awaited: () => Place | undefined;
+  /** Called when the operation is to be tried again. */
+  readonly retry: () => void;
+  /** Called after `host.stalled`. */
+  readonly stalled: () => void;
+}
+
+/** A single failure may be a hiccup. From this attempt on, callers get an error. */
+const STALLED_FROM_ATTEMPT = 2;
+
+/**
+ * Number of checks within `executeSilenceMs` whether execution still waits for the same promise. This way, single
+ * operations need no timers.
+ */
+const LOOKS = 4;
+
+export class Stalls implements Due {
+  dueMs = Infinity;
+  heapIndex = -1;
+  readonly #parts: StallsParts;
+  #stall: Stall | undefined;
+  /** Execution waits for the retry, or for `waitsFor`. */
+  #blocked = false;
+  #passed: (() => void)[] = [];
+  #seen: Place | undefined;
+  /** How many checks in a row have found the same promise. A pause of the process counts as one check only. */
+  #looks = 0;
+
+  constructor(parts: StallsParts) {
+    this.#parts = parts;
+  }
+
+  get current(): Stall | undefined {
+    return this.#stall;
+  }
+
+  get isBlocked(): boolean {
+    return this.#blocked;
+  }
+
+  /** Whether callers should get an error instead of waiting. */
+  get isStalled(): boolean {
+    const stall = this.#stall;
+    if (stall === undefined) return false;
+    return stall.waitsFor !== undefined || stall.silent === true || stall.attempt >= STALLED_FROM_ATTEMPT;
+  }
+
+  get isSilent(): boolean {
+    return this.#stall?.silent === true;
+  }
+
+  get longLoad(): LongLoad | undefined {
+    const seen = this.#seen;
+    if (seen?.isLoad !== true || this.#looks < LOOKS || this.#parts.awaited() !== seen) return undefined;
+    return { instanceId: seen.instanceId, smId: seen.smId, sinceMs: this.#silentMs };
+  }
+
+  /** Called when execution begins to wait for a promise. */
+  watch(): void {
+    if (this.heapIndex < 0) this.#lookLater();
+  }
+
+  fail({ instanceId, smId }: Place, thrown: unknown, waitsFor?: WaitsFor): void {
+    const { host, limits, deadlines } = this.#parts;
+    const error = withoutEcho(thrown, host.groupIdx);
+    const attempt = this.#attempt;
+    this.#blocked = true;
+    if (waitsFor !== undefined) deadlines.remove(this);
+    else {
+      const delayMs = Math.min(
+        limits.executeRetryMaxMs,
+        limits.executeRetryMinMs * 2 ** Math.min(attempt - 1, 30),
+      );
+      deadlines.set(this, host.nowMs() + delayMs);
+    }
+    this.#tell({ instanceId, smId, error, attempt, waitsFor });
+  }
+
+  /** Execution goes on. */
+  end(): void {
+    if (this.#stall === undefined) return;
+    this.#stall = undefined;
+    this.#blocked = false;
+    this.#parts.deadlines.remove(this);
+    this.#parts.host.resumed();
+  }
+
+  /** A query has ended. It may be the one whose silence was reported. */
+  heard(): void {
+    if (this.isSilent && this.#parts.awaited() !== this.#seen) this.end();
+  }
+
+  retry(): void {
+    if (this.#stall?.waitsFor === 'checkpoint') return;
+    this.#blocked = false;
+    for (const resolve of this.#passed.splice(0)) resolve();
+    this.#parts.retry();
+  }
+
+  /** Resolves when the operation is to be tried again. */
+  passed(): Promise<void> {
+    return this.#blocked ? new Promise((resolve) => this.#passed.push(resolve)) : Promise.resolve();
+  }
+
+  /** Either the wait before the next attempt is over, or a check is due. */
+  onDue(): void {
+    // While a machine loads a checkpoint, the load takes the place of the blocked operation, so there is nothing to
+    // retry.
+    if (this.#blocked && this.#parts.awaited()?.isLoad !== true) this.retry();
+    else this.#look();
+  }
+
+  stop(): void {
+    this.#parts.deadlines.remove(this);
+  }
+
+  /** The number of the attempt that is under way or has just ended. */
+  get #attempt(): number {
+    return this.#stall === undefined ? 1 : this.#stall.attempt + (this.isSilent ? 0 : 1);
+  }
+
+  #look(): void {
+    const awaited = this.#parts.awaited();
+    this.#looks = awaited !== undefined && awaited === this.#seen ? this.#looks + 1 : 0;
+    this.#seen = awaited;
+    // `watch` starts the checks again.
+    if (awaited === undefined) return;
+    this.#lookLater();
+    // Reports after `executeSilenceMs`, and after two, four, eight … times as long.
+    if (this.#looks < LOOKS || !Number.isInteger(Math.log2(this.#looks / LOOKS))) return;
+    const { longLoad } = this;
+    if (longLoad === undefined) this.#tellSilence(awaited);
+    else this.#parts.host.loadsLong(longLoad);
+  }
+
+  get #silentMs(): number {
+    return (this.#looks / LOOKS) * this.#parts.limits.executeSilenceMs;
+  }
+
+  #lookLater(): void {
+    const { host, limits, deadlines } = this.#parts;
+    deadlines.set(this, host.nowMs() + limits.executeSilenceMs / LOOKS);
+  }
+
+  #tellSilence({ instanceId, smId, isQuery }: Place): void {
+    const { host } = this.#parts;
+    const silentMs = this.#silentMs;
+    const facts = { groupIdx: host.groupIdx, instanceId, smId, silentMs };
+    const promise = isQuery === true ? 'the promise of a query' : 'its promise';
+    const detail = `${promise} has not settled for ${silentMs / 1000} s`;
+    const error = new GaiosError('TIMEOUT', detail, { facts });
+    this.#tell({ instanceId, smId, error, attempt: this.#attempt, silent: true });
+  }
+
+  #tell(stall: Stall): void {
+    this.#stall = stall;
+    this.#parts.host.stalled(stall);
+    this.#parts.stalled();
+  }
+
+  /** The error for callers that should not wait. */
+  error(): GaiosError {
+    const { instanceId, smId, error, waitsFor } = this.#stall ?? {};
+    const facts = { groupIdx: this.#parts.host.groupIdx, instanceId, smId };
+    const place = waitsFor === 'checkpoint' ? '' : `machine ${smId} cannot execute instance ${instanceId}: `;
+    return new GaiosError('GROUP_STALLED', `the group is stalled: ${place}${reasonOf(error)}`, {
+      facts,
+      cause: error,
+    });
+  }
+}
+
+/**
+ * A machine that calls a stalled group throws the error that it received, which contains the reason of the stall. If
+ * that error became the reason of a stall itself, it would grow with each attempt.
+ */
+const withoutEcho = (thrown: unknown, groupIdx: number): unknown => {
+  if (!(thrown instanceof GaiosError) || thrown.code !== 'GROUP_STALLED') return thrown;
+  const other = thrown.facts['groupIdx'];
+  const detail =
+    other === groupIdx
+      ? 'it waits for a call to its own group, which waits for it'
+      : `it waits for a call to group ${String(other)}, which is stalled`;
+  return new GaiosError('GROUP_STALLED', detail, { facts: thrown.facts });
+};

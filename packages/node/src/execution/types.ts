@@ -1,0 +1,73 @@
+/** What the executor (executor.ts) needs, and whom it reports to. */
+
+import type { EXECUTED_BEFORE, SMCtx, SMFac } from '@gaios/sm-base';
+import type { ProposalRequest } from '@gaios/core';
+import type { Deadlines } from '../util/deadlines.ts';
+import type { FrameworkMachine } from './framework-state.ts';
+import type { LogFeedHost, LogFeedLimits } from './log-feed.ts';
+import type { Operation, ReplayState } from './replay-state.ts';
+import type { StallsHost } from './stalls.ts';
+import type { TimeSlice } from '../util/time-slice.ts';
+
+/**
+ * Why an own proposal will never be executed. `jumped`: not known, because a checkpoint replaced the instances that
+ * would tell.
+ */
+export type Skip = 'repeat' | 'old' | 'unbound' | 'expired' | 'master-changed' | 'reused' | 'jumped';
+
+/** The group, as its executor sees it. */
+export interface ExecutorHost extends LogFeedHost, StallsHost {
+  contextOf(ownSeq: number): SMCtx | undefined;
+  executedOwn(ownSeq: number, instanceId: number, batchIndex: number, result: unknown): void;
+  skippedOwn(ownSeq: number, why: Skip): void;
+  /**
+   * Everything up to `upTo` is executed. `done`: own proposals that are settled. `early`: own proposals that came out
+   * of turn and have to be proposed again.
+   */
+  progressed(
+    upTo: number,
+    own: { readonly done: readonly number[]; readonly early: readonly number[] },
+  ): void;
+  /** Own proposals that still wait, by sequence number. */
+  waitingOwn(): readonly (readonly [seq: number, request: ProposalRequest])[];
+}
+
+export interface ExecutorLimits extends LogFeedLimits {
+  readonly executeSliceCount: number;
+  readonly executeBatchMax: number;
+  readonly executeRetryMinMs: number;
+  readonly executeRetryMaxMs: number;
+  readonly executeSilenceMs: number;
+}
+
+/** Compares what the machines of different nodes return (audits/). */
+export interface ExecutionWitness {
+  /** Whether it wants every result. */
+  readonly isOn: boolean;
+  executed(smId: number, result: unknown): void;
+  readonly confirmations: {
+    executed(operation: Operation, result: Uint8Array | undefined | typeof EXECUTED_BEFORE): void;
+  };
+  /** A checkpoint has replaced operations. */
+  jumped(): void;
+}
+
+export interface ExecutorParts {
+  readonly host: ExecutorHost;
+  readonly machines: SMFac;
+  readonly state: ReplayState;
+  /** Those of `machines` whose state is part of the framework's state. */
+  readonly builtIn: readonly FrameworkMachine[];
+  /** Absent: results are not compared. */
+  readonly audit?: ExecutionWitness;
+  /** One of `machines`. Its version decides on operations with `ifMasterVersion`. */
+  readonly master: { readonly version: number };
+  readonly limits: ExecutorLimits;
+  readonly deadlines: Deadlines;
+  /** Shared by all groups of the node. */
+  readonly slice: TimeSlice;
+  /** The last instance that is known to be chosen in the log on disk. */
+  readonly chosenUpTo: number;
+  /** The first instance in the log. Default 1. If it is higher, execution has to begin with a checkpoint. */
+  readonly minChosen?: number;
+}

@@ -1,0 +1,88 @@
+/** What a group does when its replica reports an event, besides emitting it to the user. */
+
+import { InvariantViolation } from '@gaios/sm-base';
+import type { Member, ReplicaEventKind, ReplicaEventMap, ReplicaView } from '@gaios/core';
+import type { GroupShared } from './types.ts';
+import type { Reads } from '../requests/reads.ts';
+import type { Waiters } from '../requests/waiters.ts';
+
+export type EventHandlers = { readonly [K in ReplicaEventKind]: (event: ReplicaEventMap[K]) => void };
+
+interface EventfulGroup {
+  readonly groupIdx: number;
+  readonly view: ReplicaView;
+  readonly peers: readonly Member[];
+  readonly reads: Reads;
+  readonly waiters: Waiters;
+  stop(error: unknown): void;
+}
+
+export interface EventHooks {
+  /** The disk of this node may have been bound, or may have lost its binding. */
+  checkBinding(): void;
+  notVotes(reason: string): void;
+  /** The group may have lost or found its leader. */
+  leadershipChanged(): void;
+}
+
+type EventShared = Pick<GroupShared, 'telemetry' | 'membersChanged' | 'needsCheckpoint' | 'strangerMet'>;
+
+export const eventHandlers = (
+  group: EventfulGroup,
+  shared: EventShared,
+  hooks: EventHooks,
+): EventHandlers => {
+  const { groupIdx } = group;
+  const { telemetry } = shared;
+  return {
+    leaderChange: ({ leader, ballot }) => {
+      telemetry.tell('leaderChange', { groupIdx, leader, ballot });
+      if (leader !== 0) group.reads.leaderChanged();
+      hooks.leadershipChanged();
+      group.waiters.check();
+    },
+    campaign: ({ ballot, phase }) => {
+      telemetry.tell('campaign', { groupIdx, ballot, phase });
+    },
+    steppedDown: ({ ballot, reason }) => {
+      telemetry.tell('steppedDown', { groupIdx, ballot, reason });
+      hooks.leadershipChanged();
+    },
+    learned: ({ from, to, peer }) => {
+      telemetry.tell('learned', { groupIdx, from, to, peer });
+    },
+    // The user is told when the instance is executed, because callbacks keep the order of execution (ARCHITECTURE.md,
+    // ordering rule 4).
+    configuration: () => {
+      hooks.checkBinding();
+      shared.membersChanged(groupIdx, group.peers);
+      hooks.leadershipChanged();
+    },
+    notVoting: ({ reason }) => {
+      hooks.notVotes(reason);
+      telemetry.tell('notVoting', { groupIdx, reason });
+    },
+    divergence: ({ instanceId, mine, theirs, peer }) => {
+      const facts = { instanceId, mine, theirs, peer };
+      telemetry.tell('divergence', { groupIdx, ...facts });
+      if (group.view.stopped !== undefined) group.stop(new InvariantViolation('replicas agree', facts));
+    },
+    messageRejected: ({ peer, message, gid, reason }) => {
+      const { bound, configuration } = group.view;
+      // A disk that is not bound may be learning a repaired group from its beginning. It then has the gid of an earlier
+      // era, while the others send the present one.
+      if (bound && gid !== 0 && gid !== configuration.gid) shared.strangerMet(peer, groupIdx);
+      const text = `group ${groupIdx}, ${message}: ${reason}`;
+      telemetry.tell('messageRejected', { peer, reason: text });
+    },
+    needsCheckpoint: ({ from }) => {
+      const reason = `no peer has instance ${from} any more`;
+      hooks.notVotes(reason);
+      // Listeners rely on the event. Its log line would be wrong, since the node keeps its vote.
+      telemetry.emit('notVoting', { groupIdx, reason });
+      shared.needsCheckpoint(groupIdx, from);
+    },
+    needsNoCheckpoint: () => {},
+    peerNeedsCheckpoint: () => {},
+  };
+};

@@ -1,0 +1,690 @@
+/**
+ * One group of a node: connects its replica, machines, proposals and reads. An error thrown by an input of the replica
+ * stops this group and no other.
+ */
+
+import { errorCodes, GaiosError, SMFac, type Identity, type LogRecord, type SMCtx } from '@gaios/sm-base';
+import {
+  memberOf,
+  type ChosenInstance,
+  type Effects,
+  type Load,
+  type Member,
+  type Message,
+  type ProposalRequest,
+  type ReplicaEvent,
+  type ReplicaView,
+  type Send,
+  type Speaker,
+} from '@gaios/core';
+import { GroupAudit } from '../audits/group-audit.ts';
+import type { Due } from '../util/deadlines.ts';
+import { DiskSteps } from '../membership/disk-binding.ts';
+import { reasonOf, type Driven } from '../driver/driver.ts';
+import type { ExecutorHost, Skip } from '../execution/types.ts';
+import { Executor } from '../execution/executor.ts';
+import { GuardedReplica, type ReplicaGuard } from '../driver/guarded-replica.ts';
+import type { EndCode, GroupParts, GroupShared } from './types.ts';
+import type { GroupBirth } from '../recovery/bootstrap.ts';
+import { eventHandlers, type EventHandlers } from './events.ts';
+import { GroupLeadership } from './leadership.ts';
+import { GroupPost } from './sender.ts';
+import { describeState, type StateAndReason } from './state.ts';
+import { whyNoLeader, type WhyNoLeader } from '../requests/no-leader.ts';
+import { Held, type Released } from '../driver/durability-gate.ts';
+import { GroupSteps, TICK_MIN_MS } from './steady-state.ts';
+import { Installations } from '../execution/installation.ts';
+import { GroupMaster } from '../leadership/master.ts';
+import { GroupMembership } from '../membership/membership.ts';
+import { membershipHost } from '../membership/membership-host.ts';
+import type { Tuning } from '../api/tuning.ts';
+import type { Moment } from '../peers/lease-clock.ts';
+import { OtherVoters } from '../requests/other-voters.ts';
+import { Overload } from '../requests/overload.ts';
+import { Proposals, type ProposalsHost } from '../requests/proposals.ts';
+import type { Query } from '../execution/queries.ts';
+import type { GroupFacts } from '../api/readiness.ts';
+import { Reads, type ReadsHost } from '../requests/reads.ts';
+import { replicaOptions } from './replica-options.ts';
+import { ReplayState } from '../execution/replay-state.ts';
+import { RowRepairs } from '../recovery/log-repair.ts';
+import { rowRepairsHost } from '../recovery/row-repairs-host.ts';
+import type { LongLoad, Stall } from '../execution/stalls.ts';
+import { Timestamps } from '../peers/timestamps.ts';
+import { Waiters } from '../requests/waiters.ts';
+
+export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHost, Released, ReplicaGuard {
+  dueMs = Infinity;
+  heapIndex = -1;
+  marked = false;
+  gathered: Driven['gathered'] = undefined;
+  /** The group is being destroyed: it finishes what is under way and accepts nothing new. */
+  draining = false;
+  readonly groupIdx: number;
+  readonly birth: GroupBirth;
+  readonly tuning: Tuning;
+  readonly held: Held;
+  readonly machines: SMFac;
+  readonly executor: Executor;
+  readonly proposals: Proposals;
+  readonly reads: Reads;
+  readonly waiters: Waiters;
+  readonly leadership: GroupLeadership;
+  readonly master: GroupMaster;
+  readonly membership: GroupMembership;
+  readonly audit: GroupAudit;
+  readonly installations: Installations;
+  readonly disk: DiskSteps;
+  readonly rows: RowRepairs;
+  readonly steps: GroupSteps;
+  readonly timestamps: Timestamps;
+  readonly #shared: GroupShared;
+  readonly #replica: GuardedReplica;
+  readonly #others: OtherVoters;
+  readonly #post: GroupPost;
+  readonly #eventHandlers: EventHandlers;
+  readonly #readLeaseClock = (): number => this.#shared.leaseClock.reading();
+  /**
+   * The last instance that the log on disk knew to be chosen at the start. The group is joining until it has executed
+   * it.
+   */
+  readonly #replayTo: number;
+  #hasStarted = false;
+  /** Whether `turn` is running. It takes the effects at its end, so the group need not be marked. */
+  #inTurn = false;
+  /** Whether the reads or the executor have asked for a turn. */
+  #isWoken = true;
+  /** Whether there may be something to execute. */
+  #mayExecute = true;
+  /** Whether the replica had an input that may lead to effects. Its start counts as one. */
+  #hasEntered = true;
+  #stopped: { readonly error: unknown; readonly code: EndCode } | undefined;
+  #notVoting: string | undefined;
+  /** Whether this disk is the one bound to this node, or none is bound yet. */
+  #mayPropose = true;
+  #isRemoved = false;
+  #onReplayed: (() => void) | undefined;
+  readonly #foundsNothing: boolean;
+
+  constructor({ groupIdx, shared, birth, tuning, machines, stored }: GroupParts) {
+    const { deadlines, telemetry, clock, random, self } = shared;
+    this.groupIdx = groupIdx;
+    this.birth = birth;
+    this.tuning = tuning;
+    this.#shared = shared;
+    this.#others = new OtherVoters(shared, () => this.view);
+    this.#post = new GroupPost({ groupIdx, birth, self, driver: shared.driver });
+    this.#foundsNothing = stored.hadLog === true;
+    const replayTo = stored.stored?.meta.chosenUpTo ?? 0;
+    this.#replayTo = replayTo;
+    const isUsed = shared.useMaster(groupIdx);
+    this.leadership = new GroupLeadership(this, shared, () => this.#replica);
+    this.master = new GroupMaster({ host: this.leadership, self, deadlines, isUsed, replayTo });
+    this.membership = new GroupMembership({
+      host: membershipHost(this, shared),
+      deadlines,
+      birth,
+      replayTo,
+      limits: tuning,
+    });
+    this.disk = new DiskSteps(self, (step, line) => telemetry.tell('diskStep', { groupIdx, step, line }));
+    this.rows = new RowRepairs(rowRepairsHost(this, shared, () => this.#rowDelayed()));
+    this.audit = new GroupAudit({ group: this, self, telemetry, clock, replayTo });
+    const builtIn = [
+      this.master.machine,
+      this.membership.machine,
+      this.audit.machine,
+      ...shared.builtIn(groupIdx),
+    ];
+    this.machines = new SMFac(groupIdx, machines, builtIn);
+    this.held = new Held(this);
+    const overload = new Overload(tuning, random, (ratePercent) =>
+      telemetry.tell('overload', { groupIdx, ratePercent }),
+    );
+    // Without spreads, because V8 keeps what comes from a spread in a second object.
+    this.proposals = new Proposals({ host: this, limits: tuning, deadlines, telemetry, overload });
+    this.reads = new Reads({ host: this, limits: tuning, deadlines, telemetry });
+    this.waiters = new Waiters(this, deadlines, clock);
+    const state = new ReplayState(self, birth);
+    this.executor = new Executor({
+      machines: this.machines,
+      state,
+      builtIn,
+      audit: this.audit,
+      master: this.master.machine,
+      chosenUpTo: replayTo,
+      minChosen: stored.stored?.meta.minChosen ?? 1,
+      host: this,
+      limits: tuning,
+      deadlines,
+      slice: shared.driver.slice,
+    });
+    const { peerClocks, clockWarnings: warnings } = shared;
+    this.timestamps = new Timestamps({ group: this, log: state, peerClocks, warnings, limits: tuning });
+    const { lease } = this.leadership;
+    const options = replicaOptions(
+      groupIdx,
+      { birth, lease, rows: this.rows, timestamps: this.timestamps, ...shared },
+      tuning,
+      this.machines,
+    );
+    this.#replica = new GuardedReplica(shared.makeReplica(options, stored), this);
+    this.steps = new GroupSteps(this, this.#replica, shared);
+    this.installations = new Installations({
+      groupIdx,
+      machines: this.machines,
+      install: (base) => this.#replica.install(base),
+      jump: (jump) => this.executor.jump(jump),
+    });
+    this.#eventHandlers = eventHandlers(this, shared, {
+      checkBinding: () => {
+        this.#checkBinding();
+        // Reads that wait are refused then.
+        if (this.#isRemoved) this.wake();
+      },
+      leadershipChanged: () => this.leadership.changed(),
+      notVotes: (reason) => void (this.#notVoting = reason),
+    });
+    this.#checkBinding();
+  }
+
+  get view(): ReplicaView {
+    return this.#replica.view;
+  }
+
+  /** All nodes that follow the log. During a joint change, these are the members of both sides. */
+  get members(): readonly Member[] {
+    const { members, outgoing = [] } = this.view.configuration;
+    const leaving = outgoing.filter((old) => !members.some(({ nodeId }) => nodeId === old.nodeId));
+    return [...members, ...leaving];
+  }
+
+  /**
+   * The nodes that this node talks to because of this group: its members and, until this disk is bound, the nodes that
+   * the group is to be learned from. The log may begin with members that are all gone, and only the present ones have
+   * the rest.
+   */
+  get peers(): readonly Member[] {
+    const { members, view, birth } = this;
+    const { formerDisks = [] } = view.configuration;
+    if (view.bound || formerDisks.includes(this.#shared.self.storageId)) return members;
+    const isNew = ({ nodeId }: Member): boolean => members.every((member) => member.nodeId !== nodeId);
+    return [...members, ...birth.members.filter(isNew)];
+  }
+
+  /** The number of waiting calls. */
+  get calls(): number {
+    return this.proposals.calls + this.reads.pending + this.audit.confirmations.waiting;
+  }
+
+  get isStopped(): boolean {
+    return this.#stopped !== undefined;
+  }
+
+  /** Whether the log that was on disk at the start is executed, or cannot be executed now. */
+  get hasReplayed(): boolean {
+    const { isStalled, lacksLog, executedUpTo } = this.executor;
+    return this.isStopped || isStalled || lacksLog || executedUpTo >= this.#replayTo;
+  }
+
+  /** The next value to execute is damaged in the log, and no peer has it any more. */
+  get lacksRow(): boolean {
+    return this.rows.isGone(this.executor.executedUpTo + 1);
+  }
+
+  /** Whether nothing can be executed until something else happens. */
+  get standsStill(): boolean {
+    const { isStalled, isJumping, lacksLog } = this.executor;
+    return isStalled || isJumping || lacksLog || this.lacksRow;
+  }
+
+  get lostUpTo(): number {
+    return this.rows.lostUpTo;
+  }
+
+  get stopError(): unknown {
+    return this.#stopped?.error;
+  }
+
+  /** Resolves when `hasReplayed` is true. */
+  replayed(): Promise<void> {
+    if (this.hasReplayed) return Promise.resolve();
+    return new Promise((resolve) => {
+      this.#onReplayed = resolve;
+    });
+  }
+
+  get stall(): GaiosError | undefined {
+    return this.executor.isStalled ? this.executor.stalledError() : undefined;
+  }
+
+  /** The error with which every call would fail now; undefined if calls are accepted. */
+  refusal(forProposal: boolean): GaiosError | undefined {
+    const { groupIdx } = this;
+    if (this.#stopped !== undefined) {
+      const { code, error } = this.#stopped;
+      const detail = code === 'GROUP_STOPPED' ? `${errorCodes[code]}: ${reasonOf(error)}` : undefined;
+      return new GaiosError(code, detail, { facts: { groupIdx }, cause: error });
+    }
+    if (this.draining) return new GaiosError('GROUP_DRAINING', undefined, { facts: { groupIdx } });
+    if (this.stall !== undefined) return this.stall;
+    return forProposal && !this.#mayPropose
+      ? new GaiosError('NOT_A_MEMBER', undefined, { facts: { groupIdx } })
+      : undefined;
+  }
+
+  get state(): StateAndReason {
+    const { stopReason, executor, draining } = this;
+    const [replayTo, notVoting, { self }] = [this.#replayTo, this.#notVoting, this.#shared];
+    const facts = { view: this.view, self, executor, draining, stopReason, replayTo, notVoting };
+    return describeState({ ...facts, silent: this.#others.silent, foundsNothing: this.#foundsNothing });
+  }
+
+  /** Why the group has stopped, here or in the replica. */
+  get stopReason(): string | undefined {
+    return this.#stopped === undefined ? this.view.stopped : reasonOf(this.#stopped.error);
+  }
+
+  get isRemoved(): boolean {
+    return this.#isRemoved;
+  }
+
+  hasLeader(): boolean {
+    return this.leadership.isKnown;
+  }
+
+  /** The explanation for a call that found no leader. */
+  get whyNoLeader(): WhyNoLeader {
+    const beginning = { isInitial: this.birth.life === 0, foundsNothing: this.#foundsNothing };
+    return whyNoLeader(this.#others.facts, beginning);
+  }
+
+  // ---------------------------------------------------------------- inputs of the replica
+
+  get turnTime(): { readonly turn: number; readonly nowMs: number; readonly wallMs: number } {
+    return this.#shared.driver;
+  }
+
+  beginning(): void {
+    this.#shared.driver.begin();
+  }
+
+  entering(): void {
+    this.#hasEntered = true;
+    if (!this.#inTurn) this.#shared.driver.mark(this);
+  }
+
+  broke(error: unknown): void {
+    this.stop(error);
+  }
+
+  receive(from: Speaker, message: Message, gid: number): void {
+    this.#others.hear(from.nodeId);
+    if (this.#stopped === undefined) this.#replica.receive(from, message, gid);
+    else this.#post.answerStopped(from, message, this.view);
+  }
+
+  propose(requests: readonly ProposalRequest[]): number {
+    return this.#replica.propose(requests);
+  }
+
+  giveUp(seq: number): 'never-sent' | 'sent' | 'settled' {
+    return this.#replica.giveUp(seq);
+  }
+
+  arrived(): void {
+    this.#shared.leaseClock.arrived();
+  }
+
+  read(): number {
+    return this.#replica.read();
+  }
+
+  get gid(): number {
+    return this.view.gid;
+  }
+
+  leaseIndex(): number {
+    const { leaseReads, leaseReading } = this.#shared;
+    return leaseReads ? this.#replica.leaseIndex(leaseReading()) : 0;
+  }
+
+  leaseIndexOfTurn(): number {
+    return this.#shared.leaseReads && this.leads ? this.#replica.leaseIndex(this.#readLeaseClock()) : 0;
+  }
+
+  inquire(): void {
+    this.#replica.campaign(false);
+  }
+
+  cancelRead(readId: number): void {
+    this.#replica.cancelRead(readId);
+  }
+
+  /** For `readiness`: what matters to somebody who wants to stop this node. */
+  get facts(): GroupFacts {
+    const { groupIdx, state, leads } = this;
+    const { configuration } = this.view;
+    const { down } = this.#others;
+    const behind = this.#replica.laggards().filter((nodeId) => !down.includes(nodeId));
+    return { groupIdx, ...state, hasLeader: this.hasLeader(), leads, configuration, down, behind };
+  }
+
+  get leads(): boolean {
+    return this.view.role === 'leader';
+  }
+
+  /** A peer's support for this node has changed, which matters to the groups that this node leads. */
+  supportChanged(nodeId: number): void {
+    if (this.view.leader !== this.#shared.self.nodeId) return;
+    this.#replica.supportChanged(nodeId);
+    this.membership.supportChanged();
+  }
+
+  peerUp(peer: Identity): void {
+    this.#replica.peerUp(peer);
+    this.membership.peerUp(peer);
+    this.leadership.changed();
+    this.waiters.check();
+  }
+
+  peerDown(nodeId: number): void {
+    this.#replica.peerDown(nodeId);
+    this.membership.peerDown(nodeId);
+    this.leadership.changed();
+  }
+
+  /** The deadline of the replica has passed, unless it has moved. */
+  onDue(nowMs: number): void {
+    const { deadlineMs } = this.#replica;
+    if (deadlineMs > nowMs) this.#shared.deadlines.set(this, deadlineMs);
+    else this.#replica.tick();
+  }
+
+  // ---------------------------------------------------------------- the turn
+
+  markDirty(): void {
+    if (this.#stopped === undefined && !this.#inTurn) this.#shared.driver.mark(this);
+  }
+
+  /**
+   * The executor or the reads have more to do. They run at the end of this turn or, if they have already run, of the
+   * next one.
+   */
+  wake(): void {
+    this.#isWoken = true;
+    if (this.#inTurn) this.#shared.driver.markLater(this);
+    else this.markDirty();
+  }
+
+  turn(): Effects | undefined {
+    if (this.#stopped !== undefined) return undefined;
+    this.#inTurn = true;
+    const isWoken = this.#isWoken;
+    this.#isWoken = false;
+    if (isWoken) this.reads.flush();
+    if (isWoken || this.#mayExecute) {
+      this.#mayExecute = false;
+      this.executor.run();
+    }
+    if (isWoken) this.leadership.review();
+    if (this.#hasEntered && this.#shared.coalescing.propose(this.steps)) this.#hasEntered = false;
+    // Most executions have no effects.
+    const effects = this.#hasEntered ? this.#replica.take(this.#readLeaseClock) : undefined;
+    this.#hasEntered = false;
+    this.#inTurn = false;
+    if (effects === undefined) this.#turned();
+    else if (this.view.holdsBack) this.#shared.coalescing.hurry();
+    return effects;
+  }
+
+  heed({ reads, events }: Effects): void {
+    if (this.#stopped !== undefined) return;
+    for (const { readId, instanceId } of reads) this.reads.verdict(readId, instanceId);
+    for (const event of events) this.#heedEvent(event);
+    // The effects were just taken. Whatever is due and still not done waits for something else, so do not tick again at
+    // once.
+    const { deadlines, driver } = this.#shared;
+    deadlines.set(this, Math.max(this.#replica.deadlineMs, driver.nowMs + TICK_MIN_MS));
+    if (events.length > 0) this.membership.turned();
+    this.#turned();
+  }
+
+  #turned(): void {
+    if (this.#stopped !== undefined) return;
+    this.master.turned();
+    if (this.waiters.needsTurns) this.waiters.check();
+  }
+
+  persisted(upTo: number): void {
+    if (this.#stopped === undefined) this.held.persisted(upTo);
+  }
+
+  // ---------------------------------------------------------------- what is released by its write
+
+  send({ to, gid, message }: Send): void {
+    const { self } = this.#shared;
+    if (to === self.nodeId) this.receive(self, message, gid);
+    else this.#post.add(to, gid, message);
+  }
+
+  chosen(instances: readonly ChosenInstance[]): void {
+    const { telemetry } = this.#shared;
+    this.#mayExecute = true;
+    for (const instance of instances) this.executor.add(instance);
+    if (telemetry.wants('chosen')) {
+      for (const { instanceId } of instances)
+        telemetry.tell('chosen', { groupIdx: this.groupIdx, instanceId });
+    }
+    // A follower first writes its vote, because the leader waits for it, and executes in the next turn. At the leader,
+    // callers wait for the execution.
+    if (this.#shared.driver.commits.isGathering && !this.leads) this.#shared.driver.markLater(this);
+    else this.markDirty();
+  }
+
+  load(load: Load): void {
+    const { from, to, bytesMax } = load;
+    this.rows.serve({ from, to, bytesMax }).then(
+      (records) => this.#replica.loaded(load, records),
+      (error: unknown) => this.#readFailed(error),
+    );
+  }
+
+  installed(instanceId: number): void {
+    this.installations.durable(instanceId);
+  }
+
+  /**
+   * Deletes the log below this instance. Returns false if that is not allowed yet, or was done before (core
+   * `truncate`).
+   */
+  truncate(below: number): boolean {
+    return this.#replica.truncate(below);
+  }
+
+  /** How far the log of each live peer reaches, as far as this node knows. */
+  peersAt(): ReadonlyMap<number, number> {
+    return this.#replica.peersAt();
+  }
+
+  query(query: Query): void {
+    this.executor.query(query);
+    this.#mayExecute = true;
+    this.markDirty();
+  }
+
+  // ---------------------------------------------------------------- what the executor tells
+
+  get executedUpTo(): number {
+    return this.executor.executedUpTo;
+  }
+
+  nowMs(): number {
+    return this.#shared.clock.monotonicMs();
+  }
+
+  turnMs(): number {
+    const { driver } = this.#shared;
+    driver.begin();
+    return driver.nowMs;
+  }
+
+  moment(): Moment {
+    return this.#shared.leaseClock.moment();
+  }
+
+  contextOf(ownSeq: number): SMCtx | undefined {
+    return this.proposals.contextOf(ownSeq);
+  }
+
+  waitingOwn(): ReturnType<Proposals['waiting']> {
+    return this.proposals.waiting();
+  }
+
+  executedOwn(ownSeq: number, instanceId: number, batchIndex: number, result: unknown): void {
+    this.proposals.executed(ownSeq, instanceId, batchIndex, result);
+  }
+
+  skippedOwn(ownSeq: number, why: Skip): void {
+    this.proposals.skipped(ownSeq, why);
+  }
+
+  progressed(
+    upTo: number,
+    own: { readonly done: readonly number[]; readonly early: readonly number[] },
+  ): void {
+    if (this.#stopped !== undefined) return;
+    const { telemetry } = this.#shared;
+    this.#replica.executed(upTo, own);
+    this.reads.executed(upTo);
+    this.master.executed(upTo);
+    this.waiters.check();
+    // Of the memberships that are replayed at the start, only the last one is reported.
+    if (!this.#hasStarted && upTo >= this.#replayTo) {
+      this.#hasStarted = true;
+      this.membership.machine.started();
+    }
+    this.audit.progressed();
+    if (!this.#mayPropose) this.disk.look(this.view);
+    this.#shared.executed(this.groupIdx, upTo);
+    if (this.#onReplayed !== undefined && this.hasReplayed) this.#onReplayed();
+    if (telemetry.wants('executed'))
+      telemetry.tell('executed', { groupIdx: this.groupIdx, executedUpTo: upTo });
+  }
+
+  stalled(stall: Stall): void {
+    this.#shared.telemetry.tell('stalled', { groupIdx: this.groupIdx, ...stall });
+    this.wake();
+    if (!this.executor.isStalled) return;
+    this.leadership.resign('a state machine cannot execute');
+    if (this.executor.differs) this.#shared.differs(this.groupIdx);
+    this.#onReplayed?.();
+  }
+
+  /** The replay cannot finish without other nodes, so callers of `replayed` need not wait any longer. */
+  waitsForCheckpoint(): void {
+    this.#onReplayed?.();
+    this.leadership.changed();
+  }
+
+  resumed(): void {
+    this.#shared.telemetry.tell('resumed', { groupIdx: this.groupIdx });
+    this.leadership.changed();
+  }
+
+  loadsLong(load: LongLoad): void {
+    this.#shared.telemetry.log('warn', 'a state machine is still loading its checkpoint', {
+      groupIdx: this.groupIdx,
+      ...load,
+    });
+  }
+
+  readLog(range: {
+    readonly from: number;
+    readonly to: number;
+    readonly bytesMax: number;
+  }): Promise<readonly LogRecord[]> {
+    return this.rows.read(range);
+  }
+
+  // ---------------------------------------------------------------- the end
+
+  /**
+   * Stops this group and no other, because a rule is broken or the log cannot be read. The group no longer votes, leads
+   * or executes, and every waiting call ends. `release`: the replica is sound, and may still say that it no longer
+   * leads.
+   */
+  stop(error: unknown, release = false): void {
+    if (this.#stopped !== undefined) return;
+    this.#end('GROUP_STOPPED', error, release);
+    this.#shared.telemetry.tell('groupStopped', { groupIdx: this.groupIdx, error });
+    this.#shared.stopped(this.groupIdx);
+  }
+
+  /** This node has no part in the group any more. Every waiting call ends with this error. */
+  retire(error: GaiosError, code: EndCode): void {
+    if (this.#stopped === undefined) this.#end(code, error, true);
+  }
+
+  #end(code: EndCode, error: unknown, release: boolean): void {
+    this.#stopped = { error, code };
+    this.executor.stop();
+    this.rows.stop();
+    this.held.clear();
+    this.installations.stop();
+    this.#shared.deadlines.remove(this);
+    const last = this.#replica.stop(reasonOf(error));
+    if (release && last !== undefined) this.#post.releases(last.sends);
+    this.proposals.endAll(code, error);
+    this.reads.endAll(code, error);
+    this.waiters.endAll(code, error);
+    this.master.endAll(code, error);
+    this.membership.endAll(code, error);
+    this.audit.confirmations.endAll(code, error);
+    this.leadership.changed();
+    this.#onReplayed?.();
+  }
+
+  /** The node closes. Ends every waiting call, gives up leadership, and has the replica write what it knows. */
+  close(): void {
+    this.proposals.endAll('CLOSED');
+    this.reads.endAll('CLOSED');
+    this.waiters.endAll('CLOSED');
+    this.master.endAll('CLOSED');
+    this.membership.endAll('CLOSED');
+    this.audit.confirmations.endAll('CLOSED');
+    this.leadership.resign('the node closes');
+    this.#replica.tick();
+  }
+
+  // ---------------------------------------------------------------- inside
+
+  /** Damaged values in the log could not be repaired yet. */
+  #rowDelayed(): void {
+    if (this.lacksRow) return this.waitsForCheckpoint();
+    this.#onReplayed?.();
+    this.leadership.review();
+  }
+
+  #readFailed(error: unknown): void {
+    if (this.#stopped !== undefined) return;
+    if (error instanceof GaiosError && error.code === 'STORAGE_DAMAGED') this.stop(error);
+    else this.#shared.storageFailed(error);
+  }
+
+  #heedEvent(event: ReplicaEvent): void {
+    const handler = this.#eventHandlers[event.kind] as (event: ReplicaEvent) => void;
+    handler(event);
+  }
+
+  #checkBinding(): void {
+    const { view } = this;
+    const { gid, bound } = view;
+    this.#mayPropose = gid === 0 || bound;
+    this.disk.look(view);
+    const { nodeId, storageId } = this.#shared.self;
+    const isMember = memberOf(view.configuration, nodeId) !== undefined;
+    this.#isRemoved = !isMember && view.configuration.formerDisks?.includes(storageId) === true;
+    if (gid !== 0 && (bound || !isMember)) this.#notVoting = undefined;
+  }
+}

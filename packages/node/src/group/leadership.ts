@@ -1,0 +1,179 @@
+/** Who leads a group, as this node sees it, and what this node does to lead the group or to hand it over. */
+
+import { votersOf, type Configuration, type LeaseOptions, type ReplicaView } from '@gaios/core';
+import type { Balanced } from '../leadership/balancer.ts';
+import type { Electorate } from '../leadership/elections.ts';
+import type { GroupShared } from './types.ts';
+import type { StateAndReason } from './state.ts';
+import type { GuardedReplica } from '../driver/guarded-replica.ts';
+import type { GroupMaster, MasterHost } from '../leadership/master.ts';
+import type { Tuning } from '../api/tuning.ts';
+import { inRank } from '../leadership/ranking.ts';
+
+/**
+ * For how many election timeouts a node that dropped its mastership does not stand, so that the others can take over.
+ */
+const NOT_STANDING = 2;
+
+export interface LedGroup {
+  readonly groupIdx: number;
+  readonly view: ReplicaView;
+  readonly tuning: Tuning;
+  readonly master: GroupMaster;
+  readonly leads: boolean;
+  readonly isStopped: boolean;
+  readonly state: StateAndReason;
+  /** Whether nothing can be executed until something else happens. */
+  readonly standsStill: boolean;
+}
+
+export class GroupLeadership implements Electorate, Balanced, MasterHost {
+  readonly groupIdx: number;
+  /** The options of this node's lease as leader. `setLeaseMs` changes them. */
+  readonly lease: LeaseOptions;
+  readonly #group: LedGroup;
+  readonly #shared: GroupShared;
+  readonly #replica: () => GuardedReplica;
+  /** The group's `standsStill` when leadership was last considered. */
+  #stoodBack = true;
+
+  /** `replica` is called later only: the replica needs the machines, and one of them needs this object. */
+  constructor(group: LedGroup, shared: GroupShared, replica: () => GuardedReplica) {
+    this.groupIdx = group.groupIdx;
+    this.#group = group;
+    this.#shared = shared;
+    this.#replica = replica;
+    const { support, leaseReads: reads } = shared;
+    this.lease = { support, reads, capMs: group.tuning.masterLeaseMs };
+  }
+
+  get view(): ReplicaView {
+    return this.#group.view;
+  }
+
+  nowMs(): number {
+    return this.#shared.clock.monotonicMs();
+  }
+
+  isUp(nodeId: number): boolean {
+    return this.#shared.isUp(nodeId);
+  }
+
+  // ---------------------------------------------------------------- who leads
+
+  /** Whether this node leads, as far as it knows. Only a lease excludes that another node leads as well. */
+  get leads(): boolean {
+    return this.#group.leads;
+  }
+
+  /** Whether the group has a leader whose node is up. */
+  get isKnown(): boolean {
+    const { leader } = this.view;
+    return leader !== 0 && (leader === this.#shared.self.nodeId || this.isUp(leader));
+  }
+
+  /** Whether this node should see to it that the group gets a leader. */
+  get needsLeader(): boolean {
+    const { isStopped, standsStill, view } = this.#group;
+    // A node that may not vote asks its peers instead of standing. It may have become a voter without knowing it (core
+    // `campaign`).
+    return !isStopped && !standsStill && view.role === 'follower' && !this.isKnown;
+  }
+
+  /** Whether this node could lead the group. */
+  get mayLead(): boolean {
+    const { state, standsStill, view } = this.#group;
+    const { votes, bound, isBehind } = view;
+    return state.state === 'running' && votes && bound && !isBehind && !standsStill;
+  }
+
+  /** The group may have lost or found its leader. */
+  changed(): void {
+    this.#stoodBack = this.#group.standsStill;
+    // A leader may have handed over to this node without knowing that it cannot execute. Reads would wait for it.
+    if (this.leads && this.#stoodBack) this.resign('it cannot execute anything');
+    this.#shared.leadershipChanged(this);
+  }
+
+  /** Execution may have come to a halt, or go on again. */
+  review(): void {
+    if (this.#stoodBack !== this.#group.standsStill) this.changed();
+  }
+
+  masterChanged(node: number, version: number): void {
+    this.#shared.masterChanged({ groupIdx: this.groupIdx, node, version });
+  }
+
+  // ---------------------------------------------------------------- the lease
+
+  /** Checks the clock, and does not change the replica. */
+  holdsLease(): boolean {
+    const { clock, hasSlept } = this.#shared;
+    if (this.#group.isStopped || !this.leads) return false;
+    return this.#replica().holdsLease(clock.monotonicMs()) && !hasSlept();
+  }
+
+  /** The longest time for which a voter's support counts, ms. */
+  get leaseMs(): number {
+    return Math.min(this.lease.capMs, this.lease.support.durationMs);
+  }
+
+  setLeaseMs(leaseMs: number): void {
+    this.lease.capMs = leaseMs;
+  }
+
+  fortifiersCover(configuration: Configuration): boolean {
+    return this.#replica().fortifiersCover(configuration, this.#shared.leaseReading());
+  }
+
+  // ---------------------------------------------------------------- to lead
+
+  campaign(mayStand: boolean): void {
+    this.#replica().campaign(mayStand);
+  }
+
+  keepLeading(): void {
+    this.#replica().keepLeading();
+  }
+
+  // ---------------------------------------------------------------- to lead no longer
+
+  resign(reason: string): void {
+    this.#replica().resign(reason);
+  }
+
+  /** Gives up leadership and does not stand for a while, so that the others can take over. */
+  drop(): void {
+    this.#shared.gaveUp(this);
+    this.#replica().drop(this.nowMs() + NOT_STANDING * this.#group.tuning.electionTimeoutMs);
+  }
+
+  transfer(nodeId: number): boolean {
+    return this.#replica().transfer(nodeId);
+  }
+
+  /** Hands the group over. If the group has a master, resolves when the new one is recorded. */
+  async yieldTo(nodeId: number): Promise<void> {
+    const { master, tuning } = this.#group;
+    if (master.isUsed) await master.transfer(nodeId, { timeoutMs: tuning.campaignTimeoutMs });
+    else this.transfer(nodeId);
+  }
+
+  /** Hands leadership to a live voter. Returns whether one will probably take it. */
+  handOver(): boolean {
+    if (!this.leads) return false;
+    const { isUp } = this.#shared;
+    // Ends a transfer that the user asked for, because its target may not be able to take over.
+    this.#group.master.endAll('CLOSED');
+    const laggards = this.laggards();
+    const ready = inRank(this.groupIdx, votersOf(this.view.configuration)).filter(
+      (id) => !laggards.includes(id),
+    );
+    // Nothing is proposed until the successor knows the whole log, so voters that are behind come last.
+    return [...ready, ...laggards].filter(isUp).some((nodeId) => this.transfer(nodeId));
+  }
+
+  laggards(): readonly number[] {
+    return this.#replica().laggards();
+  }
+}

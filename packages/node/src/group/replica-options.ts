@@ -1,0 +1,134 @@
+/** The options of a replica: identity, limits, and the pure functions that the core needs from outside. */
+
+import {
+  BATCH_OVERHEAD_BYTES,
+  changesConfiguration,
+  decodeBatch,
+  encodeBatch,
+  GaiosError,
+  MASTER_SM_ID,
+  PROPOSAL_OVERHEAD_BYTES,
+  unwrapRequest,
+  wrapValue,
+  type Batch,
+  type Identity,
+  type LogStorage,
+  type Random,
+  type SMFac,
+} from '@gaios/sm-base';
+import type { LeaseOptions, ReplicaOptions, ReplicaPorts } from '@gaios/core';
+import { encodeMasterRecord } from '@gaios/master';
+import { VALUE_BYTES_MAX } from '@gaios/proto';
+import { chainChecksum } from '../adapters/checksum.ts';
+import { allocateUnsafe } from '../adapters/memory.ts';
+import type { Commits } from '../driver/group-commit.ts';
+import type { GroupBirth } from '../recovery/bootstrap.ts';
+import type { Tuning } from '../api/tuning.ts';
+import type { ClockReading } from '../peers/peer-clocks.ts';
+import { abandon } from '../api/hooks.ts';
+import { isBytes } from '../requests/validate-proposal.ts';
+import type { Telemetry } from '../api/telemetry.ts';
+import type { Timestamps } from '../peers/timestamps.ts';
+
+export interface ReplicaOptionsParts {
+  readonly self: Identity;
+  readonly storage: Pick<LogStorage, 'commitsAtOnce'>;
+  readonly driver: ClockReading & { readonly commits: Pick<Commits, 'wroteAtMs'> };
+  readonly random: Random;
+  readonly telemetry: Telemetry;
+  readonly birth: GroupBirth;
+  readonly changeValueBeforePropose: boolean;
+  readonly lease: LeaseOptions;
+  readonly followNodeId: number | undefined;
+  readonly useMaster: (groupIdx: number) => boolean;
+  readonly rows: { readonly lostUpTo: number };
+  readonly timestamps: Timestamps;
+}
+
+/** `tuning` and `machines` are the group's own objects. They may change while the replica uses them. */
+export const replicaOptions = (
+  groupIdx: number,
+  parts: ReplicaOptionsParts,
+  tuning: Tuning,
+  machines: SMFac,
+): ReplicaOptions => {
+  const { self, birth, lease, random, changeValueBeforePropose, telemetry } = parts;
+  const change = (batch: Batch): Batch => beforePropose(groupIdx, machines, telemetry, batch);
+  const { timestamps, driver } = parts;
+  const stamped = (batch: Batch): Batch => {
+    // A no-op carries no time, but it may be what begins a reign.
+    const timeMs = timestamps.next(driver);
+    return timeMs === batch.timeMs || batch.proposals.length === 0 ? batch : { ...batch, timeMs };
+  };
+  return {
+    groupIdx,
+    self,
+    initialMembers: birth.members,
+    life: birth.life,
+    gidProposal: birth.gid || Math.max(1, random.nextInteger()),
+    ...(birth.initialGroups === undefined ? {} : { initialGroups: birth.initialGroups }),
+    tuning,
+    drainBeforePropose: changeValueBeforePropose,
+    lease,
+    disk: parts.storage,
+    activity: parts.driver.commits,
+    damage: parts.rows,
+    ...(parts.followNodeId === undefined ? {} : { followNodeId: parts.followNodeId }),
+    ports: {
+      frame: (batch) =>
+        encodeBatch(stamped(changeValueBeforePropose ? change(batch) : batch), allocateUnsafe),
+      unframe: decodeBatch,
+      changesConfiguration,
+      chain: chainChecksum,
+      ...(parts.useMaster(groupIdx) ? { reignValue: masterRecord(self, lease) } : {}),
+    },
+  };
+};
+
+/** The leader's record of its reign, valid only for the ballot at which it is proposed. */
+const masterRecord =
+  ({ nodeId, boot }: Identity, lease: LeaseOptions): Required<ReplicaPorts>['reignValue'] =>
+  (ballot, reign) => {
+    const leaseMs = Math.min(lease.capMs, lease.support.durationMs);
+    return { smId: MASTER_SM_ID, payload: encodeMasterRecord({ nodeId, boot, ballot, reign, leaseMs }) };
+  };
+
+/**
+ * `BeforePropose` of phxpaxos: called at the leader, once per machine and batch, when the machine's state is up to
+ * date.
+ */
+const beforePropose = (groupIdx: number, machines: SMFac, telemetry: Telemetry, batch: Batch): Batch => {
+  const called = new Set<number>();
+  let bytes = BATCH_OVERHEAD_BYTES;
+  for (const { payload } of batch.proposals) bytes += payload.length + PROPOSAL_OVERHEAD_BYTES;
+  const proposals = batch.proposals.map((proposal) => {
+    const value = unwrapRequest(proposal);
+    const { smId, payload } = value;
+    const machine = machines.get(smId);
+    if (machine?.needCallBeforePropose !== true || called.has(smId)) return proposal;
+    called.add(smId);
+    try {
+      const changed = machine.beforePropose?.(groupIdx, payload) ?? payload;
+      // For example a promise. Encoded, it would become another value, or stop each leader in turn.
+      if (!isBytes(changed)) {
+        abandon(changed);
+        throw new GaiosError('INVALID_ARGUMENT', 'beforePropose must return a Uint8Array');
+      }
+      const grownTo = bytes + changed.length - payload.length;
+      // No other node would accept the value. It would exist on this disk only, and a leader with this disk could not
+      // get anything chosen any more.
+      if (grownTo > VALUE_BYTES_MAX)
+        throw new GaiosError('VALUE_TOO_LARGE', undefined, { facts: { bytes: changed.length } });
+      bytes = grownTo;
+      return { ...proposal, ...wrapValue({ ...value, payload: changed }) };
+    } catch (error) {
+      telemetry.log('error', 'beforePropose failed; the value is proposed as it is', {
+        groupIdx,
+        smId,
+        error,
+      });
+      return proposal;
+    }
+  });
+  return { ...batch, proposals };
+};

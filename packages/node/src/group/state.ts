@@ -1,0 +1,70 @@
+/** Describes the state of a group, for people. */
+
+import type { Identity } from '@gaios/sm-base';
+import type { ReplicaView } from '@gaios/core';
+import type { GroupState } from '../api/types.ts';
+import { reasonOf } from '../driver/driver.ts';
+import type { LongLoad, Stall } from '../execution/stalls.ts';
+import { LEARNS_ONLY, silentLine } from '../requests/no-leader.ts';
+import { unboundReason } from '../membership/membership-host.ts';
+
+export interface StateAndReason {
+  readonly state: GroupState;
+  readonly reason?: string;
+}
+
+export interface StateFacts {
+  readonly view: ReplicaView;
+  readonly self: Identity;
+  readonly executor: {
+    readonly stall: Stall | undefined;
+    readonly longLoad: LongLoad | undefined;
+    readonly executedUpTo: number;
+    readonly lacksLog: boolean;
+  };
+  readonly draining: boolean;
+  readonly stopReason: string | undefined;
+  /** Up to this instance, the log on disk was known to be chosen at the start. */
+  readonly replayTo: number;
+  readonly notVoting: string | undefined;
+  /** Only for a group that is not founded: the voters that are up but have sent nothing about it. */
+  readonly silent: readonly number[];
+  /** This node does not take part in founding the group. */
+  readonly foundsNothing: boolean;
+}
+
+export const describeState = (facts: StateFacts): StateAndReason => {
+  const { view, self, executor, draining, stopReason, replayTo, notVoting, silent, foundsNothing } = facts;
+  if (stopReason !== undefined) return { state: 'stopped', reason: stopReason };
+  const { stall, longLoad, executedUpTo } = executor;
+  if (stall !== undefined) {
+    const { smId, instanceId, attempt, error, waitsFor } = stall;
+    if (waitsFor === 'checkpoint')
+      return { state: 'stalled', reason: `${reasonOf(error)}: it waits for a checkpoint of the other nodes` };
+    const reason = `state machine ${smId} cannot execute instance ${instanceId} (attempt ${attempt}): ${reasonOf(error)}`;
+    return { state: 'stalled', reason };
+  }
+  if (longLoad !== undefined) {
+    const { smId, sinceMs } = longLoad;
+    const reason = `state machine ${smId} has been loading its checkpoint for ${Math.floor(sinceMs / 1000)} s`;
+    return { state: 'joining', reason };
+  }
+  if (executor.lacksLog) {
+    const reason = `its log begins at ${view.minChosen}: it waits for a checkpoint from another node`;
+    return { state: 'joining', reason };
+  }
+  if (executedUpTo < replayTo) return { state: 'joining', reason: `replaying up to ${replayTo}` };
+  const { gid, bound, configuration } = view;
+  if (gid === 0) {
+    const reason = foundsNothing ? LEARNS_ONLY : unfoundedReason(silent);
+    return { state: 'joining', reason: notVoting ?? reason };
+  }
+  const { needsFrom } = view;
+  if (bound && needsFrom > 0)
+    return { state: 'joining', reason: `no peer has instance ${needsFrom} any more: it needs a checkpoint` };
+  if (bound) return { state: draining ? 'draining' : 'running' };
+  return { state: 'joining', reason: unboundReason(configuration, self, notVoting) };
+};
+
+const unfoundedReason = (silent: readonly number[]): string =>
+  `not founded or not learned yet${silent.length === 0 ? '' : `; ${silentLine(silent)}`}`;

@@ -1,0 +1,107 @@
+/** The usual steps of one group (core steps.ts), which driver/coalescing.ts takes for many groups at once. */
+
+import {
+  acceptOf,
+  acceptReplyOf,
+  NO_EFFECTS,
+  type Effects,
+  type Message,
+  type NextInstance,
+  type Proposed,
+  type Send,
+  type Speaker,
+  type Vote,
+} from '@gaios/core';
+import type { CoalescedGroup } from '../driver/coalescing.ts';
+import type { Due } from '../util/deadlines.ts';
+import type { Driven } from '../driver/driver.ts';
+import type { GroupBirth } from '../recovery/bootstrap.ts';
+import type { GroupShared } from './types.ts';
+import type { GuardedReplica } from '../driver/guarded-replica.ts';
+import type { Tuning } from '../api/tuning.ts';
+
+/** The shortest interval between two ticks of a replica. */
+export const TICK_MIN_MS = 1;
+
+export interface StepsHost extends Driven, Due {
+  readonly birth: GroupBirth;
+  readonly tuning: Pick<Tuning, 'announceDelayMs'>;
+  readonly isStopped: boolean;
+  readonly leads: boolean;
+  readonly gid: number;
+  receive(from: Speaker, message: Message, gid: number): void;
+  send(send: Send): void;
+}
+
+export class GroupSteps implements CoalescedGroup {
+  readonly groupIdx: number;
+  readonly life: number;
+  readonly #group: StepsHost;
+  readonly #replica: GuardedReplica;
+  readonly #shared: Pick<GroupShared, 'driver' | 'deadlines' | 'self'>;
+
+  constructor(
+    group: StepsHost,
+    replica: GuardedReplica,
+    shared: Pick<GroupShared, 'driver' | 'deadlines' | 'self'>,
+  ) {
+    this.groupIdx = group.groupIdx;
+    this.life = group.birth.life;
+    this.#group = group;
+    this.#replica = replica;
+    this.#shared = shared;
+  }
+
+  get gid(): number {
+    return this.#group.gid;
+  }
+
+  get isStopped(): boolean {
+    return this.#group.isStopped;
+  }
+
+  propose(bytesMax: number): Pick<Proposed, 'next' | 'to'> | undefined {
+    const proposed = this.#group.leads ? this.#replica.proposeNext(bytesMax) : undefined;
+    if (proposed === undefined) return undefined;
+    this.#perform(proposed.effects);
+    const { next, to } = proposed;
+    const { outbox, nowMs } = this.#shared.driver;
+    const follows = (nodeId: number): boolean => outbox.usesBulk(nodeId, this.groupIdx, nowMs);
+    if (!to.some(follows)) return proposed;
+    // A shared message would overtake the large value, and the follower would ask for that again.
+    for (const nodeId of to.filter(follows))
+      this.#group.send({ to: nodeId, gid: this.gid, message: acceptOf(next), after: 0 });
+    return { next, to: to.filter((nodeId) => !follows(nodeId)) };
+  }
+
+  accept(from: Speaker, gid: number, next: NextInstance): boolean {
+    const effects = this.#replica.acceptNext(from, gid, next);
+    // A follower has no deadlines because of this.
+    if (effects !== undefined) this.#shared.driver.performStep(this.#group, effects);
+    return effects !== undefined;
+  }
+
+  count(voters: readonly Speaker[], gid: number, vote: Vote): void {
+    const effects = this.#replica.countNext(voters, gid, vote);
+    if (effects === undefined) {
+      const message = acceptReplyOf(vote, this.#shared.self.storageId);
+      for (const voter of voters) this.#group.receive(voter, message, gid);
+    } else if (effects !== NO_EFFECTS) {
+      this.#perform(effects);
+    }
+  }
+
+  /**
+   * An earlier deadline is left as it is. When it comes, the group finds out when the next one is. Within
+   * `announceDelayMs`, that is soon enough for all that a step begins.
+   */
+  #perform(effects: Effects): void {
+    const { driver, deadlines } = this.#shared;
+    driver.performStep(this.#group, effects);
+    const { heapIndex, dueMs, tuning } = this.#group;
+    const isSet = heapIndex >= 0;
+    if (isSet && dueMs <= driver.nowMs + tuning.announceDelayMs) return;
+    const nextMs = Math.max(this.#replica.stepDeadlineMs, driver.nowMs + TICK_MIN_MS);
+    if (!isSet || dueMs > nextMs) deadlines.set(this.#group, nextMs);
+  }
+}

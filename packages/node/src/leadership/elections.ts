@@ -1,0 +1,307 @@
+/**
+ * All groups of a node that have no leader, in one queue. Each campaigns after a delay that depends on this node's rank
+ * in the group. So the leaders of many groups spread over the nodes, and two candidates seldom collide. The number of
+ * campaigns at once is limited. A campaign begins with a dry run, so an unnecessary one disturbs nobody.
+ *
+ * The rank needs no messages. It follows from the node's own priority for the group, from whether it is behind in the
+ * log, and from its place in an order that all nodes compute alike. A node with a lower priority simply waits longer.
+ */
+
+import type { Random } from '@gaios/sm-base';
+import { ballotNode, membersOf, quorumSystem, votersOf, type Ballot, type Configuration } from '@gaios/core';
+import type { Deadlines, Due } from '../util/deadlines.ts';
+import { inRank, PRIORITY_MAX } from './ranking.ts';
+
+/** A group, as elections see it. */
+export interface Electorate {
+  readonly groupIdx: number;
+  /** No live leader is known, and this node may stand for election. */
+  readonly needsLeader: boolean;
+  readonly view: {
+    readonly role: string;
+    readonly configuration: Configuration;
+    /** Ballot of the last known leader. */
+    readonly ballot: Ballot;
+    readonly promised: Ballot;
+    /** Node of the last known leader; 0: none, or it gave up leadership itself. */
+    readonly lastLeader: number;
+    /** A peer is known to have more of the log. */
+    readonly isBehind: boolean;
+  };
+  campaign(mayStand: boolean): void;
+}
+
+export interface ElectionLimits {
+  readonly electionTimeoutMs: number;
+  readonly electionStaggerMs: number;
+  readonly electionJitterMs: number;
+  readonly electionPriorityMs: number;
+  readonly electionRetryMs: number;
+  readonly electionConcurrency: number;
+}
+
+export interface ElectionsParts {
+  readonly nodeId: number;
+  readonly random: Random;
+  readonly deadlines: Deadlines;
+  readonly limits: ElectionLimits;
+  readonly nowMs: () => number;
+  readonly isUp: (nodeId: number) => boolean;
+  /** This node's own priority, 0 … `PRIORITY_MAX`. */
+  readonly priorityOf: (groupIdx: number) => number;
+  /** Whether `nodeId` is known not to support `leader`. */
+  readonly isFreeOf: (nodeId: number, leader: number) => boolean;
+  /** After a pause of this process, no campaign starts before this time. */
+  readonly holdUntilMs: () => number;
+}
+
+/**
+ * How many election timeouts to give way at most: to a last leader whose node may be alive, or to nodes of a better
+ * rank.
+ */
+const PATIENCE = 2;
+/** With fewer groups than this without a leader, the delays by rank are long enough. */
+const RUSH = 64;
+
+class Candidacy implements Due {
+  dueMs = Infinity;
+  heapIndex = -1;
+  /**
+   * Whether this candidacy counts towards `electionConcurrency`: its campaign runs, or it was called from the queue.
+   */
+  running = false;
+  isCalled = false;
+  /** The last promise to a rival that it has waited for. */
+  rival: Ballot = 0;
+  /** When the wait for the present attempt began. */
+  fromMs: number;
+  /** When the group was first seen without a leader. */
+  readonly sinceMs: number;
+  readonly group: Electorate;
+  readonly #owner: Elections;
+
+  constructor(owner: Elections, group: Electorate, nowMs: number) {
+    this.#owner = owner;
+    this.group = group;
+    this.sinceMs = nowMs;
+    this.fromMs = nowMs;
+  }
+
+  onDue(nowMs: number): void {
+    this.#owner.due(this, nowMs);
+  }
+}
+
+export class Elections {
+  readonly #parts: ElectionsParts;
+  readonly #candidacies = new Map<Electorate, Candidacy>();
+  /** Candidacies that are due, while too many campaigns run. */
+  readonly #queue = new Set<Candidacy>();
+  #running = 0;
+  #closed = false;
+  /** When a group last found its leader. */
+  #foundMs = -Infinity;
+
+  constructor(parts: ElectionsParts) {
+    this.#parts = parts;
+  }
+
+  /** Number of groups without a leader. */
+  get size(): number {
+    return this.#candidacies.size;
+  }
+
+  /** A group may have lost or found its leader. */
+  consider(group: Electorate): void {
+    const candidacy = this.#candidacies.get(group);
+    const needed = !this.#closed && (group.needsLeader || this.#campaigns(group));
+    if (!needed) {
+      if (candidacy === undefined) return;
+      this.#foundMs = this.#parts.nowMs();
+      this.#drop(candidacy);
+      return;
+    }
+    if (candidacy === undefined) this.#schedule(group);
+  }
+
+  /** The voters that are up have changed. A group that waits for its next attempt makes it after its delay by rank. */
+  hurry(group: Electorate): void {
+    this.consider(group);
+    const candidacy = this.#candidacies.get(group);
+    if (candidacy === undefined || candidacy.running || this.#queue.has(candidacy)) return;
+    const nowMs = this.#parts.nowMs();
+    const dueMs = nowMs + this.#delayMs(group);
+    if (dueMs >= candidacy.dueMs) return;
+    candidacy.fromMs = nowMs;
+    this.#parts.deadlines.set(candidacy, dueMs);
+  }
+
+  /** Support between nodes has changed. Groups that wait for their next attempt may succeed now. */
+  hurryAll(): void {
+    for (const group of this.#candidacies.keys()) this.hurry(group);
+  }
+
+  close(): void {
+    this.#closed = true;
+    for (const candidacy of this.#candidacies.values()) this.#drop(candidacy);
+  }
+
+  /** @internal */
+  due(candidacy: Candidacy, nowMs: number): void {
+    const { group } = candidacy;
+    const { deadlines, limits } = this.#parts;
+    // The campaign is still under way, and ends by itself.
+    if (this.#campaigns(group)) return deadlines.set(candidacy, nowMs + limits.electionRetryMs);
+    const { isCalled } = candidacy;
+    candidacy.isCalled = false;
+    // A candidacy whose campaign has ended goes behind those that wait in the queue.
+    if (!isCalled) this.#release(candidacy);
+    if (!group.needsLeader) return this.#drop(candidacy);
+    const dueMs = this.#notBeforeMs(candidacy, nowMs);
+    if (dueMs > nowMs) {
+      this.#release(candidacy);
+      deadlines.set(candidacy, dueMs);
+    } else if (isCalled || this.#running < limits.electionConcurrency) this.#campaign(candidacy, nowMs);
+    else this.#queue.add(candidacy);
+  }
+
+  #notBeforeMs(candidacy: Candidacy, nowMs: number): number {
+    const { group } = candidacy;
+    const { limits, holdUntilMs } = this.#parts;
+    if (nowMs < holdUntilMs()) return holdUntilMs() + this.#delayMs(group);
+    if (!this.#hasLivePeer(group)) return nowMs + limits.electionRetryMs;
+    const yieldedMs = this.#yieldsUntil(candidacy, nowMs);
+    if (yieldedMs > nowMs) return yieldedMs;
+    return this.#waitsForRival(candidacy) ? nowMs + this.#retryMs() : nowMs;
+  }
+
+  #schedule(group: Electorate): void {
+    const candidacy = new Candidacy(this, group, this.#parts.nowMs());
+    this.#candidacies.set(group, candidacy);
+    this.#parts.deadlines.set(candidacy, this.#parts.nowMs() + this.#delayMs(group));
+  }
+
+  #campaign(candidacy: Candidacy, nowMs: number): void {
+    if (!candidacy.running) this.#running++;
+    candidacy.running = true;
+    this.#parts.deadlines.set(candidacy, nowMs + this.#retryMs());
+    const isPatient = nowMs - candidacy.sinceMs < PATIENCE * this.#parts.limits.electionTimeoutMs;
+    candidacy.group.campaign(!isPatient || this.#mayStand(candidacy.group));
+  }
+
+  /**
+   * Whether a quorum of voters does not support the last leader. The others would promise nothing. Where links form a
+   * chain, this keeps the node at its end from campaigning; it follows what the others decide.
+   *
+   * This is only a reason to wait, not to give up: the node of the last leader may be alive without leading, and never
+   * say so. After `PATIENCE` the campaign may begin all the same. Its dry run disturbs nobody that follows a leader,
+   * and makes a voter that is bound to a leader ask whether it still leads.
+   */
+  #mayStand({ view }: Electorate): boolean {
+    const { nodeId, isFreeOf } = this.#parts;
+    const { lastLeader, configuration } = view;
+    if (lastLeader === 0 || lastLeader === nodeId) return true;
+    const free = votersOf(configuration).filter((voter) => isFreeOf(voter, lastLeader));
+    return quorumSystem(configuration).isQuorum(new Set(free));
+  }
+
+  /**
+   * Whether there is anybody to ask; `hurry` is called when a peer comes up. A learner counts, too: all voters that
+   * this node knows may be gone for good, and the learner may know their successors.
+   */
+  #hasLivePeer({ view }: Electorate): boolean {
+    const { nodeId, isUp } = this.#parts;
+    return (
+      membersOf(view.configuration).some((member) => member !== nodeId && isUp(member)) ||
+      votersOf(view.configuration).every((voter) => voter === nodeId)
+    );
+  }
+
+  /**
+   * When a great many groups lose their leaders at once, the nodes that come first need more time than the delays by
+   * rank give them. As long as one group after the other finds its leader, they are at work, and this node does not
+   * compete.
+   */
+  #yieldsUntil({ group, fromMs }: Candidacy, nowMs: number): number {
+    const { electionRetryMs, electionTimeoutMs } = this.#parts.limits;
+    if (this.#candidacies.size < RUSH || nowMs >= fromMs + PATIENCE * electionTimeoutMs) return nowMs;
+    const untilMs = this.#foundMs + electionRetryMs;
+    return untilMs > nowMs && this.#rank(group) > 0 ? untilMs : nowMs;
+  }
+
+  /**
+   * Between half and one and a half times the configured time, so that two candidates that collided do not collide
+   * again.
+   */
+  #retryMs(): number {
+    const { limits, random } = this.#parts;
+    return limits.electionRetryMs * (0.5 + random.next());
+  }
+
+  /**
+   * Whether to wait for a rival, once for each promise. This node has promised its vote to a live node, at a higher
+   * ballot than that of any leader it knows. So the other node is campaigning, or led when all nodes were stopped. A
+   * higher bid would depose it just as it begins to lead. With many groups on a busy machine, where a campaign takes
+   * longer than the delays by rank, this could go on for ever.
+   */
+  #waitsForRival(candidacy: Candidacy): boolean {
+    const { nodeId, isUp } = this.#parts;
+    const { promised, ballot } = candidacy.group.view;
+    const rival = ballotNode(promised);
+    if (promised <= ballot || rival === nodeId || !isUp(rival) || promised === candidacy.rival) return false;
+    candidacy.rival = promised;
+    return true;
+  }
+
+  #drop(candidacy: Candidacy): void {
+    this.#candidacies.delete(candidacy.group);
+    this.#queue.delete(candidacy);
+    this.#parts.deadlines.remove(candidacy);
+    this.#release(candidacy);
+  }
+
+  #release(candidacy: Candidacy): void {
+    if (!candidacy.running) return;
+    candidacy.running = false;
+    this.#running--;
+    for (const next of this.#queue) {
+      this.#queue.delete(next);
+      next.running = true;
+      next.isCalled = true;
+      this.#running++;
+      // Runs when the deadlines fire next, not within the present call.
+      this.#parts.deadlines.set(next, this.#parts.nowMs());
+      return;
+    }
+  }
+
+  #campaigns(group: Electorate): boolean {
+    const { role } = group.view;
+    return role === 'dry-run' || role === 'preparing';
+  }
+
+  #delayMs(group: Electorate): number {
+    const { limits, random, priorityOf } = this.#parts;
+    const byPriority = (PRIORITY_MAX - priorityOf(group.groupIdx)) * limits.electionPriorityMs;
+    return (
+      byPriority + this.#rank(group) * limits.electionStaggerMs + random.next() * limits.electionJitterMs
+    );
+  }
+
+  /**
+   * The place of this node among the live voters; 0 stands first. The last leader comes first, even after a restart:
+   * its own last ballot is what it has promised, and its followers are still bound to nobody else. A node that is
+   * behind comes last.
+   */
+  #rank({ groupIdx, view }: Electorate): number {
+    const { nodeId, isUp } = this.#parts;
+    const { configuration, ballot, promised } = view;
+    const live = inRank(groupIdx, votersOf(configuration)).filter((voter) => voter === nodeId || isUp(voter));
+    const last = ballot === 0 ? ballotNode(promised) : view.lastLeader;
+    if (view.isBehind) return live.length;
+    if (last === nodeId) return 0;
+    const place = Math.max(0, live.indexOf(nodeId));
+    const lastAt = live.indexOf(last);
+    return lastAt > place ? place + 1 : place;
+  }
+}

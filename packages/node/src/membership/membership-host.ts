@@ -1,0 +1,99 @@
+/** What `GroupMembership` needs from its group, and why a node whose disk is not bound does not take part. */
+
+import type { DutyEvent, FactMessage, ProgressEvent, TargetMember } from '@gaios/config-sm';
+import type { GaiosError, Identity, PeerAddress } from '@gaios/sm-base';
+import type { Configuration } from '@gaios/core';
+import type { NodeEvents } from '../api/types.ts';
+import type { Proposals } from '../requests/proposals.ts';
+import type { Telemetry } from '../api/telemetry.ts';
+
+export interface MembershipHost {
+  readonly groupIdx: number;
+  readonly self: Identity;
+  readonly leads: boolean;
+  readonly executedUpTo: number;
+  readonly view: { readonly gid: number; readonly leader: number; readonly chosenUpTo: number };
+  nowMs(): number;
+  speaker(nodeId: number): Identity | undefined;
+  refusal(forProposal: boolean): GaiosError | undefined;
+  /** Proposes to one of Gaios's own state machines. Resolves with its result. */
+  proposeTo(smId: number, payload: Uint8Array, timeoutMs: number): Promise<unknown>;
+  transfer(nodeId: number): boolean;
+  fortifiersCover(configuration: Configuration): boolean;
+  sendFacts(to: number, message: FactMessage): void;
+  /** @throws GaiosError if the transport refuses an address */
+  checkPeers(peers: readonly PeerAddress[]): void;
+  /** @throws GaiosError LAST_VOTER if some other group would be left without a voter in group 0 */
+  checkMembers(members: readonly TargetMember[]): void;
+  /** Asks the other members which instances they know to be chosen. */
+  inquire(): void;
+  membershipChanged(change: NodeEvents['membershipChange'][0]): void;
+  membershipProgress(event: ProgressEvent): void;
+  membershipDuty(event: DutyEvent, line: string): void;
+}
+
+type HostedGroup = Pick<
+  MembershipHost,
+  'groupIdx' | 'leads' | 'executedUpTo' | 'view' | 'nowMs' | 'refusal' | 'inquire'
+> & {
+  readonly proposals: Proposals;
+  readonly leadership: Pick<MembershipHost, 'transfer' | 'fortifiersCover'>;
+};
+
+type HostShared = Pick<
+  MembershipHost,
+  'self' | 'speaker' | 'sendFacts' | 'checkPeers' | 'membershipChanged'
+> & {
+  readonly checkMembers: (groupIdx: number, members: readonly TargetMember[]) => void;
+  readonly telemetry: Telemetry;
+};
+
+export const membershipHost = (group: HostedGroup, shared: HostShared): MembershipHost => {
+  const { groupIdx } = group;
+  const { self, telemetry } = shared;
+  const refusal = (forProposal: boolean): GaiosError | undefined => group.refusal(forProposal);
+  return {
+    groupIdx,
+    self,
+    get leads() {
+      return group.leads;
+    },
+    get executedUpTo() {
+      return group.executedUpTo;
+    },
+    get view() {
+      return group.view;
+    },
+    nowMs: () => group.nowMs(),
+    speaker: (nodeId) => shared.speaker(nodeId),
+    refusal,
+    proposeTo: async (smId, payload, timeoutMs) => {
+      const why = refusal(true);
+      if (why !== undefined) throw why;
+      const options = { timeoutMs, waitForRoom: true };
+      return group.proposals.start({ requests: [{ smId, payload }], contexts: [], single: true, options });
+    },
+    transfer: (nodeId) => group.leadership.transfer(nodeId),
+    fortifiersCover: (configuration) => group.leadership.fortifiersCover(configuration),
+    sendFacts: (to, message) => shared.sendFacts(to, message),
+    checkPeers: (peers) => shared.checkPeers(peers),
+    checkMembers: (members) => shared.checkMembers(groupIdx, members),
+    inquire: () => group.inquire(),
+    membershipChanged: (change) => shared.membershipChanged(change),
+    membershipProgress: (event) => telemetry.tell('membershipProgress', { groupIdx, ...event }),
+    membershipDuty: (event, line) => telemetry.tell('membershipDuty', { groupIdx, line, ...event }),
+  };
+};
+
+/** Why this node, whose disk is not bound, does not take part yet. For people. */
+export const unboundReason = (
+  { members, formerDisks = [] }: Configuration,
+  { nodeId, storageId }: Identity,
+  notVoting: string | undefined,
+): string => {
+  const isMember = members.some((member) => member.nodeId === nodeId);
+  if (!formerDisks.includes(storageId))
+    return notVoting ?? (isMember ? 'disk not bound yet' : `node ${nodeId} is no member of the group`);
+  if (!isMember) return `node ${nodeId} was removed from the group`;
+  return `this disk was bound to node ${nodeId} before and is never bound again: start the node with an empty folder, if its other groups can do without this disk`;
+};

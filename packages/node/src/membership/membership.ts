@@ -1,0 +1,488 @@
+/**
+ * The membership of one group, as this node knows it and changes it (docs/membership.md). `SystemVSM` keeps the
+ * executed membership on every node. A `MembershipChanger` carries out the change that a user asked this node for.
+ * `LeaderDuties` does what a leader does on its own. Those classes decide; this file gives them facts, time and a way
+ * to propose.
+ */
+
+import { GaiosError, SYSTEM_SM_ID, type ErrorCode, type Identity } from '@gaios/sm-base';
+import {
+  encodeMembership,
+  LeaderDuties,
+  MembershipChanger,
+  newAddresses,
+  planMembership,
+  statusLine,
+  SystemVSM,
+  type ChangeReport,
+  type FactMessage,
+  type FactMessageOf,
+  type MembershipOperation,
+  type Plan,
+  type ProposalFate,
+} from '@gaios/config-sm';
+import {
+  applyChange,
+  decodeChange,
+  encodeChange,
+  initialConfiguration,
+  membersOf,
+  votersOf,
+  type Configuration,
+  type ConfigurationChange,
+} from '@gaios/core';
+import type { ChangeOptions } from '../api/types.ts';
+import type { Deadlines, Due } from '../util/deadlines.ts';
+import type { GroupBirth } from '../recovery/bootstrap.ts';
+import type { MembershipHost } from './membership-host.ts';
+import { FactBook, type FactsHost } from './member-probe.ts';
+import { isRemoval, RemovalNotices } from './removal-notices.ts';
+
+export interface GroupMembershipParts {
+  readonly host: MembershipHost;
+  readonly deadlines: Deadlines;
+  readonly birth: Pick<GroupBirth, 'members' | 'gid' | 'life'>;
+  /** The last instance that is replayed from the log on disk at the start. */
+  readonly replayTo: number;
+  readonly limits: { readonly heartbeatIntervalMs: number; readonly timeoutMs: number };
+}
+
+/** The change that a user asked this node for. */
+interface Call {
+  readonly changer: MembershipChanger;
+  readonly force: boolean;
+  readonly resolve: (report: ChangeReport) => void;
+  readonly reject: (error: GaiosError) => void;
+  readonly release: () => void;
+}
+
+const rules = { applyChange, decodeChange, initialConfiguration };
+const NO_BYTES = new Uint8Array(0);
+/**
+ * A change that the facts do not allow is refused only after this many rounds of questions. A busy machine may miss one
+ * or two rounds, but not this many.
+ */
+const REFUSE_AFTER_ROUNDS = 10;
+
+export class GroupMembership implements Due, FactsHost {
+  dueMs = Infinity;
+  heapIndex = -1;
+  readonly machine: SystemVSM;
+  /** The last thing that this node, as leader, did about the disk of each node. For people. */
+  readonly steps = new Map<number, string>();
+  readonly #parts: GroupMembershipParts;
+  readonly #duties: LeaderDuties;
+  readonly #book: FactBook;
+  readonly #notices: RemovalNotices;
+  readonly #intervalMs: number;
+  #leads = false;
+  #call: Call | undefined;
+  #onCallEnded: (() => void) | undefined;
+  #planners: (() => void)[] = [];
+  #nextRoundMs = Infinity;
+  #working = false;
+  #again = false;
+  #ended = false;
+
+  constructor(parts: GroupMembershipParts) {
+    const { host, birth, replayTo, limits } = parts;
+    this.#parts = parts;
+    this.#intervalMs = limits.heartbeatIntervalMs;
+    this.#duties = new LeaderDuties({
+      self: host.self.nodeId,
+      retryMs: this.#intervalMs,
+      covers: (change) => this.#isCovered(change),
+    });
+    this.#book = new FactBook(this, this.#intervalMs);
+    this.#notices = new RemovalNotices({
+      nodeId: host.self.nodeId,
+      speaker: (nodeId) => host.speaker(nodeId),
+      tell: (nodeId) => this.#tell(nodeId, 0),
+    });
+    this.machine = new SystemVSM({
+      groupIdx: host.groupIdx,
+      initialMembers: birth.members,
+      life: birth.life,
+      rules,
+      replayedUpTo: replayTo,
+      onMembershipChange: (groupIdx, members, version, configuration) => {
+        host.membershipChanged({ groupIdx, members, version });
+        this.#configured(configuration);
+      },
+    });
+  }
+
+  // ---------------------------------------------------------------- calls
+
+  /**
+   * Rejects with CHANGE_UNDER_WAY if this node is already making a change to this group, and as `MembershipChanger`
+   * does.
+   */
+  change(operation: MembershipOperation, options: ChangeOptions): Promise<ChangeReport> {
+    const { host, limits } = this.#parts;
+    const { groupIdx } = host;
+    const { signal, force = false, version, timeoutMs = limits.timeoutMs } = options;
+    const refusal = host.refusal(true) ?? this.#stranger();
+    if (refusal !== undefined) return Promise.reject(refusal);
+    if (signal?.aborted === true) return Promise.reject(this.#error('ABORTED', signal.reason));
+    if (this.#call !== undefined) {
+      const detail = 'this node is already making a change to this group';
+      return Promise.reject(new GaiosError('CHANGE_UNDER_WAY', detail, { facts: { groupIdx } }));
+    }
+    const changer = new MembershipChanger({
+      groupIdx,
+      request: { operation, force, ...(version === undefined ? {} : { fromVersion: version }) },
+      startMs: host.nowMs(),
+      timeoutMs,
+      factsIntervalMs: this.#intervalMs,
+      retryMs: this.#intervalMs,
+      refuseAfterMs: REFUSE_AFTER_ROUNDS * this.#intervalMs,
+      checkPeers: (peers) => host.checkPeers(peers),
+      checkMembers: (members) => host.checkMembers(members),
+    });
+    const abort = (): void => this.#cancel(changer, this.#error('ABORTED', signal?.reason));
+    signal?.addEventListener('abort', abort, { once: true });
+    const release = (): void => signal?.removeEventListener('abort', abort);
+    return new Promise((resolve, reject) => {
+      this.#call = { changer, force, resolve, reject, release };
+      changer.configured(this.machine.configuration);
+      this.#work();
+    });
+  }
+
+  /** Whether this node is making a change. If so, `ended` is called once the change has ended. */
+  isChanging(ended: () => void): boolean {
+    if (this.#call !== undefined) this.#onCallEnded = ended;
+    return this.#call !== undefined;
+  }
+
+  /** What a change would do, according to a new round of answers from the members. */
+  async plan(operation: MembershipOperation): Promise<Plan> {
+    const refusal = this.#parts.host.refusal(false);
+    if (refusal !== undefined) throw refusal;
+    await new Promise<void>((resolve) => {
+      this.#planners.push(resolve);
+      this.#ask();
+      this.#work();
+    });
+    const { configuration } = this.machine;
+    const plan = planMembership(configuration, operation, this.#book.facts());
+    this.#parts.host.checkPeers(newAddresses(configuration, plan.target));
+    return plan;
+  }
+
+  /** The error for a node that has learned nothing of the group yet and is not one of its founders. */
+  #stranger(): GaiosError | undefined {
+    const { version, members } = this.machine.configuration;
+    const own = members.find(({ nodeId }) => nodeId === this.self.nodeId);
+    if (version > 0 || own?.role === 'voter') return undefined;
+    return new GaiosError('NOT_A_MEMBER', undefined, { facts: { groupIdx: this.#parts.host.groupIdx } });
+  }
+
+  endAll(code: ErrorCode, cause?: unknown): void {
+    this.#ended = true;
+    const call = this.#call;
+    if (call !== undefined) this.#cancel(call.changer, this.#error(code, cause));
+    for (const planner of this.#planners.splice(0)) planner();
+    this.#parts.deadlines.remove(this);
+  }
+
+  // ---------------------------------------------------------------- what comes in
+
+  receive(from: Identity, message: FactMessage): void {
+    const { host, birth } = this.#parts;
+    // A message from another life of the group is ignored. Until this node knows the group's gid, the gid that it is to
+    // be founded with decides.
+    const gid = host.view.gid || birth.gid;
+    if (message.gid !== 0 && gid !== 0 && message.gid !== gid) return;
+    if (message.kind === 'AskForFacts') return this.#tell(from.nodeId, message.version);
+    this.#book.answered(from, message);
+    const { configuration: told } = this.#book.facts();
+    if (told !== undefined && isRemoval(this.machine.configuration, told, this.self.nodeId)) host.inquire();
+    this.#work();
+  }
+
+  /**
+   * Sends how far this node is. Includes its configuration only if the receiver, which knows `version`, has an older
+   * one.
+   */
+  #tell(nodeId: number, version: number): void {
+    const { configuration } = this.machine;
+    const isNews = configuration.version > version;
+    this.#parts.host.sendFacts(nodeId, {
+      ...this.own,
+      configuration: isNews ? encodeMembership(configuration) : NO_BYTES,
+    });
+  }
+
+  /** Called after events of the replica, which may have made this node the leader or deposed it. */
+  turned(): void {
+    const { leads } = this.#parts.host;
+    if (leads === this.#leads) return;
+    this.#leads = leads;
+    this.#duties.leads(leads);
+    if (!leads) this.steps.clear();
+    if (leads) this.#look();
+  }
+
+  peerUp(peer: Identity): void {
+    this.#notices.peerUp(this.machine.configuration, peer);
+    this.#look();
+  }
+
+  peerDown(nodeId: number): void {
+    this.#book.peerDown(nodeId);
+    if (this.#call !== undefined || this.#planners.length > 0) this.#work();
+  }
+
+  /** With more support, the leader's lease may cover a change that it did not cover before. */
+  supportChanged(): void {
+    if (this.#duties.deadlineMs !== Infinity) this.#work();
+  }
+
+  onDue(): void {
+    this.#work();
+  }
+
+  // ---------------------------------------------------------------- facts
+
+  nowMs(): number {
+    return this.#parts.host.nowMs();
+  }
+
+  speaker(nodeId: number): Identity | undefined {
+    return this.#parts.host.speaker(nodeId);
+  }
+
+  get self(): Identity {
+    return this.#parts.host.self;
+  }
+
+  get own(): FactMessageOf<'Facts'> {
+    const { groupIdx, view, executedUpTo, leads } = this.#parts.host;
+    const { gid, leader, chosenUpTo } = view;
+    const fortifiers = leads ? this.#fortifiers() : [];
+    return {
+      kind: 'Facts',
+      groupIdx,
+      gid,
+      leader,
+      chosenUpTo,
+      executedUpTo,
+      fortifiers,
+      configuration: NO_BYTES,
+    };
+  }
+
+  /**
+   * The members that have fortified this leader. Each one is tested with a configuration in which it is the only voter.
+   */
+  #fortifiers(): number[] {
+    const { configuration } = this.machine;
+    const { outgoing, ...rest } = configuration;
+    const all = [...configuration.members, ...(outgoing ?? [])];
+    return membersOf(configuration).filter((nodeId) => {
+      const member = all.find((each) => each.nodeId === nodeId);
+      return (
+        member !== undefined &&
+        this.#parts.host.fortifiersCover({ ...rest, members: [{ ...member, role: 'voter' }] })
+      );
+    });
+  }
+
+  // ---------------------------------------------------------------- work
+
+  #configured(configuration: Configuration): void {
+    for (const nodeId of this.steps.keys()) {
+      const member = configuration.members.find((each) => each.nodeId === nodeId);
+      if (member === undefined || member.storageId === this.speaker(nodeId)?.storageId)
+        this.steps.delete(nodeId);
+    }
+    this.#notices.configured(configuration);
+    this.#duties.configured(configuration);
+    this.#call?.changer.configured(configuration);
+    if (this.#call !== undefined || this.#isBusyLeader()) this.#ask();
+    this.#work();
+  }
+
+  /** Asks for facts if this node leads and has a duty: a disk that is not bound, or a joint configuration. */
+  #look(): void {
+    if (!this.#isBusyLeader()) return;
+    this.#ask();
+    this.#work();
+  }
+
+  /** Whether a leader has to keep asking for facts. It does not for a disk that it has refused. */
+  #isBusy(): boolean {
+    const { members, outgoing, formerDisks = [], version } = this.machine.configuration;
+    if (version === 0) return false;
+    if (outgoing !== undefined) return true;
+    return members.some(({ nodeId, storageId }) => {
+      const present = nodeId === this.self.nodeId ? undefined : this.speaker(nodeId)?.storageId;
+      if (present === undefined || present === storageId) return false;
+      return !formerDisks.includes(present) || !this.steps.has(nodeId);
+    });
+  }
+
+  #ask(): void {
+    const { host } = this.#parts;
+    if (this.#ended) return;
+    const { gid } = host.view;
+    const { version } = this.machine.configuration;
+    const told = this.#book.facts().configuration;
+    const nodeIds = new Set([
+      ...membersOf(this.machine.configuration),
+      ...(told === undefined ? [] : membersOf(told)),
+    ]);
+    for (const to of this.#book.ask([...nodeIds])) {
+      host.sendFacts(to, { kind: 'AskForFacts', groupIdx: host.groupIdx, gid, version });
+    }
+    this.#nextRoundMs = this.nowMs() + this.#intervalMs;
+  }
+
+  /**
+   * Does what the changer and the duties want. If that leads to more work, another pass does it, so that this method
+   * never runs within itself.
+   */
+  #work(): void {
+    if (this.#working || this.#ended) {
+      this.#again = true;
+      return;
+    }
+    this.#working = true;
+    try {
+      do {
+        this.#again = false;
+        this.#workOnce();
+      } while (this.#again && !this.#ended);
+    } finally {
+      this.#working = false;
+    }
+    this.#arm();
+  }
+
+  #workOnce(): void {
+    const nowMs = this.nowMs();
+    const changer = this.#call?.changer;
+    this.#duties.tick(nowMs);
+    changer?.tick(nowMs);
+    if (this.#book.finished()) this.#roundOver();
+    // A changer decides for itself when it needs new facts.
+    if (changer === undefined && this.#nextRoundMs <= nowMs && this.#isBusyLeader()) this.#ask();
+    this.#doDuties();
+    this.#doChange();
+  }
+
+  #roundOver(): void {
+    const facts = this.#book.facts();
+    if (this.#leads) this.#duties.facts(facts);
+    this.#call?.changer.facts(facts);
+    for (const planner of this.#planners.splice(0)) planner();
+  }
+
+  #isBusyLeader(): boolean {
+    return this.#leads && this.#isBusy();
+  }
+
+  #arm(): void {
+    if (this.#ended) return;
+    const { deadlines } = this.#parts;
+    const dueMs = Math.min(
+      this.#book.deadlineMs,
+      this.#leads ? this.#duties.deadlineMs : Infinity,
+      this.#call?.changer.deadlineMs ?? Infinity,
+      this.#call === undefined && this.#isBusyLeader() ? this.#nextRoundMs : Infinity,
+    );
+    // Work that is due but not done waits for something else. Without the extra millisecond, the timer would fire again
+    // and again.
+    deadlines.set(this, dueMs === Infinity ? Infinity : Math.max(dueMs, this.nowMs() + 1));
+  }
+
+  #doDuties(): void {
+    const { host } = this.#parts;
+    const { propose, transferTo, events } = this.#duties.take();
+    for (const event of events) {
+      const line = statusLine(event);
+      if ('nodeId' in event) this.steps.set(event.nodeId, line);
+      host.membershipDuty(event, line);
+    }
+    if (transferTo !== 0) host.transfer(transferTo);
+    if (propose !== undefined) {
+      this.#propose(propose, (fate) => this.#duties.proposed(propose.fromVersion, fate));
+    }
+  }
+
+  #doChange(): void {
+    const call = this.#call;
+    if (call === undefined) return;
+    const { changer } = call;
+    const { propose, askFacts, events, outcome } = changer.take();
+    for (const event of events) this.#parts.host.membershipProgress(event);
+    if (outcome !== undefined) {
+      this.#call = undefined;
+      call.release();
+      if (outcome.ok) call.resolve(outcome.report);
+      else call.reject(outcome.error);
+      const ended = this.#onCallEnded;
+      this.#onCallEnded = undefined;
+      return ended?.();
+    }
+    if (askFacts) {
+      this.#ask();
+      this.#again = true;
+    }
+    if (propose === undefined) return;
+    const settled = (fate: ProposalFate): void => changer.proposed(propose.fromVersion, fate);
+    if (call.force || this.#isCovered(propose)) return this.#propose(propose, settled);
+    this.#again = true;
+    const error = new GaiosError('NO_QUORUM', 'the new quorum does not support the leader yet');
+    settled({ kind: 'failed', error });
+  }
+
+  #propose(change: ConfigurationChange, settled: (fate: ProposalFate) => void): void {
+    const end = (fate: ProposalFate): void => {
+      settled(fate);
+      this.#work();
+    };
+    const { host, limits } = this.#parts;
+    host.proposeTo(SYSTEM_SM_ID, encodeChange(change), limits.timeoutMs).then(
+      () => end({ kind: 'executed' }),
+      (error: unknown) =>
+        end({
+          kind: 'failed',
+          error:
+            error instanceof GaiosError ? error : new GaiosError('NOT_EXECUTED', undefined, { cause: error }),
+        }),
+    );
+  }
+
+  /**
+   * Whether the members that have fortified the leader are a quorum of the changed configuration too. If not, the
+   * change would end the leader's lease, so it waits for them unless it is forced.
+   */
+  #isCovered(change: ConfigurationChange): boolean {
+    const { host } = this.#parts;
+    const { configuration } = this.machine;
+    const target: Configuration = { ...change, version: configuration.version };
+    if (host.leads) return host.fortifiersCover(target);
+    const fortifiers = this.#book.fortifiersOf(host.view.leader);
+    return [target.members, target.outgoing ?? target.members].every((members) => {
+      const voters = votersOf({ ...configuration, members, outgoing: [] });
+      return voters.filter((nodeId) => fortifiers.has(nodeId)).length * 2 > voters.length;
+    });
+  }
+
+  #cancel(changer: MembershipChanger, error: GaiosError): void {
+    if (this.#call?.changer !== changer) return;
+    changer.cancel(error);
+    this.#doChange();
+  }
+
+  #error(code: ErrorCode, cause?: unknown): GaiosError {
+    const { groupIdx } = this.#parts.host;
+    return new GaiosError(code, undefined, {
+      facts: { groupIdx },
+      ...(cause === undefined ? {} : { cause }),
+    });
+  }
+}

@@ -1,0 +1,344 @@
+/**
+ * Heartbeats and support between this node and each peer, and whether a peer is up (docs/protocol.md, "Leases"). This
+ * works per node, so ten thousand idle groups cost no more than one. `Support` (packages/master) decides what is
+ * granted and relied on. This file gives it messages, timers and clock readings, each taken at the moment it is needed.
+ *
+ * A peer is up while there is a connection to it and this node supports it: this node hears the peer, and the peer
+ * shows that it hears this node.
+ *
+ * A node sends heartbeats only while its storage works: not after a storage error, and not while a write takes longer
+ * than half of the duration of support. After a pause of this process, the messages that waited are received before
+ * support is withdrawn from anybody.
+ */
+
+import type { Clock, Identity, Transport } from '@gaios/sm-base';
+import {
+  Support,
+  type NodeRecord,
+  type PairMessage,
+  type PairMessageOf,
+  type PairSend,
+  type SupportEvent,
+} from '@gaios/master';
+import { encodePayload } from '@gaios/proto';
+import type { Deadlines, Due } from '../util/deadlines.ts';
+import { PeerClocks } from './peer-clocks.ts';
+import type { Telemetry } from '../api/telemetry.ts';
+
+export interface PairLimits {
+  readonly heartbeatIntervalMs: number;
+  readonly electionTimeoutMs: number;
+  readonly maxClockDriftPpm: number;
+}
+
+export interface PairsParts {
+  readonly self: Identity;
+  readonly clock: Clock;
+  readonly deadlines: Deadlines;
+  readonly transport: Transport;
+  readonly telemetry: Telemetry;
+  readonly limits: PairLimits;
+  /** The stored record of the support that was granted in the past. */
+  readonly record: NodeRecord;
+  /** Stores the record, then calls `stored`. */
+  readonly store: (record: Uint8Array, stored: () => void) => void;
+  /**
+   * The number of durable commits on this node's disk, for its heartbeats. `heartbeat` passes on what a peer reports
+   * about its disk.
+   */
+  readonly commits: () => number;
+  readonly heartbeat: (peer: Identity, message: PairMessageOf<'Heartbeat'>) => void;
+  /** When the oldest unfinished write began; undefined: none is under way. */
+  readonly writingSinceMs: () => number | undefined;
+  readonly up: (peer: Identity) => void;
+  readonly down: (nodeId: number) => void;
+  /** A peer's support for this node has begun or lapsed. */
+  readonly supportChanged: (nodeId: number) => void;
+  /** This node or a peer now supports other nodes than before, so other nodes may be able to become leader. */
+  readonly supportersChanged: () => void;
+}
+
+interface Peer {
+  readonly nodeId: number;
+  /** The process at the other end of the connection. */
+  identity: Identity | undefined;
+  up: boolean;
+  /** Whether a message has arrived over this connection. */
+  heard: boolean;
+  /** Whether an extra heartbeat has acknowledged the peer's first answer. */
+  greeted: boolean;
+}
+
+/** If a write takes longer than this share of the duration of support, the disk may have failed. */
+const WRITE_SHARE = 1 / 2;
+/** After a pause longer than this share of the duration of support, what this node knows of its peers is stale. */
+const PAUSE_SHARE = 1 / 4;
+/**
+ * The uptime of the computer is known to a hundredth of a second. If it gains more than this on the monotonic clock,
+ * ms, the computer slept. A shorter sleep goes unnoticed, so this much is subtracted from all support that is relied
+ * on.
+ */
+export const SLEEP_SLACK_MS = 50;
+
+export class Pairs implements Due {
+  dueMs = Infinity;
+  heapIndex = -1;
+  readonly support: Support;
+  readonly clocks: PeerClocks;
+  readonly #parts: PairsParts;
+  readonly #peers = new Map<number, Peer>();
+  #lastSeenMs: number;
+  #holdUntilMs = 0;
+  #beatMs = 0;
+  #silent = false;
+  /** Uptime minus monotonic time, at the start or after the last sleep. */
+  #sleptMs: number;
+  #onCleanStop: (() => void) | undefined;
+
+  constructor(parts: PairsParts) {
+    const { clock, limits, self, record } = parts;
+    this.#parts = parts;
+    // The order matters: a pause between the two readings looks like a sleep. In the other order, it would hide one.
+    const uptimeMs = clock.uptimeMs?.() ?? 0;
+    this.#lastSeenMs = clock.monotonicMs();
+    this.#sleptMs = uptimeMs - this.#lastSeenMs;
+    this.support = new Support({
+      self,
+      durationMs: limits.electionTimeoutMs,
+      driftPpm: limits.maxClockDriftPpm,
+      slackMs: clock.uptimeMs === undefined ? 0 : SLEEP_SLACK_MS,
+      record,
+      startMs: this.#lastSeenMs,
+    });
+    this.clocks = new PeerClocks({ nodeId: self.nodeId, ageMaxMs: limits.electionTimeoutMs });
+  }
+
+  /**
+   * Sets the nodes to exchange heartbeats with. A node that is no longer among them is down, and its support runs out.
+   */
+  setPeers(nodeIds: readonly number[]): void {
+    for (const nodeId of nodeIds) {
+      if (this.#peers.has(nodeId)) continue;
+      this.#peers.set(nodeId, { nodeId, identity: undefined, up: false, heard: false, greeted: false });
+    }
+    for (const peer of this.#peers.values()) {
+      if (nodeIds.includes(peer.nodeId)) continue;
+      this.#peers.delete(peer.nodeId);
+      this.#down(peer, 'it is no longer a member');
+    }
+  }
+
+  /** After a pause, until this time, support is withdrawn from nobody and nobody campaigns. In the past: no pause. */
+  get holdUntilMs(): number {
+    return this.#holdUntilMs;
+  }
+
+  /** The process that runs as that node, while it is up. */
+  speaker(nodeId: number): Identity | undefined {
+    const peer = this.#peers.get(nodeId);
+    return peer?.up === true ? peer.identity : undefined;
+  }
+
+  isUp(nodeId: number): boolean {
+    return this.#peers.get(nodeId)?.up ?? false;
+  }
+
+  /** Whether the computer has slept since the last reaction to a sleep. */
+  get hasSlept(): boolean {
+    const { clock } = this.#parts;
+    return clock.uptimeMs !== undefined && this.#sleepMs(clock.uptimeMs()) > SLEEP_SLACK_MS;
+  }
+
+  /**
+   * A clock reading to check a lease with. If the computer has slept, all support that it relied on is dropped first.
+   */
+  leaseReading(): number {
+    this.#noticeSleep();
+    this.#settle();
+    return this.#parts.clock.monotonicMs();
+  }
+
+  start(): void {
+    this.#lastSeenMs = this.#parts.clock.monotonicMs();
+    this.#settle();
+    this.onDue(this.#lastSeenMs);
+  }
+
+  /** Stops the heartbeats because the storage has failed. The peers notice. */
+  silence(): void {
+    this.#silent = true;
+  }
+
+  stop(): void {
+    this.#silent = true;
+    this.#parts.deadlines.remove(this);
+  }
+
+  /**
+   * Withdraws all support. Resolves when no peer relies on it any more and the disk records that, so that the next
+   * start need not wait.
+   */
+  stopCleanly(): Promise<void> {
+    if (this.#silent) return Promise.resolve();
+    const ended = new Promise<void>((resolve) => {
+      this.#onCleanStop = resolve;
+    });
+    this.support.stop(this.#parts.clock.monotonicMs());
+    this.#settle();
+    return ended;
+  }
+
+  /** Called at least once per heartbeat interval. A larger gap between two calls is a pause of this process. */
+  observe(nowMs: number): void {
+    const { heartbeatIntervalMs, electionTimeoutMs } = this.#parts.limits;
+    const gapMs = nowMs - this.#lastSeenMs;
+    if (gapMs < 0) return;
+    this.#lastSeenMs = nowMs;
+    if (gapMs <= heartbeatIntervalMs + electionTimeoutMs * PAUSE_SHARE) return;
+    this.#holdUntilMs = nowMs + heartbeatIntervalMs;
+    this.#parts.telemetry.tell('paused', { durationMs: Math.round(gapMs) });
+  }
+
+  connected(identity: Identity): void {
+    const peer = this.#peers.get(identity.nodeId);
+    if (peer === undefined) return;
+    const { identity: known } = peer;
+    if (known !== undefined && (known.boot !== identity.boot || known.storageId !== identity.storageId)) {
+      this.#down(peer, 'it was restarted');
+    }
+    Object.assign(peer, { identity, heard: false, greeted: false });
+    this.#beat([identity.nodeId]);
+  }
+
+  disconnected(nodeId: number, reason: string): void {
+    const peer = this.#peers.get(nodeId);
+    if (peer === undefined) return;
+    peer.identity = undefined;
+    this.#down(peer, reason);
+  }
+
+  received(from: Identity, message: PairMessage): void {
+    const peer = this.#peers.get(from.nodeId);
+    const { identity } = peer ?? {};
+    if (peer === undefined || identity?.boot !== from.boot || identity.storageId !== from.storageId) return;
+    const isFirst = !peer.heard;
+    peer.heard = true;
+    const readingMs = this.#parts.clock.monotonicMs();
+    this.support.receive(from, message, readingMs);
+    if (message.kind === 'Heartbeat') {
+      this.clocks.heard(from.nodeId, { wallMs: message.wallMs, atMs: readingMs });
+      this.#parts.heartbeat(from, message);
+    }
+    this.#settle();
+    // The next heartbeat is sent at once, so that the two nodes support each other after two round trips, not after as
+    // many intervals.
+    const isUnsupported = message.kind === 'HeartbeatAnswer' && message.epoch === 0;
+    if (isFirst || (isUnsupported && !peer.greeted)) {
+      if (isUnsupported) peer.greeted = true;
+      this.#beat([peer.nodeId]);
+    }
+    this.#refresh(peer);
+  }
+
+  /** Sends heartbeats every interval, and handles what expires in between. */
+  onDue(nowMs: number): void {
+    const { limits, clock, deadlines } = this.#parts;
+    this.observe(nowMs);
+    this.#noticeSleep();
+    if (nowMs >= this.#beatMs) {
+      this.#beatMs = nowMs + limits.heartbeatIntervalMs;
+      this.#beat([...this.#peers.keys()]);
+    }
+    const isHolding = nowMs < this.#holdUntilMs;
+    if (!isHolding) this.support.tick(clock.monotonicMs());
+    this.#settle();
+    const expiresMs = isHolding ? this.#holdUntilMs : this.support.deadlineMs;
+    deadlines.set(this, Math.max(nowMs + 1, Math.min(this.#beatMs, expiresMs)));
+  }
+
+  #beat(nodeIds: readonly number[]): void {
+    const connected = nodeIds.filter((nodeId) => this.#peers.get(nodeId)?.identity !== undefined);
+    const readingMs = this.#parts.clock.monotonicMs();
+    if (connected.length === 0 || !this.#lendsLife(readingMs)) return;
+    // Peers would refuse a heartbeat with a time before 1970, and a wrong clock must not cost a node its support.
+    const wallMs = Math.max(1, Math.floor(this.#parts.clock.wallMs()));
+    this.support.beat(connected, readingMs, this.#parts.commits(), wallMs);
+    this.#settle();
+  }
+
+  #lendsLife(nowMs: number): boolean {
+    const { limits, writingSinceMs } = this.#parts;
+    const sinceMs = writingSinceMs();
+    return (
+      !this.#silent && (sinceMs === undefined || nowMs - sinceMs <= limits.electionTimeoutMs * WRITE_SHARE)
+    );
+  }
+
+  #noticeSleep(): void {
+    const { clock, telemetry } = this.#parts;
+    if (clock.uptimeMs === undefined) return;
+    const sleepMs = this.#sleepMs(clock.uptimeMs());
+    if (sleepMs <= SLEEP_SLACK_MS) return;
+    telemetry.tell('paused', { durationMs: Math.round(sleepMs) });
+    this.#sleptMs += sleepMs;
+    this.support.suspended();
+    this.clocks.clear();
+  }
+
+  /**
+   * How much the uptime has gained on the monotonic clock since the start, or since the last sleep that was noticed.
+   */
+  #sleepMs(uptimeMs: number): number {
+    return uptimeMs - this.#parts.clock.monotonicMs() - this.#sleptMs;
+  }
+
+  /** Does what `Support` asks for. Its table has already changed: epochs advance before any group acts on them. */
+  #settle(): void {
+    const { sends, events, record } = this.support.take();
+    for (const send of sends) this.#send(send);
+    if (record !== undefined) {
+      this.#parts.store(record, () => {
+        this.support.persisted();
+        this.#settle();
+      });
+    }
+    for (const event of events) this.#heed(event);
+  }
+
+  #send({ to, message }: PairSend): void {
+    this.#parts.transport.sendUrgent(to, encodePayload({ kind: 'pair', message }));
+  }
+
+  #heed(event: SupportEvent): void {
+    const { supportChanged, supportersChanged } = this.#parts;
+    if (event.kind === 'stoppedCleanly') return this.#onCleanStop?.();
+    if (event.kind === 'held' || event.kind === 'lapsed') return supportChanged(event.nodeId);
+    const peer = this.#peers.get(event.nodeId);
+    if (event.kind === 'withdrawn' && peer !== undefined) {
+      this.#down(peer, this.#whyWithdrawn(event.why));
+    }
+    if (event.kind === 'granted' && peer !== undefined) this.#refresh(peer);
+    supportersChanged();
+  }
+
+  #whyWithdrawn(why: (SupportEvent & { readonly kind: 'withdrawn' })['why']): string {
+    if (why === 'dropped') return 'this node is stopping';
+    if (why === 'restarted') return 'it was restarted';
+    return `it was not heard, or did not hear this node, for ${this.#parts.limits.electionTimeoutMs} ms`;
+  }
+
+  #refresh(peer: Peer): void {
+    const { identity } = peer;
+    if (peer.up || !peer.heard || identity === undefined || this.support.granted(identity) === 0) return;
+    peer.up = true;
+    this.#parts.telemetry.tell('peerUp', { peer: identity });
+    this.#parts.up(identity);
+  }
+
+  #down(peer: Peer, reason: string): void {
+    if (!peer.up) return;
+    peer.up = false;
+    this.#parts.telemetry.tell('peerDown', { nodeId: peer.nodeId, reason });
+    this.#parts.down(peer.nodeId);
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * Messages about disks and nodes that are not accepted: which peers refuse this node and why, peers of another cluster,
+ * replaced disks, and removed nodes.
+ */
+
+import { isSameAddress, type LogStorage, type RefusalKind } from '@gaios/sm-base';
+import { memberOf, type Configuration } from '@gaios/core';
+import type { NodeAddress } from '../api/types.ts';
+
+type Tell = (nodeId: number, reason: string, kind: RefusalKind) => void;
+
+/** A person has to decide this, since the folder may hold the only copy that is left. */
+const EMPTY_IT = 'stop this node, and start it with its newest folder, or with an empty one to rebuild';
+
+export class Refusals {
+  readonly #tell: Tell;
+  readonly #reasons = new Map<number, string>();
+
+  constructor(tell: Tell) {
+    this.#tell = tell;
+  }
+
+  /** Reports each reason once, although the connection is tried again and again. */
+  refused(nodeId: number, reason: string, kind: RefusalKind): void {
+    const line = kind === 'restored-copy' ? `${reason} (${EMPTY_IT})` : reason;
+    if (this.#reasons.get(nodeId) === line) return;
+    this.#reasons.set(nodeId, line);
+    this.#tell(nodeId, line, kind);
+  }
+
+  connected(nodeId: number): void {
+    this.#reasons.delete(nodeId);
+  }
+
+  /** Forgets the refusals of nodes that are no longer peers, for example because another node has their address now. */
+  setPeers(nodeIds: readonly number[]): void {
+    for (const nodeId of this.#reasons.keys()) if (!nodeIds.includes(nodeId)) this.#reasons.delete(nodeId);
+  }
+
+  /** For people. */
+  get lines(): readonly string[] {
+    return [...this.#reasons].map(([nodeId, reason]) => `node ${nodeId} refuses this node: ${reason}`);
+  }
+}
+
+/** How long a meeting is reported. A node that looks for a leader sends a message every few seconds. */
+const STRANGER_MS = 15_000;
+
+/**
+ * Peers that have the id and address of a member but belong to another cluster. This happens if a backup was restored
+ * on some of the nodes only, or only some of the folders were repaired. Such nodes are connected, but each ignores what
+ * the other says about its groups.
+ */
+export class Strangers {
+  readonly #nowMs: () => number;
+  readonly #met = new Map<number, { readonly groupIdx: number; readonly atMs: number }>();
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs;
+  }
+
+  met(nodeId: number, groupIdx: number): void {
+    this.#met.set(nodeId, { groupIdx, atMs: this.#nowMs() });
+  }
+
+  /** For people, while the condition lasts. */
+  get lines(): readonly string[] {
+    const sinceMs = this.#nowMs() - STRANGER_MS;
+    return [...this.#met]
+      .filter(([, { atMs }]) => atMs > sinceMs)
+      .map(
+        ([nodeId, { groupIdx }]) =>
+          `node ${nodeId} is of another cluster than this one (group ${groupIdx}): one of the two runs on the wrong data folder`,
+      );
+  }
+}
+
+/**
+ * Reports that the data folder was found to be a copy, or to have been moved, at the start (docs/protocol.md, "Restored
+ * copies of a disk").
+ */
+export const replacedLine = ({ storageId, why, keptIn }: NonNullable<LogStorage['replaced']>): string =>
+  `disk ${storageId} counts as lost: ${why}; its contents are kept in ${keptIn}, do not delete them before this node has rebuilt its data on a new disk`;
+
+/** The other nodes first dial the address on record in the log. An outdated one delays them, and misleads new nodes. */
+export const movedLines = (
+  { nodeId, address }: NodeAddress,
+  configurations: readonly Configuration[],
+): readonly string[] => {
+  const onRecord = new Set(configurations.flatMap((each) => memberOf(each, nodeId)?.address ?? []));
+  return [...onRecord]
+    .filter((other) => !isSameAddress(other, address))
+    .map(
+      (other) =>
+        `the options of this node name ${address} as its address, but its groups have ${other} on record; if it has moved: gaios member move ${nodeId} ${address}`,
+    );
+};
+
+/**
+ * What a node is told that is a member of no group here. If its disk was bound once, a change or a repair has removed
+ * the node. Must be shorter than 123 bytes, which is the limit for the reason of a closed connection.
+ */
+export const whyRemoved = (
+  configurations: readonly Configuration[],
+  { nodeId, storageId }: { readonly nodeId: number; readonly storageId: string },
+): string | undefined =>
+  configurations.some(({ formerDisks = [] }) => formerDisks.includes(storageId))
+    ? `node ${nodeId} is removed, its disk never votes again: start it with an empty folder, and add it again`
+    : undefined;

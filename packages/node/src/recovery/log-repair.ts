@@ -1,0 +1,339 @@
+/**
+ * Repairs damaged values of chosen instances from peers (docs/protocol.md, "Repair of damaged values"). The whole group
+ * knows what such a row must hold, and no vote is lost with it, so this node goes on voting meanwhile. The storage
+ * accepts only a value that matches the checksum in the damaged row. A peer whose answer does not match is skipped.
+ *
+ * Peers are asked one after the other, until one of them has the value or a checkpoint replaces it.
+ *
+ * Any other damage may have hit a vote. An opening of the store finds such damage before this node votes. If a later
+ * read of the log finds it, the group stops, and the next opening of the store begins with an empty disk (rule 7).
+ */
+
+import {
+  GaiosError,
+  type Clock,
+  type Identity,
+  type LogRecord,
+  type LogStorage,
+  type Timer,
+} from '@gaios/sm-base';
+import type { RowMessage, RowMessageOf } from '@gaios/core';
+import type { Telemetry } from '../api/telemetry.ts';
+
+/**
+ * A peer that has not answered after this time is skipped, ms. Enough for a read from its disk and a page on the bulk
+ * connection.
+ */
+const ANSWER_MS = 2_000;
+/** Pause after a round in which no peer could help, ms. */
+const PAUSE_MS = 1_000;
+/** How long a read waits for a damaged row, ms. Allows for two silent peers. */
+const WAIT_MS = 5_000;
+/** Rows in one request. Damage often hits several rows that share a page. */
+const ROWS_MAX = 32;
+/** Bytes of values in one answer, which has at least one value. */
+const ANSWER_BYTES = 256 * 1024;
+
+export interface RowRepairsHost {
+  readonly groupIdx: number;
+  readonly life: number;
+  readonly gid: number;
+  readonly minChosen: number;
+  /** Chosen, and on this node's disk. */
+  readonly availableUpTo: number;
+  /** Members that are up, without this node. */
+  readonly peersUp: readonly number[];
+  readonly storage: LogStorage;
+  readonly clock: Clock;
+  readonly telemetry: Telemetry;
+  send(to: number, message: RowMessage): void;
+  /** The repair may take long, so the start of this group should not be waited for. */
+  delayed(): void;
+  /** No live peer has some instance any more. Called again after each round. */
+  gone(): void;
+  /** The damage may have hit a vote. This disk counts as lost, and the group must not go on with it. */
+  lost(error: GaiosError): void;
+}
+
+interface Range {
+  readonly from: number;
+  readonly to: number;
+  readonly bytesMax: number;
+}
+
+/** What is still readable in the damaged row. */
+interface Damaged {
+  readonly instanceId: number;
+  /** A ballot at which the instance was chosen. */
+  readonly ballot: number;
+}
+
+interface Job extends Damaged {
+  readonly ended: Promise<boolean>;
+  readonly end: (repaired: boolean) => void;
+  readonly tried: Set<number>;
+  /** Peers that have deleted the instance from their logs. */
+  readonly without: Set<number>;
+  /** Peers that lack the value but have not deleted the instance. They may be repairing it themselves. */
+  readonly lacking: Set<number>;
+  asked: number;
+  /** Rounds in which no peer was up. */
+  rounds: number;
+  timer: Timer | undefined;
+  /** The state that was reported last. */
+  told: 'truncated' | 'unanswered' | undefined;
+}
+
+export class RowRepairs {
+  readonly #host: RowRepairsHost;
+  readonly #jobs = new Map<number, Job>();
+  #repaired = 0;
+  #last = '';
+  #stopped = false;
+
+  constructor(host: RowRepairsHost) {
+    this.#host = host;
+  }
+
+  /** For people: what was repaired and what is still damaged. Undefined: there was no damage. */
+  get line(): string | undefined {
+    const { groupIdx } = this.#host;
+    const parts: string[] = [];
+    if (this.#repaired > 0)
+      parts.push(`${this.#repaired} damaged values of the log were put back, ${this.#last}`);
+    for (const { instanceId, told } of this.#jobs.values()) parts.push(lineOf(instanceId, told));
+    return parts.length === 0 ? undefined : `group ${groupIdx}: ${parts.join('; ')}`;
+  }
+
+  /**
+   * Like `LogStorage.read`, but ends before a damaged value. If the first value is damaged, waits for a while for its
+   * repair. Rejects as `LogStorage.read` does.
+   */
+  async read(range: Range): Promise<readonly LogRecord[]> {
+    for (;;) {
+      const { records, job, error } = await this.#attempt(range);
+      if (records.length > 0 || job === undefined) return records;
+      if (!(await this.#within(job))) throw error;
+    }
+  }
+
+  /**
+   * Returns what can be read at once, for peers; nothing if the first value is damaged. Starts the repair of damaged
+   * values.
+   */
+  async serve(range: Range): Promise<readonly LogRecord[]> {
+    return (await this.#attempt(range)).records;
+  }
+
+  async #attempt(range: Range): Promise<{ records: readonly LogRecord[]; job?: Job; error?: unknown }> {
+    try {
+      return { records: await this.#stored(range) };
+    } catch (error) {
+      const damaged = repairableOf(error);
+      if (damaged === undefined || this.#stopped) throw error;
+      const { instanceId } = damaged;
+      const job = this.#begin(damaged);
+      if (instanceId <= range.from) return { records: [], job, error };
+      return { records: await this.#stored({ ...range, to: instanceId - 1 }), job, error };
+    }
+  }
+
+  async #stored(range: Range): Promise<readonly LogRecord[]> {
+    const { storage, groupIdx } = this.#host;
+    try {
+      return await storage.read({ groupIdx, ...range });
+    } catch (error) {
+      throw repairableOf(error) === undefined ? this.#lost(error) : error;
+    }
+  }
+
+  #lost(error: unknown): unknown {
+    if (!(error instanceof GaiosError) || error.code !== 'STORAGE_DAMAGED' || this.#stopped) return error;
+    const { message, facts } = error;
+    const lost = new GaiosError(
+      'STORAGE_DAMAGED',
+      `${message}; it may have been a vote, so this disk counts as lost: the next start rebuilds it from the others`,
+      { facts, cause: error },
+    );
+    this.#host.lost(lost);
+    return lost;
+  }
+
+  /** The last instance that is damaged and gone from all live peers; 0: there is none. */
+  get lostUpTo(): number {
+    return Math.max(0, ...[...this.#jobs.keys()].filter((instanceId) => this.isGone(instanceId)));
+  }
+
+  /** Whether the instance is damaged and no live peer has it any more, so that only a checkpoint can replace it. */
+  isGone(instanceId: number): boolean {
+    return this.#jobs.get(instanceId)?.told === 'truncated';
+  }
+
+  receive({ nodeId }: Identity, message: RowMessage): void {
+    const { life, gid } = this.#host;
+    if (this.#stopped || message.life !== life || message.gid !== gid) return;
+    if (message.kind === 'AskForRows') void this.#answer(nodeId, message);
+    else void this.#take(nodeId, message);
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    for (const job of this.#jobs.values()) this.#end(job, false);
+  }
+
+  // ---------------------------------------------------------------- for others
+
+  async #answer(peer: number, { from, to, ballot }: RowMessageOf<'AskForRows'>): Promise<void> {
+    const { availableUpTo, minChosen } = this.#host;
+    const upTo = Math.max(from, Math.min(to, availableUpTo, from + ROWS_MAX - 1));
+    // An error is ignored here. A reader on this node will report it.
+    const records =
+      from < minChosen ? [] : await this.serve({ from, to: upTo, bytesMax: ANSWER_BYTES }).catch(() => []);
+    if (this.#stopped) return;
+    const [first] = records;
+    // A value that is only accepted here equals the chosen one if it was accepted at a ballot at which the instance was
+    // chosen, or at a higher one (rule 3).
+    const isChosen = from <= availableUpTo || (ballot !== 0 && (first?.ballot ?? 0) >= ballot);
+    const entries = first?.instanceId === from && isChosen ? records : [];
+    this.#send(peer, {
+      kind: 'Rows',
+      from,
+      minChosen: this.#host.minChosen,
+      entries: entries.map(({ instanceId, value }) => ({ instanceId, value })),
+    });
+  }
+
+  #send(
+    peer: number,
+    message:
+      | Omit<RowMessageOf<'Rows'>, 'groupIdx' | 'life' | 'gid'>
+      | Omit<RowMessageOf<'AskForRows'>, 'groupIdx' | 'life' | 'gid'>,
+  ): void {
+    const { groupIdx, life, gid } = this.#host;
+    this.#host.send(peer, { ...message, groupIdx, life, gid });
+  }
+
+  // ---------------------------------------------------------------- for this node
+
+  #begin({ instanceId, ballot }: Damaged): Job {
+    const known = this.#jobs.get(instanceId);
+    if (known !== undefined) return known;
+    let end: Job['end'] = () => {};
+    const ended = new Promise<boolean>((resolve) => {
+      end = resolve;
+    });
+    const none = { asked: 0, rounds: 0, timer: undefined, told: undefined };
+    const job: Job = {
+      instanceId,
+      ballot,
+      ended,
+      end,
+      tried: new Set(),
+      without: new Set(),
+      lacking: new Set(),
+      ...none,
+    };
+    this.#jobs.set(instanceId, job);
+    this.#askNext(job);
+    return job;
+  }
+
+  #askNext(job: Job): void {
+    const { instanceId, ballot, tried } = job;
+    const { minChosen, availableUpTo, peersUp, clock } = this.#host;
+    job.timer?.cancel();
+    // A checkpoint has replaced the instance.
+    if (this.#stopped || instanceId < minChosen) return this.#end(job, false);
+    const peer = peersUp.find((each) => !tried.has(each));
+    if (peer === undefined) return this.#roundOver(job);
+    tried.add(peer);
+    job.asked = peer;
+    const to = Math.max(instanceId, Math.min(availableUpTo, instanceId + ROWS_MAX - 1));
+    this.#send(peer, { kind: 'AskForRows', from: instanceId, to, ballot });
+    job.timer = clock.setTimer(ANSWER_MS, () => this.#askNext(job));
+  }
+
+  #roundOver(job: Job): void {
+    const { instanceId, tried, without, lacking } = job;
+    const { groupIdx, telemetry, clock } = this.#host;
+    const isGone = without.size > 0 && without.size + lacking.size === tried.size;
+    const why = isGone ? 'truncated' : 'unanswered';
+    job.asked = 0;
+    // At the start, no peer is up yet.
+    const isTooEarly = tried.size === 0 && ++job.rounds === 1;
+    if (job.told !== why && !isTooEarly) {
+      job.told = why;
+      telemetry.tell('logDamaged', { groupIdx, instanceId, why, line: lineOf(instanceId, why) });
+    }
+    tried.clear();
+    without.clear();
+    lacking.clear();
+    if (!isTooEarly) this.#host.delayed();
+    if (this.isGone(instanceId)) this.#host.gone();
+    job.timer = clock.setTimer(PAUSE_MS, () => this.#askNext(job));
+  }
+
+  async #take(peer: number, { from, minChosen, entries }: RowMessageOf<'Rows'>): Promise<void> {
+    const job = this.#jobs.get(from);
+    if (job === undefined || job.asked !== peer) return;
+    const { groupIdx, storage, telemetry } = this.#host;
+    job.asked = 0;
+    job.timer?.cancel();
+    if (minChosen > from) job.without.add(peer);
+    else if (entries.length === 0) job.lacking.add(peer);
+    // A failed write is ignored here. The next commit will report it.
+    const repaired = entries.length === 0 ? [] : await storage.repair(groupIdx, entries).catch(() => []);
+    if (this.#stopped) return;
+    const [first] = repaired;
+    if (first !== undefined) {
+      const to = repaired.at(-1) ?? first;
+      this.#repaired += repaired.length;
+      this.#last = `the last of them instance ${to}, from node ${peer}`;
+      telemetry.count('gaios_log_repairs_total', repaired.length);
+      telemetry.tell('logRepaired', { groupIdx, from: first, to, count: repaired.length, peer });
+    }
+    for (const instanceId of repaired) {
+      const ended = this.#jobs.get(instanceId);
+      if (ended !== undefined) this.#end(ended, true);
+    }
+    if (!this.#jobs.has(from)) return;
+    if (entries.length > 0)
+      telemetry.tell('messageRejected', {
+        peer,
+        reason: `its instance ${from} does not fit the damaged row`,
+      });
+    this.#askNext(job);
+  }
+
+  #end(job: Job, repaired: boolean): void {
+    job.timer?.cancel();
+    this.#jobs.delete(job.instanceId);
+    job.end(repaired);
+  }
+
+  async #within({ ended }: Job): Promise<boolean> {
+    let timer: Timer | undefined;
+    const late = new Promise<boolean>((resolve) => {
+      timer = this.#host.clock.setTimer(WAIT_MS, () => resolve(false));
+    });
+    const repaired = await Promise.race([ended, late]);
+    timer?.cancel();
+    return repaired;
+  }
+}
+
+/** The damaged row, if peers can repair it. Undefined: the error is another one. */
+export const repairableOf = (error: unknown): Damaged | undefined => {
+  if (!(error instanceof GaiosError) || error.code !== 'STORAGE_DAMAGED') return undefined;
+  const { repairable, ...row } = error.facts;
+  return repairable === true ? (row as unknown as Damaged) : undefined;
+};
+
+const lineOf = (instanceId: number, told: Job['told']): string => {
+  const damaged = `the value of instance ${instanceId} is damaged in the log`;
+  if (told === 'truncated')
+    return `${damaged}, and no live peer has it any more: only a checkpoint can replace it`;
+  return told === 'unanswered'
+    ? `${damaged}, and no peer that is up could give it yet`
+    : `${damaged}, and is being requested from peers`;
+};

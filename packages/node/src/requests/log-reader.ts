@@ -1,0 +1,47 @@
+/** Reads chosen values back from the log, for `readLog` and `getInstanceValue`. */
+
+import { decodeBatch, GaiosError, RESERVED_SM_ID, unwrapRequest, type LogRecord } from '@gaios/sm-base';
+import type { LoggedInstance } from '../api/types.ts';
+
+export interface LogSource {
+  readonly groupIdx: number;
+  /** The last instance that is chosen and on this node's disk. */
+  readonly availableUpTo: number;
+  readonly minChosen: number;
+  read(range: {
+    readonly from: number;
+    readonly to: number;
+    readonly bytesMax: number;
+  }): Promise<readonly LogRecord[]>;
+}
+
+/**
+ * Returns the instances `from` to `to`. If their values exceed `bytesMax` in total, returns fewer, but at least one.
+ * @throws GaiosError INVALID_ARGUMENT, INSTANCE_NOT_FOUND, INSTANCE_NOT_CHOSEN, STORAGE_DAMAGED
+ */
+export const readInstances = async (
+  source: LogSource,
+  from: number,
+  to: number,
+  bytesMax: number,
+): Promise<LoggedInstance[]> => {
+  const { groupIdx, availableUpTo, minChosen } = source;
+  const facts = { groupIdx, from, to, minChosen, chosenUpTo: availableUpTo };
+  if (!Number.isSafeInteger(from) || !Number.isSafeInteger(to) || from < 1 || to < from) {
+    throw new GaiosError('INVALID_ARGUMENT', `not a range of instances: ${from} to ${to}`, { facts });
+  }
+  if (to > availableUpTo) throw new GaiosError('INSTANCE_NOT_CHOSEN', undefined, { facts });
+  if (from < minChosen) throw new GaiosError('INSTANCE_NOT_FOUND', undefined, { facts });
+  const records = await source.read({ from, to, bytesMax });
+  if (records[0]?.instanceId !== from) throw new GaiosError('INSTANCE_NOT_FOUND', undefined, { facts });
+  return records.map(toInstance);
+};
+
+/** Returns everything that users proposed, including skipped repeats, and leaves out Gaios's own entries. */
+const toInstance = ({ instanceId, value }: LogRecord): LoggedInstance => ({
+  instanceId,
+  values: decodeBatch(value)
+    .proposals.map(unwrapRequest)
+    .filter(({ smId }) => smId < RESERVED_SM_ID)
+    .map(({ smId, payload }) => ({ smId, value: payload })),
+});

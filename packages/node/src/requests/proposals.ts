@@ -1,0 +1,382 @@
+/**
+ * The proposals of one group that callers on this node wait for: admission, deadlines, abort signals, and the outcome
+ * of each (docs/service.md, "What becomes of a proposal"). There is one promise per call. All calls share a single
+ * entry in the node's deadlines, since nearly all of them end long before their timeout.
+ */
+
+import {
+  GaiosError,
+  PROPOSAL_OVERHEAD_BYTES,
+  errorCodes,
+  type ErrorCode,
+  type Outcome,
+  type SMCtx,
+} from '@gaios/sm-base';
+import { appended, NONE, indexOfSeq, type ProposalRequest } from '@gaios/core';
+import type { ProposeOptions, ProposeResult } from '../api/types.ts';
+import type { Confirmation } from './confirmation.ts';
+import type { Deadlines, Due } from '../util/deadlines.ts';
+import { withoutEnded } from '../util/lists.ts';
+import type { Skip } from '../execution/types.ts';
+import type { WhyNoLeader } from './no-leader.ts';
+import type { Overload } from './overload.ts';
+import type { Telemetry } from '../api/telemetry.ts';
+
+/** What `Proposals` needs from its group. */
+export interface ProposalsHost {
+  readonly groupIdx: number;
+  /**
+   * The time at which this turn of the event loop began. One clock reading serves everything that is called and
+   * executed in the turn.
+   */
+  turnMs(): number;
+  /** Passes the proposals to the replica. Returns the first seq, or 0 if the group has stopped. */
+  propose(requests: readonly ProposalRequest[]): number;
+  giveUp(seq: number): 'never-sent' | 'sent' | 'settled';
+  hasLeader(): boolean;
+  readonly whyNoLeader: WhyNoLeader;
+  /** The reason, if execution is stalled on this node. */
+  readonly stall: GaiosError | undefined;
+}
+
+export interface ProposalLimits {
+  timeoutMs: number;
+  maxPending: number;
+  readonly pendingBytesMax: number;
+  readonly maxWaitingForRoom: number;
+}
+
+export interface ProposalsParts {
+  readonly host: ProposalsHost;
+  readonly limits: ProposalLimits;
+  readonly deadlines: Deadlines;
+  readonly overload: Overload;
+  readonly telemetry: Telemetry;
+}
+
+/** One call of `propose` or `batchPropose`. */
+export class PendingProposal {
+  /** 0: the call waits for room and was not passed to the replica yet. */
+  firstSeq = 0;
+  /** How many of its proposals have not ended; 0: the call has ended. */
+  left: number;
+  readonly requests: readonly ProposalRequest[];
+  readonly contexts: readonly (SMCtx | undefined)[];
+  /** For `batchPropose`. */
+  readonly results: ProposeResult[] | undefined;
+  readonly bytes: number;
+  readonly dueMs: number;
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal | undefined;
+  readonly confirmation: Confirmation | undefined;
+  readonly isAside: boolean;
+  resolve!: (results: unknown) => void;
+  reject!: (error: GaiosError) => void;
+  readonly #owner: Proposals;
+
+  constructor(owner: Proposals, call: ProposeCall, nowMs: number, timeoutMs: number) {
+    this.#owner = owner;
+    this.results = call.single ? undefined : [];
+    this.requests = call.requests;
+    this.contexts = call.contexts;
+    this.left = call.requests.length;
+    let bytes = 0;
+    for (const { payload } of call.requests) bytes += payload.length + PROPOSAL_OVERHEAD_BYTES;
+    this.bytes = bytes;
+    this.dueMs = nowMs + timeoutMs;
+    this.timeoutMs = timeoutMs;
+    this.signal = call.options.signal;
+    this.confirmation = call.confirmation;
+    this.isAside = call.isAside === true;
+  }
+
+  waitsFor(seq: number): boolean {
+    return this.left > 0 && this.results?.[seq - this.firstSeq] === undefined;
+  }
+
+  waitedMs(nowMs: number): number {
+    return nowMs - this.dueMs + this.timeoutMs;
+  }
+
+  /** For AbortSignal. */
+  handleEvent(): void {
+    this.#owner.abort(this);
+  }
+}
+
+export interface ProposeCall {
+  readonly requests: readonly ProposalRequest[];
+  readonly contexts: readonly (SMCtx | undefined)[];
+  /** Resolves with the one result instead of a list. */
+  readonly single: boolean;
+  readonly options: ProposeOptions;
+  /** For calls with `confirm`: collects the results of the other nodes. */
+  readonly confirmation?: Confirmation;
+  /**
+   * An internal proposal that tells the other nodes something. Neither `close` nor the end of the group waits for it.
+   */
+  readonly isAside?: true;
+}
+
+export class Proposals implements Due {
+  /** When the first call may time out. */
+  dueMs = Infinity;
+  heapIndex = -1;
+  readonly #parts: ProposalsParts;
+  /** The calls that were passed to the replica, by seq. Some of them have ended (util/lists.ts). */
+  #handed: readonly PendingProposal[] = NONE;
+  #pending = 0;
+  readonly #waiting = new Set<PendingProposal>();
+  #count = 0;
+  /** Calls with `isAside`, which nobody waits for. */
+  #aside = 0;
+  #bytes = 0;
+  #ended = false;
+
+  constructor(parts: ProposalsParts) {
+    this.#parts = parts;
+  }
+
+  /** Proposals (not calls) that were passed to the replica and have not ended. */
+  get pending(): number {
+    return this.#pending;
+  }
+
+  /** Calls that have not ended, including those that wait for room. */
+  get calls(): number {
+    return this.#count + this.#waiting.size - this.#aside;
+  }
+
+  /** Resolves with one `ProposeResult` if `call.single`, else with `ProposeResult[]`. */
+  start(call: ProposeCall): Promise<unknown> {
+    const { host, limits } = this.#parts;
+    const { signal, timeoutMs = limits.timeoutMs, waitForRoom = false } = call.options;
+    const nowMs = host.turnMs();
+    if (signal?.aborted === true) return this.#refuse('ABORTED', { cause: signal.reason });
+    const pending = new PendingProposal(this, call, nowMs, timeoutMs);
+    const hasRoom =
+      this.#waiting.size === 0 && this.#hasRoom(pending) && !this.#parts.overload.refuses(nowMs);
+    if (!hasRoom && (!waitForRoom || this.#waiting.size >= limits.maxWaitingForRoom)) {
+      return this.#refuse('OVERLOADED', { facts: this.#loadFacts() });
+    }
+    const promise = new Promise<unknown>((resolve, reject) => {
+      pending.resolve = resolve;
+      pending.reject = reject;
+    });
+    if (pending.isAside) this.#aside++;
+    if (this.heapIndex < 0 || pending.dueMs < this.dueMs) this.#parts.deadlines.set(this, pending.dueMs);
+    signal?.addEventListener('abort', pending, { once: true });
+    if (hasRoom) this.#hand(pending);
+    else {
+      this.#waiting.add(pending);
+      // The overload rate refused the call although there is room. With no other call under way, nothing else would
+      // admit it.
+      if (this.#count === 0) this.#admitWaiting();
+    }
+    return promise;
+  }
+
+  /** All proposals that have not ended, by seq. */
+  waiting(): readonly (readonly [seq: number, request: ProposalRequest])[] {
+    return this.#handed.flatMap((pending) =>
+      pending.requests
+        .map((request, index) => [pending.firstSeq + index, request] as const)
+        .filter(([seq]) => pending.waitsFor(seq)),
+    );
+  }
+
+  /** The proposer's own object for `execute`. */
+  contextOf(seq: number): SMCtx | undefined {
+    const pending = this.#find(seq);
+    return pending?.contexts[seq - pending.firstSeq];
+  }
+
+  /** Undefined if the call has ended. */
+  confirmationOf(seq: number): Confirmation | undefined {
+    return this.#find(seq)?.confirmation;
+  }
+
+  /** This process's proposal `seq` was executed. */
+  executed(seq: number, instanceId: number, batchIndex: number, result: unknown): void {
+    const pending = this.#find(seq);
+    if (pending === undefined) return;
+    const index = seq - pending.firstSeq;
+    const context = pending.contexts[index];
+    if (context !== undefined) handBack(context, result);
+    const own: ProposeResult = { instanceId, batchIndex, result };
+    if (pending.results !== undefined) pending.results[index] = own;
+    this.#pending--;
+    if (--pending.left > 0) return;
+    const { host, overload, telemetry } = this.#parts;
+    const nowMs = host.turnMs();
+    overload.sample(pending.waitedMs(nowMs), nowMs);
+    if (telemetry.measures) {
+      telemetry.observe('gaios_propose_ms', pending.waitedMs(nowMs));
+      telemetry.count('gaios_proposals_total', 1, { end: 'ok' });
+    }
+    this.#end(pending);
+    pending.resolve(pending.results ?? own);
+    this.#admitWaiting();
+  }
+
+  /** This process's proposal `seq` is in the log and will never be executed there. */
+  skipped(seq: number, why: Skip): void {
+    const pending = this.#find(seq);
+    if (pending === undefined) return;
+    // The call still waits, so its seq was not given up. Its row is ahead because a checkpoint was installed: the
+    // proposal was executed, and the result is lost.
+    if (why === 'repeat') this.#fail(pending, 'RESULT_LOST', 'executed');
+    else if (why === 'jumped') this.#fail(pending, 'OUTCOME_UNKNOWN', 'unknown');
+    else if (why === 'expired') this.#fail(pending, 'REQUEST_EXPIRED', 'unknown');
+    else if (why === 'reused') this.#fail(pending, 'REQUEST_ID_REUSED', 'not-executed');
+    else if (why === 'master-changed') this.#fail(pending, 'MASTER_CHANGED', 'not-executed');
+    else this.#fail(pending, why === 'unbound' ? 'NOT_A_MEMBER' : 'NOT_EXECUTED', 'not-executed');
+  }
+
+  onDue(nowMs: number): void {
+    let nextMs = Infinity;
+    for (const pending of [...this.#waiting, ...this.#handed.filter(isLive)]) {
+      if (pending.dueMs <= nowMs) this.#expire(pending);
+      else nextMs = Math.min(nextMs, pending.dueMs);
+    }
+    this.#parts.deadlines.set(this, nextMs);
+  }
+
+  /** @internal */
+  abort(pending: PendingProposal): void {
+    this.#giveUp(pending, 'ABORTED', {}, pending.signal?.reason);
+  }
+
+  /** Ends every call, because the node closes or the group has stopped. */
+  endAll(code: ErrorCode, cause?: unknown): void {
+    this.#ended = true;
+    for (const pending of this.#waiting) this.#giveUp(pending, code, {}, cause);
+    for (const pending of this.#handed.filter(isLive)) this.#giveUp(pending, code, {}, cause);
+    this.#parts.deadlines.remove(this);
+  }
+
+  /** Called when `maxPending` has changed. */
+  roomChanged(): void {
+    this.#admitWaiting();
+  }
+
+  #hasRoom(pending: PendingProposal): boolean {
+    const { maxPending, pendingBytesMax } = this.#parts.limits;
+    if (this.#count === 0) return true;
+    const count = this.#pending + pending.requests.length;
+    return count <= maxPending && this.#bytes + pending.bytes <= pendingBytesMax;
+  }
+
+  #hand(pending: PendingProposal): void {
+    this.#count++;
+    this.#bytes += pending.bytes;
+    const firstSeq = this.#parts.host.propose(pending.requests);
+    pending.firstSeq = firstSeq;
+    if (firstSeq === 0) return this.#giveUp(pending, 'GROUP_STOPPED', {});
+    this.#handed = appended(this.#handed, pending);
+    this.#pending += pending.left;
+  }
+
+  #find(seq: number): PendingProposal | undefined {
+    const at = indexOfSeq(this.#handed, seq);
+    const pending = at < 0 ? undefined : this.#handed[at];
+    return pending?.waitsFor(seq) === true ? pending : undefined;
+  }
+
+  /** Admits calls in order of arrival. A call that is too large for now holds up those behind it. */
+  #admitWaiting(): void {
+    if (this.#waiting.size === 0 || this.#ended) return;
+    for (const pending of this.#waiting) {
+      if (!this.#hasRoom(pending)) return;
+      this.#waiting.delete(pending);
+      this.#hand(pending);
+    }
+  }
+
+  #expire(pending: PendingProposal): void {
+    const { host } = this.#parts;
+    const facts = { timeoutMs: pending.timeoutMs };
+    this.#giveUp(pending, 'TIMEOUT', facts, host.stall, host.hasLeader() ? undefined : host.whyNoLeader);
+  }
+
+  #giveUp(
+    pending: PendingProposal,
+    code: ErrorCode,
+    facts: Readonly<Record<string, unknown>>,
+    cause?: unknown,
+    whyNoLeader?: WhyNoLeader,
+  ): void {
+    if (this.#verdict(pending) !== 'never-sent') this.#fail(pending, code, 'unknown', { facts, cause });
+    else if (whyNoLeader === undefined) this.#fail(pending, code, 'not-executed', { facts, cause });
+    else {
+      const { detail } = whyNoLeader;
+      const more = { detail, facts: { ...facts, ...whyNoLeader.facts } };
+      this.#fail(pending, 'NO_QUORUM', 'not-executed', more);
+    }
+  }
+
+  #verdict(pending: PendingProposal): 'never-sent' | 'sent' | 'settled' {
+    if (pending.firstSeq === 0) return 'never-sent';
+    return this.#parts.host.giveUp(pending.firstSeq);
+  }
+
+  #fail(pending: PendingProposal, code: ErrorCode, outcome: Outcome, more: ErrorDetails = {}): void {
+    this.#end(pending);
+    this.#parts.telemetry.count('gaios_proposals_total', 1, { end: code });
+    pending.reject(this.#error(code, outcome, more));
+    this.#admitWaiting();
+  }
+
+  #end(pending: PendingProposal): void {
+    pending.signal?.removeEventListener('abort', pending);
+    if (pending.isAside) this.#aside--;
+    if (this.#waiting.size > 0 && this.#waiting.delete(pending)) return;
+    this.#count--;
+    this.#bytes -= pending.bytes;
+    if (pending.firstSeq > 0) this.#pending -= pending.left;
+    pending.left = 0;
+    this.#handed = withoutEnded(this.#handed, this.#count, isLive);
+  }
+
+  #refuse(code: ErrorCode, more: ErrorDetails): Promise<never> {
+    this.#parts.telemetry.count('gaios_proposals_total', 1, { end: code });
+    return Promise.reject(this.#error(code, 'not-executed', more));
+  }
+
+  #error(code: ErrorCode, outcome: Outcome, { detail, facts, cause }: ErrorDetails): GaiosError {
+    const { groupIdx } = this.#parts.host;
+    // The message includes the cause, for readers who see nothing but the message.
+    const told = cause instanceof GaiosError ? `${errorCodes[code]}: ${cause.message}` : undefined;
+    return new GaiosError(code, detail ?? told, {
+      facts: { groupIdx, ...facts },
+      outcome,
+      ...(cause === undefined ? {} : { cause }),
+    });
+  }
+
+  #loadFacts(): Record<string, unknown> {
+    const { maxPending, pendingBytesMax } = this.#parts.limits;
+    const { ratePercent } = this.#parts.overload;
+    return { pending: this.#pending, maxPending, pendingBytes: this.#bytes, pendingBytesMax, ratePercent };
+  }
+}
+
+/**
+ * The promise delivers the result as well. If the caller's object cannot take it, for example because it is frozen, the
+ * group must not stop for that.
+ */
+const handBack = (context: SMCtx, result: unknown): void => {
+  try {
+    context.result = result;
+  } catch {
+    // The object stays without a result.
+  }
+};
+
+const isLive = ({ left }: PendingProposal): boolean => left > 0;
+
+interface ErrorDetails {
+  readonly detail?: string;
+  readonly facts?: Readonly<Record<string, unknown>>;
+  readonly cause?: unknown;
+}

@@ -1,0 +1,362 @@
+/**
+ * The reads of one group (ARCHITECTURE.md, "The life of a read"). A linearizable read requests a read index after it
+ * has arrived, waits until this node has executed up to that index, and then runs its query between two instances.
+ * Reads that arrived before an index was requested share it. A later read never does.
+ */
+
+import { GaiosError, type ErrorCode } from '@gaios/sm-base';
+import { appended, NONE } from '@gaios/core';
+import type { Consistency, ReadOptions, ReadResult } from '../api/types.ts';
+import type { Deadlines, Due } from '../util/deadlines.ts';
+import { withoutEnded } from '../util/lists.ts';
+import type { WhyNoLeader } from './no-leader.ts';
+import type { Moment } from '../peers/lease-clock.ts';
+import { SLEEP_SLACK_MS } from '../peers/liveness.ts';
+import type { Query } from '../execution/queries.ts';
+import type { Telemetry } from '../api/telemetry.ts';
+
+export interface ReadsHost {
+  readonly groupIdx: number;
+  readonly executedUpTo: number;
+  /** Identifies the life of the group; 0: not known yet. */
+  readonly gid: number;
+  nowMs(): number;
+  moment(): Moment;
+  hasLeader(): boolean;
+  readonly whyNoLeader: WhyNoLeader;
+  /** Whether this node was removed from the group. It will not receive the log from then on. */
+  readonly isRemoved: boolean;
+  /** A read has arrived. Earlier clock readings are too old for it. */
+  arrived(): void;
+  /** Asks the replica for a read index. */
+  read(): number;
+  /** The read index, if this node holds the lease right now; 0: it does not. */
+  leaseIndex(): number;
+  /** The same for all reads that have `arrived`, with a clock reading that groups share (peers/lease-clock.ts). */
+  leaseIndexOfTurn(): number;
+  /** Asks the peers at once for newer instances. */
+  inquire(): void;
+  cancelRead(readId: number): void;
+  /** Runs the query as soon as no instance is half executed. */
+  query(query: Query): void;
+  /**
+   * Schedules `flush` and the queries for the end of this turn, or for the next turn if called from a callback within
+   * `flush`.
+   */
+  wake(): void;
+}
+
+export interface ReadLimits {
+  timeoutMs: number;
+  readonly maxPendingReads: number;
+  readonly readRetryMs: number;
+  readonly readRoundsMax: number;
+  readonly maxClockDriftPpm: number;
+}
+
+export interface ReadsParts {
+  readonly host: ReadsHost;
+  readonly limits: ReadLimits;
+  readonly deadlines: Deadlines;
+  readonly telemetry: Telemetry;
+}
+
+/** `smId` 0: no query, only the wait (`readBarrier`). */
+export interface ReadCall {
+  readonly smId: number;
+  readonly query: unknown;
+  readonly options: ReadOptions;
+}
+
+class PendingRead implements Due, Query {
+  dueMs = Infinity;
+  heapIndex = -1;
+  done = false;
+  /** The read index; 0: not known yet. */
+  index = 0;
+  /** The `gid` at which the read must be answered; 0: any. */
+  readonly gid: number;
+  round: Round | undefined;
+  readonly smId: number;
+  readonly query: unknown;
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal | undefined;
+  resolve!: (result: ReadResult) => void;
+  reject!: (error: unknown) => void;
+  readonly #owner: Reads;
+
+  constructor(owner: Reads, { smId, query, options }: ReadCall, timeoutMs: number) {
+    this.#owner = owner;
+    this.smId = smId;
+    this.query = query;
+    const { consistency } = options;
+    this.gid = typeof consistency === 'object' && consistency.level === 'session' ? consistency.gid : 0;
+    this.timeoutMs = timeoutMs;
+    this.signal = options.signal;
+  }
+
+  onDue(): void {
+    this.#owner.expire(this);
+  }
+
+  handleEvent(): void {
+    this.#owner.abort(this);
+  }
+
+  answer(instanceId: number, result: unknown): void {
+    this.#owner.answer(this, { instanceId, result });
+  }
+
+  fail(error: unknown): void {
+    this.#owner.fail(this, error);
+  }
+}
+
+const isLive = ({ done }: PendingRead): boolean => !done;
+
+interface Round {
+  readonly readId: number;
+  readonly asked: Moment;
+  readonly reads: readonly PendingRead[];
+  /** Reads that still wait for the index. */
+  live: number;
+}
+
+export class Reads implements Due {
+  dueMs = Infinity;
+  heapIndex = -1;
+  readonly #parts: ReadsParts;
+  /** Includes some reads that have ended (util/lists.ts). */
+  #all: readonly PendingRead[] = NONE;
+  #pending = 0;
+  /** At most `readRoundsMax`. */
+  #rounds: Round[] = [];
+  #arrived: readonly PendingRead[] = NONE;
+  /** Reads whose index is known but not executed yet. Includes some that have ended. */
+  #behind: readonly PendingRead[] = NONE;
+  /** The last read index, and when it was requested. */
+  #last: { readonly index: number; readonly asked: Moment } | undefined;
+  /** A read waits for an instance that may not be on its way. The peers are asked once per turn. */
+  #wantsToLearn = false;
+  /** After a failed round, no index is requested before this time. */
+  #notBeforeMs = 0;
+
+  constructor(parts: ReadsParts) {
+    this.#parts = parts;
+  }
+
+  get pending(): number {
+    return this.#pending;
+  }
+
+  start(call: ReadCall): Promise<ReadResult> {
+    const { host, limits, deadlines } = this.#parts;
+    const { signal, timeoutMs = limits.timeoutMs } = call.options;
+    if (signal?.aborted === true) return Promise.reject(this.#error('ABORTED', {}, signal.reason));
+    if (this.#pending >= limits.maxPendingReads) {
+      return Promise.reject(this.#error('OVERLOADED', { pending: this.#pending }));
+    }
+    host.arrived();
+    const read = new PendingRead(this, call, timeoutMs);
+    const promise = new Promise<ReadResult>((resolve, reject) => {
+      read.resolve = resolve;
+      read.reject = reject;
+    });
+    this.#all = appended(this.#all, read);
+    this.#pending++;
+    deadlines.set(read, host.nowMs() + timeoutMs);
+    signal?.addEventListener('abort', read, { once: true });
+    this.#admit(read, call.options.consistency ?? 'linearizable');
+    host.wake();
+    return promise;
+  }
+
+  #admit(read: PendingRead, consistency: Consistency): void {
+    const { host } = this.#parts;
+    if (consistency === 'local') return host.query(read);
+    if (consistency === 'lease') return this.#serveByLease(read);
+    if (consistency === 'linearizable') return this.#ask(read);
+    if (consistency.level === 'session') {
+      // A session that knows the group's gid has seen the instance that founded the group.
+      const seen = read.gid === 0 ? consistency.instanceId : Math.max(1, consistency.instanceId);
+      if (seen > host.executedUpTo) this.#wantsToLearn = true;
+      return this.#serveAt(read, seen);
+    }
+    const last = this.#last;
+    if (last !== undefined && this.#isWithin(consistency.ms, last.asked)) this.#serveAt(read, last.index);
+    else this.#ask(read);
+  }
+
+  /** The next round asks for an index for this read. */
+  #ask(read: PendingRead): void {
+    this.#arrived = appended(this.#arrived, read);
+  }
+
+  /** Reads what is chosen first and checks the lease afterwards. Both happen after the request has arrived. */
+  #serveByLease(read: PendingRead): void {
+    const index = this.#parts.host.leaseIndex();
+    if (index === 0) this.fail(read, this.#error('NO_LEASE', {}));
+    else this.#serveAt(read, index);
+  }
+
+  /**
+   * Whether an index was requested at most `ms` ago. A slow clock makes it look newer than it is. A monotonic clock
+   * that stood still while the computer slept says nothing, so the uptime is compared as well.
+   */
+  #isWithin(ms: number, asked: Moment): boolean {
+    const { host, limits } = this.#parts;
+    const { nowMs, uptimeMs } = host.moment();
+    const ageMs = nowMs - asked.nowMs;
+    if (ageMs > ms * (1 - limits.maxClockDriftPpm / 1_000_000)) return false;
+    return uptimeMs - asked.uptimeMs - ageMs <= SLEEP_SLACK_MS;
+  }
+
+  #serveAt(read: PendingRead, instanceId: number): void {
+    const { host } = this.#parts;
+    read.index = instanceId;
+    if (host.executedUpTo >= instanceId) this.#query(read);
+    else this.#behind = appended(this.#behind, read);
+  }
+
+  /** A session of another life of the group may have been admitted while this node did not know its own gid. */
+  #query(read: PendingRead): void {
+    const { host } = this.#parts;
+    if (read.gid !== 0 && read.gid !== host.gid) this.fail(read, this.#error('FOREIGN_SESSION', {}));
+    else host.query(read);
+  }
+
+  /**
+   * Called at the end of a turn, before the replica's effects are taken. Requests one index for all reads that have
+   * arrived. A leader with a lease has it at once, and its replica needs no turn.
+   */
+  flush(): void {
+    const { host, limits, deadlines } = this.#parts;
+    if (this.#wantsToLearn) host.inquire();
+    this.#wantsToLearn = false;
+    if (host.isRemoved) this.#refuse();
+    if (this.#arrived.length === 0 || this.#rounds.length >= limits.readRoundsMax) return;
+    if (host.nowMs() < this.#notBeforeMs) return deadlines.set(this, this.#notBeforeMs);
+    const reads = this.#arrived.filter((read) => !read.done);
+    this.#arrived = NONE;
+    if (reads.length === 0) return;
+    const asked = host.moment();
+    const index = host.leaseIndexOfTurn();
+    if (index !== 0) return this.#serveAll(reads, index, asked);
+    const round = { readId: host.read(), asked, reads, live: reads.length };
+    for (const read of reads) read.round = round;
+    this.#rounds.push(round);
+  }
+
+  #serveAll(reads: readonly PendingRead[], index: number, asked: Moment): void {
+    this.#last = { index, asked };
+    for (const read of reads) this.#serveAt(read, index);
+  }
+
+  /** Rejects all reads that wait for an index, or for an instance that this node will not receive any more. */
+  #refuse(): void {
+    const asked = this.#rounds.flatMap((round) => round.reads);
+    const waiting = [...asked, ...this.#arrived, ...this.#behind];
+    this.#arrived = NONE;
+    this.#behind = NONE;
+    for (const read of waiting) this.fail(read, this.#error('NOT_A_MEMBER', {}));
+  }
+
+  /** The replica's answer. 0: there was no leader, or it was not ready. */
+  verdict(readId: number, instanceId: number): void {
+    const round = this.#rounds.find((each) => each.readId === readId);
+    if (round === undefined) return;
+    this.#forget(round);
+    const { host, limits } = this.#parts;
+    if (instanceId === 0) this.#notBeforeMs = host.nowMs() + limits.readRetryMs;
+    else this.#last = { index: instanceId, asked: round.asked };
+    for (const read of round.reads) {
+      if (read.done) continue;
+      read.round = undefined;
+      if (instanceId === 0) this.#ask(read);
+      else this.#serveAt(read, instanceId);
+    }
+    host.wake();
+  }
+
+  /** There is a new leader, so reads that found none ask again at once. */
+  leaderChanged(): void {
+    this.#notBeforeMs = 0;
+    if (this.#arrived.length > 0) this.#parts.host.wake();
+  }
+
+  executed(upTo: number): void {
+    if (this.#behind.length === 0) return;
+    const behind = this.#behind.filter(isLive);
+    this.#behind = behind.filter(({ index }) => index > upTo);
+    for (const read of behind) if (read.index <= upTo) this.#query(read);
+  }
+
+  endAll(code: ErrorCode, cause?: unknown): void {
+    for (const read of this.#all.filter(isLive)) this.fail(read, this.#error(code, {}, cause));
+  }
+
+  /** The wait after a failed round is over. */
+  onDue(): void {
+    this.#parts.host.wake();
+  }
+
+  /** @internal */
+  expire(read: PendingRead): void {
+    const { host } = this.#parts;
+    const { timeoutMs } = read;
+    if (read.index !== 0 || host.hasLeader()) return this.fail(read, this.#error('TIMEOUT', { timeoutMs }));
+    const { detail, facts } = host.whyNoLeader;
+    const all = { groupIdx: host.groupIdx, timeoutMs, ...facts };
+    this.fail(read, new GaiosError('NO_QUORUM', detail, { facts: all }));
+  }
+
+  /** @internal */
+  abort(read: PendingRead): void {
+    this.fail(read, this.#error('ABORTED', {}, read.signal?.reason));
+  }
+
+  /** @internal */
+  answer(read: PendingRead, result: ReadResult): void {
+    if (read.done) return;
+    this.#end(read, 'ok');
+    read.resolve(result);
+  }
+
+  /** @internal */
+  fail(read: PendingRead, error: unknown): void {
+    if (read.done) return;
+    this.#end(read, error instanceof GaiosError ? error.code : 'query-failed');
+    read.reject(error);
+  }
+
+  #end(read: PendingRead, how: string): void {
+    const { deadlines, telemetry, host } = this.#parts;
+    read.done = true;
+    this.#pending--;
+    this.#all = withoutEnded(this.#all, this.#pending, isLive);
+    this.#behind = withoutEnded(this.#behind, this.#pending, isLive);
+    deadlines.remove(read);
+    read.signal?.removeEventListener('abort', read);
+    if (telemetry.measures) telemetry.count('gaios_reads_total', 1, { end: how });
+    const { round } = read;
+    if (round === undefined || --round.live > 0 || !this.#forget(round)) return;
+    host.cancelRead(round.readId);
+    // There is room for another round.
+    if (this.#arrived.length > 0) host.wake();
+  }
+
+  /** Returns whether the round was under way. */
+  #forget(round: Round): boolean {
+    const { length } = this.#rounds;
+    this.#rounds = this.#rounds.filter((each) => each !== round);
+    return this.#rounds.length < length;
+  }
+
+  #error(code: ErrorCode, facts: Readonly<Record<string, unknown>>, cause?: unknown): GaiosError {
+    const { groupIdx } = this.#parts.host;
+    return new GaiosError(code, undefined, {
+      facts: { groupIdx, ...facts },
+      ...(cause === undefined ? {} : { cause }),
+    });
+  }
+}

@@ -1,0 +1,153 @@
+/** Checks the arguments of `propose` before anything is sent, and turns them into requests for the replica. */
+
+import {
+  GaiosError,
+  RESERVED_SM_ID,
+  wrapCondition,
+  wrapRequest,
+  wrapToConfirm,
+  type SMCtx,
+  type SMFac,
+} from '@gaios/sm-base';
+import type { ProposalRequest } from '@gaios/core';
+import type { ProposeOptions } from '../api/types.ts';
+import type { Tuning } from '../api/tuning.ts';
+
+interface ProposingGroup {
+  readonly groupIdx: number;
+  readonly machines: SMFac;
+  readonly tuning: Pick<Tuning, 'valueBytesMax' | 'batchProposeMax'>;
+}
+
+/** The target machine of each value. A single number applies to all values. @throws GaiosError INVALID_ARGUMENT */
+export const targetsOf = (
+  values: readonly Uint8Array[],
+  targets: number | readonly (number | SMCtx)[],
+): readonly (number | SMCtx)[] => {
+  if (Array.isArray(values) && Array.isArray(targets)) return targets;
+  if (Array.isArray(values) && typeof targets === 'number') return values.map(() => targets);
+  throw new GaiosError('INVALID_ARGUMENT', 'values must be an array, and smIdOrSMCtxs a number or an array');
+};
+
+/** For `propose`. @throws GaiosError INVALID_ARGUMENT, VALUE_TOO_LARGE, UNKNOWN_STATE_MACHINE */
+export const requestOf = (
+  group: ProposingGroup,
+  value: Uint8Array,
+  target: number | SMCtx,
+  options: ProposeOptions,
+): ProposalRequest => {
+  const plain = checked(group, value, target);
+  checkSize(group, value.length);
+  const request = withConditions(plain, options);
+  return options.requestId === undefined ? request : wrapRequest(options.requestId, request);
+};
+
+/** For `batchPropose`. @throws GaiosError as `requestOf` does */
+export const requestsOf = (
+  group: ProposingGroup,
+  values: readonly Uint8Array[],
+  targets: readonly (number | SMCtx)[],
+  options: ProposeOptions,
+): ProposalRequest[] => {
+  const { batchProposeMax } = group.tuning;
+  if (values.length < 1 || values.length > batchProposeMax || targets.length !== values.length) {
+    throw new GaiosError(
+      'INVALID_ARGUMENT',
+      'there must be 1 to batchProposeMax values, with one target for each',
+      {
+        facts: { values: values.length, targets: targets.length, batchProposeMax },
+      },
+    );
+  }
+  let bytes = 0;
+  const requests = values.map((value, index) => {
+    const plain = checked(group, value, targets[index]);
+    bytes += value.length;
+    return plain;
+  });
+  checkSize(group, bytes);
+  const conditional = requests.map((plain) => withConditions(plain, options));
+  if (options.requestId === undefined) return conditional;
+  throw new GaiosError('INVALID_ARGUMENT', 'a requestId is for a single value, not for a batch');
+};
+
+const checked = (
+  group: ProposingGroup,
+  payload: Uint8Array,
+  target: number | SMCtx | undefined,
+): ProposalRequest => {
+  if (!isBytes(payload))
+    throw new GaiosError('INVALID_ARGUMENT', 'a value is not a Uint8Array, or its memory was transferred');
+  return { smId: checkedSmId(group, smIdOf(target)), payload };
+};
+
+const checkSize = ({ tuning: { valueBytesMax } }: ProposingGroup, bytes: number): void => {
+  if (bytes <= valueBytesMax) return;
+  throw new GaiosError('VALUE_TOO_LARGE', `${bytes} bytes, at most ${valueBytesMax} are accepted`, {
+    facts: { bytes, valueBytesMax },
+  });
+};
+
+/**
+ * Checked because callers in JavaScript may pass anything, and a context is written to when the operation is executed.
+ */
+const smIdOf = (target: number | SMCtx | null | undefined): number => {
+  const smId = typeof target === 'object' ? target?.smId : target;
+  if (typeof smId === 'number') return smId;
+  throw new GaiosError('INVALID_ARGUMENT', 'the target of a value must be an smId or an SMCtx');
+};
+
+const checkedSmId = ({ machines, groupIdx }: ProposingGroup, smId: number): number => {
+  if (smId === 0) return smId;
+  if (!Number.isInteger(smId) || smId < 0 || smId >= RESERVED_SM_ID) {
+    throw new GaiosError('INVALID_ARGUMENT', `${smId} is not a valid smId`, { facts: { groupIdx, smId } });
+  }
+  // Every replica would stall on a value for an unknown machine.
+  if (machines.get(smId) === undefined) throw noMachine(groupIdx, smId);
+  return smId;
+};
+
+export const noMachine = (groupIdx: number, smId: number): GaiosError =>
+  new GaiosError('UNKNOWN_STATE_MACHINE', `group ${groupIdx} has no state machine ${smId}`, {
+    facts: { groupIdx, smId },
+  });
+
+export const contextsOf = (targets: readonly (number | SMCtx)[]): (SMCtx | undefined)[] =>
+  targets.map((target) => (typeof target === 'number' ? undefined : target));
+
+/** Puts the wish for a confirmation and the master's version in front of the value. */
+const withConditions = (
+  request: ProposalRequest,
+  { ifMasterVersion, confirm }: ProposeOptions,
+): ProposalRequest => {
+  const marked = confirm === undefined ? request : wrapToConfirm(request);
+  return ifMasterVersion === undefined ? marked : wrapCondition(ifMasterVersion, marked);
+};
+
+export const isBytes = (value: unknown): value is Uint8Array =>
+  ArrayBuffer.isView(value) &&
+  (value as Uint8Array).BYTES_PER_ELEMENT === 1 &&
+  'subarray' in value &&
+  (value.byteLength > 0 || !isDetached(value.buffer));
+
+/**
+ * Whether the memory was transferred, for example to another thread. Such an array looks empty and cannot be copied.
+ */
+const isDetached = (memory: ArrayBufferLike): boolean => {
+  try {
+    return new Uint8Array(memory).length < 0;
+  } catch {
+    return true;
+  }
+};
+
+/** Adds the outcome `not-executed` to an error that occurred before anything was sent. */
+export const notExecuted = (error: unknown): unknown => {
+  if (!(error instanceof GaiosError) || error.outcome !== undefined) return error;
+  const { code, message, facts, cause } = error;
+  return new GaiosError(code, message, {
+    facts,
+    outcome: 'not-executed',
+    ...(cause === undefined ? {} : { cause }),
+  });
+};

@@ -1,0 +1,605 @@
+/**
+ * Creates and connects the parts of a node: ports, groups, driver, pairs, elections. `Node` is the public class around
+ * it.
+ */
+
+import {
+  GaiosError,
+  type Channel,
+  type Clock,
+  type Identity,
+  type LogStorage,
+  type PeerAddress,
+  type Random,
+  type StateMachine,
+  type Transport,
+} from '@gaios/sm-base';
+import type { Configuration, Member, StoredReplica } from '@gaios/core';
+import type { CheckpointStore } from '@gaios/checkpoint';
+import type { FactMessage } from '@gaios/config-sm';
+import type { NodeRecord } from '@gaios/master';
+import { encodePayload } from '@gaios/proto';
+import type { GroupInfo } from '../api/types.ts';
+import { Balancer, type Balanced } from '../leadership/balancer.ts';
+import { CheckpointHost } from '../checkpoints/manager.ts';
+import { ClockWarnings, skewLines } from '../peers/clock-warnings.ts';
+import { Closing, LAST_WORK_MS } from './shutdown.ts';
+import { Coalescing } from '../driver/coalescing.ts';
+import { Commits } from '../driver/group-commit.ts';
+import { Deadlines } from '../util/deadlines.ts';
+import { Driver } from '../driver/driver.ts';
+import { DirectoryHost } from '../directory/manager.ts';
+import { Elections, type Electorate } from '../leadership/elections.ts';
+import { Group } from '../group/group.ts';
+import type { GroupShared } from '../group/types.ts';
+import type { GroupBirth } from '../recovery/bootstrap.ts';
+import { GroupTable } from '../group/table.ts';
+import type { MakeReplica } from '../driver/guarded-replica.ts';
+import { abandon } from '../api/hooks.ts';
+import { Inbound } from './inbound.ts';
+import { whatIs } from '../api/option-shapes.ts';
+import { invalidOptions, type CheckedOptions } from '../api/options.ts';
+import { LeaseClock, type Moment } from '../peers/lease-clock.ts';
+import { Outbox } from '../driver/outbox.ts';
+import { Pairs } from '../peers/liveness.ts';
+import { PeerBook } from '../peers/address-book.ts';
+import { memberMismatch } from '../recovery/stored-state.ts';
+import { movedLines, replacedLine, Refusals, Strangers, whyRemoved } from '../peers/notices.ts';
+import { SeenDisks } from '../peers/rollback-detector.ts';
+import type { Telemetry } from '../api/telemetry.ts';
+
+export interface RuntimePorts {
+  readonly storage: LogStorage;
+  readonly transport: Transport;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+export interface RuntimeParts {
+  readonly options: CheckedOptions;
+  readonly ports: RuntimePorts;
+  readonly telemetry: Telemetry;
+  readonly makeReplica: MakeReplica;
+  readonly stateMachines: (groupIdx: number, kind: string, life: number) => readonly StateMachine[];
+  readonly masterChanged: GroupShared['masterChanged'];
+  readonly membershipChanged: GroupShared['membershipChanged'];
+  readonly stored: ReadonlyMap<number, StoredReplica>;
+  readonly groupChanged: (group: GroupInfo) => void;
+  /** The stored record of the support that was granted in the past, and of peers' disks. */
+  readonly nodeRecord: NodeRecord;
+  readonly checkpoints: CheckpointStore | undefined;
+  readonly filesAreGiven: boolean;
+}
+
+export class Runtime {
+  readonly options: CheckedOptions;
+  readonly ports: RuntimePorts;
+  readonly telemetry: Telemetry;
+  /** The groups that run now. */
+  readonly groups = new GroupTable();
+  readonly directory: DirectoryHost;
+  readonly checkpoints: CheckpointHost;
+  readonly #peerBook: PeerBook;
+  readonly #driver: Driver;
+  readonly #commits: Commits;
+  readonly #coalescing: Coalescing;
+  readonly #deadlines: Deadlines;
+  readonly #pairs: Pairs;
+  readonly #leaseClock = new LeaseClock(
+    () => this.#pairs.leaseReading(),
+    () => this.#moment(),
+  );
+  readonly #elections: Elections;
+  readonly #inbound: Inbound;
+  readonly balancer: Balancer;
+  readonly #refusals: Refusals;
+  readonly #seenDisks: SeenDisks;
+  readonly #strangers: Strangers;
+  readonly #closing: Closing;
+  #started = false;
+  #storageError: { readonly error: unknown } | undefined;
+
+  constructor(parts: RuntimeParts) {
+    const { options, ports, telemetry, stored } = parts;
+    const { clock, random, storage, transport } = ports;
+    const { tuning, nodeId } = options;
+    this.options = options;
+    this.ports = ports;
+    this.telemetry = telemetry;
+    this.#refusals = new Refusals((peer, reason, kind) =>
+      telemetry.tell('peerRefused', { nodeId: peer, reason, kind }),
+    );
+    this.#strangers = new Strangers(() => clock.monotonicMs());
+    this.#seenDisks = new SeenDisks({
+      record: parts.nodeRecord,
+      store: (record, done) => {
+        this.#commits.gatherRecord(record, done);
+        this.#driver.begin();
+      },
+      refused: (peer, reason) => telemetry.tell('copyRefused', { peer, reason }),
+    });
+    this.#deadlines = new Deadlines(clock);
+    this.#commits = new Commits({
+      storage,
+      clock,
+      telemetry,
+      alongside: () => this.#seenDisks.takeDue(),
+      done: () => this.#driver.flush(),
+      failed: (error) => this.storageFailed(error),
+    });
+    const outbox = new Outbox(transport, clock, tuning);
+    this.#coalescing = new Coalescing({
+      self: storage.identity,
+      commits: this.#commits,
+      limits: tuning,
+      groupAt: (groupIdx) => this.groups.at(groupIdx)?.steps,
+      send: (to, message) => {
+        const payload = encodePayload({ kind: 'coalesced', message });
+        for (const peer of to) transport.send(peer, 'consensus', payload);
+      },
+      receive: (from, message) => this.#inbound.single(from, message),
+      flush: () => this.#driver.flush(),
+    });
+    this.#driver = new Driver(
+      clock,
+      outbox,
+      this.#commits,
+      this.#coalescing,
+      (nowMs) => this.#turnEnded(nowMs),
+      tuning.executeSliceMs,
+    );
+    this.#pairs = new Pairs({
+      self: storage.identity,
+      clock,
+      deadlines: this.#deadlines,
+      transport,
+      telemetry,
+      limits: tuning,
+      record: parts.nodeRecord,
+      store: (record, done) => this.#seenDisks.store(record, done),
+      commits: () => storage.commits,
+      heartbeat: (peer, message) => this.#seenDisks.heard(peer, message),
+      writingSinceMs: () => this.#commits.underWaySinceMs,
+      up: (peer) => this.#peerUp(peer),
+      down: (peer) => this.#peerDown(peer),
+      supportChanged: (peer) => this.#supportChanged(peer),
+      supportersChanged: () => this.#elections.hurryAll(),
+    });
+    this.#elections = new Elections({
+      nodeId,
+      random,
+      deadlines: this.#deadlines,
+      limits: tuning,
+      nowMs: () => clock.monotonicMs(),
+      isUp: (peer) => this.#pairs.isUp(peer),
+      priorityOf: options.masterPriority,
+      isFreeOf: (node, leader) => this.#isFreeOf(node, leader),
+      holdUntilMs: () => this.#pairs.holdUntilMs,
+    });
+    this.balancer = new Balancer({
+      nodeId,
+      isOn: options.balanceMasters,
+      limits: tuning,
+      deadlines: this.#deadlines,
+      nowMs: () => clock.monotonicMs(),
+      priorityOf: options.masterPriority,
+      groupAt: (groupIdx) => this.groups.at(groupIdx)?.leadership,
+      send: (to, message) => transport.send(to, 'consensus', encodePayload({ kind: 'lead', message })),
+    });
+    this.#peerBook = new PeerBook({
+      nodeId,
+      deadlines: this.#deadlines,
+      nowMs: () => clock.monotonicMs(),
+      changed: (peers) => this.#peersChanged(peers),
+    });
+    this.checkpoints = new CheckpointHost({
+      ...ports,
+      self: storage.identity,
+      store: parts.checkpoints,
+      isDirect: parts.filesAreGiven,
+      useReplayer: options.useCheckpointReplayer,
+      tuning,
+      deadlines: this.#deadlines,
+      telemetry,
+      machinesOf: (groupIdx) => {
+        const entry = this.directory.machine.get(groupIdx);
+        return entry === undefined ? [] : machinesOf(parts, groupIdx, entry);
+      },
+      send: (to, message) => transport.send(to, 'bulk', encodePayload({ kind: 'checkpoint', message })),
+      isUp: (peer) => this.#pairs.isUp(peer),
+      speaker: (peer) => this.#pairs.speaker(peer),
+      sendFacts: (to, message) => this.#sendFacts(to, message),
+    });
+    this.#inbound = new Inbound({
+      isPeer: (peer) => this.#peerBook.has(peer),
+      pairs: this.#pairs,
+      balancer: this.balancer,
+      coalescing: this.#coalescing,
+      checkpoints: this.checkpoints,
+      groups: this.groups,
+      isKnown: (groupIdx) => this.directory.machine.get(groupIdx) !== undefined,
+      isOver: (groupIdx, life) => this.directory.lives.isOver(groupIdx, life),
+      self: storage.identity,
+      send: (to, message) => outbox.add(to, message),
+      initialMet: (groupIdx, isFounded) => {
+        if (isFounded) this.directory.lives.met(groupIdx);
+        else this.directory.lives.missed(groupIdx);
+      },
+      telemetry,
+    });
+    const shared = this.#shared(parts);
+    const initial = options.nodes.map((node) => ({ ...node, storageId: '' }));
+    // A start that is repeated takes the same machines, since some of them may have locked their files already.
+    const unstarted = new Map<
+      number,
+      { readonly life: number; readonly machines: readonly StateMachine[] }
+    >();
+    this.directory = new DirectoryHost({
+      options,
+      birth: { members: initial, gid: 0, life: 0, kind: '' },
+      hadLog: storage.replaced !== undefined || !options.bootstrap,
+      stored,
+      table: this.groups,
+      telemetry,
+      deadlines: this.#deadlines,
+      nowMs: () => clock.monotonicMs(),
+      nextInteger: () => random.nextInteger(),
+      isUp: (peer) => this.#pairs.isUp(peer),
+      make: (groupIdx, birth, each) => {
+        const earlier = unstarted.get(groupIdx);
+        const machines = earlier?.life === birth.life ? earlier.machines : machinesOf(parts, groupIdx, birth);
+        unstarted.set(groupIdx, { life: birth.life, machines });
+        const group = new Group({ groupIdx, shared, birth, tuning: { ...tuning }, machines, stored: each });
+        this.checkpoints.add(group, each);
+        unstarted.delete(groupIdx);
+        return group;
+      },
+      came: (group) => this.#came(group),
+      went: (group) => this.#went(group),
+      idle: async ({ executor }) => {
+        await this.#closing.limited(executor.whenIdle(), LAST_WORK_MS);
+        return executor.idle;
+      },
+      outlast: async ({ groupIdx, executor, machines }) => {
+        await executor.whenIdle();
+        await this.checkpoints.removeStates(groupIdx, () => machines.users());
+      },
+      drop: (groupIdx, dropped) => void this.#drop(groupIdx, dropped),
+      groupChanged: parts.groupChanged,
+    });
+    this.#closing = new Closing({
+      ports,
+      telemetry,
+      tuning,
+      groups: this.groups,
+      directory: this.directory,
+      checkpoints: this.checkpoints,
+      balancer: this.balancer,
+      elections: this.#elections,
+      pairs: this.#pairs,
+      commits: this.#commits,
+      driver: this.#driver,
+      deadlines: this.#deadlines,
+    });
+    this.directory.lives.begin();
+    this.#reportMismatches(stored, initial);
+  }
+
+  get storageError(): unknown {
+    return this.#storageError?.error;
+  }
+
+  /** Messages for people about the node as a whole. */
+  get notices(): readonly string[] {
+    const { replaced } = this.ports.storage;
+    const damage = this.groups.all.flatMap(({ rows }) => rows.line ?? []);
+    const self = this.options.nodes.find(({ nodeId }) => nodeId === this.options.nodeId);
+    return [
+      ...(replaced === undefined ? [] : [replacedLine(replaced)]),
+      ...damage,
+      ...this.#refusals.lines,
+      ...this.#strangers.lines,
+      ...this.#seenDisks.lines,
+      ...this.#clockLines,
+      ...(self === undefined ? [] : movedLines(self, this.#configurations)),
+    ];
+  }
+
+  get #clockLines(): readonly string[] {
+    const { clock } = this.ports;
+    const own = { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
+    return skewLines(this.groups.all.flatMap(({ timestamps }) => timestamps.skews(own)));
+  }
+
+  /** The reason that is given to a node that is not a peer. */
+  whyUnknown(peer: { readonly nodeId: number; readonly storageId: string }): string | undefined {
+    return whyRemoved(this.#configurations, peer);
+  }
+
+  get #configurations(): readonly Configuration[] {
+    return this.groups.all.map(({ view }) => view.configuration);
+  }
+
+  #hasOtherDisk({ nodeId, storageId }: Identity): boolean {
+    const bound = this.#configurations
+      .flatMap(({ members }) => members)
+      .filter((member) => member.nodeId === nodeId && member.storageId !== '');
+    return bound.length > 0 && bound.every((member) => member.storageId !== storageId);
+  }
+
+  /** Connects to the peers and takes part in all groups, while the log is still being replayed. */
+  async start(): Promise<void> {
+    const { transport, storage } = this.ports;
+    await transport.start(storage.identity, {
+      onMessage: (from, payload, channel) => this.#receive(from, payload, channel),
+      onPeerUp: (peer) => {
+        this.#refusals.connected(peer.nodeId);
+        this.#pairs.connected(peer);
+      },
+      onPeerRefused: (nodeId, reason, kind) => this.#refusals.refused(nodeId, reason, kind),
+      commits: () => storage.commits,
+      refuses: (peer, commits) => this.#seenDisks.refuses(peer, commits),
+      hasOtherDisk: (peer) => this.#hasOtherDisk(peer),
+      onPeerDown: (nodeId, reason) => this.#pairs.disconnected(nodeId, reason),
+    });
+    this.#started = true;
+    const { replaced } = storage;
+    if (replaced !== undefined)
+      this.telemetry.tell('diskReplaced', { ...replaced, line: replacedLine(replaced) });
+    this.balancer.start();
+    this.#peersChanged(this.#peerBook.peers);
+    this.#pairs.start();
+    for (const group of this.groups.all) {
+      group.markDirty();
+      this.#elections.consider(group.leadership);
+    }
+  }
+
+  flush(): void {
+    this.#driver.flushSoon();
+  }
+
+  #came(group: Group): void {
+    this.#peerBook.set(group.groupIdx, group.peers);
+    this.telemetry.gauge('gaios_groups', this.groups.size);
+    if (!this.#started) return;
+    for (const { nodeId } of this.#peerBook.peers) {
+      const peer = this.#pairs.speaker(nodeId);
+      if (peer !== undefined) group.peerUp(peer);
+    }
+    group.markDirty();
+    this.#leadershipChanged(group.leadership);
+  }
+
+  async #drop(groupIdx: number, dropped: () => void): Promise<void> {
+    await this.checkpoints.forget(groupIdx);
+    this.#commits.gatherDrop(groupIdx, dropped);
+    this.#driver.begin();
+  }
+
+  #went(group: Group): void {
+    this.checkpoints.remove(group.groupIdx);
+    this.#elections.consider(group.leadership);
+    this.balancer.forget(group.leadership);
+    this.#peerBook.delete(group.groupIdx);
+    this.#countGroups();
+    this.#closing.look();
+  }
+
+  #countGroups(): void {
+    const stopped = this.groups.all.filter((group) => group.isStopped).length;
+    this.telemetry.gauge('gaios_groups', this.groups.size);
+    this.telemetry.gauge('gaios_groups_stopped', stopped);
+  }
+
+  /**
+   * Resolves when every group has executed what its log on disk held at the start, or cannot. Rejects if a log is
+   * damaged.
+   */
+  async replayed(): Promise<void> {
+    // Executing group 0 shows which other groups there are.
+    await this.groups.at(0)?.replayed();
+    await Promise.all(this.groups.all.map((group) => group.replayed()));
+    for (const { stopError } of this.groups.all) {
+      if (stopError instanceof GaiosError && stopError.code.startsWith('STORAGE_')) throw stopError;
+    }
+  }
+
+  #sendFacts(to: number, message: FactMessage): void {
+    this.ports.transport.send(to, 'consensus', encodePayload({ kind: 'facts', message }));
+  }
+
+  /**
+   * After a failed write, this node sends nothing that would need to be on disk. It keeps running so that it can be
+   * examined (ARCHITECTURE.md, "The ordering rules").
+   */
+  storageFailed(error: unknown): void {
+    if (this.#storageError !== undefined) return;
+    this.#storageError = { error };
+    this.#pairs.silence();
+    this.#commits.stop();
+    this.telemetry.tell('storageError', { error });
+    for (const group of this.groups.all) group.stop(error, true);
+    this.directory.end('GROUP_STOPPED', error);
+  }
+
+  /** Waits for calls under way, ends the rest, and closes everything. `Node` admits no new calls from then on. */
+  close(): Promise<void> {
+    return this.#closing.close();
+  }
+
+  /** Closes everything at once, after a failed start. */
+  abandon(): Promise<void> {
+    return this.#closing.abandon();
+  }
+
+  #shared(parts: RuntimeParts): GroupShared {
+    const { clock, random, storage } = parts.ports;
+    return {
+      self: storage.identity,
+      clock,
+      random,
+      storage,
+      driver: this.#driver,
+      coalescing: this.#coalescing,
+      deadlines: this.#deadlines,
+      telemetry: parts.telemetry,
+      changeValueBeforePropose: parts.options.changeValueBeforePropose,
+      makeReplica: parts.makeReplica,
+      leadershipChanged: (group) => this.#leadershipChanged(group),
+      gaveUp: (group) => this.balancer.gaveUp(group),
+      isUp: (nodeId) => this.#pairs.isUp(nodeId),
+      speaker: (nodeId) => this.#pairs.speaker(nodeId),
+      sendFacts: (to, message) => this.#sendFacts(to, message),
+      sendRows: (to, message) =>
+        parts.ports.transport.send(
+          to,
+          message.kind === 'Rows' ? 'bulk' : 'consensus',
+          encodePayload({ kind: 'rows', message }),
+        ),
+      checkPeers: (peers) => parts.ports.transport.checkPeers?.(peers),
+      checkMembers: (groupIdx, members) => this.directory.checkMembers(groupIdx, members),
+      support: this.#pairs.support,
+      leaseReads: parts.options.leaseReads,
+      followNodeId: parts.options.followNodeId,
+      useMaster: parts.options.useMaster,
+      masterChanged: parts.masterChanged,
+      membershipChanged: parts.membershipChanged,
+      leaseReading: () => this.#pairs.leaseReading(),
+      hasSlept: () => this.#pairs.hasSlept,
+      leaseClock: this.#leaseClock,
+      peerClocks: this.#pairs.clocks,
+      clockWarnings: new ClockWarnings(parts.telemetry, clock),
+      membersChanged: (groupIdx, peers) => {
+        this.#peerBook.set(groupIdx, peers);
+        this.checkpoints.membersChanged(groupIdx);
+        this.directory.look({ groupIdx });
+      },
+      builtIn: (groupIdx) => [...this.directory.builtIn(groupIdx), this.checkpoints.builtIn()],
+      executed: (groupIdx, upTo) => {
+        this.directory.executed(groupIdx, upTo);
+        this.checkpoints.executed(groupIdx);
+      },
+      needsCheckpoint: (groupIdx, from) => this.checkpoints.needed(groupIdx, from),
+      differs: (groupIdx) => this.checkpoints.differs(groupIdx),
+      strangerMet: (nodeId, groupIdx) => this.#strangers.met(nodeId, groupIdx),
+      rowsGone: (groupIdx) => this.checkpoints.rowsGone(groupIdx),
+      storageFailed: (error) => this.storageFailed(error),
+      stopped: (groupIdx) => {
+        this.#countGroups();
+        const { isStopped, stopError } = this.groups.at(0) ?? {};
+        if (isStopped === true) this.directory.end('GROUP_STOPPED', stopError);
+        this.checkpoints.groupStopped(groupIdx);
+      },
+    };
+  }
+
+  #receive(from: Identity, payload: Uint8Array, channel: Channel): void {
+    if (this.#storageError !== undefined) return;
+    this.#leaseClock.arrived();
+    this.#driver.begin();
+    this.#inbound.receive(from, payload, channel);
+  }
+
+  #peersChanged(peers: readonly PeerAddress[]): void {
+    if (!this.#started) return;
+    const nodeIds = peers.map(({ nodeId }) => nodeId);
+    this.#pairs.setPeers(nodeIds);
+    this.#refusals.setPeers(nodeIds);
+    this.#seenDisks.setPeers(nodeIds);
+    try {
+      this.ports.transport.setPeers(peers);
+    } catch (error) {
+      // Usually the caller who proposes such an address gets an error before it is in a log. A node of an older version
+      // may still have let it in.
+      this.telemetry.log('error', 'the peers in the log cannot be reached from here', { error });
+    }
+  }
+
+  #peerUp(peer: Identity): void {
+    this.balancer.peerUp(peer.nodeId);
+    this.checkpoints.peerUp(peer.nodeId);
+    for (const group of this.groups.all) {
+      group.peerUp(peer);
+      this.#elections.hurry(group.leadership);
+    }
+  }
+
+  #peerDown(nodeId: number): void {
+    this.balancer.peerDown(nodeId);
+    this.#seenDisks.gone(nodeId);
+    for (const group of this.groups.all) group.peerDown(nodeId);
+  }
+
+  #supportChanged(nodeId: number): void {
+    for (const group of this.groups.all) group.supportChanged(nodeId);
+  }
+
+  /**
+   * Whether a node does not support the leader, as far as this node knows: from its own support, or from the peer's
+   * last heartbeat.
+   */
+  #isFreeOf(nodeId: number, leader: number): boolean {
+    const { support } = this.#pairs;
+    if (nodeId === this.options.nodeId) return !support.supported.includes(leader);
+    return support.supports(nodeId, leader, this.ports.clock.monotonicMs()) === false;
+  }
+
+  #leadershipChanged(group: Electorate & Balanced): void {
+    if (!this.#started) return;
+    this.#elections.consider(group);
+    this.balancer.consider(group);
+    this.directory.look(group);
+  }
+
+  #moment(): Moment {
+    const { clock } = this.ports;
+    const nowMs = clock.monotonicMs();
+    return { nowMs, uptimeMs: clock.uptimeMs?.() ?? nowMs };
+  }
+
+  #turnEnded(nowMs: number): void {
+    this.#leaseClock.arrived();
+    this.#pairs.observe(nowMs);
+    this.#closing.look();
+  }
+
+  /** Logs each mismatch once for all groups that have it. */
+  #reportMismatches(stored: ReadonlyMap<number, StoredReplica>, initial: readonly Member[]): void {
+    const groups = new Map<string, number[]>();
+    for (const [groupIdx, each] of stored) {
+      if (this.groups.at(groupIdx)?.birth.life !== 0) continue;
+      const mismatch = memberMismatch(each, initial);
+      if (mismatch === undefined) continue;
+      const alike = groups.get(mismatch) ?? [];
+      alike.push(groupIdx);
+      groups.set(mismatch, alike);
+    }
+    for (const [mismatch, alike] of groups) {
+      this.telemetry.log('warn', 'the options name other members than the log; the log decides', {
+        groupIdx: alike[0],
+        groups: alike.length,
+        mismatch,
+      });
+    }
+  }
+}
+
+/** @throws GaiosError UNKNOWN_KIND, and what the user's function throws */
+const machinesOf = (
+  { stateMachines, options }: RuntimeParts,
+  groupIdx: number,
+  { kind, life }: Pick<GroupBirth, 'kind' | 'life'>,
+): readonly StateMachine[] => {
+  const known = options.groupKinds;
+  if (kind === '' || known === undefined || known.includes(kind)) {
+    const machines: unknown = stateMachines(groupIdx, kind, life);
+    if (Array.isArray(machines)) return machines;
+    abandon(machines);
+    const problem = `must return an array of machines; it did not for group ${groupIdx}`;
+    throw invalidOptions([{ option: 'stateMachines', value: whatIs(machines), problem }]);
+  }
+  throw new GaiosError('UNKNOWN_KIND', `this node does not know the kind ${kind}`, {
+    facts: { groupIdx, kind, known },
+  });
+};

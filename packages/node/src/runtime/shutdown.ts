@@ -1,0 +1,143 @@
+/**
+ * Closes a node: calls finish, the groups that it leads are handed over, its state goes to disk, and everything is
+ * closed.
+ */
+
+import type { Clock, LogStorage, Transport } from '@gaios/sm-base';
+import type { Balancer } from '../leadership/balancer.ts';
+import type { CheckpointHost } from '../checkpoints/manager.ts';
+import type { Commits } from '../driver/group-commit.ts';
+import type { Deadlines } from '../util/deadlines.ts';
+import type { DirectoryHost } from '../directory/manager.ts';
+import type { Driver } from '../driver/driver.ts';
+import type { Elections } from '../leadership/elections.ts';
+import type { GroupTable } from '../group/table.ts';
+import type { Tuning } from '../api/tuning.ts';
+import type { Pairs } from '../peers/liveness.ts';
+import type { Telemetry } from '../api/telemetry.ts';
+
+export interface ClosingParts {
+  readonly ports: { readonly clock: Clock; readonly transport: Transport; readonly storage: LogStorage };
+  readonly telemetry: Telemetry;
+  readonly tuning: Tuning;
+  readonly groups: GroupTable;
+  readonly directory: DirectoryHost;
+  readonly checkpoints: CheckpointHost;
+  readonly balancer: Balancer;
+  readonly elections: Elections;
+  readonly pairs: Pairs;
+  readonly commits: Commits;
+  readonly driver: Driver;
+  readonly deadlines: Deadlines;
+}
+
+/**
+ * How long each of the last steps may take after the drain, ms: the last commit, and the last operation of a machine.
+ */
+export const LAST_WORK_MS = 2_000;
+/** How often to check whether all groups have been handed over, ms. */
+const HAND_OVER_LOOK_MS = 2;
+/**
+ * How many heartbeat intervals to wait until all peers confirm that they no longer rely on this node's support. If they
+ * do not, the next start has to wait before it may vote for others.
+ */
+const CLEAN_STOP_BEATS = 3;
+
+export class Closing {
+  readonly #parts: ClosingParts;
+  #onQuiet: (() => void) | undefined;
+
+  constructor(parts: ClosingParts) {
+    this.#parts = parts;
+  }
+
+  /** Call this when a turn has ended or a group is gone: there may be no waiting calls any more. */
+  look(): void {
+    if (this.#onQuiet !== undefined && this.#isQuiet()) this.#onQuiet();
+  }
+
+  /** Lets calls finish, ends those that take too long, and closes everything. `Node` already refuses new calls. */
+  async close(): Promise<void> {
+    const { balancer, elections, directory, groups, pairs, driver, commits, tuning, ports } = this.#parts;
+    balancer.close();
+    elections.close();
+    await this.limited(this.#quiet(), tuning.closeDrainMs);
+    await this.#handOver();
+    directory.end('CLOSED');
+    for (const group of groups.all) group.close();
+    await this.limited(pairs.stopCleanly(), tuning.heartbeatIntervalMs * CLEAN_STOP_BEATS);
+    // One more turn, which sends the last messages.
+    await new Promise<void>((resolve) => {
+      driver.begin();
+      ports.clock.defer(() => ports.clock.defer(resolve));
+    });
+    await this.limited(commits.idle(), LAST_WORK_MS);
+    for (const { executor, rows } of groups.all) {
+      rows.stop();
+      executor.stop();
+    }
+    await this.limited(Promise.all(groups.all.map(({ executor }) => executor.whenIdle())), LAST_WORK_MS);
+    await this.abandon();
+  }
+
+  /** Stops everything at once, without waiting for calls and without handing over. */
+  async abandon(): Promise<void> {
+    const { balancer, elections, pairs, commits, groups, checkpoints, driver, deadlines } = this.#parts;
+    const { ports, telemetry } = this.#parts;
+    balancer.close();
+    elections.close();
+    pairs.stop();
+    commits.stop();
+    for (const { executor, rows } of groups.all) {
+      rows.stop();
+      executor.stop();
+    }
+    await this.limited(checkpoints.stop(), LAST_WORK_MS);
+    driver.stop();
+    deadlines.close();
+    // The storage must be closed even if the transport fails to close.
+    const closed = await Promise.allSettled([ports.transport.close(), ports.storage.close()]);
+    for (const result of closed) {
+      if (result.status === 'rejected')
+        telemetry.log('error', 'the storage or the transport could not be closed', { error: result.reason });
+    }
+  }
+
+  /**
+   * Hands all groups that this node leads to others, without elections. Groups that nobody takes are released when they
+   * close.
+   */
+  async #handOver(): Promise<void> {
+    const { groups, ports, tuning } = this.#parts;
+    const leaving = groups.all.filter(({ leadership }) => leadership.handOver());
+    if (leaving.length === 0) return;
+    const { clock } = ports;
+    const untilMs = clock.monotonicMs() + tuning.campaignTimeoutMs;
+    while (leaving.some((group) => group.leads) && clock.monotonicMs() < untilMs) {
+      await new Promise<void>((resolve) => void clock.setTimer(HAND_OVER_LOOK_MS, resolve));
+    }
+  }
+
+  #isQuiet(): boolean {
+    return this.#parts.groups.all.every((group) => group.calls === 0);
+  }
+
+  #quiet(): Promise<void> {
+    if (this.#isQuiet()) return Promise.resolve();
+    return new Promise((resolve) => {
+      this.#onQuiet = resolve;
+    });
+  }
+
+  /** Waits for `work`, but no longer than `limitMs`. Never rejects. */
+  async limited(work: Promise<unknown>, limitMs: number): Promise<void> {
+    await new Promise<void>((resolve) => {
+      const timer = this.#parts.ports.clock.setTimer(limitMs, resolve);
+      const ended = (): void => {
+        timer.cancel();
+        resolve();
+      };
+      work.then(ended, ended);
+    });
+  }
+}
