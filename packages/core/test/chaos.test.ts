@@ -1,5 +1,5 @@
 /**
- * Seeded chaos with real replicas (testkit `lab-chaos.ts`): checks safety under faults, then that everything recovers.
+ * Seeded chaos with real replicas (testkit `lab/chaos.ts`): checks safety under faults, then that everything recovers.
  * To replay a failing seed, run the test of that name. For longer runs, raise `SEEDS`.
  */
 

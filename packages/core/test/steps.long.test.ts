@@ -25,7 +25,7 @@ import {
 } from '@gaios/core';
 import * as core from '@gaios/core';
 import { encodeBatch, SYSTEM_SM_ID } from '@gaios/sm-base';
-import { SeededRandom } from '../../testkit/src/seeded-random.ts';
+import { SeededRandom } from '../../testkit/src/ports/seeded-random.ts';
 import type { Acceptance } from '../src/state/state.ts';
 import { disk } from './step.ts';
 import { Lab, must, runChaos, type ChaosOptions } from './support.ts';

@@ -11,12 +11,12 @@
 
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import { Node, type NodeAddress, type NodeOptions } from 'gaios';
-import { MemoryVolume, type MemoryFiles } from './memory-files.ts';
-import { MemoryDisk, type UnderWay } from './memory-disk.ts';
-import { MemoryLogStorage } from './memory-storage.ts';
-import { MemoryNetwork } from './memory-transport.ts';
-import { SeededRandom } from './seeded-random.ts';
-import { VirtualClock, type ClockView } from './virtual-clock.ts';
+import { MemoryVolume, type MemoryFiles } from './ports/memory-files.ts';
+import { MemoryDisk, type UnderWay } from './ports/memory-disk.ts';
+import { MemoryLogStorage } from './ports/memory-storage.ts';
+import { MemoryNetwork } from './ports/memory-transport.ts';
+import { SeededRandom } from './ports/seeded-random.ts';
+import { VirtualClock, type ClockView } from './ports/virtual-clock.ts';
 
 export interface TestClusterOptions {
   /** Determines every random choice. Default 1. */

@@ -6,7 +6,7 @@ export {
   contextAt,
   type DeterminismFacts,
   type DeterminismOptions,
-} from './determinism.ts';
+} from './conformance/determinism.ts';
 export {
   Lab,
   labAddress,
@@ -18,8 +18,8 @@ export {
   type LabNode,
   type LabOptions,
   type Letter,
-} from './lab.ts';
-export { runChaos, type ChaosOptions, type ChaosReport, type ChaosStep } from './lab-chaos.ts';
+} from './lab/lab.ts';
+export { runChaos, type ChaosOptions, type ChaosReport, type ChaosStep } from './lab/chaos.ts';
 export {
   checkNothingFollows,
   LabViolation,
@@ -27,22 +27,22 @@ export {
   textOf,
   type LabDisk,
   type Watched,
-} from './lab-watch.ts';
-export type { LabObserver } from './lab-observer.ts';
-export { fileSystemConformance, type FileSystemFixture } from './file-system-conformance.ts';
-export { MemoryFiles, MemoryVolume, type FileFault, type MemoryVolumeOptions } from './memory-files.ts';
-export { MemoryDisk, type CommitFault, type DamagedPart, type UnderWay } from './memory-disk.ts';
-export { MemoryLogStorage, type MemoryStorageOptions } from './memory-storage.ts';
-export { MemoryNetwork, MemoryTransport, type LinkBehaviour, type PayloadSeen } from './memory-transport.ts';
+} from './lab/checker.ts';
+export type { LabObserver } from './lab/observer.ts';
+export { fileSystemConformance, type FileSystemFixture } from './conformance/file-system.ts';
+export { MemoryFiles, MemoryVolume, type FileFault, type MemoryVolumeOptions } from './ports/memory-files.ts';
+export { MemoryDisk, type CommitFault, type DamagedPart, type UnderWay } from './ports/memory-disk.ts';
+export { MemoryLogStorage, type MemoryStorageOptions } from './ports/memory-storage.ts';
+export { MemoryNetwork, MemoryTransport, type LinkBehaviour, type PayloadSeen } from './ports/memory-transport.ts';
 export {
   parseTranscript,
   printTranscript,
   runTranscript,
   type TranscriptItem,
   type TranscriptRun,
-} from './scenario/index.ts';
-export { SeededRandom } from './seeded-random.ts';
-export { stateMachineConformance, type StateMachineFixture } from './state-machine-conformance.ts';
-export { storageConformance, type StorageFixture, type TestFramework } from './storage-conformance.ts';
-export { transportConformance, type TransportFixture } from './transport-conformance.ts';
-export { ClockView, VirtualClock, type VirtualClockOptions } from './virtual-clock.ts';
+} from './transcript/index.ts';
+export { SeededRandom } from './ports/seeded-random.ts';
+export { stateMachineConformance, type StateMachineFixture } from './conformance/state-machine.ts';
+export { storageConformance, type StorageFixture, type TestFramework } from './conformance/storage.ts';
+export { transportConformance, type TransportFixture } from './conformance/transport.ts';
+export { ClockView, VirtualClock, type VirtualClockOptions } from './ports/virtual-clock.ts';

@@ -5,9 +5,9 @@ import { describe, expect, test } from '@jest/globals';
 import { invariants, Replica } from '@gaios/core';
 import { messageKinds } from '@gaios/proto';
 import type { Consistency } from 'gaios';
-import { commands } from '../src/scenario/commands.ts';
-import { aspects } from '../src/scenario/state.ts';
-import { faultKinds } from '../src/sim/faults.ts';
+import { commands } from '../src/transcript/commands.ts';
+import { aspects } from '../src/transcript/state.ts';
+import { faultKinds } from '../src/sim/faults/faults.ts';
 
 const read = (name: string): string =>
   readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8');

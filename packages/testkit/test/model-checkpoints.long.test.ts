@@ -12,7 +12,7 @@ import {
 } from '../src/model/scenarios-checkpoints.ts';
 import type { Core } from '../src/model/setup.ts';
 import { loadCore, type Mutation } from '../src/planted/loader.ts';
-import { runTranscript } from '../src/scenario/index.ts';
+import { runTranscript } from '../src/transcript/index.ts';
 
 /** Enough for the slowest machine. A search that takes longer has gone wrong. */
 const SECONDS_MAX = 240;

@@ -5,16 +5,16 @@
 
 import { describe, expect, test } from '@jest/globals';
 import * as core from '@gaios/core';
-import type { Letter } from '../src/lab.ts';
+import type { Letter } from '../src/lab/lab.ts';
 import type { ModelNode, NodeOutcome } from '../src/model/model-node.ts';
 import { initialNode, stepNode, type NodeStep } from '../src/model/node.ts';
 import { copyNode, KeyWriter, normalise } from '../src/model/normal.ts';
 import { plainScenario, type PlainOptions, type Scenario } from '../src/model/scenarios.ts';
-import { storageIdOf } from '../src/lab.ts';
+import { storageIdOf } from '../src/lab/lab.ts';
 import { Space } from '../src/model/space.ts';
 import { alike, renameNode, Symmetry } from '../src/model/symmetry.ts';
 import { HEAD, initialWorld, Worlds } from '../src/model/world.ts';
-import { SeededRandom } from '../src/seeded-random.ts';
+import { SeededRandom } from '../src/ports/seeded-random.ts';
 
 const scenario = (given: Partial<PlainOptions>): Scenario =>
   plainScenario({

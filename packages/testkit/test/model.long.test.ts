@@ -8,7 +8,7 @@ import { modelMutations, type ModelMutation } from '../src/model/mutations.ts';
 import { changeScenario, rivalScenario, smallScenario, type Scenario } from '../src/model/scenarios.ts';
 import type { Core } from '../src/model/setup.ts';
 import { loadCore, type Mutation } from '../src/planted/loader.ts';
-import { runTranscript } from '../src/scenario/index.ts';
+import { runTranscript } from '../src/transcript/index.ts';
 
 /** Far more than the bounds here lead to. */
 const STATES_MAX = 3_000_000;

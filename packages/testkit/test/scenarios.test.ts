@@ -7,7 +7,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { plantedBugs } from '../src/planted/bugs.ts';
 import { loadCore } from '../src/planted/loader.ts';
-import { runTranscript } from '../src/scenario/index.ts';
+import { runTranscript } from '../src/transcript/index.ts';
 
 const folder = new URL('../scenarios/', import.meta.url);
 const rewrites = process.env['GAIOS_REWRITE_SCENARIOS'] === '1';

@@ -16,7 +16,7 @@ import {
   SET_RETURNS_OLD,
 } from '../../../examples/kv/src/operations.ts';
 import { SqliteKvMachine } from '../../../examples/kv/src/sqlite-kv-machine.ts';
-import { stateMachineConformance, type StateMachineFixture } from '../src/state-machine-conformance.ts';
+import { stateMachineConformance, type StateMachineFixture } from '../src/conformance/state-machine.ts';
 
 const fields = (...texts: readonly string[]): Buffer[] => texts.map((text) => Buffer.from(text));
 const key = Buffer.from('k');

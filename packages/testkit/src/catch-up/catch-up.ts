@@ -6,7 +6,7 @@
 
 import { SnapshotStateMachine, type Node, type NodeOptions, type Snapshot } from 'gaios';
 import { TestCluster } from '../cluster.ts';
-import { SeededRandom } from '../seeded-random.ts';
+import { SeededRandom } from '../ports/seeded-random.ts';
 
 export interface CatchUpReport {
   readonly seed: number;

@@ -1,6 +1,6 @@
 /** The events of a simulation in true time, one after the other. */
 
-import { popHeap, pushHeap, type Due } from '../heap.ts';
+import { popHeap, pushHeap, type Due } from '../ports/heap.ts';
 
 interface Event extends Due {
   readonly act: () => void;

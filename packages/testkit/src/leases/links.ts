@@ -5,7 +5,7 @@
 
 import type { Message } from '@gaios/core';
 import type { PairMessage } from '@gaios/master';
-import type { SeededRandom } from '../seeded-random.ts';
+import type { SeededRandom } from '../ports/seeded-random.ts';
 import type { Agenda } from './agenda.ts';
 
 /** A message on a link. */

@@ -4,8 +4,8 @@
  * removed as dead. So each command is tried out as it is written, to make sure that it names the right letter.
  */
 
-import { runTranscript, Actors } from '../scenario/run.ts';
-import { labTuning, type Lab, type Letter } from '../lab.ts';
+import { runTranscript, Actors } from '../transcript/run.ts';
+import { labTuning, type Lab, type Letter } from '../lab/lab.ts';
 import { dutyOf } from './duties.ts';
 import type { Scenario } from './scenarios.ts';
 import { describeLetter, Scripts } from './script.ts';

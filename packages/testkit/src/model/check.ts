@@ -17,7 +17,7 @@ import {
 } from '@gaios/core';
 import { decodeBatch, SYSTEM_SM_ID } from '@gaios/sm-base';
 import type { Concluded, ModelNode, NodeOutcome } from './model-node.ts';
-import { storageIdOf } from '../lab.ts';
+import { storageIdOf } from '../lab/lab.ts';
 import { foundingOf, optionsOf, requestOf, type Core, type ModelSetup } from './setup.ts';
 
 /** Returns what is wrong with a node after a step; undefined if nothing is. */

@@ -3,7 +3,7 @@
  * node after the whole turn, and the letters that the node has sent. Nothing is kept between steps, so equal nodes and
  * inputs give equal results. This allows the checker to take each step only once (space.ts).
  *
- * The obligations of the driver are the same as in lab.ts (protocol/effects.ts of `@gaios/core`).
+ * The obligations of the driver are the same as in lab/lab.ts (protocol/effects.ts of `@gaios/core`).
  */
 
 import {
@@ -19,8 +19,8 @@ import {
   type Send,
 } from '@gaios/core';
 import { decodeBatch, SYSTEM_SM_ID, type LogRecord } from '@gaios/sm-base';
-import { storageIdOf, type Letter } from '../lab.ts';
-import { LabWatch } from '../lab-watch.ts';
+import { storageIdOf, type Letter } from '../lab/lab.ts';
+import { LabWatch } from '../lab/checker.ts';
 import { wordsOf } from '../words.ts';
 import { checkNode } from './check.ts';
 import {

@@ -2,10 +2,10 @@
  * Defines a planted bug: a rule, a change of the sources that breaks it, and the tests that are expected to find it.
  */
 
-import type { ChaosOptions } from '../lab-chaos.ts';
+import type { ChaosOptions } from '../lab/chaos.ts';
 import type { NemesisName } from '../leases/nemeses.ts';
 import type { ChangeName, PlainOptions } from '../model/scenarios.ts';
-import type { Fault } from '../sim/faults.ts';
+import type { Fault } from '../sim/faults/faults.ts';
 import type { ScenarioOptions } from '../sim/scenario.ts';
 import type { Mutation } from './loader.ts';
 import type { MasterCheck } from './masters.ts';

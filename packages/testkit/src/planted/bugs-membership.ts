@@ -3,7 +3,7 @@
  * 5 and 7).
  */
 
-import { changeKinds } from '../sim/faults.ts';
+import { changeKinds } from '../sim/faults/faults.ts';
 import { core, node, type ByLaboratory, type BySimulator, type PlantedBug } from './bug.ts';
 
 const configSm = (name: string): string => `packages/config-sm/src/${name}.ts`;

@@ -2,16 +2,16 @@
 
 import * as core from '@gaios/core';
 import { readFileSync } from 'node:fs';
-import { runChaos } from '../lab-chaos.ts';
+import { runChaos } from '../lab/chaos.ts';
 import { attackLeases } from '../leases/attack.ts';
 import { checkModel } from '../model/model.ts';
 import { changeScenario, rivalScenario, smallScenario, type Scenario } from '../model/scenarios.ts';
-import { runTranscript } from '../scenario/index.ts';
-import type { PlannedOperation } from '../sim/clients.ts';
-import { encodeKv, KV_SM_ID } from '../sim/kv-machine.ts';
+import { runTranscript } from '../transcript/index.ts';
+import type { PlannedOperation } from '../sim/cluster/clients.ts';
+import { encodeKv, KV_SM_ID } from '../sim/workload/kv-machine.ts';
 import { drawScenario } from '../sim/scenario.ts';
 import { runScenario } from '../sim/simulate.ts';
-import type { Workload } from '../sim/workload.ts';
+import type { Workload } from '../sim/workload/workload.ts';
 import { wordsOf } from '../words.ts';
 import type {
   ByLaboratory,

@@ -2,7 +2,7 @@
 
 import { encodeMasterRecord, MasterStateMachine, type RecordedMaster } from '@gaios/master';
 import { TestCluster } from '../cluster.ts';
-import { SeededRandom } from '../seeded-random.ts';
+import { SeededRandom } from '../ports/seeded-random.ts';
 import { violated } from '../sim/checkers/violation.ts';
 
 const RECORDS = 30;

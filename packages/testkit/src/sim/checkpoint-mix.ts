@@ -4,9 +4,9 @@
  */
 
 import type { OptionName } from 'gaios';
-import type { SeededRandom } from '../seeded-random.ts';
-import type { CheckpointKind, CheckpointPlan } from './kv-checkpoints.ts';
-import type { Shape } from './shape.ts';
+import type { SeededRandom } from '../ports/seeded-random.ts';
+import type { CheckpointKind, CheckpointPlan } from './workload/kv-checkpoints.ts';
+import type { Shape } from './cluster/shape.ts';
 
 export interface CheckpointDraw {
   /** Whether a run of the default mix makes checkpoints. */

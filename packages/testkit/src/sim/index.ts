@@ -31,8 +31,8 @@ export { Progress, type GroupProgress } from './checkers/progress.ts';
 export { Reads, type ReadCall, type ReadLevel, type ReadsOptions } from './checkers/reads.ts';
 export { Shipping, type CheckpointMessage, type Shipper, type ShippingOptions } from './checkers/shipping.ts';
 export { SimViolation } from './checkers/violation.ts';
-export type { PlannedOperation } from './clients.ts';
-export type { FaultDraw, FaultPlan, FaultRow } from './fault.ts';
+export type { PlannedOperation } from './cluster/clients.ts';
+export type { FaultDraw, FaultPlan, FaultRow } from './faults/fault.ts';
 export {
   changeKinds,
   checkpointKinds,
@@ -43,8 +43,8 @@ export {
   type Fault,
   type FaultKind,
   type FaultOptions,
-} from './faults.ts';
-export { applyKv, decodeKv, encodeKv, KV_SM_ID, KvFile, KvMachine, type KvOperation } from './kv-machine.ts';
+} from './faults/faults.ts';
+export { applyKv, decodeKv, encodeKv, KV_SM_ID, KvFile, KvMachine, type KvOperation } from './workload/kv-machine.ts';
 export {
   drawScenario,
   mixes,
@@ -54,7 +54,7 @@ export {
   type Scenario,
   type ScenarioOptions,
 } from './scenario.ts';
-export { losable, type Shape } from './shape.ts';
+export { losable, type Shape } from './cluster/shape.ts';
 export { shrink } from './shrink.ts';
 export {
   runScenario,
@@ -63,8 +63,8 @@ export {
   type SimulateOptions,
   type SimulationReport,
 } from './simulate.ts';
-export type { ChangeCounts } from './operator.ts';
-export type { Failure } from './watcher.ts';
+export type { ChangeCounts } from './cluster/operator.ts';
+export type { Failure } from './cluster/watcher.ts';
 export {
   KvWorkload,
   registerModel,
@@ -74,5 +74,5 @@ export {
   type Workload,
   type WorkloadConsistency,
   type WorkloadOperation,
-} from './workload.ts';
+} from './workload/workload.ts';
 export { TrapSprung, withTraps } from './traps.ts';

@@ -4,12 +4,12 @@
  */
 
 import type { OptionName } from 'gaios';
-import { SeededRandom } from '../seeded-random.ts';
-import { clockFaultsBeyond } from './clock-faults.ts';
+import { SeededRandom } from '../ports/seeded-random.ts';
+import { clockFaultsBeyond } from './faults/clock.ts';
 import { drawCheckpoints } from './checkpoint-mix.ts';
-import type { PlannedOperation } from './clients.ts';
-import type { CheckpointPlan } from './kv-checkpoints.ts';
-import { nodeIdsOf, type Shape } from './shape.ts';
+import type { PlannedOperation } from './cluster/clients.ts';
+import type { CheckpointPlan } from './workload/kv-checkpoints.ts';
+import { nodeIdsOf, type Shape } from './cluster/shape.ts';
 import {
   changeKinds,
   checkpointKinds,
@@ -20,7 +20,7 @@ import {
   type Fault,
   type FaultKind,
   type FaultOptions,
-} from './faults.ts';
+} from './faults/faults.ts';
 
 export interface Scenario extends Shape {
   readonly seed: number;

@@ -3,9 +3,9 @@
  * still fails. Uses delta debugging: it first removes halves, then smaller and smaller parts.
  */
 
-import { faultRow } from './faults.ts';
+import { faultRow } from './faults/faults.ts';
 import type { Scenario } from './scenario.ts';
-import { nodeIdsOf } from './shape.ts';
+import { nodeIdsOf } from './cluster/shape.ts';
 
 /** Runs a scenario. Returns the name of the check that fails, or undefined. */
 export type Trial = (scenario: Scenario) => Promise<string | undefined>;

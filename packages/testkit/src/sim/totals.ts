@@ -1,6 +1,6 @@
 /** The combined results of many runs. */
 
-import type { FaultKind } from './faults.ts';
+import type { FaultKind } from './faults/faults.ts';
 import type { SimulationReport } from './simulate.ts';
 
 export class Totals {

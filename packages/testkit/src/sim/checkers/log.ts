@@ -1,7 +1,7 @@
 /**
  * Checks the disks and messages of one group. There is one canonical log, which every disk may only match or extend. A
  * quorum of the instance's configuration has accepted each value at one ballot. Votes are on disk before they are sent.
- * Promises and `chosenUpTo` never go back. The definitions are shared with the laboratory (lab-watch.ts).
+ * Promises and `chosenUpTo` never go back. The definitions are shared with the laboratory (lab/checker.ts).
  */
 
 import {
@@ -15,7 +15,7 @@ import {
   type Message,
 } from '@gaios/core';
 import { decodeBatch, type GroupMeta, type GroupWrite, type LogRecord, type Proposal } from '@gaios/sm-base';
-import { LabViolation, LabWatch, textOf, type LabDisk, type Watched } from '../../lab-watch.ts';
+import { LabViolation, LabWatch, textOf, type LabDisk, type Watched } from '../../lab/checker.ts';
 import { checkNeighbours } from './neighbours.ts';
 import { SimViolation, violated } from './violation.ts';
 

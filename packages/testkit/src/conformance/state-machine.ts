@@ -1,0 +1,372 @@
+/**
+ * A test suite that every `StateMachine` must pass. The author of a machine calls it once from their own tests:
+ *
+ *   stateMachineConformance('bank', { describe, it }, { make: () => new Bank(), operations, queries });
+ *
+ * Optional features (batches, hashes, checkpoints) are tested only if the machine has them.
+ */
+
+import assert from 'node:assert/strict';
+import { cp, mkdtemp, rm, stat } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { isAbsolute, join, normalize } from 'node:path';
+import { isSnapshotMachine, RESERVED_SM_ID, type ExecuteContext, type StateMachine } from '@gaios/sm-base';
+import { checkDeterminism, contextAt } from './determinism.ts';
+import type { TestFramework } from './storage.ts';
+
+export interface StateMachineFixture {
+  /** Makes another empty machine. Each has its own state. */
+  make(): StateMachine | Promise<StateMachine>;
+  /** Closes a machine and removes what it stored. */
+  dispose?(machine: StateMachine): void | Promise<void>;
+  /**
+   * Operations as users would propose them, including invalid ones. They should reach as much of the machine's code as
+   * possible.
+   */
+  readonly operations: readonly Uint8Array[];
+  /** Queries for the machine's `query`. */
+  readonly queries?: readonly unknown[];
+  /**
+   * Whether the service proposes with a `requestId`. Results must then be plain data, because a repeated request cannot
+   * get any others. Default true.
+   */
+  readonly requestIds?: boolean;
+}
+
+const GROUP = 0;
+const BATCH_SIZES = [2, 3, 7];
+
+type Body = (suite: Suite) => Promise<void>;
+
+export function stateMachineConformance(
+  name: string,
+  framework: TestFramework,
+  fixture: StateMachineFixture,
+): void {
+  const test = (title: string, body: Body): void =>
+    framework.it(title, async () => {
+      const suite = new Suite(fixture);
+      try {
+        await body(suite);
+      } finally {
+        await suite.dispose();
+      }
+    });
+  framework.describe(`state machine conformance: ${name}`, () => {
+    test('has a valid id, which is the same for every instance', hasAnId);
+    test('depends only on state, value and context', async () => {
+      assert.ok(fixture.operations.length > 0, 'the fixture has no operations');
+      await checkDeterminism(() => fixture.make(), fixture.operations);
+    });
+    test('gives the same results and state in batches as one by one', batchesAreAlike);
+    test('replays to the same results and the same state', replayIsAlike);
+    test('returns plain data that later operations do not change', resultsAreKept);
+    test('answers queries without changing anything', queriesChangeNothing);
+    test('builds a checkpoint by replay without touching the active state', checkpointReplayIsApart);
+    test('makes a checkpoint from which another machine can continue', checkpointIsComplete);
+    test('makes a snapshot from which another machine can continue', snapshotIsComplete);
+    test('continues after an instance that was executed only in part', instanceInPart);
+  });
+}
+
+class Suite {
+  readonly fixture: StateMachineFixture;
+  readonly #made: StateMachine[] = [];
+  readonly #folders: string[] = [];
+
+  constructor(fixture: StateMachineFixture) {
+    this.fixture = fixture;
+  }
+
+  async make(): Promise<StateMachine> {
+    const machine = await this.fixture.make();
+    this.#made.push(machine);
+    return machine;
+  }
+
+  async folder(): Promise<string> {
+    const folder = await mkdtemp(join(tmpdir(), 'gaios-machine-'));
+    this.#folders.push(folder);
+    return folder;
+  }
+
+  async dispose(): Promise<void> {
+    for (const machine of this.#made) await this.fixture.dispose?.(machine);
+    for (const folder of this.#folders) await rm(folder, { recursive: true, force: true });
+  }
+
+  /** Executes the operations at positions `from` up to `to`, exclusive. */
+  async execute(machine: StateMachine, from = 0, to = this.fixture.operations.length): Promise<unknown[]> {
+    const results: unknown[] = [];
+    for (let at = from; at < to; at++) {
+      results.push(await machine.execute(this.valueAt(at), contextAt(at)));
+    }
+    return results;
+  }
+
+  /** A copy, so that no machine shares bytes with another. */
+  valueAt(operation: number): Uint8Array {
+    return Uint8Array.from(this.fixture.operations[operation] ?? []);
+  }
+}
+
+const hashOf = async (machine: StateMachine): Promise<unknown> => machine.stateHash?.(GROUP);
+
+/** Everything that is visible of a state from outside. */
+interface Look {
+  readonly hash: unknown;
+  readonly answers: readonly unknown[];
+}
+
+const lookAt = async (machine: StateMachine, fixture: StateMachineFixture): Promise<Look> => {
+  const answers: unknown[] = [];
+  const at = { groupIdx: GROUP, instanceId: fixture.operations.length };
+  if (machine.query !== undefined) {
+    for (const query of fixture.queries ?? []) answers.push(await machine.query(query, at));
+  }
+  return { hash: await hashOf(machine), answers };
+};
+
+const assertAlike = async (a: StateMachine, b: StateMachine, { fixture }: Suite): Promise<void> => {
+  assert.deepEqual(await lookAt(a, fixture), await lookAt(b, fixture), 'the states differ');
+};
+
+async function hasAnId(suite: Suite): Promise<void> {
+  const [first, second] = [await suite.make(), await suite.make()];
+  assert.ok(Number.isSafeInteger(first.smId), 'smId is not an integer');
+  assert.ok(
+    first.smId >= 1 && first.smId < RESERVED_SM_ID,
+    `smId ${first.smId} is not in 1 … ${RESERVED_SM_ID - 1}`,
+  );
+  assert.equal(second.smId, first.smId);
+}
+
+async function batchesAreAlike(suite: Suite): Promise<void> {
+  const { operations } = suite.fixture;
+  for (const size of [...BATCH_SIZES, operations.length]) {
+    const [one, many] = [await suite.make(), await suite.make()];
+    if (many.executeBatch === undefined) return;
+    for (let from = 0; from < operations.length; from += size) {
+      const { values, contexts } = batchAt(suite, from, size);
+      const expected: unknown[] = [];
+      for (const [i, context] of contexts.entries()) {
+        expected.push(await one.execute(suite.valueAt(from + i), context));
+      }
+      const actual: unknown[] = await many.executeBatch(values, contexts);
+      assert.deepEqual(actual, expected, `batches of ${size}, from operation ${from}`);
+    }
+    await assertAlike(many, one, suite);
+  }
+}
+
+/** Operations that share an instance and its time. */
+const batchAt = (
+  suite: Suite,
+  from: number,
+  size: number,
+): { readonly values: Uint8Array[]; readonly contexts: ExecuteContext[] } => {
+  const count = Math.min(size, suite.fixture.operations.length - from);
+  const places = Array.from({ length: count }, (_, batchIndex) => batchIndex);
+  return {
+    values: places.map((batchIndex) => suite.valueAt(from + batchIndex)),
+    contexts: places.map((batchIndex) => ({ ...contextAt(from), batchIndex })),
+  };
+};
+
+async function replayIsAlike(suite: Suite): Promise<void> {
+  const [first, second] = [await suite.make(), await suite.make()];
+  const results = await suite.execute(first);
+  assert.deepEqual(await suite.execute(second), results, 'the results differ');
+  await assertAlike(second, first, suite);
+  assert.deepEqual(await hashOf(first), await hashOf(first), 'a second hash of one state differs');
+}
+
+async function resultsAreKept(suite: Suite): Promise<void> {
+  // Imported here, because packages below `gaios` import other parts of the testkit for their own tests.
+  const { encodeResult } = await import('gaios');
+  const machine = await suite.make();
+  const returned: { readonly what: string; readonly value: unknown; readonly bytes: unknown }[] = [];
+  for (let at = 0; at < suite.fixture.operations.length; at++) {
+    const [value] = await suite.execute(machine, at, at + 1);
+    const bytes = encodeResult(value);
+    assert.ok(
+      bytes !== undefined || suite.fixture.requestIds === false,
+      `operation ${at} returns something other than plain data of at most 1 MiB: a repeated request would fail with RESULT_LOST`,
+    );
+    returned.push({ what: `the result of operation ${at}`, value, bytes });
+    const { answers } = await lookAt(machine, suite.fixture);
+    for (const [i, answer] of answers.entries())
+      returned.push({ what: `the answer to query ${i}`, value: answer, bytes: encodeResult(answer) });
+  }
+  for (const { what, value, bytes } of returned)
+    assert.deepEqual(encodeResult(value), bytes, `a later operation has changed ${what}: return a copy`);
+}
+
+async function queriesChangeNothing(suite: Suite): Promise<void> {
+  const [asked, left] = [await suite.make(), await suite.make()];
+  for (let at = 0; at < suite.fixture.operations.length; at++) {
+    const before = await hashOf(asked);
+    const answers = await lookAt(asked, suite.fixture);
+    assert.deepEqual(
+      await lookAt(asked, suite.fixture),
+      answers,
+      `before operation ${at}: a second answer differs`,
+    );
+    assert.deepEqual(await hashOf(asked), before, `before operation ${at}: a query changed the hash`);
+    const expected = await suite.execute(left, at, at + 1);
+    assert.deepEqual(
+      await suite.execute(asked, at, at + 1),
+      expected,
+      `operation ${at} has another result after queries`,
+    );
+  }
+  await assertAlike(asked, left, suite);
+}
+
+async function checkpointReplayIsApart(suite: Suite): Promise<void> {
+  const [active, plain] = [await suite.make(), await suite.make()];
+  const { operations } = suite.fixture;
+  const half = Math.ceil(operations.length / 2);
+  await suite.execute(active);
+  await suite.execute(plain);
+  for (let at = 0; at < half; at++) await active.executeForCheckpoint?.(suite.valueAt(at), contextAt(at));
+  const places = Array.from({ length: operations.length - half }, (_, i) => half + i);
+  await active.executeBatchForCheckpoint?.(
+    places.map((at) => suite.valueAt(at)),
+    places.map((at) => contextAt(at)),
+  );
+  await assertAlike(active, plain, suite);
+}
+
+async function checkpointIsComplete(suite: Suite): Promise<void> {
+  const donor = await suite.make();
+  const { operations } = suite.fixture;
+  const half = Math.ceil(operations.length / 2);
+  assert.equal(donor.getCheckpointInstanceId(GROUP), 0, 'an empty machine has a checkpoint');
+  await suite.execute(donor, 0, half);
+  const folder = await suite.folder();
+  const state = await shipped(donor, half, folder);
+  if (state === undefined || state.instanceId === 0) return;
+  const { instanceId } = state;
+  const heir = await suite.make();
+  assert.ok(heir.loadCheckpointState !== undefined, 'the machine makes checkpoints but cannot load them');
+  await heir.loadCheckpointState(GROUP, folder, state.files, instanceId);
+  assert.equal(heir.getCheckpointInstanceId(GROUP), instanceId, 'the id of the checkpoint that was loaded');
+  // Instance i holds operation i-1, so execution continues with the operation at `instanceId`.
+  const plain = await suite.make();
+  await suite.execute(plain, 0, instanceId);
+  await assertAlike(heir, plain, suite);
+  const expected = await suite.execute(plain, instanceId);
+  assert.deepEqual(await suite.execute(heir, instanceId), expected, 'results after the checkpoint differ');
+  await assertAlike(heir, plain, suite);
+}
+
+/** The counterpart of `checkpointIsComplete` for a `SnapshotStateMachine`, which has no files. */
+async function snapshotIsComplete(suite: Suite): Promise<void> {
+  const { length } = suite.fixture.operations;
+  // The second snapshot has what only the last operations reach.
+  for (const taken of [Math.ceil(length / 2), length]) {
+    const [donor, heir, plain] = [await suite.make(), await suite.make(), await suite.make()];
+    if (!isSnapshotMachine(donor) || !isSnapshotMachine(heir)) return;
+    await suite.execute(donor, 0, taken);
+    const snapshot = donor.beginSnapshot(GROUP);
+    // Operations go on before the snapshot is read.
+    await suite.execute(donor, taken);
+    const pieces: Uint8Array[] = [];
+    for await (const piece of snapshot.bytes) pieces.push(Uint8Array.from(piece));
+    // A node that has fallen behind, or whose state differs, loads a snapshot over the state that it has.
+    await suite.execute(heir);
+    await heir.loadCheckpoint(GROUP, inSmallPieces(Buffer.concat(pieces)), taken);
+    const when = `after ${taken} of ${length} operations`;
+    await suite.execute(plain, 0, taken);
+    assert.deepEqual(
+      await lookAt(heir, suite.fixture),
+      await lookAt(plain, suite.fixture),
+      `the state loaded from a snapshot ${when} differs from the state at that time`,
+    );
+    assert.deepEqual(
+      await suite.execute(heir, taken),
+      await suite.execute(plain, taken),
+      `results differ after loading a snapshot ${when}`,
+    );
+    await assertAlike(heir, plain, suite);
+  }
+}
+
+const PIECE_BYTES = 7;
+
+/** A node reads a snapshot in pieces of its own size, which may end within a character. */
+// oxlint-disable-next-line typescript/require-await -- the result must be an async iterable
+async function* inSmallPieces(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
+  for (let at = 0; at < bytes.length; at += PIECE_BYTES)
+    yield Uint8Array.from(bytes.subarray(at, at + PIECE_BYTES));
+}
+
+/**
+ * An instance may have several operations, and a process may end between two of them. Whatever a machine has stored by
+ * then is there at the next start and in its checkpoints.
+ */
+async function instanceInPart(suite: Suite): Promise<void> {
+  const [donor, plain] = [await suite.make(), await suite.make()];
+  const whole = Math.floor(suite.fixture.operations.length / 2);
+  const { values, contexts } = batchAt(suite, whole, Infinity);
+  await suite.execute(donor, 0, whole);
+  // A machine that keeps its state only in memory never starts with part of an instance.
+  if (donor.getCheckpointInstanceId(GROUP) === 0 || values.length < 2) return;
+  await donor.execute(values[0]!, contexts[0]!);
+  const said = donor.getCheckpointInstanceId(GROUP);
+  assert.ok(
+    said <= whole,
+    `the machine reports instance ${said} as complete, but has only its first operation`,
+  );
+  const folder = await suite.folder();
+  const checkpoint = await shipped(donor, whole, folder);
+
+  const goOn = async (machine: StateMachine, from: number): Promise<void> => {
+    await suite.execute(machine, from, whole);
+    for (const [i, value] of values.entries()) await machine.execute(Uint8Array.from(value), contexts[i]!);
+  };
+  await goOn(plain, 0);
+  await goOn(donor, donor.getCheckpointInstanceId(GROUP));
+  await assertAlike(donor, plain, suite);
+  if (checkpoint === undefined || checkpoint.instanceId === 0) return;
+  const heir = await suite.make();
+  await heir.loadCheckpointState?.(GROUP, folder, checkpoint.files, checkpoint.instanceId);
+  await goOn(heir, checkpoint.instanceId);
+  await assertAlike(heir, plain, suite);
+}
+
+interface Shipped {
+  /** The last instance whose operations the state includes. */
+  readonly instanceId: number;
+  readonly files: readonly string[];
+}
+
+/** Copies the machine's checkpoint as of `executedUpTo` to a folder. Returns undefined if the machine makes none. */
+const shipped = async (
+  donor: StateMachine,
+  executedUpTo: number,
+  folder: string,
+): Promise<Shipped | undefined> => {
+  await donor.lockCheckpointState?.(GROUP, executedUpTo);
+  const lockedAt = donor.getCheckpointInstanceId(GROUP);
+  const state = await donor.getCheckpointState?.(GROUP);
+  if (state !== undefined) await copyFiles(state.directory, state.files, folder);
+  donor.unlockCheckpointState?.(GROUP);
+  const instanceId = state?.instanceId ?? lockedAt;
+  assert.ok(
+    instanceId <= executedUpTo,
+    `the checkpoint is as of ${instanceId}, but the last instance was ${executedUpTo}`,
+  );
+  return state && { instanceId, files: state.files };
+};
+
+/** Copies files as a node would ship them. Their names must not lead out of the folder. */
+const copyFiles = async (directory: string, files: readonly string[], folder: string): Promise<void> => {
+  for (const file of files) {
+    const isInside = !isAbsolute(file) && normalize(file) === file && !file.startsWith('..');
+    assert.ok(isInside, `${file} is not a relative path inside the checkpoint`);
+    assert.ok((await stat(join(directory, file))).isFile(), `${file} is not a file`);
+    await cp(join(directory, file), join(folder, file), { recursive: true });
+  }
+};

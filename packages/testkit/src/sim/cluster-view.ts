@@ -1,0 +1,90 @@
+/** A view of the whole cluster for the checkers of leaders and leases. No node knows as much. */
+
+import type { GroupSeen, WorldSeen } from './checkers/leadership.ts';
+import { votersIn } from './cluster/roster.ts';
+import type { SimNode } from './cluster/sim-node.ts';
+import type { World } from './world.ts';
+
+/** The nodes that would find that they hold the lease of a group if they checked now. Paused processes are included. */
+export const holdersOf = ({ nodes }: World, groupIdx: number): number[] => {
+  const holders: number[] = [];
+  for (const node of nodes) {
+    // A sleeping machine is left out: it checks only after waking, and then detects that it slept.
+    if (node.isUp && !node.machineClock.isAsleep && node.holdsLease(groupIdx)) holders.push(node.nodeId);
+  }
+  return holders;
+};
+
+export const lookAround = (world: World): WorldSeen => {
+  const { nodes, links, groupCount } = world;
+  const groups = Array.from({ length: groupCount }, (_, groupIdx) => groupIdx);
+  const strays = nodes.some(({ strayRate }) => strayRate > 0);
+  const moves = world.operator.open > 0 || groups.some((groupIdx) => isUnsettled(world, groupIdx));
+  const versions = groups.map((groupIdx) => world.roster.configuration(groupIdx).version).join();
+  const state = `${links.version} ${world.handOversAsked} ${nodes.map(conditionOf).join(' ')} ${versions}`;
+  return {
+    state: links.isDisturbed || strays || (world.changes && moves) ? undefined : state,
+    isSound: nodes.every((node) => !node.isUp || node.isSound),
+    groups: groups.map((groupIdx) => groupOf(world, groupIdx)),
+  };
+};
+
+/** Includes the number of clock jumps. A jump is over at once, but may cost the node everything that it leads. */
+const conditionOf = ({ isUp, isSound, life, machineClock }: SimNode): string =>
+  isUp ? `${life}${isSound ? '' : '!'} ${machineClock.jumps}` : '-';
+
+/**
+ * Whether leaders still have work to do: a change is under way, a running member does not know the latest
+ * configuration, or a running member is not bound.
+ */
+const isUnsettled = ({ roster, nodes }: World, groupIdx: number): boolean => {
+  const { members, outgoing, version } = roster.configuration(groupIdx);
+  if (outgoing !== undefined) return true;
+  return members.some(({ nodeId }) => {
+    const node = nodes[nodeId - 1];
+    const known = node?.status(groupIdx)?.membershipVersion;
+    return node?.isUp === true && (known !== version || (version > 0 && !roster.isBound(node, groupIdx)));
+  });
+};
+
+const groupOf = (world: World, groupIdx: number): GroupSeen => {
+  const { nodes, watcher } = world;
+  const log = watcher.logs[groupIdx];
+  // Founding takes all initial voters. Later, a group can continue if anybody present knows that instance 1 is chosen.
+  const isFounded = (around: readonly SimNode[]): boolean =>
+    around.some(({ nodeId }) => log?.isFounded([nodeId]) ?? false);
+  const isMember = ({ nodeId }: SimNode): boolean => world.roster.isMember(nodeId, groupIdx);
+  const sound = nodes.filter((node) => node.isSound && isMember(node));
+  const mayBeLed = sound.some((centre) => {
+    const around = clearTo(world, centre, sound);
+    return isMajority(world, groupIdx, around) && isFounded(around);
+  });
+  // A leader may also rely on nodes that are slow or whose clocks drift. It need not give way to a candidate with a
+  // sound quorum.
+  const working = nodes.filter(works);
+  const leaders = working.filter(
+    (node) =>
+      node.status(groupIdx)?.leader === node.nodeId &&
+      isMajority(world, groupIdx, clearTo(world, node, working)),
+  );
+  const leader = leaders.map((node) => `${node.nodeId}@${node.status(groupIdx)?.ballot}`);
+  return { groupIdx, mayBeLed, leader: leader.at(-1) ?? '' };
+};
+
+/** Slow nodes count. Nodes whose process or disk is stuck do not. */
+const works = ({ isUp, disk, process }: SimNode): boolean =>
+  isUp && !disk.isStuck && (process?.isHindered === false || (process?.costMs ?? 0) > 0);
+
+/** The node itself, and those of the given nodes with which it can communicate. */
+const clearTo = ({ links }: World, centre: SimNode, nodes: readonly SimNode[]): SimNode[] => [
+  centre,
+  ...nodes.filter((node) => node !== centre && links.isClear(centre.nodeId, node.nodeId)),
+];
+
+const isMajority = ({ roster }: World, groupIdx: number, nodes: readonly SimNode[]): boolean => {
+  const { members, version } = roster.configuration(groupIdx);
+  const voters = votersIn(members);
+  const counts = (node: SimNode): boolean =>
+    voters.includes(node.nodeId) && (version === 0 || roster.isBound(node, groupIdx));
+  return nodes.filter(counts).length > voters.length / 2;
+};

@@ -1,0 +1,404 @@
+/**
+ * One machine of a simulated cluster. It has a disk and a clock, and runs one process after the other, each with the
+ * real `Node`. An operator restarts a process that has stopped, unless the machine is lost.
+ */
+
+import { GaiosError } from '@gaios/sm-base';
+import { Node, type GroupStatus, type Membership, type NodeAddress, type NodeOptions } from 'gaios';
+import type { UnderWay } from '../../ports/memory-disk.ts';
+import { MemoryLogStorage } from '../../ports/memory-storage.ts';
+import type { MemoryNetwork } from '../../ports/memory-transport.ts';
+import type { SeededRandom } from '../../ports/seeded-random.ts';
+import type { VirtualClock } from '../../ports/virtual-clock.ts';
+import { CheckpointSide } from '../machine/checkpoint-volume.ts';
+import { SimDisk, SimStorage, type CrashAtCommit } from '../machine/disk.ts';
+import { SimViolation } from '../checkers/violation.ts';
+import { MachineClock, trueClock } from '../machine/clock.ts';
+import { Process } from '../machine/process.ts';
+import { strayOf } from '../machine/misrouting.ts';
+import { SimTransport } from '../machine/transport.ts';
+import type { Watcher } from './watcher.ts';
+import type { Witness } from '../machine/recorder.ts';
+
+export interface SimNodeParts {
+  readonly nodeId: number;
+  readonly members: readonly NodeAddress[];
+  readonly groupCount: number;
+  readonly tuning: NonNullable<NodeOptions['tuning']>;
+  readonly leaseReads: boolean;
+  readonly balanceMasters: boolean;
+  /** The disk does not store how long the node supported its peers, which makes leases unsafe. */
+  readonly forgetsSupport: boolean;
+  /** The machine has a volume for checkpoints. */
+  readonly hasFiles: boolean;
+  readonly clock: VirtualClock;
+  readonly network: MemoryNetwork;
+  readonly random: SeededRandom;
+  readonly watcher: Watcher;
+  readonly stateMachines: (node: SimNode, groupIdx: number) => Witness[];
+  /** Called when the machine is lost for good, unless it gets another disk. */
+  readonly lost: (node: SimNode) => void;
+}
+
+/** Time until the operator looks after a failed node, ms. */
+const OPERATOR_MS: readonly [number, number] = [100, 2_000];
+
+export class SimNode {
+  readonly nodeId: number;
+  /** The nodes that it is started with, and that it contacts while its folder is empty. */
+  members: readonly NodeAddress[];
+  /** The machine has not been set up yet, or was retired. It is not started. */
+  off = false;
+  /** Disks that this machine had before, the latest last. */
+  readonly formerDisks: SimDisk[] = [];
+  /** The machine currently runs on a disk that is not its own. */
+  isAway = false;
+  /** Number of disks so far. */
+  disks = 1;
+  /** Number of processes so far that have opened their disk, whichever disk that was. */
+  lives = 0;
+  readonly machineClock: MachineClock;
+  /** Set while a process runs or starts. */
+  process: Process | undefined;
+  /** Set while the node runs. */
+  node: Node | undefined;
+  /** The machine is lost for good: nobody starts it again. */
+  lost = false;
+  /** A row on its disk may be damaged. The next start must detect the damage. */
+  suspect = false;
+  crashAt: CrashAtCommit | undefined;
+  /** Probability that a received payload is also delivered to a wrong group. */
+  strayRate = 0;
+  readonly checkpoints: CheckpointSide;
+  /** How long its processes support a peer, ms, if that differs from the other nodes. */
+  supportMs: number | undefined;
+  readonly #parts: SimNodeParts;
+  #disk: SimDisk;
+  #deathUnderWay: UnderWay = 'lost';
+  /** The machine was told to boot while it slept. */
+  #bootsOnWaking = false;
+
+  constructor(parts: SimNodeParts) {
+    const { nodeId, members, clock, random } = parts;
+    this.#parts = parts;
+    this.nodeId = nodeId;
+    this.members = members;
+    this.#disk = this.#newDisk();
+    this.machineClock = new MachineClock(clock, random.between(1_000, 1_000_000));
+    this.checkpoints = new CheckpointSide({
+      clock,
+      random: parts.hasFiles ? random.fork() : random,
+      disk: () => this.#disk,
+      die: (underWay) => this.die(underWay),
+      groups: () => (this.isUp ? this.node?.status().groups : undefined),
+      failed: () => parts.watcher.checkpoints.excuses.give('files', nodeId),
+    });
+  }
+
+  get disk(): SimDisk {
+    return this.#disk;
+  }
+
+  get isUp(): boolean {
+    return this.node !== undefined && this.process?.isDead === false;
+  }
+
+  /** The node runs, and nothing slows it down or blocks it. */
+  get isSound(): boolean {
+    const { disk, process, machineClock } = this;
+    const hasDisk = !disk.isStuck && disk.broken === undefined && disk.slowness === 1;
+    return this.isUp && !this.lost && hasDisk && process?.isHindered === false && machineClock.isSound;
+  }
+
+  /** Identifies this life in messages and in the checkers. */
+  get life(): string {
+    return `${this.nodeId}.${this.lives}`;
+  }
+
+  /** Starts a process, unless one runs already or the machine is lost or off. */
+  boot(): void {
+    if (this.process?.isDead === false || this.lost || this.off) return;
+    if (this.machineClock.isAsleep) {
+      this.#bootsOnWaking = true;
+      return;
+    }
+    this.#gone(this.process);
+    const process = new Process(this.#parts.clock, () => this.#died(process));
+    this.process = process;
+    const damaged = this.suspect && this.disk.hasLostVotes;
+    void this.#run(process).then(
+      (node) => this.#started(process, node, damaged),
+      (error: unknown) => this.#failedToStart(process, error, damaged),
+    );
+  }
+
+  /** Ends the process at once. */
+  crash(underWay: UnderWay = 'lost'): void {
+    const { process } = this;
+    if (process === undefined) return;
+    if (!process.isDead) this.#parts.watcher.crashed(this, underWay);
+    process.kill();
+    this.disk.crash(underWay);
+    this.#gone(process);
+  }
+
+  /** Suspends the machine until `wake` has been called as often as `sleep`. */
+  sleep(): void {
+    this.machineClock.sleep();
+    this.process?.sleep();
+  }
+
+  wake(): void {
+    this.machineClock.wake();
+    if (this.machineClock.isAsleep) return;
+    this.process?.wake();
+    if (this.#bootsOnWaking) this.boot();
+    this.#bootsOnWaking = false;
+  }
+
+  /** Kills the process just before its port call number `calls` from now. */
+  dieAfter(calls: number, underWay: UnderWay = 'lost'): void {
+    this.#deathUnderWay = underWay;
+    this.process?.dieAfter(calls);
+  }
+
+  /** Kills the process in the middle of whatever it is doing. */
+  die(underWay: UnderWay): void {
+    if (this.process?.isDead === false) this.#die(this.process, underWay);
+  }
+
+  /** Part of the node's state may be damaged or missing. */
+  get isImpaired(): boolean {
+    return this.suspect || this.checkpoints.isImpaired;
+  }
+
+  close(): void {
+    const { node, process } = this;
+    if (node === undefined) return;
+    void node.close().then(() => (process === this.process ? this.crash('lost') : undefined));
+  }
+
+  /** The process may continue as long as it can, but is never started again. */
+  lose(): void {
+    this.lost = true;
+    this.suspect = false;
+    this.#parts.watcher.lost(this);
+    this.#parts.lost(this);
+  }
+
+  /** Inserts another disk (by default an empty one) while the process is down. Returns the previous disk. */
+  mount(disk: SimDisk = this.#newDisk()): SimDisk {
+    const before = this.#disk;
+    this.crash('lost');
+    before.crash('lost');
+    this.#disk = disk;
+    this.disks++;
+    this.lost = false;
+    this.suspect = disk.hasLostVotes;
+    this.checkpoints.lacksFiles = false;
+    this.crashAt = undefined;
+    this.#parts.watcher.mounted(this);
+    return before;
+  }
+
+  /** Copies the present content of the disk, as a backup of a running node would. */
+  copyOfDisk(): SimDisk {
+    return this.disk.copyTo(this.#newDisk());
+  }
+
+  #newDisk(): SimDisk {
+    const { random, watcher, hasFiles } = this.#parts;
+    return new SimDisk(random.fork(), (writes) => watcher.written(this, writes), hasFiles);
+  }
+
+  async #run(process: Process): Promise<Node> {
+    const {
+      nodeId,
+      clock,
+      network,
+      random,
+      groupCount,
+      tuning,
+      leaseReads,
+      balanceMasters,
+      forgetsSupport,
+      watcher,
+      stateMachines,
+    } = this.#parts;
+    const { disk, members, machineClock, supportMs } = this;
+    const inner = await MemoryLogStorage.open(disk, {
+      nodeId,
+      clock: trueClock(clock, process),
+      random: random.fork(),
+    });
+    this.lives++;
+    if (process.isDead) return new Promise(() => {});
+    watcher.booting(this);
+    const storage = new SimStorage({
+      inner,
+      process,
+      disk,
+      takeCrash: (commit) => this.#takeCrash(commit),
+      die: (underWay) => this.#die(process, underWay),
+      forgetsSupport,
+      repaired: (groupIdx, ids) => watcher.repaired(this, groupIdx, ids),
+    });
+    const transport = new SimTransport({
+      inner: network.transport(),
+      process,
+      sent: (to, payload) => watcher.sent(this, to, payload),
+      received: (from, payload) => watcher.received(this, from, payload),
+      stray: (payload) => this.#stray(payload),
+      trouble: this.checkpoints.trouble,
+      warned: ({ storageId }) => watcher.copies.get(storageId)?.warn(this.disk),
+    });
+    const files = this.checkpoints.open(process);
+    return Node.run({
+      nodeId,
+      nodes: members,
+      groupCount,
+      tuning: supportMs === undefined ? tuning : { ...tuning, electionTimeoutMs: supportMs },
+      leaseReads,
+      balanceMasters,
+      stateMachines: (groupIdx) => {
+        const made = stateMachines(this, groupIdx);
+        for (const witness of made) witness.works = () => this.#work(process);
+        this.checkpoints.witnesses.set(groupIdx, made);
+        return made;
+      },
+      ports: {
+        storage,
+        transport,
+        clock: machineClock.of(process),
+        random: random.fork(),
+        ...(files === undefined ? {} : { files }),
+      },
+      ...(files === undefined ? {} : { logger: watcher.checkpoints.loggerOf(this) }),
+    });
+  }
+
+  /**
+   * Undefined if the node does not run, or does not run the group yet because the directory has not told it about the
+   * group.
+   */
+  status(groupIdx: number): GroupStatus | undefined {
+    return this.node?.status().groups.find((group) => group.groupIdx === groupIdx);
+  }
+
+  /** The membership as this node knows it. Undefined in the same cases as `status`. */
+  membership(groupIdx: number): Membership | undefined {
+    return this.#ofGroup((node) => node.showMembership(groupIdx));
+  }
+
+  holdsLease(groupIdx: number): boolean {
+    return this.#ofGroup((node) => node.holdsLease(groupIdx)) ?? false;
+  }
+
+  #ofGroup<T>(ask: (node: Node) => T): T | undefined {
+    try {
+      return this.node && ask(this.node);
+    } catch (error) {
+      if (error instanceof GaiosError && error.code === 'UNKNOWN_GROUP') return undefined;
+      throw error;
+    }
+  }
+
+  #work(process: Process): void {
+    // A clock that stands still would never catch up.
+    if (process.machineMs > 0 && this.machineClock.isSound)
+      process.pause(this.machineClock.work(process.machineMs));
+  }
+
+  #stray(payload: Uint8Array): Uint8Array | undefined {
+    const { random, groupCount, watcher } = this.#parts;
+    if (this.strayRate === 0 || !random.chance(this.strayRate)) return undefined;
+    const isFounded = (groupIdx: number): boolean =>
+      watcher.logs[groupIdx]?.isFounded([this.nodeId]) ?? false;
+    return strayOf(payload, groupCount, isFounded);
+  }
+
+  #started(process: Process, node: Node, damaged: boolean): void {
+    if (process.isDead) return;
+    this.node = node;
+    const { watcher } = this.#parts;
+    if (damaged) watcher.tookDamaged(this);
+    // Damage that occurred during this start is found by the next one.
+    this.suspect = this.disk.hasLostVotes;
+    node.on('storageError', ({ error }) => this.#storageFailed(process, error));
+    node.on('groupStopped', ({ error }) => this.#groupStopped(process, error));
+    watcher.started(this, node);
+    node.on('copyRefused', ({ peer, reason }) => {
+      if (watcher.copies.has(peer.storageId)) return;
+      watcher.fail(new SimViolation('own disk', `${this.life} refuses node ${peer.nodeId}: ${reason}`));
+    });
+    for (const { state, reason } of node.status().groups) {
+      if (state === 'stopped') this.#operate(process, reason);
+    }
+  }
+
+  #failedToStart(process: Process, error: unknown, damaged: boolean): void {
+    if (process.isDead) return;
+    process.kill();
+    this.disk.crash('lost');
+    this.#gone(process);
+    const code = error instanceof GaiosError ? error.code : undefined;
+    this.#parts.watcher.refused(this, error);
+    if (damaged && code === 'STORAGE_DAMAGED') this.lose();
+    else if (code === 'STORAGE_IO' || code === 'STORAGE_FULL') this.#later(() => this.boot());
+    else this.#parts.watcher.broke(this, error);
+  }
+
+  #storageFailed(process: Process, error: unknown): void {
+    this.#operate(process, error);
+  }
+
+  #groupStopped(process: Process, error: unknown): void {
+    const code = error instanceof GaiosError ? error.code : '';
+    if (code.startsWith('STORAGE_')) this.#operate(process, error);
+    else if (process === this.process) this.#parts.watcher.broke(this, error);
+  }
+
+  /** The operator restarts the process later, unless it was restarted in the meantime. */
+  #operate(process: Process, error: unknown): void {
+    this.#parts.watcher.refused(this, error);
+    if (this.lost) return;
+    this.#later(() => {
+      if (process !== this.process || process.isDead || this.lost) return;
+      this.crash('lost');
+      this.boot();
+    });
+  }
+
+  #later(callback: () => void): void {
+    const { clock, random } = this.#parts;
+    clock.setTimer(random.between(...OPERATOR_MS), callback);
+  }
+
+  #takeCrash(commit: number): CrashAtCommit | undefined {
+    const { crashAt } = this;
+    if (crashAt === undefined || crashAt.commit > commit) return undefined;
+    this.crashAt = undefined;
+    return crashAt;
+  }
+
+  #die(process: Process, underWay: UnderWay): void {
+    this.#deathUnderWay = underWay;
+    process.kill();
+    this.#died(process);
+  }
+
+  /** Called inside a port call of the dead process. Other nodes notice its death only after that call has returned. */
+  #died(process: Process): void {
+    this.#parts.watcher.crashed(this, this.#deathUnderWay);
+    this.disk.crash(this.#deathUnderWay);
+    this.#parts.clock.setTimer(0, () => this.#gone(process));
+  }
+
+  #gone(process: Process | undefined): void {
+    if (process === undefined || process !== this.process) return;
+    this.process = undefined;
+    this.node = undefined;
+    this.#parts.network.crash(this.nodeId);
+    this.#parts.watcher.gone(this);
+  }
+}

@@ -1,0 +1,99 @@
+/**
+ * Defines what a fault is: plain data in a scenario, and a row in a table that draws, begins and ends faults of its
+ * kind.
+ */
+
+import type { UnderWay } from '../../ports/memory-disk.ts';
+import type { SeededRandom } from '../../ports/seeded-random.ts';
+import { nodeIdsOf, type Shape } from '../cluster/shape.ts';
+import type { VirtualClock } from '../../ports/virtual-clock.ts';
+import type { CheckpointEyes } from '../cluster/checkpoint-watcher.ts';
+import type { SimDisk } from '../machine/disk.ts';
+import type { Links } from '../machine/links.ts';
+import type { OldCopy } from '../machine/rolled-back-disk.ts';
+import type { Operator } from '../cluster/operator.ts';
+import type { Roster } from '../cluster/roster.ts';
+import type { SimNode } from '../cluster/sim-node.ts';
+
+/**
+ * All kinds of faults have the same fields, so that a scenario is plain data. The row of a kind defines what `amount`
+ * means.
+ */
+export interface FaultPlan {
+  readonly atMs: number;
+  readonly durationMs: number;
+  /** The affected nodes, or a group (`FaultRow.namesGroup`). The order matters for some kinds. */
+  readonly nodes: readonly number[];
+  readonly amount: number;
+  /** What happens to commits under way if the fault ends a process. */
+  readonly underWay?: UnderWay;
+}
+
+/** The parts of the simulated world that faults can reach. */
+export interface FaultyWorld {
+  readonly clock: VirtualClock;
+  readonly nowMs: number;
+  /** Random stream for the choices that a fault makes while it runs. */
+  readonly random: SeededRandom;
+  readonly links: Links;
+  readonly nodeIds: readonly number[];
+  readonly groupCount: number;
+  readonly voters: number;
+  /** How long nodes support a peer, and how often they send heartbeats, ms. */
+  readonly supportMs: number;
+  readonly heartbeatMs: number;
+  node(nodeId: number): SimNode;
+  /** The node that leads the group; 0 if there is none. */
+  leaderOf(groupIdx: number): number;
+  /** Number of requested transfers of the leadership. */
+  handOversAsked: number;
+  /** Fails the run, because of an error that no fault explains. */
+  complain(error: unknown): void;
+  /** Whether a quorum survives the loss of this node now. */
+  mayLose(nodeId: number): boolean;
+  /** Whether there are spare machines, so that the membership changes and new disks are bound. */
+  readonly changes: boolean;
+  readonly roster: Roster;
+  readonly operator: Operator;
+  /**
+   * Remembers what the checkers know about the disk of a node. The returned functions tell them that the disk holds
+   * this again.
+   */
+  snapshotLogs(node: SimNode): readonly (() => void)[];
+  /** Records the faults that explain why a checkpoint fails. */
+  readonly checkpoints: CheckpointEyes;
+  /** Disks that were rolled back and are running, by storageId. */
+  readonly copies: Map<string, OldCopy>;
+  /** Whether this disk has stored a configuration in which its node alone is a quorum. */
+  wasAlone(disk: SimDisk): boolean;
+}
+
+/** What a row draws. `drawFaults` adds the time. */
+export type FaultDraw = Omit<FaultPlan, 'atMs'>;
+
+export interface FaultRow {
+  /** What the fault does, and what `amount` means. */
+  readonly does: string;
+  /** How often this kind is drawn, relative to the other kinds of the run. */
+  readonly weight: number;
+  /** The node is lost for good. No more such faults are drawn than a quorum survives. */
+  readonly permanent?: true;
+  /** `nodes` holds the index of a group, not node ids: the fault affects whoever leads that group. */
+  readonly namesGroup?: true;
+  draw(random: SeededRandom, shape: Shape): FaultDraw;
+  /** Begins the fault. Returns a function that ends it, or undefined if the fault cannot be applied now. */
+  begin(world: FaultyWorld, plan: FaultPlan): (() => void) | undefined;
+}
+
+export const drawUnderWay = (random: SeededRandom): UnderWay =>
+  random.chance(0.5) ? 'lost' : random.chance(0.5) ? 'kept' : random.below(3);
+
+/** Draws up to `count` different nodes, in random order. */
+export const drawNodes = (random: SeededRandom, shape: Shape, count: number): number[] => {
+  const left = nodeIdsOf(shape);
+  const picked: number[] = [];
+  while (picked.length < count && left.length > 0) {
+    picked.push(...left.splice(random.below(left.length), 1));
+  }
+  return picked;
+};

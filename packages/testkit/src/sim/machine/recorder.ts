@@ -1,0 +1,149 @@
+/** Wraps a user's state machine, and reports its inputs, results and states to the checkers. */
+
+import { isSnapshotMachine, StateMachine, type ExecuteContext } from '@gaios/sm-base';
+import { isPromise } from './is-promise.ts';
+import { hashOf } from '../checkers/trace.ts';
+
+export interface Witnessed {
+  readonly smId: number;
+  readonly value: Uint8Array;
+  readonly context: ExecuteContext;
+  readonly result: unknown;
+  /** Hash of the state after the operation. Empty if the machine has no `stateHash`, or computes it asynchronously. */
+  readonly state: string;
+}
+
+/** Reported when a machine has loaded a checkpoint. */
+export interface Loaded {
+  readonly groupIdx: number;
+  readonly smId: number;
+  /** The state includes all instances up to this one. */
+  readonly instanceId: number;
+  readonly state: string;
+}
+
+export interface WitnessTells {
+  /** Called before an operation is executed. */
+  before(context: ExecuteContext): void;
+  executed(witnessed: Witnessed): void;
+  loaded(loaded: Loaded): void;
+}
+
+/** Methods that are forwarded unchanged if the machine has them. */
+const handedOn = [
+  'query',
+  'executeForCheckpoint',
+  'executeBatchForCheckpoint',
+  'lockCheckpointState',
+  'unlockCheckpointState',
+  'getCheckpointState',
+  'removeGroup',
+  'stateHash',
+] as const satisfies readonly (keyof StateMachine)[];
+
+type LoadState = NonNullable<StateMachine['loadCheckpointState']>;
+
+export class Witness extends StateMachine {
+  readonly smId: number;
+  readonly inner: StateMachine;
+  /** Called for each operation and query, so that they can take time. */
+  works = (): void => {};
+  readonly #tells: WitnessTells;
+  declare executeBatch?: NonNullable<StateMachine['executeBatch']>;
+  declare query?: NonNullable<StateMachine['query']>;
+  declare loadCheckpointState?: LoadState;
+  declare beginSnapshot?: unknown;
+  declare loadCheckpoint?: (
+    groupIdx: number,
+    bytes: AsyncIterable<Uint8Array>,
+    instanceId: number,
+  ) => unknown;
+
+  constructor(inner: StateMachine, tells: WitnessTells) {
+    super();
+    this.smId = inner.smId;
+    this.inner = inner;
+    this.#tells = tells;
+    if (inner.executeBatch !== undefined) {
+      this.executeBatch = (values, contexts) => this.#executeBatch(values, contexts);
+    }
+    for (const name of handedOn) {
+      if (inner[name] === undefined) continue;
+      // Looks the method up at each call, because it may be replaced.
+      const call = (...given: unknown[]): unknown => {
+        if (name === 'query' || name === 'executeForCheckpoint') this.works();
+        return (inner[name] as ((...given: unknown[]) => unknown) | undefined)?.apply(inner, given);
+      };
+      Object.defineProperty(this, name, { value: call });
+    }
+    if (inner.loadCheckpointState !== undefined) {
+      this.loadCheckpointState = (groupIdx, ...given) =>
+        this.#loaded(groupIdx, given[2], inner.loadCheckpointState?.(groupIdx, ...given));
+    }
+    if (!isSnapshotMachine(inner)) return;
+    this.beginSnapshot = (groupIdx: number) => inner.beginSnapshot(groupIdx);
+    this.loadCheckpoint = (groupIdx, bytes, instanceId) =>
+      this.#loaded(groupIdx, instanceId, inner.loadCheckpoint(groupIdx, bytes, instanceId));
+  }
+
+  override get needCallBeforePropose(): boolean {
+    return this.inner.needCallBeforePropose;
+  }
+
+  override beforePropose(groupIdx: number, value: Uint8Array): Uint8Array {
+    return this.inner.beforePropose?.(groupIdx, value) ?? value;
+  }
+
+  override getCheckpointInstanceId(groupIdx: number): number {
+    return this.inner.getCheckpointInstanceId(groupIdx);
+  }
+
+  execute(value: Uint8Array, context: ExecuteContext): unknown {
+    this.#tells.before(context);
+    this.works();
+    const result = this.inner.execute(value, context);
+    const told = (done: unknown): unknown => {
+      this.#told(value, context, done, true);
+      return done;
+    };
+    return isPromise(result) ? result.then(told) : told(result);
+  }
+
+  /** Hash of the present state. Empty if there is none, or if it is computed asynchronously. */
+  state(groupIdx: number): string {
+    const hash = this.inner.stateHash?.(groupIdx);
+    return hash === undefined || isPromise(hash) ? '' : String(hashOf(hash));
+  }
+
+  #executeBatch(
+    values: readonly Uint8Array[],
+    contexts: readonly ExecuteContext[],
+  ): unknown[] | Promise<unknown[]> {
+    for (const context of contexts) {
+      this.#tells.before(context);
+      this.works();
+    }
+    const results = this.inner.executeBatch?.(values, contexts) ?? [];
+    const told = (done: unknown[]): unknown[] => {
+      // No states are reported here. Only the state after the whole batch is known, and replicas may cut batches
+      // differently.
+      for (const [index, value] of values.entries()) {
+        this.#told(value, contexts[index] as ExecuteContext, done[index], false);
+      }
+      return done;
+    };
+    return isPromise(results) ? results.then(told) : told(results);
+  }
+
+  #loaded(groupIdx: number, instanceId: number, loading: void | Promise<void>): void | Promise<void> {
+    const { smId } = this;
+    const tell = (): void => this.#tells.loaded({ groupIdx, smId, instanceId, state: this.state(groupIdx) });
+    return isPromise(loading) ? loading.then(tell) : tell();
+  }
+
+  #told(value: Uint8Array, context: ExecuteContext, result: unknown, withState: boolean): void {
+    const { smId } = this;
+    const state = withState ? this.state(context.groupIdx) : '';
+    this.#tells.executed({ smId, value, context, result, state });
+  }
+}
