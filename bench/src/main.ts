@@ -4,17 +4,17 @@
  */
 
 import { writeFileSync } from 'node:fs';
-import { describeMachine, isMemory } from './machine.ts';
-import { parsePlan, usage, type Plan } from './plan.ts';
-import { runPairs } from './pairs.ts';
-import { floorLines, toJson, toMarkdown, toText, type Report } from './report.ts';
-import { runCheckpoint } from './run-checkpoint.ts';
-import { runCluster } from './run-cluster.ts';
-import { runKv } from './run-kv.ts';
-import { runMaster } from './run-master.ts';
-import { runParts } from './run-parts.ts';
-import { Samples } from './samples.ts';
-import { linesOf } from './targets.ts';
+import { describeMachine, isMemory } from './harness/machine.ts';
+import { parsePlan, usage, type Plan } from './harness/plan.ts';
+import { runPairs } from './compare.ts';
+import { floorLines, toJson, toMarkdown, toText, type Report } from './harness/report.ts';
+import { runCheckpoint } from './checkpoint/run.ts';
+import { runCluster } from './cluster/run.ts';
+import { runKv } from './kv/run.ts';
+import { runMaster } from './master/run.ts';
+import { runParts } from './parts/run.ts';
+import { Samples } from './harness/samples.ts';
+import { linesOf } from './harness/targets.ts';
 
 const run = async (plan: Plan): Promise<{ samples: Samples; report: Report }> => {
   const machine = describeMachine(plan.folder);

@@ -7,8 +7,8 @@
 
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
 import { optionRows } from 'gaios';
-import { Histogram } from '../histogram.ts';
-import { usageOf } from '../usage.ts';
+import { Histogram } from '../harness/histogram.ts';
+import { usageOf } from '../harness/usage.ts';
 import type { PartOptions, PartResult } from './part.ts';
 import { writesFrom } from './storage.ts';
 

@@ -1,7 +1,7 @@
 /** Measures a part: warms it up, then repeats it until the time is over. */
 
-import { Histogram } from '../histogram.ts';
-import { usageOf, type Usage } from '../usage.ts';
+import { Histogram } from '../harness/histogram.ts';
+import { usageOf, type Usage } from '../harness/usage.ts';
 
 export interface PartOptions {
   readonly measureMs: number;

@@ -7,7 +7,7 @@
 import { WebSocketTransport } from '@gaios/transport-ws';
 import type { Identity } from '@gaios/sm-base';
 import { systemClock, systemRandom } from 'gaios';
-import { freePorts } from '../work-dir.ts';
+import { freePorts } from '../harness/work-dir.ts';
 import { repeatAsync, type PartOptions, type PartResult } from './part.ts';
 
 const PAYLOAD_BYTES = 100;

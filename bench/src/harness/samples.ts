@@ -1,0 +1,55 @@
+/** The measurements: one sample per row and round. */
+
+import type { Floors } from './baselines.ts';
+
+export interface Sample {
+  readonly row: string;
+  readonly round: number;
+  readonly floors: Floors;
+  /** Operations per second. */
+  readonly rate: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  readonly bytesPerSecond?: number;
+  /** CPU time of all processes per operation, ms. This is the same as CPU seconds per 1,000 operations. */
+  readonly cpuMsPerOp: number;
+  /** Bytes that all processes have handed to the disks, per operation. */
+  readonly writtenPerOp: number;
+  /** The ratio or count that the row is about, if that is not its rate. */
+  readonly value?: number;
+  /** Remarks, such as what disturbed the measurement. */
+  readonly note?: string;
+}
+
+/** The samples of one round by row. */
+export type Round = ReadonlyMap<string, Sample>;
+
+export class Samples {
+  readonly #all: Sample[] = [];
+
+  add(sample: Sample): void {
+    this.#all.push(sample);
+  }
+
+  get all(): readonly Sample[] {
+    return this.#all;
+  }
+
+  /** The rows in the order in which they were first measured. */
+  get rows(): string[] {
+    return [...new Set(this.#all.map(({ row }) => row))];
+  }
+
+  of(row: string): Sample[] {
+    return this.#all.filter((sample) => sample.row === row);
+  }
+
+  rounds(): Round[] {
+    const rounds = new Map<number, Map<string, Sample>>();
+    for (const sample of this.#all) {
+      const round = rounds.get(sample.round) ?? new Map<string, Sample>();
+      rounds.set(sample.round, round.set(sample.row, sample));
+    }
+    return [...rounds.values()];
+  }
+}

@@ -1,0 +1,150 @@
+/**
+ * Rows of `bench kv`: redis-benchmark against one node of the key-value example with 16 groups. Either this node leads
+ * them, or another one. redis-benchmark takes a number of requests and not a time, so a short run finds out how many
+ * are needed.
+ */
+
+import { Cluster } from '../cluster/cluster.ts';
+import { FAR_LEADER } from '../cluster/rows.ts';
+import { persistently, undisturbed } from '../harness/disturbance.ts';
+import type { FloorMeter } from '../harness/baselines.ts';
+import type { Plan } from '../harness/plan.ts';
+import { redisBenchmark, type RedisOptions, type RedisRun } from '../harness/redis-benchmark.ts';
+import type { Sample, Samples } from '../harness/samples.ts';
+import type { Usage } from '../harness/usage.ts';
+
+export interface KvRow extends Pick<RedisOptions, 'command' | 'connections' | 'pipeline'> {
+  readonly id: string;
+  readonly far: boolean;
+}
+
+/** The server that is measured. */
+export interface Served {
+  readonly respPort: number;
+  usage(): Usage;
+  /** See `Cluster`. */
+  steadily<T>(work: () => Promise<T>): Promise<{ value: T; disturbances: readonly string[] }>;
+}
+
+export const KV_GROUPS = 16;
+/** Requests of the short run, for each request in flight. */
+const LOOK_PER_PLACE = 20;
+/** The clients that warm up a fresh cluster, and for how many times the usual warm-up. */
+const WARM = { connections: 100, pipeline: 16 };
+const WARM_TIMES = 10;
+/** The limit of one run, because the rate of a short run may be misleading. */
+const REQUESTS_MAX = 5_000_000;
+
+const shapes = [
+  { name: 'c1', connections: 1, pipeline: 1 },
+  { name: 'c100', connections: 100, pipeline: 1 },
+  { name: 'c100-P16', connections: 100, pipeline: 16 },
+  { name: 'c1000', connections: 1000, pipeline: 1 },
+] as const;
+
+const rowsOf = (far: boolean): KvRow[] =>
+  shapes.flatMap(({ name, connections, pipeline }) =>
+    (['set', 'get'] as const).map((command) => {
+      const id = `kv/${command}/${name}${far ? '/far' : ''}`;
+      return { id, command, connections, pipeline, far };
+    }),
+  );
+
+export const nearRows: readonly KvRow[] = rowsOf(false);
+
+export const kvBlocks = (plan: Plan): KvRow[][] =>
+  [nearRows, rowsOf(true)]
+    .map((rows) => rows.filter(({ id }) => plan.wants(id)))
+    .filter((rows) => rows.length > 0);
+
+export const runKvBlock = async (
+  plan: Plan,
+  round: number,
+  rows: readonly KvRow[],
+  meter: FloorMeter,
+  samples: Samples,
+): Promise<void> => {
+  const { floors, found } = await meter.around(plan.floorMs, false, () =>
+    persistently(plan.say, () => measureAll(plan, round, rows)),
+  );
+  for (const sample of found) samples.add({ ...sample, round, floors });
+};
+
+type Measured = Omit<Sample, 'round' | 'floors'>;
+
+const measureAll = async (plan: Plan, round: number, rows: readonly KvRow[]): Promise<Measured[]> => {
+  const { folder: parentFolder, cpuProfiles, pin } = plan;
+  const leader = rows[0]?.far === true ? FAR_LEADER : 1;
+  const cluster = await Cluster.start({
+    parentFolder,
+    cpuProfiles,
+    pin,
+    groups: KV_GROUPS,
+    leader,
+    kv: true,
+  });
+  try {
+    await warmUpAll(plan, cluster, rows);
+    const found: Measured[] = [];
+    for (const row of rows) {
+      plan.say(`${row.id} (round ${round + 1} of ${plan.rounds})`);
+      found.push(await steadyRun(plan, cluster, row));
+    }
+    return found;
+  } finally {
+    await cluster.stop();
+  }
+};
+
+/** The number of requests that take this long at a given rate. */
+const inTime = (rate: number, ms: number, atLeast: number): number =>
+  Math.min(REQUESTS_MAX, Math.max(atLeast, Math.round((rate * ms) / 1000)));
+
+/** Warms up until most code is compiled, as in cluster/rows.ts. */
+export const warmUp = async (plan: Plan, server: Served, command: KvRow['command']): Promise<void> => {
+  const options = { ...WARM, command, port: server.respPort };
+  const places = WARM.connections * WARM.pipeline;
+  const { rate } = await redisBenchmark({ ...options, requests: places * LOOK_PER_PLACE });
+  await redisBenchmark({ ...options, requests: inTime(rate, WARM_TIMES * plan.warmMs, places) });
+};
+
+/** Always begins with SET. Otherwise a GET would find no values, which is cheaper. */
+export const warmUpAll = async (plan: Plan, server: Served, rows: readonly KvRow[]): Promise<void> => {
+  await warmUp(plan, server, 'set');
+  if (rows.some(({ command }) => command === 'get')) await warmUp(plan, server, 'get');
+};
+
+/** Warms up with the row's own load. Returns a function that measures it for about `measureMs`. */
+export const timedRuns = async (
+  plan: Plan,
+  server: Served,
+  row: KvRow,
+  measureMs: number,
+): Promise<() => Promise<Measured>> => {
+  const { pipeline, connections } = row;
+  const options = { ...row, port: server.respPort };
+  const places = connections * pipeline;
+  const look = await redisBenchmark({ ...options, requests: places * LOOK_PER_PLACE });
+  const warm = await redisBenchmark({ ...options, requests: inTime(look.rate, plan.rowWarmMs, places) });
+  const requests = inTime(warm.rate, measureMs, places);
+  return () => costed(server, row, requests);
+};
+
+export const steadyRun = async (plan: Plan, server: Served, row: KvRow): Promise<Measured> => {
+  const run = await timedRuns(plan, server, row, plan.measureMs);
+  const { value, note } = await undisturbed(plan.say, () => server.steadily(run));
+  return note === '' ? value : { ...value, note };
+};
+
+/** Includes the CPU time of the client, which is known when its process has ended. */
+const costed = async (server: Served, row: KvRow, requests: number): Promise<Measured> => {
+  const before = server.usage();
+  const run: RedisRun = await redisBenchmark({ ...row, port: server.respPort, requests });
+  const after = server.usage();
+  return {
+    row: row.id,
+    ...run,
+    cpuMsPerOp: (after.cpuMs - before.cpuMs) / requests,
+    writtenPerOp: (after.writtenBytes - before.writtenBytes) / requests,
+  };
+};
