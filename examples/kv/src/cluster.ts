@@ -15,9 +15,9 @@ import { fileURLToPath } from 'node:url';
 
 import { printable } from 'gaios';
 
-import { HOST, listen, StartupError } from './listen.ts';
-import type { MachineKind } from './machine-kind.ts';
-import { textOfLevel, type ReadLevel } from './read-level.ts';
+import { HOST, listen, StartupError } from './server/listen.ts';
+import type { MachineKind } from './machine/machine-kind.ts';
+import { textOfLevel, type ReadLevel } from './store/read-level.ts';
 
 export interface ClusterOptions {
   /** Ports of node 1. Nodes 2 and 3 use the next two ports. */

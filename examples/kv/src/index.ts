@@ -1,9 +1,9 @@
 /** The parts of the example that other programs use. */
 
-export { KV_SM_ID, type KvQuery } from './kv-logic.ts';
-export { KvMachine } from './kv-machine.ts';
-export { encodeOperation, OPERATIONS } from './operations.ts';
-export { ErrorReply, type Reply } from './reply.ts';
-export { groupOf } from './slots.ts';
-export { SqliteKvMachine } from './sqlite-kv-machine.ts';
-export { startService, type Service, type ServiceOptions } from './service.ts';
+export { KV_SM_ID, type KvQuery } from './machine/kv-logic.ts';
+export { KvMachine } from './machine/kv-machine.ts';
+export { encodeOperation, OPERATIONS } from './machine/operations.ts';
+export { ErrorReply, type Reply } from './resp/reply.ts';
+export { groupOf } from './resp/slots.ts';
+export { SqliteKvMachine } from './machine/sqlite-kv-machine.ts';
+export { startService, type Service, type ServiceOptions } from './server/service.ts';

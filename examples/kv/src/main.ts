@@ -5,9 +5,9 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { printable, type NodeAddress } from 'gaios';
 
 import { cluster, type ClusterOptions } from './cluster.ts';
-import { StartupError } from './listen.ts';
-import { MACHINE_KINDS } from './machine-kind.ts';
-import { LEVELS_TEXT, LINEARIZABLE, parseLevel, type ReadLevel } from './read-level.ts';
+import { StartupError } from './server/listen.ts';
+import { MACHINE_KINDS } from './machine/machine-kind.ts';
+import { LEVELS_TEXT, LINEARIZABLE, parseLevel, type ReadLevel } from './store/read-level.ts';
 import { serve, type ServeOptions } from './serve.ts';
 
 const integer =

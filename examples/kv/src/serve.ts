@@ -15,16 +15,16 @@ import {
 import { pino } from 'pino';
 import * as promClient from 'prom-client';
 
-import { KV_SM_ID, type KvQuery } from './kv-logic.ts';
-import { KvMachine } from './kv-machine.ts';
-import type { MachineKind } from './machine-kind.ts';
-import { LOAD_MS_MAX, OPERATION_BYTES_MAX, STOP_MS_MAX } from './limits.ts';
-import { HOST, StartupError } from './listen.ts';
-import type { ReadLevel } from './read-level.ts';
-import { registerRespMetrics } from './service-metrics.ts';
-import { startService, type Service } from './service.ts';
-import { groupOf } from './slots.ts';
-import { SqliteKvMachine } from './sqlite-kv-machine.ts';
+import { KV_SM_ID, type KvQuery } from './machine/kv-logic.ts';
+import { KvMachine } from './machine/kv-machine.ts';
+import type { MachineKind } from './machine/machine-kind.ts';
+import { LOAD_MS_MAX, OPERATION_BYTES_MAX, STOP_MS_MAX } from './resp/limits.ts';
+import { HOST, StartupError } from './server/listen.ts';
+import type { ReadLevel } from './store/read-level.ts';
+import { registerRespMetrics } from './server/service-metrics.ts';
+import { startService, type Service } from './server/service.ts';
+import { groupOf } from './resp/slots.ts';
+import { SqliteKvMachine } from './machine/sqlite-kv-machine.ts';
 
 export interface ServeOptions {
   readonly nodeId: number;

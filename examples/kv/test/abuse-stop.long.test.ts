@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 
-import { groupOf } from '../src/slots.ts';
+import { groupOf } from '../src/resp/slots.ts';
 import { TestCluster, until } from './support/cluster.ts';
 import { expectNoErrors } from './support/kill-rounds.ts';
 import { Load } from './support/load.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 
-import { StartupError } from '../src/listen.ts';
-import { startService } from '../src/service.ts';
+import { StartupError } from '../src/server/listen.ts';
+import { startService } from '../src/server/service.ts';
 import { FakeNode } from './support/fake-node.ts';
 import { startFake, type FakeService } from './support/fake-service.ts';
 

@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 
-import { BULK_BYTES_MAX } from '../src/limits.ts';
+import { BULK_BYTES_MAX } from '../src/resp/limits.ts';
 import { startFake, type FakeService } from './support/fake-service.ts';
 import { RawClient, request } from './support/raw-client.ts';
 

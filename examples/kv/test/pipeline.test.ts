@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { GaiosError } from 'gaios';
 
-import { PIPELINE_MAX } from '../src/limits.ts';
+import { PIPELINE_MAX } from '../src/resp/limits.ts';
 import { startFake, type FakeService } from './support/fake-service.ts';
 import { RawClient, request } from './support/raw-client.ts';
 

@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { GaiosError } from 'gaios';
 
-import { LINEARIZABLE, parseLevel, ReadMode } from '../src/read-level.ts';
+import { LINEARIZABLE, parseLevel, ReadMode } from '../src/store/read-level.ts';
 import { startFake, type FakeService } from './support/fake-service.ts';
 import { RawClient } from './support/raw-client.ts';
 

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, it } from '@jest/globals';
 import { EchoMachine } from '../../../examples/echo/src/echo.ts';
-import type { KvQuery } from '../../../examples/kv/src/kv-logic.ts';
-import { KvMachine } from '../../../examples/kv/src/kv-machine.ts';
+import type { KvQuery } from '../../../examples/kv/src/machine/kv-logic.ts';
+import { KvMachine } from '../../../examples/kv/src/machine/kv-machine.ts';
 import {
   encodeOperation,
   OPERATIONS,
@@ -14,8 +14,8 @@ import {
   SET_IF_PRESENT,
   SET_RETURNS_COUNT,
   SET_RETURNS_OLD,
-} from '../../../examples/kv/src/operations.ts';
-import { SqliteKvMachine } from '../../../examples/kv/src/sqlite-kv-machine.ts';
+} from '../../../examples/kv/src/machine/operations.ts';
+import { SqliteKvMachine } from '../../../examples/kv/src/machine/sqlite-kv-machine.ts';
 import { stateMachineConformance, type StateMachineFixture } from '../src/conformance/state-machine.ts';
 
 const fields = (...texts: readonly string[]): Buffer[] => texts.map((text) => Buffer.from(text));

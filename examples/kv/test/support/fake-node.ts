@@ -21,7 +21,7 @@ import {
   type StateMachine,
 } from 'gaios';
 
-import { KvMachine } from '../../src/kv-machine.ts';
+import { KvMachine } from '../../src/machine/kv-machine.ts';
 
 interface Group {
   readonly machine: StateMachine;

@@ -2,9 +2,9 @@
 
 import { Registry } from 'prom-client';
 
-import { REQUESTS_BYTES_MAX } from '../../src/limits.ts';
-import { LINEARIZABLE } from '../../src/read-level.ts';
-import { startService, type Service } from '../../src/service.ts';
+import { REQUESTS_BYTES_MAX } from '../../src/resp/limits.ts';
+import { LINEARIZABLE } from '../../src/store/read-level.ts';
+import { startService, type Service } from '../../src/server/service.ts';
 import { FakeNode } from './fake-node.ts';
 
 export interface FakeService extends Service {

@@ -7,7 +7,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { PIPELINE_MAX } from '../../src/limits.ts';
+import { PIPELINE_MAX } from '../../src/resp/limits.ts';
 import { TestCluster } from './cluster.ts';
 import { expectNoErrors } from './kill-rounds.ts';
 import { RespClient, type CommandResult } from './resp-client.ts';

@@ -1,4 +1,4 @@
-import { BulkText, bytesOf, type Reply } from '../../src/reply.ts';
+import { BulkText, bytesOf, type Reply } from '../../src/resp/reply.ts';
 
 /** Converts text in a reply to bytes, because both look the same to a client. */
 export const sent = (reply: Reply): Reply => {

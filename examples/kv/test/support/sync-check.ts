@@ -6,7 +6,7 @@
 
 import { join } from 'node:path';
 
-import { groupOf } from '../../src/slots.ts';
+import { groupOf } from '../../src/resp/slots.ts';
 import { TestCluster } from './cluster.ts';
 import { RespClient } from './resp-client.ts';
 import { readTrace, straceTo, type SystemCall } from './strace.ts';

@@ -11,9 +11,9 @@ import type { ExecuteContext } from 'gaios';
 import type { KvQuery } from './kv-logic.ts';
 import { KvMachine } from './kv-machine.ts';
 import { encodeOperation, OPERATIONS } from './operations.ts';
-import type { Reply } from './reply.ts';
+import type { Reply } from '../resp/reply.ts';
 import { SqliteKvMachine } from './sqlite-kv-machine.ts';
-import { sent } from '../test/support/sent.ts';
+import { sent } from '../../test/support/sent.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'gaios-kv-sqlite-'));
 let made = 0;

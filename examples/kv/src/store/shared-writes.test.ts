@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { GaiosError, type NodeApi } from 'gaios';
 
-import { SHARED_WRITES_BYTES_MAX, SHARED_WRITES_MAX, SHARED_WRITES_SPREAD_MS } from './limits.ts';
+import { SHARED_WRITES_BYTES_MAX, SHARED_WRITES_MAX, SHARED_WRITES_SPREAD_MS } from '../resp/limits.ts';
 import { SharedWrites } from './shared-writes.ts';
 
 interface Proposed {

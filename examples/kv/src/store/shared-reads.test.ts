@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { bounded, GaiosError, session, type Consistency, type NodeApi } from 'gaios';
 
-import type { KvQuery } from './kv-logic.ts';
+import type { KvQuery } from '../machine/kv-logic.ts';
 import { SharedReads } from './shared-reads.ts';
 
 interface Asked {

@@ -2,9 +2,9 @@
 
 import { createServer, type Server, type Socket } from 'node:net';
 
-import type { Client, Command, ServerContext } from './command.ts';
-import { EndOfTurn } from './end-of-turn.ts';
-import { CLIENTS_MAX } from './limits.ts';
+import type { Client, Command, ServerContext } from '../commands/command.ts';
+import { EndOfTurn } from '../store/end-of-turn.ts';
+import { CLIENTS_MAX } from '../resp/limits.ts';
 import { listen } from './listen.ts';
 import { Session, type Budget } from './session.ts';
 

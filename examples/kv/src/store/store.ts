@@ -7,13 +7,13 @@ import type { NodeApi } from 'gaios';
 import { GaiosError } from 'gaios';
 
 import { failureOf } from './failures.ts';
-import { KV_SM_ID, type KvQuery } from './kv-logic.ts';
+import { KV_SM_ID, type KvQuery } from '../machine/kv-logic.ts';
 import type { Lane, LaneMode, Lanes, LaneTask } from './lanes.ts';
 import type { ReadLevel, ReadMode } from './read-level.ts';
-import type { Reply } from './reply.ts';
+import type { Reply } from '../resp/reply.ts';
 import { SharedReads, type SharedRead } from './shared-reads.ts';
 import { SharedWrites, type SharedWrite } from './shared-writes.ts';
-import { groupOf } from './slots.ts';
+import { groupOf } from '../resp/slots.ts';
 
 export interface StoreOptions {
   readonly node: NodeApi;

@@ -8,7 +8,7 @@ import type { QueryContext } from 'gaios';
 
 import type { Entries, ReadEntries } from './kv-entries.ts';
 import { answerQueries, applyOperation, hashEntries, KV_SM_ID } from './kv-logic.ts';
-import type { Reply } from './reply.ts';
+import type { Reply } from '../resp/reply.ts';
 
 export class SqliteKvMachine extends SqliteStateMachine<Reply> {
   readonly smId = KV_SM_ID;

@@ -7,9 +7,9 @@ import type { NodeApi, ProposeResult } from 'gaios';
 
 import { EndOfTurn } from './end-of-turn.ts';
 import { timeoutUntil } from './failures.ts';
-import { KV_SM_ID } from './kv-logic.ts';
-import { SHARED_WRITES_BYTES_MAX, SHARED_WRITES_MAX, SHARED_WRITES_SPREAD_MS } from './limits.ts';
-import type { Reply } from './reply.ts';
+import { KV_SM_ID } from '../machine/kv-logic.ts';
+import { SHARED_WRITES_BYTES_MAX, SHARED_WRITES_MAX, SHARED_WRITES_SPREAD_MS } from '../resp/limits.ts';
+import type { Reply } from '../resp/reply.ts';
 
 export interface SharedWrite {
   readonly operation: Buffer;

@@ -8,8 +8,8 @@ import { GaiosError } from 'gaios';
 
 import { EndOfTurn } from './end-of-turn.ts';
 import { timeoutUntil } from './failures.ts';
-import { KV_SM_ID, type KvQuery } from './kv-logic.ts';
-import type { Reply } from './reply.ts';
+import { KV_SM_ID, type KvQuery } from '../machine/kv-logic.ts';
+import type { Reply } from '../resp/reply.ts';
 
 export interface SharedRead {
   readonly query: KvQuery;

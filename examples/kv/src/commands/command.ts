@@ -2,11 +2,11 @@
 
 import type { NodeApi } from 'gaios';
 
-import { CommandFailure } from './failures.ts';
-import type { Lanes } from './lanes.ts';
-import type { ReadLevel, ReadMode } from './read-level.ts';
-import { ErrorReply, type Reply } from './reply.ts';
-import type { Asker, Store } from './store.ts';
+import { CommandFailure } from '../store/failures.ts';
+import type { Lanes } from '../store/lanes.ts';
+import type { ReadLevel, ReadMode } from '../store/read-level.ts';
+import { ErrorReply, type Reply } from '../resp/reply.ts';
+import type { Asker, Store } from '../store/store.ts';
 
 /** A connection, as commands and CLIENT LIST see it. */
 export interface Client {

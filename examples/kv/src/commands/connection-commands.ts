@@ -10,8 +10,8 @@ import {
   type Command,
   type Handler,
 } from './command.ts';
-import { parseInt64 } from './integer.ts';
-import { bulk, ErrorReply, OK, type Reply } from './reply.ts';
+import { parseInt64 } from '../resp/integer.ts';
+import { bulk, ErrorReply, OK, type Reply } from '../resp/reply.ts';
 
 /** The version of Redis whose behaviour this server follows. Clients choose their features by it. */
 export const REDIS_VERSION = '7.0.15';

@@ -10,9 +10,9 @@ import {
   type ServerContext,
 } from './command.ts';
 import { help, REDIS_VERSION } from './connection-commands.ts';
-import { globMatches } from './glob.ts';
-import { BULK_BYTES_MAX, CLIENTS_MAX } from './limits.ts';
-import { bulk, ErrorReply, type Reply } from './reply.ts';
+import { globMatches } from '../resp/glob.ts';
+import { BULK_BYTES_MAX, CLIENTS_MAX } from '../resp/limits.ts';
+import { bulk, ErrorReply, type Reply } from '../resp/reply.ts';
 
 /** The settings that tools ask for. redis-benchmark prints `save` and `appendonly`. */
 const configOf = (server: ServerContext): ReadonlyMap<string, string> =>

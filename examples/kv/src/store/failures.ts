@@ -6,7 +6,7 @@
 import { GaiosError, type ErrorCode } from 'gaios';
 
 import type { LaneMode } from './lanes.ts';
-import { ErrorReply } from './reply.ts';
+import { ErrorReply } from '../resp/reply.ts';
 
 /** A command that failed, with the reply for it. */
 export class CommandFailure extends Error {

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 
 import type { KvQuery } from './kv-logic.ts';
 import { KvMachine } from './kv-machine.ts';
-import { BULK_BYTES_MAX } from './limits.ts';
+import { BULK_BYTES_MAX } from '../resp/limits.ts';
 import {
   decodeOperation,
   encodeOperation,
@@ -14,8 +14,8 @@ import {
   SET_RETURNS_OLD,
   type OperationCode,
 } from './operations.ts';
-import { ErrorReply, type Reply } from './reply.ts';
-import { sent } from '../test/support/sent.ts';
+import { ErrorReply, type Reply } from '../resp/reply.ts';
+import { sent } from '../../test/support/sent.ts';
 
 type Field = string | Buffer;
 

@@ -9,12 +9,12 @@
 import type { Socket } from 'node:net';
 
 import { CallQueue } from './call-queue.ts';
-import { runCommand, type Command, type ServerContext } from './command.ts';
-import { Lanes } from './lanes.ts';
-import { KEEP_ALIVE_MS, LINGER_MS, PIPELINE_MAX } from './limits.ts';
-import { ReadMode } from './read-level.ts';
-import { ErrorReply, ReplyWriter } from './reply.ts';
-import { RequestReader } from './resp.ts';
+import { runCommand, type Command, type ServerContext } from '../commands/command.ts';
+import { Lanes } from '../store/lanes.ts';
+import { KEEP_ALIVE_MS, LINGER_MS, PIPELINE_MAX } from '../resp/limits.ts';
+import { ReadMode } from '../store/read-level.ts';
+import { ErrorReply, ReplyWriter } from '../resp/reply.ts';
+import { RequestReader } from '../resp/resp.ts';
 import { SessionCall, type Caller } from './session-call.ts';
 
 /** Memory of the requests of all connections, bytes. */
@@ -163,7 +163,7 @@ export class Session implements Caller {
   #start(call: SessionCall): void {
     this.#pending.push(call);
     this.server.stats.commands++;
-    // The time limit begins anew with each success of earlier commands (lanes.ts).
+    // The time limit begins anew with each success of earlier commands (store/lanes.ts).
     call.arrivedAtMs = Math.max(call.arrivedAtMs, this.lanes.succeededAtMs);
     runCommand(this.#options.commands, call);
   }

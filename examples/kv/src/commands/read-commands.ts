@@ -1,8 +1,8 @@
 /** Commands for the read level of a connection. */
 
 import { lower, text, type Call, type Command } from './command.ts';
-import { LEVELS_TEXT, parseLevel, textOfLevel } from './read-level.ts';
-import { bulk, ErrorReply, OK, type Reply } from './reply.ts';
+import { LEVELS_TEXT, parseLevel, textOfLevel } from '../store/read-level.ts';
+import { bulk, ErrorReply, OK, type Reply } from '../resp/reply.ts';
 
 const NO_LEASE_READS = new ErrorReply(
   'ERR this server has no lease reads (--no-lease-reads); choose another level',

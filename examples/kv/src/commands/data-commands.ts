@@ -9,9 +9,9 @@ import {
   type Command,
   type Handler,
 } from './command.ts';
-import { allParts, CommandFailure } from './failures.ts';
-import { INT64_MIN, parseInt64 } from './integer.ts';
-import type { KvQuery } from './kv-logic.ts';
+import { allParts, CommandFailure } from '../store/failures.ts';
+import { INT64_MIN, parseInt64 } from '../resp/integer.ts';
+import type { KvQuery } from '../machine/kv-logic.ts';
 import {
   encodeOperation,
   OPERATIONS,
@@ -20,9 +20,9 @@ import {
   SET_RETURNS_COUNT,
   SET_RETURNS_OLD,
   type OperationCode,
-} from './operations.ts';
-import { bulk, ErrorReply, OK, withinBounds, type Reply } from './reply.ts';
-import type { Asker } from './store.ts';
+} from '../machine/operations.ts';
+import { bulk, ErrorReply, OK, withinBounds, type Reply } from '../resp/reply.ts';
+import type { Asker } from '../store/store.ts';
 
 const argument = (call: Call, index: number): Buffer => call.args[index] ?? Buffer.alloc(0);
 

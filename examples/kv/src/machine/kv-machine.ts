@@ -8,7 +8,7 @@ import { SnapshotStateMachine, type Snapshot } from 'gaios';
 import { MemoryEntries } from './kv-entries.ts';
 import { answerQueries, applyOperation, hashEntries, KV_SM_ID } from './kv-logic.ts';
 import { decodeEntries, encodeEntries } from './kv-snapshot.ts';
-import type { Reply } from './reply.ts';
+import type { Reply } from '../resp/reply.ts';
 
 export class KvMachine extends SnapshotStateMachine<Reply> {
   readonly smId = KV_SM_ID;

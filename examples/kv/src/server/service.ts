@@ -3,11 +3,11 @@
 import type { NodeApi } from 'gaios';
 
 import { AdminServer, type AdminOptions } from './admin.ts';
-import { commandTable } from './commands.ts';
-import { DRAIN_MS_MAX, OPERATION_BYTES_MAX, REQUESTS_BYTES_MAX } from './limits.ts';
-import { LINEARIZABLE, type ReadLevel } from './read-level.ts';
+import { commandTable } from '../commands/commands.ts';
+import { DRAIN_MS_MAX, OPERATION_BYTES_MAX, REQUESTS_BYTES_MAX } from '../resp/limits.ts';
+import { LINEARIZABLE, type ReadLevel } from '../store/read-level.ts';
 import { RespServer } from './resp-server.ts';
-import { Store } from './store.ts';
+import { Store } from '../store/store.ts';
 
 export interface ServiceOptions {
   readonly node: NodeApi;

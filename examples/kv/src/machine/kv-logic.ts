@@ -5,10 +5,10 @@
 
 import { createHash } from 'node:crypto';
 
-import { globMatches } from './glob.ts';
-import { isInt64, parseInt64 } from './integer.ts';
+import { globMatches } from '../resp/glob.ts';
+import { isInt64, parseInt64 } from '../resp/integer.ts';
 import type { Entries, ReadEntries } from './kv-entries.ts';
-import { BULK_BYTES_MAX, REPLY_BYTES_MAX } from './limits.ts';
+import { BULK_BYTES_MAX, REPLY_BYTES_MAX } from '../resp/limits.ts';
 import {
   decodeOperation,
   OPERATIONS,
@@ -17,7 +17,7 @@ import {
   SET_RETURNS_COUNT,
   SET_RETURNS_OLD,
 } from './operations.ts';
-import { bulk, bytesOf, ErrorReply, OK, REPLY_TOO_LARGE, type Reply } from './reply.ts';
+import { bulk, bytesOf, ErrorReply, OK, REPLY_TOO_LARGE, type Reply } from '../resp/reply.ts';
 
 /** Id of the state machine with the keys, in both versions. */
 export const KV_SM_ID = 1;

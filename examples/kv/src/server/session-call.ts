@@ -1,7 +1,7 @@
 /** One request of a connection, from its arrival until its reply is written. */
 
-import { replyOf, type Call, type Client, type ServerContext } from './command.ts';
-import type { Reply } from './reply.ts';
+import { replyOf, type Call, type Client, type ServerContext } from '../commands/command.ts';
+import type { Reply } from '../resp/reply.ts';
 
 /** The connection that sent the request. */
 export interface Caller extends Client {

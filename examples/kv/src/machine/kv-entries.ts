@@ -1,6 +1,6 @@
 /** The map of keys and values as operations and reads use it, and the version in memory. */
 
-import { BulkText, bytesOf, type Bulk } from './reply.ts';
+import { BulkText, bytesOf, type Bulk } from '../resp/reply.ts';
 
 export interface ReadEntries {
   readonly size: number;
