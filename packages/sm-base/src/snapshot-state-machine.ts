@@ -65,9 +65,8 @@ export abstract class SnapshotStateMachine<R = unknown> extends StateMachine<R> 
     this.#loaded.delete(groupIdx);
     const loading = this.loadSnapshot(groupIdx, bytes);
     const note = (): void => void this.#loaded.set(groupIdx, instanceId);
-    if (loading === undefined) return note();
     // In plain JavaScript, it may have returned anything.
-    return Promise.resolve(loading).then(note);
+    return typeof loading?.then === 'function' ? loading.then(note) : note();
   }
 }
 
