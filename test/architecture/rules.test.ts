@@ -24,6 +24,8 @@ const TYPES = 'core imports types only';
 const MEMBERSHIP = 'config-sm takes only types from core';
 const LIBRARIES = 'libraries are declared, and the pure layers have none';
 const INSIDE = 'relative imports stay inside their package';
+const FOLDERS = 'folders import only the folders that they may';
+const CROWDED = 'no folder is crowded';
 const CIRCLES = 'there are no import cycles';
 const FORMS = 'named exports only, no enums, no namespaces';
 const LISTED = 'exports are listed by name';
@@ -47,6 +49,11 @@ const broken: readonly (readonly [string, Sources])[] = [
   [MEMBERSHIP, { 'packages/config-sm/src/x.ts': `import { quorumSystem } from '@gaios/core';` }],
   [LIBRARIES, transport(`import pino from 'pino';`)],
   [LIBRARIES, core(`import type { Buffer } from 'buffer-like';`)],
+  [FOLDERS, { 'packages/core/src/acceptor/x.ts': `import type { X } from '../proposer/x.ts';` }],
+  [FOLDERS, { 'packages/core/src/acceptor/x.ts': `import { x } from '../replica.ts';` }],
+  [FOLDERS, { 'packages/core/src/novel/x.ts': '' }],
+  [FOLDERS, { 'packages/master/src/novel/x.ts': '' }],
+  [CROWDED, Object.fromEntries(Array.from({ length: 23 }, (_, at) => [`packages/core/src/x${at}.ts`, '']))],
   [INSIDE, transport(`import { x } from '../../core/src/x.ts';`)],
   [INSIDE, transport(`import { x } from '../test/x.ts';`)],
   [FORMS, core(`export default 1;`)],

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { isBuiltin } from 'node:module';
+import { folders } from './folders.ts';
 import type { SourceFile } from './source-file.ts';
 
 export interface Workspace {
@@ -156,6 +157,30 @@ export const relativeImportsStayInside: Rule = ({ files }) =>
       .map(({ specifier }) => `${file.path} imports ${specifier}, which is outside of ${inside}`);
   });
 
+/** The folder of a file within its source tree; `.` is the top level. */
+const subjectOf = (path: string): string => posix.dirname(posix.relative(`${folderOf(path)}/src`, path));
+
+export const foldersImportWhatTheyMay: Rule = ({ files }) =>
+  files.flatMap((file) => {
+    const own = subjectOf(file.path);
+    const mayImport = (folders[`${folderOf(file.path)}/src`] ?? { '.': [] })[own];
+    if (mayImport === undefined) return [`${file.path}: its folder has no row in the table of folders`];
+    return file.imports
+      .filter(({ specifier }) => isRelative(specifier))
+      .filter(({ specifier }) => ![own, ...mayImport].includes(subjectOf(resolve(file, specifier))))
+      .map(({ specifier }) => `${file.path} imports ${specifier}, from a folder that it may not import`);
+  });
+
+/** A folder with more files has more than one subject. Tests do not count. */
+const FOLDER_FILES_MAX = 22;
+
+export const foldersAreSmall: Rule = ({ files }) => {
+  const all = files.map(({ path }) => posix.dirname(path));
+  return [...new Set(all)]
+    .filter((folder) => all.filter((each) => each === folder).length > FOLDER_FILES_MAX)
+    .map((folder) => `${folder} has more than ${FOLDER_FILES_MAX} files`);
+};
+
 /** Includes imports of types, because two files that need each other are really one. */
 export const noCycles: Rule = ({ files }) => {
   const edges = new Map(
@@ -254,6 +279,8 @@ export const rules: Readonly<Record<string, Rule>> = {
   'config-sm takes only types from core': membershipTakesTypesOfCore,
   'libraries are declared, and the pure layers have none': librariesAreDeclared,
   'relative imports stay inside their package': relativeImportsStayInside,
+  'folders import only the folders that they may': foldersImportWhatTheyMay,
+  'no folder is crowded': foldersAreSmall,
   'there are no import cycles': noCycles,
   'named exports only, no enums, no namespaces': namedExportsAndNoEnums,
   'exports are listed by name': exportsAreListed,

@@ -75,7 +75,12 @@ export {
 } from './base/names.ts';
 export { directCompression, threadCompression } from './adapters/node-compression.ts';
 export { nodeFiles } from './adapters/node-files.ts';
-export { TRANSFER_DEFAULTS, transferOptions, type TransferEvent, type TransferOptions } from './base/options.ts';
+export {
+  TRANSFER_DEFAULTS,
+  transferOptions,
+  type TransferEvent,
+  type TransferOptions,
+} from './base/options.ts';
 export { CheckpointPolicy, POLICY_DEFAULTS, type PolicyOptions } from './retention/policy.ts';
 export { Provider, type ProviderPorts, type SharedLoad } from './transfer/provider.ts';
 export { Receiver, type ReceiverEnd, type ReceiverPorts, type ReceiverTask } from './transfer/receiver.ts';

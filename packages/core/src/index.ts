@@ -68,7 +68,13 @@ export type {
   Write,
   WriteSeq,
 } from './protocol/effects.ts';
-export { admit, agreedTime, type Admission, type ExecutionRow, type ExecutionTable } from './exactly-once/admission.ts';
+export {
+  admit,
+  agreedTime,
+  type Admission,
+  type ExecutionRow,
+  type ExecutionTable,
+} from './exactly-once/admission.ts';
 export { InstanceMap, isInstanceMap } from './util/instance-map.ts';
 export { plainInteger } from './util/integers.ts';
 export {

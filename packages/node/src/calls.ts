@@ -6,12 +6,12 @@ import type { Group } from './group/group.ts';
 import { GroupCalls } from './group-calls.ts';
 import type { CheckpointInfo, CheckpointsApi } from './api/checkpoint-types.ts';
 import type { GroupCheckpoints } from './checkpoints/group-checkpoints.ts';
-import type { CheckpointHost } from './checkpoints/manager.ts';
+import type { CheckpointManager } from './checkpoints/manager.ts';
 import { markerOf } from './checkpoints/marker.ts';
 import { infoOf } from './checkpoints/types.ts';
 
 export abstract class CheckpointCalls extends GroupCalls implements CheckpointsApi {
-  protected abstract get checkpoints(): CheckpointHost;
+  protected abstract get checkpoints(): CheckpointManager;
   /** @throws GaiosError UNKNOWN_GROUP */
   protected abstract groupOf(groupIdx: number): Group;
 

@@ -3,11 +3,11 @@
 import { GaiosError } from '@gaios/sm-base';
 import { boundStorage } from '@gaios/core';
 import type { CallOptions, GroupInfo, GroupsApi, MembershipOperation, NewGroup } from './api/types.ts';
-import { noneInGroup0, type DirectoryHost } from './directory/manager.ts';
+import { noneInGroup0, type DirectoryManager } from './directory/manager.ts';
 import { MembershipCalls } from './membership-calls.ts';
 
 export abstract class GroupCalls extends MembershipCalls implements GroupsApi {
-  protected abstract get directory(): DirectoryHost;
+  protected abstract get directory(): DirectoryManager;
 
   /**
    * Creates a group. All nodes learn of it from group 0, and its members start it. Resolves when the group is founded,

@@ -19,7 +19,7 @@ import type {
   RequestOutcome,
   WaitTarget,
 } from './api/types.ts';
-import { openCheckpoints, type CheckpointHost } from './checkpoints/manager.ts';
+import { openCheckpoints, type CheckpointManager } from './checkpoints/manager.ts';
 import type { Balancer } from './leadership/balancer.ts';
 import { checkCallOptions, checkTarget, NO_OPTIONS } from './api/call-options.ts';
 import { OwnCertificate } from './runtime/certificates.ts';
@@ -29,12 +29,19 @@ import { callHook, guardLogger, guardMetrics } from './api/hooks.ts';
 import { readInstances } from './requests/log-reader.ts';
 import { checkpointInstanceOf } from './api/machine-results.ts';
 import { MasterCalls } from './master-calls.ts';
-import type { DirectoryHost } from './directory/manager.ts';
+import type { DirectoryManager } from './directory/manager.ts';
 import type { GroupMembership } from './membership/membership.ts';
 import { closePorts, openPorts } from './runtime/open-ports.ts';
 import { checkOptions, checkRow, type CheckedOptions } from './api/options.ts';
 import type { ProposeCall } from './requests/proposals.ts';
-import { contextsOf, noMachine, notExecuted, requestOf, requestsOf, targetsOf } from './requests/validate-proposal.ts';
+import {
+  contextsOf,
+  noMachine,
+  notExecuted,
+  requestOf,
+  requestsOf,
+  targetsOf,
+} from './requests/validate-proposal.ts';
 import { readNodeRecord, readStored } from './recovery/stored-state.ts';
 import { whyNotRestart, whyNotServing, type Readiness } from './api/readiness.ts';
 import { Runtime, type RuntimePorts } from './runtime/runtime.ts';
@@ -436,7 +443,7 @@ export class Node extends MasterCalls implements NodeApi {
     return this.#runtime.groups.all.map(({ groupIdx }) => groupIdx);
   }
 
-  protected override get checkpoints(): CheckpointHost {
+  protected override get checkpoints(): CheckpointManager {
     return this.#runtime.checkpoints;
   }
 
@@ -448,7 +455,7 @@ export class Node extends MasterCalls implements NodeApi {
     return this.#runtime.balancer;
   }
 
-  protected override get directory(): DirectoryHost {
+  protected override get directory(): DirectoryManager {
     return this.#runtime.directory;
   }
 

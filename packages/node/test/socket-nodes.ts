@@ -12,11 +12,11 @@ export const localAddresses = async (nodeIds: readonly number[]): Promise<NodeAd
   return addresses;
 };
 
-interface Closing {
+interface Shutdown {
   close(): Promise<void>;
 }
 
-export class NodeAndMachine<M> implements Closing {
+export class NodeAndMachine<M> implements Shutdown {
   readonly node: Node;
   readonly machine: M;
 
@@ -31,7 +31,7 @@ export class NodeAndMachine<M> implements Closing {
 }
 
 /** Running nodes by name, and a folder for the data of all of them. */
-export class SocketNodes<T extends Closing> {
+export class SocketNodes<T extends Shutdown> {
   readonly directory: string;
   readonly addresses: NodeAddress[];
   readonly running = new Map<string, T>();
@@ -43,7 +43,7 @@ export class SocketNodes<T extends Closing> {
     this.addresses = addresses;
   }
 
-  static async make<T extends Closing>(name: string, nodeIds: readonly number[]): Promise<SocketNodes<T>> {
+  static async make<T extends Shutdown>(name: string, nodeIds: readonly number[]): Promise<SocketNodes<T>> {
     const addresses = await localAddresses(nodeIds);
     return new SocketNodes<T>(mkdtempSync(join(tmpdir(), `gaios-${name}-`)), addresses);
   }

@@ -33,7 +33,12 @@ export { fileSystemConformance, type FileSystemFixture } from './conformance/fil
 export { MemoryFiles, MemoryVolume, type FileFault, type MemoryVolumeOptions } from './ports/memory-files.ts';
 export { MemoryDisk, type CommitFault, type DamagedPart, type UnderWay } from './ports/memory-disk.ts';
 export { MemoryLogStorage, type MemoryStorageOptions } from './ports/memory-storage.ts';
-export { MemoryNetwork, MemoryTransport, type LinkBehaviour, type PayloadSeen } from './ports/memory-transport.ts';
+export {
+  MemoryNetwork,
+  MemoryTransport,
+  type LinkBehaviour,
+  type PayloadSeen,
+} from './ports/memory-transport.ts';
 export {
   parseTranscript,
   printTranscript,

@@ -9,8 +9,21 @@ import { crc32 } from 'node:zlib';
 import { GaiosError, type OpenFile } from '@gaios/sm-base';
 import { MANIFEST_BYTES_MAX } from '../base/limits.ts';
 import { checkIsFile, checkRoom, makeDurableFolder, piecesOf, readFile, writeFile } from '../base/file-io.ts';
-import { unsealManifest, type IdentifiedManifest, type Manifest, type ManifestFile } from '../store/manifest.ts';
-import { foldersWithin, join, machineFolder, MANIFEST_NAME, parentOf, PROGRESS, RECEIVING } from '../base/names.ts';
+import {
+  unsealManifest,
+  type IdentifiedManifest,
+  type Manifest,
+  type ManifestFile,
+} from '../store/manifest.ts';
+import {
+  foldersWithin,
+  join,
+  machineFolder,
+  MANIFEST_NAME,
+  parentOf,
+  PROGRESS,
+  RECEIVING,
+} from '../base/names.ts';
 import type { CheckpointStore, Pin } from '../store/store.ts';
 
 /** Stands for all files before `fileIdx` and the first `offset` bytes of that file. */

@@ -2,7 +2,7 @@
 
 import { adoptDisk, describeDisk, type DiskReport } from '@gaios/storage-sqlite';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
-import { planAdoption, type Adoption } from '../disk-adoption.ts';
+import { planAdoption, type Adoption } from './disk-adoption.ts';
 import { CliError } from '../failure.ts';
 
 interface Flags {

@@ -16,11 +16,16 @@ import {
   type Configuration,
   type Member,
 } from '../protocol/configuration.ts';
-import type { InstanceValue, MessageOf, ProposalUnit, Speaker } from '../protocol/messages.ts';
+import {
+  unitBytes,
+  type InstanceValue,
+  type MessageOf,
+  type ProposalUnit,
+  type Speaker,
+} from '../protocol/messages.ts';
 import type { Outbox } from '../state/effect-buffer.ts';
 import { mayVote, quorumSystem } from '../protocol/quorum.ts';
 import type { ReplicaOptions } from '../protocol/replica-api.ts';
-import { unitBytes } from '../requests/session.ts';
 import type { Flight, QueuedUnit, ReplicaState } from '../state/state.ts';
 import type { Telling } from './replication.ts';
 

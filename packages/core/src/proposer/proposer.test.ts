@@ -1,5 +1,15 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { bytes, configuration, disk, member, sends, speaker, step, tuning, type Step } from '../../test/step.ts';
+import {
+  bytes,
+  configuration,
+  disk,
+  member,
+  sends,
+  speaker,
+  step,
+  tuning,
+  type Step,
+} from '../../test/step.ts';
 import { Acceptor } from '../acceptor/acceptor.ts';
 import { makeBallot } from '../protocol/ballot.ts';
 import type { MessageOf } from '../protocol/messages.ts';

@@ -12,7 +12,12 @@ import {
   tuning as plain,
   type Step,
 } from '../../test/step.ts';
-import { encodeChange, initialConfiguration, votersOf, type Configuration } from '../protocol/configuration.ts';
+import {
+  encodeChange,
+  initialConfiguration,
+  votersOf,
+  type Configuration,
+} from '../protocol/configuration.ts';
 import { quorumSystem } from '../protocol/quorum.ts';
 import { SYSTEM_SM_ID_CORE } from '../protocol/system.ts';
 import { Trailing } from './thrifty.ts';

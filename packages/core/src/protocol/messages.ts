@@ -192,3 +192,10 @@ export interface GroupMessage {
   readonly gid: number;
   readonly message: Message;
 }
+
+/** Upper bounds of what framing adds (sm-base value.ts). Only limits on sizes depend on them. */
+const FRAME_BYTES = 16;
+const PROPOSAL_BYTES = 48;
+
+export const unitBytes = (unit: readonly { readonly payload: Uint8Array }[]): number =>
+  unit.reduce((sum, { payload }) => sum + payload.length + PROPOSAL_BYTES, FRAME_BYTES);

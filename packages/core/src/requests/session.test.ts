@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { bytes, disk, speaker } from '../../test/step.ts';
-import { indexOfSeq, Session, unitBytes } from './session.ts';
+import { unitBytes } from '../protocol/messages.ts';
+import { indexOfSeq, Session } from './session.ts';
 import { initialSession, type SessionState } from '../state/state.ts';
 
 const request = (text: string) => ({ smId: 1, payload: bytes(text) });

@@ -6,18 +6,11 @@
 
 import { appended } from '../util/lists.ts';
 import type { Proposal } from '@gaios/sm-base';
-import type { ProposalUnit, Speaker } from '../protocol/messages.ts';
+import { unitBytes, type ProposalUnit, type Speaker } from '../protocol/messages.ts';
 import type { ProposalRequest } from '../protocol/replica-api.ts';
 import type { SessionState, SessionUnit } from '../state/state.ts';
 
-/** Upper bounds of what framing adds (sm-base value.ts). Only limits on sizes depend on them. */
-const FRAME_BYTES = 16;
-const PROPOSAL_BYTES = 48;
-
 export type Proposer = Speaker & { readonly boot: number };
-
-export const unitBytes = (unit: readonly { readonly payload: Uint8Array }[]): number =>
-  unit.reduce((sum, { payload }) => sum + payload.length + PROPOSAL_BYTES, FRAME_BYTES);
 
 /** Proposals that were numbered together. */
 interface Numbered {

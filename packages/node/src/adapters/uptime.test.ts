@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { SLEEP_SLACK_MS } from '../peers/liveness.ts';
+import { SLEEP_SLACK_MS } from '../api/limits.ts';
 import { uptimeOf } from './uptime.ts';
 
 /** A computer whose uptime has steps of `stepMs`. Each reading of its monotonic clock takes `readingMs`. */

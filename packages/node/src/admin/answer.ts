@@ -1,7 +1,7 @@
 /** The answers of the admin port, as JSON. */
 
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
-import { reasonOf } from '../driver/driver.ts';
+import { reasonOf } from '../util/errors.ts';
 
 export interface Answer {
   readonly code: number;

@@ -237,7 +237,9 @@ describe('options', () => {
   });
 
   test('the version equals that of package.json', () => {
-    const manifest = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as unknown;
+    const manifest = JSON.parse(
+      readFileSync(new URL('../../package.json', import.meta.url), 'utf8'),
+    ) as unknown;
     expect(manifest).toMatchObject({ version });
   });
 });

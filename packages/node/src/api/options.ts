@@ -3,11 +3,10 @@
 import { GaiosError, isSameAddress, parseAddress } from '@gaios/sm-base';
 import { GROUP_KIND_LENGTH_MAX, GROUP_KINDS_MAX } from '@gaios/config-sm';
 import { countedMs } from '@gaios/master';
+import { reasonOf } from '../util/errors.ts';
+import { SLEEP_SLACK_MS, PRIORITY_MAX } from './limits.ts';
 import type { NodeAddress, NodeOptions } from './types.ts';
-import { reasonOf } from '../driver/driver.ts';
 import { abandon, callHook, guardLogger } from './hooks.ts';
-import { SLEEP_SLACK_MS } from '../peers/liveness.ts';
-import { PRIORITY_MAX } from '../leadership/ranking.ts';
 import { isLoopbackIp } from '@gaios/transport-ws';
 import { shapeViolations, whatIs, type Violation } from './option-shapes.ts';
 import { isThenable } from '../util/thenable.ts';

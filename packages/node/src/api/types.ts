@@ -29,7 +29,6 @@ import type {
   Transport,
 } from '@gaios/sm-base';
 import type { CheckpointEvents, CheckpointsApi, CheckpointStatus } from './checkpoint-types.ts';
-import type { DiskStep } from '../membership/disk-binding.ts';
 import type { OptionName } from './tuning.ts';
 
 /** A node of the cluster, as the operator names it. */
@@ -674,3 +673,11 @@ export interface NodeApi extends MembershipApi, GroupsApi, CheckpointsApi {
    */
   close(): Promise<void>;
 }
+
+/**
+ * - `rebuilding`: another disk is bound to this node, or none. This disk learns the log and does not vote.
+ * - `caughtUp`: it waits for the leader to bind it.
+ * - `bound`: it votes.
+ * - `former`: it has lost its binding and never gets it back.
+ */
+export type DiskStep = 'rebuilding' | 'caughtUp' | 'bound' | 'former';

@@ -31,7 +31,7 @@ interface Frozen {
   readonly framework: Hash | undefined;
 }
 
-export class GroupMaking {
+export class CheckpointCreation {
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;
   readonly #replay: GroupReplay;

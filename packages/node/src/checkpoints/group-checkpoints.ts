@@ -17,20 +17,20 @@ import { machinesAhead, setAsideAhead } from './ahead-of-log.ts';
 import type { CheckpointStatus } from '../api/checkpoint-types.ts';
 import { candidates, isUnusable, localCheckpoint, verifyForStart } from './startup.ts';
 import { GroupCleaning } from './cleaning.ts';
-import { GroupMaking } from './creation.ts';
+import { CheckpointCreation } from './creation.ts';
 import type { CheckpointMarker } from './marker.ts';
 import { GroupReplay } from './replay.ts';
 import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
-import { GroupShipping } from './transfer.ts';
+import { CheckpointTransfer } from './transfer.ts';
 
 /** Time until the replay tries again to read a checkpoint. */
 const REPLAY_RETRY_MS = 10_000;
 
 export class GroupCheckpoints {
-  readonly making: GroupMaking;
+  readonly making: CheckpointCreation;
   readonly cleaning: GroupCleaning;
   readonly replay: GroupReplay;
-  readonly shipping: GroupShipping;
+  readonly shipping: CheckpointTransfer;
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;
   readonly #replayTo: number;
@@ -52,7 +52,7 @@ export class GroupCheckpoints {
     this.#replayTo = stored.stored?.meta.chosenUpTo ?? 0;
     this.replay = new GroupReplay(shared, group);
     this.#replayAgain = new Alarm(shared.time, () => this.#beginReplay());
-    this.shipping = new GroupShipping({
+    this.shipping = new CheckpointTransfer({
       shared,
       group,
       has: () => this.#has,
@@ -62,7 +62,7 @@ export class GroupCheckpoints {
       lost: () => this.making.owe(),
       wanted: (above) => this.making.wanted(above),
     });
-    this.making = new GroupMaking(shared, group, this.replay, () => this.cleaning.made());
+    this.making = new CheckpointCreation(shared, group, this.replay, () => this.cleaning.made());
     this.cleaning = new GroupCleaning(shared, group, {
       holds: () => [...this.shipping.holds(), ...this.#replayHold],
       releaseBelow: (instanceId) => this.shipping.releaseBelow(instanceId),

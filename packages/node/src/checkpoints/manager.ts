@@ -38,7 +38,7 @@ import { GroupCheckpoints } from './group-checkpoints.ts';
 import { CheckpointMarker } from './marker.ts';
 import { PatientFiles } from './retrying-files.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
-import { Turns } from '../util/semaphore.ts';
+import { Semaphore } from '../util/semaphore.ts';
 
 /** How often groups that wait for their turn to ask look whether there is room. */
 const WAITING_LOOK_MS = 1_000;
@@ -100,7 +100,7 @@ const bucketOf = (time: Time, perSecond: number): TokenBucket =>
 
 const noCheckpoint = (): undefined => undefined;
 
-export class CheckpointHost {
+export class CheckpointManager {
   readonly #parts: CheckpointParts;
   readonly #shared: CheckpointShared | undefined;
   readonly #groups = new Map<number, GroupCheckpoints>();
@@ -315,7 +315,7 @@ export class CheckpointHost {
       sending: bucketOf(time, tuning.checkpointSendBytes),
       writing: bucketOf(time, tuning.checkpointWriteBytes),
       load: { transfers: 0 },
-      makings: new Turns(tuning.checkpointMakingsMax),
+      makings: new Semaphore(tuning.checkpointMakingsMax),
       transfer: transferOptions({
         rateBytesPerSecond: tuning.checkpointSendBytes,
         transfersMax: tuning.checkpointSendsMax,

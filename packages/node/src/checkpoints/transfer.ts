@@ -22,7 +22,7 @@ type TellEvents = {
   readonly [K in TransferEvent['kind']]: (event: Extract<TransferEvent, { readonly kind: K }>) => void;
 };
 
-export interface ShippingParts {
+export interface CheckpointTransferParts {
   readonly shared: CheckpointShared;
   readonly group: CheckpointedGroup;
   /** Only a checkpoint above this instance helps the group. */
@@ -36,8 +36,8 @@ export interface ShippingParts {
   readonly wanted: (above: number) => void;
 }
 
-export class GroupShipping {
-  readonly #parts: ShippingParts;
+export class CheckpointTransfer {
+  readonly #parts: CheckpointTransferParts;
   #exchange: CheckpointExchange | undefined;
   #toldMs = -Infinity;
   #from = 0;
@@ -46,7 +46,7 @@ export class GroupShipping {
   #senderAlarm: Alarm | undefined;
   #stopped = false;
 
-  constructor(parts: ShippingParts) {
+  constructor(parts: CheckpointTransferParts) {
     this.#parts = parts;
   }
 

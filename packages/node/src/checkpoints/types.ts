@@ -16,12 +16,12 @@ import type {
   TransferOptions,
 } from '@gaios/checkpoint';
 import type { Executor } from '../execution/executor.ts';
-import type { GroupBirth } from '../recovery/bootstrap.ts';
+import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { Installations } from '../execution/installation.ts';
 import type { Proposals } from '../requests/proposals.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import type { CheckpointInfo } from '../api/checkpoint-types.ts';
-import type { Turns } from '../util/semaphore.ts';
+import type { Semaphore } from '../util/semaphore.ts';
 
 export interface CheckpointShared {
   readonly self: Identity;
@@ -35,7 +35,7 @@ export interface CheckpointShared {
   readonly writing: TokenBucket;
   readonly load: SharedLoad;
   /** Limits how many groups write a checkpoint at the same time. */
-  readonly makings: Turns;
+  readonly makings: Semaphore;
   readonly transfer: TransferOptions;
   readonly policy: PolicyOptions;
   readonly cleaner: CleanerOptions;
@@ -60,7 +60,7 @@ export interface CheckpointShared {
 /** The part of a group that its checkpoints use. */
 export interface CheckpointedGroup {
   readonly groupIdx: number;
-  readonly birth: GroupBirth;
+  readonly birth: GroupBootstrap;
   readonly view: ReplicaView;
   readonly members: readonly Member[];
   /** Nodes that may have what this node lacks. */

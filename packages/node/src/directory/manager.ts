@@ -16,16 +16,16 @@ import { boundStorage, memberOf } from '@gaios/core';
 import type { CallOptions, GroupInfo, NodeEvents, ProposeResult } from '../api/types.ts';
 import type { Deadlines } from '../util/deadlines.ts';
 import { DirectoryCalls } from './calls.ts';
-import { DirectoryDuties } from './reports.ts';
+import { DirectoryReports } from './reports.ts';
 import type { FrameworkMachine } from '../execution/framework-state.ts';
 import type { Group } from '../group/group.ts';
 import { initialCount } from '../recovery/bootstrap.ts';
-import { GroupLives, type GroupLivesParts } from './reconciler.ts';
+import { GroupReconciler, type GroupReconcilerParts } from './reconciler.ts';
 import type { CheckedOptions } from '../api/options.ts';
-import { SureStarts } from './start-barrier.ts';
+import { StartBarrier } from './start-barrier.ts';
 
-export interface DirectoryHostParts extends Pick<
-  GroupLivesParts,
+export interface DirectoryManagerParts extends Pick<
+  GroupReconcilerParts,
   | 'birth'
   | 'hadLog'
   | 'stored'
@@ -50,18 +50,18 @@ export interface DirectoryHostParts extends Pick<
 /** Time until a group that met a shortage is started again. */
 const START_RETRY_MS = 1_000;
 
-export class DirectoryHost {
+export class DirectoryManager {
   readonly machine: GroupDirectory;
   readonly calls: DirectoryCalls;
-  readonly lives: GroupLives;
-  readonly #parts: DirectoryHostParts;
-  readonly #duties: DirectoryDuties;
-  readonly #starts: SureStarts;
+  readonly lives: GroupReconciler;
+  readonly #parts: DirectoryManagerParts;
+  readonly #duties: DirectoryReports;
+  readonly #starts: StartBarrier;
   readonly #retry: Alarm;
   readonly #replayTo: number;
   #isRead = false;
 
-  constructor(parts: DirectoryHostParts) {
+  constructor(parts: DirectoryManagerParts) {
     const { options, stored, table, deadlines, nowMs, isUp, telemetry } = parts;
     const { nodeId, tuning, groupKinds: kinds } = options;
     const groupCount = initialCount(options.groupCount, stored);
@@ -73,7 +73,7 @@ export class DirectoryHost {
     });
     this.machine = directory;
     const changed = (groupIdx: number): void => this.calls.check(groupIdx);
-    const makeSure = (groupIdx: number): void => this.#starts.add(groupIdx);
+    const awaitBarrier = (groupIdx: number): void => this.#starts.add(groupIdx);
     const postponed = new Set<number>();
     const retry = new Alarm({ deadlines, nowMs }, () => {
       const due = [...postponed];
@@ -85,8 +85,16 @@ export class DirectoryHost {
       postponed.add(groupIdx);
       if (!retry.isSet) retry.in(START_RETRY_MS);
     };
-    this.lives = new GroupLives({ ...parts, nodeId, groupCount, directory, changed, makeSure, lookLater });
-    this.#starts = new SureStarts({
+    this.lives = new GroupReconciler({
+      ...parts,
+      nodeId,
+      groupCount,
+      directory,
+      changed,
+      awaitBarrier,
+      lookLater,
+    });
+    this.#starts = new StartBarrier({
       deadlines,
       nowMs,
       retryMs: tuning.heartbeatIntervalMs,
@@ -95,7 +103,7 @@ export class DirectoryHost {
       barrier: () => this.#barrier({ timeoutMs: tuning.timeoutMs }, true),
       sure: (groupIdx) => this.#safely(() => this.lives.sure(groupIdx)),
     });
-    this.#duties = new DirectoryDuties({
+    this.#duties = new DirectoryReports({
       nodeId,
       kinds,
       directory,

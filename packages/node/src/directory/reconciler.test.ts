@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { encodeConcluded, type FormerEra, type Member, type StoredReplica } from '@gaios/core';
 import { GROUP_IDX_MAX, type GroupEntry } from '@gaios/config-sm';
 import type { Group } from '../group/group.ts';
-import { GroupLives, type GroupLivesParts } from './reconciler.ts';
+import { GroupReconciler, type GroupReconcilerParts } from './reconciler.ts';
 import { GroupTable } from '../group/table.ts';
 
 const SELF = 3;
@@ -43,7 +43,7 @@ const fateOf = (disk: StoredReplica): string => {
     kind: '',
   };
   let fate = 'left alone';
-  const lives = new GroupLives({
+  const lives = new GroupReconciler({
     nodeId: SELF,
     groupCount: 1,
     stored: new Map([[GROUP, disk]]),
@@ -57,7 +57,7 @@ const fateOf = (disk: StoredReplica): string => {
     drop: () => {
       fate = 'deleted';
     },
-  } as unknown as GroupLivesParts);
+  } as unknown as GroupReconcilerParts);
   lives.look(GROUP);
   return fate;
 };
@@ -77,12 +77,12 @@ test.each([
 
 test('an unknown group in messages of peers is looked up once, if its index is valid', () => {
   const asked: number[] = [];
-  const lives = new GroupLives({
+  const lives = new GroupReconciler({
     groupCount: 1,
     stored: new Map(),
     table: new GroupTable(),
-    makeSure: (groupIdx: number) => asked.push(groupIdx),
-  } as unknown as GroupLivesParts);
+    awaitBarrier: (groupIdx: number) => asked.push(groupIdx),
+  } as unknown as GroupReconcilerParts);
   for (const groupIdx of [GROUP, GROUP_IDX_MAX + 1, GROUP]) lives.met(groupIdx);
   expect([asked, lives.groupCount]).toEqual([[GROUP], GROUP + 1]);
 });
@@ -90,13 +90,13 @@ test('an unknown group in messages of peers is looked up once, if its index is v
 test('a raised groupCount is not ignored in silence once there is a directory', () => {
   const told: unknown[] = [];
   const read = (groupCount: number): void =>
-    new GroupLives({
+    new GroupReconciler({
       groupCount,
       stored: new Map(),
       table: new GroupTable(),
       directory: { get: (groupIdx: number) => (groupIdx < 4 ? {} : undefined), entries: [{}] },
       telemetry: { log: (level: string, _text: string, facts: unknown) => told.push([level, facts]) },
-    } as unknown as GroupLivesParts).directoryRead();
+    } as unknown as GroupReconcilerParts).directoryRead();
   read(4);
   expect(told).toEqual([]);
   read(6);
@@ -125,7 +125,7 @@ test('a group that ends during a membership change is deleted only once, so that
     },
   } as unknown as Group);
   const dropped: number[] = [];
-  const lives = new GroupLives({
+  const lives = new GroupReconciler({
     nodeId: SELF,
     stored: new Map(),
     table,
@@ -133,7 +133,7 @@ test('a group that ends during a membership change is deleted only once, so that
     went: () => dropped.push(GROUP),
     idle: () => Promise.resolve(true),
     drop: () => {},
-  } as unknown as GroupLivesParts);
+  } as unknown as GroupReconcilerParts);
   lives.look(GROUP);
   expect(dropped).toEqual([]);
   entry = { ...entry, state: 'destroyed' };

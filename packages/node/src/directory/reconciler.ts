@@ -13,14 +13,14 @@ import type { Configuration, Numbers, StoredReplica } from '@gaios/core';
 import { GROUP_IDX_MAX, type GroupDirectory, type GroupEntry } from '@gaios/config-sm';
 import type { Group } from '../group/group.ts';
 import type { EndCode } from '../group/types.ts';
-import { birthOf, foundedCount, isSameLife, storedLife, type GroupBirth } from '../recovery/bootstrap.ts';
+import { birthOf, foundedCount, isSameLife, storedLife, type GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { GroupTable } from '../group/table.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
-export interface GroupLivesParts {
+export interface GroupReconcilerParts {
   readonly nodeId: number;
   /** What the options say about the initial groups. */
-  readonly birth: GroupBirth;
+  readonly birth: GroupBootstrap;
   readonly groupCount: number;
   /**
    * This node must not found the initial groups. Either its disk replaces one that may have voted, or the options
@@ -33,7 +33,7 @@ export interface GroupLivesParts {
   readonly telemetry: Telemetry;
   readonly directory: Pick<GroupDirectory, 'get' | 'entries'>;
   /** @throws what the user's `stateMachines` throws */
-  readonly make: (groupIdx: number, birth: GroupBirth, stored: StoredReplica) => Group;
+  readonly make: (groupIdx: number, birth: GroupBootstrap, stored: StoredReplica) => Group;
   /** `came`: the group runs from now on. `went`: it no longer runs. */
   readonly came: (group: Group) => void;
   readonly went: (group: Group) => void;
@@ -44,7 +44,7 @@ export interface GroupLivesParts {
   /** Deletes everything that the disk holds of the group. Calls `dropped` when that is durable. */
   readonly drop: (group: number, dropped: () => void) => void;
   /** Calls `sure` when this node's copy of the directory is certain to be current. */
-  readonly makeSure: (groupIdx: number) => void;
+  readonly awaitBarrier: (groupIdx: number) => void;
   /** Calls `look` after a while. */
   readonly lookLater: (groupIdx: number) => void;
   /** Something has happened that a caller may wait for. */
@@ -63,8 +63,8 @@ const isShortage = (error: unknown, depth = 0): boolean => {
   return SHORTAGES.includes(code) || (depth < CAUSES_MAX && isShortage(cause, depth + 1));
 };
 
-export class GroupLives {
-  readonly #parts: GroupLivesParts;
+export class GroupReconciler {
+  readonly #parts: GroupReconcilerParts;
   /** Groups that are on disk and do not run. */
   readonly #onDisk: Map<number, StoredReplica>;
   /** Groups that are being ended or deleted. */
@@ -84,7 +84,7 @@ export class GroupLives {
   readonly #numbers = new Map<number, Numbers>();
   #hasBegun = false;
 
-  constructor(parts: GroupLivesParts) {
+  constructor(parts: GroupReconcilerParts) {
     this.#parts = parts;
     this.#onDisk = new Map(parts.stored);
   }
@@ -118,7 +118,7 @@ export class GroupLives {
     const { directory, groupCount, table } = this.#parts;
     if (directory.entries.length > 0) return this.#warnOfMissing();
     for (let groupIdx = 1; groupIdx < groupCount; groupIdx++) {
-      if (table.at(groupIdx) === undefined) this.#parts.makeSure(groupIdx);
+      if (table.at(groupIdx) === undefined) this.#parts.awaitBarrier(groupIdx);
     }
   }
 
@@ -140,7 +140,7 @@ export class GroupLives {
   met(groupIdx: number): void {
     if (groupIdx > GROUP_IDX_MAX || this.#met.has(groupIdx)) return;
     this.#met.add(groupIdx);
-    this.#parts.makeSure(groupIdx);
+    this.#parts.awaitBarrier(groupIdx);
   }
 
   /**
@@ -150,10 +150,10 @@ export class GroupLives {
   missed(groupIdx: number): void {
     if (groupIdx >= this.#parts.groupCount || this.#missed.has(groupIdx)) return;
     this.#missed.add(groupIdx);
-    this.#parts.makeSure(groupIdx);
+    this.#parts.awaitBarrier(groupIdx);
   }
 
-  /** What this node knows of the directory was current at some time after `makeSure` was called. */
+  /** What this node knows of the directory was current at some time after `awaitBarrier` was called. */
   sure(groupIdx: number): void {
     const { directory, table } = this.#parts;
     const entry = directory.get(groupIdx);
@@ -232,7 +232,7 @@ export class GroupLives {
       entry.life === 0 && entry.version === 0 && disk === undefined && !this.#met.has(groupIdx);
     if (isByOptions && isSure && this.#missed.has(groupIdx) && !isOut) return this.#startInitial(groupIdx);
     if (isOut || (isByOptions && (this.#hasBegun || groupIdx >= this.#parts.groupCount))) return;
-    if (disk === undefined && !isSure) return this.#parts.makeSure(groupIdx);
+    if (disk === undefined && !isSure) return this.#parts.awaitBarrier(groupIdx);
     this.#start(groupIdx, birthOf(entry, this.#parts.nodeId), entry.state === 'draining');
   }
 
@@ -247,7 +247,7 @@ export class GroupLives {
     this.#parts.came(group);
   }
 
-  #start(groupIdx: number, birth: GroupBirth, draining: boolean): void {
+  #start(groupIdx: number, birth: GroupBootstrap, draining: boolean): void {
     const { table, telemetry } = this.#parts;
     const failed = this.#failed.get(groupIdx);
     const hasFailed = failed?.life === birth.life;
@@ -273,7 +273,7 @@ export class GroupLives {
     }
   }
 
-  #make(groupIdx: number, birth: GroupBirth): Group {
+  #make(groupIdx: number, birth: GroupBootstrap): Group {
     const { hadLog, make } = this.#parts;
     const numbers = this.#numbers.get(groupIdx);
     const onDisk = this.#onDisk.get(groupIdx) ?? NOTHING;

@@ -18,7 +18,7 @@ import type { Group } from '../group/group.ts';
 import { foundedCount } from '../recovery/bootstrap.ts';
 import type { GroupTable } from '../group/table.ts';
 
-export interface DirectoryDutiesParts {
+export interface DirectoryReportsParts {
   readonly nodeId: number;
   readonly kinds: readonly string[] | undefined;
   readonly directory: GroupDirectory;
@@ -42,10 +42,10 @@ const AT_ONCE = 256;
 /** Stands for the node itself in the list of groups to check. */
 const SELF = -1;
 
-export class DirectoryDuties implements Due {
+export class DirectoryReports implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  readonly #parts: DirectoryDutiesParts;
+  readonly #parts: DirectoryReportsParts;
   /** Groups that there may be something to report about. */
   readonly #pending = new Set<number>();
   readonly #underWay = new Set<number>();
@@ -53,7 +53,7 @@ export class DirectoryDuties implements Due {
   readonly #drainingSinceMs = new Map<number, number>();
   #stopped = false;
 
-  constructor(parts: DirectoryDutiesParts) {
+  constructor(parts: DirectoryReportsParts) {
     this.#parts = parts;
   }
 

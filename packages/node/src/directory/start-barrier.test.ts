@@ -1,13 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { VirtualClock } from '@gaios/testkit';
 import { Deadlines } from '../util/deadlines.ts';
-import { SureStarts } from './start-barrier.ts';
+import { StartBarrier } from './start-barrier.ts';
 
 const setUp = () => {
   const clock = new VirtualClock();
   const sure: number[] = [];
   const asked: { resolve: () => void; reject: () => void }[] = [];
-  const starts = new SureStarts({
+  const starts = new StartBarrier({
     deadlines: new Deadlines(clock),
     nowMs: () => clock.monotonicMs(),
     retryMs: 100,

@@ -7,7 +7,7 @@
 
 import type { Deadlines, Due } from '../util/deadlines.ts';
 
-export interface SureStartsParts {
+export interface StartBarrierParts {
   readonly deadlines: Deadlines;
   readonly nowMs: () => number;
   readonly retryMs: number;
@@ -16,15 +16,15 @@ export interface SureStartsParts {
   readonly sure: (groupIdx: number) => void;
 }
 
-export class SureStarts implements Due {
+export class StartBarrier implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  readonly #parts: SureStartsParts;
+  readonly #parts: StartBarrierParts;
   #waiting = new Set<number>();
   #isAsking = false;
   #stopped = false;
 
-  constructor(parts: SureStartsParts) {
+  constructor(parts: StartBarrierParts) {
     this.#parts = parts;
   }
 

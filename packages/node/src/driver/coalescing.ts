@@ -24,7 +24,7 @@ import {
   type Speaker,
   type Vote,
 } from '@gaios/core';
-import type { Commits } from './group-commit.ts';
+import type { GroupCommit } from './group-commit.ts';
 import type { OutboxLimits } from './outbox.ts';
 
 export interface CoalescedGroup {
@@ -42,7 +42,7 @@ export interface CoalescedGroup {
 
 export interface CoalescingParts {
   readonly self: Identity;
-  readonly commits: Pick<Commits, 'whenDurable'>;
+  readonly commits: Pick<GroupCommit, 'whenDurable'>;
   readonly limits: Pick<OutboxLimits, 'payloadBytesMax' | 'bulkBytes'>;
   readonly groupAt: (groupIdx: number) => CoalescedGroup | undefined;
   readonly send: (to: readonly number[], message: CoalescedMessage) => void;

@@ -5,9 +5,9 @@ import type { ChosenInstance, Effects, Load, Message, Send, Write } from '@gaios
 import { decodePayload } from '@gaios/proto';
 import { VirtualClock } from '@gaios/testkit';
 import type { NodeEvents } from '../api/types.ts';
-import { Commits } from './group-commit.ts';
+import { GroupCommit } from './group-commit.ts';
 import { Driver, type Driven } from './driver.ts';
-import { Held, type Released } from './durability-gate.ts';
+import { DurabilityGate, type Released } from './durability-gate.ts';
 import { Outbox } from './outbox.ts';
 import { Telemetry } from '../api/telemetry.ts';
 
@@ -39,7 +39,7 @@ const nothing: Effects = {
 
 class FakeGroup implements Driven, Released {
   marked = false;
-  readonly held = new Held(this);
+  readonly held = new DurabilityGate(this);
   readonly groupIdx: number;
   readonly happened: string[];
   readonly #rig: Rig;
@@ -99,7 +99,7 @@ class Rig {
         this.happened.push(`to ${to} ${channel}: ${what}`);
       },
     } as unknown as Transport;
-    const commits = new Commits({
+    const commits = new GroupCommit({
       storage,
       clock: this.clock,
       telemetry: new Telemetry(new EventEmitter<NodeEvents>()),

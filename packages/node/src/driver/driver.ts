@@ -7,18 +7,18 @@
  * sent before the commit starts, so that the disks of the followers work at the same time as this one.
  */
 
-import { InvariantViolation, type Clock } from '@gaios/sm-base';
+import type { Clock } from '@gaios/sm-base';
 import type { Effects } from '@gaios/core';
 import type { Coalescing } from './coalescing.ts';
-import type { Commits, Committer } from './group-commit.ts';
-import type { Held } from './durability-gate.ts';
+import type { GroupCommit, Committer } from './group-commit.ts';
+import type { DurabilityGate } from './durability-gate.ts';
 import type { Outbox } from './outbox.ts';
 import { TimeSlice } from '../util/time-slice.ts';
 
 /** A group, as its driver sees it. */
 export interface Driven extends Committer {
   marked: boolean;
-  readonly held: Held;
+  readonly held: DurabilityGate;
   /** Does the group's work for this turn, then takes the replica's effects. Undefined: there are none. */
   turn(): Effects | undefined;
   /** Handles the read indexes and events in the effects, and sets the group's deadline. */
@@ -33,7 +33,7 @@ const ROUNDS_MAX = 64;
 
 export class Driver {
   readonly outbox: Outbox;
-  readonly commits: Commits;
+  readonly commits: GroupCommit;
   /** The time that the state machines of all groups may take before the event loop goes on. */
   readonly slice: TimeSlice;
   readonly #coalescing: Pick<Coalescing, 'ship'>;
@@ -63,7 +63,7 @@ export class Driver {
   constructor(
     clock: Clock,
     outbox: Outbox,
-    commits: Commits,
+    commits: GroupCommit,
     coalescing: Pick<Coalescing, 'ship'>,
     observe: (nowMs: number) => void,
     sliceMs: number,
@@ -204,14 +204,3 @@ export class Driver {
     group.held.chosen(chosen, chosenAfter);
   }
 }
-
-/** The reason why a group or node has stopped, for people. Used for both status and errors, so that they agree. */
-export const reasonOf = (error: unknown): string => {
-  if (error instanceof InvariantViolation) return `a rule is broken: ${error.message}`;
-  try {
-    return String(error instanceof Error ? (error.message as unknown) : error);
-  } catch {
-    // A machine may throw anything, such as an object without a prototype.
-    return 'an error that has no text';
-  }
-};

@@ -28,7 +28,7 @@ interface HeldChosen {
   readonly instances: readonly ChosenInstance[];
 }
 
-export class Held {
+export class DurabilityGate {
   readonly #to: Released;
   #durable: WriteSeq = 0;
   #sends: readonly Send[] = NONE;

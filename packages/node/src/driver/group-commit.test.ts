@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { EventEmitter } from 'eventemitter3';
 import type { GroupWrite, LogRecord, LogStorage } from '@gaios/sm-base';
 import type { NodeEvents } from '../api/types.ts';
-import { Commits } from './group-commit.ts';
+import { GroupCommit } from './group-commit.ts';
 import { Telemetry } from '../api/telemetry.ts';
 
 const record = (instanceId: number): LogRecord => ({
@@ -19,7 +19,7 @@ let waiting: (() => void)[];
 let persisted: number[];
 const group = { groupIdx: 3, persisted: (upTo: number) => persisted.push(upTo) };
 
-const commitsTo = (storage: Partial<LogStorage>): Commits => {
+const commitsTo = (storage: Partial<LogStorage>): GroupCommit => {
   written = [];
   waiting = [];
   persisted = [];
@@ -27,7 +27,7 @@ const commitsTo = (storage: Partial<LogStorage>): Commits => {
     written.push(writes);
     return new Promise((resolve) => waiting.push(resolve));
   };
-  const commits = new Commits({
+  const commits = new GroupCommit({
     storage: { ...storage, commit } as unknown as LogStorage,
     clock: { monotonicMs: () => 0 } as never,
     telemetry: new Telemetry(new EventEmitter<NodeEvents>()),

@@ -10,7 +10,7 @@ import type { Telemetry } from '../api/telemetry.ts';
 /** A group, which is told when its writes are durable. */
 export interface Committer {
   readonly groupIdx: number;
-  /** Belongs to `Commits`: what the next commit will write for the group. */
+  /** Belongs to `GroupCommit`: what the next commit will write for the group. */
   gathered?: Gathered | undefined;
   persisted(upTo: WriteSeq): void;
 }
@@ -36,7 +36,7 @@ const NO_DROPS: readonly [groupIdx: number, done: () => void][] = [];
 
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
-export interface CommitsParts {
+export interface GroupCommitParts {
   readonly storage: LogStorage;
   readonly clock: Clock;
   readonly telemetry: Telemetry;
@@ -48,10 +48,10 @@ export interface CommitsParts {
   readonly failed: (error: unknown) => void;
 }
 
-export class Commits {
+export class GroupCommit {
   /** When the last commit with a write of a group was started. */
   wroteAtMs = -Infinity;
-  readonly #parts: CommitsParts;
+  readonly #parts: GroupCommitParts;
   #gathering: Gathered[] = [];
   #record: { readonly bytes: Uint8Array; readonly done: () => void } | undefined;
   /** Called when the gathered writes are durable. */
@@ -62,7 +62,7 @@ export class Commits {
   #failed = false;
   #whenIdle: (() => void)[] = [];
 
-  constructor(parts: CommitsParts) {
+  constructor(parts: GroupCommitParts) {
     this.#parts = parts;
   }
 

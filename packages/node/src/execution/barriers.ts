@@ -10,7 +10,7 @@ interface Rest {
   readonly fail: (error: GaiosError) => void;
 }
 
-export class Rests {
+export class ExecutionBarriers {
   #waiting: readonly Rest[] = NONE;
   #stopped = false;
 

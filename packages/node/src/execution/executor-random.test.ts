@@ -13,7 +13,7 @@ import { SeededRandom, VirtualClock } from '@gaios/testkit';
 import { Deadlines } from '../util/deadlines.ts';
 import type { ExecutorHost } from './types.ts';
 import { Executor } from './executor.ts';
-import type { Jump } from './restore.ts';
+import type { Restore } from './restore.ts';
 import { ReplayState } from './replay-state.ts';
 import { TimeSlice } from '../util/time-slice.ts';
 
@@ -30,7 +30,7 @@ const must = <T>(value: T | undefined): T => {
 };
 
 /** The expected state after one instance. */
-interface Point extends Pick<Jump, 'base' | 'state'> {
+interface Point extends Pick<Restore, 'base' | 'state'> {
   /** For each machine: the places of its operations in the log. */
   readonly logs: ReadonlyMap<number, readonly string[]>;
 }
@@ -220,7 +220,7 @@ class Fuzzed extends Plain {
 }
 
 /** The jump that a node would make from a checkpoint. The checkpoint names only machines that had an operation. */
-const jumpTo = (world: World, { machines }: Host, instanceId: number): Jump => {
+const jumpTo = (world: World, { machines }: Host, instanceId: number): Restore => {
   const point = must(world.points[instanceId - 1]);
   const named = SM_IDS.filter((smId) => world.logOf(smId, instanceId).length > 0);
   const loads = named.map((smId) => ({

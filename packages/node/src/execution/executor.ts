@@ -19,7 +19,7 @@ import type { FrameworkState } from '@gaios/proto';
 import type { QueuedValue } from './execution-queue.ts';
 import { freezeFramework } from './framework-state.ts';
 import type { ExecutorParts, Skip } from './types.ts';
-import { Jumps, missingMachine, type Jump } from './restore.ts';
+import { RestoreQueue, missingMachine, type Restore } from './restore.ts';
 import { LogFeed } from './log-feed.ts';
 import { checkpointInstanceOf, checkResults } from '../api/machine-results.ts';
 import { MachineRecords } from './machine-records.ts';
@@ -27,8 +27,8 @@ import { OwnProposals, type Remembered } from './own-proposals.ts';
 import { Queries, type Query } from './queries.ts';
 import { renewed, type OpenInstance, type Operation } from './replay-state.ts';
 import { decodeResult, encodeResult } from './result-bytes.ts';
-import { Rests } from './barriers.ts';
-import { Stalls, type LongLoad, type Place, type Stall, type WaitsFor } from './stalls.ts';
+import { ExecutionBarriers } from './barriers.ts';
+import { Stalls, type LongLoad, type StallPoint, type Stall, type WaitsFor } from './stalls.ts';
 import { isThenable } from '../util/thenable.ts';
 import type { TimeSlice } from '../util/time-slice.ts';
 
@@ -37,8 +37,8 @@ export class Executor {
   readonly #feed: LogFeed;
   readonly #queries: Queries;
   readonly #stalls: Stalls;
-  readonly #jumps: Jumps;
-  readonly #rests = new Rests();
+  readonly #jumps: RestoreQueue;
+  readonly #rests = new ExecutionBarriers();
   readonly #records = new MachineRecords();
   /** Opened instances. There is more than one only while a batch across instances is put together. */
   #open: readonly OpenInstance[] = NONE;
@@ -70,10 +70,11 @@ export class Executor {
     this.#own = new OwnProposals(host);
     this.#feed = new LogFeed(host, limits, chosenUpTo);
     this.#queries = new Queries(host.groupIdx, machines, () => this.#queryEnded());
-    const awaited = (): Place | undefined => this.#awaited ?? this.#jumps.awaited ?? this.#queries.awaited;
+    const awaited = (): StallPoint | undefined =>
+      this.#awaited ?? this.#jumps.awaited ?? this.#queries.awaited;
     const stalled = (): void => this.#endWaiting();
     this.#stalls = new Stalls({ host, limits, deadlines, awaited, stalled, retry: () => host.wake() });
-    this.#jumps = new Jumps({
+    this.#jumps = new RestoreQueue({
       ...parts,
       records: this.#records,
       stalls: this.#stalls,
@@ -204,7 +205,7 @@ export class Executor {
   /**
    * Stops execution until the checkpoint has taken effect, and resolves then. Several jumps run one after the other.
    */
-  jump(jump: Jump | Promise<Jump | undefined>): Promise<void> {
+  jump(jump: Restore | Promise<Restore | undefined>): Promise<void> {
     this.#feed.hold();
     const done = this.#jumps.add(jump);
     // The group cannot lead meanwhile.
@@ -542,7 +543,7 @@ export class Executor {
   // ---------------------------------------------------------------- jumps
 
   /** The machines and the log have reached the checkpoint. Execution continues behind it. */
-  #land({ base: { instanceId, checksum }, loads }: Jump): void {
+  #land({ base: { instanceId, checksum }, loads }: Restore): void {
     for (const { smId, load } of loads) if (load !== undefined) this.#records.noteOperation(smId, 0);
     this.#open = NONE;
     this.#next = 0;

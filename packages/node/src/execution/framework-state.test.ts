@@ -29,7 +29,7 @@ import {
   freezeFramework,
   type FrameworkMachine,
 } from './framework-state.ts';
-import type { Jump, MachineLoad } from './restore.ts';
+import type { Restore, MachineLoad } from './restore.ts';
 import type { Query } from './queries.ts';
 import { ReplayState } from './replay-state.ts';
 import { TimeSlice } from '../util/time-slice.ts';
@@ -157,7 +157,7 @@ class Replay implements ExecutorHost {
   }
 
   /** Taken between two instances. */
-  async snapshot(): Promise<Jump & { readonly total: number }> {
+  async snapshot(): Promise<Restore & { readonly total: number }> {
     const taken = this.executor.between(() => ({
       ...this.executor.freezeFramework(),
       total: this.sum.total,
@@ -168,7 +168,7 @@ class Replay implements ExecutorHost {
   }
 }
 
-const loading = (replay: Replay, { base, total }: { base: Jump['base']; total: number }): MachineLoad => ({
+const loading = (replay: Replay, { base, total }: { base: Restore['base']; total: number }): MachineLoad => ({
   smId: 1,
   instanceId: base.instanceId,
   load: () => {
@@ -282,7 +282,7 @@ describe('a snapshot and the rest of the log', () => {
 });
 
 describe('the state of a checkpoint', () => {
-  const made = async (): Promise<Jump & { readonly total: number }> => {
+  const made = async (): Promise<Restore & { readonly total: number }> => {
     const replay = new Replay();
     await replay.execute(randomLog(5, 20), 1, 20);
     return replay.snapshot();
@@ -343,7 +343,9 @@ describe('a jump', () => {
     encodeBatch({ timeMs: 1, proposals: [own(1, { smId: SYSTEM_SM_ID, payload: founding }, { seq: 0 })] }),
     ...requests.slice(0, 3).map((each, i) => encodeBatch({ timeMs: 1, proposals: [own(i + 1, each)] })),
   ];
-  const checkpoint = async (more: readonly Uint8Array[] = []): Promise<Jump & { readonly total: number }> => {
+  const checkpoint = async (
+    more: readonly Uint8Array[] = [],
+  ): Promise<Restore & { readonly total: number }> => {
     const replay = new Replay();
     await replay.execute([...log, ...more], 1, log.length + more.length);
     return replay.snapshot();

@@ -7,17 +7,17 @@
 import { GaiosError, type SMFac } from '@gaios/sm-base';
 import type { CheckpointBase, InstallVerdict } from '@gaios/core';
 import { decodeFramework } from './framework-state.ts';
-import { incomplete, type Jump } from './restore.ts';
+import { incomplete, type Restore } from './restore.ts';
 
 /** A checkpoint whose files are on this disk. */
-export type LocalCheckpoint = Omit<Jump, 'ready'>;
+export type LocalCheckpoint = Omit<Restore, 'ready'>;
 
 export interface InstallationsParts {
   readonly groupIdx: number;
   readonly machines: SMFac;
   /** The replica's `install`. */
   readonly install: (base: CheckpointBase) => InstallVerdict;
-  readonly jump: (jump: Jump | Promise<Jump | undefined>) => Promise<void>;
+  readonly jump: (jump: Restore | Promise<Restore | undefined>) => Promise<void>;
 }
 
 export class Installations {

@@ -2,7 +2,7 @@
 
 import type { QueryContext, SMFac } from '@gaios/sm-base';
 import { appended, NONE } from '@gaios/core';
-import type { Place } from './stalls.ts';
+import type { StallPoint } from './stalls.ts';
 import { isThenable } from '../util/thenable.ts';
 import type { TimeSlice } from '../util/time-slice.ts';
 
@@ -27,7 +27,7 @@ export class Queries {
    * Asynchronous queries that have not settled, the oldest first. Each blocks the instance after the one that it reads
    * at. Undefined: there are none.
    */
-  #underWay: Set<Place> | undefined;
+  #underWay: Set<StallPoint> | undefined;
 
   constructor(groupIdx: number, machines: SMFac, ended: () => void) {
     this.#groupIdx = groupIdx;
@@ -40,7 +40,7 @@ export class Queries {
   }
 
   /** The oldest asynchronous query that has not settled. Nothing may be executed until it has. */
-  get awaited(): Place | undefined {
+  get awaited(): StallPoint | undefined {
     if (this.#underWay === undefined) return undefined;
     const [oldest] = this.#underWay;
     return oldest;
@@ -87,7 +87,7 @@ export class Queries {
   }
 
   async #await(query: Query, instanceId: number, result: PromiseLike<unknown>): Promise<void> {
-    const place: Place = { smId: query.smId, instanceId: instanceId + 1, isQuery: true };
+    const place: StallPoint = { smId: query.smId, instanceId: instanceId + 1, isQuery: true };
     this.#underWay ??= new Set();
     this.#underWay.add(place);
     try {

@@ -28,7 +28,7 @@ import {
 } from '@gaios/core';
 import { chainChecksum } from '../adapters/checksum.ts';
 import { ofCopy } from '../adapters/memory.ts';
-import type { GroupBirth } from '../recovery/bootstrap.ts';
+import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 
 /** A proposal that is to be executed. */
 export interface Operation {
@@ -105,7 +105,7 @@ export class ReplayState {
   #nowMs = 0;
   #checksum = 0;
 
-  constructor(self: Identity, { members, life }: Pick<GroupBirth, 'members' | 'life'>) {
+  constructor(self: Identity, { members, life }: Pick<GroupBootstrap, 'members' | 'life'>) {
     this.#self = self;
     this.#configuration = initialConfiguration(members, life);
   }

@@ -9,7 +9,7 @@ import type { CheckpointBase, ProposalRequest } from '@gaios/core';
 import { restoreFramework, type FrameworkMachine } from './framework-state.ts';
 import type { MachineRecords } from './machine-records.ts';
 import type { Operation, ReplayState } from './replay-state.ts';
-import type { Place, Stalls, WaitsFor } from './stalls.ts';
+import type { StallPoint, Stalls, WaitsFor } from './stalls.ts';
 
 /** What one machine loads. Machines that already contain the checkpoint's instance are left alone. */
 export interface MachineLoad {
@@ -23,7 +23,7 @@ export interface MachineLoad {
   readonly load?: () => void | Promise<void>;
 }
 
-export interface Jump {
+export interface Restore {
   readonly base: CheckpointBase;
   /** The encoded result of `freezeFramework` at that instance. */
   readonly state: Uint8Array;
@@ -87,7 +87,7 @@ const fateInTurn = (state: ReplayState, request: ProposalRequest): Fate => {
   return { kind: 'over', why: isSure ? 'repeat' : 'jumped' };
 };
 
-export interface JumpsParts {
+export interface RestoreQueueParts {
   readonly host: { readonly groupIdx: number; stop(error: unknown): void; wake(): void };
   readonly machines: SMFac;
   readonly state: ReplayState;
@@ -98,29 +98,29 @@ export interface JumpsParts {
   /** A machine cannot load the checkpoint, or is missing. */
   readonly fail: (at: { instanceId: number; smId: number }, error: unknown, waitsFor?: WaitsFor) => void;
   /** The machines and the framework have the state of the checkpoint. Execution continues behind it. */
-  readonly land: (jump: Jump) => void;
+  readonly land: (jump: Restore) => void;
   /** A machine has stopped loading. */
   readonly loaded: () => void;
 }
 
 /** Runs jumps one after the other. Nothing is executed in the meantime. */
-export class Jumps {
-  readonly #parts: JumpsParts;
+export class RestoreQueue {
+  readonly #parts: RestoreQueueParts;
   #underWay = 0;
   #last: Promise<void> = Promise.resolve();
   /** The machine that is loading, and the instance of its checkpoint. */
-  #loading: Place | undefined;
+  #loading: StallPoint | undefined;
   #stopped = false;
   #end = (): void => {};
   readonly #ended = new Promise<void>((resolve) => {
     this.#end = resolve;
   });
 
-  constructor(parts: JumpsParts) {
+  constructor(parts: RestoreQueueParts) {
     this.#parts = parts;
   }
 
-  get awaited(): Place | undefined {
+  get awaited(): StallPoint | undefined {
     return this.#loading;
   }
 
@@ -132,7 +132,7 @@ export class Jumps {
    * Resolves when the jump is done, or the group has stopped. Nothing is executed while the checkpoint is still looked
    * for. `undefined`: there is none, and execution goes on as before.
    */
-  add(jump: Jump | Promise<Jump | undefined>): Promise<void> {
+  add(jump: Restore | Promise<Restore | undefined>): Promise<void> {
     this.#underWay++;
     // A machine that is added while this jump waits, and that the checkpoint does not name, had no operation. It begins
     // empty.
@@ -147,7 +147,7 @@ export class Jumps {
     this.#end();
   }
 
-  async #run(pending: Jump | Promise<Jump | undefined>, there: readonly StateMachine[]): Promise<void> {
+  async #run(pending: Restore | Promise<Restore | undefined>, there: readonly StateMachine[]): Promise<void> {
     const { host, executor } = this.#parts;
     try {
       const jump = await pending;
@@ -165,7 +165,7 @@ export class Jumps {
   }
 
   /** Tries until it succeeds. */
-  async #load({ base }: Jump, machineLoad: MachineLoad): Promise<void> {
+  async #load({ base }: Restore, machineLoad: MachineLoad): Promise<void> {
     const { machines, records, stalls, fail, host } = this.#parts;
     const { smId, instanceId } = machineLoad;
     const at = { instanceId: base.instanceId, smId };
@@ -193,7 +193,7 @@ export class Jumps {
     this.#parts.loaded();
   }
 
-  #land(jump: Jump, there: readonly StateMachine[]): void {
+  #land(jump: Restore, there: readonly StateMachine[]): void {
     const { state, builtIn, records, host, land } = this.#parts;
     const { instanceId } = jump.base;
     const behind = there.filter(({ smId }) => records.of(smId).heldUpTo < instanceId);
@@ -210,7 +210,7 @@ export class Jumps {
 
 export const incomplete = (
   groupIdx: number,
-  { base }: Pick<Jump, 'base'>,
+  { base }: Pick<Restore, 'base'>,
   smIds: readonly number[],
 ): GaiosError =>
   new GaiosError(

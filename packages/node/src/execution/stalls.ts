@@ -9,7 +9,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { Deadlines, Due } from '../util/deadlines.ts';
-import { reasonOf } from '../driver/driver.ts';
+import { reasonOf } from '../util/errors.ts';
 
 export type WaitsFor = 'machine' | 'checkpoint';
 
@@ -29,7 +29,7 @@ export interface Stall {
 }
 
 /** The instance that cannot be executed, and the machine that it waits for. */
-export interface Place extends Pick<Stall, 'instanceId' | 'smId'> {
+export interface StallPoint extends Pick<Stall, 'instanceId' | 'smId'> {
   /** The instance waits for a query. */
   readonly isQuery?: true;
   /** The machine is loading a checkpoint. */
@@ -58,7 +58,7 @@ export interface StallsParts {
   };
   readonly deadlines: Deadlines;
   /** What execution waits for now. Returns the same object as long as it waits for the same promise. */
-  readonly awaited: () => Place | undefined;
+  readonly awaited: () => StallPoint | undefined;
   /** Called when the operation is to be tried again. */
   readonly retry: () => void;
   /** Called after `host.stalled`. */
@@ -82,7 +82,7 @@ export class Stalls implements Due {
   /** Execution waits for the retry, or for `waitsFor`. */
   #blocked = false;
   #passed: (() => void)[] = [];
-  #seen: Place | undefined;
+  #seen: StallPoint | undefined;
   /** How many checks in a row have found the same promise. A pause of the process counts as one check only. */
   #looks = 0;
 
@@ -120,7 +120,7 @@ export class Stalls implements Due {
     if (this.heapIndex < 0) this.#lookLater();
   }
 
-  fail({ instanceId, smId }: Place, thrown: unknown, waitsFor?: WaitsFor): void {
+  fail({ instanceId, smId }: StallPoint, thrown: unknown, waitsFor?: WaitsFor): void {
     const { host, limits, deadlines } = this.#parts;
     const error = withoutEcho(thrown, host.groupIdx);
     const attempt = this.#attempt;
@@ -202,7 +202,7 @@ export class Stalls implements Due {
     deadlines.set(this, host.nowMs() + limits.executeSilenceMs / LOOKS);
   }
 
-  #tellSilence({ instanceId, smId, isQuery }: Place): void {
+  #tellSilence({ instanceId, smId, isQuery }: StallPoint): void {
     const { host } = this.#parts;
     const silentMs = this.#silentMs;
     const facts = { groupIdx: host.groupIdx, instanceId, smId, silentMs };

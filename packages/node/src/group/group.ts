@@ -19,20 +19,21 @@ import {
 } from '@gaios/core';
 import { GroupAudit } from '../audits/group-audit.ts';
 import type { Due } from '../util/deadlines.ts';
-import { DiskSteps } from '../membership/disk-binding.ts';
-import { reasonOf, type Driven } from '../driver/driver.ts';
+import { DiskBinding } from '../membership/disk-binding.ts';
+import { type Driven } from '../driver/driver.ts';
 import type { ExecutorHost, Skip } from '../execution/types.ts';
 import { Executor } from '../execution/executor.ts';
 import { GuardedReplica, type ReplicaGuard } from '../driver/guarded-replica.ts';
+import { reasonOf } from '../util/errors.ts';
 import type { EndCode, GroupParts, GroupShared } from './types.ts';
-import type { GroupBirth } from '../recovery/bootstrap.ts';
+import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import { eventHandlers, type EventHandlers } from './events.ts';
 import { GroupLeadership } from './leadership.ts';
-import { GroupPost } from './sender.ts';
+import { GroupSender } from './sender.ts';
 import { describeState, type StateAndReason } from './state.ts';
 import { whyNoLeader, type WhyNoLeader } from '../requests/no-leader.ts';
-import { Held, type Released } from '../driver/durability-gate.ts';
-import { GroupSteps, TICK_MIN_MS } from './steady-state.ts';
+import { DurabilityGate, type Released } from '../driver/durability-gate.ts';
+import { GroupSteadyState, TICK_MIN_MS } from './steady-state.ts';
 import { Installations } from '../execution/installation.ts';
 import { GroupMaster } from '../leadership/master.ts';
 import { GroupMembership } from '../membership/membership.ts';
@@ -47,7 +48,7 @@ import type { GroupFacts } from '../api/readiness.ts';
 import { Reads, type ReadsHost } from '../requests/reads.ts';
 import { replicaOptions } from './replica-options.ts';
 import { ReplayState } from '../execution/replay-state.ts';
-import { RowRepairs } from '../recovery/log-repair.ts';
+import { LogRepair } from '../recovery/log-repair.ts';
 import { rowRepairsHost } from '../recovery/row-repairs-host.ts';
 import type { LongLoad, Stall } from '../execution/stalls.ts';
 import { Timestamps } from '../peers/timestamps.ts';
@@ -61,9 +62,9 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
   /** The group is being destroyed: it finishes what is under way and accepts nothing new. */
   draining = false;
   readonly groupIdx: number;
-  readonly birth: GroupBirth;
+  readonly birth: GroupBootstrap;
   readonly tuning: Tuning;
-  readonly held: Held;
+  readonly held: DurabilityGate;
   readonly machines: SMFac;
   readonly executor: Executor;
   readonly proposals: Proposals;
@@ -74,14 +75,14 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
   readonly membership: GroupMembership;
   readonly audit: GroupAudit;
   readonly installations: Installations;
-  readonly disk: DiskSteps;
-  readonly rows: RowRepairs;
-  readonly steps: GroupSteps;
+  readonly disk: DiskBinding;
+  readonly rows: LogRepair;
+  readonly steps: GroupSteadyState;
   readonly timestamps: Timestamps;
   readonly #shared: GroupShared;
   readonly #replica: GuardedReplica;
   readonly #others: OtherVoters;
-  readonly #post: GroupPost;
+  readonly #post: GroupSender;
   readonly #eventHandlers: EventHandlers;
   readonly #readLeaseClock = (): number => this.#shared.leaseClock.reading();
   /**
@@ -113,7 +114,7 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
     this.tuning = tuning;
     this.#shared = shared;
     this.#others = new OtherVoters(shared, () => this.view);
-    this.#post = new GroupPost({ groupIdx, birth, self, driver: shared.driver });
+    this.#post = new GroupSender({ groupIdx, birth, self, driver: shared.driver });
     this.#foundsNothing = stored.hadLog === true;
     const replayTo = stored.stored?.meta.chosenUpTo ?? 0;
     this.#replayTo = replayTo;
@@ -127,8 +128,8 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
       replayTo,
       limits: tuning,
     });
-    this.disk = new DiskSteps(self, (step, line) => telemetry.tell('diskStep', { groupIdx, step, line }));
-    this.rows = new RowRepairs(rowRepairsHost(this, shared, () => this.#rowDelayed()));
+    this.disk = new DiskBinding(self, (step, line) => telemetry.tell('diskStep', { groupIdx, step, line }));
+    this.rows = new LogRepair(rowRepairsHost(this, shared, () => this.#rowDelayed()));
     this.audit = new GroupAudit({ group: this, self, telemetry, clock, replayTo });
     const builtIn = [
       this.master.machine,
@@ -137,7 +138,7 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
       ...shared.builtIn(groupIdx),
     ];
     this.machines = new SMFac(groupIdx, machines, builtIn);
-    this.held = new Held(this);
+    this.held = new DurabilityGate(this);
     const overload = new Overload(tuning, random, (ratePercent) =>
       telemetry.tell('overload', { groupIdx, ratePercent }),
     );
@@ -169,7 +170,7 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
       this.machines,
     );
     this.#replica = new GuardedReplica(shared.makeReplica(options, stored), this);
-    this.steps = new GroupSteps(this, this.#replica, shared);
+    this.steps = new GroupSteadyState(this, this.#replica, shared);
     this.installations = new Installations({
       groupIdx,
       machines: this.machines,

@@ -2,7 +2,7 @@
 
 import { votersOf, type Configuration, type LeaseOptions, type ReplicaView } from '@gaios/core';
 import type { Balanced } from '../leadership/balancer.ts';
-import type { Electorate } from '../leadership/elections.ts';
+import type { Candidate } from '../leadership/elections.ts';
 import type { GroupShared } from './types.ts';
 import type { StateAndReason } from './state.ts';
 import type { GuardedReplica } from '../driver/guarded-replica.ts';
@@ -27,7 +27,7 @@ export interface LedGroup {
   readonly standsStill: boolean;
 }
 
-export class GroupLeadership implements Electorate, Balanced, MasterHost {
+export class GroupLeadership implements Candidate, Balanced, MasterHost {
   readonly groupIdx: number;
   /** The options of this node's lease as leader. `setLeaseMs` changes them. */
   readonly lease: LeaseOptions;

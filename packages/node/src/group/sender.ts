@@ -3,20 +3,20 @@
 import type { Identity } from '@gaios/sm-base';
 import type { Message, ReplicaView, Send, Speaker } from '@gaios/core';
 import type { Driver } from '../driver/driver.ts';
-import type { GroupBirth } from '../recovery/bootstrap.ts';
+import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import { stoppedAnswer } from './stopped-answers.ts';
 
-export interface PostParts {
+export interface GroupSenderParts {
   readonly groupIdx: number;
-  readonly birth: GroupBirth;
+  readonly birth: GroupBootstrap;
   readonly self: Identity;
   readonly driver: Driver;
 }
 
-export class GroupPost {
-  readonly #parts: PostParts;
+export class GroupSender {
+  readonly #parts: GroupSenderParts;
 
-  constructor(parts: PostParts) {
+  constructor(parts: GroupSenderParts) {
     this.#parts = parts;
   }
 

@@ -3,10 +3,10 @@
 import type { Identity } from '@gaios/sm-base';
 import type { ReplicaView } from '@gaios/core';
 import type { GroupState } from '../api/types.ts';
-import { reasonOf } from '../driver/driver.ts';
 import type { LongLoad, Stall } from '../execution/stalls.ts';
 import { LEARNS_ONLY, silentLine } from '../requests/no-leader.ts';
 import { unboundReason } from '../membership/membership-host.ts';
+import { reasonOf } from '../util/errors.ts';
 
 export interface StateAndReason {
   readonly state: GroupState;

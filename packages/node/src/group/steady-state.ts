@@ -15,7 +15,7 @@ import {
 import type { CoalescedGroup } from '../driver/coalescing.ts';
 import type { Due } from '../util/deadlines.ts';
 import type { Driven } from '../driver/driver.ts';
-import type { GroupBirth } from '../recovery/bootstrap.ts';
+import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { GroupShared } from './types.ts';
 import type { GuardedReplica } from '../driver/guarded-replica.ts';
 import type { Tuning } from '../api/tuning.ts';
@@ -23,8 +23,8 @@ import type { Tuning } from '../api/tuning.ts';
 /** The shortest interval between two ticks of a replica. */
 export const TICK_MIN_MS = 1;
 
-export interface StepsHost extends Driven, Due {
-  readonly birth: GroupBirth;
+export interface SteadyStateHost extends Driven, Due {
+  readonly birth: GroupBootstrap;
   readonly tuning: Pick<Tuning, 'announceDelayMs'>;
   readonly isStopped: boolean;
   readonly leads: boolean;
@@ -33,15 +33,15 @@ export interface StepsHost extends Driven, Due {
   send(send: Send): void;
 }
 
-export class GroupSteps implements CoalescedGroup {
+export class GroupSteadyState implements CoalescedGroup {
   readonly groupIdx: number;
   readonly life: number;
-  readonly #group: StepsHost;
+  readonly #group: SteadyStateHost;
   readonly #replica: GuardedReplica;
   readonly #shared: Pick<GroupShared, 'driver' | 'deadlines' | 'self'>;
 
   constructor(
-    group: StepsHost,
+    group: SteadyStateHost,
     replica: GuardedReplica,
     shared: Pick<GroupShared, 'driver' | 'deadlines' | 'self'>,
   ) {

@@ -9,9 +9,9 @@ import type { ClockWarnings } from '../peers/clock-warnings.ts';
 import type { Coalescing } from '../driver/coalescing.ts';
 import type { Deadlines } from '../util/deadlines.ts';
 import type { Driver } from '../driver/driver.ts';
-import type { Electorate } from '../leadership/elections.ts';
+import type { Candidate } from '../leadership/elections.ts';
 import type { FrameworkMachine } from '../execution/framework-state.ts';
-import type { GroupBirth } from '../recovery/bootstrap.ts';
+import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { MakeReplica } from '../driver/guarded-replica.ts';
 import type { LeaseClock } from '../peers/lease-clock.ts';
 import type { Tuning } from '../api/tuning.ts';
@@ -31,7 +31,7 @@ export interface GroupShared {
   readonly changeValueBeforePropose: boolean;
   readonly makeReplica: MakeReplica;
   /** The group may have lost or found its leader. */
-  readonly leadershipChanged: (group: Electorate & Balanced) => void;
+  readonly leadershipChanged: (group: Candidate & Balanced) => void;
   /** The user made this node give up the group. */
   readonly gaveUp: (group: Balanced) => void;
   readonly isUp: (nodeId: number) => boolean;
@@ -81,7 +81,7 @@ export interface GroupShared {
 export interface GroupParts {
   readonly groupIdx: number;
   readonly shared: GroupShared;
-  readonly birth: GroupBirth;
+  readonly birth: GroupBootstrap;
   /** The group's own copy, which the setters of `Node` change. */
   readonly tuning: Tuning;
   readonly machines: readonly StateMachine[];

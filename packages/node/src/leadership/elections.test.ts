@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { makeBallot, type Configuration, type Member } from '@gaios/core';
 import { SeededRandom, VirtualClock } from '@gaios/testkit';
 import { Deadlines } from '../util/deadlines.ts';
-import { Elections, type Electorate } from './elections.ts';
+import { Elections, type Candidate } from './elections.ts';
 
 const configuration: Configuration = {
   gid: 1,
@@ -23,7 +23,7 @@ const limits = {
   electionConcurrency: 4,
 };
 
-class Group implements Electorate {
+class Group implements Candidate {
   readonly groupIdx: number;
   readonly campaigns: number[] = [];
   readonly view = {

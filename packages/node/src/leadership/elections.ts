@@ -9,11 +9,12 @@
 
 import type { Random } from '@gaios/sm-base';
 import { ballotNode, membersOf, quorumSystem, votersOf, type Ballot, type Configuration } from '@gaios/core';
+import { PRIORITY_MAX } from '../api/limits.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
-import { inRank, PRIORITY_MAX } from './ranking.ts';
+import { inRank } from './ranking.ts';
 
 /** A group, as elections see it. */
-export interface Electorate {
+export interface Candidate {
   readonly groupIdx: number;
   /** No live leader is known, and this node may stand for election. */
   readonly needsLeader: boolean;
@@ -77,10 +78,10 @@ class Candidacy implements Due {
   fromMs: number;
   /** When the group was first seen without a leader. */
   readonly sinceMs: number;
-  readonly group: Electorate;
+  readonly group: Candidate;
   readonly #owner: Elections;
 
-  constructor(owner: Elections, group: Electorate, nowMs: number) {
+  constructor(owner: Elections, group: Candidate, nowMs: number) {
     this.#owner = owner;
     this.group = group;
     this.sinceMs = nowMs;
@@ -94,7 +95,7 @@ class Candidacy implements Due {
 
 export class Elections {
   readonly #parts: ElectionsParts;
-  readonly #candidacies = new Map<Electorate, Candidacy>();
+  readonly #candidacies = new Map<Candidate, Candidacy>();
   /** Candidacies that are due, while too many campaigns run. */
   readonly #queue = new Set<Candidacy>();
   #running = 0;
@@ -112,7 +113,7 @@ export class Elections {
   }
 
   /** A group may have lost or found its leader. */
-  consider(group: Electorate): void {
+  consider(group: Candidate): void {
     const candidacy = this.#candidacies.get(group);
     const needed = !this.#closed && (group.needsLeader || this.#campaigns(group));
     if (!needed) {
@@ -125,7 +126,7 @@ export class Elections {
   }
 
   /** The voters that are up have changed. A group that waits for its next attempt makes it after its delay by rank. */
-  hurry(group: Electorate): void {
+  hurry(group: Candidate): void {
     this.consider(group);
     const candidacy = this.#candidacies.get(group);
     if (candidacy === undefined || candidacy.running || this.#queue.has(candidacy)) return;
@@ -175,7 +176,7 @@ export class Elections {
     return this.#waitsForRival(candidacy) ? nowMs + this.#retryMs() : nowMs;
   }
 
-  #schedule(group: Electorate): void {
+  #schedule(group: Candidate): void {
     const candidacy = new Candidacy(this, group, this.#parts.nowMs());
     this.#candidacies.set(group, candidacy);
     this.#parts.deadlines.set(candidacy, this.#parts.nowMs() + this.#delayMs(group));
@@ -197,7 +198,7 @@ export class Elections {
    * say so. After `PATIENCE` the campaign may begin all the same. Its dry run disturbs nobody that follows a leader,
    * and makes a voter that is bound to a leader ask whether it still leads.
    */
-  #mayStand({ view }: Electorate): boolean {
+  #mayStand({ view }: Candidate): boolean {
     const { nodeId, isFreeOf } = this.#parts;
     const { lastLeader, configuration } = view;
     if (lastLeader === 0 || lastLeader === nodeId) return true;
@@ -209,7 +210,7 @@ export class Elections {
    * Whether there is anybody to ask; `hurry` is called when a peer comes up. A learner counts, too: all voters that
    * this node knows may be gone for good, and the learner may know their successors.
    */
-  #hasLivePeer({ view }: Electorate): boolean {
+  #hasLivePeer({ view }: Candidate): boolean {
     const { nodeId, isUp } = this.#parts;
     return (
       membersOf(view.configuration).some((member) => member !== nodeId && isUp(member)) ||
@@ -275,12 +276,12 @@ export class Elections {
     }
   }
 
-  #campaigns(group: Electorate): boolean {
+  #campaigns(group: Candidate): boolean {
     const { role } = group.view;
     return role === 'dry-run' || role === 'preparing';
   }
 
-  #delayMs(group: Electorate): number {
+  #delayMs(group: Candidate): number {
     const { limits, random, priorityOf } = this.#parts;
     const byPriority = (PRIORITY_MAX - priorityOf(group.groupIdx)) * limits.electionPriorityMs;
     return (
@@ -293,7 +294,7 @@ export class Elections {
    * its own last ballot is what it has promised, and its followers are still bound to nobody else. A node that is
    * behind comes last.
    */
-  #rank({ groupIdx, view }: Electorate): number {
+  #rank({ groupIdx, view }: Candidate): number {
     const { nodeId, isUp } = this.#parts;
     const { configuration, ballot, promised } = view;
     const live = inRank(groupIdx, votersOf(configuration)).filter((voter) => voter === nodeId || isUp(voter));

@@ -4,12 +4,6 @@
  */
 
 /**
- * The highest `masterPriority`. Nodes do not tell each other their priorities; one with a lower priority waits longer
- * before it campaigns.
- */
-export const PRIORITY_MAX = 10;
-
-/**
  * The voters in the order of this group. The group's index, read in a mixed base, selects a permutation. Of consecutive
  * groups, each node is first in an equal share; of those, each other node is second in an equal share, and so on. A
  * hash would do for thousands of groups, but could easily put three groups on one of three nodes.

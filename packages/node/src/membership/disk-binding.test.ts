@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Configuration } from '@gaios/core';
-import { DiskSteps, type DiskSight } from './disk-binding.ts';
+import { DiskBinding, type DiskSight } from './disk-binding.ts';
 import { Refusals, whyRemoved } from '../peers/notices.ts';
 
 const self = { nodeId: 2, storageId: 'b'.repeat(32), boot: 1 };
@@ -24,9 +24,9 @@ const sight = (configuration: Configuration, more: Partial<DiskSight> = {}): Dis
   ...more,
 });
 
-const steps = (): { readonly told: string[]; readonly disk: DiskSteps } => {
+const steps = (): { readonly told: string[]; readonly disk: DiskBinding } => {
   const told: string[] = [];
-  return { told, disk: new DiskSteps(self, (step) => void told.push(step)) };
+  return { told, disk: new DiskBinding(self, (step) => void told.push(step)) };
 };
 
 test('nothing is reported about a disk that was always bound', () => {

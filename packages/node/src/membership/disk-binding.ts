@@ -5,14 +5,7 @@
 
 import type { Identity } from '@gaios/sm-base';
 import { boundStorage, isInitial, memberOf, type Configuration } from '@gaios/core';
-
-/**
- * - `rebuilding`: another disk is bound to this node, or none. This disk learns the log and does not vote.
- * - `caughtUp`: it waits for the leader to bind it.
- * - `bound`: it votes.
- * - `former`: it has lost its binding and never gets it back.
- */
-export type DiskStep = 'rebuilding' | 'caughtUp' | 'bound' | 'former';
+import type { DiskStep } from '../api/types.ts';
 
 export interface DiskSight {
   readonly configuration: Configuration;
@@ -21,7 +14,7 @@ export interface DiskSight {
   readonly executedUpTo: number;
 }
 
-export class DiskSteps {
+export class DiskBinding {
   readonly #self: Identity;
   readonly #tell: (step: DiskStep, line: string) => void;
   #step: DiskStep | undefined;

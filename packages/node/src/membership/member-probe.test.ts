@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { readyAmong, type FactMessageOf } from '@gaios/config-sm';
-import { FactBook } from './member-probe.ts';
+import { MemberProbe } from './member-probe.ts';
 
 const INTERVAL_MS = 100;
 const identity = (nodeId: number) => ({ nodeId, storageId: `disk ${nodeId}`, boot: 1 });
@@ -26,7 +26,7 @@ test('a node that answered at once does not look behind while others are waited 
       return own;
     },
   };
-  const book = new FactBook(host, INTERVAL_MS);
+  const book = new MemberProbe(host, INTERVAL_MS);
   expect(book.ask([1, 2, 3])).toEqual([2, 3]);
   book.answered(identity(2), factsAt(1_000));
   nowMs = INTERVAL_MS;

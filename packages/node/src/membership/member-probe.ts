@@ -11,7 +11,7 @@ import type { Configuration } from '@gaios/core';
 /** How many intervals an answer stays valid. */
 const FRESH_INTERVALS = 3;
 
-export interface FactsHost {
+export interface MemberProbeHost {
   nowMs(): number;
   /** The node and disk at the other end of a connection; undefined if the node is not up. */
   speaker(nodeId: number): Identity | undefined;
@@ -26,8 +26,8 @@ interface Answer {
   readonly facts: FactMessageOf<'Facts'>;
 }
 
-export class FactBook {
-  readonly #host: FactsHost;
+export class MemberProbe {
+  readonly #host: MemberProbeHost;
   readonly #intervalMs: number;
   readonly #answers = new Map<number, Answer>();
   #waitingFor: Set<number> | undefined;
@@ -40,7 +40,7 @@ export class FactBook {
   #chosenWhenAsked = 0;
   #configuration: Configuration | undefined;
 
-  constructor(host: FactsHost, intervalMs: number) {
+  constructor(host: MemberProbeHost, intervalMs: number) {
     this.#host = host;
     this.#intervalMs = intervalMs;
   }

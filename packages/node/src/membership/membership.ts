@@ -33,15 +33,15 @@ import {
 } from '@gaios/core';
 import type { ChangeOptions } from '../api/types.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
-import type { GroupBirth } from '../recovery/bootstrap.ts';
+import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { MembershipHost } from './membership-host.ts';
-import { FactBook, type FactsHost } from './member-probe.ts';
+import { MemberProbe, type MemberProbeHost } from './member-probe.ts';
 import { isRemoval, RemovalNotices } from './removal-notices.ts';
 
 export interface GroupMembershipParts {
   readonly host: MembershipHost;
   readonly deadlines: Deadlines;
-  readonly birth: Pick<GroupBirth, 'members' | 'gid' | 'life'>;
+  readonly birth: Pick<GroupBootstrap, 'members' | 'gid' | 'life'>;
   /** The last instance that is replayed from the log on disk at the start. */
   readonly replayTo: number;
   readonly limits: { readonly heartbeatIntervalMs: number; readonly timeoutMs: number };
@@ -64,7 +64,7 @@ const NO_BYTES = new Uint8Array(0);
  */
 const REFUSE_AFTER_ROUNDS = 10;
 
-export class GroupMembership implements Due, FactsHost {
+export class GroupMembership implements Due, MemberProbeHost {
   dueMs = Infinity;
   heapIndex = -1;
   readonly machine: SystemVSM;
@@ -72,7 +72,7 @@ export class GroupMembership implements Due, FactsHost {
   readonly steps = new Map<number, string>();
   readonly #parts: GroupMembershipParts;
   readonly #duties: LeaderDuties;
-  readonly #book: FactBook;
+  readonly #book: MemberProbe;
   readonly #notices: RemovalNotices;
   readonly #intervalMs: number;
   #leads = false;
@@ -93,7 +93,7 @@ export class GroupMembership implements Due, FactsHost {
       retryMs: this.#intervalMs,
       covers: (change) => this.#isCovered(change),
     });
-    this.#book = new FactBook(this, this.#intervalMs);
+    this.#book = new MemberProbe(this, this.#intervalMs);
     this.#notices = new RemovalNotices({
       nodeId: host.self.nodeId,
       speaker: (nodeId) => host.speaker(nodeId),

@@ -2,14 +2,14 @@ import { expect, test } from '@jest/globals';
 import { VirtualClock } from '@gaios/testkit';
 import type { PeerAddress } from '@gaios/sm-base';
 import { Deadlines } from '../util/deadlines.ts';
-import { PeerBook } from './address-book.ts';
+import { AddressBook } from './address-book.ts';
 
 const at = (nodeId: number, address = `h${nodeId}:1`): PeerAddress => ({ nodeId, address });
 
-const open = (): { book: PeerBook; clock: VirtualClock; told: number[][] } => {
+const open = (): { book: AddressBook; clock: VirtualClock; told: number[][] } => {
   const clock = new VirtualClock();
   const told: number[][] = [];
-  const book = new PeerBook({
+  const book = new AddressBook({
     nodeId: 1,
     deadlines: new Deadlines(clock),
     nowMs: () => clock.monotonicMs(),

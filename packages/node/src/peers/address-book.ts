@@ -10,7 +10,7 @@ import type { Deadlines, Due } from '../util/deadlines.ts';
 /** Long enough to learn a log of the usual length over a link that has just come up, ms. */
 const LINGER_MS = 60_000;
 
-export interface PeerBookParts {
+export interface AddressBookParts {
   readonly nodeId: number;
   readonly deadlines: Deadlines;
   readonly nowMs: () => number;
@@ -26,14 +26,14 @@ interface Entry {
   untilMs: number;
 }
 
-export class PeerBook implements Due {
+export class AddressBook implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  readonly #parts: PeerBookParts;
+  readonly #parts: AddressBookParts;
   readonly #entries = new Map<number, Entry>();
   readonly #membersOf = new Map<number, readonly PeerAddress[]>();
 
-  constructor(parts: PeerBookParts) {
+  constructor(parts: AddressBookParts) {
     this.#parts = parts;
   }
 

@@ -6,7 +6,7 @@ import { decodePayload } from '@gaios/proto';
 import { VirtualClock } from '@gaios/testkit';
 import type { NodeEvents } from '../api/types.ts';
 import { Deadlines } from '../util/deadlines.ts';
-import { Pairs } from './liveness.ts';
+import { PeerLiveness } from './liveness.ts';
 import { Telemetry } from '../api/telemetry.ts';
 
 const limits = { heartbeatIntervalMs: 100, electionTimeoutMs: 1000, maxClockDriftPpm: 1000 };
@@ -15,8 +15,8 @@ const peer: Identity = { nodeId: 2, storageId: 'b'.repeat(32), boot: 1 };
 
 interface Rig {
   readonly clock: VirtualClock & { uptimeMs?(): number };
-  readonly pairs: Pairs;
-  /** The callbacks that `Pairs` called. */
+  readonly pairs: PeerLiveness;
+  /** The callbacks that `PeerLiveness` called. */
   readonly said: string[];
   readonly sent: PairMessage[];
   readonly records: Uint8Array[];
@@ -53,7 +53,7 @@ const setUp = (record: NodeRecord = { longestMs: 1000, cleanBoot: 2 }, pauseMs =
     close: () => Promise.resolve(),
   };
   const events = new EventEmitter<NodeEvents>();
-  const pairs = new Pairs({
+  const pairs = new PeerLiveness({
     self,
     clock,
     deadlines: new Deadlines(clock),

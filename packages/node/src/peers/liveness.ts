@@ -21,23 +21,24 @@ import {
   type SupportEvent,
 } from '@gaios/master';
 import { encodePayload } from '@gaios/proto';
+import { SLEEP_SLACK_MS } from '../api/limits.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
 import { PeerClocks } from './peer-clocks.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
-export interface PairLimits {
+export interface LivenessLimits {
   readonly heartbeatIntervalMs: number;
   readonly electionTimeoutMs: number;
   readonly maxClockDriftPpm: number;
 }
 
-export interface PairsParts {
+export interface PeerLivenessParts {
   readonly self: Identity;
   readonly clock: Clock;
   readonly deadlines: Deadlines;
   readonly transport: Transport;
   readonly telemetry: Telemetry;
-  readonly limits: PairLimits;
+  readonly limits: LivenessLimits;
   /** The stored record of the support that was granted in the past. */
   readonly record: NodeRecord;
   /** Stores the record, then calls `stored`. */
@@ -73,19 +74,13 @@ interface Peer {
 const WRITE_SHARE = 1 / 2;
 /** After a pause longer than this share of the duration of support, what this node knows of its peers is stale. */
 const PAUSE_SHARE = 1 / 4;
-/**
- * The uptime of the computer is known to a hundredth of a second. If it gains more than this on the monotonic clock,
- * ms, the computer slept. A shorter sleep goes unnoticed, so this much is subtracted from all support that is relied
- * on.
- */
-export const SLEEP_SLACK_MS = 50;
 
-export class Pairs implements Due {
+export class PeerLiveness implements Due {
   dueMs = Infinity;
   heapIndex = -1;
   readonly support: Support;
   readonly clocks: PeerClocks;
-  readonly #parts: PairsParts;
+  readonly #parts: PeerLivenessParts;
   readonly #peers = new Map<number, Peer>();
   #lastSeenMs: number;
   #holdUntilMs = 0;
@@ -95,7 +90,7 @@ export class Pairs implements Due {
   #sleptMs: number;
   #onCleanStop: (() => void) | undefined;
 
-  constructor(parts: PairsParts) {
+  constructor(parts: PeerLivenessParts) {
     const { clock, limits, self, record } = parts;
     this.#parts = parts;
     // The order matters: a pause between the two readings looks like a sleep. In the other order, it would hide one.

@@ -3,7 +3,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import type { Identity } from '@gaios/sm-base';
 import { decodeNodeRecord, encodeNodeRecord, type NodeRecord } from '@gaios/master';
-import { SeenDisks } from './rollback-detector.ts';
+import { RollbackDetector } from './rollback-detector.ts';
 
 const empty: NodeRecord = { longestMs: 0, cleanBoot: 0 };
 const peer = (boot: number, nodeId = 2): Identity => ({
@@ -14,11 +14,11 @@ const peer = (boot: number, nodeId = 2): Identity => ({
 
 let written: NodeRecord[];
 let refused: string[];
-let disks: SeenDisks;
+let disks: RollbackDetector;
 let lastSeq: number;
 
-const open = (record: NodeRecord = empty): SeenDisks =>
-  new SeenDisks({
+const open = (record: NodeRecord = empty): RollbackDetector =>
+  new RollbackDetector({
     record,
     store: (bytes) => void written.push(decodeNodeRecord(bytes) ?? empty),
     refused: (_peer, reason) => void refused.push(reason),

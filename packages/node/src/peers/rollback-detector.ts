@@ -26,7 +26,7 @@ import {
   type SeenDisk,
 } from '@gaios/master';
 
-export interface SeenDisksParts {
+export interface RollbackDetectorParts {
   /** The stored record. */
   readonly record: NodeRecord;
   /** Stores the node record, then calls back. */
@@ -43,8 +43,8 @@ const DISKS_MAX = 512;
 /** When a disk has this many more commits than were written, the record is added to the next commit. */
 const COMMITS_COARSE = 256;
 
-export class SeenDisks {
-  readonly #parts: SeenDisksParts;
+export class RollbackDetector {
+  readonly #parts: RollbackDetectorParts;
   /** The last record that `Support` wanted to store. */
   #support: NodeRecord;
   /** By storageId, in the order in which they were met. */
@@ -57,7 +57,7 @@ export class SeenDisks {
   #isDue = false;
   readonly #refusals = new Map<number, string>();
 
-  constructor(parts: SeenDisksParts) {
+  constructor(parts: RollbackDetectorParts) {
     this.#parts = parts;
     this.#support = parts.record;
     for (const disk of parts.record.disks ?? []) {

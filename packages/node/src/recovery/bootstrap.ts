@@ -3,7 +3,7 @@
 import { decodeConcluded, isInitial, type Configuration, type Member, type StoredReplica } from '@gaios/core';
 import type { GroupEntry } from '@gaios/config-sm';
 
-export interface GroupBirth {
+export interface GroupBootstrap {
   /** The nodes that found the group. If it is founded already: the nodes to learn it from. */
   readonly members: readonly Member[];
   /** The gid to found the group with; 0: a random one is drawn. */
@@ -19,7 +19,10 @@ export interface GroupBirth {
  * From an entry of the directory. If the group is already founded, this node begins as a learner. Its log will say what
  * role it has by now.
  */
-export const birthOf = ({ members, gid, life, kind, version }: GroupEntry, nodeId: number): GroupBirth => ({
+export const birthOf = (
+  { members, gid, life, kind, version }: GroupEntry,
+  nodeId: number,
+): GroupBootstrap => ({
   members: members.map((member) => ({
     ...member,
     role: version > 0 && member.nodeId === nodeId ? 'learner' : member.role,
@@ -31,14 +34,14 @@ export const birthOf = ({ members, gid, life, kind, version }: GroupEntry, nodeI
 });
 
 /** What the disk holds of a group. */
-export interface StoredLife {
+export interface StoredIncarnation {
   readonly life: number;
   /** 0: not founded yet, as far as the disk knows. */
   readonly gid: number;
   readonly configuration: Configuration | undefined;
 }
 
-export const storedLife = ({ stored }: StoredReplica): StoredLife => {
+export const storedLife = ({ stored }: StoredReplica): StoredIncarnation => {
   const bytes = stored?.meta.configuration;
   const concluded = bytes === undefined || bytes.length === 0 ? undefined : decodeConcluded(bytes);
   const configuration = concluded?.configuration;
@@ -68,7 +71,7 @@ export const initialCount = (groupCount: number, stored: ReadonlyMap<number, Sto
  * group 0 may have lost the creation of a group, and another group was then created with the same index and life.
  * Comparing `gid` is not enough either, because a repair of the group itself changes it.
  */
-export const isSameLife = (disk: StoredLife, { life, gid, formerGids = [] }: GroupEntry): boolean => {
+export const isSameLife = (disk: StoredIncarnation, { life, gid, formerGids = [] }: GroupEntry): boolean => {
   if (disk.gid === 0 || gid === 0) return disk.life === life;
   if (disk.gid === gid) return true;
   const { formerEras = [] } = disk.configuration ?? {};

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { GaiosError, type LogRecord, type LogStorage } from '@gaios/sm-base';
 import type { RowMessage } from '@gaios/core';
 import { VirtualClock } from '@gaios/testkit';
-import { RowRepairs } from './log-repair.ts';
+import { LogRepair } from './log-repair.ts';
 import { Telemetry } from '../api/telemetry.ts';
 
 const BALLOT = 2 * 65_536 + 1;
@@ -56,7 +56,7 @@ const setUp = (minChosen = 1, availableUpTo = 5) => {
     lost: (error: GaiosError) => told.push(['lost', error.message]),
   };
   const send = (to: number, message: RowMessage): void => void sent.push({ to, message });
-  const repairs = new RowRepairs({ ...host, ...rest, send });
+  const repairs = new LogRepair({ ...host, ...rest, send });
   const answer = (from: number, minKept: number, ids: readonly number[], gid = 7): void => {
     const entries = ids.map((instanceId) => ({ instanceId, value: Uint8Array.of(instanceId) }));
     repairs.receive(speaker(from), {
@@ -161,8 +161,8 @@ test('peers receive a value that is only accepted here if its ballot is at least
 });
 
 test.each([
-  ['a local reader', (repairs: RowRepairs) => repairs.read({ from: 1, to: 5, bytesMax: 100 })],
-  ['a learning peer', (repairs: RowRepairs) => repairs.serve({ from: 2, to: 2, bytesMax: 100 })],
+  ['a local reader', (repairs: LogRepair) => repairs.read({ from: 1, to: 5, bytesMax: 100 })],
+  ['a learning peer', (repairs: LogRepair) => repairs.serve({ from: 2, to: 2, bytesMax: 100 })],
 ])('damage that may have been a vote, found by %s, ends the use of the disk', async (_who, meet) => {
   const { clock, sent, told, repairs, lost } = setUp();
   lost.add(2);

@@ -34,7 +34,7 @@ const ROWS_MAX = 32;
 /** Bytes of values in one answer, which has at least one value. */
 const ANSWER_BYTES = 256 * 1024;
 
-export interface RowRepairsHost {
+export interface LogRepairHost {
   readonly groupIdx: number;
   readonly life: number;
   readonly gid: number;
@@ -84,14 +84,14 @@ interface Job extends Damaged {
   told: 'truncated' | 'unanswered' | undefined;
 }
 
-export class RowRepairs {
-  readonly #host: RowRepairsHost;
+export class LogRepair {
+  readonly #host: LogRepairHost;
   readonly #jobs = new Map<number, Job>();
   #repaired = 0;
   #last = '';
   #stopped = false;
 
-  constructor(host: RowRepairsHost) {
+  constructor(host: LogRepairHost) {
     this.#host = host;
   }
 

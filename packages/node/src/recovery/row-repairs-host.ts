@@ -2,7 +2,7 @@
 
 import type { Clock, LogStorage } from '@gaios/sm-base';
 import type { Member, ReplicaView, RowMessage } from '@gaios/core';
-import type { RowRepairsHost } from './log-repair.ts';
+import type { LogRepairHost } from './log-repair.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
 interface RepairedGroup {
@@ -28,7 +28,7 @@ export const rowRepairsHost = (
   group: RepairedGroup,
   { self, storage, clock, telemetry, isUp, sendRows, rowsGone }: RepairShared,
   delayed: () => void,
-): RowRepairsHost => ({
+): LogRepairHost => ({
   groupIdx: group.groupIdx,
   life: group.birth.life,
   get gid() {

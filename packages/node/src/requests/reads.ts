@@ -6,12 +6,12 @@
 
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import { appended, NONE } from '@gaios/core';
+import { SLEEP_SLACK_MS } from '../api/limits.ts';
 import type { Consistency, ReadOptions, ReadResult } from '../api/types.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
 import { withoutEnded } from '../util/lists.ts';
 import type { WhyNoLeader } from './no-leader.ts';
 import type { Moment } from '../peers/lease-clock.ts';
-import { SLEEP_SLACK_MS } from '../peers/liveness.ts';
 import type { Query } from '../execution/queries.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 

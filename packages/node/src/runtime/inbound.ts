@@ -8,20 +8,20 @@ import type { GroupMessage } from '@gaios/core';
 import { decodePayload, WireError } from '@gaios/proto';
 import type { Balancer } from '../leadership/balancer.ts';
 import type { Coalescing } from '../driver/coalescing.ts';
-import type { CheckpointHost } from '../checkpoints/manager.ts';
-import { reasonOf } from '../driver/driver.ts';
+import type { CheckpointManager } from '../checkpoints/manager.ts';
 import type { Group } from '../group/group.ts';
 import type { GroupTable } from '../group/table.ts';
-import type { Pairs } from '../peers/liveness.ts';
+import type { PeerLiveness } from '../peers/liveness.ts';
 import { stoppedAnswer } from '../group/stopped-answers.ts';
 import type { Telemetry } from '../api/telemetry.ts';
+import { reasonOf } from '../util/errors.ts';
 
 export interface InboundParts {
   readonly isPeer: (nodeId: number) => boolean;
-  readonly pairs: Pairs;
+  readonly pairs: PeerLiveness;
   readonly balancer: Balancer;
   readonly coalescing: Coalescing;
-  readonly checkpoints: CheckpointHost;
+  readonly checkpoints: CheckpointManager;
   readonly groups: GroupTable;
   /**
    * Whether the directory has an entry for the group. If it does, a message for a group that does not run here is only

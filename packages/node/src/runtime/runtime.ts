@@ -21,18 +21,18 @@ import type { NodeRecord } from '@gaios/master';
 import { encodePayload } from '@gaios/proto';
 import type { GroupInfo } from '../api/types.ts';
 import { Balancer, type Balanced } from '../leadership/balancer.ts';
-import { CheckpointHost } from '../checkpoints/manager.ts';
+import { CheckpointManager } from '../checkpoints/manager.ts';
 import { ClockWarnings, skewLines } from '../peers/clock-warnings.ts';
-import { Closing, LAST_WORK_MS } from './shutdown.ts';
+import { Shutdown, LAST_WORK_MS } from './shutdown.ts';
 import { Coalescing } from '../driver/coalescing.ts';
-import { Commits } from '../driver/group-commit.ts';
+import { GroupCommit } from '../driver/group-commit.ts';
 import { Deadlines } from '../util/deadlines.ts';
 import { Driver } from '../driver/driver.ts';
-import { DirectoryHost } from '../directory/manager.ts';
-import { Elections, type Electorate } from '../leadership/elections.ts';
+import { DirectoryManager } from '../directory/manager.ts';
+import { Elections, type Candidate } from '../leadership/elections.ts';
 import { Group } from '../group/group.ts';
 import type { GroupShared } from '../group/types.ts';
-import type { GroupBirth } from '../recovery/bootstrap.ts';
+import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import { GroupTable } from '../group/table.ts';
 import type { MakeReplica } from '../driver/guarded-replica.ts';
 import { abandon } from '../api/hooks.ts';
@@ -41,11 +41,11 @@ import { whatIs } from '../api/option-shapes.ts';
 import { invalidOptions, type CheckedOptions } from '../api/options.ts';
 import { LeaseClock, type Moment } from '../peers/lease-clock.ts';
 import { Outbox } from '../driver/outbox.ts';
-import { Pairs } from '../peers/liveness.ts';
-import { PeerBook } from '../peers/address-book.ts';
+import { PeerLiveness } from '../peers/liveness.ts';
+import { AddressBook } from '../peers/address-book.ts';
 import { memberMismatch } from '../recovery/stored-state.ts';
 import { movedLines, replacedLine, Refusals, Strangers, whyRemoved } from '../peers/notices.ts';
-import { SeenDisks } from '../peers/rollback-detector.ts';
+import { RollbackDetector } from '../peers/rollback-detector.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
 export interface RuntimePorts {
@@ -77,14 +77,14 @@ export class Runtime {
   readonly telemetry: Telemetry;
   /** The groups that run now. */
   readonly groups = new GroupTable();
-  readonly directory: DirectoryHost;
-  readonly checkpoints: CheckpointHost;
-  readonly #peerBook: PeerBook;
+  readonly directory: DirectoryManager;
+  readonly checkpoints: CheckpointManager;
+  readonly #peerBook: AddressBook;
   readonly #driver: Driver;
-  readonly #commits: Commits;
+  readonly #commits: GroupCommit;
   readonly #coalescing: Coalescing;
   readonly #deadlines: Deadlines;
-  readonly #pairs: Pairs;
+  readonly #pairs: PeerLiveness;
   readonly #leaseClock = new LeaseClock(
     () => this.#pairs.leaseReading(),
     () => this.#moment(),
@@ -93,9 +93,9 @@ export class Runtime {
   readonly #inbound: Inbound;
   readonly balancer: Balancer;
   readonly #refusals: Refusals;
-  readonly #seenDisks: SeenDisks;
+  readonly #seenDisks: RollbackDetector;
   readonly #strangers: Strangers;
-  readonly #closing: Closing;
+  readonly #closing: Shutdown;
   #started = false;
   #storageError: { readonly error: unknown } | undefined;
 
@@ -110,7 +110,7 @@ export class Runtime {
       telemetry.tell('peerRefused', { nodeId: peer, reason, kind }),
     );
     this.#strangers = new Strangers(() => clock.monotonicMs());
-    this.#seenDisks = new SeenDisks({
+    this.#seenDisks = new RollbackDetector({
       record: parts.nodeRecord,
       store: (record, done) => {
         this.#commits.gatherRecord(record, done);
@@ -119,7 +119,7 @@ export class Runtime {
       refused: (peer, reason) => telemetry.tell('copyRefused', { peer, reason }),
     });
     this.#deadlines = new Deadlines(clock);
-    this.#commits = new Commits({
+    this.#commits = new GroupCommit({
       storage,
       clock,
       telemetry,
@@ -148,7 +148,7 @@ export class Runtime {
       (nowMs) => this.#turnEnded(nowMs),
       tuning.executeSliceMs,
     );
-    this.#pairs = new Pairs({
+    this.#pairs = new PeerLiveness({
       self: storage.identity,
       clock,
       deadlines: this.#deadlines,
@@ -186,13 +186,13 @@ export class Runtime {
       groupAt: (groupIdx) => this.groups.at(groupIdx)?.leadership,
       send: (to, message) => transport.send(to, 'consensus', encodePayload({ kind: 'lead', message })),
     });
-    this.#peerBook = new PeerBook({
+    this.#peerBook = new AddressBook({
       nodeId,
       deadlines: this.#deadlines,
       nowMs: () => clock.monotonicMs(),
       changed: (peers) => this.#peersChanged(peers),
     });
-    this.checkpoints = new CheckpointHost({
+    this.checkpoints = new CheckpointManager({
       ...ports,
       self: storage.identity,
       store: parts.checkpoints,
@@ -234,7 +234,7 @@ export class Runtime {
       number,
       { readonly life: number; readonly machines: readonly StateMachine[] }
     >();
-    this.directory = new DirectoryHost({
+    this.directory = new DirectoryManager({
       options,
       birth: { members: initial, gid: 0, life: 0, kind: '' },
       hadLog: storage.replaced !== undefined || !options.bootstrap,
@@ -267,7 +267,7 @@ export class Runtime {
       drop: (groupIdx, dropped) => void this.#drop(groupIdx, dropped),
       groupChanged: parts.groupChanged,
     });
-    this.#closing = new Closing({
+    this.#closing = new Shutdown({
       ports,
       telemetry,
       tuning,
@@ -545,7 +545,7 @@ export class Runtime {
     return support.supports(nodeId, leader, this.ports.clock.monotonicMs()) === false;
   }
 
-  #leadershipChanged(group: Electorate & Balanced): void {
+  #leadershipChanged(group: Candidate & Balanced): void {
     if (!this.#started) return;
     this.#elections.consider(group);
     this.balancer.consider(group);
@@ -589,7 +589,7 @@ export class Runtime {
 const machinesOf = (
   { stateMachines, options }: RuntimeParts,
   groupIdx: number,
-  { kind, life }: Pick<GroupBirth, 'kind' | 'life'>,
+  { kind, life }: Pick<GroupBootstrap, 'kind' | 'life'>,
 ): readonly StateMachine[] => {
   const known = options.groupKinds;
   if (kind === '' || known === undefined || known.includes(kind)) {

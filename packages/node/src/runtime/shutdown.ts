@@ -5,28 +5,28 @@
 
 import type { Clock, LogStorage, Transport } from '@gaios/sm-base';
 import type { Balancer } from '../leadership/balancer.ts';
-import type { CheckpointHost } from '../checkpoints/manager.ts';
-import type { Commits } from '../driver/group-commit.ts';
+import type { CheckpointManager } from '../checkpoints/manager.ts';
+import type { GroupCommit } from '../driver/group-commit.ts';
 import type { Deadlines } from '../util/deadlines.ts';
-import type { DirectoryHost } from '../directory/manager.ts';
+import type { DirectoryManager } from '../directory/manager.ts';
 import type { Driver } from '../driver/driver.ts';
 import type { Elections } from '../leadership/elections.ts';
 import type { GroupTable } from '../group/table.ts';
 import type { Tuning } from '../api/tuning.ts';
-import type { Pairs } from '../peers/liveness.ts';
+import type { PeerLiveness } from '../peers/liveness.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
-export interface ClosingParts {
+export interface ShutdownParts {
   readonly ports: { readonly clock: Clock; readonly transport: Transport; readonly storage: LogStorage };
   readonly telemetry: Telemetry;
   readonly tuning: Tuning;
   readonly groups: GroupTable;
-  readonly directory: DirectoryHost;
-  readonly checkpoints: CheckpointHost;
+  readonly directory: DirectoryManager;
+  readonly checkpoints: CheckpointManager;
   readonly balancer: Balancer;
   readonly elections: Elections;
-  readonly pairs: Pairs;
-  readonly commits: Commits;
+  readonly pairs: PeerLiveness;
+  readonly commits: GroupCommit;
   readonly driver: Driver;
   readonly deadlines: Deadlines;
 }
@@ -43,11 +43,11 @@ const HAND_OVER_LOOK_MS = 2;
  */
 const CLEAN_STOP_BEATS = 3;
 
-export class Closing {
-  readonly #parts: ClosingParts;
+export class Shutdown {
+  readonly #parts: ShutdownParts;
   #onQuiet: (() => void) | undefined;
 
-  constructor(parts: ClosingParts) {
+  constructor(parts: ShutdownParts) {
     this.#parts = parts;
   }
 

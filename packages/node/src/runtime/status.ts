@@ -2,9 +2,9 @@
 
 import type { Group } from '../group/group.ts';
 import type { GroupStatus } from '../api/types.ts';
-import type { CheckpointHost } from '../checkpoints/manager.ts';
+import type { CheckpointManager } from '../checkpoints/manager.ts';
 
-export const groupStatus = (group: Group, checkpoints: CheckpointHost): GroupStatus => {
+export const groupStatus = (group: Group, checkpoints: CheckpointManager): GroupStatus => {
   const { view, state, executor, proposals } = group;
   const master = group.master.status;
   return {

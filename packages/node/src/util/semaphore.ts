@@ -1,6 +1,6 @@
 /** Runs a limited number of tasks at a time. The others wait, in order. */
 
-export class Turns {
+export class Semaphore {
   readonly #max: number;
   readonly #waiting: (() => void)[] = [];
   #underWay = 0;

@@ -2,7 +2,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { ErrorCode, LogRecord } from '@gaios/sm-base';
-import { formatVersion } from '../tables/schema.ts';
+import { formatVersion } from './format.ts';
 import { isShortage } from './shortage.ts';
 
 /**

@@ -3,6 +3,7 @@
 import { statSync } from 'node:fs';
 import { GaiosError } from '@gaios/sm-base';
 import type Database from 'better-sqlite3';
+import { formatVersion } from '../base/format.ts';
 import { emptyLog } from './wal-checkpoint.ts';
 import { checkFormat, damaged, wrongNode } from '../base/errors.ts';
 import { exists, syncPath } from '../folder/files.ts';
@@ -17,7 +18,6 @@ import { readMarker } from '../folder/marker.ts';
 import type { MarkerContent } from '../folder/marker.ts';
 import { checkTables, createTables } from '../tables/open-database.ts';
 import { Overlay } from './memtable.ts';
-import { formatVersion } from '../tables/schema.ts';
 import type { Segments } from '../journal/segments.ts';
 import type { EngineSizes } from '../base/sizes.ts';
 import { Tables } from '../tables/tables.ts';

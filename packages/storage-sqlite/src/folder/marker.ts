@@ -16,8 +16,8 @@
 import { closeSync, fsyncSync, openSync, readFileSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { checkFormat, damaged } from '../base/errors.ts';
+import { formatVersion } from '../base/format.ts';
 import { exists, replaceFile, writeFully } from './files.ts';
-import { formatVersion } from '../tables/schema.ts';
 
 const sectorBytes = 512;
 /** The commit as float64, then its checksum. */

@@ -6,8 +6,9 @@ import Database from 'better-sqlite3';
 import { GaiosError } from '@gaios/sm-base';
 import type { DatabaseOptions, Synchronous } from '../base/database-options.ts';
 import { checkFormat, damaged } from '../base/errors.ts';
+import { formatVersion } from '../base/format.ts';
 import { journalCells, nodeCells, nodeChecksum, storeCells, storeChecksum } from './rows.ts';
-import { applicationId, formatVersion, tables } from './schema.ts';
+import { applicationId, tables } from './schema.ts';
 import type { StoreRow } from './schema.ts';
 
 /** For opening and closing, when NORMAL keeps log and database in order. In between, engine/wal-checkpoint.ts does the syncs. */

@@ -16,9 +16,6 @@
 
 import type { GroupMeta } from '@gaios/sm-base';
 
-/** Raised when an older version could not read, or would misread, what this one writes. */
-export const formatVersion = 8;
-
 /** `Gaio` as PRAGMA application_id, which identifies the file to tools such as `file`. */
 export const applicationId = 0x4761696f;
 

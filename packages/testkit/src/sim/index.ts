@@ -44,7 +44,15 @@ export {
   type FaultKind,
   type FaultOptions,
 } from './faults/faults.ts';
-export { applyKv, decodeKv, encodeKv, KV_SM_ID, KvFile, KvMachine, type KvOperation } from './workload/kv-machine.ts';
+export {
+  applyKv,
+  decodeKv,
+  encodeKv,
+  KV_SM_ID,
+  KvFile,
+  KvMachine,
+  type KvOperation,
+} from './workload/kv-machine.ts';
 export {
   drawScenario,
   mixes,

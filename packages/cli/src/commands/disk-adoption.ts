@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { decodeConcluded } from '@gaios/core';
 import { GaiosError, type StoredGroup } from '@gaios/sm-base';
 import { checkAdoptable, describeDisk, OfflineFolder, type DiskReport } from '@gaios/storage-sqlite';
-import { findCheckpoints } from './checkpoint/find.ts';
+import { findCheckpoints } from '../checkpoint/find.ts';
 
 export interface Adoption {
   readonly disk: DiskReport;
