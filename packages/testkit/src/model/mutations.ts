@@ -21,7 +21,7 @@ const assertions = {
   /** Removes only the assertion on ballots in rule 4. */
   'no-assertion-L2': [
     {
-      file: core('invariants'),
+      file: core('state/invariants'),
       find: 'acceptor.promised >= configurationBallot',
       replace: 'acceptor.promised >= 0 * configurationBallot',
     },

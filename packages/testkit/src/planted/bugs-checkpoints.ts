@@ -33,7 +33,7 @@ export const checkpointBugs = {
     does: 'a node that installs a checkpoint forgets what it has promised',
     change: [
       {
-        file: core('truncation'),
+        file: core('learner/truncation'),
         find: '    learner.checksum = checksum;\n',
         replace: '    learner.checksum = checksum;\n    acceptor.promised = base.ballot;\n',
       },
@@ -46,7 +46,7 @@ export const checkpointBugs = {
     does: 'a node that installs a checkpoint forgets what it has accepted above it',
     change: [
       {
-        file: core('truncation'),
+        file: core('learner/truncation'),
         find: 'if (id <= instanceId) acceptor.accepted.delete(id);',
         replace: 'acceptor.accepted.delete(id);',
       },
@@ -58,7 +58,7 @@ export const checkpointBugs = {
     does: 'a node installs a checkpoint that is older than its log',
     change: [
       {
-        file: core('truncation'),
+        file: core('learner/truncation'),
         find: "    if (instanceId <= learner.chosenUpTo) return 'known';\n",
         replace: '',
       },
@@ -71,23 +71,23 @@ export const checkpointBugs = {
     does: 'an acceptor promises to a candidate that needs truncated instances, and reports them as free',
     change: [
       {
-        file: core('acceptor'),
+        file: core('acceptor/acceptor'),
         find: 'if (message.from <= learner.chosenUpTo) return',
         replace: 'if (message.from <= learner.chosenUpTo && message.from >= learner.minChosen) return',
       },
       {
-        file: core('acceptor'),
+        file: core('acceptor/acceptor'),
         find: 'granted: message.from > learner.chosenUpTo && (',
         replace: 'granted: (message.from > learner.chosenUpTo || message.from < learner.minChosen) && (',
       },
       {
-        file: core('proposer'),
+        file: core('proposer/proposer'),
         find: "this.hearBallot(message.promised);\n    if (message.chosenUpTo > learner.chosenUpTo) return 'behind';",
         replace:
           "this.hearBallot(message.promised);\n    if (message.chosenUpTo > learner.chosenUpTo && !message.granted) return 'behind';",
       },
       {
-        file: core('proposer'),
+        file: core('proposer/proposer'),
         find: "reports nothing for what was chosen long ago (rule 3).\n    if (message.chosenUpTo > learner.chosenUpTo) return 'behind';",
         replace: 'reports nothing for what was chosen long ago (rule 3).',
       },
@@ -99,7 +99,7 @@ export const checkpointBugs = {
     does: 'a node deletes log that it has not executed yet',
     change: [
       {
-        file: core('truncation'),
+        file: core('learner/truncation'),
         find: ' || below > executedUpTo + 1) return false;\n    this.#cut(below);',
         replace: ') return false;\n    this.#cut(Math.max(below, learner.chosenUpTo + 2));',
       },
@@ -111,13 +111,13 @@ export const checkpointBugs = {
     does: 'a checkpoint names the highest instance that any of its machines holds, not the lowest',
     change: [
       {
-        file: checkpoint('writer'),
+        file: checkpoint('store/writer'),
         find: '      gid,\n      instanceId,\n      checksum,',
         replace:
           '      gid,\n      instanceId: Math.max(instanceId, ...this.#machines.map((each) => each.instanceId)),\n      checksum,',
       },
       {
-        file: checkpoint('manifest'),
+        file: checkpoint('store/manifest'),
         find: 'if (machine.instanceId < instanceId)',
         replace: 'if (machine.instanceId < 0)',
       },
@@ -129,7 +129,7 @@ export const checkpointBugs = {
     does: 'the content of a chunk is not compared with its checksum',
     change: [
       {
-        file: checkpoint('receiver'),
+        file: checkpoint('transfer/receiver'),
         find: 'if (chunkCrc(plain) !== crc) return',
         replace: 'if (chunkCrc(plain) < 0) return',
       },
@@ -166,7 +166,7 @@ export const checkpointBugs = {
     does: 'a checkpoint does not contain the table of executed proposals',
     change: [
       {
-        file: node('framework-state'),
+        file: node('execution/framework-state'),
         find: 'executions: executions.map(([nodeId, { storageId, boot, last }]) =>',
         replace: 'executions: executions.slice(0, 0).map(([nodeId, { storageId, boot, last }]) =>',
       },
@@ -178,7 +178,7 @@ export const checkpointBugs = {
     does: 'a manifest is not compared with its hash',
     change: [
       {
-        file: checkpoint('manifest'),
+        file: checkpoint('store/manifest'),
         find: 'if (sha256Of(body) !== sha256) {',
         replace: "if (sha256Of(body) === '') {",
       },
@@ -192,7 +192,7 @@ export const checkpointBugs = {
     does: 'a folder becomes a checkpoint before its files are synced',
     change: [
       {
-        file: checkpoint('writer'),
+        file: checkpoint('store/writer'),
         find: '      await file.sync();\n      this.#written.push',
         replace: '      this.#written.push',
       },
@@ -204,7 +204,7 @@ export const checkpointBugs = {
     does: 'a sender deletes the log that its receiver needs behind the checkpoint',
     change: [
       {
-        file: checkpoint('provider'),
+        file: checkpoint('transfer/provider'),
         find: 'return [...this.#holds.values()].map(({ from }) => from);',
         replace: 'return [];',
       },
@@ -216,12 +216,12 @@ export const checkpointBugs = {
     does: 'a node asks for a checkpoint while it receives one',
     change: [
       {
-        file: checkpoint('fetcher'),
+        file: checkpoint('transfer/fetcher'),
         find: "if (this.#stopped || (this.#state !== 'idle' && this.#state !== 'catching-up')) return;",
         replace: 'if (this.#stopped) return;',
       },
       {
-        file: node('checkpoints/host'),
+        file: node('checkpoints/manager'),
         find: 'this.#groups.get(groupIdx)?.shipping.mayNeed === true',
         replace: 'this.#groups.has(groupIdx)',
       },

@@ -16,13 +16,13 @@ export const choiceBugs = {
     does: 'a leader concludes an instance before the instances below it',
     change: [
       {
-        file: core('pipeline'),
+        file: core('proposer/pipeline'),
         find: 'const instanceId = learner.chosenUpTo + 1;\n    const flight',
         replace:
           'const isNext = (id: number): boolean => quorumSystem(configuration).isQuorum(proposer.inflight.get(id)?.acks ?? new Set());\n    const instanceId = [...proposer.inflight.keys()].find(isNext) ?? learner.chosenUpTo + 1;\n    const flight',
       },
       {
-        file: core('leading'),
+        file: core('leader'),
         find: 'this.#parts.learner.conclude(this.#state.proposer.ballot, next.value);',
         replace:
           'this.#state.learner.chosenUpTo = next.instanceId - 1;\n      this.#parts.learner.conclude(this.#state.proposer.ballot, next.value);',
@@ -35,7 +35,7 @@ export const choiceBugs = {
     does: 'a leader continues after a change of configuration without promises of the new quorum (phxpaxos S1)',
     change: [
       {
-        file: core('proposer'),
+        file: core('proposer/proposer'),
         find: 'if (this.#promisedByQuorum()) return true;\n    proposer.regathering',
         replace: 'if (proposer.ballot > 0) return true;\n    proposer.regathering',
       },
@@ -59,7 +59,7 @@ export const choiceBugs = {
     does: 'a leader proposes beyond a change of configuration that is not concluded',
     change: [
       {
-        file: core('pipeline'),
+        file: core('proposer/pipeline'),
         find: 'return proposer.regathering || proposer.transferTo !== 0 || proposer.changeAt !== 0;',
         replace: 'return proposer.regathering || proposer.transferTo !== 0;',
       },
@@ -71,7 +71,7 @@ export const choiceBugs = {
     does: 'in a joint configuration a quorum of the new side is enough',
     change: [
       {
-        file: core('quorum'),
+        file: core('protocol/quorum'),
         find: 'return { isQuorum: (votes) => majority(members, votes) && majority(outgoing, votes) };',
         replace: 'return { isQuorum: (votes) => majority(members, votes) };',
       },
@@ -96,7 +96,7 @@ export const choiceBugs = {
     does: 'a node applies the chosenUpTo of the leader to values that were accepted at another ballot',
     change: [
       {
-        file: core('learner'),
+        file: core('learner/learner'),
         find: 'const byLeader = instanceId <= leader.chosenUpTo && held.ballot === leader.ballot;',
         replace: 'const byLeader = instanceId <= leader.chosenUpTo;',
       },
@@ -108,7 +108,7 @@ export const choiceBugs = {
     does: 'a node concludes what it has accepted itself',
     change: [
       {
-        file: core('learner'),
+        file: core('learner/learner'),
         find: 'if (!held.chosen && !byLeader) return;',
         replace: 'if (!held.chosen && !byLeader && held.ballot !== leader.ballot) return;',
       },
@@ -132,7 +132,7 @@ export const choiceBugs = {
     does: 'a node sends accepted values to nodes that ask for chosen ones',
     change: [
       {
-        file: core('learn-server'),
+        file: core('learner/learn-server'),
         find: 'const to = Math.min(chosenUpTo, stream.next + INSTANCES_PER_LOAD - 1);',
         replace: 'const to = stream.next + INSTANCES_PER_LOAD - 1;',
       },
@@ -144,7 +144,7 @@ export const choiceBugs = {
     does: 'a replica starts the chained checksum anew with each value',
     change: [
       {
-        file: core('learner'),
+        file: core('learner/learner'),
         find: 'learner.checksum = this.#hooks.chain(learner.checksum, value);',
         replace: 'learner.checksum = this.#hooks.chain(0, value);',
       },

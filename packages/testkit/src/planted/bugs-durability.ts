@@ -11,7 +11,7 @@ export const durabilityBugs = {
     does: 'an acceptor replies before its promise or acceptance is durable',
     change: [
       {
-        file: core('outbox'),
+        file: core('state/effect-buffer'),
         find: 'this.#push(to, message, this.latestWrite);',
         replace: 'this.#push(to, message, 0);',
       },
@@ -24,7 +24,7 @@ export const durabilityBugs = {
     does: 'a leader counts its own acceptance before that is durable',
     change: [
       {
-        file: core('pipeline'),
+        file: core('proposer/pipeline'),
         find: 'this.#out.vote(self.nodeId, this.#acceptor.accept(self, message));',
         replace: 'this.#out.send(self.nodeId, this.#acceptor.accept(self, message));',
       },
@@ -36,7 +36,7 @@ export const durabilityBugs = {
     does: 'a follower answers for many groups before their acceptances are durable',
     change: [
       {
-        file: node('coalescing'),
+        file: node('driver/coalescing'),
         find: 'if (accepted.length > 0) commits.whenDurable(() => this.#answer(from, accepted, groups));',
         replace: 'if (accepted.length > 0) this.#answer(from, accepted, groups);',
       },
@@ -48,7 +48,7 @@ export const durabilityBugs = {
     does: 'a leader of many groups counts its own acceptances before they are durable',
     change: [
       {
-        file: node('coalescing'),
+        file: node('driver/coalescing'),
         find: 'commits.whenDurable(() => this.#voted(',
         replace: 'queueMicrotask(() => this.#voted(',
       },
@@ -67,7 +67,7 @@ export const durabilityBugs = {
     does: 'a promise is made in memory only',
     change: [
       {
-        file: core('acceptor'),
+        file: core('acceptor/acceptor'),
         find: 'acceptor.promisedTo = to;\n    this.#out.meta(true);',
         replace: 'acceptor.promisedTo = to;',
       },
@@ -79,7 +79,7 @@ export const durabilityBugs = {
     does: 'a learned value sets the promise to its ballot (phxpaxos S2)',
     change: [
       {
-        file: core('learner'),
+        file: core('learner/learner'),
         find: 'acceptor.accepted.set(instanceId, { ballot, value, chosen: true, writeSeq });',
         replace:
           'acceptor.accepted.set(instanceId, { ballot, value, chosen: true, writeSeq });\n    acceptor.promised = ballot;\n    this.#out.meta(true);',
@@ -92,7 +92,7 @@ export const durabilityBugs = {
     does: 'a node restarts without its stored promise',
     change: [
       {
-        file: core('state'),
+        file: core('state/state'),
         find: 'promised: raised ? ballot : promised,',
         replace: 'promised: raised ? ballot : 0,',
       },
@@ -104,7 +104,7 @@ export const durabilityBugs = {
     does: 'a node restarts without what it has accepted but does not know to be chosen',
     change: [
       {
-        file: node('recovery'),
+        file: node('recovery/stored-state'),
         find: 'tail: await readTail(storage, row)',
         replace: 'tail: (await readTail(storage, row)).slice(0, 0)',
       },
@@ -116,7 +116,7 @@ export const durabilityBugs = {
     does: 'the runtime treats writes as durable when their commit begins',
     change: [
       {
-        file: node('commits'),
+        file: node('driver/group-commit'),
         find: '    this.#underWay.push({ gathered,',
         replace:
           '    for (const { group, seq } of gathered) group.persisted(seq);\n    this.#underWay.push({ gathered,',
@@ -129,7 +129,7 @@ export const durabilityBugs = {
     does: 'the runtime treats a failed commit as successful',
     change: [
       {
-        file: node('commits'),
+        file: node('driver/group-commit'),
         find: '(error: unknown) => this.#fail(error)',
         replace: 'this.#committed',
       },
@@ -139,7 +139,9 @@ export const durabilityBugs = {
   'last-commit-ends-first': {
     rule: '1',
     does: 'when the first of several commits ends, the runtime treats the last one as durable',
-    change: [{ file: node('commits'), find: 'this.#underWay.shift()', replace: 'this.#underWay.pop()' }],
+    change: [
+      { file: node('driver/group-commit'), find: 'this.#underWay.shift()', replace: 'this.#underWay.pop()' },
+    ],
     // Only a slow disk has several commits under way.
     finders: [
       scheduled([
@@ -153,7 +155,7 @@ export const durabilityBugs = {
     does: 'a candidate asks for promises before its own is durable',
     change: [
       {
-        file: core('proposer'),
+        file: core('proposer/proposer'),
         find: "this.#out.vote(nodeId, { kind: 'Prepare', ...message });",
         replace: "this.#out.send(nodeId, { kind: 'Prepare', ...message });",
       },
@@ -165,7 +167,7 @@ export const durabilityBugs = {
     does: 'after a restart a proposer uses the ballot that it promised itself before',
     change: [
       {
-        file: core('proposer'),
+        file: core('proposer/proposer'),
         find: "proposer.role = 'preparing';\n    proposer.ballot = ballotAbove(this.#self.nodeId, acceptor.promised, proposer.highestSeen);",
         replace:
           "proposer.role = 'preparing';\n    const isOwn = acceptor.promisedTo === this.#self.storageId && this.#state.leader.ballot < acceptor.promised;\n    proposer.ballot = isOwn ? acceptor.promised : ballotAbove(this.#self.nodeId, acceptor.promised, proposer.highestSeen);",
@@ -178,7 +180,7 @@ export const durabilityBugs = {
     does: 'machines execute a chosen value before it is on the disk of their node',
     change: [
       {
-        file: core('outbox'),
+        file: core('state/effect-buffer'),
         find: 'this.#chosenAfter = Math.max(this.#chosenAfter, after);',
         replace: 'this.#chosenAfter = Math.min(this.#chosenAfter, after);',
       },

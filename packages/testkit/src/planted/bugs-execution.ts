@@ -11,7 +11,7 @@ export const executionBugs = {
     does: 'machines execute the latest chosen value while earlier ones still have to be read from the log',
     change: [
       {
-        file: node('execution-queue'),
+        file: node('execution/execution-queue'),
         find: 'if (isNext && this.#bytes < this.#bytesMax)',
         replace: 'if ((isNext || this.#bytes === 0) && this.#bytes < this.#bytesMax)',
       },
@@ -37,7 +37,7 @@ export const executionBugs = {
     does: 'after a restart, a machine executes values that its state already includes',
     change: [
       {
-        file: node('executor'),
+        file: node('execution/executor'),
         find: 'return instanceId <= this.#records.of(smId).heldUpTo;',
         replace: 'return instanceId < 0;',
       },
@@ -50,7 +50,7 @@ export const executionBugs = {
     does: 'a proposal that was sent again is executed again',
     change: [
       {
-        file: core('execution'),
+        file: core('exactly-once/admission'),
         find: "if (seq < due) return 'repeat';",
         replace: '',
       },
@@ -62,7 +62,7 @@ export const executionBugs = {
     does: 'a node restarts without the table of executed proposals',
     change: [
       {
-        file: node('executor'),
+        file: node('execution/executor'),
         find: 'const instance = this.#parts.state.open(next.instanceId, next.value, next.ballot, next.checksum);',
         replace:
           'if (next.instanceId === this.#parts.chosenUpTo + 1) this.#parts.state.table.clear();\n    const instance = this.#parts.state.open(next.instanceId, next.value, next.ballot, next.checksum);',
@@ -75,7 +75,7 @@ export const executionBugs = {
     does: 'a proposal waits for an earlier one that its node has given up',
     change: [
       {
-        file: core('execution'),
+        file: core('exactly-once/admission'),
         find: 'const due = Math.max(row.last, floor - 1) + 1;',
         replace: 'const due = Math.max(row.last, 0 * floor) + 1;',
       },
@@ -87,7 +87,7 @@ export const executionBugs = {
     does: 'a proposal is executed before an earlier one of the same node',
     change: [
       {
-        file: core('execution'),
+        file: core('exactly-once/admission'),
         find: "if (seq > due) return 'early';",
         replace: '',
       },
@@ -113,7 +113,7 @@ export const executionBugs = {
     does: 'a proposal from an earlier life of a node is executed after proposals from a later one',
     change: [
       {
-        file: core('execution'),
+        file: core('exactly-once/admission'),
         find: 'if (row === undefined || row.storageId !== storageId || boot > row.boot) {',
         replace: 'if (row === undefined || row.storageId !== storageId || boot !== row.boot) {',
       },
@@ -130,7 +130,7 @@ export const executionBugs = {
     does: 'machines see the clocks of the proposers unchanged, so that time may go back',
     change: [
       {
-        file: core('execution'),
+        file: core('exactly-once/admission'),
         find: 'Math.max(previousMs, proposedMs);',
         replace: 'Math.max(0 * previousMs, proposedMs);',
       },
@@ -151,7 +151,7 @@ export const executionBugs = {
     does: 'a proposer receives the result of a proposal from an earlier life of its node',
     change: [
       {
-        file: node('replay-state'),
+        file: node('execution/replay-state'),
         find: 'return nodeId === this.#self.nodeId && boot === this.#self.boot && storageId',
         replace: 'return nodeId === this.#self.nodeId && boot <= this.#self.boot && storageId',
       },
@@ -179,7 +179,7 @@ export const executionBugs = {
     does: 'a caller that gives up a proposal already sent is told that it will never be executed',
     change: [
       {
-        file: core('session'),
+        file: core('requests/session'),
         find: "return unit.sent ? 'sent' : 'never-sent';",
         replace: "return 'never-sent';",
       },
@@ -192,7 +192,7 @@ export const executionBugs = {
     does: 'when proposals share an instance, each receives the result of the previous one',
     change: [
       {
-        file: node('proposals'),
+        file: node('requests/proposals'),
         find: 'const own: ProposeResult = { instanceId, batchIndex, result };',
         replace:
           'const own: ProposeResult = { instanceId, batchIndex, result: index > 0 ? pending.results?.[index - 1]?.result : result };',
@@ -205,7 +205,7 @@ export const executionBugs = {
     does: 'a leader forgets what it owes a trailing voter when that vote is needed because another voter is down',
     change: [
       {
-        file: core('telling'),
+        file: core('proposer/replication'),
         find: '    this.#sendOwed();\n    this.#trailing.regroup();',
         replace: '    this.#trailing.regroup();',
       },
@@ -217,12 +217,12 @@ export const executionBugs = {
     does: 'proposals that a node forwarded to a lost leader are never sent again',
     change: [
       {
-        file: core('following'),
+        file: core('follower'),
         find: '    this.#parts.reader.leaderChanged();\n    this.#parts.session.resendFrom(0);',
         replace: '    this.#parts.reader.leaderChanged();',
       },
       {
-        file: core('forwarding'),
+        file: core('requests/forwarding'),
         find: "if (proposer.role !== 'leader') this.#session.resendFrom(0);",
         replace: '',
       },

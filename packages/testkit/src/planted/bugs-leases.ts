@@ -21,7 +21,7 @@ export const leaseBugs = {
         replace: 'const bond = 0 as number;',
       },
       {
-        file: core('lease'),
+        file: core('acceptor/lease'),
         find: 'if (fortified !== undefined) return isOf(fortified, candidate)',
         replace:
           'if (candidate.nodeId === this.#options.self.nodeId) return 0;\n    if (fortified !== undefined) return isOf(fortified, candidate)',
@@ -34,7 +34,7 @@ export const leaseBugs = {
     does: 'a voter that has fortified a leader still makes promises to other nodes',
     change: [
       {
-        file: core('lease'),
+        file: core('acceptor/lease'),
         find: 'return isOf(fortified, candidate) ? 0 : fortified.ballot;',
         replace: 'return 0;',
       },
@@ -46,7 +46,7 @@ export const leaseBugs = {
     does: 'a bound node follows a leader at a higher ballot, whatever configuration that leader is in',
     change: [
       {
-        file: core('following'),
+        file: core('follower'),
         find: 'if (bond !== 0 && ballot >= bond) {',
         replace: 'if (bond !== 0 && ballot < 0) {',
       },
@@ -58,7 +58,7 @@ export const leaseBugs = {
     does: 'an epoch does not include the boot, so that support granted before a restart counts after it',
     change: [
       {
-        file: core('lease'),
+        file: core('acceptor/lease'),
         find: 'answered.storageId === held.storageId && answered.boot === held.boot && answered.epoch === held.epoch;',
         replace: 'answered.storageId === held.storageId && answered.epoch === held.epoch;',
       },
@@ -197,7 +197,7 @@ export const leaseBugs = {
     does: 'the release of a ballot also frees members that have fortified a later one',
     change: [
       {
-        file: core('lease'),
+        file: core('acceptor/lease'),
         find: 'if (fortified?.nodeId !== ballotNode(ballot) || ballot < fortified.ballot) return;',
         replace: 'if (fortified?.nodeId !== ballotNode(ballot)) return;',
       },
@@ -209,7 +209,7 @@ export const leaseBugs = {
     does: 'the release of a ballot also ends the wait after a restart for a later ballot',
     change: [
       {
-        file: core('lease'),
+        file: core('acceptor/lease'),
         find: 'if (ballot === acceptor.promised && isTold(acceptor.promisedTo)) lease.released = ballot;',
         replace:
           'if (ballotNode(ballot) === ballotNode(acceptor.promised)) lease.released = acceptor.promised;',
@@ -222,7 +222,7 @@ export const leaseBugs = {
     does: 'a lease does not need a quorum of the proposed configuration',
     change: [
       {
-        file: core('lease'),
+        file: core('acceptor/lease'),
         find: 'return proposer.proposed === undefined ? [configuration] : [configuration, proposer.proposed];',
         replace: 'return [configuration, ...(proposer.proposed === undefined ? [] : [])];',
       },
@@ -239,7 +239,7 @@ export const leaseBugs = {
         replace: 'return this.#lease.isHeld(readingMs) ? chosenUpTo : 0;',
       },
       {
-        file: core('lease'),
+        file: core('acceptor/lease'),
         find: 'if (proposer.next <= proposer.recoveredUpTo) return false;',
         replace: '',
       },
@@ -277,7 +277,7 @@ export const leaseBugs = {
     does: 'a leader that steps down does not release its ballot',
     change: [
       {
-        file: core('lease'),
+        file: core('acceptor/lease'),
         find: '    if (!this.isOn || ballot === 0) return undefined;\n    lease.unreleased = 0;',
         replace: '    if (ballot !== -1) return undefined;\n    lease.unreleased = 0;',
       },
@@ -325,7 +325,7 @@ export const leaseBugs = {
     does: 'in a quiet group, the leader announces only once what is chosen',
     change: [
       {
-        file: core('telling'),
+        file: core('proposer/replication'),
         find: 'if (!this.#isTold(nodeId)) this.#sendSuccess(nodeId);',
         replace: '',
       },

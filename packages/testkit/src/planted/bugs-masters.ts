@@ -20,7 +20,7 @@ export const masterBugs = {
     does: 'a leader proposes the record of its first reign again at a later ballot',
     change: [
       {
-        file: node('replica-options'),
+        file: node('group/replica-options'),
         find: 'payload: encodeMasterRecord({ nodeId, boot, ballot, reign, leaseMs })',
         replace:
           'payload: ((lease as { kept?: Uint8Array }).kept ??= encodeMasterRecord({ nodeId, boot, ballot, reign, leaseMs }))',

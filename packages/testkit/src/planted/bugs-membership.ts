@@ -75,12 +75,12 @@ export const membershipBugs = {
     does: 'a candidate counts replies that were meant for the former disk of its node',
     change: [
       {
-        file: core('proposer'),
+        file: core('proposer/proposer'),
         find: 'return message.ballot === this.#state.proposer.ballot && message.proposer === this.#self.storageId;',
         replace: 'return message.ballot === this.#state.proposer.ballot;',
       },
       {
-        file: core('leading'),
+        file: core('leader'),
         find: 'message.ballot === proposer.ballot &&\n      message.proposer === this.#parts.self.storageId',
         replace: 'message.ballot === proposer.ballot',
       },
@@ -120,7 +120,7 @@ export const membershipBugs = {
     does: 'an old copy of a disk that has lost its binding is bound again, and votes',
     change: [
       {
-        file: core('configuration'),
+        file: core('protocol/configuration'),
         find: 'return sidesAgree(members, outgoing) && !disksOf(members, outgoing).some((disk) => former.includes(disk));',
         replace: 'return sidesAgree(members, outgoing) && former.length >= 0;',
       },
@@ -137,7 +137,7 @@ export const membershipBugs = {
     does: 'peers accept an old copy of a disk, which has forgotten votes and votes again',
     change: [
       {
-        file: node('seen-disks'),
+        file: node('peers/rollback-detector'),
         find: 'if (seen !== undefined && (peer.boot < seen.boot || commits < seen.commits)) {',
         replace: 'if (seen !== undefined && peer.boot < 0) {',
       },
@@ -161,7 +161,7 @@ export const membershipBugs = {
     does: 'a change of configuration is chosen by a quorum of the new members',
     change: [
       {
-        file: core('pipeline'),
+        file: core('proposer/pipeline'),
         find: 'if (flight === undefined || !quorumSystem(configuration).isQuorum(flight.acks)) return undefined;',
         replace:
           'const counted = proposer.changeAt === instanceId && !isInitial(configuration) ? (proposer.proposed ?? configuration) : configuration;\n    if (flight === undefined || !quorumSystem(counted).isQuorum(flight.acks)) return undefined;',
@@ -174,7 +174,7 @@ export const membershipBugs = {
     does: 'a quorum of the new side is enough to leave a joint configuration',
     change: [
       {
-        file: core('pipeline'),
+        file: core('proposer/pipeline'),
         find: 'if (flight === undefined || !quorumSystem(configuration).isQuorum(flight.acks)) return undefined;',
         replace:
           'const next = configuration.outgoing === undefined ? undefined : proposer.proposed;\n    const counted = proposer.changeAt === instanceId && next?.outgoing === undefined ? (next ?? configuration) : configuration;\n    if (flight === undefined || !quorumSystem(counted).isQuorum(flight.acks)) return undefined;',
@@ -187,18 +187,18 @@ export const membershipBugs = {
     does: 'the vote of a removed node counts',
     change: [
       {
-        file: core('quorum'),
+        file: core('protocol/quorum'),
         find: '  return voted * 2 > all;\n};\n\nconst unanimous',
         replace:
           '  const strangers = [...votes].filter((nodeId) => members.every((member) => member.nodeId !== nodeId));\n  return (voted + strangers.length) * 2 > all;\n};\n\nconst unanimous',
       },
       {
-        file: core('quorum'),
+        file: core('protocol/quorum'),
         find: 'if (member === undefined) return false;',
         replace: 'if (member === undefined) return !isInitial(configuration);',
       },
       {
-        file: core('telling'),
+        file: core('proposer/replication'),
         find: 'for (const nodeId of votersOf(configuration)) {',
         replace: 'for (const nodeId of alive) {',
       },
@@ -210,17 +210,17 @@ export const membershipBugs = {
     does: 'the vote of a learner counts',
     change: [
       {
-        file: core('quorum'),
+        file: core('protocol/quorum'),
         find: "    if (role !== 'voter') continue;\n    all++;\n    if (votes.has(nodeId)) voted++;",
         replace: "    if (votes.has(nodeId)) voted++;\n    if (role === 'voter') all++;",
       },
       {
-        file: core('quorum'),
+        file: core('protocol/quorum'),
         find: 'return isVoter && (isInitial(configuration)',
         replace: 'return (isVoter || !isInitial(configuration)) && (isInitial(configuration)',
       },
       {
-        file: core('telling'),
+        file: core('proposer/replication'),
         find: 'for (const nodeId of votersOf(configuration)) {',
         replace: 'for (const nodeId of alive) {',
       },
@@ -232,7 +232,7 @@ export const membershipBugs = {
     does: 'a membership change is applied to a version other than the one that it was made from',
     change: [
       {
-        file: core('configuration'),
+        file: core('protocol/configuration'),
         find: 'if (!sameLife || change.fromVersion !== current.version || !isSound(change, former)) return current;',
         replace:
           'if (!sameLife || change.fromVersion > current.version || !isSound(change, former)) return current;',
@@ -262,7 +262,7 @@ export const membershipBugs = {
     does: 'proposals of a disk that is no longer bound are executed',
     change: [
       {
-        file: core('execution'),
+        file: core('exactly-once/admission'),
         find: "if (boundStorage(configuration, nodeId) !== storageId) return 'unbound';",
         replace:
           "if (configuration.version === 0 && boundStorage(configuration, nodeId) !== storageId) return 'unbound';",
@@ -287,7 +287,7 @@ export const membershipBugs = {
     does: 'a leader that gathers promises again after a change ignores the reports of the new members',
     change: [
       {
-        file: core('proposer'),
+        file: core('proposer/proposer'),
         find: 'for (const reported of message.accepted) this.#takeReport(reported);',
         replace:
           'if (!proposer.regathering) for (const reported of message.accepted) this.#takeReport(reported);',

@@ -11,7 +11,7 @@ export const quorumBugs = {
     does: 'a new leader proposes the value of the lowest ballot that was reported',
     change: [
       {
-        file: core('proposer'),
+        file: core('proposer/proposer'),
         find: '(!chosen && known.ballot >= ballot)',
         replace: '(!chosen && known.ballot <= ballot)',
       },
@@ -23,7 +23,7 @@ export const quorumBugs = {
     does: 'a new leader proposes values of its own although others were reported',
     change: [
       {
-        file: core('pipeline'),
+        file: core('proposer/pipeline'),
         find: 'if (recovered !== undefined) return { value: recovered.value, origins: [] };',
         replace: 'if (recovered?.chosen === true) return { value: recovered.value, origins: [] };',
       },
@@ -35,7 +35,7 @@ export const quorumBugs = {
     does: 'an acceptor reports only the first page of what it accepted, and claims that this was all',
     change: [
       {
-        file: core('acceptor'),
+        file: core('acceptor/acceptor'),
         find: "return answer('promised', page, next);",
         replace: "return answer('promised', page, 0 * next);",
       },
@@ -60,22 +60,22 @@ export const quorumBugs = {
     does: 'a candidate treats an instance as free because an acceptor that knows more to be chosen reports nothing',
     change: [
       {
-        file: core('acceptor'),
+        file: core('acceptor/acceptor'),
         find: "if (message.from <= learner.chosenUpTo) return answer('chosen');",
         replace: '',
       },
       {
-        file: core('acceptor'),
+        file: core('acceptor/acceptor'),
         find: 'granted: message.from > learner.chosenUpTo && (',
         replace: 'granted: (',
       },
       {
-        file: core('proposer'),
+        file: core('proposer/proposer'),
         find: "this.hearBallot(message.promised);\n    if (message.chosenUpTo > learner.chosenUpTo) return 'behind';",
         replace: 'this.hearBallot(message.promised);',
       },
       {
-        file: core('proposer'),
+        file: core('proposer/proposer'),
         find: "reports nothing for what was chosen long ago (rule 3).\n    if (message.chosenUpTo > learner.chosenUpTo) return 'behind';",
         replace: 'reports nothing for what was chosen long ago (rule 3).',
       },
@@ -87,7 +87,7 @@ export const quorumBugs = {
     does: 'a new leader does not fill the gaps below the reported values',
     change: [
       {
-        file: core('pipeline'),
+        file: core('proposer/pipeline'),
         find: 'const recovered = proposer.recovered.get(proposer.next);',
         replace:
           'while (proposer.next < proposer.recoveredUpTo && !proposer.recovered.has(proposer.next)) proposer.next++;\n    const recovered = proposer.recovered.get(proposer.next);',
@@ -100,7 +100,7 @@ export const quorumBugs = {
     does: 'a new leader fills gaps below the reported values with its own values instead of no-ops',
     change: [
       {
-        file: core('pipeline'),
+        file: core('proposer/pipeline'),
         find: 'if (proposer.next <= proposer.recoveredUpTo) return this.#noop();',
         replace: '',
       },
@@ -113,7 +113,7 @@ export const quorumBugs = {
     does: 'a quorum may be one voter smaller than a majority',
     change: [
       {
-        file: core('quorum'),
+        file: core('protocol/quorum'),
         find: 'return voted * 2 > all;',
         replace: 'return voted * 2 > all - 2;',
       },
@@ -126,7 +126,7 @@ export const quorumBugs = {
     does: 'a second vote of a node counts as the vote of another node',
     change: [
       {
-        file: core('pipeline'),
+        file: core('proposer/pipeline'),
         find: '      flight.acks.add(from.nodeId);',
         replace:
           '      const silent = configuration.members.find(({ nodeId }) => !flight.acks.has(nodeId))?.nodeId;\n      flight.acks.add(flight.acks.has(from.nodeId) ? (silent ?? 0) : from.nodeId);',
@@ -157,7 +157,7 @@ export const quorumBugs = {
     does: 'a leader counts acceptances at an older ballot of its own',
     change: [
       {
-        file: core('leading'),
+        file: core('leader'),
         find: 'message.ballot === proposer.ballot &&\n      message.proposer === this.#parts.self.storageId',
         replace: 'message.proposer === this.#parts.self.storageId',
       },
@@ -169,7 +169,7 @@ export const quorumBugs = {
     does: 'a candidate counts promises for an older ballot of its own',
     change: [
       {
-        file: core('proposer'),
+        file: core('proposer/proposer'),
         find: 'return message.ballot === this.#state.proposer.ballot && message.proposer === this.#self.storageId;',
         replace: 'return message.proposer === this.#self.storageId;',
       },
@@ -181,7 +181,7 @@ export const quorumBugs = {
     does: 'an acceptor promises a ballot below its promise',
     change: [
       {
-        file: core('acceptor'),
+        file: core('acceptor/acceptor'),
         find: "if (isBound || !this.#mayServe(message.ballot, from)) return answer('refused');",
         replace: '',
       },
@@ -193,7 +193,7 @@ export const quorumBugs = {
     does: 'an acceptor accepts at a ballot below its promise',
     change: [
       {
-        file: core('acceptor'),
+        file: core('acceptor/acceptor'),
         find: 'if (!this.#mayServe(message.ballot, from)) {',
         replace: 'if (message.ballot < 0) {',
       },
@@ -205,7 +205,7 @@ export const quorumBugs = {
     does: 'accepting at a ballot does not promise it',
     change: [
       {
-        file: core('acceptor'),
+        file: core('acceptor/acceptor'),
         find: 'this.promise(message.ballot, from.storageId);\n    let taken',
         replace: 'let taken',
       },
@@ -229,12 +229,12 @@ export const quorumBugs = {
     does: 'the vote of a disk that is not bound to its node counts',
     change: [
       {
-        file: core('quorum'),
+        file: core('protocol/quorum'),
         find: 'return isVoter && (isInitial(configuration) || member.storageId === speaker.storageId);',
         replace: 'return isVoter;',
       },
       {
-        file: core('voting'),
+        file: core('acceptor/voter-status'),
         find: "this.#say('another disk is bound to this node');\n    return false;",
         replace: 'return true;',
       },
@@ -251,7 +251,7 @@ export const quorumBugs = {
     does: 'an acceptor accepts for an instance that it knows to be chosen',
     change: [
       {
-        file: core('acceptor'),
+        file: core('acceptor/acceptor'),
         find: 'for (const entry of message.entries) if (entry.instanceId > chosenUpTo) open = appended(open, entry);',
         replace: 'for (const entry of message.entries) open = appended(open, entry);',
       },
@@ -263,7 +263,7 @@ export const quorumBugs = {
     does: 'a majority of the initial voters is enough for instance 1',
     change: [
       {
-        file: core('quorum'),
+        file: core('protocol/quorum'),
         find: 'if (isInitial(configuration)) return { isQuorum: (votes) => unanimous(members, votes) };',
         replace: 'if (isInitial(configuration)) return { isQuorum: (votes) => majority(members, votes) };',
       },

@@ -13,7 +13,7 @@ export const timeBugs = {
     does: 'a leader stamps its own clock, however far it is from those of the voters',
     change: [
       {
-        file: node('timestamps'),
+        file: node('peers/timestamps'),
         find: 'const checkedMs = isSkewed ? medianMs : own.wallMs;',
         replace: 'const checkedMs = own.wallMs;',
       },
@@ -23,14 +23,16 @@ export const timeBugs = {
   'upper-median': {
     rule: 'time',
     does: 'half of the voters are enough to put the time ahead',
-    change: [{ file: node('peer-clocks'), find: 'sorted[(count - 1) >> 1]', replace: 'sorted[count >> 1]' }],
+    change: [
+      { file: node('peers/peer-clocks'), find: 'sorted[(count - 1) >> 1]', replace: 'sorted[count >> 1]' },
+    ],
     finders: [wrongLeader(2)],
   },
   'time-stands-still': {
     rule: 'time',
     does: 'a time that is ahead waits for the clocks',
     change: [
-      { file: node('timestamps'), find: 'const SLOW_RATE = 9 / 10;', replace: 'const SLOW_RATE = 0;' },
+      { file: node('peers/timestamps'), find: 'const SLOW_RATE = 9 / 10;', replace: 'const SLOW_RATE = 0;' },
     ],
     finders: [wrongLeader(1)],
   },
