@@ -36,7 +36,7 @@ const project = (directory) => ({
 
 export default {
   // What concerns the workspace as a whole is tested in test/.
-  projects: [...roots, 'proto', 'bench', 'test']
+  projects: [...roots, 'proto', 'bench', 'verify', 'test']
     .filter(
       (directory) =>
         directory === 'test' || existsSync(new URL(`${directory}/package.json`, import.meta.url)),

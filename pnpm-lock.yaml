@@ -401,6 +401,24 @@ importers:
         specifier: 'catalog:'
         version: 2.7.1(protobufjs@8.8.1)
 
+  verify:
+    dependencies:
+      '@gaios/core':
+        specifier: workspace:*
+        version: link:../packages/core
+      '@gaios/master':
+        specifier: workspace:*
+        version: link:../packages/master
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../packages/sm-base
+      '@gaios/testkit':
+        specifier: workspace:*
+        version: link:../packages/testkit
+      gaios:
+        specifier: workspace:*
+        version: link:../packages/node
+
 packages:
 
   '@babel/code-frame@7.29.7':

@@ -3,6 +3,7 @@ packages:
   - proto
   - examples/*
   - bench
+  - verify
 
 # Dependencies whose install scripts may run. pnpm 12 fails on any that is not listed, so the
 # refusals are listed too: these ship their binaries as optional packages.

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { apiReports } from './api-report.mjs';
-import { root } from './workspace.mjs';
+import { publishedExports, root } from './workspace.mjs';
 
 const { values } = parseArgs({ options: { check: { type: 'boolean' } } });
 const folder = join(root, 'api');
@@ -17,10 +17,10 @@ const entries = new Map(
     .filter((each) => existsSync(join(root, each, 'package.json')))
     .map((each) => [each, JSON.parse(readFileSync(join(root, each, 'package.json'), 'utf8'))])
     .filter(([, manifest]) => !manifest.private)
-    .flatMap(([each, { name, exports }]) =>
-      Object.entries(exports)
+    .flatMap(([each, manifest]) =>
+      Object.entries(publishedExports(manifest))
         .filter(([, { types }]) => types !== undefined)
-        .map(([subpath, { types }]) => [name + subpath.slice(1), join(root, each, types)]),
+        .map(([subpath, { types }]) => [manifest.name + subpath.slice(1), join(root, each, types)]),
     ),
 );
 

@@ -4,7 +4,7 @@
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { manifestOf, publishedFolders } from './workspace.mjs';
+import { manifestOf, publishedExports, publishedFolders } from './workspace.mjs';
 
 /** `gaios/sqlite` is `@gaios/sm-sqlite`. A package's own subpaths come along, as in `gaios/testkit/cluster`. */
 const subpaths = {
@@ -46,10 +46,12 @@ export const assemble = (destination) => {
 
 /** The `exports` or `imports` of a manifest, as pairs of a specifier and the file that it means in the copy. */
 const targetsOf = ({ manifest, copy }, field) =>
-  Object.entries(manifest[field] ?? {}).map(([key, target]) => [
-    field === 'exports' ? join(manifest.name, key) : key,
-    join(copy, target.default ?? target),
-  ]);
+  Object.entries(field === 'exports' ? publishedExports(manifest) : (manifest.imports ?? {})).map(
+    ([key, target]) => [
+      field === 'exports' ? join(manifest.name, key) : key,
+      join(copy, target.default ?? target),
+    ],
+  );
 
 /** Always names the package. In a user's bundle, a short `./worker.js` could find a file of the user. */
 const specifierOf = (target, importer, destination) =>

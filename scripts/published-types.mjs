@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { manifestOf, publishedFolders, root, runNode, tool } from './workspace.mjs';
+import { manifestOf, publishedExports, publishedFolders, root, runNode, tool } from './workspace.mjs';
 
 const compilerOptions = {
   strict: true,
@@ -54,12 +54,15 @@ const link = (from, to) => {
 };
 
 const check = async (folder) => {
-  const { name, exports } = manifestOf(folder);
+  const manifest = manifestOf(folder);
+  const { name } = manifest;
   const scratch = mkdtempSync(join(tmpdir(), 'gaios-types-'));
   try {
     const installed = new Map([...closure(folder), ...closure(find('@types/node', root))]);
     for (const [dependency, from] of installed) link(from, join(scratch, 'node_modules', dependency));
-    const entries = Object.keys(exports).map((entry) => join(name, entry).replaceAll('\\', '/'));
+    const entries = Object.keys(publishedExports(manifest)).map((entry) =>
+      join(name, entry).replaceAll('\\', '/'),
+    );
     const lines = entries.map((entry, index) => `export * as entry${index} from '${entry}';\n`);
     writeFileSync(join(scratch, 'package.json'), '{ "type": "module" }\n');
     writeFileSync(join(scratch, 'index.ts'), lines.join(''));

@@ -21,6 +21,9 @@ const STAMP = join(root, 'node_modules', '.gaios-installed');
 
 export const manifestOf = (folder) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
 
+/** The entries that users get. The workspace may have more, for its own use. */
+export const publishedExports = (manifest) => manifest.publishConfig?.exports ?? manifest.exports ?? {};
+
 /** The folders of the packages that users install. */
 export const publishedFolders = () =>
   ['proto', ...readdirSync(join(root, 'packages')).map((name) => join('packages', name))]

@@ -97,7 +97,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'sim/cluster': ['ports', 'sim/checkers', 'sim/workload', 'sim/machine'],
     'sim/faults': ['ports', 'sim/machine', 'sim/cluster'],
     sim: ['ports', 'sim/checkers', 'sim/workload', 'sim/machine', 'sim/cluster', 'sim/faults'],
-    '.': ['ports', 'conformance', 'lab', 'transcript'],
+    '.': ['ports', 'conformance', 'lab', 'transcript', 'sim/checkers'],
   },
   'verify/src': {
     '.': [],
@@ -105,8 +105,8 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'catch-up': [],
     model: ['.'],
     leases: [],
-    mutants: ['.', 'model', 'leases'],
-    cli: ['model', 'leases', 'mutants'],
+    planted: ['.', 'model', 'leases'],
+    cli: ['model', 'leases', 'planted'],
   },
   'bench/src': {
     harness: [],

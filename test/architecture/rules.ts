@@ -63,6 +63,15 @@ export const layers: Readonly<Record<string, Layer>> = {
   'examples/echo': impure('echo', 'gaios'),
   'examples/election': impure('election', 'gaios'),
   'examples/kv': impure('kv', '@gaios/sm-sqlite', 'gaios'),
+  verify: impure(
+    '@gaios/verify',
+    ...BELOW_RUNTIME,
+    'gaios',
+    '@gaios/testkit',
+    '@gaios/testkit/cluster',
+    '@gaios/testkit/sim',
+    '@gaios/testkit/internal',
+  ),
   // Measures the whole system, and each part by itself.
   bench: impure(
     '@gaios/bench',
@@ -88,10 +97,10 @@ const packageOf = (specifier: string): string =>
     .join('/');
 
 /** These files load sources from a folder that they create, so the path of the import is computed. */
-const COMPUTED_IMPORTS = new Set(['packages/testkit/src/planted/loader.ts']);
+const COMPUTED_IMPORTS = new Set(['verify/src/planted/loader.ts']);
 
 /** Tools of the workspace, by the file that may import them. These files are not published. */
-const TOOLS: Readonly<Record<string, string>> = { 'packages/testkit/src/planted/bundle.ts': 'esbuild' };
+const TOOLS: Readonly<Record<string, string>> = { 'verify/src/planted/bundle.ts': 'esbuild' };
 
 const isRelative = (specifier: string): boolean => specifier.startsWith('.');
 const resolve = (file: SourceFile, specifier: string): string =>

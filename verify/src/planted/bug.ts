@@ -1,0 +1,131 @@
+/**
+ * Defines a planted bug: a rule, a change of the sources that breaks it, and the tests that are expected to find it.
+ */
+
+import type { ChaosOptions } from '@gaios/testkit';
+import type { Fault, ScenarioOptions } from '@gaios/testkit/sim';
+import type { NemesisName } from '../leases/nemeses.ts';
+import type { ChangeName, PlainOptions } from '../model/scenarios.ts';
+import type { Mutation } from './loader.ts';
+import type { MasterCheck } from './masters.ts';
+
+/** A write, or a read by the lease. */
+export interface Call {
+  readonly kind: 'write' | 'lease';
+  readonly atMs: number;
+  readonly nodeId: number;
+}
+
+/** Simulation of whole nodes under faults, from seed 1 on: `pnpm sim`. */
+export interface BySimulator {
+  readonly by: 'simulator';
+  /** Overrides what the seed would draw. */
+  readonly given?: Omit<ScenarioOptions, 'seed'>;
+  /** These faults instead of drawn ones, for a bug that shows only if faults coincide. */
+  readonly schedule?: readonly Fault[];
+  /** These calls to group 0 instead of drawn ones. */
+  readonly calls?: readonly Call[];
+  readonly seeds?: number;
+}
+
+/** Random schedules of replicas without a runtime, including changes of configuration and lost disks. */
+export interface ByLaboratory {
+  readonly by: 'laboratory';
+  readonly given: Omit<ChaosOptions, 'seed'>;
+  readonly seeds?: number;
+}
+
+/** All schedules of replicas within bounds, shortest first: `pnpm model`. */
+export interface ByModel {
+  readonly by: 'model';
+  readonly scenario: 'rivals' | ChangeName | Partial<PlainOptions>;
+  readonly depth?: number;
+}
+
+/** A fixed schedule of replicas from a file: `pnpm scenarios`. */
+export interface ByTranscript {
+  readonly by: 'transcript';
+  /** File name in packages/testkit/scenarios, without its extension. */
+  readonly name: string;
+}
+
+/** Replicas and support tables with clocks that drift: `pnpm leases`. */
+export interface ByLeases {
+  readonly by: 'leases';
+  /** Runs this nemesis instead of random faults. */
+  readonly nemesis?: NemesisName;
+  readonly seeds?: number;
+}
+
+/** Checks of masters without faults (masters.ts). */
+export interface ByMasters {
+  readonly by: 'masters';
+  readonly check: MasterCheck;
+  readonly seeds?: number;
+}
+
+export type Finder = BySimulator | ByLaboratory | ByModel | ByTranscript | ByLeases | ByMasters;
+
+/** What the bug breaks: a safety rule by its number (docs/invariants.md), or another promise. */
+export type Rule =
+  | '1'
+  | '2'
+  | '3'
+  | '4'
+  | '5'
+  | '6'
+  | '7'
+  | '8'
+  | 'once'
+  | 'order'
+  | 'outcome'
+  | 'progress'
+  | 'integrity'
+  | 'reads'
+  | 'lease'
+  | 'master'
+  | 'time'
+  | 'groups'
+  | 'bootstrap'
+  | 'checkpoint';
+
+export interface PlantedBug {
+  readonly rule: Rule;
+  /** What a node with this bug does. */
+  readonly does: string;
+  readonly change: readonly Mutation[];
+  /** Tried one after the other until one finds the bug. */
+  readonly finders: readonly Finder[];
+  /** The bug is found within seconds, so every test run looks for it. */
+  readonly sample?: true;
+}
+
+/** The finder of most bugs: whole nodes, with everything drawn from the seed. */
+export const simulator: BySimulator = { by: 'simulator' };
+
+/** Three voters of one busy group, whose leases expire soon. A run is short, and any of them may lead at first. */
+const busy = {
+  voters: 3,
+  learners: 0,
+  groups: 1,
+  simulatedMs: 2_000,
+  operationsPerSecond: 200,
+  tuning: { heartbeatIntervalMs: 20, electionTimeoutMs: 110 },
+  faults: false,
+} as const satisfies BySimulator['given'];
+
+/** A busy group under exactly these faults. The seed draws only the calls, and the delays of network and disks. */
+export const scheduled = (schedule: readonly Fault[], given: BySimulator['given'] = {}): BySimulator => ({
+  by: 'simulator',
+  given: { ...busy, ...given },
+  schedule,
+});
+
+/** The attack on leases, with this nemesis or with random faults. */
+export const leases = (nemesis?: NemesisName): ByLeases =>
+  nemesis === undefined ? { by: 'leases' } : { by: 'leases', nemesis };
+
+export const core = (name: string): string => `packages/core/src/${name}.ts`;
+export const node = (name: string): string => `packages/node/src/${name}.ts`;
+export const checkpoint = (name: string): string => `packages/checkpoint/src/${name}.ts`;
+export const master = (name: string): string => `packages/master/src/${name}.ts`;

@@ -1,0 +1,161 @@
+/** Runs one finder on the sources that this process has loaded. */
+
+import * as core from '@gaios/core';
+import { readFileSync } from 'node:fs';
+import { runChaos, runTranscript } from '@gaios/testkit';
+import {
+  type PlannedOperation,
+  encodeKv,
+  KV_SM_ID,
+  drawScenario,
+  runScenario,
+  type Workload,
+} from '@gaios/testkit/sim';
+import { attackLeases } from '../leases/attack.ts';
+import { checkModel } from '../model/model.ts';
+import { changeScenario, rivalScenario, smallScenario, type Scenario } from '../model/scenarios.ts';
+import { wordsOf } from '../error-text.ts';
+import type {
+  ByLaboratory,
+  ByLeases,
+  ByMasters,
+  ByModel,
+  BySimulator,
+  ByTranscript,
+  Call,
+  Finder,
+} from './bug.ts';
+import { masterChecks } from './masters.ts';
+
+export interface Find {
+  /** The message of the check that failed. */
+  readonly what: string;
+  /** Number of seeds, states or runs until then. */
+  readonly after: number;
+}
+
+export interface HuntLimits {
+  /**
+   * Processor time after which no further seed is started, s. Processor time, so that a busy machine makes no
+   * difference.
+   */
+  readonly seconds: number;
+  /** Runs only this seed. Used to check that the seed that found a bug finds nothing in the sound sources. */
+  readonly only?: number;
+}
+
+/** Returns undefined if the finder found nothing within its limits. */
+export const hunt = (finder: Finder, limits: HuntLimits): Promise<Find | undefined> =>
+  // The row was looked up by the kind of the finder, so the types match.
+  (hunters[finder.by] as (finder: Finder, limits: HuntLimits) => Promise<Find | undefined>)(finder, limits);
+
+/** If this many seeds do not reveal a bug, the finder cannot find it. */
+const SEEDS = 300;
+
+const usedSeconds = (): number => {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6;
+};
+
+/** Runs the seeds from 1 on until one fails. */
+const bySeeds = async (
+  count: number,
+  { seconds, only }: HuntLimits,
+  run: (seed: number) => string | undefined | Promise<string | undefined>,
+): Promise<Find | undefined> => {
+  const last = only ?? count;
+  const end = usedSeconds() + seconds;
+  for (let seed = only ?? 1; seed <= last && usedSeconds() < end; seed++) {
+    const what = await run(seed);
+    if (what !== undefined) return { what, after: seed };
+  }
+  return undefined;
+};
+
+const messageOf = (run: () => unknown): string | undefined => {
+  try {
+    run();
+    return undefined;
+  } catch (error) {
+    return wordsOf(error);
+  }
+};
+
+const plannedOf = ({ atMs, nodeId }: Call, index: number): PlannedOperation => ({
+  atMs,
+  nodeId,
+  groupIdx: 0,
+  index,
+  timeoutMs: 1_000,
+  abortMs: 0,
+});
+
+const workloadOf = (calls: readonly Call[]): Workload => ({
+  operation: (index) => {
+    const [smId, key, id] = [KV_SM_ID, 'k', String(index)];
+    return calls[index]?.kind === 'lease'
+      ? { kind: 'read', smId, query: key, consistency: 'lease' }
+      : { kind: 'propose', smId, values: [encodeKv({ id, kind: 'set', key, value: id })] };
+  },
+});
+
+const hunters = {
+  simulator: ({ given, schedule, calls, seeds = SEEDS }: BySimulator, limits: HuntLimits) =>
+    bySeeds(seeds, limits, async (seed) => {
+      const drawn = drawScenario({ ...given, seed });
+      const faults = schedule ?? drawn.faults;
+      const operations = calls?.map(plannedOf) ?? drawn.operations;
+      const { failure } = await runScenario(
+        { ...drawn, faults, operations },
+        calls && { workload: workloadOf(calls) },
+      );
+      return failure?.message;
+    }),
+
+  laboratory: ({ given, seeds = 10 * SEEDS }: ByLaboratory, limits: HuntLimits) =>
+    bySeeds(seeds, limits, (seed) => messageOf(() => runChaos({ ...given, seed }))),
+
+  leases: ({ nemesis, seeds = SEEDS }: ByLeases, limits: HuntLimits) =>
+    bySeeds(seeds, limits, (seed) =>
+      messageOf(() => attackLeases({ seed, ...(nemesis === undefined ? {} : { nemesis }) })),
+    ),
+
+  masters: ({ check, seeds = SEEDS }: ByMasters, limits: HuntLimits) =>
+    bySeeds(seeds, limits, async (seed) => {
+      try {
+        await masterChecks[check](seed);
+        return undefined;
+      } catch (error) {
+        return wordsOf(error);
+      }
+    }),
+
+  model: ({ scenario, depth = DEPTH }: ByModel, { seconds }: HuntLimits) => {
+    const { violation, distinct } = checkModel(core, scenarioOf(scenario), {
+      depthMax: depth,
+      statesMax: STATES,
+      secondsMax: seconds,
+      now: () => usedSeconds() * 1000,
+    });
+    return Promise.resolve(violation && { what: violation.sentence, after: distinct });
+  },
+
+  transcript: ({ name }: ByTranscript) => {
+    const expected = readFileSync(`packages/testkit/scenarios/${name}.txt`, 'utf8');
+    const { text, errors } = runTranscript(expected);
+    const lines = expected.split('\n');
+    const at = text.split('\n').findIndex((line, index) => line !== lines[index]);
+    const what = errors[0] ?? (at < 0 ? undefined : `line ${at + 1} is different: ${lines[at]}`);
+    return Promise.resolve(what === undefined ? undefined : { what, after: 1 });
+  },
+} as const satisfies Readonly<Record<Finder['by'], unknown>>;
+
+/** More than any bug in the list needs. */
+const DEPTH = 1000;
+const STATES = 1_000_000;
+
+const scenarioOf = (scenario: ByModel['scenario']): Scenario => {
+  if (scenario === 'rivals') return rivalScenario();
+  if (typeof scenario === 'string') return changeScenario(scenario);
+  return smallScenario(scenario);
+};

@@ -1,0 +1,81 @@
+/** A sample of the planted bugs is found, and a broken program does not count. `pnpm planted` searches for all. */
+
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { sampleNames } from '../src/planted/arguments.ts';
+import { core, type Finder, type PlantedBug } from '../src/planted/bug.ts';
+import { ProbeProcess } from '../src/planted/probe-process.ts';
+import { judge } from '../src/planted/verdict.ts';
+
+/** Each test starts a probe, which compiles the sources. */
+const SAMPLE_MS = 120_000;
+
+/** The place where an acceptor answers a `Prepare`. */
+const PROMISING = "const answer = (\n      verdict: 'promised' |";
+
+describe('the sample', () => {
+  let sound: ProbeProcess;
+  beforeAll(async () => {
+    sound = await ProbeProcess.start();
+  }, SAMPLE_MS);
+  afterAll(() => sound.close());
+
+  test.each(sampleNames)(
+    '%s is found',
+    async (name) => {
+      const { found, wrong } = await judge(name, sound);
+      expect(wrong).toBeUndefined();
+      expect(found?.what).toMatch(/\w/);
+    },
+    SAMPLE_MS,
+  );
+
+  const laboratory: Finder = { by: 'laboratory', given: { steps: 100 } };
+  test.each<[string, string, Finder, RegExp]>([
+    ['uses an undefined name', 'missing.length;', laboratory, /^BROKEN, NOT WRONG: ReferenceError: missing/],
+    [
+      'does so in whole nodes',
+      'missing.length;',
+      { by: 'simulator' },
+      /^BROKEN, NOT WRONG: .*ReferenceError/s,
+    ],
+    ['ends its process', 'process.exit(3);', laboratory, /ended with 3/],
+  ])(
+    'a change that %s is reported as broken, and not as found',
+    async (_name, text, finder, wrong) => {
+      const change = [{ file: core('acceptor'), find: PROMISING, replace: `${text} ${PROMISING}` }];
+      const broken: PlantedBug = { rule: '1', does: 'is no bug of the protocol', change, finders: [finder] };
+      const verdict = await judge('quorum-too-small', sound, broken);
+      expect(verdict).toMatchObject({ found: undefined, wrong: expect.stringMatching(wrong) });
+    },
+    SAMPLE_MS,
+  );
+
+  test(
+    'a change of a file that no finder runs is an error',
+    async () => {
+      const change = [
+        { file: 'verify/src/planted/report.ts', find: 'const WHAT_MAX', replace: 'let WHAT_MAX' },
+      ];
+      await expect(ProbeProcess.start(change)).rejects.toThrow(/does not use .*report\.ts/);
+    },
+    SAMPLE_MS,
+  );
+
+  test(
+    'a finder that finds nothing reports nothing',
+    async () => {
+      const answer = await sound.ask({ finder: { by: 'simulator', seeds: 2 }, seconds: 60 });
+      expect(answer).toEqual({});
+    },
+    SAMPLE_MS,
+  );
+
+  test(
+    'an error of a finder does not count as found',
+    async () => {
+      const answer = await sound.ask({ finder: { by: 'transcript', name: 'none' }, seconds: 60 });
+      expect(answer).toMatchObject({ error: expect.stringMatching(/none/) });
+    },
+    SAMPLE_MS,
+  );
+});
