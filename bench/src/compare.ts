@@ -64,10 +64,10 @@ const kvBlock = (plan: Plan, rows: readonly KvRow[]): Block => ({
 });
 
 /**
- * Returns the table of ratios. `build` belongs to the other checkout. The clusters start in a different order in each
+ * Returns the table of ratios. `nodeChild` belongs to the other checkout. The clusters start in a different order in each
  * round, because starting first may be an advantage.
  */
-export const runPairs = async (plan: Plan, build: string): Promise<string> => {
+export const runPairs = async (plan: Plan, nodeChild: URL): Promise<string> => {
   const blocks = [
     ...(plan.suites.includes('cluster') ? clusterBlocks(plan).map((rows) => clusterBlock(plan, rows)) : []),
     ...(plan.suites.includes('kv') ? kvBlocks(plan).map((rows) => kvBlock(plan, rows)) : []),
@@ -78,7 +78,7 @@ export const runPairs = async (plan: Plan, build: string): Promise<string> => {
   for (const block of blocks) {
     for (let round = 0; round < plan.rounds; round++) {
       plan.say(`${block.rows.map(({ id }) => id).join(' ')} (round ${round + 1} of ${plan.rounds})`);
-      for (const [id, turns] of await runRound(plan, block, build, round % 2 === 1))
+      for (const [id, turns] of await runRound(plan, block, nodeChild, round % 2 === 1))
         found.set(id, [...(found.get(id) ?? []), ...turns]);
     }
   }
@@ -88,18 +88,18 @@ export const runPairs = async (plan: Plan, build: string): Promise<string> => {
 const runRound = async (
   { folder: parentFolder, pin }: Plan,
   { options, warm, rows }: Block,
-  build: string,
+  nodeChild: URL,
   ownFirst: boolean,
 ): Promise<Map<string, Turn[]>> => {
   const clusters: Cluster[] = [];
-  const start = async (at: { build?: string }): Promise<Cluster> => {
+  const start = async (at: { nodeChild?: URL }): Promise<Cluster> => {
     const cluster = await Cluster.start({ parentFolder, pin, ...options, ...at });
     clusters.push(cluster);
     return cluster;
   };
   try {
-    const early = await start(ownFirst ? {} : { build });
-    const late = await start(ownFirst ? { build } : {});
+    const early = await start(ownFirst ? {} : { nodeChild });
+    const late = await start(ownFirst ? { nodeChild } : {});
     const [other, own] = ownFirst ? [late, early] : [early, late];
     for (const cluster of clusters) await warm(cluster);
     const found = new Map<string, Turn[]>();

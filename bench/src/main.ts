@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { describeMachine, isMemory } from './harness/machine.ts';
 import { parsePlan, usage, type Plan } from './harness/plan.ts';
 import { runPairs } from './compare.ts';
-import { floorLines, toJson, toMarkdown, toText, type Report } from './harness/report.ts';
+import { baselineLines, toJson, toMarkdown, toText, type Report } from './harness/report.ts';
 import { runCheckpoint } from './checkpoint/run.ts';
 import { runCluster } from './cluster/run.ts';
 import { runKv } from './kv/run.ts';
@@ -30,7 +30,7 @@ const run = async (plan: Plan): Promise<{ samples: Samples; report: Report }> =>
   if (plan.suites.includes('parts')) await runParts(plan, samples);
   if (plan.quick) remarks.push('A smoke run: targets are printed, not judged.');
   const lines = linesOf(samples, !plan.quick);
-  return { samples, report: { machine, floors: floorLines(samples), lines, loopCostNs, remarks } };
+  return { samples, report: { machine, floors: baselineLines(samples), lines, loopCostNs, remarks } };
 };
 
 const planOrUsage = (): Plan | undefined => {

@@ -16,7 +16,9 @@ export class BarePath {
 
   constructor(parentFolder: string) {
     this.#folder = makeFolder(parentFolder);
-    this.#children = [1, 2, 3].map((id) => new Child('bare-child.js', `bare process ${id}`, nodeFlags));
+    this.#children = [1, 2, 3].map(
+      (id) => new Child(new URL('child.js', import.meta.url), `bare process ${id}`, nodeFlags),
+    );
   }
 
   async start(): Promise<void> {

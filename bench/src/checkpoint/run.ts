@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Child } from '../harness/child.ts';
 import type { SideOptions } from './child.ts';
 import { persistently, undisturbed } from '../harness/disturbance.ts';
-import { noFloors } from '../harness/baselines.ts';
+import { noBaselines } from '../harness/baselines.ts';
 import type { Plan } from '../harness/plan.ts';
 import type { Samples } from '../harness/samples.ts';
 import { shippingUnderLoad } from './shipping-load.ts';
@@ -56,7 +56,7 @@ const withPair = (plan: Plan, compress: boolean, work: (pair: Pair) => Promise<F
   withFolder(plan, async (folder) => {
     const ports = await freePorts(2);
     const [one = '', two = ''] = ports.map((port) => `127.0.0.1:${port}`);
-    const entry = 'checkpoint-child.js';
+    const entry = new URL('child.js', import.meta.url);
     const [sender, receiver] = ['sender', 'receiver'].map((title) => new Child(entry, title, profiled(plan)));
     if (sender === undefined || receiver === undefined) throw new Error('there are two sides');
     const folders = { sender: join(folder, 'sender'), receiver: join(folder, 'receiver') };
@@ -146,7 +146,7 @@ const restart = (plan: Plan): Promise<Found> =>
     const [port] = await freePorts(1);
     const operations = sized(plan, OPERATIONS);
     const start = async (): Promise<Child> => {
-      const child = new Child('restart-child.js', 'node', profiled(plan));
+      const child = new Child(new URL('restart-child.js', import.meta.url), 'node', profiled(plan));
       await child.ask('start', { folder, address: `127.0.0.1:${port}` }, ASK_MS);
       return child;
     };
@@ -205,7 +205,7 @@ const addSample = (samples: Samples, round: number, row: string, found: Found, d
   samples.add({
     row,
     round,
-    floors: noFloors,
+    floors: noBaselines,
     rate: Number.NaN,
     p50Ms: Number.NaN,
     p99Ms: Number.NaN,

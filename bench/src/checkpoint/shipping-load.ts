@@ -100,7 +100,7 @@ class Nodes {
   }
 
   async boot(nodeId: number, disk = 1): Promise<void> {
-    const child = new Child('shipping-child.js', `node ${nodeId}`, this.#flags);
+    const child = new Child(new URL('shipping-child.js', import.meta.url), `node ${nodeId}`, this.#flags);
     this.#children.set(nodeId, child);
     await child.ask('start', this.#options(nodeId, disk), ASK_MS);
   }

@@ -3,7 +3,7 @@
 import { BarePath } from '../bare/processes.ts';
 import { sampleOf, WARM_CLIENTS, WARM_TIMES } from './rows.ts';
 import { undisturbed } from '../harness/disturbance.ts';
-import type { FloorMeter } from '../harness/baselines.ts';
+import type { BaselineMeter } from '../harness/baselines.ts';
 import type { LoadResult } from '../harness/load.ts';
 import type { Plan } from '../harness/plan.ts';
 import type { Samples } from '../harness/samples.ts';
@@ -16,12 +16,12 @@ const idOf = (clients: number): string => `cluster/bare/c${clients}`;
 export const runBareRows = async (
   plan: Plan,
   round: number,
-  meter: FloorMeter,
+  meter: BaselineMeter,
   samples: Samples,
 ): Promise<void> => {
   const wanted = CLIENTS.filter((clients) => plan.wants(idOf(clients)));
   if (wanted.length === 0) return;
-  const { floors, found } = await meter.around(plan.floorMs, false, () => loadAll(plan, round, wanted));
+  const { floors, found } = await meter.around(plan.baselineMs, false, () => loadAll(plan, round, wanted));
   for (const { id, load, note } of found)
     samples.add({
       ...sampleOf({ id, batch: 1, valueBytes: VALUE_BYTES }, load),

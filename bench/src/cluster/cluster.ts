@@ -23,8 +23,8 @@ export interface ClusterOptions {
   readonly cpuProfiles?: string | undefined;
   /** Keeps node 1 on one core. Default: the kernel may move it. */
   readonly pin?: boolean;
-  /** Folder of the build whose nodes are measured. Default: this build. */
-  readonly build?: string;
+  /** The program that each node runs. Default: that of this checkout. */
+  readonly nodeChild?: URL;
 }
 
 interface Leadership {
@@ -32,6 +32,7 @@ interface Leadership {
   readonly changes: number;
 }
 
+const OWN_NODE_CHILD = new URL('node-child.js', import.meta.url);
 const NODE_IDS = [1, 2, 3] as const;
 const LEARNER_ID = 4;
 /** These limits only detect hangs, because machines may be paused and disks may stall. */
@@ -58,13 +59,11 @@ export class Cluster {
   private constructor(options: ClusterOptions) {
     this.#options = options;
     this.#folder = makeFolder(options.parentFolder);
-    const { cpuProfiles, build = '', pin = false } = options;
+    const { cpuProfiles, nodeChild = OWN_NODE_CHILD, pin = false } = options;
     const profiler = cpuProfiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${cpuProfiles}`];
     const flags = [...nodeFlags, ...profiler];
     const through = (id: number): readonly string[] => (pin && id === 1 ? onOneCore() : []);
-    this.#children = NODE_IDS.map(
-      (id) => new Child(join(build, 'node-child.js'), `node ${id}`, flags, through(id)),
-    );
+    this.#children = NODE_IDS.map((id) => new Child(nodeChild, `node ${id}`, flags, through(id)));
   }
 
   static async start(options: ClusterOptions): Promise<Cluster> {
@@ -138,7 +137,7 @@ export class Cluster {
       const role = nodeId === LEARNER_ID ? 'learner' : 'voter';
       return { nodeId, address: `127.0.0.1:${ports[at]}`, role };
     });
-    if (stoppedLearner) this.#learner = new Child('node-child.js', `node ${LEARNER_ID}`);
+    if (stoppedLearner) this.#learner = new Child(OWN_NODE_CHILD, `node ${LEARNER_ID}`);
     const starts = ids.map((nodeId) => {
       const dataDir = join(this.#folder, String(nodeId));
       const options: NodeChildOptions = { nodeId, nodes, dataDir, groups, leads: nodeId === leader, kv };

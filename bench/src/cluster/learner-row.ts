@@ -6,7 +6,7 @@
 import { Cluster } from './cluster.ts';
 import { sampleOf, withErrors } from './rows.ts';
 import { persistently, undisturbed } from '../harness/disturbance.ts';
-import { noFloors } from '../harness/baselines.ts';
+import { noBaselines } from '../harness/baselines.ts';
 import type { LoadResult } from '../harness/load.ts';
 import type { Plan } from '../harness/plan.ts';
 import type { Samples } from '../harness/samples.ts';
@@ -38,7 +38,7 @@ export const runLearnerRow = async (plan: Plan, round: number, samples: Samples)
   samples.add({
     ...sampleOf({ id: LEARNER_STOPPED, ...LOAD }, middle.load),
     round,
-    floors: noFloors,
+    floors: noBaselines,
     p50Ms: p50Ms(stopped),
     value: p50Ms(stopped) / p50Ms(without),
     ...(notes.length === 0 ? {} : { note: [...new Set(notes)].join('; ') }),

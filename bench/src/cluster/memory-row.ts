@@ -7,7 +7,7 @@
 import { statfsSync } from 'node:fs';
 import { Cluster } from './cluster.ts';
 import { sampleOf, withErrors } from './rows.ts';
-import type { FloorMeter } from '../harness/baselines.ts';
+import type { BaselineMeter } from '../harness/baselines.ts';
 import type { Plan } from '../harness/plan.ts';
 import type { Sample, Samples } from '../harness/samples.ts';
 import { mean } from '../harness/statistics.ts';
@@ -27,9 +27,9 @@ export const growthOf = (resident: readonly (readonly number[])[], perMinute: nu
     ...resident.map((ofOne) => mean(ofOne.slice(-perMinute)) / mean(ofOne.slice(perMinute, 2 * perMinute))),
   );
 
-export const runMemoryRow = async (plan: Plan, meter: FloorMeter, samples: Samples): Promise<void> => {
+export const runMemoryRow = async (plan: Plan, meter: BaselineMeter, samples: Samples): Promise<void> => {
   plan.say(`${MEMORY_ROW}: ${plan.memoryMinutes} minutes of ${plan.memoryMinuteMs / 1000} s`);
-  const { floors, found } = await meter.around(plan.floorMs, false, () => loadAndWatch(plan));
+  const { floors, found } = await meter.around(plan.baselineMs, false, () => loadAndWatch(plan));
   samples.add({ ...found, round: 0, floors });
 };
 

@@ -1,11 +1,11 @@
 /**
  * Rows of `bench cluster`: clients in the process of a node, in closed loops. Each configuration (the number of groups,
- * and which node leads) has a fresh cluster in each round. The floors are measured before and after.
+ * and which node leads) has a fresh cluster in each round. The baselines are measured before and after.
  */
 
 import { Cluster } from './cluster.ts';
 import { persistently, undisturbed } from '../harness/disturbance.ts';
-import { LARGE_BYTES, type FloorMeter } from '../harness/baselines.ts';
+import { LARGE_BYTES, type BaselineMeter } from '../harness/baselines.ts';
 import type { LoadResult } from '../harness/load.ts';
 import type { Plan } from '../harness/plan.ts';
 import type { Sample, Samples } from '../harness/samples.ts';
@@ -77,11 +77,11 @@ export const runClusterBlock = async (
   plan: Plan,
   round: number,
   rows: readonly ClusterRow[],
-  meter: FloorMeter,
+  meter: BaselineMeter,
   samples: Samples,
 ): Promise<void> => {
   const withLarge = rows.some(({ valueBytes }) => valueBytes === LARGE_BYTES);
-  const { floors, found } = await meter.around(plan.floorMs, withLarge, () =>
+  const { floors, found } = await meter.around(plan.baselineMs, withLarge, () =>
     persistently(plan.say, () => loadAll(plan, round, rows)),
   );
   for (const { row, load, note } of found)

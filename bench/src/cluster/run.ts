@@ -3,7 +3,7 @@
 import { runBareRows } from './bare-rows.ts';
 import { Cluster } from './cluster.ts';
 import { clusterBlocks, runClusterBlock } from './rows.ts';
-import { FloorMeter } from '../harness/baselines.ts';
+import { BaselineMeter } from '../harness/baselines.ts';
 import { LEARNER_STOPPED, runLearnerRow } from './learner-row.ts';
 import { runMemoryRow } from './memory-row.ts';
 import type { Plan } from '../harness/plan.ts';
@@ -11,7 +11,7 @@ import type { Samples } from '../harness/samples.ts';
 
 /** Returns the cost of the clients' own loop. */
 export const runCluster = async (plan: Plan, samples: Samples): Promise<Record<string, number>> => {
-  const meter = new FloorMeter(plan.folder);
+  const meter = new BaselineMeter(plan.folder);
   try {
     const blocks = clusterBlocks(plan);
     for (let round = 0; round < plan.rounds; round++) {

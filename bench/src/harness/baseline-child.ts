@@ -1,4 +1,4 @@
-/** Measures the floors, each as directly as possible. The process loads nothing of Gaios. */
+/** Measures the baselines, each as directly as possible. The process loads nothing of Gaios. */
 
 import { closeSync, fdatasyncSync, ftruncateSync, openSync, unlinkSync, writeSync } from 'node:fs';
 import { once } from 'node:events';
@@ -13,7 +13,7 @@ export interface AppendOptions {
   readonly measureMs: number;
 }
 
-export interface FloorResult {
+export interface BaselineResult {
   readonly rate: number;
   readonly p50Ms: number;
 }
@@ -23,12 +23,12 @@ const FILE_BYTES_MAX = 512 * 2 ** 20;
 /** Calls before the measurement, because of the first blocks of the file and of the compiler. */
 const WARM_CALLS = 50;
 
-const resultOf = (histogram: Histogram, elapsedMs: number): FloorResult => ({
+const resultOf = (histogram: Histogram, elapsedMs: number): BaselineResult => ({
   rate: (histogram.count * 1000) / elapsedMs,
   p50Ms: histogram.percentileMs(0.5),
 });
 
-const append = ({ file, bytes, measureMs }: AppendOptions): FloorResult => {
+const append = ({ file, bytes, measureMs }: AppendOptions): BaselineResult => {
   const data = Buffer.alloc(bytes, 7);
   const histogram = new Histogram();
   const fd = openSync(file, 'w');
@@ -73,7 +73,7 @@ const echo = async ({
   port: number;
   bytes: number;
   measureMs: number;
-}): Promise<FloorResult> => {
+}): Promise<BaselineResult> => {
   const socket = new WebSocket(`ws://127.0.0.1:${port}`, { perMessageDeflate: false });
   await once(socket, 'open');
   const data = Buffer.alloc(bytes, 7);

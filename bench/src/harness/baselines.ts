@@ -1,19 +1,19 @@
 /**
- * The floors: what the machine itself can do at this moment. The targets are multiples of them. They are measured
+ * The baselines: what the machine itself can do at this moment. The targets are multiples of them. They are measured
  * around each block of rows, because the disks of virtual machines are faster in one minute than in the next.
  */
 
 import { join } from 'node:path';
 import { Child } from './child.ts';
-import type { AppendOptions, FloorResult } from './baseline-child.ts';
+import type { AppendOptions, BaselineResult } from './baseline-child.ts';
 import { mean } from './statistics.ts';
 import { makeFolder, removeFolder } from './work-dir.ts';
 
-export interface Floors {
+export interface Baselines {
   /** Appends of 100 B, each with fdatasync, one process. */
-  readonly fsync: FloorResult;
+  readonly fsync: BaselineResult;
   /** 100 B over a bare WebSocket and back, one message at a time, between two processes. */
-  readonly echo: FloorResult;
+  readonly echo: BaselineResult;
   /**
    * Bytes per second that each of three processes appends and syncs at the same time, 100 KB each time; NaN if not
    * measured.
@@ -29,26 +29,28 @@ const SMALL_BYTES = 100;
  */
 const ASK_MS = 120_000;
 
-export class FloorMeter {
+export class BaselineMeter {
   readonly #folder: string;
   readonly #children: readonly Child[];
   #echoPort: number | undefined;
-  #last: Floors | undefined;
+  #last: Baselines | undefined;
 
   constructor(parentFolder: string) {
     this.#folder = makeFolder(parentFolder);
-    this.#children = [1, 2, 3].map((id) => new Child('floor-child.js', `floor process ${id}`));
+    this.#children = [1, 2, 3].map(
+      (id) => new Child(new URL('baseline-child.js', import.meta.url), `baseline process ${id}`),
+    );
   }
 
   /**
-   * Runs a block of rows. Returns what it found, and the mean of the floors before and after it. The floors after one
+   * Runs a block of rows. Returns what it found, and the mean of the baselines before and after it. The baselines after one
    * block are also those before the next.
    */
   async around<T>(
     measureMs: number,
     withLarge: boolean,
     work: () => Promise<T>,
-  ): Promise<{ floors: Floors; found: T }> {
+  ): Promise<{ floors: Baselines; found: T }> {
     const last = this.#last;
     const isUsable = last !== undefined && (!withLarge || !Number.isNaN(last.largeBytesPerSecond));
     const before = isUsable ? last : await this.#measure(measureMs, withLarge);
@@ -57,12 +59,12 @@ export class FloorMeter {
     return { floors: between(before, this.#last), found };
   }
 
-  async #measure(measureMs: number, withLarge: boolean): Promise<Floors> {
+  async #measure(measureMs: number, withLarge: boolean): Promise<Baselines> {
     const [first, second] = this.#children as [Child, Child, Child];
     this.#echoPort ??= await first.ask<number>('echoServer', null, ASK_MS);
     const fsync = await this.#append(first, 0, SMALL_BYTES, measureMs);
     const echoOptions = { port: this.#echoPort, bytes: SMALL_BYTES, measureMs: measureMs / 2 };
-    const echo = await second.ask<FloorResult>('echo', echoOptions, ASK_MS + measureMs);
+    const echo = await second.ask<BaselineResult>('echo', echoOptions, ASK_MS + measureMs);
     const large = withLarge
       ? await Promise.all(this.#children.map((child, at) => this.#append(child, at, LARGE_BYTES, measureMs)))
       : [];
@@ -74,25 +76,25 @@ export class FloorMeter {
     removeFolder(this.#folder);
   }
 
-  #append(child: Child, at: number, bytes: number, measureMs: number): Promise<FloorResult> {
+  #append(child: Child, at: number, bytes: number, measureMs: number): Promise<BaselineResult> {
     const options: AppendOptions = { file: join(this.#folder, `append-${at}`), bytes, measureMs };
     return child.ask('append', options, ASK_MS + measureMs);
   }
 }
 
-const middle = (a: FloorResult, b: FloorResult): FloorResult => ({
+const middle = (a: BaselineResult, b: BaselineResult): BaselineResult => ({
   rate: (a.rate + b.rate) / 2,
   p50Ms: (a.p50Ms + b.p50Ms) / 2,
 });
 
-const between = (before: Floors, after: Floors): Floors => ({
+const between = (before: Baselines, after: Baselines): Baselines => ({
   fsync: middle(before.fsync, after.fsync),
   echo: middle(before.echo, after.echo),
   largeBytesPerSecond: (before.largeBytesPerSecond + after.largeBytesPerSecond) / 2,
 });
 
-/** For rows without floors, such as `parts`. */
-export const noFloors: Floors = {
+/** For rows without baselines, such as `parts`. */
+export const noBaselines: Baselines = {
   fsync: { rate: Number.NaN, p50Ms: Number.NaN },
   echo: { rate: Number.NaN, p50Ms: Number.NaN },
   largeBytesPerSecond: Number.NaN,

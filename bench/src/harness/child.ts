@@ -7,7 +7,6 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import path from 'node:path';
 
 interface Reply {
   readonly id: number;
@@ -52,16 +51,11 @@ export class Child {
   #lastId = 0;
   #stderr = '';
 
-  /** `entry`: a file beside this one, or the path of another. `through`: a command that starts node. */
-  constructor(
-    entry: string,
-    title: string,
-    execArgv: readonly string[] = [],
-    through: readonly string[] = [],
-  ) {
+  /** `entry`: a built file. `through`: a command that starts node. */
+  constructor(entry: URL, title: string, execArgv: readonly string[] = [], through: readonly string[] = []) {
     this.title = title;
     const [execPath = process.execPath, ...argv] = [...through, process.execPath, ...execArgv];
-    this.#process = fork(path.resolve(import.meta.dirname, entry), {
+    this.#process = fork(entry, {
       execPath,
       execArgv: argv,
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 
 export const suites = ['cluster', 'kv', 'master', 'checkpoint', 'parts'] as const;
@@ -23,7 +24,7 @@ export interface Plan {
    */
   readonly rowWarmMs: number;
   readonly measureMs: number;
-  readonly floorMs: number;
+  readonly baselineMs: number;
   /** For the memory row, which runs only when it is named. */
   readonly memoryMinutes: number;
   readonly memoryMinuteMs: number;
@@ -33,8 +34,8 @@ export interface Plan {
   readonly json: string | undefined;
   readonly markdown: boolean;
   readonly withEtcd: boolean;
-  /** The build of another checkout, whose cluster is measured in turns with this one's. */
-  readonly against: string | undefined;
+  /** The node program of another checkout, whose cluster is measured in turns with this one's. */
+  readonly against: URL | undefined;
   /** The folder in which the nodes' processes leave CPU profiles. */
   readonly cpuProfiles: string | undefined;
   /** Whether the node with the clients stays on one core. */
@@ -95,7 +96,7 @@ export const parsePlan = (args: readonly string[]): Plan => {
     warmMs,
     rowWarmMs: quick ? warmMs : 4 * warmMs,
     measureMs: seconds * 1000,
-    floorMs: quick ? 200 : 700,
+    baselineMs: quick ? 200 : 700,
     memoryMinutes: 5,
     memoryMinuteMs: quick ? 1_000 : 60_000,
     wantsMemory: only.some((part) => MEMORY.includes(part) && part.includes('memory')),
@@ -106,7 +107,7 @@ export const parsePlan = (args: readonly string[]): Plan => {
     withEtcd: values['with-etcd'],
     cpuProfiles: values['cpu-prof'],
     pin: values.pin && canPin(),
-    against: values.against === undefined ? undefined : buildOf(values.against),
+    against: values.against === undefined ? undefined : nodeChildOf(values.against),
     wants: (row) => only.length === 0 || only.some((part) => isMeant(row, part)),
     say: (line) => process.stderr.write(`${line}\n`),
   };
@@ -117,10 +118,13 @@ const canPin = (): true => {
   throw new RangeError('--pin: there is no taskset (Linux only; Debian: util-linux)');
 };
 
-const buildOf = (checkout: string): string => {
+/** In the first release, the benchmarks had no subfolders. */
+const nodeChildOf = (checkout: string): URL => {
   const build = resolve(checkout, 'bench', 'dist');
-  if (existsSync(build)) return build;
-  throw new RangeError(`--against ${checkout}: not a built checkout, because there is no ${build}`);
+  const paths = [resolve(build, 'cluster', 'node-child.js'), resolve(build, 'node-child.js')];
+  const found = paths.find((path) => existsSync(path));
+  if (found !== undefined) return pathToFileURL(found);
+  throw new RangeError(`--against ${checkout}: not a built checkout, because there is no ${paths[0]}`);
 };
 
 const isMeant = (row: string, part: string): boolean =>

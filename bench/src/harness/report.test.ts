@@ -42,7 +42,7 @@ const report: Report = {
 describe('report', () => {
   test('as a table', () => {
     expect(toText(report).split('\n').slice(6)).toEqual([
-      'row            of           target  measured    verdict  floor     rate /s  p50 ms  p99 ms  CPU s per 1,000  B written per op',
+      'row            of           target  measured    verdict  baseline  rate /s  p50 ms  p99 ms  CPU s per 1,000  B written per op',
       '-------------  -----------  ------  ----------  -------  --------  -------  ------  ------  ---------------  ----------------',
       'cluster/g1/c1  p50 latency  <= 2.4  2.20 x p50  pass     0.200 ms  2100     0.440   12.0    0.24             12288',
       '',

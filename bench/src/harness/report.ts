@@ -7,14 +7,15 @@ import type { Line } from './targets.ts';
 
 export interface Report {
   readonly machine: Machine;
-  readonly floors: readonly FloorLine[];
+  /** The baselines. This key of the JSON report keeps its first name. */
+  readonly floors: readonly BaselineLine[];
   readonly lines: readonly Line[];
   /** The time that a client's own loop takes per call, ns, by number of clients. */
   readonly loopCostNs: Readonly<Record<string, number>>;
   readonly remarks: readonly string[];
 }
 
-export interface FloorLine {
+export interface BaselineLine {
   readonly name: string;
   readonly rate: number;
   readonly p50Ms: number;
@@ -26,7 +27,7 @@ const columns = [
   'target',
   'measured',
   'verdict',
-  'floor',
+  'baseline',
   'rate /s',
   'p50 ms',
   'p99 ms',
@@ -75,8 +76,8 @@ const machineText = (machine: Machine): string =>
   `${machine.cpu}, ${machine.cores} cores, ${machine.memoryGiB} GiB, ${machine.kernel}, ${machine.fileSystem}, ` +
   `Node ${machine.node}, ${machine.date.slice(0, 10)}`;
 
-const floorRows = (floors: readonly FloorLine[]): string[][] => [
-  ['floor', 'rate /s', 'p50 ms'],
+const baselineRows = (floors: readonly BaselineLine[]): string[][] => [
+  ['baseline', 'rate /s', 'p50 ms'],
   ...floors.map(({ name, rate, p50Ms }) => [name, digits(rate), milliseconds(p50Ms)]),
 ];
 
@@ -96,7 +97,7 @@ const format = (report: Report, edge: string): string => {
   return [
     machineText(report.machine),
     '',
-    ...(report.floors.length === 0 ? [] : [...table(floorRows(report.floors), edge), '']),
+    ...(report.floors.length === 0 ? [] : [...table(baselineRows(report.floors), edge), '']),
     ...table(rows, edge),
     '',
     ...(edge === '' || texts.length === 0 ? texts : texts.map((text) => `- ${text}`)),
@@ -111,12 +112,12 @@ export const toJson = (report: Report, samples: Samples): string =>
   `${JSON.stringify({ ...report, samples: samples.all }, null, 2)}\n`;
 
 /** Medians over the run. Large appends are included only if a row needed them. */
-export const floorLines = (samples: Samples): FloorLine[] => {
+export const baselineLines = (samples: Samples): BaselineLine[] => {
   const floors = [...new Set(samples.all.map((sample) => sample.floors))].filter(
     ({ fsync }) => !Number.isNaN(fsync.rate),
   );
   if (floors.length === 0) return [];
-  const middle = (pick: (floor: (typeof floors)[number]) => number): number => median(floors.map(pick));
+  const middle = (pick: (baseline: (typeof floors)[number]) => number): number => median(floors.map(pick));
   const megabytes = middle(({ largeBytesPerSecond }) => largeBytesPerSecond) / 1e6;
   return [
     {

@@ -1,11 +1,12 @@
 /** The measurements: one sample per row and round. */
 
-import type { Floors } from './baselines.ts';
+import type { Baselines } from './baselines.ts';
 
 export interface Sample {
   readonly row: string;
   readonly round: number;
-  readonly floors: Floors;
+  /** The baselines. This key of the JSON report keeps its first name. */
+  readonly floors: Baselines;
   /** Operations per second. */
   readonly rate: number;
   readonly p50Ms: number;

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Floors } from './baselines.ts';
+import type { Baselines } from './baselines.ts';
 import { Samples, type Sample } from './samples.ts';
 import { linesOf, targets, verdictOf, type Line } from './targets.ts';
 
-const floorsOf = (rate: number): Floors => ({
+const baselinesOf = (rate: number): Baselines => ({
   fsync: { rate, p50Ms: 1000 / rate },
   echo: { rate: 10_000, p50Ms: 0.1 },
   largeBytesPerSecond: 100e6,
@@ -12,7 +12,7 @@ const floorsOf = (rate: number): Floors => ({
 const sample = (row: string, fields: Partial<Sample>): Sample => ({
   row,
   round: 0,
-  floors: floorsOf(5000),
+  floors: baselinesOf(5000),
   rate: 1000,
   p50Ms: 0.4,
   p99Ms: 1,
@@ -65,18 +65,18 @@ describe('verdicts', () => {
 });
 
 describe('lines', () => {
-  test('show the median of the rounds, each in multiples of its own floor', () => {
+  test('show the median of the rounds, each in multiples of its own baseline', () => {
     const rounds = [
-      { round: 0, rate: 100_000, floors: floorsOf(5000) },
-      { round: 1, rate: 100_000, floors: floorsOf(2500) },
-      { round: 2, rate: 100_000, floors: floorsOf(10_000) },
+      { round: 0, rate: 100_000, floors: baselinesOf(5000) },
+      { round: 1, rate: 100_000, floors: baselinesOf(2500) },
+      { round: 2, rate: 100_000, floors: baselinesOf(10_000) },
     ].map((fields) => sample('cluster/g1/c1000', fields));
     expect(lines(rounds)).toMatchObject([
       { target: '>= 60', measured: 20, floor: '5000/s', rate: 100_000, verdict: 'MISS' },
     ]);
   });
 
-  test('latency is in p50s of the floor', () => {
+  test('latency is in p50s of the baseline', () => {
     expect(lines([sample('cluster/g1/c1', { p50Ms: 0.45 })])).toMatchObject([
       { of: 'p50 latency', measured: 2.25, floor: '0.200 ms', verdict: 'pass' },
     ]);

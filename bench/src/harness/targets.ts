@@ -6,7 +6,7 @@ import { median } from './statistics.ts';
 export interface Target {
   /** The row that the target belongs to. */
   readonly row: string;
-  /** What is judged, if that is not the rate in multiples of the floor. */
+  /** What is judged, if that is not the rate in multiples of the baseline. */
   readonly of?: string;
   readonly op: '<=' | '>=';
   readonly bound: number;
@@ -38,7 +38,7 @@ export interface Line {
   readonly target: string;
   readonly measured: number;
   readonly unit: string;
-  /** The rate of the floor, or its p50 or bytes per second if the row is about that. */
+  /** The rate of the baseline, or its p50 or bytes per second if the row is about that. */
   readonly floor: string;
   readonly rate: number;
   readonly p50Ms: number;
@@ -58,7 +58,7 @@ const of =
     return sample === undefined ? undefined : value(sample);
   };
 
-/** A value in multiples of the floor, and the same of the bare row. */
+/** A value in multiples of the baseline, and the same of the bare row. */
 const multiple = (
   row: string,
   value: (sample: Sample) => number,
@@ -202,13 +202,13 @@ const middleOf = (samples: Samples, value: Target['value']): number | undefined 
 
 const plainLine = (samples: Samples, row: string): Line => {
   const mine = samples.of(row);
-  const hasFloor = mine.some(({ floors }) => !Number.isNaN(floors.fsync.rate));
+  const hasBaseline = mine.some(({ floors }) => !Number.isNaN(floors.fsync.rate));
   return {
     ...figures(samples, row),
     of: '',
     target: '',
     measured: median(mine.map(rateMultiple)),
-    unit: hasFloor ? FSYNCS : '',
+    unit: hasBaseline ? FSYNCS : '',
     verdict: '',
     notes: notesOf(samples, row),
   };
@@ -222,7 +222,7 @@ const figures = (
   const middle = (pick: (sample: Sample) => number): number => median(mine.map(pick));
   return {
     row,
-    floor: floorText(row, middle),
+    floor: baselineText(row, middle),
     rate: middle((sample) => sample.rate),
     p50Ms: middle((sample) => sample.p50Ms),
     p99Ms: middle((sample) => sample.p99Ms),
@@ -231,7 +231,7 @@ const figures = (
   };
 };
 
-const floorText = (row: string, middle: (pick: (sample: Sample) => number) => number): string => {
+const baselineText = (row: string, middle: (pick: (sample: Sample) => number) => number): string => {
   if (row === LATENCY) return `${middle(({ floors }) => floors.fsync.p50Ms).toFixed(3)} ms`;
   if (row === LARGE) return `${(middle(({ floors }) => floors.largeBytesPerSecond) / 1e6).toFixed(1)} MB/s`;
   const perSecond = middle(({ floors }) => floors.fsync.rate);

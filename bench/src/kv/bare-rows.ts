@@ -1,7 +1,7 @@
 /** Rows `kv/bare/…`: the same `redis-benchmark` against the bare data path, for each row that has a target. */
 
 import { BarePath } from '../bare/processes.ts';
-import type { FloorMeter } from '../harness/baselines.ts';
+import type { BaselineMeter } from '../harness/baselines.ts';
 import { nearRows, steadyRun, warmUp, type KvRow, type Served } from './rows.ts';
 import type { Plan } from '../harness/plan.ts';
 import type { Samples } from '../harness/samples.ts';
@@ -45,12 +45,12 @@ export const bareKvRows = (plan: Plan): KvRow[] =>
 export const runBareKv = async (
   plan: Plan,
   round: number,
-  meter: FloorMeter,
+  meter: BaselineMeter,
   samples: Samples,
 ): Promise<void> => {
   for (const row of bareKvRows(plan)) {
     plan.say(`${row.id} (round ${round + 1} of ${plan.rounds})`);
-    const { floors, found } = await meter.around(plan.floorMs, false, () => measure(plan, row));
+    const { floors, found } = await meter.around(plan.baselineMs, false, () => measure(plan, row));
     samples.add({ ...found, round, floors });
   }
 };

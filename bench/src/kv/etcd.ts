@@ -10,7 +10,7 @@ import { Child } from '../harness/child.ts';
 import { sampleOf } from '../cluster/rows.ts';
 import { persistently } from '../harness/disturbance.ts';
 import type { EtcdLoad } from './etcd-child.ts';
-import type { FloorMeter } from '../harness/baselines.ts';
+import type { BaselineMeter } from '../harness/baselines.ts';
 import type { LoadResult } from '../harness/load.ts';
 import type { Plan } from '../harness/plan.ts';
 import type { Sample, Samples } from '../harness/samples.ts';
@@ -37,13 +37,13 @@ const sleep = (ms: number): Promise<void> =>
 export const measureEtcd = async (
   plan: Plan,
   round: number,
-  meter: FloorMeter,
+  meter: BaselineMeter,
   samples: Samples,
 ): Promise<string> => {
   const version = await versionOf();
   if (version === undefined)
     return 'etcd was not measured: it is not installed (Debian: etcd-server; conda-forge: etcd)';
-  const { floors, found } = await meter.around(plan.floorMs, false, () =>
+  const { floors, found } = await meter.around(plan.baselineMs, false, () =>
     persistently(plan.say, () => measureAll(plan, round)),
   );
   for (const sample of found) samples.add({ ...sample, round, floors });
@@ -72,7 +72,7 @@ const rowsOf = (plan: Plan): { id: string; command: EtcdLoad['command']; clients
 
 const measureAll = async (plan: Plan, round: number): Promise<Omit<Sample, 'round' | 'floors'>[]> => {
   const members = await Members.start(plan.folder);
-  const client = new Child('etcd-child.js', 'client of etcd');
+  const client = new Child(new URL('etcd-child.js', import.meta.url), 'client of etcd');
   try {
     const found: Omit<Sample, 'round' | 'floors'>[] = [];
     const url = await members.leaderUrl();

@@ -7,7 +7,7 @@
 import { Cluster } from '../cluster/cluster.ts';
 import { FAR_LEADER } from '../cluster/rows.ts';
 import { persistently, undisturbed } from '../harness/disturbance.ts';
-import type { FloorMeter } from '../harness/baselines.ts';
+import type { BaselineMeter } from '../harness/baselines.ts';
 import type { Plan } from '../harness/plan.ts';
 import { redisBenchmark, type RedisOptions, type RedisRun } from '../harness/redis-benchmark.ts';
 import type { Sample, Samples } from '../harness/samples.ts';
@@ -61,10 +61,10 @@ export const runKvBlock = async (
   plan: Plan,
   round: number,
   rows: readonly KvRow[],
-  meter: FloorMeter,
+  meter: BaselineMeter,
   samples: Samples,
 ): Promise<void> => {
-  const { floors, found } = await meter.around(plan.floorMs, false, () =>
+  const { floors, found } = await meter.around(plan.baselineMs, false, () =>
     persistently(plan.say, () => measureAll(plan, round, rows)),
   );
   for (const sample of found) samples.add({ ...sample, round, floors });

@@ -2,7 +2,7 @@
 
 import { bareKvRows, runBareKv } from './bare-rows.ts';
 import { measureEtcd } from './etcd.ts';
-import { FloorMeter } from '../harness/baselines.ts';
+import { BaselineMeter } from '../harness/baselines.ts';
 import { kvBlocks, runKvBlock } from './rows.ts';
 import type { Plan } from '../harness/plan.ts';
 import { hasRedisBenchmark } from '../harness/redis-benchmark.ts';
@@ -17,7 +17,7 @@ export const runKv = async (plan: Plan, samples: Samples): Promise<string[]> => 
     if (plan.named) throw new Error(problem);
     return [problem];
   }
-  const meter = new FloorMeter(plan.folder);
+  const meter = new BaselineMeter(plan.folder);
   const remarks = new Set<string>();
   try {
     for (let round = 0; round < plan.rounds; round++) {

@@ -37,7 +37,9 @@ export class MasterCluster {
     this.#folder = makeFolder(options.parentFolder);
     const { cpuProfiles } = options;
     const flags = cpuProfiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${cpuProfiles}`];
-    this.#children = NODE_IDS.map((id) => new Child('master-child.js', `node ${id}`, flags));
+    this.#children = NODE_IDS.map(
+      (id) => new Child(new URL('child.js', import.meta.url), `node ${id}`, flags),
+    );
   }
 
   static async start(options: MasterClusterOptions): Promise<MasterCluster> {

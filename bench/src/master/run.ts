@@ -1,7 +1,7 @@
 /** `bench master`: the cost of idle groups, of transfers and of reads, and the time until a lost master is replaced. */
 
 import { persistently, undisturbed } from '../harness/disturbance.ts';
-import { noFloors } from '../harness/baselines.ts';
+import { noBaselines } from '../harness/baselines.ts';
 import type { LoopResult } from './child.ts';
 import { MasterCluster, NODE_IDS, type MasterClusterOptions } from './cluster.ts';
 import type { Plan } from '../harness/plan.ts';
@@ -210,7 +210,7 @@ const addSample = (samples: Samples, round: number, row: string, found: Found, n
   samples.add({
     row,
     round,
-    floors: noFloors,
+    floors: noBaselines,
     rate: loop === undefined ? Number.NaN : (loop.calls * 1000) / loop.elapsedMs,
     p50Ms: loop?.p50Ms ?? Number.NaN,
     p99Ms: loop?.p99Ms ?? Number.NaN,

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { Child } from '../harness/child.ts';
 import { undisturbed } from '../harness/disturbance.ts';
-import { noFloors } from '../harness/baselines.ts';
+import { noBaselines } from '../harness/baselines.ts';
 import type { PartResult } from './part.ts';
 import type { Plan } from '../harness/plan.ts';
 import type { Sample, Samples } from '../harness/samples.ts';
@@ -68,7 +68,7 @@ export const runParts = async (plan: Plan, samples: Samples): Promise<void> => {
 const runPart = async (plan: Plan, row: PartRow): Promise<{ value: PartResult; disturbances: string[] }> => {
   const folder = makeFolder(plan.folder);
   const flags = plan.cpuProfiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${plan.cpuProfiles}`];
-  const child = new Child('parts-child.js', row.id, flags);
+  const child = new Child(new URL('child.js', import.meta.url), row.id, flags);
   try {
     const measureMs = plan.measureMs * (row.handler === 'lateness' ? LATENESS_TIMES : OTHER_TIMES);
     const options = { ...row.options, measureMs, dataDir: join(folder, 'data') };
@@ -86,7 +86,7 @@ const sampleOf = (row: string, round: number, result: PartResult, disturbance: s
   return {
     row,
     round,
-    floors: noFloors,
+    floors: noBaselines,
     rate: (operations * 1000) / elapsedMs,
     p50Ms: result.p50Ms ?? Number.NaN,
     p99Ms: result.p99Ms ?? Number.NaN,
