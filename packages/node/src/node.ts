@@ -1,14 +1,29 @@
 /** `Node`, the class that a service embeds. Its methods are the public API. */
 
 import { checkRequestId, GaiosError, type RequestId, type SMCtx, type StateMachine } from '@gaios/sm-base';
-import { Replica } from '@gaios/core';
+import { requireOperation, type MembershipOperation, type Plan } from '@gaios/config-sm';
+import { Replica, type Configuration } from '@gaios/core';
 import { systemClock } from './adapters/system-ports.ts';
 import { openAdmin, type AdminServer } from './admin/server.ts';
+import { checkCallOptions, checkTarget, NO_OPTIONS } from './api/call-options.ts';
+import type { CheckpointInfo } from './api/checkpoint-types.ts';
+import { checkConsistency } from './api/consistency.ts';
+import { callHook, GuardedEmitter, guardLogger, guardMetrics } from './api/hooks.ts';
+import { checkpointInstanceOf } from './api/machine-results.ts';
+import { checkOptions, checkRow, type CheckedOptions } from './api/options.ts';
+import { whyNotRestart, whyNotServing, type Readiness } from './api/readiness.ts';
+import { Telemetry } from './api/telemetry.ts';
 import type {
   CallOptions,
+  ChangedMembership,
   ChangeOptions,
+  GroupChange,
+  GroupInfo,
+  KnownMaster,
   LoggedInstance,
   LoggedProposal,
+  Membership,
+  NewGroup,
   NodeApi,
   NodeOptions,
   NodeStatus,
@@ -17,36 +32,24 @@ import type {
   ReadOptions,
   ReadResult,
   RequestOutcome,
+  TargetMember,
   WaitTarget,
 } from './api/types.ts';
-import { openCheckpoints, type CheckpointManager } from './checkpoints/manager.ts';
-import type { Balancer } from './leadership/balancer.ts';
-import { checkCallOptions, checkTarget, NO_OPTIONS } from './api/call-options.ts';
-import { OwnCertificate } from './runtime/certificates.ts';
-import { checkConsistency } from './api/consistency.ts';
+import type { GroupCheckpoints } from './checkpoints/group-checkpoints.ts';
+import { openCheckpoints } from './checkpoints/manager.ts';
+import { checkLeaving } from './directory/leaving.ts';
 import type { Group } from './group/group.ts';
-import { callHook, guardLogger, guardMetrics } from './api/hooks.ts';
-import { readInstances } from './requests/log-reader.ts';
-import { checkpointInstanceOf } from './api/machine-results.ts';
-import { MasterCalls } from './master-calls.ts';
-import type { DirectoryManager } from './directory/manager.ts';
-import type { GroupMembership } from './membership/membership.ts';
-import { closePorts, openPorts } from './runtime/open-ports.ts';
-import { checkOptions, checkRow, type CheckedOptions } from './api/options.ts';
-import type { ProposeCall } from './requests/proposals.ts';
-import {
-  contextsOf,
-  noMachine,
-  notExecuted,
-  requestOf,
-  requestsOf,
-  targetsOf,
-} from './requests/validate-proposal.ts';
+import type { GroupMaster } from './leadership/master.ts';
+import { changeInStages, introduce } from './membership/rollout.ts';
 import { readNodeRecord, readStored } from './recovery/stored-state.ts';
-import { whyNotRestart, whyNotServing, type Readiness } from './api/readiness.ts';
+import { readInstances } from './requests/log-reader.ts';
+import type { ProposeCall } from './requests/proposals.ts';
+import { contextsOf, noMachine, requestOf, requestsOf, targetsOf } from './requests/validate-proposal.ts';
+import { OwnCertificate } from './runtime/certificates.ts';
+import { closePorts, openPorts } from './runtime/open-ports.ts';
 import { Runtime, type RuntimePorts } from './runtime/runtime.ts';
 import { groupStatus } from './runtime/status.ts';
-import { Telemetry } from './api/telemetry.ts';
+import { notExecuted } from './util/errors.ts';
 import { version } from './version.ts';
 
 /**
@@ -58,7 +61,7 @@ import { version } from './version.ts';
  * await node.close();
  * ```
  */
-export class Node extends MasterCalls implements NodeApi {
+export class Node extends GuardedEmitter implements NodeApi {
   readonly #telemetry: Telemetry;
   #runtime!: Runtime;
   #admin: AdminServer | undefined;
@@ -69,10 +72,11 @@ export class Node extends MasterCalls implements NodeApi {
 
   private constructor(options: NodeOptions) {
     super();
-    this.#telemetry = new Telemetry(this, options.logger, options.metrics, options.ports?.clock);
+    const clock = options.ports?.clock ?? systemClock;
+    this.#telemetry = new Telemetry(this, clock, options.logger, options.metrics);
     const { tls, nodeId, ports } = options;
     const named = ports?.transport === undefined ? nodeId : undefined;
-    this.#certificate = tls && new OwnCertificate(tls, named, ports?.clock ?? systemClock);
+    this.#certificate = tls && new OwnCertificate(tls, named, clock);
   }
 
   /**
@@ -101,7 +105,7 @@ export class Node extends MasterCalls implements NodeApi {
     return node;
   }
 
-  override get nodeId(): number {
+  get nodeId(): number {
     return this.#runtime.options.nodeId;
   }
 
@@ -109,6 +113,8 @@ export class Node extends MasterCalls implements NodeApi {
   get adminAddress(): string | undefined {
     return this.#admin?.address;
   }
+
+  // Proposals and reads
 
   /**
    * Appends a value to the log of a group, and resolves with what `execute` returned on this node. With 0 as
@@ -235,6 +241,8 @@ export class Node extends MasterCalls implements NodeApi {
     return group.waiters.wait(target, this.#checkCall(options));
   }
 
+  // The log and its state machines
+
   /**
    * The chosen values of the instances `from` to `to`. Returns at least one instance, and no more than fit into
    * `readLogBytesMax`. Rejects with INSTANCE_NOT_FOUND (deleted from the log), INSTANCE_NOT_CHOSEN, INVALID_ARGUMENT or
@@ -279,11 +287,334 @@ export class Node extends MasterCalls implements NodeApi {
     const group = this.#group(groupIdx);
     // A value that is no machine at all is refused by `add`.
     if (typeof machine?.getCheckpointInstanceId === 'function') checkpointInstanceOf(machine, groupIdx);
-    this.checkpoints.checkAdded(group, machine);
+    this.#runtime.checkpoints.checkAdded(group, machine);
     group.machines.add(machine);
     group.executor.machineAdded(machine);
-    this.checkpoints.at(groupIdx)?.machineAdded();
+    this.#runtime.checkpoints.at(groupIdx)?.machineAdded();
   }
+
+  // Membership
+
+  /**
+   * The members of a group, each with the disk that it is bound to, as of the last instance executed on this node. Call
+   * `readBarrier` first to see all changes that were completed before.
+   * @throws GaiosError UNKNOWN_GROUP
+   */
+  showMembership(groupIdx: number): Membership {
+    const {
+      gid,
+      version,
+      members,
+      outgoing,
+      formerDisks = [],
+    } = this.#group(groupIdx).membership.machine.configuration;
+    return { groupIdx, gid, version, members, ...(outgoing === undefined ? {} : { outgoing }), formerDisks };
+  }
+
+  /**
+   * What a change of the membership would do: its steps, the quorum before, during and after it, which nodes are live,
+   * how far they are behind, and whose failure would cost the quorum. `refusals` lists the reasons for which the change
+   * would be refused. Changes nothing. Rejects if the operation itself is invalid.
+   */
+  async planMembership(
+    groupIdx: number,
+    wanted: MembershipOperation | readonly TargetMember[],
+  ): Promise<Plan> {
+    this.#checkCall({});
+    const operation = operationOf(wanted);
+    requireOperation(operation);
+    if (groupIdx === 0) this.#checkLeaving(operation);
+    return this.#group(groupIdx).membership.plan(operation);
+  }
+
+  /**
+   * Adds a voter. The node is a learner until it has caught up. You can start it before or after this call, on an empty
+   * folder, as a learner.
+   */
+  addMember(
+    groupIdx: number,
+    nodeId: number,
+    address: string,
+    options?: ChangeOptions,
+  ): Promise<ChangedMembership> {
+    return this.#change(groupIdx, { kind: 'addMember', nodeId, address }, options);
+  }
+
+  addLearner(
+    groupIdx: number,
+    nodeId: number,
+    address: string,
+    options?: ChangeOptions,
+  ): Promise<ChangedMembership> {
+    return this.#change(groupIdx, { kind: 'addLearner', nodeId, address }, options);
+  }
+
+  /**
+   * Removes any node, including this node and the leader. A leader hands over first. Stop the removed node only after
+   * this call has resolved.
+   */
+  removeMember(groupIdx: number, nodeId: number, options?: ChangeOptions): Promise<ChangedMembership> {
+    return this.#change(groupIdx, { kind: 'removeMember', nodeId }, options);
+  }
+
+  /** Removes this node from the group. */
+  leave(groupIdx: number, options?: ChangeOptions): Promise<ChangedMembership> {
+    return this.removeMember(groupIdx, this.nodeId, options);
+  }
+
+  /** Replaces node `from` by node `to`, which gets its role. `to` may already be a learner. */
+  changeMember(
+    groupIdx: number,
+    from: number,
+    to: { readonly nodeId: number; readonly address: string },
+    options?: ChangeOptions,
+  ): Promise<ChangedMembership> {
+    return this.#change(groupIdx, { kind: 'changeMember', from, to }, options);
+  }
+
+  /** Makes a learner a voter. Rejects with LEARNER_BEHIND if the learner has not caught up. */
+  promote(groupIdx: number, nodeId: number, options?: ChangeOptions): Promise<ChangedMembership> {
+    return this.#change(groupIdx, { kind: 'promote', nodeId }, options);
+  }
+
+  demote(groupIdx: number, nodeId: number, options?: ChangeOptions): Promise<ChangedMembership> {
+    return this.#change(groupIdx, { kind: 'demote', nodeId }, options);
+  }
+
+  /** Gives a member another address. Node and disk stay the same. Also works while the node is down. */
+  changeAddress(
+    groupIdx: number,
+    nodeId: number,
+    address: string,
+    options?: ChangeOptions,
+  ): Promise<ChangedMembership> {
+    return this.#change(groupIdx, { kind: 'changeAddress', nodeId, address }, options);
+  }
+
+  /** Changes the membership to `target`, whatever it is now. */
+  changeMembership(
+    groupIdx: number,
+    target: readonly TargetMember[],
+    options?: ChangeOptions,
+  ): Promise<ChangedMembership> {
+    return this.#change(groupIdx, { kind: 'changeMembership', target }, options);
+  }
+
+  /** Leaves a joint configuration that cannot be completed, back to the old members. */
+  takeBack(groupIdx: number, options?: ChangeOptions): Promise<ChangedMembership> {
+    return this.#change(groupIdx, { kind: 'takeBack' }, options);
+  }
+
+  /**
+   * Makes the same change in every group of this node and returns the result of each. An error in one group does not
+   * reject the call; it is in that group's result.
+   */
+  async changeAllGroups(
+    operation: MembershipOperation,
+    options: ChangeOptions = {},
+  ): Promise<readonly GroupChange[]> {
+    requireOperation(operation);
+    await introduce(this, operation, this.#groupIdxs, options);
+    return changeInStages(operation, this.#groupIdxs, (groupIdx) =>
+      this.#change(groupIdx, operation, options),
+    );
+  }
+
+  // Groups at run time
+
+  /**
+   * Creates a group. All nodes learn of it from group 0, and its members start it. Resolves when the group is founded,
+   * which takes all of its voters. While a voter is down, the call waits (event `groupProgress`). After TIMEOUT
+   * (outcome `unknown`) the group exists all the same, and is founded as soon as all of its voters are up.
+   *
+   * Rejects with these codes when nothing was changed (outcome `not-executed`):
+   * - INVALID_ARGUMENT: the index is out of range or 0, the kind is not a text, or an address differs from that in
+   *   group 0
+   * - UNKNOWN_MEMBER (a node is not in group 0), DUPLICATE_MEMBER, NO_VOTERS
+   * - GROUP_EXISTS, GROUP_DRAINING, GROUP_LIMIT
+   * - UNKNOWN_KIND: the nodes in `facts.nodeIds` have no machines for this kind
+   * - NOT_A_MEMBER: this node is not in group 0
+   *
+   * Rejects with GROUP_DESTROYED (outcome `executed`) if somebody destroys the group meanwhile. Otherwise rejects as
+   * `propose` does.
+   */
+  async createGroup(group: NewGroup, options: CallOptions = {}): Promise<GroupInfo> {
+    const { timeoutMs = 0, ...checked } = this.#checkCall(options);
+    const { directory } = this.#runtime;
+    return directory.info(await withOutcome(directory.calls.create(group, { ...checked, timeoutMs })));
+  }
+
+  /**
+   * Destroys a group. The group accepts no new calls (GROUP_DRAINING). Calls under way may finish; after `closeDrainMs`
+   * they end with GROUP_DESTROYED. Then all members delete the group's log. A member that is down does so when it comes
+   * back.
+   *
+   * Resolves when the directory lists the group as destroyed and this node has nothing of it any more. `createGroup`
+   * may then use the index again, for another group with another gid.
+   *
+   * Rejects with INVALID_ARGUMENT for group 0, which cannot be destroyed, with UNKNOWN_GROUP, and as `propose` does.
+   * After TIMEOUT (outcome `unknown`) the destruction continues on its own.
+   */
+  async destroyGroup(groupIdx: number, options: CallOptions = {}): Promise<void> {
+    const { timeoutMs = 0, ...checked } = this.#checkCall(options);
+    await withOutcome(this.#runtime.directory.calls.destroy(groupIdx, { ...checked, timeoutMs }));
+  }
+
+  /**
+   * All groups that this node knows of, including destroyed ones, as of what it has executed of group 0. Call
+   * `readBarrier(0)` first to see everything that was acknowledged anywhere before.
+   */
+  showGroups(): readonly GroupInfo[] {
+    return this.#runtime.directory.show();
+  }
+
+  // The master
+
+  /**
+   * The master of a group as far as this node knows, or 0 if it knows none. This is a hint for finding the master. Work
+   * that must not be done by two nodes at once needs `isMaster`, or a version that is checked where the work takes
+   * effect (`getMasterWithVersion`).
+   * @throws GaiosError UNKNOWN_GROUP, MASTER_NOT_USED
+   */
+  getMaster(groupIdx: number): number {
+    return this.#masterOf(groupIdx).known.node;
+  }
+
+  /**
+   * Like `getMaster`, with the master's version. The version is a fencing token: it grows with each new reign and each
+   * new process.
+   */
+  getMasterWithVersion(groupIdx: number): KnownMaster {
+    return this.#masterOf(groupIdx).known;
+  }
+
+  /**
+   * Whether this process is master of a group at this moment: it holds the lease at the ballot that is recorded in the
+   * log, and `onMasterChange` has been called. No other process gets true at the same time, as long as all clocks keep
+   * `maxClockDriftPpm`. The answer holds for the moment of the call only. Use `ifMasterVersion` for anything that must
+   * be fenced for longer.
+   * @throws GaiosError UNKNOWN_GROUP, MASTER_NOT_USED
+   */
+  isMaster(groupIdx: number): boolean {
+    return this.#masterOf(groupIdx).isMine;
+  }
+
+  /**
+   * As leader of the group, this node relies on the support of each voter for no longer than `leaseMs` from now on, so
+   * it knows sooner that it may no longer be master. This can only shorten the lease: a value above `electionTimeoutMs`
+   * has no effect. How long the other nodes wait before they elect a new leader does not change. The minimum is three
+   * heartbeat intervals.
+   * @throws GaiosError UNKNOWN_GROUP, INVALID_ARGUMENT
+   */
+  setMasterLease(groupIdx: number, leaseMs: number): void {
+    const group = this.#group(groupIdx);
+    const leastMs = LEASE_BEATS * group.tuning.heartbeatIntervalMs;
+    if (checkRow('masterLeaseMs', leaseMs) < leastMs) {
+      throw new GaiosError(
+        'INVALID_ARGUMENT',
+        `a lease of ${leaseMs} ms is below ${LEASE_BEATS} × heartbeatIntervalMs = ${leastMs}`,
+        { facts: { groupIdx, leaseMs, leastMs } },
+      );
+    }
+    group.leadership.setLeaseMs(leaseMs);
+  }
+
+  /**
+   * Gives up mastership at once, if this node has it. The others elect a new master within milliseconds. This node does
+   * not stand for election for twice `electionTimeoutMs`, even if it was not master. Use `transferMaster` if the master
+   * should finish what is in flight and choose its successor.
+   * @throws GaiosError UNKNOWN_GROUP, MASTER_NOT_USED
+   */
+  dropMaster(groupIdx: number): void {
+    this.#masterOf(groupIdx);
+    this.#group(groupIdx).leadership.drop();
+  }
+
+  /**
+   * Hands the group over to another voter. This node finishes what is in flight; proposals that arrive meanwhile wait
+   * and go to the successor. Resolves when the successor is recorded as master on this node. If the transfer fails
+   * before the successor could begin, this node keeps leading and you can try again.
+   * Rejects with UNKNOWN_GROUP, MASTER_NOT_USED, INVALID_ARGUMENT (`nodeId` is this node, an unknown node or a
+   * learner), NOT_MASTER, TRANSFER_FAILED, TIMEOUT, ABORTED, CLOSED or GROUP_STOPPED.
+   */
+  async transferMaster(groupIdx: number, nodeId: number, options: CallOptions = {}): Promise<void> {
+    const master = this.#masterOf(groupIdx);
+    const refusal = this.#group(groupIdx).refusal(false);
+    if (refusal !== undefined) throw refusal;
+    await master.transfer(nodeId, this.#checkCall(options));
+    this.#runtime.balancer.gaveUp(this.#group(groupIdx).leadership, nodeId);
+  }
+
+  /**
+   * Whether this node holds the lease of a group at this moment. While it does, no other node can get a value chosen,
+   * and with `leaseReads` this node answers linearizable reads without asking the others.
+   */
+  holdsLease(groupIdx: number): boolean {
+    return this.#group(groupIdx).leadership.holdsLease();
+  }
+
+  // Checkpoints
+
+  /**
+   * All replicas of the group make a checkpoint at the same instance, and compare them (event `checkpointDivergence`).
+   * Resolves with the checkpoint of this node when it is durable. Others may still be writing theirs. If you call this
+   * again before the first checkpoint is done, the later one replaces it, and serves both calls.
+   *
+   * Rejects with UNKNOWN_GROUP, CHECKPOINT_NOT_OFFERED (`facts.smIds`: the machines that offer none; absent if this
+   * node keeps none), CHECKPOINT_FAILED, errors of the disk, CHECKPOINT_NOT_FOUND (this node has skipped that
+   * instance), TIMEOUT, and as `propose` does. After a TIMEOUT, the checkpoint is still made.
+   */
+  async checkpoint(groupIdx: number, options: CallOptions = {}): Promise<CheckpointInfo> {
+    const group = this.#group(groupIdx);
+    this.#runtime.checkpoints.checkCanTake(group);
+    return this.#runtime.checkpoints.take(group, this.#checkCall(options));
+  }
+
+  /** The checkpoints of a group on this node's disk, oldest first. @throws GaiosError UNKNOWN_GROUP */
+  listCheckpoints(groupIdx: number): readonly CheckpointInfo[] {
+    this.#group(groupIdx);
+    return this.#runtime.checkpoints.list(groupIdx);
+  }
+
+  /**
+   * Reads a whole checkpoint and compares it with its hashes. Rejects with CHECKPOINT_NOT_FOUND, CHECKPOINT_DAMAGED
+   * (`facts: { smId, path }`) and STORAGE_IO.
+   */
+  verifyCheckpoint(groupIdx: number, id: string): Promise<void> {
+    return this.#runtime.checkpoints.verify(groupIdx, id);
+  }
+
+  /**
+   * Pauses the replay that drives `executeForCheckpoint`, for one group or for all (phxpaxos: PauseCheckpointReplayer).
+   */
+  pauseCheckpointReplayer(groupIdx?: number): void {
+    for (const { replay } of this.#checkpointsOf(groupIdx)) replay.replayer?.pause();
+  }
+
+  continueCheckpointReplayer(groupIdx?: number): void {
+    for (const { replay } of this.#checkpointsOf(groupIdx)) replay.replayer?.continue();
+  }
+
+  /** Pauses the deletion of log, for one group or for all (phxpaxos: PausePaxosLogCleaner). */
+  pauseLogCleaner(groupIdx?: number): void {
+    for (const { cleaning } of this.#checkpointsOf(groupIdx)) cleaning.pause();
+  }
+
+  continueLogCleaner(groupIdx?: number): void {
+    for (const { cleaning } of this.#checkpointsOf(groupIdx)) cleaning.continue();
+  }
+
+  /**
+   * Sets how many instances before the checkpoint stay in the log. A small number does no harm, not even 0.
+   *
+   * @throws GaiosError INVALID_ARGUMENT, UNKNOWN_GROUP, CLOSED
+   */
+  setHoldLogCount(groupIdx: number, count: number): void {
+    this.#group(groupIdx);
+    this.#runtime.checkpoints.of(groupIdx).cleaning.setHoldLogCount(count);
+  }
+
+  // Status and settings
 
   /** The state of this node, its peers and its groups, as plain data. */
   status(): NodeStatus {
@@ -297,7 +628,7 @@ export class Node extends MasterCalls implements NodeApi {
       clusterName: options.clusterName,
       state: this.#state,
       peers: ports.transport.peers(),
-      groups: groups.all.map((group) => groupStatus(group, this.checkpoints)),
+      groups: groups.all.map((group) => groupStatus(group, this.#runtime.checkpoints)),
       notices: [...this.#runtime.notices, ...(this.#certificate?.notices ?? [])],
     };
   }
@@ -353,6 +684,8 @@ export class Node extends MasterCalls implements NodeApi {
     this.#group(groupIdx).tuning.batchDelayMs = checkRow('batchDelayMs', delayMs);
   }
 
+  // Closing
+
   /**
    * Stops this node. It refuses new calls, gives calls under way up to `closeDrainMs` to finish, and rejects the rest
    * with CLOSED and their outcome. It hands over the groups that it leads, and closes transport and storage. May be
@@ -363,6 +696,8 @@ export class Node extends MasterCalls implements NodeApi {
     this.#closing ??= this.#close();
     return this.#closing;
   }
+
+  // Internals
 
   async #start(options: NodeOptions, checked: CheckedOptions, ports: RuntimePorts): Promise<void> {
     const { identity } = ports.storage;
@@ -431,32 +766,47 @@ export class Node extends MasterCalls implements NodeApi {
     this.#telemetry.log('error', 'an event listener threw', { event, error });
   }
 
-  protected override membershipOf(groupIdx: number): GroupMembership {
-    return this.#group(groupIdx).membership;
-  }
-
-  protected override checkedCall(options: ChangeOptions): ChangeOptions {
-    return this.#checkCall(options);
-  }
-
-  protected override get groupIdxs(): readonly number[] {
+  get #groupIdxs(): readonly number[] {
     return this.#runtime.groups.all.map(({ groupIdx }) => groupIdx);
   }
 
-  protected override get checkpoints(): CheckpointManager {
-    return this.#runtime.checkpoints;
+  async #change(
+    groupIdx: number,
+    operation: MembershipOperation,
+    options: ChangeOptions = {},
+  ): Promise<ChangedMembership> {
+    const checked = this.#checkCall(options);
+    requireOperation(operation);
+    if (groupIdx === 0 && checked.force !== true) this.#checkLeaving(operation);
+    const { configuration, steps } = await this.#group(groupIdx).membership.change(operation, checked);
+    const { version, members } = configuration;
+    return { groupIdx, version, members, steps };
   }
 
-  protected override groupOf(groupIdx: number): Group {
-    return this.#group(groupIdx);
+  /** @throws GaiosError LAST_VOTER if all voters of some other group would leave group 0 */
+  #checkLeaving(operation: MembershipOperation): void {
+    const { directory, groups } = this.#runtime;
+    const configurationOf = (groupIdx: number): Configuration | undefined =>
+      groups.at(groupIdx)?.membership.machine.configuration;
+    checkLeaving(
+      operation,
+      this.#group(0).membership.machine.configuration,
+      directory.show(),
+      configurationOf,
+    );
   }
 
-  protected override get balancer(): Balancer {
-    return this.#runtime.balancer;
+  #masterOf(groupIdx: number): GroupMaster {
+    const { master } = this.#group(groupIdx);
+    master.check();
+    return master;
   }
 
-  protected override get directory(): DirectoryManager {
-    return this.#runtime.directory;
+  /** The checkpoints of one group, or of all. */
+  #checkpointsOf(groupIdx: number | undefined): readonly GroupCheckpoints[] {
+    if (groupIdx === undefined) return this.#runtime.checkpoints.all;
+    this.#group(groupIdx);
+    return [this.#runtime.checkpoints.of(groupIdx)];
   }
 
   /** @throws GaiosError */
@@ -503,3 +853,20 @@ export class Node extends MasterCalls implements NodeApi {
 }
 
 const NO_CONTEXTS: readonly undefined[] = [];
+
+/** The loss of one or two heartbeats must not end a lease. */
+const LEASE_BEATS = 3;
+
+const operationOf = (wanted: MembershipOperation | readonly TargetMember[]): MembershipOperation =>
+  Array.isArray(wanted)
+    ? { kind: 'changeMembership', target: wanted as readonly TargetMember[] }
+    : (wanted as MembershipOperation);
+
+/** An error without an outcome was thrown before anything was proposed, so nothing was executed. */
+const withOutcome = async <T>(call: Promise<T>): Promise<T> => {
+  try {
+    return await call;
+  } catch (error) {
+    throw notExecuted(error);
+  }
+};

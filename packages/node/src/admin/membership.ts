@@ -3,7 +3,7 @@
 import type { MembershipOperation } from '@gaios/config-sm';
 import { GaiosError } from '@gaios/sm-base';
 import type { ChangedMembership, ChangeOptions, NodeEvents } from '../api/types.ts';
-import { inTurn, introduce } from '../membership/rollout.ts';
+import { rolloutStages, introduce } from '../membership/rollout.ts';
 import { booleanField, integerField, invalid, onlyFields, type Fields } from './body.ts';
 import { carryOut, operationOf, restOf } from './operations.ts';
 import {
@@ -38,7 +38,7 @@ export const planMembership: Action = async ({ source, fields }) => {
   onlyFields(fields, ['group', 'operation'], 'a plan');
   const operation = operationOf(fields['operation'], source.nodeId);
   const group = chosenGroup(source, fields);
-  const turns = inTurn(operation, group === 'all' ? groupsOf(source) : [group]);
+  const turns = rolloutStages(operation, group === 'all' ? groupsOf(source) : [group]);
   const ends = await forGroups(turns, async (groupIdx) => ({
     groupIdx,
     plan: await source.planMembership(groupIdx, operation),
@@ -63,7 +63,7 @@ export const changeMembership: Action = async (call) => {
   try {
     const change = changer(source, operation, all, options);
     await introduce(source, operation, all, options);
-    const ends = await forGroups(inTurn(operation, all), change);
+    const ends = await forGroups(rolloutStages(operation, all), change);
     const failed = ends.filter((each) => 'error' in each);
     if (failed.length === ends.length) throw commonError(failed);
     return { groups: ends };

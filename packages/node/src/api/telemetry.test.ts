@@ -12,9 +12,9 @@ test('a peer whose messages are all refused does not fill the log; listeners and
   events.on('messageRejected', () => heard++);
   const telemetry = new Telemetry(
     events,
+    { monotonicMs: () => nowMs },
     { log: (_level, _message, facts) => void lines.push(facts) },
     { count: () => counted++, gauge() {}, observe() {} },
-    { monotonicMs: () => nowMs },
   );
   for (; nowMs < 20_000; nowMs++) telemetry.tell('messageRejected', { peer: 2, reason: `nonsense ${nowMs}` });
   telemetry.tell('messageRejected', { peer: 3, reason: 'once' });

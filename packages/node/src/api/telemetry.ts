@@ -5,7 +5,6 @@
 
 import type { EventEmitter } from 'eventemitter3';
 import type { Clock, Logger, LogLevel, Metrics } from '@gaios/sm-base';
-import { systemClock } from '../adapters/system-ports.ts';
 import type { NodeEvents } from './types.ts';
 import type { MetricName } from './metrics.ts';
 
@@ -99,9 +98,9 @@ export class Telemetry {
 
   constructor(
     emitter: EventEmitter<NodeEvents>,
+    clock: Pick<Clock, 'monotonicMs'>,
     logger?: Logger,
     metrics?: Metrics,
-    clock: Pick<Clock, 'monotonicMs'> = systemClock,
   ) {
     this.#emitter = emitter;
     this.#logger = logger;

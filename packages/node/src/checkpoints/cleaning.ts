@@ -8,7 +8,7 @@ import type { FactMessageOf } from '@gaios/config-sm';
 import { isStateOf, votersOf } from '@gaios/core';
 import { Alarm, Cleaner, sleep, type CleanerFacts, type Manifest } from '@gaios/checkpoint';
 import { LogSizes } from './log-sizes.ts';
-import { checkpointRows } from '../api/rows.ts';
+import { optionRows } from '../api/tuning.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 /** How often to check whether the nodes that need the log have got further. */
@@ -183,7 +183,7 @@ export class GroupCleaning {
   /** Whoever has raised the count wants that log, for example to read it, and has not asked for a bound. */
   get #holdBytes(): number {
     const { hold } = this.#shared.logBytes;
-    const { holdLogCount, holdLogBytes } = checkpointRows;
+    const { holdLogCount, holdLogBytes } = optionRows;
     return this.holdLogCount > holdLogCount.default && hold === holdLogBytes.default ? Infinity : hold;
   }
 

@@ -26,18 +26,18 @@ import {
 } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
 import { systemClock } from '../adapters/system-ports.ts';
-import type { NodeOptions } from '../api/types.ts';
+import type { CallOptions, NodeOptions, ProposeResult } from '../api/types.ts';
 import type { Deadlines } from '../util/deadlines.ts';
 import type { FrameworkMachine } from '../execution/framework-state.ts';
 import { limited, type Limits } from '../util/with-timeout.ts';
 import type { Tuning } from '../api/tuning.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { checkAdded, endOf, machinesAhead, setAsideAhead } from './ahead-of-log.ts';
-import type { CheckpointStatus } from '../api/checkpoint-types.ts';
+import type { CheckpointInfo, CheckpointStatus } from '../api/checkpoint-types.ts';
 import { GroupCheckpoints } from './group-checkpoints.ts';
-import { CheckpointMarker } from './marker.ts';
+import { CheckpointMarker, markerOf } from './marker.ts';
 import { PatientFiles } from './retrying-files.ts';
-import type { CheckpointedGroup, CheckpointShared } from './types.ts';
+import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
 import { Semaphore } from '../util/semaphore.ts';
 
 /** How often groups that wait for their turn to ask look whether there is room. */
@@ -208,6 +208,61 @@ export class CheckpointManager {
 
   at(groupIdx: number): GroupCheckpoints | undefined {
     return this.#groups.get(groupIdx);
+  }
+
+  /** Like `at`, for a call of the user. @throws GaiosError CLOSED, CHECKPOINT_NOT_OFFERED */
+  of(groupIdx: number): GroupCheckpoints {
+    const found = this.at(groupIdx);
+    if (found !== undefined) return found;
+    const facts = { groupIdx };
+    // A node that is closing ends its checkpoints before its groups.
+    if (this.isOn) throw new GaiosError('CLOSED', undefined, { facts });
+    throw new GaiosError('CHECKPOINT_NOT_OFFERED', 'this node keeps no checkpoints', { facts });
+  }
+
+  /** @throws GaiosError CHECKPOINT_NOT_OFFERED, and why the group refuses proposals */
+  checkCanTake(group: CheckpointedGroup): void {
+    const { groupIdx } = group;
+    const { without: smIds } = this.of(groupIdx).making;
+    if (smIds.length > 0) {
+      throw new GaiosError('CHECKPOINT_NOT_OFFERED', undefined, { facts: { groupIdx, smIds } });
+    }
+    const refusal = group.refusal(true);
+    if (refusal !== undefined) throw refusal;
+  }
+
+  /** Proposes a marker, and resolves with this node's checkpoint at its instance. Call `checkCanTake` first. */
+  async take(group: CheckpointedGroup, options: CallOptions): Promise<CheckpointInfo> {
+    const { groupIdx } = group;
+    const { clock } = this.#parts;
+    const checkpoints = this.of(groupIdx);
+    const call = {
+      requests: markerOf({ kind: 'take' }),
+      contexts: [undefined],
+      single: true,
+      options: { ...options, waitForRoom: true },
+    };
+    const { timeoutMs = 0, signal } = options;
+    const untilMs = clock.monotonicMs() + timeoutMs;
+    const { instanceId } = (await group.proposals.start(call)) as ProposeResult;
+    const leftMs = Math.max(0, untilMs - clock.monotonicMs());
+    const facts = { groupIdx, instanceId };
+    const made = checkpoints.making.at(instanceId);
+    return infoOf(await this.limited(made, { timeoutMs: leftMs, signal, facts }));
+  }
+
+  list(groupIdx: number): readonly CheckpointInfo[] {
+    return this.isOn ? this.store.list(groupIdx).map(infoOf) : [];
+  }
+
+  async verify(groupIdx: number, id: string): Promise<void> {
+    const { store } = this;
+    const pin = store.pin(groupIdx, id);
+    try {
+      await store.verify(pin.checkpoint);
+    } finally {
+      pin.release();
+    }
   }
 
   get all(): readonly GroupCheckpoints[] {

@@ -15,6 +15,7 @@ import {
 import { boundStorage, memberOf } from '@gaios/core';
 import type { CallOptions, GroupInfo, NodeEvents, ProposeResult } from '../api/types.ts';
 import type { Deadlines } from '../util/deadlines.ts';
+import { noneInGroup0 } from './leaving.ts';
 import { DirectoryCalls } from './calls.ts';
 import { DirectoryReports } from './reports.ts';
 import type { FrameworkMachine } from '../execution/framework-state.ts';
@@ -274,8 +275,3 @@ export class DirectoryManager {
     return group;
   }
 }
-
-export const noneInGroup0 = (groupIdx: number, nodeIds: readonly number[]): GaiosError => {
-  const detail = `group ${groupIdx} would have no voter that is in group 0: add one to it first, or destroy it`;
-  return new GaiosError('LAST_VOTER', detail, { facts: { groupIdx, voters: nodeIds } });
-};

@@ -102,7 +102,7 @@ class Rig {
     const commits = new GroupCommit({
       storage,
       clock: this.clock,
-      telemetry: new Telemetry(new EventEmitter<NodeEvents>()),
+      telemetry: new Telemetry(new EventEmitter<NodeEvents>(), { monotonicMs: () => 0 }),
       done: () => this.driver.flush(),
       failed: (error) => {
         this.failed = error;

@@ -30,7 +30,7 @@ const commitsTo = (storage: Partial<LogStorage>): GroupCommit => {
   const commits = new GroupCommit({
     storage: { ...storage, commit } as unknown as LogStorage,
     clock: { monotonicMs: () => 0 } as never,
-    telemetry: new Telemetry(new EventEmitter<NodeEvents>()),
+    telemetry: new Telemetry(new EventEmitter<NodeEvents>(), { monotonicMs: () => 0 }),
     done: () => commits.start(),
     failed: (error) => {
       throw error;

@@ -5,22 +5,22 @@
  */
 
 import type { MembershipOperation } from '@gaios/config-sm';
-import type { ChangeOptions, MembershipApi } from '../api/types.ts';
+import type { ChangedMembership, ChangeOptions, GroupChange, MembershipApi } from '../api/types.ts';
 
 /** How many groups to change at the same time. Each change asks all members of its group. */
 const GROUPS_AT_A_TIME = 16;
 
-/** The turns, which run one after the other. The groups of one turn may be changed at the same time. */
-export const inTurn = (
+/** The stages, which run one after the other. The groups of one stage may be changed at the same time. */
+export const rolloutStages = (
   { kind }: MembershipOperation,
   groupIdxs: readonly number[],
 ): (readonly number[])[] => {
   const others = groupIdxs.filter((groupIdx) => groupIdx !== 0);
   const directory = groupIdxs.filter((groupIdx) => groupIdx === 0);
-  const turns: (readonly number[])[] = [];
+  const stages: (readonly number[])[] = [];
   for (let from = 0; from < others.length; from += GROUPS_AT_A_TIME)
-    turns.push(others.slice(from, from + GROUPS_AT_A_TIME));
-  return kind === 'removeMember' || kind === 'changeMember' ? [...turns, directory] : [directory, ...turns];
+    stages.push(others.slice(from, from + GROUPS_AT_A_TIME));
+  return kind === 'removeMember' || kind === 'changeMember' ? [...stages, directory] : [directory, ...stages];
 };
 
 /**
@@ -39,4 +39,24 @@ export const introduce = async (
   if (!has(from) || has(to?.nodeId)) return;
   // If the operation is invalid, each group rejects it itself.
   await api.addLearner(0, to?.nodeId, to?.address, options).catch(() => {});
+};
+
+/** Changes the groups stage by stage. Returns the result or the error of each, ordered by index. */
+export const changeInStages = async (
+  operation: MembershipOperation,
+  groupIdxs: readonly number[],
+  change: (groupIdx: number) => Promise<ChangedMembership>,
+): Promise<readonly GroupChange[]> => {
+  const outcomes: GroupChange[] = [];
+  for (const groups of rolloutStages(operation, groupIdxs)) {
+    const some = groups.map(async (groupIdx): Promise<GroupChange> => {
+      try {
+        return { groupIdx, changed: await change(groupIdx) };
+      } catch (error) {
+        return { groupIdx, error };
+      }
+    });
+    outcomes.push(...(await Promise.all(some)));
+  }
+  return outcomes.toSorted((a, b) => a.groupIdx - b.groupIdx);
 };

@@ -58,7 +58,7 @@ const setUp = (record: NodeRecord = { longestMs: 1000, cleanBoot: 2 }, pauseMs =
     clock,
     deadlines: new Deadlines(clock),
     transport,
-    telemetry: new Telemetry(events),
+    telemetry: new Telemetry(events, clock),
     limits,
     record,
     store: (bytes, done) => {

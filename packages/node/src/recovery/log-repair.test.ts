@@ -42,10 +42,13 @@ const setUp = (minChosen = 1, availableUpTo = 5) => {
       return Promise.resolve(fitting.map(({ instanceId }) => instanceId));
     },
   } as unknown as LogStorage;
-  const telemetry = new Telemetry({
-    listenerCount: () => 1,
-    emit: (...all: unknown[]) => told.push(all),
-  } as never);
+  const telemetry = new Telemetry(
+    {
+      listenerCount: () => 1,
+      emit: (...all: unknown[]) => told.push(all),
+    } as never,
+    clock,
+  );
   const host = { groupIdx: 0, life: 0, gid: 7, minChosen, availableUpTo, peersUp: [2, 3] };
   const rest = {
     storage,

@@ -40,7 +40,7 @@ beforeEach(() => {
     new SeededRandom(1),
     () => {},
   );
-  const telemetry = new Telemetry(new EventEmitter<NodeEvents>());
+  const telemetry = new Telemetry(new EventEmitter<NodeEvents>(), clock);
   proposals = new Proposals({ host, limits, deadlines: new Deadlines(clock), overload, telemetry });
 });
 

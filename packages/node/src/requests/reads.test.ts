@@ -60,7 +60,7 @@ beforeEach(() => {
     },
   } satisfies ReadsHost;
   host = fake;
-  const telemetry = new Telemetry(new EventEmitter<NodeEvents>());
+  const telemetry = new Telemetry(new EventEmitter<NodeEvents>(), clock);
   reads = new Reads({ host: fake, limits, deadlines: new Deadlines(clock), telemetry });
 });
 

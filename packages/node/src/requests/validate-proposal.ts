@@ -140,14 +140,3 @@ const isDetached = (memory: ArrayBufferLike): boolean => {
     return true;
   }
 };
-
-/** Adds the outcome `not-executed` to an error that occurred before anything was sent. */
-export const notExecuted = (error: unknown): unknown => {
-  if (!(error instanceof GaiosError) || error.outcome !== undefined) return error;
-  const { code, message, facts, cause } = error;
-  return new GaiosError(code, message, {
-    facts,
-    outcome: 'not-executed',
-    ...(cause === undefined ? {} : { cause }),
-  });
-};

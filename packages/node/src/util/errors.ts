@@ -1,6 +1,6 @@
 /** Helpers for errors that several parts of the runtime report. */
 
-import { InvariantViolation } from '@gaios/sm-base';
+import { GaiosError, InvariantViolation } from '@gaios/sm-base';
 
 /** The reason why a group or node has stopped, for people. Used for both status and errors, so that they agree. */
 export const reasonOf = (error: unknown): string => {
@@ -11,4 +11,15 @@ export const reasonOf = (error: unknown): string => {
     // A machine may throw anything, such as an object without a prototype.
     return 'an error that has no text';
   }
+};
+
+/** Adds the outcome `not-executed` to an error that occurred before anything was sent. */
+export const notExecuted = (error: unknown): unknown => {
+  if (!(error instanceof GaiosError) || error.outcome !== undefined) return error;
+  const { code, message, facts, cause } = error;
+  return new GaiosError(code, message, {
+    facts,
+    outcome: 'not-executed',
+    ...(cause === undefined ? {} : { cause }),
+  });
 };

@@ -1,0 +1,46 @@
+/** Every group needs a voter that is also in group 0. This is the check for nodes that leave group 0. */
+
+import { GaiosError } from '@gaios/sm-base';
+import { boundStorage, type Configuration } from '@gaios/core';
+import type { GroupInfo, MembershipOperation } from '../api/types.ts';
+
+/**
+ * Refuses a change of group 0 that would leave a group without a voter in it. Nobody could tell the directory about new
+ * members of such a group, so it would never get one.
+ *
+ * `configurationOf` gives the members according to a group's own log, if this node runs the group. The directory hears
+ * of changes later.
+ * @throws GaiosError LAST_VOTER
+ */
+export const checkLeaving = (
+  operation: MembershipOperation,
+  group0: Configuration,
+  entries: readonly GroupInfo[],
+  configurationOf: (groupIdx: number) => Configuration | undefined,
+): void => {
+  const stays = staysIn(operation);
+  const isInGroup0 = (nodeId: number): boolean => boundStorage(group0, nodeId) !== '';
+  for (const entry of entries) {
+    const { groupIdx, state } = entry;
+    const own = configurationOf(groupIdx);
+    const { members } = own !== undefined && own.version > entry.version ? own : entry;
+    const voters = members.filter(({ role }) => role === 'voter');
+    const nodeIds = voters.map(({ nodeId }) => nodeId).filter(isInGroup0);
+    if (groupIdx === 0 || state !== 'live' || nodeIds.length === 0 || nodeIds.some(stays)) continue;
+    throw noneInGroup0(groupIdx, nodeIds);
+  }
+};
+
+export const noneInGroup0 = (groupIdx: number, nodeIds: readonly number[]): GaiosError => {
+  const detail = `group ${groupIdx} would have no voter that is in group 0: add one to it first, or destroy it`;
+  return new GaiosError('LAST_VOTER', detail, { facts: { groupIdx, voters: nodeIds } });
+};
+
+/** Tells which of the present members stay in the group. */
+const staysIn = (operation: MembershipOperation): ((nodeId: number) => boolean) => {
+  const { kind } = operation;
+  if (kind === 'removeMember') return (nodeId) => nodeId !== operation.nodeId;
+  if (kind === 'changeMember') return (nodeId) => nodeId !== operation.from;
+  if (kind !== 'changeMembership') return () => true;
+  return (nodeId) => operation.target.some((member) => member?.nodeId === nodeId);
+};
