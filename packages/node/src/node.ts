@@ -2,7 +2,7 @@
 
 import { checkRequestId, GaiosError, type RequestId, type SMCtx, type StateMachine } from '@gaios/sm-base';
 import { requireOperation, type MembershipOperation, type Plan } from '@gaios/config-sm';
-import { Replica, type Configuration } from '@gaios/core';
+import type { Configuration } from '@gaios/core';
 import { systemClock } from './adapters/system-ports.ts';
 import { openAdmin, type AdminServer } from './admin/server.ts';
 import { checkCallOptions, checkTarget, NO_OPTIONS } from './api/call-options.ts';
@@ -712,7 +712,6 @@ export class Node extends GuardedEmitter implements NodeApi {
       options: checked,
       ports,
       telemetry: this.#telemetry,
-      makeReplica: (replicaOptions, storedReplica) => new Replica(replicaOptions, storedReplica),
       stateMachines: options.stateMachines ?? (() => []),
       masterChanged: (change) => {
         const { groupIdx, node } = change;

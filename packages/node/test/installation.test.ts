@@ -71,7 +71,7 @@ const checkpoint = async (from: number, to: () => number): Promise<LocalCheckpoi
 };
 
 const truncateAt = (nodeIds: readonly number[], below: number): boolean[] =>
-  nodeIds.map((nodeId) => groupOf(nodeId).truncate(below));
+  nodeIds.map((nodeId) => groupOf(nodeId).replica.truncate(below));
 
 describe('a node that was away while the others deleted the beginning of their logs', () => {
   test('continues from a checkpoint, both in the running process and after a restart', async () => {

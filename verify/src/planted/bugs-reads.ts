@@ -35,7 +35,7 @@ export const readBugs = {
     change: [
       {
         file: node('requests/reads'),
-        find: 'if (host.executedUpTo >= instanceId) this.#query(read);',
+        find: 'if (group.executor.executedUpTo >= instanceId) this.#query(read);',
         replace: 'if (instanceId > 0) this.#query(read);',
       },
     ],
@@ -173,10 +173,10 @@ export const readBugs = {
         replace: 'this.#inTurn = true;\n    Object.assign(this, { lookedMs: this.nowMs() });',
       },
       {
-        file: node('group/group'),
-        find: 'this.#replica.leaseIndex(leaseReading())',
+        file: node('requests/reads'),
+        find: 'replica.leaseIndex(liveness.leaseReading())',
         replace:
-          'this.#replica.leaseIndex(Math.min(leaseReading(), (this as unknown as { lookedMs: number }).lookedMs))',
+          'replica.leaseIndex(Math.min(liveness.leaseReading(), (this.#parts.group as unknown as { lookedMs: number }).lookedMs))',
       },
     ],
     // The group must have no turn between the pause and the read, since that would renew the reading. So it is idle,
@@ -215,7 +215,7 @@ export const readBugs = {
       {
         file: node('requests/reads'),
         find: 'else this.#last = { index: instanceId, asked: round.asked };',
-        replace: 'else this.#last = { index: instanceId, asked: host.moment() };',
+        replace: 'else this.#last = { index: instanceId, asked: this.#parts.leaseClock.moment() };',
       },
     ],
     // The answers to node 2 take long, while the others go on writing.
@@ -277,7 +277,7 @@ export const readBugs = {
       },
       {
         file: node('requests/reads'),
-        find: 'if (read.gid !== 0 && read.gid !== host.gid)',
+        find: 'if (read.gid !== 0 && read.gid !== group.view.gid)',
         replace: 'if (read.gid < 0)',
       },
     ],

@@ -32,7 +32,7 @@ export class CatchingUp {
     // The sender may not know yet how far this node is. So what is still missing must be log that every node keeps.
     const within = Math.min(CAUGHT_UP_WITHIN, cleaner.holdCount, Math.floor(logBytes.hold / valueBytesMax));
     if (this.#target === undefined && !leads) return false;
-    const heard = view.isBehind ? this.#group.peersAt().values() : [];
+    const heard = view.isBehind ? this.#group.replica.peersAt().values() : [];
     return Math.max(this.#target ?? 0, ...heard) - view.chosenUpTo <= within;
   }
 

@@ -130,7 +130,7 @@ export class GroupCleaning {
     const facts = this.#facts();
     const before = facts.minChosen;
     const below = this.#cleaner.next(facts, time.nowMs());
-    if (below !== undefined && this.#group.truncate(below)) {
+    if (below !== undefined && this.#group.replica.truncate(below)) {
       this.#sizes?.truncated(below);
       telemetry.count('gaios_cleaned_instances_total', below - before);
       telemetry.tell('logCleaned', { groupIdx, minChosen: below });
@@ -231,9 +231,9 @@ export class GroupCleaning {
       checkpointInstanceId,
       holdFrom: this.#sizes?.firstWithin(checkpointInstanceId, this.#holdBytes) ?? 1,
       lagFrom: this.#sizes?.firstWithin(checkpointInstanceId, this.#shared.logBytes.lag) ?? 1,
-      lostUpTo: this.#group.lostUpTo,
+      lostUpTo: this.#group.rows.lostUpTo,
       holds: this.#isAlone ? [view.minChosen, ...holds] : holds,
-      peers: [...this.#group.peersAt()]
+      peers: [...this.#group.replica.peersAt()]
         .filter(([peer]) => this.#isMember(peer))
         .map(([nodeId, heard]) => {
           const chosenUpTo = Math.max(heard, this.#toldBy(nodeId));
@@ -262,6 +262,6 @@ export class GroupCleaning {
   get #isAlone(): boolean {
     const { members, view } = this.#group;
     const isEnough = votersOf(view.configuration).every((nodeId) => nodeId === this.#shared.self.nodeId);
-    return members.length > 1 && !isEnough && this.#group.peersAt().size === 0;
+    return members.length > 1 && !isEnough && this.#group.replica.peersAt().size === 0;
   }
 }

@@ -74,11 +74,12 @@ export interface CheckpointedGroup {
   readonly hasReplayed: boolean;
   /** The value that the group has to execute next is damaged, and nobody has it any more. */
   readonly lacksRow: boolean;
-  /** The last instance with such a value, executed or not; 0: there is none. */
-  readonly lostUpTo: number;
+  readonly rows: { readonly lostUpTo: number };
   readonly leads: boolean;
-  truncate(below: number): boolean;
-  peersAt(): ReadonlyMap<number, number>;
+  readonly replica: {
+    truncate(below: number): boolean;
+    peersAt(): ReadonlyMap<number, number>;
+  };
   refusal(forProposal: boolean): Error | undefined;
   /** The group needs a checkpoint before it can execute its log. */
   waitsForCheckpoint(): void;

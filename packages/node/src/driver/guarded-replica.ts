@@ -15,14 +15,10 @@ import type {
   ProposalRequest,
   Proposed,
   ReplicaInputs,
-  ReplicaOptions,
   ReplicaView,
   Speaker,
-  StoredReplica,
   Vote,
 } from '@gaios/core';
-
-export type MakeReplica = (options: ReplicaOptions, stored: StoredReplica) => ReplicaInputs;
 
 export interface ReplicaGuard {
   /** The number and the time of the present turn. */

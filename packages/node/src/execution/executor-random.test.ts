@@ -56,6 +56,7 @@ class Host implements ExecutorHost {
     this.executor = new Executor({
       slice: new TimeSlice({ monotonicMs: () => 0 }, 10, () => {}),
       host: this,
+      proposals: { contextOf: () => undefined, executed: () => {}, skipped: () => {}, waiting: () => [] },
       machines: this.machines,
       state: new ReplayState(self, { members, life: 0 }),
       builtIn: [system],
@@ -90,10 +91,6 @@ class Host implements ExecutorHost {
     this.executor.stop();
   }
   nowMs = (): number => this.clock.monotonicMs();
-  waitingOwn = (): [] => [];
-  contextOf(): undefined {}
-  executedOwn(): void {}
-  skippedOwn(): void {}
   progressed(): void {}
   stalled(): void {}
   resumed(): void {}

@@ -80,18 +80,6 @@ class Host implements ExecutorHost {
   nowMs(): number {
     return this.clock.monotonicMs();
   }
-  contextOf(seq: number): SMCtx | undefined {
-    return this.contexts.get(seq);
-  }
-  executedOwn(seq: number, instanceId: number, batchIndex: number, result: unknown): void {
-    this.results.push([seq, instanceId, batchIndex, result]);
-  }
-  waitingOwn(): readonly (readonly [number, ProposalRequest])[] {
-    return [...this.waiting];
-  }
-  skippedOwn(seq: number, why: string): void {
-    this.skipped.push([seq, why]);
-  }
   progressed(
     upTo: number,
     own: { readonly done: readonly number[]; readonly early: readonly number[] },
@@ -141,6 +129,12 @@ const start = (
   host.executor = new Executor({
     slice: new TimeSlice({ monotonicMs: () => 0 }, 10, () => {}),
     host,
+    proposals: {
+      contextOf: (seq) => host.contexts.get(seq),
+      executed: (...result) => void host.results.push(result),
+      skipped: (seq, why) => void host.skipped.push([seq, why]),
+      waiting: () => [...host.waiting],
+    },
     machines: new SMFac(0, machines, [system(host)]),
     state: new ReplayState(self, { members, life: 0 }),
     builtIn: [],

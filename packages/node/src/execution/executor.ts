@@ -67,7 +67,7 @@ export class Executor {
   constructor(parts: ExecutorParts) {
     this.#parts = parts;
     const { host, machines, limits, deadlines, chosenUpTo } = parts;
-    this.#own = new OwnProposals(host);
+    this.#own = new OwnProposals(parts.proposals);
     this.#feed = new LogFeed(host, limits, chosenUpTo);
     this.#queries = new Queries(host.groupIdx, machines, () => this.#queryEnded());
     const awaited = (): StallPoint | undefined =>
@@ -405,7 +405,7 @@ export class Executor {
 
   #context({ instanceId, batchIndex, nowMs, ownSeq }: Operation): ExecuteContext {
     const { groupIdx } = this.#parts.host;
-    const smCtx = ownSeq > 0 ? this.#parts.host.contextOf(ownSeq) : undefined;
+    const smCtx = ownSeq > 0 ? this.#parts.proposals.contextOf(ownSeq) : undefined;
     return smCtx === undefined
       ? { groupIdx, instanceId, batchIndex, nowMs }
       : { groupIdx, instanceId, batchIndex, nowMs, smCtx };

@@ -100,6 +100,12 @@ class Replay implements ExecutorHost {
     this.executor = new Executor({
       slice: new TimeSlice({ monotonicMs: () => 0 }, 10, () => {}),
       host: this,
+      proposals: {
+        contextOf: () => undefined,
+        executed: (seq, instanceId, _batchIndex, result) => this.end(seq, { instanceId, result }),
+        skipped: (seq, why) => this.end(seq, why),
+        waiting: () => [...this.waiting],
+      },
       machines: this.machines,
       state: new ReplayState(self, { members, life: 0 }),
       builtIn: this.builtIn,
@@ -112,19 +118,9 @@ class Replay implements ExecutorHost {
   nowMs(): number {
     return this.clock.monotonicMs();
   }
-  contextOf(): undefined {
-    return undefined;
-  }
-  executedOwn(seq: number, instanceId: number, _batchIndex: number, result: unknown): void {
-    this.ends.push([seq, { instanceId, result }]);
+  end(seq: number, end: unknown): void {
+    this.ends.push([seq, end]);
     this.waiting.delete(seq);
-  }
-  skippedOwn(seq: number, why: string): void {
-    this.ends.push([seq, why]);
-    this.waiting.delete(seq);
-  }
-  waitingOwn(): [number, ProposalRequest][] {
-    return [...this.waiting];
   }
   progressed(_upTo: number, own: { done: readonly number[]; early: readonly number[] }): void {
     this.early.push(...own.early);

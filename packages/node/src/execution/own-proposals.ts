@@ -4,7 +4,7 @@
  */
 
 import { appended, NONE, type ClientResult } from '@gaios/core';
-import type { ExecutorHost, Skip } from './types.ts';
+import type { Skip, WaitingProposals } from './types.ts';
 import { fateOf } from './restore.ts';
 import type { ReplayState } from './replay-state.ts';
 import { decodeResult } from './result-bytes.ts';
@@ -13,15 +13,13 @@ import { decodeResult } from './result-bytes.ts';
 export type Remembered =
   Pick<ClientResult<Uint8Array | undefined>, 'instanceId' | 'batchIndex' | 'result'> | 'expired';
 
-type Host = Pick<ExecutorHost, 'executedOwn' | 'skippedOwn' | 'waitingOwn'>;
-
 export class OwnProposals {
-  readonly #host: Host;
+  readonly #proposals: WaitingProposals;
   #done: readonly number[] = NONE;
   #early: readonly number[] = NONE;
 
-  constructor(host: Host) {
-    this.#host = host;
+  constructor(proposals: WaitingProposals) {
+    this.#proposals = proposals;
   }
 
   /** Whether nothing was reported since the last `take`. */
@@ -37,12 +35,12 @@ export class OwnProposals {
   }
 
   executed(seq: number, instanceId: number, batchIndex: number, result: unknown): void {
-    this.#host.executedOwn(seq, instanceId, batchIndex, result);
+    this.#proposals.executed(seq, instanceId, batchIndex, result);
     this.#done = appended(this.#done, seq);
   }
 
   skipped(seq: number, why: Skip): void {
-    this.#host.skippedOwn(seq, why);
+    this.#proposals.skipped(seq, why);
     this.#done = appended(this.#done, seq);
   }
 
@@ -63,7 +61,7 @@ export class OwnProposals {
    * proposed again. `state` is the state of the checkpoint.
    */
   jumped(state: ReplayState): void {
-    for (const [seq, request] of this.#host.waitingOwn()) {
+    for (const [seq, request] of this.#proposals.waiting()) {
       const fate = fateOf(state, seq, request);
       if (fate.kind === 'waits') this.early(seq);
       if (fate.kind === 'executed') this.answered(seq, fate);

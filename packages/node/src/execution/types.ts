@@ -17,9 +17,6 @@ export type Skip = 'repeat' | 'old' | 'unbound' | 'expired' | 'master-changed' |
 
 /** The group, as its executor sees it. */
 export interface ExecutorHost extends LogFeedHost, StallsHost {
-  contextOf(ownSeq: number): SMCtx | undefined;
-  executedOwn(ownSeq: number, instanceId: number, batchIndex: number, result: unknown): void;
-  skippedOwn(ownSeq: number, why: Skip): void;
   /**
    * Everything up to `upTo` is executed. `done`: own proposals that are settled. `early`: own proposals that came out
    * of turn and have to be proposed again.
@@ -28,8 +25,15 @@ export interface ExecutorHost extends LogFeedHost, StallsHost {
     upTo: number,
     own: { readonly done: readonly number[]; readonly early: readonly number[] },
   ): void;
-  /** Own proposals that still wait, by sequence number. */
-  waitingOwn(): readonly (readonly [seq: number, request: ProposalRequest])[];
+}
+
+/** The proposals that callers in this process wait for, by sequence number (requests/proposals.ts). */
+export interface WaitingProposals {
+  /** The proposer's own object for `execute`. */
+  contextOf(seq: number): SMCtx | undefined;
+  executed(seq: number, instanceId: number, batchIndex: number, result: unknown): void;
+  skipped(seq: number, why: Skip): void;
+  waiting(): readonly (readonly [seq: number, request: ProposalRequest])[];
 }
 
 export interface ExecutorLimits extends LogFeedLimits {
@@ -54,6 +58,7 @@ export interface ExecutionWitness {
 
 export interface ExecutorParts {
   readonly host: ExecutorHost;
+  readonly proposals: WaitingProposals;
   readonly machines: SMFac;
   readonly state: ReplayState;
   /** Those of `machines` whose state is part of the framework's state. */

@@ -3,49 +3,47 @@
  * stops this group and no other.
  */
 
-import { errorCodes, GaiosError, SMFac, type Identity, type LogRecord, type SMCtx } from '@gaios/sm-base';
+import { errorCodes, GaiosError, SMFac, type ErrorCode, type Identity, type LogRecord } from '@gaios/sm-base';
 import {
   memberOf,
+  Replica,
   type ChosenInstance,
   type Effects,
   type Load,
   type Member,
   type Message,
-  type ProposalRequest,
   type ReplicaEvent,
   type ReplicaView,
   type Send,
   type Speaker,
 } from '@gaios/core';
 import { GroupAudit } from '../audits/group-audit.ts';
-import type { Due } from '../util/deadlines.ts';
 import { DiskBinding } from '../membership/disk-binding.ts';
 import { type Driven } from '../driver/driver.ts';
-import type { ExecutorHost, Skip } from '../execution/types.ts';
+import type { ExecutorHost } from '../execution/types.ts';
 import { Executor } from '../execution/executor.ts';
-import { GuardedReplica, type ReplicaGuard } from '../driver/guarded-replica.ts';
+import { GuardedReplica } from '../driver/guarded-replica.ts';
 import { reasonOf } from '../util/errors.ts';
-import type { EndCode, GroupParts, GroupShared } from './types.ts';
+import type { DrivenGroup, EndCode, GroupParts, GroupShared } from './types.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import { eventHandlers, type EventHandlers } from './events.ts';
 import { GroupLeadership } from './leadership.ts';
 import { GroupSender } from './sender.ts';
 import { describeState, type StateAndReason } from './state.ts';
-import { whyNoLeader, type WhyNoLeader } from '../requests/no-leader.ts';
-import { DurabilityGate, type Released } from '../driver/durability-gate.ts';
+import { OtherVoters, whyNoLeader, type WhyNoLeader } from '../requests/no-leader.ts';
+import { DurabilityGate } from '../driver/durability-gate.ts';
 import { GroupSteadyState, TICK_MIN_MS } from './steady-state.ts';
 import { Installations } from '../execution/installation.ts';
 import { GroupMaster } from '../leadership/master.ts';
 import { GroupMembership } from '../membership/membership.ts';
 import { membershipHost } from '../membership/membership-host.ts';
 import type { Tuning } from '../api/tuning.ts';
-import type { Moment } from '../peers/lease-clock.ts';
-import { OtherVoters } from '../requests/other-voters.ts';
+import type { GroupView } from '../requests/group-view.ts';
 import { Overload } from '../requests/overload.ts';
-import { Proposals, type ProposalsHost } from '../requests/proposals.ts';
+import { Proposals } from '../requests/proposals.ts';
 import type { Query } from '../execution/queries.ts';
 import type { GroupFacts } from '../api/readiness.ts';
-import { Reads, type ReadsHost } from '../requests/reads.ts';
+import { Reads } from '../requests/reads.ts';
 import { replicaOptions } from './replica-options.ts';
 import { ReplayState } from '../execution/replay-state.ts';
 import { LogRepair } from '../recovery/log-repair.ts';
@@ -54,7 +52,7 @@ import type { LongLoad, Stall } from '../execution/stalls.ts';
 import { Timestamps } from '../peers/timestamps.ts';
 import { Waiters } from '../requests/waiters.ts';
 
-export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHost, Released, ReplicaGuard {
+export class Group implements DrivenGroup, GroupView, ExecutorHost {
   dueMs = Infinity;
   heapIndex = -1;
   marked = false;
@@ -66,6 +64,7 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
   readonly tuning: Tuning;
   readonly held: DurabilityGate;
   readonly machines: SMFac;
+  readonly replica: GuardedReplica;
   readonly executor: Executor;
   readonly proposals: Proposals;
   readonly reads: Reads;
@@ -80,9 +79,8 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
   readonly steps: GroupSteadyState;
   readonly timestamps: Timestamps;
   readonly #shared: GroupShared;
-  readonly #replica: GuardedReplica;
   readonly #others: OtherVoters;
-  readonly #post: GroupSender;
+  readonly #sender: GroupSender;
   readonly #eventHandlers: EventHandlers;
   readonly #readLeaseClock = (): number => this.#shared.leaseClock.reading();
   /**
@@ -108,18 +106,17 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
   readonly #foundsNothing: boolean;
 
   constructor({ groupIdx, shared, birth, tuning, machines, stored }: GroupParts) {
-    const { deadlines, telemetry, clock, random, self } = shared;
+    const { deadlines, telemetry, clock, random, self, driver, liveness, leaseClock, leaseReads } = shared;
     this.groupIdx = groupIdx;
     this.birth = birth;
     this.tuning = tuning;
     this.#shared = shared;
-    this.#others = new OtherVoters(shared, () => this.view);
-    this.#post = new GroupSender({ groupIdx, birth, self, driver: shared.driver });
+    this.#sender = new GroupSender({ groupIdx, birth, self, driver });
     this.#foundsNothing = stored.hadLog === true;
     const replayTo = stored.stored?.meta.chosenUpTo ?? 0;
     this.#replayTo = replayTo;
     const isUsed = shared.useMaster(groupIdx);
-    this.leadership = new GroupLeadership(this, shared, () => this.#replica);
+    this.leadership = new GroupLeadership(this, shared);
     this.master = new GroupMaster({ host: this.leadership, self, deadlines, isUsed, replayTo });
     this.membership = new GroupMembership({
       host: membershipHost(this, shared),
@@ -138,15 +135,45 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
       ...shared.builtIn(groupIdx),
     ];
     this.machines = new SMFac(groupIdx, machines, builtIn);
+    const state = new ReplayState(self, birth);
+    const [peerClocks, warnings] = [liveness.clocks, shared.clockWarnings];
+    this.timestamps = new Timestamps({ group: this, log: state, peerClocks, warnings, limits: tuning });
+    const { lease } = this.leadership;
+    const options = replicaOptions(
+      groupIdx,
+      { birth, lease, rows: this.rows, timestamps: this.timestamps, ...shared },
+      tuning,
+      this.machines,
+    );
+    this.replica = new GuardedReplica(new Replica(options, stored), this);
+    const { replica } = this;
+    this.#others = new OtherVoters(self, replica, liveness);
     this.held = new DurabilityGate(this);
     const overload = new Overload(tuning, random, (ratePercent) =>
       telemetry.tell('overload', { groupIdx, ratePercent }),
     );
     // Without spreads, because V8 keeps what comes from a spread in a second object.
-    this.proposals = new Proposals({ host: this, limits: tuning, deadlines, telemetry, overload });
-    this.reads = new Reads({ host: this, limits: tuning, deadlines, telemetry });
+    this.proposals = new Proposals({
+      group: this,
+      replica,
+      driver,
+      limits: tuning,
+      deadlines,
+      telemetry,
+      overload,
+    });
+    this.reads = new Reads({
+      group: this,
+      replica,
+      clock,
+      leaseClock,
+      liveness,
+      leaseReads,
+      limits: tuning,
+      deadlines,
+      telemetry,
+    });
     this.waiters = new Waiters(this, deadlines, clock);
-    const state = new ReplayState(self, birth);
     this.executor = new Executor({
       machines: this.machines,
       state,
@@ -156,25 +183,16 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
       chosenUpTo: replayTo,
       minChosen: stored.stored?.meta.minChosen ?? 1,
       host: this,
+      proposals: this.proposals,
       limits: tuning,
       deadlines,
-      slice: shared.driver.slice,
+      slice: driver.slice,
     });
-    const { peerClocks, clockWarnings: warnings } = shared;
-    this.timestamps = new Timestamps({ group: this, log: state, peerClocks, warnings, limits: tuning });
-    const { lease } = this.leadership;
-    const options = replicaOptions(
-      groupIdx,
-      { birth, lease, rows: this.rows, timestamps: this.timestamps, ...shared },
-      tuning,
-      this.machines,
-    );
-    this.#replica = new GuardedReplica(shared.makeReplica(options, stored), this);
-    this.steps = new GroupSteadyState(this, this.#replica, shared);
+    this.steps = new GroupSteadyState(this, this.replica, shared);
     this.installations = new Installations({
       groupIdx,
       machines: this.machines,
-      install: (base) => this.#replica.install(base),
+      install: (base) => this.replica.install(base),
       jump: (jump) => this.executor.jump(jump),
     });
     this.#eventHandlers = eventHandlers(this, shared, {
@@ -190,7 +208,7 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
   }
 
   get view(): ReplicaView {
-    return this.#replica.view;
+    return this.replica.view;
   }
 
   /** All nodes that follow the log. During a joint change, these are the members of both sides. */
@@ -237,10 +255,6 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
   get standsStill(): boolean {
     const { isStalled, isJumping, lacksLog } = this.executor;
     return isStalled || isJumping || lacksLog || this.lacksRow;
-  }
-
-  get lostUpTo(): number {
-    return this.rows.lostUpTo;
   }
 
   get stopError(): unknown {
@@ -290,10 +304,6 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
     return this.#isRemoved;
   }
 
-  hasLeader(): boolean {
-    return this.leadership.isKnown;
-  }
-
   /** The explanation for a call that found no leader. */
   get whyNoLeader(): WhyNoLeader {
     const beginning = { isInitial: this.birth.life === 0, foundsNothing: this.#foundsNothing };
@@ -321,45 +331,12 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
 
   receive(from: Speaker, message: Message, gid: number): void {
     this.#others.hear(from.nodeId);
-    if (this.#stopped === undefined) this.#replica.receive(from, message, gid);
-    else this.#post.answerStopped(from, message, this.view);
-  }
-
-  propose(requests: readonly ProposalRequest[]): number {
-    return this.#replica.propose(requests);
-  }
-
-  giveUp(seq: number): 'never-sent' | 'sent' | 'settled' {
-    return this.#replica.giveUp(seq);
-  }
-
-  arrived(): void {
-    this.#shared.leaseClock.arrived();
-  }
-
-  read(): number {
-    return this.#replica.read();
+    if (this.#stopped === undefined) this.replica.receive(from, message, gid);
+    else this.#sender.answerStopped(from, message, this.view);
   }
 
   get gid(): number {
     return this.view.gid;
-  }
-
-  leaseIndex(): number {
-    const { leaseReads, leaseReading } = this.#shared;
-    return leaseReads ? this.#replica.leaseIndex(leaseReading()) : 0;
-  }
-
-  leaseIndexOfTurn(): number {
-    return this.#shared.leaseReads && this.leads ? this.#replica.leaseIndex(this.#readLeaseClock()) : 0;
-  }
-
-  inquire(): void {
-    this.#replica.campaign(false);
-  }
-
-  cancelRead(readId: number): void {
-    this.#replica.cancelRead(readId);
   }
 
   /** For `readiness`: what matters to somebody who wants to stop this node. */
@@ -367,8 +344,8 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
     const { groupIdx, state, leads } = this;
     const { configuration } = this.view;
     const { down } = this.#others;
-    const behind = this.#replica.laggards().filter((nodeId) => !down.includes(nodeId));
-    return { groupIdx, ...state, hasLeader: this.hasLeader(), leads, configuration, down, behind };
+    const behind = this.replica.laggards().filter((nodeId) => !down.includes(nodeId));
+    return { groupIdx, ...state, hasLeader: this.leadership.isKnown, leads, configuration, down, behind };
   }
 
   get leads(): boolean {
@@ -378,28 +355,28 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
   /** A peer's support for this node has changed, which matters to the groups that this node leads. */
   supportChanged(nodeId: number): void {
     if (this.view.leader !== this.#shared.self.nodeId) return;
-    this.#replica.supportChanged(nodeId);
+    this.replica.supportChanged(nodeId);
     this.membership.supportChanged();
   }
 
   peerUp(peer: Identity): void {
-    this.#replica.peerUp(peer);
+    this.replica.peerUp(peer);
     this.membership.peerUp(peer);
     this.leadership.changed();
     this.waiters.check();
   }
 
   peerDown(nodeId: number): void {
-    this.#replica.peerDown(nodeId);
+    this.replica.peerDown(nodeId);
     this.membership.peerDown(nodeId);
     this.leadership.changed();
   }
 
   /** The deadline of the replica has passed, unless it has moved. */
   onDue(nowMs: number): void {
-    const { deadlineMs } = this.#replica;
+    const { deadlineMs } = this.replica;
     if (deadlineMs > nowMs) this.#shared.deadlines.set(this, deadlineMs);
-    else this.#replica.tick();
+    else this.replica.tick();
   }
 
   // ---------------------------------------------------------------- the turn
@@ -431,7 +408,7 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
     if (isWoken) this.leadership.review();
     if (this.#hasEntered && this.#shared.coalescing.propose(this.steps)) this.#hasEntered = false;
     // Most executions have no effects.
-    const effects = this.#hasEntered ? this.#replica.take(this.#readLeaseClock) : undefined;
+    const effects = this.#hasEntered ? this.replica.take(this.#readLeaseClock) : undefined;
     this.#hasEntered = false;
     this.#inTurn = false;
     if (effects === undefined) this.#turned();
@@ -442,11 +419,11 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
   heed({ reads, events }: Effects): void {
     if (this.#stopped !== undefined) return;
     for (const { readId, instanceId } of reads) this.reads.verdict(readId, instanceId);
-    for (const event of events) this.#heedEvent(event);
+    for (const event of events) this.#handleEvent(event);
     // The effects were just taken. Whatever is due and still not done waits for something else, so do not tick again at
     // once.
     const { deadlines, driver } = this.#shared;
-    deadlines.set(this, Math.max(this.#replica.deadlineMs, driver.nowMs + TICK_MIN_MS));
+    deadlines.set(this, Math.max(this.replica.deadlineMs, driver.nowMs + TICK_MIN_MS));
     if (events.length > 0) this.membership.turned();
     this.#turned();
   }
@@ -466,7 +443,7 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
   send({ to, gid, message }: Send): void {
     const { self } = this.#shared;
     if (to === self.nodeId) this.receive(self, message, gid);
-    else this.#post.add(to, gid, message);
+    else this.#sender.add(to, gid, message);
   }
 
   chosen(instances: readonly ChosenInstance[]): void {
@@ -486,7 +463,7 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
   load(load: Load): void {
     const { from, to, bytesMax } = load;
     this.rows.serve({ from, to, bytesMax }).then(
-      (records) => this.#replica.loaded(load, records),
+      (records) => this.replica.loaded(load, records),
       (error: unknown) => this.#readFailed(error),
     );
   }
@@ -495,59 +472,16 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
     this.installations.durable(instanceId);
   }
 
-  /**
-   * Deletes the log below this instance. Returns false if that is not allowed yet, or was done before (core
-   * `truncate`).
-   */
-  truncate(below: number): boolean {
-    return this.#replica.truncate(below);
-  }
-
-  /** How far the log of each live peer reaches, as far as this node knows. */
-  peersAt(): ReadonlyMap<number, number> {
-    return this.#replica.peersAt();
-  }
-
   query(query: Query): void {
     this.executor.query(query);
     this.#mayExecute = true;
     this.markDirty();
   }
 
-  // ---------------------------------------------------------------- what the executor tells
-
-  get executedUpTo(): number {
-    return this.executor.executedUpTo;
-  }
+  // ---------------------------------------------------------------- the executor's host
 
   nowMs(): number {
     return this.#shared.clock.monotonicMs();
-  }
-
-  turnMs(): number {
-    const { driver } = this.#shared;
-    driver.begin();
-    return driver.nowMs;
-  }
-
-  moment(): Moment {
-    return this.#shared.leaseClock.moment();
-  }
-
-  contextOf(ownSeq: number): SMCtx | undefined {
-    return this.proposals.contextOf(ownSeq);
-  }
-
-  waitingOwn(): ReturnType<Proposals['waiting']> {
-    return this.proposals.waiting();
-  }
-
-  executedOwn(ownSeq: number, instanceId: number, batchIndex: number, result: unknown): void {
-    this.proposals.executed(ownSeq, instanceId, batchIndex, result);
-  }
-
-  skippedOwn(ownSeq: number, why: Skip): void {
-    this.proposals.skipped(ownSeq, why);
   }
 
   progressed(
@@ -556,7 +490,7 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
   ): void {
     if (this.#stopped !== undefined) return;
     const { telemetry } = this.#shared;
-    this.#replica.executed(upTo, own);
+    this.replica.executed(upTo, own);
     this.reads.executed(upTo);
     this.master.executed(upTo);
     this.waiters.check();
@@ -634,28 +568,27 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
     this.held.clear();
     this.installations.stop();
     this.#shared.deadlines.remove(this);
-    const last = this.#replica.stop(reasonOf(error));
-    if (release && last !== undefined) this.#post.releases(last.sends);
-    this.proposals.endAll(code, error);
-    this.reads.endAll(code, error);
-    this.waiters.endAll(code, error);
-    this.master.endAll(code, error);
-    this.membership.endAll(code, error);
-    this.audit.confirmations.endAll(code, error);
+    const last = this.replica.stop(reasonOf(error));
+    if (release && last !== undefined) this.#sender.releases(last.sends);
+    this.#endCalls(code, error);
     this.leadership.changed();
     this.#onReplayed?.();
   }
 
   /** The node closes. Ends every waiting call, gives up leadership, and has the replica write what it knows. */
   close(): void {
-    this.proposals.endAll('CLOSED');
-    this.reads.endAll('CLOSED');
-    this.waiters.endAll('CLOSED');
-    this.master.endAll('CLOSED');
-    this.membership.endAll('CLOSED');
-    this.audit.confirmations.endAll('CLOSED');
+    this.#endCalls('CLOSED');
     this.leadership.resign('the node closes');
-    this.#replica.tick();
+    this.replica.tick();
+  }
+
+  #endCalls(code: ErrorCode, cause?: unknown): void {
+    this.proposals.endAll(code, cause);
+    this.reads.endAll(code, cause);
+    this.waiters.endAll(code, cause);
+    this.master.endAll(code, cause);
+    this.membership.endAll(code, cause);
+    this.audit.confirmations.endAll(code, cause);
   }
 
   // ---------------------------------------------------------------- inside
@@ -673,7 +606,7 @@ export class Group implements Driven, Due, ProposalsHost, ReadsHost, ExecutorHos
     else this.#shared.storageFailed(error);
   }
 
-  #heedEvent(event: ReplicaEvent): void {
+  #handleEvent(event: ReplicaEvent): void {
     const handler = this.#eventHandlers[event.kind] as (event: ReplicaEvent) => void;
     handler(event);
   }

@@ -17,6 +17,8 @@ const NOT_STANDING = 2;
 
 export interface LedGroup {
   readonly groupIdx: number;
+  /** Not there yet in the constructor: the replica needs the machines, and one of them needs the leadership. */
+  readonly replica: GuardedReplica;
   readonly view: ReplicaView;
   readonly tuning: Tuning;
   readonly master: GroupMaster;
@@ -33,18 +35,15 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
   readonly lease: LeaseOptions;
   readonly #group: LedGroup;
   readonly #shared: GroupShared;
-  readonly #replica: () => GuardedReplica;
   /** The group's `standsStill` when leadership was last considered. */
   #stoodBack = true;
 
-  /** `replica` is called later only: the replica needs the machines, and one of them needs this object. */
-  constructor(group: LedGroup, shared: GroupShared, replica: () => GuardedReplica) {
+  constructor(group: LedGroup, shared: GroupShared) {
     this.groupIdx = group.groupIdx;
     this.#group = group;
     this.#shared = shared;
-    this.#replica = replica;
-    const { support, leaseReads: reads } = shared;
-    this.lease = { support, reads, capMs: group.tuning.masterLeaseMs };
+    const { liveness, leaseReads: reads } = shared;
+    this.lease = { support: liveness.support, reads, capMs: group.tuning.masterLeaseMs };
   }
 
   get view(): ReplicaView {
@@ -56,7 +55,7 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
   }
 
   isUp(nodeId: number): boolean {
-    return this.#shared.isUp(nodeId);
+    return this.#shared.liveness.isUp(nodeId);
   }
 
   // ---------------------------------------------------------------- who leads
@@ -108,9 +107,9 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
 
   /** Checks the clock, and does not change the replica. */
   holdsLease(): boolean {
-    const { clock, hasSlept } = this.#shared;
+    const { clock, liveness } = this.#shared;
     if (this.#group.isStopped || !this.leads) return false;
-    return this.#replica().holdsLease(clock.monotonicMs()) && !hasSlept();
+    return this.#group.replica.holdsLease(clock.monotonicMs()) && !liveness.hasSlept;
   }
 
   /** The longest time for which a voter's support counts, ms. */
@@ -123,33 +122,33 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
   }
 
   fortifiersCover(configuration: Configuration): boolean {
-    return this.#replica().fortifiersCover(configuration, this.#shared.leaseReading());
+    return this.#group.replica.fortifiersCover(configuration, this.#shared.liveness.leaseReading());
   }
 
   // ---------------------------------------------------------------- to lead
 
   campaign(mayStand: boolean): void {
-    this.#replica().campaign(mayStand);
+    this.#group.replica.campaign(mayStand);
   }
 
   keepLeading(): void {
-    this.#replica().keepLeading();
+    this.#group.replica.keepLeading();
   }
 
   // ---------------------------------------------------------------- to lead no longer
 
   resign(reason: string): void {
-    this.#replica().resign(reason);
+    this.#group.replica.resign(reason);
   }
 
   /** Gives up leadership and does not stand for a while, so that the others can take over. */
   drop(): void {
     this.#shared.gaveUp(this);
-    this.#replica().drop(this.nowMs() + NOT_STANDING * this.#group.tuning.electionTimeoutMs);
+    this.#group.replica.drop(this.nowMs() + NOT_STANDING * this.#group.tuning.electionTimeoutMs);
   }
 
   transfer(nodeId: number): boolean {
-    return this.#replica().transfer(nodeId);
+    return this.#group.replica.transfer(nodeId);
   }
 
   /** Hands the group over. If the group has a master, resolves when the new one is recorded. */
@@ -162,7 +161,6 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
   /** Hands leadership to a live voter. Returns whether one will probably take it. */
   handOver(): boolean {
     if (!this.leads) return false;
-    const { isUp } = this.#shared;
     // Ends a transfer that the user asked for, because its target may not be able to take over.
     this.#group.master.endAll('CLOSED');
     const laggards = this.laggards();
@@ -170,10 +168,12 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
       (id) => !laggards.includes(id),
     );
     // Nothing is proposed until the successor knows the whole log, so voters that are behind come last.
-    return [...ready, ...laggards].filter(isUp).some((nodeId) => this.transfer(nodeId));
+    return [...ready, ...laggards]
+      .filter((nodeId) => this.isUp(nodeId))
+      .some((nodeId) => this.transfer(nodeId));
   }
 
   laggards(): readonly number[] {
-    return this.#replica().laggards();
+    return this.#group.replica.laggards();
   }
 }

@@ -1,22 +1,26 @@
 /** What a group is made from, and what it shares with the other groups of its node. */
 
 import type { Clock, Identity, LogStorage, PeerAddress, Random, StateMachine } from '@gaios/sm-base';
-import type { Member, RowMessage, StoredReplica, SupportTable } from '@gaios/core';
+import type { Member, RowMessage, StoredReplica } from '@gaios/core';
 import type { FactMessage, TargetMember } from '@gaios/config-sm';
 import type { NodeEvents } from '../api/types.ts';
 import type { Balanced } from '../leadership/balancer.ts';
 import type { ClockWarnings } from '../peers/clock-warnings.ts';
 import type { Coalescing } from '../driver/coalescing.ts';
-import type { Deadlines } from '../util/deadlines.ts';
-import type { Driver } from '../driver/driver.ts';
+import type { Deadlines, Due } from '../util/deadlines.ts';
+import type { Driven, Driver } from '../driver/driver.ts';
 import type { Candidate } from '../leadership/elections.ts';
 import type { FrameworkMachine } from '../execution/framework-state.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
-import type { MakeReplica } from '../driver/guarded-replica.ts';
+import type { ReplicaGuard } from '../driver/guarded-replica.ts';
+import type { Released } from '../driver/durability-gate.ts';
+import type { PeerLiveness } from '../peers/liveness.ts';
 import type { LeaseClock } from '../peers/lease-clock.ts';
 import type { Tuning } from '../api/tuning.ts';
-import type { PeerClocks } from '../peers/peer-clocks.ts';
 import type { Telemetry } from '../api/telemetry.ts';
+
+/** A group as driver/ sees it: its turns, its deadline, the inputs of its replica, and its durable effects. */
+export interface DrivenGroup extends Driven, Due, ReplicaGuard, Released {}
 
 /** What a group shares with the other groups of its node. */
 export interface GroupShared {
@@ -29,7 +33,10 @@ export interface GroupShared {
   readonly deadlines: Deadlines;
   readonly telemetry: Telemetry;
   readonly changeValueBeforePropose: boolean;
-  readonly makeReplica: MakeReplica;
+  readonly liveness: Pick<
+    PeerLiveness,
+    'isUp' | 'speaker' | 'leaseReading' | 'hasSlept' | 'support' | 'clocks'
+  >;
   /** The group may have lost or found its leader. */
   readonly leadershipChanged: (group: Candidate & Balanced) => void;
   /** The user made this node give up the group. */
@@ -43,7 +50,6 @@ export interface GroupShared {
   readonly checkPeers: (peers: readonly PeerAddress[]) => void;
   /** @throws GaiosError LAST_VOTER if none of the members could tell group 0 about later members */
   readonly checkMembers: (groupIdx: number, members: readonly TargetMember[]) => void;
-  readonly support: SupportTable;
   readonly leaseReads: boolean;
   readonly followNodeId: number | undefined;
   readonly useMaster: (groupIdx: number) => boolean;
@@ -51,13 +57,8 @@ export interface GroupShared {
   readonly masterChanged: (change: NodeEvents['masterChange'][0]) => void;
   /** Tells the user. */
   readonly membershipChanged: (change: NodeEvents['membershipChange'][0]) => void;
-  /** Reads the clock, to check a lease at this moment. */
-  readonly leaseReading: () => number;
-  /** Whether the machine slept, and the support that this node relied on before has not been dropped yet. */
-  readonly hasSlept: () => boolean;
   /** The clock for lease checks that wait until the end of the turn. */
   readonly leaseClock: LeaseClock;
-  readonly peerClocks: PeerClocks;
   readonly clockWarnings: ClockWarnings;
   /** The configuration of the group has changed. */
   readonly membersChanged: (groupIdx: number, peers: readonly Member[]) => void;

@@ -32,10 +32,9 @@ export interface MembershipHost {
   membershipDuty(event: DutyEvent, line: string): void;
 }
 
-type HostedGroup = Pick<
-  MembershipHost,
-  'groupIdx' | 'leads' | 'executedUpTo' | 'view' | 'nowMs' | 'refusal' | 'inquire'
-> & {
+type HostedGroup = Pick<MembershipHost, 'groupIdx' | 'leads' | 'view' | 'nowMs' | 'refusal'> & {
+  readonly replica: { campaign(mayStand: boolean): void };
+  readonly executor: { readonly executedUpTo: number };
   readonly proposals: Proposals;
   readonly leadership: Pick<MembershipHost, 'transfer' | 'fortifiersCover'>;
 };
@@ -59,7 +58,7 @@ export const membershipHost = (group: HostedGroup, shared: HostShared): Membersh
       return group.leads;
     },
     get executedUpTo() {
-      return group.executedUpTo;
+      return group.executor.executedUpTo;
     },
     get view() {
       return group.view;
@@ -78,7 +77,7 @@ export const membershipHost = (group: HostedGroup, shared: HostShared): Membersh
     sendFacts: (to, message) => shared.sendFacts(to, message),
     checkPeers: (peers) => shared.checkPeers(peers),
     checkMembers: (members) => shared.checkMembers(groupIdx, members),
-    inquire: () => group.inquire(),
+    inquire: () => group.replica.campaign(false),
     membershipChanged: (change) => shared.membershipChanged(change),
     membershipProgress: (event) => telemetry.tell('membershipProgress', { groupIdx, ...event }),
     membershipDuty: (event, line) => telemetry.tell('membershipDuty', { groupIdx, line, ...event }),

@@ -1,6 +1,8 @@
 /** Explains why a call found no leader, for people and for programs. */
 
-import { errorCodes } from '@gaios/sm-base';
+import { errorCodes, type Identity } from '@gaios/sm-base';
+import { memberOf, votersOf, type ReplicaView } from '@gaios/core';
+import type { PeerLiveness } from '../peers/liveness.ts';
 
 export interface WhyNoLeader {
   readonly detail: string;
@@ -48,3 +50,61 @@ export const LEARNS_ONLY =
 
 export const silentLine = (silent: readonly number[]): string =>
   `nothing was heard of this group from node ${silent.join(', ')}`;
+
+/** The other voters of a group, as this node sees them. */
+export class OtherVoters {
+  readonly #self: Identity;
+  readonly #replica: { readonly view: ReplicaView };
+  readonly #liveness: Pick<PeerLiveness, 'isUp' | 'speaker'>;
+  /** Nodes that have sent anything about this group. Needed only until the group is founded, which takes all voters. */
+  #heard: Set<number> | undefined = new Set();
+
+  constructor(
+    self: Identity,
+    replica: { readonly view: ReplicaView },
+    liveness: Pick<PeerLiveness, 'isUp' | 'speaker'>,
+  ) {
+    this.#self = self;
+    this.#replica = replica;
+    this.#liveness = liveness;
+  }
+
+  get down(): number[] {
+    return this.#others.filter((nodeId) => !this.#liveness.isUp(nodeId));
+  }
+
+  get unbound(): number[] {
+    const { configuration } = this.#replica.view;
+    if (configuration.version === 0) return [];
+    return votersOf(configuration).filter((id) => {
+      const present = this.#liveness.speaker(id)?.storageId;
+      return present !== undefined && present !== memberOf(configuration, id)?.storageId;
+    });
+  }
+
+  /**
+   * Voters that are up but have sent nothing about this group. Empty while a voter is down: until all are up, silence
+   * is normal.
+   */
+  get silent(): number[] {
+    const heard = this.#heard;
+    if (heard === undefined || this.#replica.view.configuration.version > 0 || this.down.length > 0)
+      return [];
+    return this.#others.filter((id) => this.#liveness.isUp(id) && !heard.has(id));
+  }
+
+  get facts(): LeaderlessFacts {
+    const { down, unbound, silent } = this;
+    return { isFounded: this.#replica.view.configuration.version > 0, down, unbound, silent };
+  }
+
+  hear(nodeId: number): void {
+    if (this.#heard === undefined) return;
+    if (this.#replica.view.gid === 0) this.#heard.add(nodeId);
+    else this.#heard = undefined;
+  }
+
+  get #others(): number[] {
+    return votersOf(this.#replica.view.configuration).filter((nodeId) => nodeId !== this.#self.nodeId);
+  }
+}

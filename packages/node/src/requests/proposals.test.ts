@@ -23,15 +23,22 @@ beforeEach(() => {
   clock = new VirtualClock();
   nextSeq = 1;
   ends = new Map();
-  const host = {
-    groupIdx: 0,
-    turnMs: () => clock.monotonicMs(),
+  const driver = {
+    begin: () => {},
+    get nowMs() {
+      return clock.monotonicMs();
+    },
+  };
+  const replica = {
     propose(requests: readonly ProposalRequest[]) {
       nextSeq += requests.length;
       return nextSeq - requests.length;
     },
     giveUp: () => 'sent' as const,
-    hasLeader: () => true,
+  };
+  const group = {
+    groupIdx: 0,
+    leadership: { isKnown: true },
     whyNoLeader: { detail: 'no leader', facts: { isFounded: true, down: [], unbound: [], silent: [] } },
     stall: undefined,
   };
@@ -41,7 +48,15 @@ beforeEach(() => {
     () => {},
   );
   const telemetry = new Telemetry(new EventEmitter<NodeEvents>(), clock);
-  proposals = new Proposals({ host, limits, deadlines: new Deadlines(clock), overload, telemetry });
+  proposals = new Proposals({
+    group,
+    replica,
+    driver,
+    limits,
+    deadlines: new Deadlines(clock),
+    overload,
+    telemetry,
+  });
 });
 
 const request = { smId: 1, payload: Uint8Array.of(1) };

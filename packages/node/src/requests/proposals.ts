@@ -17,27 +17,13 @@ import type { ProposeOptions, ProposeResult } from '../api/types.ts';
 import type { Confirmation } from './confirmation.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
 import { withoutEnded } from '../util/lists.ts';
-import type { Skip } from '../execution/types.ts';
+import type { Skip, WaitingProposals } from '../execution/types.ts';
+import type { Driver } from '../driver/driver.ts';
+import type { GuardedReplica } from '../driver/guarded-replica.ts';
+import type { GroupView } from './group-view.ts';
 import type { WhyNoLeader } from './no-leader.ts';
 import type { Overload } from './overload.ts';
 import type { Telemetry } from '../api/telemetry.ts';
-
-/** What `Proposals` needs from its group. */
-export interface ProposalsHost {
-  readonly groupIdx: number;
-  /**
-   * The time at which this turn of the event loop began. One clock reading serves everything that is called and
-   * executed in the turn.
-   */
-  turnMs(): number;
-  /** Passes the proposals to the replica. Returns the first seq, or 0 if the group has stopped. */
-  propose(requests: readonly ProposalRequest[]): number;
-  giveUp(seq: number): 'never-sent' | 'sent' | 'settled';
-  hasLeader(): boolean;
-  readonly whyNoLeader: WhyNoLeader;
-  /** The reason, if execution is stalled on this node. */
-  readonly stall: GaiosError | undefined;
-}
 
 export interface ProposalLimits {
   timeoutMs: number;
@@ -47,7 +33,9 @@ export interface ProposalLimits {
 }
 
 export interface ProposalsParts {
-  readonly host: ProposalsHost;
+  readonly group: Pick<GroupView, 'groupIdx' | 'leadership' | 'whyNoLeader' | 'stall'>;
+  readonly replica: Pick<GuardedReplica, 'propose' | 'giveUp'>;
+  readonly driver: Pick<Driver, 'begin' | 'nowMs'>;
   readonly limits: ProposalLimits;
   readonly deadlines: Deadlines;
   readonly overload: Overload;
@@ -118,7 +106,7 @@ export interface ProposeCall {
   readonly isAside?: true;
 }
 
-export class Proposals implements Due {
+export class Proposals implements Due, WaitingProposals {
   /** When the first call may time out. */
   dueMs = Infinity;
   heapIndex = -1;
@@ -149,9 +137,9 @@ export class Proposals implements Due {
 
   /** Resolves with one `ProposeResult` if `call.single`, else with `ProposeResult[]`. */
   start(call: ProposeCall): Promise<unknown> {
-    const { host, limits } = this.#parts;
+    const { limits } = this.#parts;
     const { signal, timeoutMs = limits.timeoutMs, waitForRoom = false } = call.options;
-    const nowMs = host.turnMs();
+    const nowMs = this.#turnMs();
     if (signal?.aborted === true) return this.#refuse('ABORTED', { cause: signal.reason });
     const pending = new PendingProposal(this, call, nowMs, timeoutMs);
     const hasRoom =
@@ -207,8 +195,8 @@ export class Proposals implements Due {
     if (pending.results !== undefined) pending.results[index] = own;
     this.#pending--;
     if (--pending.left > 0) return;
-    const { host, overload, telemetry } = this.#parts;
-    const nowMs = host.turnMs();
+    const { overload, telemetry } = this.#parts;
+    const nowMs = this.#turnMs();
     overload.sample(pending.waitedMs(nowMs), nowMs);
     if (telemetry.measures) {
       telemetry.observe('gaios_propose_ms', pending.waitedMs(nowMs));
@@ -260,6 +248,13 @@ export class Proposals implements Due {
     this.#admitWaiting();
   }
 
+  /** The time at which this turn began. One clock reading serves everything that is called and executed in it. */
+  #turnMs(): number {
+    const { driver } = this.#parts;
+    driver.begin();
+    return driver.nowMs;
+  }
+
   #hasRoom(pending: PendingProposal): boolean {
     const { maxPending, pendingBytesMax } = this.#parts.limits;
     if (this.#count === 0) return true;
@@ -270,7 +265,7 @@ export class Proposals implements Due {
   #hand(pending: PendingProposal): void {
     this.#count++;
     this.#bytes += pending.bytes;
-    const firstSeq = this.#parts.host.propose(pending.requests);
+    const firstSeq = this.#parts.replica.propose(pending.requests);
     pending.firstSeq = firstSeq;
     if (firstSeq === 0) return this.#giveUp(pending, 'GROUP_STOPPED', {});
     this.#handed = appended(this.#handed, pending);
@@ -294,9 +289,15 @@ export class Proposals implements Due {
   }
 
   #expire(pending: PendingProposal): void {
-    const { host } = this.#parts;
+    const { group } = this.#parts;
     const facts = { timeoutMs: pending.timeoutMs };
-    this.#giveUp(pending, 'TIMEOUT', facts, host.stall, host.hasLeader() ? undefined : host.whyNoLeader);
+    this.#giveUp(
+      pending,
+      'TIMEOUT',
+      facts,
+      group.stall,
+      group.leadership.isKnown ? undefined : group.whyNoLeader,
+    );
   }
 
   #giveUp(
@@ -317,7 +318,7 @@ export class Proposals implements Due {
 
   #verdict(pending: PendingProposal): 'never-sent' | 'sent' | 'settled' {
     if (pending.firstSeq === 0) return 'never-sent';
-    return this.#parts.host.giveUp(pending.firstSeq);
+    return this.#parts.replica.giveUp(pending.firstSeq);
   }
 
   #fail(pending: PendingProposal, code: ErrorCode, outcome: Outcome, more: ErrorDetails = {}): void {
@@ -344,10 +345,10 @@ export class Proposals implements Due {
   }
 
   #error(code: ErrorCode, outcome: Outcome, { detail, facts, cause }: ErrorDetails): GaiosError {
-    const { groupIdx } = this.#parts.host;
+    const { groupIdx } = this.#parts.group;
     // The message includes the cause, for readers who see nothing but the message.
-    const told = cause instanceof GaiosError ? `${errorCodes[code]}: ${cause.message}` : undefined;
-    return new GaiosError(code, detail ?? told, {
+    const withCause = cause instanceof GaiosError ? `${errorCodes[code]}: ${cause.message}` : undefined;
+    return new GaiosError(code, detail ?? withCause, {
       facts: { groupIdx, ...facts },
       outcome,
       ...(cause === undefined ? {} : { cause }),

@@ -5,7 +5,7 @@ import type { Consistency, NodeEvents, ReadResult } from '../api/types.ts';
 import { bounded, session } from '../api/consistency.ts';
 import { Deadlines } from '../util/deadlines.ts';
 import type { Query } from '../execution/queries.ts';
-import { Reads, type ReadsHost } from './reads.ts';
+import { Reads } from './reads.ts';
 import { Telemetry } from '../api/telemetry.ts';
 
 const limits = {
@@ -24,7 +24,8 @@ let sleptMs: number;
 let asked: number[];
 /** The number of pending reads at each call of `arrived`. */
 let arrivals: number[];
-let host: { executedUpTo: number; gid: number };
+let executor: { executedUpTo: number };
+let view: { gid: number; leader: number; role: 'leader' };
 /** How many turns the reads have asked for. */
 let wakes: number;
 /** The index that the lease gives; 0: there is no lease. */
@@ -37,31 +38,42 @@ beforeEach(() => {
   arrivals = [];
   wakes = 0;
   leased = 0;
-  const fake = {
+  executor = { executedUpTo: 5 };
+  view = { gid: 7, leader: 1, role: 'leader' };
+  const group = {
     groupIdx: 0,
-    executedUpTo: 5,
-    gid: 7,
-    nowMs: () => clock.monotonicMs(),
-    moment: () => ({ nowMs: clock.monotonicMs(), uptimeMs: clock.monotonicMs() + sleptMs }),
-    hasLeader: () => true,
+    view,
+    executor,
+    leadership: { isKnown: true },
     whyNoLeader: { detail: 'no leader', facts: { isFounded: true, down: [], unbound: [], silent: [] } },
     isRemoved: false,
+    query: (query: Query): void => query.answer(executor.executedUpTo, 'state'),
+    wake: () => void wakes++,
+  };
+  const replica = {
     read: () => asked.push(asked.length + 1),
-    leaseIndex: () => 0,
-    leaseIndexOfTurn: () => leased,
-    inquire: () => {},
     cancelRead: () => {},
-    query: (query: Query): void => query.answer(fake.executedUpTo, 'state'),
-    wake: () => {
-      wakes++;
-    },
-    arrived: () => {
-      arrivals.push(reads.pending);
-    },
-  } satisfies ReadsHost;
-  host = fake;
+    campaign: () => {},
+    leaseIndex: () => leased,
+  };
+  const leaseClock = {
+    arrived: () => void arrivals.push(reads.pending),
+    moment: () => ({ nowMs: clock.monotonicMs(), uptimeMs: clock.monotonicMs() + sleptMs }),
+    reading: () => clock.monotonicMs(),
+  };
+  const liveness = { leaseReading: () => clock.monotonicMs() };
   const telemetry = new Telemetry(new EventEmitter<NodeEvents>(), clock);
-  reads = new Reads({ host: fake, limits, deadlines: new Deadlines(clock), telemetry });
+  reads = new Reads({
+    group,
+    replica,
+    clock,
+    leaseClock,
+    liveness,
+    leaseReads: true,
+    limits,
+    deadlines: new Deadlines(clock),
+    telemetry,
+  });
 });
 
 const read = (consistency: Consistency): Promise<ReadResult> => {
@@ -81,7 +93,7 @@ describe('linearizable reads at a leader with a lease', () => {
     leased = 6;
     const answer = read('linearizable');
     expect([asked, reads.pending]).toEqual([[], 1]);
-    host.executedUpTo = 6;
+    executor.executedUpTo = 6;
     reads.executed(6);
     await expect(answer).resolves.toEqual({ instanceId: 6, result: 'state' });
   });
@@ -131,13 +143,13 @@ describe('bounded reads', () => {
 
   test('wait until the shared index is executed here', async () => {
     const first = read(bounded(100));
-    host.executedUpTo = 4;
+    executor.executedUpTo = 4;
     await answerAfter(1);
     let done = false;
     const second = read(bounded(100)).then(() => (done = true));
     await clock.settle();
     expect(done).toBe(false);
-    host.executedUpTo = 5;
+    executor.executedUpTo = 5;
     reads.executed(5);
     await Promise.all([first, second]);
     expect(asked).toEqual([1]);
@@ -145,10 +157,12 @@ describe('bounded reads', () => {
 });
 
 test('a session at instance 0 waits on a node that does not know the founding of the group yet', async () => {
-  Object.assign(host, { executedUpTo: 0, gid: 0 });
+  executor.executedUpTo = 0;
+  view.gid = 0;
   const answer = read(session(7, 0, 0));
   await clock.advance(5);
-  Object.assign(host, { executedUpTo: 1, gid: 7 });
+  executor.executedUpTo = 1;
+  view.gid = 7;
   reads.executed(1);
   expect(await answer).toEqual({ instanceId: 1, result: 'state' });
 });

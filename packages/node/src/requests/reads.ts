@@ -4,47 +4,18 @@
  * Reads that arrived before an index was requested share it. A later read never does.
  */
 
-import { GaiosError, type ErrorCode } from '@gaios/sm-base';
+import { GaiosError, type Clock, type ErrorCode } from '@gaios/sm-base';
 import { appended, NONE } from '@gaios/core';
 import { SLEEP_SLACK_MS } from '../api/limits.ts';
 import type { Consistency, ReadOptions, ReadResult } from '../api/types.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
 import { withoutEnded } from '../util/lists.ts';
-import type { WhyNoLeader } from './no-leader.ts';
-import type { Moment } from '../peers/lease-clock.ts';
+import type { GuardedReplica } from '../driver/guarded-replica.ts';
+import type { GroupView } from './group-view.ts';
+import type { LeaseClock, Moment } from '../peers/lease-clock.ts';
+import type { PeerLiveness } from '../peers/liveness.ts';
 import type { Query } from '../execution/queries.ts';
 import type { Telemetry } from '../api/telemetry.ts';
-
-export interface ReadsHost {
-  readonly groupIdx: number;
-  readonly executedUpTo: number;
-  /** Identifies the life of the group; 0: not known yet. */
-  readonly gid: number;
-  nowMs(): number;
-  moment(): Moment;
-  hasLeader(): boolean;
-  readonly whyNoLeader: WhyNoLeader;
-  /** Whether this node was removed from the group. It will not receive the log from then on. */
-  readonly isRemoved: boolean;
-  /** A read has arrived. Earlier clock readings are too old for it. */
-  arrived(): void;
-  /** Asks the replica for a read index. */
-  read(): number;
-  /** The read index, if this node holds the lease right now; 0: it does not. */
-  leaseIndex(): number;
-  /** The same for all reads that have `arrived`, with a clock reading that groups share (peers/lease-clock.ts). */
-  leaseIndexOfTurn(): number;
-  /** Asks the peers at once for newer instances. */
-  inquire(): void;
-  cancelRead(readId: number): void;
-  /** Runs the query as soon as no instance is half executed. */
-  query(query: Query): void;
-  /**
-   * Schedules `flush` and the queries for the end of this turn, or for the next turn if called from a callback within
-   * `flush`.
-   */
-  wake(): void;
-}
 
 export interface ReadLimits {
   timeoutMs: number;
@@ -55,7 +26,13 @@ export interface ReadLimits {
 }
 
 export interface ReadsParts {
-  readonly host: ReadsHost;
+  readonly group: Omit<GroupView, 'master' | 'stall'>;
+  readonly replica: Pick<GuardedReplica, 'read' | 'cancelRead' | 'campaign' | 'leaseIndex'>;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly leaseClock: Pick<LeaseClock, 'arrived' | 'moment' | 'reading'>;
+  readonly liveness: Pick<PeerLiveness, 'leaseReading'>;
+  /** Whether a leader may serve reads from its lease. */
+  readonly leaseReads: boolean;
   readonly limits: ReadLimits;
   readonly deadlines: Deadlines;
   readonly telemetry: Telemetry;
@@ -150,13 +127,13 @@ export class Reads implements Due {
   }
 
   start(call: ReadCall): Promise<ReadResult> {
-    const { host, limits, deadlines } = this.#parts;
+    const { group, clock, leaseClock, limits, deadlines } = this.#parts;
     const { signal, timeoutMs = limits.timeoutMs } = call.options;
     if (signal?.aborted === true) return Promise.reject(this.#error('ABORTED', {}, signal.reason));
     if (this.#pending >= limits.maxPendingReads) {
       return Promise.reject(this.#error('OVERLOADED', { pending: this.#pending }));
     }
-    host.arrived();
+    leaseClock.arrived();
     const read = new PendingRead(this, call, timeoutMs);
     const promise = new Promise<ReadResult>((resolve, reject) => {
       read.resolve = resolve;
@@ -164,22 +141,22 @@ export class Reads implements Due {
     });
     this.#all = appended(this.#all, read);
     this.#pending++;
-    deadlines.set(read, host.nowMs() + timeoutMs);
+    deadlines.set(read, clock.monotonicMs() + timeoutMs);
     signal?.addEventListener('abort', read, { once: true });
     this.#admit(read, call.options.consistency ?? 'linearizable');
-    host.wake();
+    group.wake();
     return promise;
   }
 
   #admit(read: PendingRead, consistency: Consistency): void {
-    const { host } = this.#parts;
-    if (consistency === 'local') return host.query(read);
+    const { group } = this.#parts;
+    if (consistency === 'local') return group.query(read);
     if (consistency === 'lease') return this.#serveByLease(read);
     if (consistency === 'linearizable') return this.#ask(read);
     if (consistency.level === 'session') {
       // A session that knows the group's gid has seen the instance that founded the group.
       const seen = read.gid === 0 ? consistency.instanceId : Math.max(1, consistency.instanceId);
-      if (seen > host.executedUpTo) this.#wantsToLearn = true;
+      if (seen > group.executor.executedUpTo) this.#wantsToLearn = true;
       return this.#serveAt(read, seen);
     }
     const last = this.#last;
@@ -194,7 +171,8 @@ export class Reads implements Due {
 
   /** Reads what is chosen first and checks the lease afterwards. Both happen after the request has arrived. */
   #serveByLease(read: PendingRead): void {
-    const index = this.#parts.host.leaseIndex();
+    const { replica, liveness, leaseReads } = this.#parts;
+    const index = leaseReads ? replica.leaseIndex(liveness.leaseReading()) : 0;
     if (index === 0) this.fail(read, this.#error('NO_LEASE', {}));
     else this.#serveAt(read, index);
   }
@@ -204,25 +182,25 @@ export class Reads implements Due {
    * that stood still while the computer slept says nothing, so the uptime is compared as well.
    */
   #isWithin(ms: number, asked: Moment): boolean {
-    const { host, limits } = this.#parts;
-    const { nowMs, uptimeMs } = host.moment();
+    const { leaseClock, limits } = this.#parts;
+    const { nowMs, uptimeMs } = leaseClock.moment();
     const ageMs = nowMs - asked.nowMs;
     if (ageMs > ms * (1 - limits.maxClockDriftPpm / 1_000_000)) return false;
     return uptimeMs - asked.uptimeMs - ageMs <= SLEEP_SLACK_MS;
   }
 
   #serveAt(read: PendingRead, instanceId: number): void {
-    const { host } = this.#parts;
+    const { group } = this.#parts;
     read.index = instanceId;
-    if (host.executedUpTo >= instanceId) this.#query(read);
+    if (group.executor.executedUpTo >= instanceId) this.#query(read);
     else this.#behind = appended(this.#behind, read);
   }
 
-  /** A session of another life of the group may have been admitted while this node did not know its own gid. */
+  /** A session of another incarnation of the group may have been admitted while this node did not know its own gid. */
   #query(read: PendingRead): void {
-    const { host } = this.#parts;
-    if (read.gid !== 0 && read.gid !== host.gid) this.fail(read, this.#error('FOREIGN_SESSION', {}));
-    else host.query(read);
+    const { group } = this.#parts;
+    if (read.gid !== 0 && read.gid !== group.view.gid) this.fail(read, this.#error('FOREIGN_SESSION', {}));
+    else group.query(read);
   }
 
   /**
@@ -230,19 +208,20 @@ export class Reads implements Due {
    * arrived. A leader with a lease has it at once, and its replica needs no turn.
    */
   flush(): void {
-    const { host, limits, deadlines } = this.#parts;
-    if (this.#wantsToLearn) host.inquire();
+    const { group, replica, clock, leaseClock, leaseReads, limits, deadlines } = this.#parts;
+    // Without standing, a campaign only asks the peers for newer instances.
+    if (this.#wantsToLearn) replica.campaign(false);
     this.#wantsToLearn = false;
-    if (host.isRemoved) this.#refuse();
+    if (group.isRemoved) this.#refuse();
     if (this.#arrived.length === 0 || this.#rounds.length >= limits.readRoundsMax) return;
-    if (host.nowMs() < this.#notBeforeMs) return deadlines.set(this, this.#notBeforeMs);
+    if (clock.monotonicMs() < this.#notBeforeMs) return deadlines.set(this, this.#notBeforeMs);
     const reads = this.#arrived.filter((read) => !read.done);
     this.#arrived = NONE;
     if (reads.length === 0) return;
-    const asked = host.moment();
-    const index = host.leaseIndexOfTurn();
+    const asked = leaseClock.moment();
+    const index = leaseReads && group.view.role === 'leader' ? replica.leaseIndex(leaseClock.reading()) : 0;
     if (index !== 0) return this.#serveAll(reads, index, asked);
-    const round = { readId: host.read(), asked, reads, live: reads.length };
+    const round = { readId: replica.read(), asked, reads, live: reads.length };
     for (const read of reads) read.round = round;
     this.#rounds.push(round);
   }
@@ -266,8 +245,8 @@ export class Reads implements Due {
     const round = this.#rounds.find((each) => each.readId === readId);
     if (round === undefined) return;
     this.#forget(round);
-    const { host, limits } = this.#parts;
-    if (instanceId === 0) this.#notBeforeMs = host.nowMs() + limits.readRetryMs;
+    const { group, clock, limits } = this.#parts;
+    if (instanceId === 0) this.#notBeforeMs = clock.monotonicMs() + limits.readRetryMs;
     else this.#last = { index: instanceId, asked: round.asked };
     for (const read of round.reads) {
       if (read.done) continue;
@@ -275,13 +254,13 @@ export class Reads implements Due {
       if (instanceId === 0) this.#ask(read);
       else this.#serveAt(read, instanceId);
     }
-    host.wake();
+    group.wake();
   }
 
   /** There is a new leader, so reads that found none ask again at once. */
   leaderChanged(): void {
     this.#notBeforeMs = 0;
-    if (this.#arrived.length > 0) this.#parts.host.wake();
+    if (this.#arrived.length > 0) this.#parts.group.wake();
   }
 
   executed(upTo: number): void {
@@ -297,16 +276,17 @@ export class Reads implements Due {
 
   /** The wait after a failed round is over. */
   onDue(): void {
-    this.#parts.host.wake();
+    this.#parts.group.wake();
   }
 
   /** @internal */
   expire(read: PendingRead): void {
-    const { host } = this.#parts;
+    const { group } = this.#parts;
     const { timeoutMs } = read;
-    if (read.index !== 0 || host.hasLeader()) return this.fail(read, this.#error('TIMEOUT', { timeoutMs }));
-    const { detail, facts } = host.whyNoLeader;
-    const all = { groupIdx: host.groupIdx, timeoutMs, ...facts };
+    if (read.index !== 0 || group.leadership.isKnown)
+      return this.fail(read, this.#error('TIMEOUT', { timeoutMs }));
+    const { detail, facts } = group.whyNoLeader;
+    const all = { groupIdx: group.groupIdx, timeoutMs, ...facts };
     this.fail(read, new GaiosError('NO_QUORUM', detail, { facts: all }));
   }
 
@@ -330,7 +310,7 @@ export class Reads implements Due {
   }
 
   #end(read: PendingRead, how: string): void {
-    const { deadlines, telemetry, host } = this.#parts;
+    const { group, replica, deadlines, telemetry } = this.#parts;
     read.done = true;
     this.#pending--;
     this.#all = withoutEnded(this.#all, this.#pending, isLive);
@@ -340,9 +320,9 @@ export class Reads implements Due {
     if (telemetry.measures) telemetry.count('gaios_reads_total', 1, { end: how });
     const { round } = read;
     if (round === undefined || --round.live > 0 || !this.#forget(round)) return;
-    host.cancelRead(round.readId);
+    replica.cancelRead(round.readId);
     // There is room for another round.
-    if (this.#arrived.length > 0) host.wake();
+    if (this.#arrived.length > 0) group.wake();
   }
 
   /** Returns whether the round was under way. */
@@ -353,7 +333,7 @@ export class Reads implements Due {
   }
 
   #error(code: ErrorCode, facts: Readonly<Record<string, unknown>>, cause?: unknown): GaiosError {
-    const { groupIdx } = this.#parts.host;
+    const { groupIdx } = this.#parts.group;
     return new GaiosError(code, undefined, {
       facts: { groupIdx, ...facts },
       ...(cause === undefined ? {} : { cause }),

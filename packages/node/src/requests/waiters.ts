@@ -4,14 +4,9 @@ import { GaiosError, type Clock, type ErrorCode } from '@gaios/sm-base';
 import { NONE } from '@gaios/core';
 import type { CallOptions, WaitTarget } from '../api/types.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
+import type { GroupView } from './group-view.ts';
 
-export interface WaitersHost {
-  readonly groupIdx: number;
-  readonly executedUpTo: number;
-  hasLeader(): boolean;
-  readonly view: { readonly leader: number };
-  readonly master: { isMet(target: true | number): boolean };
-}
+type AwaitedGroup = Pick<GroupView, 'view' | 'executor' | 'leadership' | 'master'>;
 
 class Waiter implements Due {
   dueMs = Infinity;
@@ -38,14 +33,14 @@ class Waiter implements Due {
 }
 
 export class Waiters {
-  readonly #host: WaitersHost;
+  readonly #group: AwaitedGroup;
   readonly #deadlines: Deadlines;
   readonly #clock: Clock;
   /** Undefined while nobody waits, which is nearly always (core util/lists.ts). */
   #waiting: Set<Waiter> | undefined;
 
-  constructor(host: WaitersHost, deadlines: Deadlines, clock: Clock) {
-    this.#host = host;
+  constructor(group: AwaitedGroup, deadlines: Deadlines, clock: Clock) {
+    this.#group = group;
     this.#deadlines = deadlines;
     this.#clock = clock;
   }
@@ -90,10 +85,10 @@ export class Waiters {
   }
 
   #isMet({ executedUpTo, leader, master }: WaitTarget): boolean {
-    if (executedUpTo !== undefined && this.#host.executedUpTo < executedUpTo) return false;
-    if (master !== undefined && !this.#host.master.isMet(master)) return false;
+    if (executedUpTo !== undefined && this.#group.executor.executedUpTo < executedUpTo) return false;
+    if (master !== undefined && !this.#group.master.isMet(master)) return false;
     if (leader === undefined) return true;
-    return this.#host.hasLeader() && (leader === true || this.#host.view.leader === leader);
+    return this.#group.leadership.isKnown && (leader === true || this.#group.view.leader === leader);
   }
 
   #forget(waiter: Waiter): void {
@@ -104,7 +99,7 @@ export class Waiters {
   }
 
   #error(code: ErrorCode, target: WaitTarget, cause?: unknown): GaiosError {
-    const facts = { ...target, executedUpToNow: this.#host.executedUpTo };
+    const facts = { ...target, executedUpToNow: this.#group.executor.executedUpTo };
     return new GaiosError(code, undefined, { facts, ...(cause === undefined ? {} : { cause }) });
   }
 }

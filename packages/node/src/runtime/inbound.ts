@@ -1,6 +1,6 @@
 /**
- * Passes each message of a peer to its receiver: the pair, the balancer, the checkpoints, or the group that it names. A
- * group only gets messages of its own life.
+ * Passes each message of a peer to its receiver: peer liveness, the balancer, the checkpoints, or the group that it
+ * names. A group only gets messages of its own incarnation.
  */
 
 import type { Channel, Identity } from '@gaios/sm-base';
@@ -12,13 +12,13 @@ import type { CheckpointManager } from '../checkpoints/manager.ts';
 import type { Group } from '../group/group.ts';
 import type { GroupTable } from '../group/table.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
-import { stoppedAnswer } from '../group/stopped-answers.ts';
+import { stoppedAnswer } from '../group/sender.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { reasonOf } from '../util/errors.ts';
 
 export interface InboundParts {
   readonly isPeer: (nodeId: number) => boolean;
-  readonly pairs: PeerLiveness;
+  readonly liveness: PeerLiveness;
   readonly balancer: Balancer;
   readonly coalescing: Coalescing;
   readonly checkpoints: CheckpointManager;
@@ -28,7 +28,7 @@ export interface InboundParts {
    * late.
    */
   readonly isKnown: (groupIdx: number) => boolean;
-  /** Whether this life of the group has ended here. */
+  /** Whether this incarnation of the group has ended here. */
   readonly isOver: (groupIdx: number, life: number) => boolean;
   readonly self: Identity;
   readonly send: (to: number, message: GroupMessage) => void;
@@ -56,9 +56,9 @@ export class Inbound {
   }
 
   #take(from: Identity, payload: Uint8Array): void {
-    const { pairs, balancer, coalescing, checkpoints, groups } = this.#parts;
+    const { liveness, balancer, coalescing, checkpoints, groups } = this.#parts;
     const decoded = decodePayload(payload);
-    if (decoded.kind === 'pair') return pairs.received(from, decoded.message);
+    if (decoded.kind === 'pair') return liveness.received(from, decoded.message);
     if (decoded.kind === 'coalesced') return coalescing.receive(from, decoded.message);
     if (decoded.kind === 'lead') return balancer.received(from.nodeId, decoded.message);
     if (decoded.kind === 'checkpoint') return checkpoints.receive(from.nodeId, decoded.message);

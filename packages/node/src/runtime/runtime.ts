@@ -1,5 +1,5 @@
 /**
- * Creates and connects the parts of a node: ports, groups, driver, pairs, elections. `Node` is the public class around
+ * Creates and connects the parts of a node: ports, groups, driver, liveness, elections. `Node` is the public class around
  * it.
  */
 
@@ -34,7 +34,6 @@ import { Group } from '../group/group.ts';
 import type { GroupShared } from '../group/types.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import { GroupTable } from '../group/table.ts';
-import type { MakeReplica } from '../driver/guarded-replica.ts';
 import { abandon } from '../api/hooks.ts';
 import { Inbound } from './inbound.ts';
 import { whatIs } from '../api/option-shapes.ts';
@@ -59,7 +58,6 @@ export interface RuntimeParts {
   readonly options: CheckedOptions;
   readonly ports: RuntimePorts;
   readonly telemetry: Telemetry;
-  readonly makeReplica: MakeReplica;
   readonly stateMachines: (groupIdx: number, kind: string, life: number) => readonly StateMachine[];
   readonly masterChanged: GroupShared['masterChanged'];
   readonly membershipChanged: GroupShared['membershipChanged'];
@@ -79,23 +77,23 @@ export class Runtime {
   readonly groups = new GroupTable();
   readonly directory: DirectoryManager;
   readonly checkpoints: CheckpointManager;
-  readonly #peerBook: AddressBook;
+  readonly #addressBook: AddressBook;
   readonly #driver: Driver;
   readonly #commits: GroupCommit;
   readonly #coalescing: Coalescing;
   readonly #deadlines: Deadlines;
-  readonly #pairs: PeerLiveness;
+  readonly #liveness: PeerLiveness;
   readonly #leaseClock = new LeaseClock(
-    () => this.#pairs.leaseReading(),
+    () => this.#liveness.leaseReading(),
     () => this.#moment(),
   );
   readonly #elections: Elections;
   readonly #inbound: Inbound;
   readonly balancer: Balancer;
   readonly #refusals: Refusals;
-  readonly #seenDisks: RollbackDetector;
+  readonly #rollbackDetector: RollbackDetector;
   readonly #strangers: Strangers;
-  readonly #closing: Shutdown;
+  readonly #shutdown: Shutdown;
   #started = false;
   #storageError: { readonly error: unknown } | undefined;
 
@@ -110,7 +108,7 @@ export class Runtime {
       telemetry.tell('peerRefused', { nodeId: peer, reason, kind }),
     );
     this.#strangers = new Strangers(() => clock.monotonicMs());
-    this.#seenDisks = new RollbackDetector({
+    this.#rollbackDetector = new RollbackDetector({
       record: parts.nodeRecord,
       store: (record, done) => {
         this.#commits.gatherRecord(record, done);
@@ -123,7 +121,7 @@ export class Runtime {
       storage,
       clock,
       telemetry,
-      alongside: () => this.#seenDisks.takeDue(),
+      alongside: () => this.#rollbackDetector.takeDue(),
       done: () => this.#driver.flush(),
       failed: (error) => this.storageFailed(error),
     });
@@ -148,7 +146,7 @@ export class Runtime {
       (nowMs) => this.#turnEnded(nowMs),
       tuning.executeSliceMs,
     );
-    this.#pairs = new PeerLiveness({
+    this.#liveness = new PeerLiveness({
       self: storage.identity,
       clock,
       deadlines: this.#deadlines,
@@ -156,9 +154,9 @@ export class Runtime {
       telemetry,
       limits: tuning,
       record: parts.nodeRecord,
-      store: (record, done) => this.#seenDisks.store(record, done),
+      store: (record, done) => this.#rollbackDetector.store(record, done),
       commits: () => storage.commits,
-      heartbeat: (peer, message) => this.#seenDisks.heard(peer, message),
+      heartbeat: (peer, message) => this.#rollbackDetector.heard(peer, message),
       writingSinceMs: () => this.#commits.underWaySinceMs,
       up: (peer) => this.#peerUp(peer),
       down: (peer) => this.#peerDown(peer),
@@ -171,10 +169,10 @@ export class Runtime {
       deadlines: this.#deadlines,
       limits: tuning,
       nowMs: () => clock.monotonicMs(),
-      isUp: (peer) => this.#pairs.isUp(peer),
+      isUp: (peer) => this.#liveness.isUp(peer),
       priorityOf: options.masterPriority,
       isFreeOf: (node, leader) => this.#isFreeOf(node, leader),
-      holdUntilMs: () => this.#pairs.holdUntilMs,
+      holdUntilMs: () => this.#liveness.holdUntilMs,
     });
     this.balancer = new Balancer({
       nodeId,
@@ -186,7 +184,7 @@ export class Runtime {
       groupAt: (groupIdx) => this.groups.at(groupIdx)?.leadership,
       send: (to, message) => transport.send(to, 'consensus', encodePayload({ kind: 'lead', message })),
     });
-    this.#peerBook = new AddressBook({
+    this.#addressBook = new AddressBook({
       nodeId,
       deadlines: this.#deadlines,
       nowMs: () => clock.monotonicMs(),
@@ -206,13 +204,13 @@ export class Runtime {
         return entry === undefined ? [] : machinesOf(parts, groupIdx, entry);
       },
       send: (to, message) => transport.send(to, 'bulk', encodePayload({ kind: 'checkpoint', message })),
-      isUp: (peer) => this.#pairs.isUp(peer),
-      speaker: (peer) => this.#pairs.speaker(peer),
+      isUp: (peer) => this.#liveness.isUp(peer),
+      speaker: (peer) => this.#liveness.speaker(peer),
       sendFacts: (to, message) => this.#sendFacts(to, message),
     });
     this.#inbound = new Inbound({
-      isPeer: (peer) => this.#peerBook.has(peer),
-      pairs: this.#pairs,
+      isPeer: (peer) => this.#addressBook.has(peer),
+      liveness: this.#liveness,
       balancer: this.balancer,
       coalescing: this.#coalescing,
       checkpoints: this.checkpoints,
@@ -244,7 +242,7 @@ export class Runtime {
       deadlines: this.#deadlines,
       nowMs: () => clock.monotonicMs(),
       nextInteger: () => random.nextInteger(),
-      isUp: (peer) => this.#pairs.isUp(peer),
+      isUp: (peer) => this.#liveness.isUp(peer),
       make: (groupIdx, birth, each) => {
         const earlier = unstarted.get(groupIdx);
         const machines = earlier?.life === birth.life ? earlier.machines : machinesOf(parts, groupIdx, birth);
@@ -254,10 +252,10 @@ export class Runtime {
         unstarted.delete(groupIdx);
         return group;
       },
-      came: (group) => this.#came(group),
-      went: (group) => this.#went(group),
+      came: (group) => this.#groupStarted(group),
+      went: (group) => this.#groupEnded(group),
       idle: async ({ executor }) => {
-        await this.#closing.limited(executor.whenIdle(), LAST_WORK_MS);
+        await this.#shutdown.limited(executor.whenIdle(), LAST_WORK_MS);
         return executor.idle;
       },
       outlast: async ({ groupIdx, executor, machines }) => {
@@ -267,7 +265,7 @@ export class Runtime {
       drop: (groupIdx, dropped) => void this.#drop(groupIdx, dropped),
       groupChanged: parts.groupChanged,
     });
-    this.#closing = new Shutdown({
+    this.#shutdown = new Shutdown({
       ports,
       telemetry,
       tuning,
@@ -276,7 +274,7 @@ export class Runtime {
       checkpoints: this.checkpoints,
       balancer: this.balancer,
       elections: this.#elections,
-      pairs: this.#pairs,
+      liveness: this.#liveness,
       commits: this.#commits,
       driver: this.#driver,
       deadlines: this.#deadlines,
@@ -299,7 +297,7 @@ export class Runtime {
       ...damage,
       ...this.#refusals.lines,
       ...this.#strangers.lines,
-      ...this.#seenDisks.lines,
+      ...this.#rollbackDetector.lines,
       ...this.#clockLines,
       ...(self === undefined ? [] : movedLines(self, this.#configurations)),
     ];
@@ -334,21 +332,21 @@ export class Runtime {
       onMessage: (from, payload, channel) => this.#receive(from, payload, channel),
       onPeerUp: (peer) => {
         this.#refusals.connected(peer.nodeId);
-        this.#pairs.connected(peer);
+        this.#liveness.connected(peer);
       },
       onPeerRefused: (nodeId, reason, kind) => this.#refusals.refused(nodeId, reason, kind),
       commits: () => storage.commits,
-      refuses: (peer, commits) => this.#seenDisks.refuses(peer, commits),
+      refuses: (peer, commits) => this.#rollbackDetector.refuses(peer, commits),
       hasOtherDisk: (peer) => this.#hasOtherDisk(peer),
-      onPeerDown: (nodeId, reason) => this.#pairs.disconnected(nodeId, reason),
+      onPeerDown: (nodeId, reason) => this.#liveness.disconnected(nodeId, reason),
     });
     this.#started = true;
     const { replaced } = storage;
     if (replaced !== undefined)
       this.telemetry.tell('diskReplaced', { ...replaced, line: replacedLine(replaced) });
     this.balancer.start();
-    this.#peersChanged(this.#peerBook.peers);
-    this.#pairs.start();
+    this.#peersChanged(this.#addressBook.peers);
+    this.#liveness.start();
     for (const group of this.groups.all) {
       group.markDirty();
       this.#elections.consider(group.leadership);
@@ -359,12 +357,12 @@ export class Runtime {
     this.#driver.flushSoon();
   }
 
-  #came(group: Group): void {
-    this.#peerBook.set(group.groupIdx, group.peers);
+  #groupStarted(group: Group): void {
+    this.#addressBook.set(group.groupIdx, group.peers);
     this.telemetry.gauge('gaios_groups', this.groups.size);
     if (!this.#started) return;
-    for (const { nodeId } of this.#peerBook.peers) {
-      const peer = this.#pairs.speaker(nodeId);
+    for (const { nodeId } of this.#addressBook.peers) {
+      const peer = this.#liveness.speaker(nodeId);
       if (peer !== undefined) group.peerUp(peer);
     }
     group.markDirty();
@@ -377,13 +375,13 @@ export class Runtime {
     this.#driver.begin();
   }
 
-  #went(group: Group): void {
+  #groupEnded(group: Group): void {
     this.checkpoints.remove(group.groupIdx);
     this.#elections.consider(group.leadership);
     this.balancer.forget(group.leadership);
-    this.#peerBook.delete(group.groupIdx);
+    this.#addressBook.delete(group.groupIdx);
     this.#countGroups();
-    this.#closing.look();
+    this.#shutdown.check();
   }
 
   #countGroups(): void {
@@ -416,7 +414,7 @@ export class Runtime {
   storageFailed(error: unknown): void {
     if (this.#storageError !== undefined) return;
     this.#storageError = { error };
-    this.#pairs.silence();
+    this.#liveness.silence();
     this.#commits.stop();
     this.telemetry.tell('storageError', { error });
     for (const group of this.groups.all) group.stop(error, true);
@@ -425,12 +423,12 @@ export class Runtime {
 
   /** Waits for calls under way, ends the rest, and closes everything. `Node` admits no new calls from then on. */
   close(): Promise<void> {
-    return this.#closing.close();
+    return this.#shutdown.close();
   }
 
   /** Closes everything at once, after a failed start. */
   abandon(): Promise<void> {
-    return this.#closing.abandon();
+    return this.#shutdown.abandon();
   }
 
   #shared(parts: RuntimeParts): GroupShared {
@@ -445,11 +443,11 @@ export class Runtime {
       deadlines: this.#deadlines,
       telemetry: parts.telemetry,
       changeValueBeforePropose: parts.options.changeValueBeforePropose,
-      makeReplica: parts.makeReplica,
+      liveness: this.#liveness,
       leadershipChanged: (group) => this.#leadershipChanged(group),
       gaveUp: (group) => this.balancer.gaveUp(group),
-      isUp: (nodeId) => this.#pairs.isUp(nodeId),
-      speaker: (nodeId) => this.#pairs.speaker(nodeId),
+      isUp: (nodeId) => this.#liveness.isUp(nodeId),
+      speaker: (nodeId) => this.#liveness.speaker(nodeId),
       sendFacts: (to, message) => this.#sendFacts(to, message),
       sendRows: (to, message) =>
         parts.ports.transport.send(
@@ -459,19 +457,15 @@ export class Runtime {
         ),
       checkPeers: (peers) => parts.ports.transport.checkPeers?.(peers),
       checkMembers: (groupIdx, members) => this.directory.checkMembers(groupIdx, members),
-      support: this.#pairs.support,
       leaseReads: parts.options.leaseReads,
       followNodeId: parts.options.followNodeId,
       useMaster: parts.options.useMaster,
       masterChanged: parts.masterChanged,
       membershipChanged: parts.membershipChanged,
-      leaseReading: () => this.#pairs.leaseReading(),
-      hasSlept: () => this.#pairs.hasSlept,
       leaseClock: this.#leaseClock,
-      peerClocks: this.#pairs.clocks,
       clockWarnings: new ClockWarnings(parts.telemetry, clock),
       membersChanged: (groupIdx, peers) => {
-        this.#peerBook.set(groupIdx, peers);
+        this.#addressBook.set(groupIdx, peers);
         this.checkpoints.membersChanged(groupIdx);
         this.directory.look({ groupIdx });
       },
@@ -504,9 +498,9 @@ export class Runtime {
   #peersChanged(peers: readonly PeerAddress[]): void {
     if (!this.#started) return;
     const nodeIds = peers.map(({ nodeId }) => nodeId);
-    this.#pairs.setPeers(nodeIds);
+    this.#liveness.setPeers(nodeIds);
     this.#refusals.setPeers(nodeIds);
-    this.#seenDisks.setPeers(nodeIds);
+    this.#rollbackDetector.setPeers(nodeIds);
     try {
       this.ports.transport.setPeers(peers);
     } catch (error) {
@@ -527,7 +521,7 @@ export class Runtime {
 
   #peerDown(nodeId: number): void {
     this.balancer.peerDown(nodeId);
-    this.#seenDisks.gone(nodeId);
+    this.#rollbackDetector.gone(nodeId);
     for (const group of this.groups.all) group.peerDown(nodeId);
   }
 
@@ -540,7 +534,7 @@ export class Runtime {
    * last heartbeat.
    */
   #isFreeOf(nodeId: number, leader: number): boolean {
-    const { support } = this.#pairs;
+    const { support } = this.#liveness;
     if (nodeId === this.options.nodeId) return !support.supported.includes(leader);
     return support.supports(nodeId, leader, this.ports.clock.monotonicMs()) === false;
   }
@@ -560,8 +554,8 @@ export class Runtime {
 
   #turnEnded(nowMs: number): void {
     this.#leaseClock.arrived();
-    this.#pairs.observe(nowMs);
-    this.#closing.look();
+    this.#liveness.observe(nowMs);
+    this.#shutdown.check();
   }
 
   /** Logs each mismatch once for all groups that have it. */

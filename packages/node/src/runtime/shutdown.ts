@@ -25,7 +25,7 @@ export interface ShutdownParts {
   readonly checkpoints: CheckpointManager;
   readonly balancer: Balancer;
   readonly elections: Elections;
-  readonly pairs: PeerLiveness;
+  readonly liveness: PeerLiveness;
   readonly commits: GroupCommit;
   readonly driver: Driver;
   readonly deadlines: Deadlines;
@@ -36,7 +36,7 @@ export interface ShutdownParts {
  */
 export const LAST_WORK_MS = 2_000;
 /** How often to check whether all groups have been handed over, ms. */
-const HAND_OVER_LOOK_MS = 2;
+const HAND_OVER_CHECK_MS = 2;
 /**
  * How many heartbeat intervals to wait until all peers confirm that they no longer rely on this node's support. If they
  * do not, the next start has to wait before it may vote for others.
@@ -52,20 +52,20 @@ export class Shutdown {
   }
 
   /** Call this when a turn has ended or a group is gone: there may be no waiting calls any more. */
-  look(): void {
+  check(): void {
     if (this.#onQuiet !== undefined && this.#isQuiet()) this.#onQuiet();
   }
 
   /** Lets calls finish, ends those that take too long, and closes everything. `Node` already refuses new calls. */
   async close(): Promise<void> {
-    const { balancer, elections, directory, groups, pairs, driver, commits, tuning, ports } = this.#parts;
+    const { balancer, elections, directory, groups, liveness, driver, commits, tuning, ports } = this.#parts;
     balancer.close();
     elections.close();
     await this.limited(this.#quiet(), tuning.closeDrainMs);
     await this.#handOver();
     directory.end('CLOSED');
     for (const group of groups.all) group.close();
-    await this.limited(pairs.stopCleanly(), tuning.heartbeatIntervalMs * CLEAN_STOP_BEATS);
+    await this.limited(liveness.stopCleanly(), tuning.heartbeatIntervalMs * CLEAN_STOP_BEATS);
     // One more turn, which sends the last messages.
     await new Promise<void>((resolve) => {
       driver.begin();
@@ -82,11 +82,11 @@ export class Shutdown {
 
   /** Stops everything at once, without waiting for calls and without handing over. */
   async abandon(): Promise<void> {
-    const { balancer, elections, pairs, commits, groups, checkpoints, driver, deadlines } = this.#parts;
+    const { balancer, elections, liveness, commits, groups, checkpoints, driver, deadlines } = this.#parts;
     const { ports, telemetry } = this.#parts;
     balancer.close();
     elections.close();
-    pairs.stop();
+    liveness.stop();
     commits.stop();
     for (const { executor, rows } of groups.all) {
       rows.stop();
@@ -114,7 +114,7 @@ export class Shutdown {
     const { clock } = ports;
     const untilMs = clock.monotonicMs() + tuning.campaignTimeoutMs;
     while (leaving.some((group) => group.leads) && clock.monotonicMs() < untilMs) {
-      await new Promise<void>((resolve) => void clock.setTimer(HAND_OVER_LOOK_MS, resolve));
+      await new Promise<void>((resolve) => void clock.setTimer(HAND_OVER_CHECK_MS, resolve));
     }
   }
 
