@@ -1,6 +1,6 @@
 /**
- * The messages for the usual step of many groups (core protocol/coalesced-messages.ts). Every proposal waits for both of them, so
- * their codecs are written by hand, as are those of `Accept` and `AcceptReply` (rows.ts).
+ * The messages for the steady-state step of many groups (core protocol/coalesced-messages.ts). Every proposal waits for
+ * both of them, so their codecs are written by hand, as are those of `Accept` and `AcceptReply` (rows.ts).
  */
 
 import type { CoalescedMessageKind, CoalescedMessageOf } from '@gaios/core';

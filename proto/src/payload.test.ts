@@ -71,7 +71,7 @@ describe('round trip', () => {
     );
   });
 
-  test('of a message with the life of its group', () => {
+  test('of a message with the incarnation of its group', () => {
     const message = { kind: 'AskForLearn', from: 3 } as const;
     const messages = [{ groupIdx: 7, life: 3, gid: 0, message }];
     expect(decodePayload(encodePayload({ kind: 'messages', messages }))).toMatchObject({ messages });

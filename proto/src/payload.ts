@@ -33,7 +33,7 @@ export type PeerPayload =
   | { readonly kind: 'checkpoint'; readonly message: CheckpointMessage }
   /** Restoring damaged values. */
   | { readonly kind: 'rows'; readonly message: RowMessage }
-  /** The usual step of many groups. */
+  /** The steady-state step of many groups. */
   | { readonly kind: 'coalesced'; readonly message: CoalescedMessage }
   | { readonly kind: 'messages'; readonly messages: readonly GroupMessage[] };
 

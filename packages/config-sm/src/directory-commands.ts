@@ -15,14 +15,14 @@ export const GROUP_KINDS_MAX = 256;
 export const GROUP_IDX_MAX = 65_535;
 const NODE_ID_MAX = 65_535;
 
-/** The life of a group that is to end. */
+/** The incarnation of a group that is to end. */
 interface Ending {
   readonly groupIdx: number;
   /** 0: whatever gid the group has. */
   readonly gid: number;
   /**
-   * `GroupEntry.life`. It tells lives apart while the directory does not know the gid of an initial group. Absent:
-   * whatever life the group is in.
+   * `GroupEntry.life`. It tells incarnations apart while the directory does not know the gid of an initial group.
+   * Absent: whatever incarnation the group is in.
    */
   readonly life?: number;
 }
@@ -32,7 +32,10 @@ export interface DirectoryCommandMap {
    * Lists the groups 0 … groupCount-1 that were founded with the cluster. Only the first such command has an effect.
    */
   found: { readonly groupCount: number; readonly members: Target };
-  /** `gid`: drawn by the proposer. The group is founded with it, which tells it apart from other lives of the index. */
+  /**
+   * `gid`: drawn by the proposer. The group is founded with it, which tells it apart from other incarnations of the
+   * index.
+   */
   create: {
     readonly groupIdx: number;
     readonly gid: number;

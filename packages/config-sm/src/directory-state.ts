@@ -1,6 +1,6 @@
 /**
  * The state of the directory of groups, as a pure function of the log of group 0. The entry of a destroyed group
- * remains. So the next group under the same index is another life, and messages of the old one are refused.
+ * remains. So the next group under the same index is another incarnation, and messages of the old one are refused.
  */
 
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
@@ -29,7 +29,7 @@ export interface GroupEntry {
   readonly members: Target;
   /** Determines which state machines the group has; '' for initial groups. */
   readonly kind: string;
-  /** The gids of earlier eras, which were ended by offline repairs. Absent: none. */
+  /** The gids of earlier generations, which were ended by offline repairs. Absent: none. */
   readonly formerGids?: readonly number[];
   /** While the group is draining: the members that have no work of it left. */
   readonly drained?: readonly number[];
@@ -89,7 +89,7 @@ const executions: Executions = {
     const last = entries.get(groupIdx);
     if (last?.state === 'live') return refused('GROUP_EXISTS', { groupIdx, gid: last.gid });
     if (last?.state === 'draining') return refused('GROUP_DRAINING', { groupIdx, gid: last.gid });
-    // Messages of the old life must be distinguishable from those of the new one.
+    // Messages of the old incarnation must be distinguishable from those of the new one.
     if (last?.gid === gid) return refused('INVALID_ARGUMENT', { groupIdx, gid });
     const nodeIds = members.map(({ nodeId }) => nodeId).filter((id) => !takes(announced.get(id), kind));
     if (nodeIds.length > 0) return refused('UNKNOWN_KIND', { groupIdx, kind, nodeIds });
@@ -125,7 +125,8 @@ const executions: Executions = {
     if (entry === undefined || entry.state === 'destroyed' || !(isRepaired || isMeant(entry, gid))) {
       return refused('UNKNOWN_GROUP', { groupIdx, gid });
     }
-    // Versions of different eras cannot be compared, since a repaired group may continue from an earlier instance.
+    // Versions of different generations cannot be compared, since a repaired group may continue from an earlier
+    // instance.
     if (!isRepaired && version <= entry.version) {
       return refused('VERSION_CONFLICT', { groupIdx, expected: version, actual: entry.version });
     }

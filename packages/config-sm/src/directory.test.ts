@@ -74,7 +74,7 @@ describe('the directory of groups', () => {
     ]);
   });
 
-  test('distinguishes the lives of an index by their gids', () => {
+  test('distinguishes the incarnations of an index by their gids', () => {
     const { groups, run } = directory(found, create(), { op: 'destroy', groupIdx: 7, gid: 0 });
     run({ op: 'drop', groupIdx: 7, gid: 501 });
     expect(run(create())).toMatchObject({ done: false, code: 'INVALID_ARGUMENT' });
@@ -86,7 +86,7 @@ describe('the directory of groups', () => {
     expect(run({ op: 'destroy', groupIdx: 8, gid: 0 })).toMatchObject({ code: 'UNKNOWN_GROUP' });
   });
 
-  test('distinguishes the lives of an index before it knows their gids', () => {
+  test('distinguishes the incarnations of an index before it knows their gids', () => {
     const { groups, run } = directory(found);
     const refused = { done: false, code: 'UNKNOWN_GROUP' };
     const ends: readonly DirectoryCommand[] = [
@@ -101,7 +101,7 @@ describe('the directory of groups', () => {
     run(create({ groupIdx: 1 }));
     for (const command of ends) {
       expect(run({ ...command, life: 0 } as DirectoryCommand)).toMatchObject(refused);
-      // Without `life`, the command means whatever life the group is in.
+      // Without `life`, the command means whatever incarnation the group is in.
       expect(run(command)).toMatchObject({ done: true });
     }
     expect(groups.get(1)).toMatchObject({ life: 1, state: 'destroyed' });

@@ -22,11 +22,11 @@ export const encodeMembership = (configuration: Configuration): Uint8Array => {
     members: members.map(plain),
     outgoing: outgoing?.map(plain),
     formerDisks,
-    formerEras: formerEras?.map(plainEra),
+    formerEras: formerEras?.map(plainGeneration),
   });
 };
 
-const plainEra = ({ gid, certainUpTo, upTo, plan }: FormerEra): FormerEra => ({
+const plainGeneration = ({ gid, certainUpTo, upTo, plan }: FormerEra): FormerEra => ({
   gid,
   certainUpTo,
   upTo,
@@ -54,7 +54,7 @@ export const decodeMembership = (bytes: Uint8Array): Configuration => {
     (outgoing === undefined || (isSide(outgoing) && agree(members, outgoing))) &&
     (formerDisks === undefined || areDisks(formerDisks)) &&
     areUnbound(formerDisks ?? [], [...members, ...(outgoing ?? [])]) &&
-    (formerEras === undefined || areEras(formerEras));
+    (formerEras === undefined || areGenerations(formerEras));
   if (!isSound)
     throw new GaiosError('STORAGE_DAMAGED', 'not a membership', { facts: { bytes: bytes.length } });
   return {
@@ -69,15 +69,15 @@ export const decodeMembership = (bytes: Uint8Array): Configuration => {
   };
 };
 
-const areEras = (eras: unknown): eras is readonly FormerEra[] =>
-  Array.isArray(eras) &&
-  eras.every(
-    (era) =>
-      isRecord(era) &&
-      isCount(era['gid']) &&
-      isCount(era['certainUpTo']) &&
-      isCount(era['upTo']) &&
-      typeof era['plan'] === 'string',
+const areGenerations = (generations: unknown): generations is readonly FormerEra[] =>
+  Array.isArray(generations) &&
+  generations.every(
+    (generation) =>
+      isRecord(generation) &&
+      isCount(generation['gid']) &&
+      isCount(generation['certainUpTo']) &&
+      isCount(generation['upTo']) &&
+      typeof generation['plan'] === 'string',
   );
 
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;

@@ -44,7 +44,7 @@ describe('the membership machine', () => {
     expect(vsm.query()).toBe(vsm.configuration);
   });
 
-  test('keeps the life of the group through all changes', () => {
+  test('keeps the incarnation of the group through all changes', () => {
     const vsm = new SystemVSM({
       groupIdx: 3,
       initialMembers: voters(1, 2, 3),

@@ -20,8 +20,8 @@ export type ChangeResult =
   | {
       readonly applied: false;
       /**
-       * `version`: the change was made from another version. `gid`: it is for another life of the group. `unsound`: the
-       * resulting configuration would be invalid.
+       * `version`: the change was made from another version. `gid`: it is for another incarnation of the group.
+       * `unsound`: the resulting configuration would be invalid.
        */
       readonly why: 'malformed' | 'gid' | 'version' | 'unsound';
       readonly version: number;

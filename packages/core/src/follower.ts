@@ -13,13 +13,13 @@ import { ballotNode, type Ballot } from './protocol/ballot.ts';
 import type { Learner } from './learner/learner.ts';
 import type { Lease } from './acceptor/lease.ts';
 import type { Speaker } from './protocol/messages.ts';
-import type { Outbox } from './state/effect-buffer.ts';
+import type { EffectBuffer } from './state/effect-buffer.ts';
 import type { Proposer } from './proposer/proposer.ts';
-import type { Reader } from './requests/read-index.ts';
+import type { ReadIndexer } from './requests/read-index.ts';
 import type { Session } from './requests/session.ts';
 import type { ReplicaState } from './state/state.ts';
-import type { Telling } from './proposer/replication.ts';
-import type { Voting } from './acceptor/voter-status.ts';
+import type { Replication } from './proposer/replication.ts';
+import type { VoterStatus } from './acceptor/voter-status.ts';
 
 /** What every message of a leader says. */
 export interface LeaderWord {
@@ -28,25 +28,25 @@ export interface LeaderWord {
   readonly checksum: number;
 }
 
-export interface FollowingParts {
+export interface FollowerParts {
   readonly self: Speaker;
   readonly learner: Learner;
   readonly lease: Lease;
   readonly proposer: Proposer;
-  readonly reader: Reader;
+  readonly readIndexer: ReadIndexer;
   readonly session: Session;
-  readonly telling: Telling;
-  readonly voting: Voting;
+  readonly replication: Replication;
+  readonly voterStatus: VoterStatus;
   readonly stepDown: (reason: string) => void;
   readonly audit: (from: Speaker, instanceId: number, checksum: number) => void;
 }
 
-export class Following {
+export class Follower {
   readonly #state: ReplicaState;
-  readonly #out: Outbox;
-  readonly #parts: FollowingParts;
+  readonly #out: EffectBuffer;
+  readonly #parts: FollowerParts;
 
-  constructor(state: ReplicaState, out: Outbox, parts: FollowingParts) {
+  constructor(state: ReplicaState, out: EffectBuffer, parts: FollowerParts) {
     this.#state = state;
     this.#out = out;
     this.#parts = parts;
@@ -59,7 +59,7 @@ export class Following {
    * has promised more or is bound to another leader. Returns false if it is bound: then it must do nothing for the
    * sender.
    */
-  heed(from: Speaker, message: LeaderWord): boolean {
+  handleLeaderMessage(from: Speaker, message: LeaderWord): boolean {
     const { lease } = this.#state;
     const { ballot } = message;
     const bond = this.bondAgainst(from);
@@ -102,7 +102,7 @@ export class Following {
     if (!changed) return;
     this.#parts.proposer.hearBallot(ballot);
     if (nodeId !== 0) this.#parts.lease.followed(ballot);
-    this.#parts.reader.leaderChanged();
+    this.#parts.readIndexer.leaderChanged();
     this.#parts.session.resendFrom(0);
     this.#out.event({ kind: 'leaderChange', leader: nodeId, ballot });
   }
@@ -143,7 +143,7 @@ export class Following {
     const { acceptor, leader, disks } = this.#state;
     if (from.nodeId === this.#parts.self.nodeId || ballot < leader.ballot) return false;
     if ((disks.get(from.nodeId) ?? from.storageId) !== from.storageId) return false;
-    return ballot >= acceptor.promised || !this.#parts.voting.mayVote;
+    return ballot >= acceptor.promised || !this.#parts.voterStatus.mayVote;
   }
 
   // ---------------------------------------------------------------- bonds
@@ -167,7 +167,7 @@ export class Following {
     // The refused node owns the ballot itself. After a restart, the owner of a raised promise is not known.
     if (owner === refused) return;
     if (owner !== this.#parts.self.nodeId) this.askForWord(ballot);
-    else if (proposer.role === 'leader' && proposer.ballot === ballot) this.#parts.telling.greet(refused);
+    else if (proposer.role === 'leader' && proposer.ballot === ballot) this.#parts.replication.greet(refused);
   }
 
   askForWord(ballot: Ballot): void {

@@ -4,112 +4,113 @@ import type { Acceptor } from './acceptor/acceptor.ts';
 import type { Auditor } from './learner/auditor.ts';
 import { ballotNode } from './protocol/ballot.ts';
 import { isInitial } from './protocol/configuration.ts';
-import type { Following } from './follower.ts';
+import type { Follower } from './follower.ts';
 import type { Forwarding } from './requests/forwarding.ts';
-import type { Leading } from './leader.ts';
+import type { Leader } from './leader.ts';
 import type { LearnServer } from './learner/learn-server.ts';
 import type { Learner } from './learner/learner.ts';
 import type { Lease } from './acceptor/lease.ts';
 import type { MessageKind, MessageOf, Speaker } from './protocol/messages.ts';
-import type { Outbox } from './state/effect-buffer.ts';
+import type { EffectBuffer } from './state/effect-buffer.ts';
 import type { Pipeline } from './proposer/pipeline.ts';
 import type { Proposer } from './proposer/proposer.ts';
-import type { Reader } from './requests/read-index.ts';
+import type { ReadIndexer } from './requests/read-index.ts';
 import type { Relay } from './requests/relay.ts';
 import type { ReplicaState } from './state/state.ts';
-import type { Telling } from './proposer/replication.ts';
-import type { Voting } from './acceptor/voter-status.ts';
+import type { Replication } from './proposer/replication.ts';
+import type { VoterStatus } from './acceptor/voter-status.ts';
 
 export type Handlers = { readonly [K in MessageKind]: (from: Speaker, message: MessageOf<K>) => void };
 
 export interface HandlerParts {
   readonly state: ReplicaState;
-  readonly out: Outbox;
+  readonly out: EffectBuffer;
   readonly self: Speaker;
   readonly acceptor: Acceptor;
   readonly auditor: Auditor;
-  readonly following: Following;
+  readonly followerRole: Follower;
   readonly forwarding: Forwarding;
-  readonly leading: Leading;
+  readonly leaderRole: Leader;
   readonly learner: Learner;
   readonly lease: Lease;
   readonly pipeline: Pipeline;
   readonly proposer: Proposer;
-  readonly reader: Reader;
+  readonly readIndexer: ReadIndexer;
   readonly relay: Relay;
   readonly server: LearnServer;
-  readonly telling: Telling;
-  readonly voting: Voting;
+  readonly replication: Replication;
+  readonly voterStatus: VoterStatus;
   readonly audit: (from: Speaker, instanceId: number, checksum: number) => void;
 }
 
 export const handlersOf = (parts: HandlerParts): Handlers => {
-  const { state, out, self, acceptor, auditor, following, forwarding, leading } = parts;
-  const { learner, lease, pipeline, proposer, reader, relay, server, telling, voting, audit } = parts;
+  const { state, out, self, acceptor, auditor, followerRole, forwarding, leaderRole } = parts;
+  const { learner, lease, pipeline, proposer, readIndexer, relay, server, replication, voterStatus, audit } =
+    parts;
   return {
     PrepareDryRun: (from, message) => {
       // The candidate knows everything before the instance that it asks from. A voter that has missed the founding of
       // the group finds out here.
       learner.hear(from.nodeId, message.from - 1);
-      if (!voting.answersVotes(message.from)) return;
-      const { liveLeader } = following;
-      const bond = following.bondAgainst(from);
+      if (!voterStatus.answersVotes(message.from)) return;
+      const { liveLeader } = followerRole;
+      const bond = followerRole.bondAgainst(from);
       out.send(from.nodeId, acceptor.dryRun(from, message, liveLeader, bond !== 0));
       const isForLeader = liveLeader !== 0 && liveLeader !== from.nodeId;
-      if (isForLeader) following.refusedFor(state.leader.ballot, from.nodeId);
-      else if (bond !== 0) following.refusedFor(bond, from.nodeId);
+      if (isForLeader) followerRole.refusedFor(state.leader.ballot, from.nodeId);
+      else if (bond !== 0) followerRole.refusedFor(bond, from.nodeId);
     },
     PrepareDryRunReply: (from, message) => {
       relay.heard(from.nodeId, message.leader, self.nodeId);
       const outcome = proposer.dryRunReply(from, message);
       const bond = outcome === 'quorum' ? lease.bondAgainst(self) : 0;
-      if (bond !== 0) leading.stepDown('bound to another leader');
+      if (bond !== 0) leaderRole.stepDown('bound to another leader');
       else if (outcome === 'quorum') proposer.prepare();
-      else leading.phase1(from, message.chosenUpTo, outcome);
+      else leaderRole.phase1(from, message.chosenUpTo, outcome);
     },
     Prepare: (from, message) => {
-      if (!voting.answersVotes(message.from)) return;
-      const bond = following.bondAgainst(from);
+      if (!voterStatus.answersVotes(message.from)) return;
+      const bond = followerRole.bondAgainst(from);
       const reply = acceptor.prepare(from, message, bond !== 0);
       if (reply.verdict === 'promised') out.vote(from.nodeId, reply);
       else out.send(from.nodeId, reply);
-      if (reply.verdict === 'refused' && bond !== 0) following.refusedFor(bond, from.nodeId);
+      if (reply.verdict === 'refused' && bond !== 0) followerRole.refusedFor(bond, from.nodeId);
     },
     PrepareReply: (from, message) => {
       const outcome = proposer.prepareReply(from, message);
-      if (outcome === 'quorum') leading.promised();
-      else leading.phase1(from, message.chosenUpTo, outcome);
+      if (outcome === 'quorum') leaderRole.promised();
+      else leaderRole.phase1(from, message.chosenUpTo, outcome);
     },
     Accept: (from, message) => {
-      const isFree = following.heed(from, message);
+      const isFree = followerRole.handleLeaderMessage(from, message);
       const first = message.entries.reduce((low, entry) => Math.min(low, entry.instanceId), Infinity);
-      if (isFree && voting.answersVotes(first)) {
+      if (isFree && voterStatus.answersVotes(first)) {
         const reply = acceptor.accept(from, message);
         if (reply.verdict === 'accepted') {
-          // An `Accept` for a trailing voter also says that its instances are chosen. Conclude them first: then the
+          // An `Accept` for a deferred voter also says that its instances are chosen. Conclude them first: then the
           // answer acknowledges that as well, and the leader need not tell it again.
-          following.conclude(from, message);
+          followerRole.conclude(from, message);
           const { chosenUpTo, checksum } = state.learner;
           out.vote(from.nodeId, reply.chosenUpTo === chosenUpTo ? reply : { ...reply, chosenUpTo, checksum });
           if (lease.fortify(from, message.ballot)) lease.answer(from, message.ballot);
         } else out.send(from.nodeId, reply);
       }
-      following.believe(from, message);
+      followerRole.believe(from, message);
     },
     AcceptReply: (from, message) => {
-      if (!leading.isMyReign(message)) return;
-      leading.hearFollower(from, message);
+      if (!leaderRole.isMyReign(message)) return;
+      leaderRole.hearFollower(from, message);
       if (message.verdict === 'accepted') pipeline.acceptReply(from, message);
-      if (message.verdict === 'refused') leading.outbid(from, message.promised);
-      leading.conclude();
+      if (message.verdict === 'refused') leaderRole.outbid(from, message.promised);
+      leaderRole.conclude();
     },
     ProposerSendSuccess: (from, message) => {
-      const isFree = following.heed(from, message);
-      following.believe(from, message);
+      const isFree = followerRole.handleLeaderMessage(from, message);
+      followerRole.believe(from, message);
       // No acknowledgement, so that the leader repeats the message.
       if (!isFree) return;
       // Learners fortify the leader, too. They may become voters, and count from then on.
-      if (lease.isOn && voting.isBound && !isInitial(state.configuration)) {
+      if (lease.isOn && voterStatus.isBound && !isInitial(state.configuration)) {
         // The message proves that a quorum has promised this ballot, so a lower promise is worth nothing any more.
         if (message.ballot > state.acceptor.promised) acceptor.promise(message.ballot, from.storageId);
         lease.fortify(from, message.ballot);
@@ -125,14 +126,14 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
       });
     },
     ProposerSendSuccessReply: (from, message) => {
-      if (!leading.isMyReign(message)) return;
-      leading.hearFollower(from, message);
+      if (!leaderRole.isMyReign(message)) return;
+      leaderRole.hearFollower(from, message);
       lease.heardPromise(from, message.promised);
-      leading.outbid(from, message.promised);
+      leaderRole.outbid(from, message.promised);
     },
     Release: (from, message) => {
       lease.released(message.ballot, from.storageId);
-      following.ended(message.ballot);
+      followerRole.ended(message.ballot);
       if (lease.isOn) out.send(from.nodeId, { kind: 'ReleaseReply', ballot: message.ballot });
     },
     ReleaseReply: (from, message) => lease.releaseReply(from, message.ballot),
@@ -142,14 +143,14 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
       if (ballotNode(ballot) !== self.nodeId) return;
       // At this ballot, or at a later one that the sender has not heard of.
       const leads = own.role === 'leader' && own.ballot >= ballot && stopped === undefined;
-      if (leads) telling.greet(from.nodeId);
+      if (leads) replication.greet(from.nodeId);
       // A ballot that is being prepared, or is just being replaced by a higher one, is not over. A ballot above the
       // promise never belonged to this disk.
       else if (
         own.ballot !== ballot &&
         !lease.isKept(ballot) &&
         ballot <= state.acceptor.promised &&
-        !voting.isReplacing
+        !voterStatus.isReplacing
       ) {
         // A vote, so that the promise is on disk first. If a change that was just learned has raised it, a crash could
         // still undo that.
@@ -158,13 +159,13 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
     },
     Transfer: (from, { ballot, chosenUpTo }) => {
       lease.released(ballot, from.storageId);
-      following.ended(ballot);
+      followerRole.ended(ballot);
       learner.hear(from.nodeId, chosenUpTo);
-      leading.succeed(ballot, chosenUpTo);
+      leaderRole.succeed(ballot, chosenUpTo);
     },
     ReleasedTo: (_from, { ballot }) => lease.released(ballot, ''),
     AskForLearn: (from, message) => {
-      telling.asked(from.nodeId, message.from);
+      replication.asked(from.nodeId, message.from);
       server.askForLearn(from.nodeId, message.from);
       // The sender has everything before `from`. Perhaps this node knows no voter any more that could tell it so.
       learner.hear(from.nodeId, message.from - 1);
@@ -181,20 +182,20 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
       const { role, from: open } = state.proposer;
       const isForeign = newest >= open || state.learner.chosenUpTo > chosenUpTo;
       if (isForeign && (role === 'preparing' || role === 'leader')) {
-        leading.stepDown('learned a value chosen by another ballot');
+        leaderRole.stepDown('learned a value chosen by another ballot');
       }
     },
     SendLearnValueAck: (from, message) => server.sendLearnValueAck(from.nodeId, message.upTo),
     SendNewValue: (from, message) => forwarding.sendNewValue(from, message),
     SendNewValueReply: (from, message) => {
       const refused = forwarding.sendNewValueReply(from, message) === 'not-leader';
-      if (refused) following.leave();
+      if (refused) followerRole.leave();
     },
-    AskForReadIndex: (from, message) => reader.askForReadIndex(from, message),
+    AskForReadIndex: (from, message) => readIndexer.askForReadIndex(from, message),
     ReadIndex: (from, message) => {
       const { leader } = state;
-      const refused = reader.readIndex(from, message) === 'not-leader';
-      if (refused && leader.nodeId === from.nodeId) following.leave();
+      const refused = readIndexer.readIndex(from, message) === 'not-leader';
+      if (refused && leader.nodeId === from.nodeId) followerRole.leave();
     },
     ConfirmLeader: (from, message) => {
       const { promised } = state.acceptor;
@@ -204,7 +205,7 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
     },
     ConfirmLeaderReply: (from, message) => {
       lease.probeAnswered(from, message);
-      if (reader.confirmLeaderReply(from, message)) leading.outbid(from, message.promised);
+      if (readIndexer.confirmLeaderReply(from, message)) leaderRole.outbid(from, message.promised);
     },
     CompareChecksum: (from, message) => {
       auditor.compareChecksum(from.nodeId, message.instanceId);

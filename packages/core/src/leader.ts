@@ -5,41 +5,41 @@
 
 import { ballotNode, type Ballot } from './protocol/ballot.ts';
 import { boundStorage } from './protocol/configuration.ts';
-import type { Following } from './follower.ts';
+import type { Follower } from './follower.ts';
 import type { Learner } from './learner/learner.ts';
 import type { Lease } from './acceptor/lease.ts';
 import type { Speaker } from './protocol/messages.ts';
-import type { Outbox } from './state/effect-buffer.ts';
+import type { EffectBuffer } from './state/effect-buffer.ts';
 import type { Pipeline } from './proposer/pipeline.ts';
 import type { Phase1Outcome, Proposer } from './proposer/proposer.ts';
 import { mayVote } from './protocol/quorum.ts';
-import type { Reader } from './requests/read-index.ts';
+import type { ReadIndexer } from './requests/read-index.ts';
 import { resetProposer, type ReplicaState } from './state/state.ts';
-import type { Telling } from './proposer/replication.ts';
-import type { Voting } from './acceptor/voter-status.ts';
+import type { Replication } from './proposer/replication.ts';
+import type { VoterStatus } from './acceptor/voter-status.ts';
 
-export interface LeadingParts {
+export interface LeaderParts {
   readonly self: Speaker;
   /** How long a transfer may take, ms. */
   readonly transferMs: number;
-  readonly following: Following;
+  readonly followerRole: Follower;
   readonly learner: Learner;
   readonly lease: Lease;
   readonly pipeline: Pipeline;
   readonly proposer: Proposer;
-  readonly reader: Reader;
-  readonly telling: Telling;
-  readonly voting: Voting;
+  readonly readIndexer: ReadIndexer;
+  readonly replication: Replication;
+  readonly voterStatus: VoterStatus;
   readonly audit: (from: Speaker, instanceId: number, checksum: number) => void;
   readonly campaign: () => void;
 }
 
-export class Leading {
+export class Leader {
   readonly #state: ReplicaState;
-  readonly #out: Outbox;
-  readonly #parts: LeadingParts;
+  readonly #out: EffectBuffer;
+  readonly #parts: LeaderParts;
 
-  constructor(state: ReplicaState, out: Outbox, parts: LeadingParts) {
+  constructor(state: ReplicaState, out: EffectBuffer, parts: LeaderParts) {
     this.#state = state;
     this.#out = out;
     this.#parts = parts;
@@ -61,7 +61,7 @@ export class Leading {
     }
     this.#parts.pipeline.lead();
     this.#parts.lease.lead();
-    this.#parts.following.follow(this.#parts.self.nodeId, this.#state.proposer.ballot);
+    this.#parts.followerRole.follow(this.#parts.self.nodeId, this.#state.proposer.ballot);
   }
 
   isMyReign(message: { readonly ballot: Ballot; readonly proposer: string }): boolean {
@@ -78,7 +78,7 @@ export class Leading {
     from: Speaker,
     message: { readonly verdict?: string; readonly chosenUpTo: number; readonly checksum: number },
   ): void {
-    this.#parts.telling.acknowledged(from.nodeId, message.chosenUpTo);
+    this.#parts.replication.acknowledged(from.nodeId, message.chosenUpTo);
     // What is still in flight here will be chosen shortly. Only what lies beyond was chosen at another ballot.
     const { chosenUpTo } = message;
     if (message.verdict === 'chosen' || chosenUpTo >= this.#state.proposer.next) {
@@ -146,8 +146,8 @@ export class Leading {
     lease.fortifiers.clear();
     this.#out.event({ kind: 'steppedDown', ballot, reason });
     release();
-    this.#parts.reader.steppedDown();
-    this.#parts.following.ended(ballot);
+    this.#parts.readIndexer.steppedDown();
+    this.#parts.followerRole.ended(ballot);
   }
 
   /** Prepares what `handOver` completes; see `ReplicaInputs.transfer`. */
@@ -167,7 +167,7 @@ export class Leading {
     const { proposer, alive, learner, lease, nowMs } = this.#state;
     const { transferTo: to, ballot } = proposer;
     if (!alive.has(to)) return this.keepLeading();
-    if (!this.#parts.telling.isDrainedFor(to)) return;
+    if (!this.#parts.replication.isDrainedFor(to)) return;
     this.#out.send(to, { kind: 'Transfer', ballot, chosenUpTo: learner.chosenUpTo });
     // This node would be the first to campaign again, and would outbid the successor, whose own promise must be on disk
     // before anybody hears of its ballot.
@@ -187,7 +187,7 @@ export class Leading {
     const isFree = proposer.role === 'follower' || proposer.role === 'dry-run';
     if (
       !isFree ||
-      !this.#parts.voting.mayVote ||
+      !this.#parts.voterStatus.mayVote ||
       acceptor.promised > token ||
       learner.chosenUpTo < chosenUpTo
     )

@@ -9,21 +9,21 @@ import { Auditor } from './learner/auditor.ts';
 import { ballotNode, isBallot, type Ballot } from './protocol/ballot.ts';
 import { configurationAfter, votersOf, type Configuration } from './protocol/configuration.ts';
 import type { Effects, Load } from './protocol/effects.ts';
-import { Following } from './follower.ts';
+import { Follower } from './follower.ts';
 import { Forwarding } from './requests/forwarding.ts';
 import { handlersOf, type Handlers } from './handlers.ts';
 import { assertInvariants } from './state/invariants.ts';
-import { Leading } from './leader.ts';
+import { Leader } from './leader.ts';
 import { Learner } from './learner/learner.ts';
 import { Lease } from './acceptor/lease.ts';
 import { LearnServer } from './learner/learn-server.ts';
 import { isFromCertainPast } from './protocol/generations.ts';
 import type { Message, MessageKind, Speaker } from './protocol/messages.ts';
-import { Outbox } from './state/effect-buffer.ts';
+import { EffectBuffer } from './state/effect-buffer.ts';
 import { Pipeline } from './proposer/pipeline.ts';
 import { Proposer } from './proposer/proposer.ts';
 import { mayVote, quorumSystem } from './protocol/quorum.ts';
-import { Reader } from './requests/read-index.ts';
+import { ReadIndexer } from './requests/read-index.ts';
 import type {
   ProposalRequest,
   ReplicaInputs,
@@ -35,12 +35,12 @@ import { Relay } from './requests/relay.ts';
 import { Session } from './requests/session.ts';
 import { sharedDeadline } from './util/aligned-deadline.ts';
 import { restoreState, type ReplicaState } from './state/state.ts';
-import { Steps } from './steady-state.ts';
-import { Telling } from './proposer/replication.ts';
+import { SteadyState } from './steady-state.ts';
+import { Replication } from './proposer/replication.ts';
 import type { CheckpointBase, InstallVerdict } from './protocol/checkpoint-base.ts';
 import { Truncation } from './learner/truncation.ts';
 import { View } from './view.ts';
-import { Voting } from './acceptor/voter-status.ts';
+import { VoterStatus } from './acceptor/voter-status.ts';
 
 /** Messages of leaders and candidates. Only the owner of the ballot may send them. */
 const OWNED: ReadonlySet<MessageKind> = new Set([
@@ -63,24 +63,24 @@ const ANSWERED_WHEN_STOPPED: ReadonlySet<MessageKind> = new Set([
 export class Replica implements ReplicaInputs {
   readonly state: ReplicaState;
   readonly view: ReplicaView;
-  readonly steps: Steps;
+  readonly steps: SteadyState;
   readonly #options: ReplicaOptions;
-  readonly #out: Outbox;
+  readonly #out: EffectBuffer;
   readonly #acceptor: Acceptor;
   readonly #learner: Learner;
   readonly #server: LearnServer;
   readonly #proposer: Proposer;
-  readonly #telling: Telling;
+  readonly #replication: Replication;
   readonly #pipeline: Pipeline;
   readonly #session: Session;
   readonly #forwarding: Forwarding;
-  readonly #reader: Reader;
+  readonly #readIndexer: ReadIndexer;
   readonly #auditor: Auditor;
   readonly #relay: Relay;
   readonly #lease: Lease;
-  readonly #voting: Voting;
-  readonly #following: Following;
-  readonly #leading: Leading;
+  readonly #voterStatus: VoterStatus;
+  readonly #followerRole: Follower;
+  readonly #leaderRole: Leader;
   readonly #truncation: Truncation;
   readonly #handlers: Handlers;
 
@@ -89,7 +89,7 @@ export class Replica implements ReplicaInputs {
     const { self, tuning, ports } = options;
     this.#options = options;
     this.state = state ?? restoreState(options, stored);
-    this.#out = new Outbox(this.state);
+    this.#out = new EffectBuffer(this.state);
     this.#acceptor = new Acceptor(this.state, this.#out, tuning);
     this.#learner = new Learner(this.state, this.#out, tuning, {
       chain: (checksum, value) => ports.chain(checksum, value),
@@ -101,10 +101,10 @@ export class Replica implements ReplicaInputs {
     this.#proposer = new Proposer(this.state, this.#out, self, tuning, this.#acceptor);
     this.#session = new Session(this.state.session, self);
     this.#lease = new Lease(this.state, this.#out, options);
-    this.#telling = new Telling(this.state, this.#out, options, {
+    this.#replication = new Replication(this.state, this.#out, options, {
       isAwaited: (nodeId) => this.#lease.isAwaited(nodeId),
     });
-    this.#pipeline = new Pipeline(this.state, this.#out, options, this.#acceptor, this.#telling, {
+    this.#pipeline = new Pipeline(this.state, this.#out, options, this.#acceptor, this.#replication, {
       cut: (ownSeq) => this.#session.markSent(ownSeq),
     });
     this.#relay = new Relay(this.state);
@@ -116,38 +116,38 @@ export class Replica implements ReplicaInputs {
       this.#pipeline,
       this.#relay,
     );
-    this.#reader = new Reader(this.state, this.#out, self, tuning, this.#relay);
+    this.#readIndexer = new ReadIndexer(this.state, this.#out, self, tuning, this.#relay);
     this.#auditor = new Auditor(this.state, this.#out, self.nodeId);
-    this.#voting = new Voting(this.state, this.#out, self);
-    this.#following = new Following(this.state, this.#out, {
+    this.#voterStatus = new VoterStatus(this.state, this.#out, self);
+    this.#followerRole = new Follower(this.state, this.#out, {
       self,
       learner: this.#learner,
       lease: this.#lease,
       proposer: this.#proposer,
-      reader: this.#reader,
+      readIndexer: this.#readIndexer,
       session: this.#session,
-      telling: this.#telling,
-      voting: this.#voting,
-      stepDown: (reason) => this.#leading.stepDown(reason),
+      replication: this.#replication,
+      voterStatus: this.#voterStatus,
+      stepDown: (reason) => this.#leaderRole.stepDown(reason),
       audit: (from, instanceId, checksum) => this.#audit(from, instanceId, checksum),
     });
-    this.#leading = new Leading(this.state, this.#out, {
+    this.#leaderRole = new Leader(this.state, this.#out, {
       self,
       transferMs: tuning.campaignTimeoutMs,
-      following: this.#following,
+      followerRole: this.#followerRole,
       learner: this.#learner,
       lease: this.#lease,
       pipeline: this.#pipeline,
       proposer: this.#proposer,
-      reader: this.#reader,
-      telling: this.#telling,
-      voting: this.#voting,
+      readIndexer: this.#readIndexer,
+      replication: this.#replication,
+      voterStatus: this.#voterStatus,
       audit: (from, instanceId, checksum) => this.#audit(from, instanceId, checksum),
       campaign: () => this.campaign(),
     });
     this.#truncation = new Truncation(this.state, this.#out, this.#learner, this.#server, {
       reconfigured: (instanceId, after, ballot) => this.#reconfigured(instanceId, after, ballot),
-      stepDown: (reason) => this.#leading.stepDown(reason),
+      stepDown: (reason) => this.#leaderRole.stepDown(reason),
     });
     this.#handlers = handlersOf({
       state: this.state,
@@ -155,35 +155,35 @@ export class Replica implements ReplicaInputs {
       self,
       acceptor: this.#acceptor,
       auditor: this.#auditor,
-      following: this.#following,
+      followerRole: this.#followerRole,
       forwarding: this.#forwarding,
-      leading: this.#leading,
+      leaderRole: this.#leaderRole,
       learner: this.#learner,
       lease: this.#lease,
       pipeline: this.#pipeline,
       proposer: this.#proposer,
-      reader: this.#reader,
+      readIndexer: this.#readIndexer,
       relay: this.#relay,
       server: this.#server,
-      telling: this.#telling,
-      voting: this.#voting,
+      replication: this.#replication,
+      voterStatus: this.#voterStatus,
       audit: (from, instanceId, checksum) => this.#audit(from, instanceId, checksum),
     });
-    this.steps = new Steps(this.state, this.#out, options, {
+    this.steps = new SteadyState(this.state, this.#out, options, {
       acceptor: this.#acceptor,
       forwarding: this.#forwarding,
-      leading: this.#leading,
+      leaderRole: this.#leaderRole,
       learner: this.#learner,
       lease: this.#lease,
       pipeline: this.#pipeline,
-      reader: this.#reader,
+      readIndexer: this.#readIndexer,
       session: this.#session,
-      telling: this.#telling,
+      replication: this.#replication,
     });
     this.view = new View(this.state, {
       learner: this.#learner,
       server: this.#server,
-      voting: this.#voting,
+      voterStatus: this.#voterStatus,
     });
     if (state === undefined) this.#learner.advance();
   }
@@ -235,11 +235,12 @@ export class Replica implements ReplicaInputs {
     // Another candidate is about to lead, and is still fetching this acceptor's report. A campaign would outbid it and
     // begin the same work again, possibly without end.
     if (nowMs < acceptor.askedUntilMs && alive.has(ballotNode(acceptor.promised))) return;
-    this.#following.reconsider();
+    this.#followerRole.reconsider();
     const stands = mayStand && nowMs >= lease.notStandingUntilMs;
     const bond = this.#lease.bondAgainst(this.#options.self);
-    if (bond !== 0 && stands) this.#following.askForWord(bond);
-    else if (stands && this.#voting.mayVote && !this.#voting.isEmptyInGroup) this.#proposer.dryRun();
+    if (bond !== 0 && stands) this.#followerRole.askForWord(bond);
+    else if (stands && this.#voterStatus.mayVote && !this.#voterStatus.isEmptyInGroup)
+      this.#proposer.dryRun();
     else this.#learner.inquire();
   }
 
@@ -250,19 +251,19 @@ export class Replica implements ReplicaInputs {
     alive.add(nodeId);
     // The leader was the disk that this node had before.
     if (leader.nodeId === nodeId && disks.has(nodeId) && disks.get(nodeId) !== storageId)
-      this.#following.leave();
+      this.#followerRole.leave();
     disks.set(nodeId, storageId);
     this.state.proposer.gapsTold.delete(nodeId);
     this.#learner.peerUp(nodeId);
     if (this.state.proposer.role === 'leader') {
-      this.#telling.regroup();
-      this.#telling.greet(nodeId);
+      this.#replication.regroup();
+      this.#replication.greet(nodeId);
     }
     this.#proposer.repeat(nodeId);
     if (leader.nodeId !== nodeId) return;
     this.#session.resendFrom(0);
     // The leader was heard while it counted as down, so no `peerDown` would have told of a restart since then.
-    if (wasDown) this.#following.askForWord(leader.ballot);
+    if (wasDown) this.#followerRole.askForWord(leader.ballot);
   }
 
   peerDown(nodeId: number): void {
@@ -270,26 +271,26 @@ export class Replica implements ReplicaInputs {
     if (!alive.delete(nodeId)) return;
     this.#server.peerDown(nodeId);
     this.#learner.peerDown(nodeId);
-    if (leader.nodeId === nodeId) this.#following.leave();
-    this.#following.reconsider();
+    if (leader.nodeId === nodeId) this.#followerRole.leave();
+    this.#followerRole.reconsider();
     if (proposer.role !== 'leader') return;
     const live = new Set([...alive, this.#options.self.nodeId]);
-    if (quorumSystem(configuration).isQuorum(live)) this.#telling.regroup();
-    else this.#leading.stepDown('no quorum is alive');
+    if (quorumSystem(configuration).isQuorum(live)) this.#replication.regroup();
+    else this.#leaderRole.stepDown('no quorum is alive');
   }
 
   supportChanged(nodeId: number): void {
     if (this.state.stopped !== undefined || this.state.proposer.role !== 'leader') return;
     this.#lease.review();
-    if (this.#lease.isAwaited(nodeId)) this.#telling.greet(nodeId);
+    if (this.#lease.isAwaited(nodeId)) this.#replication.greet(nodeId);
   }
 
   transfer(nodeId: number): boolean {
-    return this.#leading.transfer(nodeId);
+    return this.#leaderRole.transfer(nodeId);
   }
 
   keepLeading(): void {
-    this.#leading.keepLeading();
+    this.#leaderRole.keepLeading();
   }
 
   laggards(): number[] {
@@ -297,7 +298,7 @@ export class Replica implements ReplicaInputs {
     const cannot = (nodeId: number): boolean =>
       !alive.has(nodeId) ||
       !mayVote(configuration, { nodeId, storageId: disks.get(nodeId) ?? '' }) ||
-      (proposer.role === 'leader' && !this.#telling.isCaughtUp(nodeId));
+      (proposer.role === 'leader' && !this.#replication.isCaughtUp(nodeId));
     return votersOf(configuration).filter((nodeId) => nodeId !== this.#options.self.nodeId && cannot(nodeId));
   }
 
@@ -316,11 +317,11 @@ export class Replica implements ReplicaInputs {
   }
 
   read(): number {
-    return this.#reader.read();
+    return this.#readIndexer.read();
   }
 
   cancelRead(readId: number): void {
-    this.#reader.cancel(readId);
+    this.#readIndexer.cancel(readId);
   }
 
   loaded(load: Load, records: readonly LogRecord[]): void {
@@ -347,13 +348,13 @@ export class Replica implements ReplicaInputs {
 
   stop(reason: string): void {
     if (this.state.stopped !== undefined) return;
-    if (this.state.proposer.role !== 'follower') this.#leading.stepDown(reason);
-    this.#following.leave();
+    if (this.state.proposer.role !== 'follower') this.#leaderRole.stepDown(reason);
+    this.#followerRole.leave();
     this.state.stopped = reason;
   }
 
   resign(reason: string): void {
-    if (this.state.proposer.role !== 'follower') this.#leading.stepDown(reason);
+    if (this.state.proposer.role !== 'follower') this.#leaderRole.stepDown(reason);
   }
 
   drop(untilMs: number): void {
@@ -365,16 +366,16 @@ export class Replica implements ReplicaInputs {
   tick(): void {
     const { proposer, session, nowMs, stopped } = this.state;
     if (stopped !== undefined) return;
-    if (nowMs >= proposer.campaignDeadlineMs) this.#leading.stepDown('no quorum answered');
-    if (this.#lease.isForlorn()) this.#leading.stepDown('no lease, and no quorum confirmed the ballot');
+    if (nowMs >= proposer.campaignDeadlineMs) this.#leaderRole.stepDown('no quorum answered');
+    if (this.#lease.isForlorn()) this.#leaderRole.stepDown('no lease, and no quorum confirmed the ballot');
     this.#lease.tick();
-    if (nowMs >= proposer.transferUntilMs) this.#leading.keepLeading();
+    if (nowMs >= proposer.transferUntilMs) this.#leaderRole.keepLeading();
     this.#learner.tick();
     if (proposer.regathering && nowMs >= proposer.retryAtMs) this.#proposer.askForPromises();
-    this.#telling.tick();
-    this.#reader.tick();
+    this.#replication.tick();
+    this.#readIndexer.tick();
     this.#forwarding.tick();
-    // The next proposal writes the meta row. While trailing voters are owed something, it is likely to come soon.
+    // The next proposal writes the meta row. While deferred voters are owed something, it is likely to come soon.
     const waiting = proposer.role === 'leader' ? session.units.length : 0;
     const open = proposer.inflight.size + proposer.trailing.owed.length + waiting;
     if (this.#out.hasLazyMeta && open === 0) this.#out.meta(true);
@@ -388,8 +389,8 @@ export class Replica implements ReplicaInputs {
       state.proposer.campaignDeadlineMs,
       this.#learner.deadlineMs,
       this.#pipeline.deadlineMs,
-      this.#telling.deadlineMs,
-      this.#reader.deadlineMs,
+      this.#replication.deadlineMs,
+      this.#readIndexer.deadlineMs,
       this.#forwarding.deadlineMs,
       this.#lease.deadlineMs,
       state.proposer.transferUntilMs,
@@ -399,19 +400,21 @@ export class Replica implements ReplicaInputs {
 
   take(readClock?: () => number): Effects {
     if (this.state.stopped === undefined) {
-      this.#forwarding.handOver(this.#voting.isBound);
+      this.#forwarding.handOver(this.#voterStatus.isBound);
       this.#pipeline.pump();
       // Before `announce`: members that are given a read index wait to be told what is chosen.
-      this.#reader.pump(this.#pipeline.isReady, this.#mayServeByLease(readClock));
-      this.#telling.announce();
-      if (this.state.proposer.transferTo !== 0) this.#leading.handOver();
+      this.#readIndexer.pump(this.#pipeline.isReady, this.#mayServeByLease(readClock));
+      this.#replication.announce();
+      if (this.state.proposer.transferTo !== 0) this.#leaderRole.handOver();
     }
     const effects = this.#out.take();
     assertInvariants(this.state, this.#options);
     return effects;
   }
 
-  /** Why a message is refused: it is of another life of the group, or its ballot does not belong to its sender. */
+  /**
+   * Why a message is refused: it is of another incarnation of the group, or its ballot does not belong to its sender.
+   */
   #refusal(from: Speaker, message: Message, gid: number): string | undefined {
     const mine = this.state.configuration.gid;
     const isForeign = gid !== 0 && mine !== 0 && gid !== mine;
@@ -434,13 +437,13 @@ export class Replica implements ReplicaInputs {
 
   /** Whether a transfer or a read is waiting, which any turn may advance. */
   get #isAwaited(): boolean {
-    return this.state.proposer.transferTo !== 0 || this.#reader.hasWaiting;
+    return this.state.proposer.transferTo !== 0 || this.#readIndexer.hasWaiting;
   }
 
   #mayServeByLease(readClock: (() => number) | undefined): boolean {
     if (readClock === undefined || this.#options.lease?.reads !== true || !this.#pipeline.isReady)
       return false;
-    return this.#reader.hasWaiting && this.#lease.isHeld(readClock());
+    return this.#readIndexer.hasWaiting && this.#lease.isHeld(readClock());
   }
 
   // ---------------------------------------------------------------- configuration
@@ -463,12 +466,12 @@ export class Replica implements ReplicaInputs {
   #reconfigured(instanceId: number, after: Configuration, ballot: Ballot): void {
     this.state.configuration = after;
     this.state.configurationBallot = ballot;
-    this.#reader.configurationChanged();
+    this.#readIndexer.configurationChanged();
     this.#acceptor.promise(ballot, '');
     this.#out.meta(true);
     this.#lease.review();
     this.#out.event({ kind: 'configuration', instanceId, configuration: after });
-    this.#voting.review();
+    this.#voterStatus.review();
   }
 
   /** Runs after every input. If the own acceptor has promised a higher ballot, the own proposer's ballot is over. */
@@ -476,11 +479,12 @@ export class Replica implements ReplicaInputs {
     const { proposer, acceptor } = this.state;
     const holdsBallot = proposer.role === 'preparing' || proposer.role === 'leader';
     if (holdsBallot && acceptor.promised > proposer.ballot)
-      this.#leading.stepDown('promised a higher ballot');
-    else if (proposer.role === 'leader' && !this.#voting.mayVote) this.#leading.stepDown('no voter any more');
+      this.#leaderRole.stepDown('promised a higher ballot');
+    else if (proposer.role === 'leader' && !this.#voterStatus.mayVote)
+      this.#leaderRole.stepDown('no voter any more');
     const { leader } = this.state;
-    const isOutbid = acceptor.promised > leader.ballot && this.#voting.mayVote;
-    if (leader.nodeId !== 0 && isOutbid) this.#following.leave();
-    this.#following.reconsider();
+    const isOutbid = acceptor.promised > leader.ballot && this.#voterStatus.mayVote;
+    if (leader.nodeId !== 0 && isOutbid) this.#followerRole.leave();
+    this.#followerRole.reconsider();
   }
 }

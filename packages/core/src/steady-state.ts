@@ -1,11 +1,12 @@
 /**
- * The usual step of a settled group: its leader proposes the next instance, a follower accepts it, and the leader
- * counts the vote. A node takes this step for many groups at once, with one message in each direction
+ * The steady-state step of a settled group: its leader proposes the next instance, a follower accepts it, and the
+ * leader counts the vote. A node takes this step for many groups at once, with one message in each direction
  * (packages/node/src/driver/coalescing.ts).
  *
- * Each method does exactly what the replica would do with the same proposals, `Accept` or `AcceptReply` (steps.test.ts
- * compares them). If anything else is under way in the group, it returns undefined and leaves the step to them. So this
- * file states no rule of the protocol a second time. It only says when nothing but this step is to be done.
+ * Each method does exactly what the replica would do with the same proposals, `Accept` or `AcceptReply`
+ * (steady-state.long.test.ts compares them). If anything else is under way in the group, it returns undefined and
+ * leaves the step to them. So this file states no rule of the protocol a second time. It only says when nothing but
+ * this step is to be done.
  */
 
 import type { Acceptor } from './acceptor/acceptor.ts';
@@ -15,19 +16,19 @@ import type { Effects } from './protocol/effects.ts';
 import type { Forwarding } from './requests/forwarding.ts';
 import { assertInvariants } from './state/invariants.ts';
 import { NONE } from './util/lists.ts';
-import type { Leading } from './leader.ts';
+import type { Leader } from './leader.ts';
 import type { Learner } from './learner/learner.ts';
 import type { Lease } from './acceptor/lease.ts';
 import type { Speaker } from './protocol/messages.ts';
-import type { Outbox } from './state/effect-buffer.ts';
+import type { EffectBuffer } from './state/effect-buffer.ts';
 import type { Pipeline } from './proposer/pipeline.ts';
 import { mayVote } from './protocol/quorum.ts';
-import type { Reader } from './requests/read-index.ts';
+import type { ReadIndexer } from './requests/read-index.ts';
 import type { Proposed, ReplicaOptions, ReplicaSteps } from './protocol/replica-api.ts';
 import type { ReplicaState } from './state/state.ts';
 import type { Session } from './requests/session.ts';
 import { sharedDeadline } from './util/aligned-deadline.ts';
-import type { Telling } from './proposer/replication.ts';
+import type { Replication } from './proposer/replication.ts';
 
 /** What follows from a vote that decides nothing. */
 export const NO_EFFECTS: Effects = {
@@ -40,25 +41,25 @@ export const NO_EFFECTS: Effects = {
   events: NONE,
 };
 
-export interface StepParts {
+export interface SteadyStateParts {
   readonly acceptor: Acceptor;
   readonly forwarding: Forwarding;
-  readonly leading: Leading;
+  readonly leaderRole: Leader;
   readonly learner: Learner;
   readonly lease: Lease;
   readonly pipeline: Pipeline;
-  readonly reader: Reader;
+  readonly readIndexer: ReadIndexer;
   readonly session: Session;
-  readonly telling: Telling;
+  readonly replication: Replication;
 }
 
-export class Steps implements ReplicaSteps {
+export class SteadyState implements ReplicaSteps {
   readonly #state: ReplicaState;
-  readonly #out: Outbox;
+  readonly #out: EffectBuffer;
   readonly #options: ReplicaOptions;
-  readonly #parts: StepParts;
+  readonly #parts: SteadyStateParts;
 
-  constructor(state: ReplicaState, out: Outbox, options: ReplicaOptions, parts: StepParts) {
+  constructor(state: ReplicaState, out: EffectBuffer, options: ReplicaOptions, parts: SteadyStateParts) {
     this.#state = state;
     this.#out = out;
     this.#options = options;
@@ -67,7 +68,7 @@ export class Steps implements ReplicaSteps {
 
   propose(bytesMax: number): Proposed | undefined {
     const { proposer, learner, wallMs } = this.#state;
-    const { acceptor, pipeline, session, telling } = this.#parts;
+    const { acceptor, pipeline, session, replication } = this.#parts;
     const { ports, tuning } = this.#options;
     if (!this.#mayPropose) return undefined;
     const { ballot } = proposer;
@@ -79,9 +80,9 @@ export class Steps implements ReplicaSteps {
     session.handedAll(ballot);
     pipeline.queuedOwn(first.seq + proposals.length - 1);
     const entry = pipeline.launch({ value, origins: NONE });
-    const { to } = telling.propose([entry]);
+    const { to } = replication.propose([entry]);
     acceptor.hold(ballot, entry);
-    telling.announceWithProposal();
+    replication.announceWithProposal();
     const next: NextInstance = { instanceId: entry.instanceId, ballot, value, checksum: learner.checksum };
     return { next, to, effects: this.#take() };
   }
@@ -107,7 +108,7 @@ export class Steps implements ReplicaSteps {
     { ballot, instanceId, checksum }: Vote,
   ): Effects | undefined {
     const { proposer, learner, configuration } = this.#state;
-    const { forwarding, leading, telling } = this.#parts;
+    const { forwarding, leaderRole, replication } = this.#parts;
     if (proposer.role !== 'leader' || proposer.ballot !== ballot || proposer.inflight.size !== 1)
       return undefined;
     const flight = proposer.inflight.get(instanceId);
@@ -117,20 +118,20 @@ export class Steps implements ReplicaSteps {
     if (proposer.queue.length > 0 || forwarding.isDue || this.#hasOtherWork) return undefined;
     this.#state.heardGid = gid;
     for (const { nodeId } of voters) {
-      telling.acknowledged(nodeId, instanceId - 1);
+      replication.acknowledged(nodeId, instanceId - 1);
       flight.acks.add(nodeId);
-      telling.accepted(nodeId, flight);
+      replication.accepted(nodeId, flight);
     }
-    leading.conclude();
+    leaderRole.conclude();
     if (this.#out.isEmpty) return NO_EFFECTS;
-    telling.announce();
+    replication.announce();
     return this.#take();
   }
 
   get deadlineMs(): number {
     // The row with `chosenUpTo` is written after `retryMinMs` at the latest (`Replica.deadlineMs`).
     const metaMs = sharedDeadline(this.#state.nowMs, this.#options.tuning.retryMinMs);
-    return Math.min(this.#parts.telling.deadlineMs, metaMs);
+    return Math.min(this.#parts.replication.deadlineMs, metaMs);
   }
 
   #take(): Effects {
@@ -176,7 +177,7 @@ export class Steps implements ReplicaSteps {
     return (
       stopped !== undefined ||
       proposer.transferTo !== 0 ||
-      this.#parts.reader.hasWaiting ||
+      this.#parts.readIndexer.hasWaiting ||
       !this.#out.isEmpty
     );
   }

@@ -6,12 +6,12 @@ import type { Learner } from './learner/learner.ts';
 import type { LearnServer } from './learner/learn-server.ts';
 import type { Numbers, ReplicaView } from './protocol/replica-api.ts';
 import type { ProposerRole, ReplicaState } from './state/state.ts';
-import type { Voting } from './acceptor/voter-status.ts';
+import type { VoterStatus } from './acceptor/voter-status.ts';
 
 export interface ViewParts {
   readonly learner: Learner;
   readonly server: LearnServer;
-  readonly voting: Voting;
+  readonly voterStatus: VoterStatus;
 }
 
 export class View implements ReplicaView {
@@ -72,11 +72,11 @@ export class View implements ReplicaView {
   }
 
   get votes(): boolean {
-    return this.stopped === undefined && this.#parts.voting.mayVote;
+    return this.stopped === undefined && this.#parts.voterStatus.mayVote;
   }
 
   get bound(): boolean {
-    return this.#parts.voting.isBound;
+    return this.#parts.voterStatus.isBound;
   }
 
   get stopped(): string | undefined {

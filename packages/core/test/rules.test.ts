@@ -675,7 +675,7 @@ describe("rule 7: a vote counts only if it comes from a voter's bound disk", () 
     expect([1, 2].map((nodeId) => view(lab, nodeId).votes)).toEqual([false, false]);
   });
 
-  test('a message of another life of the group is refused', () => {
+  test('a message of another incarnation of the group is refused', () => {
     const lab = new Lab();
     lab.elect(1);
     const { gid } = view(lab, 2);

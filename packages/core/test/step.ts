@@ -3,7 +3,7 @@
 import { changesConfiguration, decodeBatch, encodeBatch } from '@gaios/sm-base';
 import type { Configuration, Member } from '../src/protocol/configuration.ts';
 import type { Effects } from '../src/protocol/effects.ts';
-import { Outbox } from '../src/state/effect-buffer.ts';
+import { EffectBuffer } from '../src/state/effect-buffer.ts';
 import type { ReplicaOptions, ReplicaTuning } from '../src/protocol/replica-api.ts';
 import { restoreState, type ReplicaState } from '../src/state/state.ts';
 
@@ -62,7 +62,7 @@ export const options = (more: Partial<ReplicaOptions> = {}): ReplicaOptions => (
 
 export interface Step {
   readonly state: ReplicaState;
-  readonly out: Outbox;
+  readonly out: EffectBuffer;
   /** The effects since the last call, without empty fields. */
   readonly effects: () => Partial<Effects>;
 }
@@ -72,7 +72,7 @@ export const step = (config: Configuration = three): Step => {
   const state = restoreState(options(), { stored: undefined, tail: [] });
   state.configuration = config;
   state.learner.chosenUpTo = config.version;
-  const out = new Outbox(state);
+  const out = new EffectBuffer(state);
   return { state, out, effects: () => present(out.take()) };
 };
 

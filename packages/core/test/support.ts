@@ -34,8 +34,8 @@ export const messageOf = <K extends MessageKind>(lab: Lab, kind: K, from: number
 /** Lets a node receive a message that the test has made, as if `from` had sent it. */
 export const say = (lab: Lab, from: number, to: number, message: Message, gid?: number): void => {
   const speaker = { nodeId: from, storageId: lab.node(from).storageId };
-  const life = gid ?? lab.node(to).replica.view.gid;
-  lab.input(to, (replica) => replica.receive(speaker, message, life));
+  const wanted = gid ?? lab.node(to).replica.view.gid;
+  lab.input(to, (replica) => replica.receive(speaker, message, wanted));
 };
 
 /** A member that is bound to its node's current disk. */

@@ -71,7 +71,7 @@ export class Holdings {
     const known = this.#held.get(from.nodeId);
     const isSame = sameEpoch(known, from, epoch);
     // Epochs of one boot only grow. A late answer may name an epoch that has ended.
-    if (known !== undefined && !isSame && sameLife(known, from) && epoch < known.epoch) return;
+    if (known !== undefined && !isSame && sameBoot(known, from) && epoch < known.epoch) return;
     const untilMs = sentMs + countedMs(durationMs, this.#driftPpm) - this.#slackMs;
     if (isSame && known !== undefined) {
       if (untilMs <= known.untilMs) return;
@@ -89,7 +89,7 @@ export class Holdings {
   drop(from: Identity, epoch: number): void {
     this.#dropped.set(from.nodeId, { ...from, epoch });
     const known = this.#held.get(from.nodeId);
-    if (known === undefined || !sameLife(known, from) || known.epoch > epoch) return;
+    if (known === undefined || !sameBoot(known, from) || known.epoch > epoch) return;
     this.#end(from.nodeId);
   }
 
@@ -131,14 +131,14 @@ export class Holdings {
 
   #wasDropped(from: Identity, epoch: number): boolean {
     const dropped = this.#dropped.get(from.nodeId);
-    return dropped !== undefined && sameLife(dropped, from) && epoch <= dropped.epoch;
+    return dropped !== undefined && sameBoot(dropped, from) && epoch <= dropped.epoch;
   }
 }
 
-const sameLife = (
+const sameBoot = (
   a: { readonly storageId: string; readonly boot: number },
   b: { readonly storageId: string; readonly boot: number },
 ): boolean => a.storageId === b.storageId && a.boot === b.boot;
 
 const sameEpoch = (known: HeldSupport | undefined, from: Identity, epoch: number): boolean =>
-  known !== undefined && sameLife(known, from) && known.epoch === epoch;
+  known !== undefined && sameBoot(known, from) && known.epoch === epoch;

@@ -206,8 +206,8 @@ export const executionBugs = {
     change: [
       {
         file: core('proposer/replication'),
-        find: '    this.#sendOwed();\n    this.#trailing.regroup();',
-        replace: '    this.#trailing.regroup();',
+        find: '    this.#sendOwed();\n    this.#thrifty.regroup();',
+        replace: '    this.#thrifty.regroup();',
       },
     ],
     finders: [{ by: 'transcript', name: 'trailing-voter' }],
@@ -218,8 +218,8 @@ export const executionBugs = {
     change: [
       {
         file: core('follower'),
-        find: '    this.#parts.reader.leaderChanged();\n    this.#parts.session.resendFrom(0);',
-        replace: '    this.#parts.reader.leaderChanged();',
+        find: '    this.#parts.readIndexer.leaderChanged();\n    this.#parts.session.resendFrom(0);',
+        replace: '    this.#parts.readIndexer.leaderChanged();',
       },
       {
         file: core('requests/forwarding'),

@@ -12,8 +12,8 @@ export const leaseBugs = {
     change: [
       {
         file: core('replica'),
-        find: '    if (bond !== 0 && stands) this.#following.askForWord(bond);\n    else if (stands && this.#voting.mayVote',
-        replace: '    if (stands && this.#voting.mayVote',
+        find: '    if (bond !== 0 && stands) this.#followerRole.askForWord(bond);\n    else if (stands && this.#voterStatus.mayVote',
+        replace: '    if (stands && this.#voterStatus.mayVote',
       },
       {
         file: core('handlers'),
@@ -290,7 +290,7 @@ export const leaseBugs = {
     change: [
       {
         file: core('replica'),
-        find: "if (this.#lease.isForlorn()) this.#leading.stepDown('no lease, and no quorum confirmed the ballot');",
+        find: "if (this.#lease.isForlorn()) this.#leaderRole.stepDown('no lease, and no quorum confirmed the ballot');",
         replace: '',
       },
     ],

@@ -59,12 +59,12 @@ export const membershipBugs = {
     change: [
       {
         file: core('replica'),
-        find: 'else if (stands && this.#voting.mayVote && !this.#voting.isEmptyInGroup) this.#proposer.dryRun();',
-        replace: 'else if (stands && !this.#voting.isEmptyInGroup) this.#proposer.dryRun();',
+        find: 'else if (stands && this.#voterStatus.mayVote && !this.#voterStatus.isEmptyInGroup)\n      this.#proposer.dryRun();',
+        replace: 'else if (stands && !this.#voterStatus.isEmptyInGroup)\n      this.#proposer.dryRun();',
       },
       {
         file: core('replica'),
-        find: "else if (proposer.role === 'leader' && !this.#voting.mayVote) this.#leading.stepDown('no voter any more');",
+        find: "else if (proposer.role === 'leader' && !this.#voterStatus.mayVote)\n      this.#leaderRole.stepDown('no voter any more');",
         replace: '',
       },
     ],
@@ -233,9 +233,9 @@ export const membershipBugs = {
     change: [
       {
         file: core('protocol/configuration'),
-        find: 'if (!sameLife || change.fromVersion !== current.version || !isSound(change, former)) return current;',
+        find: 'if (!sameIncarnation || change.fromVersion !== current.version || !isSound(change, former)) return current;',
         replace:
-          'if (!sameLife || change.fromVersion > current.version || !isSound(change, former)) return current;',
+          'if (!sameIncarnation || change.fromVersion > current.version || !isSound(change, former)) return current;',
       },
     ],
     finders: [churn],

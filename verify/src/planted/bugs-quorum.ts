@@ -145,9 +145,9 @@ export const quorumBugs = {
       },
       {
         file: core('handlers'),
-        find: "if (message.verdict === 'refused') leading.outbid(from, message.promised);\n      leading.conclude();",
+        find: "if (message.verdict === 'refused') leaderRole.outbid(from, message.promised);\n      leaderRole.conclude();",
         replace:
-          "leading.conclude();\n      if (message.verdict === 'refused') leading.outbid(from, message.promised);",
+          "leaderRole.conclude();\n      if (message.verdict === 'refused') leaderRole.outbid(from, message.promised);",
       },
     ],
     finders: [{ by: 'transcript', name: 'refused-acceptance' }],

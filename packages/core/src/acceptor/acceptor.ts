@@ -6,7 +6,7 @@
 
 import type { Ballot } from '../protocol/ballot.ts';
 import type { InstanceValue, MessageMap, MessageOf, Reported, Speaker } from '../protocol/messages.ts';
-import type { Outbox } from '../state/effect-buffer.ts';
+import type { EffectBuffer } from '../state/effect-buffer.ts';
 import { appended } from '../util/lists.ts';
 import { sameBytes } from '../util/bytes.ts';
 import type { ReplicaState } from '../state/state.ts';
@@ -19,10 +19,10 @@ export interface AcceptorLimits {
 
 export class Acceptor {
   readonly #state: ReplicaState;
-  readonly #out: Outbox;
+  readonly #out: EffectBuffer;
   readonly #limits: AcceptorLimits;
 
-  constructor(state: ReplicaState, out: Outbox, limits: AcceptorLimits) {
+  constructor(state: ReplicaState, out: EffectBuffer, limits: AcceptorLimits) {
     this.#state = state;
     this.#out = out;
     this.#limits = limits;

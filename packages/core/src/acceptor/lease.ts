@@ -10,17 +10,17 @@
 import { ballotNode, type Ballot } from '../protocol/ballot.ts';
 import { boundStorage, isInitial, membersOf, type Configuration } from '../protocol/configuration.ts';
 import type { MessageMap, Speaker } from '../protocol/messages.ts';
-import type { Outbox } from '../state/effect-buffer.ts';
+import type { EffectBuffer } from '../state/effect-buffer.ts';
 import { mayVote, quorumSystem } from '../protocol/quorum.ts';
 import type { LeaseOptions, ReplicaOptions } from '../protocol/replica-api.ts';
 import type { Fortified, ReplicaState } from '../state/state.ts';
 
 export class Lease {
   readonly #state: ReplicaState;
-  readonly #out: Outbox;
+  readonly #out: EffectBuffer;
   readonly #options: ReplicaOptions;
 
-  constructor(state: ReplicaState, out: Outbox, options: ReplicaOptions) {
+  constructor(state: ReplicaState, out: EffectBuffer, options: ReplicaOptions) {
     this.#state = state;
     this.#out = out;
     this.#options = options;

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { Configuration, Member } from '../protocol/configuration.ts';
-import type { Outbox } from '../state/effect-buffer.ts';
+import type { EffectBuffer } from '../state/effect-buffer.ts';
 import type { ReplicaState } from '../state/state.ts';
-import { Voting } from './voter-status.ts';
+import { VoterStatus } from './voter-status.ts';
 
 const member = (storageId: string): Member => ({ nodeId: 3, address: 'a:1', role: 'voter', storageId });
 
@@ -10,7 +10,7 @@ const member = (storageId: string): Member => ({ nodeId: 3, address: 'a:1', role
 const isReplacing = (members: readonly Member[]): boolean => {
   const configuration: Configuration = { gid: 1, version: 5, members };
   const state = { configuration } as unknown as ReplicaState;
-  return new Voting(state, {} as Outbox, { nodeId: 3, storageId: 'new' }).isReplacing;
+  return new VoterStatus(state, {} as EffectBuffer, { nodeId: 3, storageId: 'new' }).isReplacing;
 };
 
 /**

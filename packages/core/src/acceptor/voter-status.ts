@@ -2,16 +2,16 @@
 
 import { boundStorage, isInitial, memberOf } from '../protocol/configuration.ts';
 import type { Speaker } from '../protocol/messages.ts';
-import type { Outbox } from '../state/effect-buffer.ts';
+import type { EffectBuffer } from '../state/effect-buffer.ts';
 import { mayVote } from '../protocol/quorum.ts';
 import type { ReplicaState } from '../state/state.ts';
 
-export class Voting {
+export class VoterStatus {
   readonly #state: ReplicaState;
-  readonly #out: Outbox;
+  readonly #out: EffectBuffer;
   readonly #self: Speaker;
 
-  constructor(state: ReplicaState, out: Outbox, self: Speaker) {
+  constructor(state: ReplicaState, out: EffectBuffer, self: Speaker) {
     this.#state = state;
     this.#out = out;
     this.#self = self;

@@ -5,15 +5,15 @@
 
 import { checksumAt } from '../state/checksums.ts';
 import { votersOf } from '../protocol/configuration.ts';
-import type { Outbox } from '../state/effect-buffer.ts';
+import type { EffectBuffer } from '../state/effect-buffer.ts';
 import type { ReplicaState } from '../state/state.ts';
 
 export class Auditor {
   readonly #state: ReplicaState;
-  readonly #out: Outbox;
+  readonly #out: EffectBuffer;
   readonly #nodeId: number;
 
-  constructor(state: ReplicaState, out: Outbox, nodeId: number) {
+  constructor(state: ReplicaState, out: EffectBuffer, nodeId: number) {
     this.#state = state;
     this.#out = out;
     this.#nodeId = nodeId;

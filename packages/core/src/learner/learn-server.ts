@@ -6,7 +6,7 @@
 import type { LogRecord } from '@gaios/sm-base';
 import type { Load } from '../protocol/effects.ts';
 import { gidAt } from '../protocol/generations.ts';
-import type { Outbox } from '../state/effect-buffer.ts';
+import type { EffectBuffer } from '../state/effect-buffer.ts';
 import type { ReplicaOptions } from '../protocol/replica-api.ts';
 import type { LearnStream, ReplicaState } from '../state/state.ts';
 
@@ -15,10 +15,10 @@ const INSTANCES_PER_LOAD = 1000;
 
 export class LearnServer {
   readonly #state: ReplicaState;
-  readonly #out: Outbox;
+  readonly #out: EffectBuffer;
   readonly #options: Pick<ReplicaOptions, 'tuning' | 'damage'>;
 
-  constructor(state: ReplicaState, out: Outbox, options: Pick<ReplicaOptions, 'tuning' | 'damage'>) {
+  constructor(state: ReplicaState, out: EffectBuffer, options: Pick<ReplicaOptions, 'tuning' | 'damage'>) {
     this.#state = state;
     this.#out = out;
     this.#options = options;

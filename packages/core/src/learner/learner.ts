@@ -9,7 +9,7 @@ import { sameBytes } from '../util/bytes.ts';
 import type { Ballot } from '../protocol/ballot.ts';
 import { noteChecksum } from '../state/checksums.ts';
 import type { LearnedValue, MessageMap } from '../protocol/messages.ts';
-import type { Outbox } from '../state/effect-buffer.ts';
+import type { EffectBuffer } from '../state/effect-buffer.ts';
 import type { ReplicaTuning } from '../protocol/replica-api.ts';
 import type { Acceptance, ReplicaState } from '../state/state.ts';
 
@@ -26,11 +26,11 @@ const PATIENCE_MAX = 16;
 
 export class Learner {
   readonly #state: ReplicaState;
-  readonly #out: Outbox;
+  readonly #out: EffectBuffer;
   readonly #tuning: ReplicaTuning;
   readonly #hooks: LearnerHooks;
 
-  constructor(state: ReplicaState, out: Outbox, tuning: ReplicaTuning, hooks: LearnerHooks) {
+  constructor(state: ReplicaState, out: EffectBuffer, tuning: ReplicaTuning, hooks: LearnerHooks) {
     this.#state = state;
     this.#out = out;
     this.#tuning = tuning;

@@ -14,7 +14,7 @@ import { isInitial, type Configuration } from '../protocol/configuration.ts';
 import type { Ballot } from '../protocol/ballot.ts';
 import type { Learner } from './learner.ts';
 import type { LearnServer } from './learn-server.ts';
-import type { Outbox } from '../state/effect-buffer.ts';
+import type { EffectBuffer } from '../state/effect-buffer.ts';
 import type { ReplicaState } from '../state/state.ts';
 
 export interface TruncationHooks {
@@ -25,14 +25,14 @@ export interface TruncationHooks {
 
 export class Truncation {
   readonly #state: ReplicaState;
-  readonly #out: Outbox;
+  readonly #out: EffectBuffer;
   readonly #learner: Learner;
   readonly #server: LearnServer;
   readonly #hooks: TruncationHooks;
 
   constructor(
     state: ReplicaState,
-    out: Outbox,
+    out: EffectBuffer,
     learner: Learner,
     server: LearnServer,
     hooks: TruncationHooks,

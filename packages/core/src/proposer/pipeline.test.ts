@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { decodeBatch } from '@gaios/sm-base';
-import { ballot, leaderOver, unit, type Leader } from '../../test/leader.ts';
+import { ballot, leaderOver, unit, type LeaderFixture } from '../../test/leader-fixture.ts';
 import {
   bytes,
   configuration,
@@ -13,17 +13,21 @@ import {
   tuning,
   type Step,
 } from '../../test/step.ts';
-import { decodeChange, encodeChange, initialConfiguration } from '../protocol/configuration.ts';
+import {
+  SYSTEM_SM_ID_CORE,
+  decodeChange,
+  encodeChange,
+  initialConfiguration,
+} from '../protocol/configuration.ts';
 import type { ProposalUnit } from '../protocol/messages.ts';
 import type { Pipeline } from './pipeline.ts';
-import { SYSTEM_SM_ID_CORE } from '../protocol/system.ts';
 
 let s: Step;
 let pipeline: Pipeline;
-let cut: Leader['cut'];
-let vote: Leader['vote'];
-let lead: Leader['lead'];
-let conclude: Leader['conclude'];
+let cut: LeaderFixture['cut'];
+let vote: LeaderFixture['vote'];
+let lead: LeaderFixture['lead'];
+let conclude: LeaderFixture['conclude'];
 
 const begin = (more: Parameters<typeof options>[0] = {}): void => {
   ({ pipeline, cut, vote, lead, conclude } = leaderOver(s, more));

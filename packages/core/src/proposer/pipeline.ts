@@ -5,10 +5,10 @@
  */
 
 import type { Proposal } from '@gaios/sm-base';
-import { SYSTEM_SM_ID_CORE } from '../protocol/system.ts';
 import type { Acceptor } from '../acceptor/acceptor.ts';
 import { appended, NONE } from '../util/lists.ts';
 import {
+  SYSTEM_SM_ID_CORE,
   configurationAfter,
   encodeChange,
   isInitial,
@@ -23,11 +23,11 @@ import {
   type ProposalUnit,
   type Speaker,
 } from '../protocol/messages.ts';
-import type { Outbox } from '../state/effect-buffer.ts';
+import type { EffectBuffer } from '../state/effect-buffer.ts';
 import { mayVote, quorumSystem } from '../protocol/quorum.ts';
 import type { ReplicaOptions } from '../protocol/replica-api.ts';
 import type { Flight, QueuedUnit, ReplicaState } from '../state/state.ts';
-import type { Telling } from './replication.ts';
+import type { Replication } from './replication.ts';
 
 export interface PipelineHooks {
   /** An own unit was cut into an instance. */
@@ -45,25 +45,25 @@ export type TakeUnit = 'taken' | 'repeat' | 'full' | { readonly gap: number };
 
 export class Pipeline {
   readonly #state: ReplicaState;
-  readonly #out: Outbox;
+  readonly #out: EffectBuffer;
   readonly #options: ReplicaOptions;
   readonly #acceptor: Acceptor;
-  readonly #telling: Telling;
+  readonly #replication: Replication;
   readonly #hooks: PipelineHooks;
 
   constructor(
     state: ReplicaState,
-    out: Outbox,
+    out: EffectBuffer,
     options: ReplicaOptions,
     acceptor: Acceptor,
-    telling: Telling,
+    replication: Replication,
     hooks: PipelineHooks,
   ) {
     this.#state = state;
     this.#out = out;
     this.#options = options;
     this.#acceptor = acceptor;
-    this.#telling = telling;
+    this.#replication = replication;
     this.#hooks = hooks;
   }
 
@@ -73,7 +73,7 @@ export class Pipeline {
     proposer.role = 'leader';
     proposer.campaignDeadlineMs = Infinity;
     proposer.next = this.#state.learner.chosenUpTo + 1;
-    this.#telling.lead();
+    this.#replication.lead();
   }
 
   /** A quorum of the new configuration has promised as well. The values that it reported are proposed first. */
@@ -151,7 +151,7 @@ export class Pipeline {
     }
     if (entries.length === 0) return;
     const { self } = this.#options;
-    const { message, to } = this.#telling.propose(entries);
+    const { message, to } = this.#replication.propose(entries);
     for (const nodeId of to) this.#out.send(nodeId, message);
     // The own vote counts like any other: when its write is durable (rule 1).
     this.#out.vote(self.nodeId, this.#acceptor.accept(self, message));
@@ -164,7 +164,7 @@ export class Pipeline {
       const flight = proposer.inflight.get(instanceId);
       if (flight === undefined || !this.#votersAt(instanceId, configuration, from)) continue;
       flight.acks.add(from.nodeId);
-      this.#telling.accepted(from.nodeId, flight);
+      this.#replication.accepted(from.nodeId, flight);
     }
   }
 
@@ -184,11 +184,11 @@ export class Pipeline {
     proposer.inflight.delete(instanceId);
     proposer.inflightBytes -= flight.value.length;
     for (const nodeId of flight.origins) proposer.askers.add(nodeId);
-    this.#telling.progressed();
+    this.#replication.progressed();
     if (proposer.changeAt === instanceId) {
       proposer.changeAt = 0;
       proposer.proposed = undefined;
-      this.#telling.regroup();
+      this.#replication.regroup();
     }
   }
 

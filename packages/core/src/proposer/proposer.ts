@@ -7,7 +7,7 @@ import { ballotAbove, type Ballot } from '../protocol/ballot.ts';
 import type { Acceptor } from '../acceptor/acceptor.ts';
 import { votersOf } from '../protocol/configuration.ts';
 import type { Message, MessageMap, MessageOf, Reported, Speaker } from '../protocol/messages.ts';
-import type { Outbox } from '../state/effect-buffer.ts';
+import type { EffectBuffer } from '../state/effect-buffer.ts';
 import { mayVote, quorumSystem } from '../protocol/quorum.ts';
 import type { ReplicaTuning } from '../protocol/replica-api.ts';
 import { resetProposer, type ReplicaState } from '../state/state.ts';
@@ -17,12 +17,18 @@ export type Phase1Outcome = 'waiting' | 'quorum' | 'behind' | 'outbid';
 
 export class Proposer {
   readonly #state: ReplicaState;
-  readonly #out: Outbox;
+  readonly #out: EffectBuffer;
   readonly #self: Speaker;
   readonly #tuning: ReplicaTuning;
   readonly #acceptor: Acceptor;
 
-  constructor(state: ReplicaState, out: Outbox, self: Speaker, tuning: ReplicaTuning, acceptor: Acceptor) {
+  constructor(
+    state: ReplicaState,
+    out: EffectBuffer,
+    self: Speaker,
+    tuning: ReplicaTuning,
+    acceptor: Acceptor,
+  ) {
     this.#state = state;
     this.#out = out;
     this.#self = self;

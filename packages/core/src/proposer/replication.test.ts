@@ -1,21 +1,21 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { leaderOver, unit, type Leader } from '../../test/leader.ts';
+import { leaderOver, unit, type LeaderFixture } from '../../test/leader-fixture.ts';
 import { sends, step, tuning, type Step } from '../../test/step.ts';
 import type { ProposalUnit } from '../protocol/messages.ts';
 import type { Pipeline } from './pipeline.ts';
-import type { Telling } from './replication.ts';
+import type { Replication } from './replication.ts';
 
 const MiB = 1024 * 1024;
 
 let s: Step;
 let pipeline: Pipeline;
-let telling: Telling;
-let vote: Leader['vote'];
-let lead: Leader['lead'];
-let conclude: Leader['conclude'];
+let replication: Replication;
+let vote: LeaderFixture['vote'];
+let lead: LeaderFixture['lead'];
+let conclude: LeaderFixture['conclude'];
 
 const begin = (more: Parameters<typeof leaderOver>[1] = {}): void => {
-  ({ pipeline, telling, vote, lead, conclude } = leaderOver(s, more));
+  ({ pipeline, replication, vote, lead, conclude } = leaderOver(s, more));
 };
 
 beforeEach(() => {
@@ -42,35 +42,35 @@ describe('what is chosen is announced', () => {
   beforeEach(() => {
     begin({ tuning: { ...tuning, announceDelayMs: 5 } });
     lead();
-    telling.announce();
+    replication.announce();
     s.effects();
   });
 
   test('soon, to members that do not wait for it, unless an Accept tells them first', () => {
     chooseOne(unit(1, 'own'), 1);
-    telling.announce();
-    expect([told(), telling.deadlineMs]).toEqual([[], 5]);
+    replication.announce();
+    expect([told(), replication.deadlineMs]).toEqual([[], 5]);
     s.state.nowMs = 5;
-    telling.announce();
+    replication.announce();
     expect([told(), s.state.proposer.announceAtMs]).toEqual([[2, 3], Infinity]);
     pipeline.enqueue(unit(2, 'next'), 2);
     pipeline.pump();
     for (const voter of [1, 2]) vote(voter, 4);
     conclude();
-    telling.announce();
+    replication.announce();
     pipeline.enqueue(unit(3, 'more'), 3);
     pipeline.pump();
     s.state.nowMs = 10;
-    telling.announce();
+    replication.announce();
     expect([told(), s.state.proposer.announceAtMs]).toEqual([[], Infinity]);
   });
 
   test('at once, to a node that made the proposal or reads', () => {
     chooseOne(unit(1, 'theirs', { nodeId: 3 }), 0);
-    telling.announce();
+    replication.announce();
     expect(told()).toEqual([3]);
     s.state.proposer.askers.add(2);
-    telling.announce();
+    replication.announce();
     expect(told()).toEqual([2]);
   });
 });
@@ -79,21 +79,21 @@ describe('what is not acknowledged', () => {
   test('is repeated with backoff, to members that lack it, until nothing is open', () => {
     lead();
     vote(2, 2);
-    telling.acknowledged(2, 1);
-    telling.acknowledged(3, 1);
-    s.state.nowMs = telling.deadlineMs;
-    telling.tick();
+    replication.acknowledged(2, 1);
+    replication.acknowledged(3, 1);
+    s.state.nowMs = replication.deadlineMs;
+    replication.tick();
     expect(sends(s.effects())).toMatchObject([{ to: 3, kind: 'Accept', entries: [{ instanceId: 2 }] }]);
-    expect(telling.deadlineMs).toBe(s.state.nowMs + 2 * tuning.retryMinMs);
+    expect(replication.deadlineMs).toBe(s.state.nowMs + 2 * tuning.retryMinMs);
     vote(1, 2);
     conclude();
-    telling.announce();
+    replication.announce();
     expect(sends(s.effects())).toMatchObject(
       [2, 3].map((to) => ({ to, kind: 'ProposerSendSuccess', chosenUpTo: 2 })),
     );
-    expect(telling.deadlineMs).toBeLessThan(Infinity);
-    for (const peer of [2, 3]) telling.acknowledged(peer, 2);
-    expect(telling.deadlineMs).toBe(Infinity);
+    expect(replication.deadlineMs).toBeLessThan(Infinity);
+    for (const peer of [2, 3]) replication.acknowledged(peer, 2);
+    expect(replication.deadlineMs).toBe(Infinity);
   });
 
   test('is repeated after the shortest interval if nothing was in flight before, and later if it is large', () => {
@@ -114,13 +114,13 @@ describe('what is not acknowledged', () => {
 
   test('is sent again to a member that comes back', () => {
     lead();
-    for (const peer of [2, 3]) telling.acknowledged(peer, 2);
-    telling.greet(3);
+    for (const peer of [2, 3]) replication.acknowledged(peer, 2);
+    replication.greet(3);
     expect(sends(s.effects())).toMatchObject([
       { to: 3, kind: 'ProposerSendSuccess' },
       { to: 3, kind: 'Accept' },
     ]);
-    telling.greet(4);
+    replication.greet(4);
     expect(s.effects()).toEqual({});
   });
 });

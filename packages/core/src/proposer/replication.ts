@@ -7,37 +7,37 @@ import { travelMs } from '../util/bytes.ts';
 import { memberOf, membersOf, votersOf } from '../protocol/configuration.ts';
 import { appended } from '../util/lists.ts';
 import type { InstanceValue, MessageOf } from '../protocol/messages.ts';
-import type { Outbox } from '../state/effect-buffer.ts';
+import type { EffectBuffer } from '../state/effect-buffer.ts';
 import type { ReplicaOptions } from '../protocol/replica-api.ts';
 import { sharedDeadline } from '../util/aligned-deadline.ts';
 import type { Flight, ReplicaState, Told } from '../state/state.ts';
-import { Trailing } from './thrifty.ts';
+import { Thrifty } from './thrifty.ts';
 
-export interface TellingHooks {
+export interface ReplicationHooks {
   /** Whether this member must be told who leads until it has fortified the leader (acceptor/lease.ts). */
   isAwaited?(nodeId: number): boolean;
 }
 
 const NOT_TOLD: Told = { sent: 0, acked: 0 };
 
-export class Telling {
+export class Replication {
   readonly #state: ReplicaState;
-  readonly #out: Outbox;
+  readonly #out: EffectBuffer;
   readonly #options: ReplicaOptions;
-  readonly #hooks: TellingHooks;
-  readonly #trailing: Trailing;
+  readonly #hooks: ReplicationHooks;
+  readonly #thrifty: Thrifty;
 
-  constructor(state: ReplicaState, out: Outbox, options: ReplicaOptions, hooks: TellingHooks = {}) {
+  constructor(state: ReplicaState, out: EffectBuffer, options: ReplicaOptions, hooks: ReplicationHooks = {}) {
     this.#state = state;
     this.#out = out;
     this.#options = options;
     this.#hooks = hooks;
-    this.#trailing = new Trailing(state, options);
+    this.#thrifty = new Thrifty(state, options);
   }
 
   lead(): void {
     this.#began();
-    this.#trailing.lead();
+    this.#thrifty.lead();
   }
 
   /**
@@ -48,11 +48,11 @@ export class Telling {
     const { configuration, alive, proposer } = this.#state;
     if (proposer.inflight.size === entries.length) this.#began();
     const message = this.#accept(entries);
-    const toTrailing = this.#trailing.defer(entries) ? undefined : this.#withOwed(message);
+    const toTrailing = this.#thrifty.defer(entries) ? undefined : this.#withOwed(message);
     let to: number[] = [];
     for (const nodeId of votersOf(configuration)) {
       if (nodeId === this.#options.self.nodeId || !alive.has(nodeId)) continue;
-      const theirs = this.#trailing.has(nodeId) ? toTrailing : message;
+      const theirs = this.#thrifty.has(nodeId) ? toTrailing : message;
       if (theirs === undefined) continue;
       if (theirs === message) to = appended(to, nodeId);
       else this.#out.send(nodeId, theirs);
@@ -63,7 +63,7 @@ export class Telling {
 
   /** A voter has accepted an instance in flight. */
   accepted(nodeId: number, flight: Flight): void {
-    if (this.#trailing.accepted(nodeId, flight)) this.regroup();
+    if (this.#thrifty.accepted(nodeId, flight)) this.regroup();
   }
 
   /**
@@ -72,31 +72,31 @@ export class Telling {
    */
   regroup(): void {
     this.#sendOwed();
-    this.#trailing.regroup();
+    this.#thrifty.regroup();
   }
 
   /** An instance was chosen. */
   progressed(): void {
-    this.#trailing.chose();
+    this.#thrifty.chose();
     this.#repeatIn(this.#options.tuning.retryMinMs);
   }
 
   /**
    * Tells members what is chosen. Members that wait for it are told at once. The others are told within
-   * `announceDelayMs`, since under load the next `Accept` tells them at no cost. Trailing voters that are owed an
+   * `announceDelayMs`, since under load the next `Accept` tells them at no cost. Deferred voters that are owed an
    * `Accept` learn it from that message.
    */
   announce(): void {
     const { proposer, learner, configuration, nowMs } = this.#state;
     if (proposer.role !== 'leader') return;
-    if (this.#trailing.isDue) this.#sendOwed();
+    if (this.#thrifty.isDue) this.#sendOwed();
     const isDue = this.#options.tuning.announceDelayMs === 0 || nowMs >= proposer.announceAtMs;
     let isBehind = false;
     for (const nodeId of membersOf(configuration)) {
       if (nodeId === this.#options.self.nodeId || !this.#state.alive.has(nodeId)) continue;
       const known = proposer.announced.get(nodeId);
       if (known !== undefined && known.sent >= learner.chosenUpTo) continue;
-      if (this.#trailing.owes && this.#trailing.has(nodeId)) continue;
+      if (this.#thrifty.owes && this.#thrifty.has(nodeId)) continue;
       const waits = proposer.askers.has(nodeId) || proposer.transferTo === nodeId;
       if (known === undefined || isDue || waits) this.#sendSuccess(nodeId);
       else isBehind = true;
@@ -166,7 +166,7 @@ export class Telling {
   get deadlineMs(): number {
     const { proposer } = this.#state;
     if (proposer.role !== 'leader' || this.#isQuiet()) return Infinity;
-    return Math.min(proposer.retryAtMs, proposer.announceAtMs, this.#trailing.deadlineMs);
+    return Math.min(proposer.retryAtMs, proposer.announceAtMs, this.#thrifty.deadlineMs);
   }
 
   /**
@@ -187,7 +187,7 @@ export class Telling {
 
   /** Nothing was in flight, so the interval between repetitions starts from its minimum. */
   #began(): void {
-    this.#trailing.began();
+    this.#thrifty.began();
     this.#repeatIn(this.#options.tuning.retryMinMs);
   }
 
@@ -199,7 +199,7 @@ export class Telling {
 
   #isQuiet(): boolean {
     const { proposer, alive } = this.#state;
-    if (proposer.inflight.size > 0 || proposer.regathering || this.#trailing.owes) return false;
+    if (proposer.inflight.size > 0 || proposer.regathering || this.#thrifty.owes) return false;
     return membersOf(this.#state.configuration).every(
       (nodeId) => nodeId === this.#options.self.nodeId || !alive.has(nodeId) || this.#isTold(nodeId),
     );
@@ -232,10 +232,10 @@ export class Telling {
     if (entries.length > 0) this.#sendAccept(nodeId, this.#accept(entries));
   }
 
-  /** Sends what is owed to all trailing voters. */
+  /** Sends what is owed to all deferred voters. */
   #sendOwed(): void {
-    if (!this.#trailing.owes) return;
-    const message = this.#accept(this.#trailing.take());
+    if (!this.#thrifty.owes) return;
+    const message = this.#accept(this.#thrifty.take());
     for (const nodeId of this.#state.proposer.trailing.voters) {
       if (this.#state.alive.has(nodeId)) this.#sendAccept(nodeId, message);
     }
@@ -243,7 +243,7 @@ export class Telling {
 
   /** Returns the same message if nothing is owed, so that it is encoded only once. */
   #withOwed(message: MessageOf<'Accept'>): MessageOf<'Accept'> {
-    const owed = this.#trailing.take();
+    const owed = this.#thrifty.take();
     return owed.length === 0 ? message : { ...message, entries: [...owed, ...message.entries] };
   }
 
@@ -259,7 +259,7 @@ export class Telling {
 
   /** Sends what is owed first. Otherwise the voter would ask to learn instances that are only late. */
   #sendSuccess(nodeId: number): void {
-    if (this.#trailing.has(nodeId)) this.#sendOwed();
+    if (this.#thrifty.has(nodeId)) this.#sendOwed();
     const { chosenUpTo, checksum } = this.#state.learner;
     const { ballot } = this.#state.proposer;
     this.#out.send(nodeId, { kind: 'ProposerSendSuccess', ballot, chosenUpTo, checksum });

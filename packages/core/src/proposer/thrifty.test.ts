@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { leaderOver, unit, type Leader } from '../../test/leader.ts';
+import { leaderOver, unit, type LeaderFixture } from '../../test/leader-fixture.ts';
 import {
   configuration,
   disk,
@@ -13,24 +13,24 @@ import {
   type Step,
 } from '../../test/step.ts';
 import {
+  SYSTEM_SM_ID_CORE,
   encodeChange,
   initialConfiguration,
   votersOf,
   type Configuration,
 } from '../protocol/configuration.ts';
 import { quorumSystem } from '../protocol/quorum.ts';
-import { SYSTEM_SM_ID_CORE } from '../protocol/system.ts';
-import { Trailing } from './thrifty.ts';
+import { Thrifty } from './thrifty.ts';
 
 const DELAY_MS = 5;
-/** Trailing voters are sent to at each multiple of this. */
+/** Deferred voters are sent to at each multiple of this. */
 const PERIOD_MS = 50;
 const tuning = { ...plain, announceDelayMs: DELAY_MS, windowInstances: 8 };
 const five = configuration([1, 2, 3, 4, 5].map((nodeId) => member(nodeId)));
 
 const activity = { wroteAtMs: -Infinity };
 let s: Step;
-let leader: Leader;
+let leader: LeaderFixture;
 let seq: number;
 
 /** Node 1 leads and all others are up. Its first instance, 2, was chosen long ago. */
@@ -66,7 +66,7 @@ const told = (): Record<number, string[]> => {
 /** The end of a turn. */
 const turn = (): Record<number, string[]> => {
   leader.pipeline.pump();
-  leader.telling.announce();
+  leader.replication.announce();
   return told();
 };
 
@@ -83,7 +83,7 @@ const choose = (...instanceIds: readonly number[]): void => {
   leader.conclude();
 };
 
-const trailing = (): readonly number[] => s.state.proposer.trailing.voters;
+const deferred = (): readonly number[] => s.state.proposer.trailing.voters;
 
 beforeEach(() => begin());
 
@@ -115,7 +115,7 @@ describe('the first proposal of a group after a pause', () => {
   test('is sent after all if the needed voter is silent', () => {
     activity.wroteAtMs = s.state.nowMs;
     expect(propose()).toEqual({ 2: ['3..2'] });
-    s.state.nowMs = leader.telling.deadlineMs;
+    s.state.nowMs = leader.replication.deadlineMs;
     expect([s.state.nowMs, turn()]).toEqual([100 + DELAY_MS, { 3: ['3..2'] }]);
   });
 
@@ -130,7 +130,7 @@ describe('the first proposal of a group after a pause', () => {
     expect(instanceIds.filter(() => sparse(0).length === 2)).toEqual([16, 32]);
   });
 
-  test('and with each one while the trailing voter may be the quicker one', () => {
+  test('and with each one while the deferred voter may be the quicker one', () => {
     s.state.proposer.trailing.overtaken = 1;
     expect([sparse(0), sparse(0)]).toEqual([['2', '3'], ['2']]);
   });
@@ -143,11 +143,11 @@ test.each([100, 101, 102.4])(
     propose();
     choose(3);
     turn();
-    expect(leader.telling.deadlineMs).toBe(100 + DELAY_MS);
+    expect(leader.replication.deadlineMs).toBe(100 + DELAY_MS);
   },
 );
 
-describe('a voter that trails', () => {
+describe('a deferred voter', () => {
   test('is sent everything that has gathered in one message, which also says that it is chosen', () => {
     expect(propose()).toEqual({ 2: ['3..2'], 3: ['3..2'] });
     choose(3);
@@ -156,9 +156,9 @@ describe('a voter that trails', () => {
     expect(propose()).toEqual({ 2: ['5..4'] });
     expect(s.state.proposer.announceAtMs).toBe(Infinity);
     choose(5);
-    expect([turn(), leader.telling.deadlineMs]).toEqual([{}, 105]);
+    expect([turn(), leader.replication.deadlineMs]).toEqual([{}, 105]);
     s.state.nowMs = 105;
-    expect([turn(), leader.telling.deadlineMs]).toEqual([{ 2: ['..5'] }, 150]);
+    expect([turn(), leader.replication.deadlineMs]).toEqual([{ 2: ['..5'] }, 150]);
     s.state.nowMs = 150;
     expect(turn()).toEqual({ 3: ['4,5..5'] });
     expect(propose()).toEqual({ 2: ['6..5'] });
@@ -190,11 +190,11 @@ describe('a voter that trails', () => {
     propose();
     propose();
     choose(3, 4);
-    for (const peer of [2, 3]) leader.telling.acknowledged(peer, 4);
-    expect(leader.telling.deadlineMs).toBe(150);
+    for (const peer of [2, 3]) leader.replication.acknowledged(peer, 4);
+    expect(leader.replication.deadlineMs).toBe(150);
     s.state.nowMs = 150;
     turn();
-    expect(leader.telling.deadlineMs).toBe(Infinity);
+    expect(leader.replication.deadlineMs).toBe(Infinity);
   });
 
   test('is sent to at the same times by all groups of a node', () => {
@@ -228,7 +228,7 @@ describe('a voter that trails', () => {
       usually(tookMs);
       s.state.nowMs += 1;
       expect(propose()).toEqual({ 2: [`${undecided()}..${undecided() - 1}`] });
-      expect(Math.round(leader.telling.deadlineMs)).toBe(10_001 + waitMs);
+      expect(Math.round(leader.replication.deadlineMs)).toBe(10_001 + waitMs);
       s.state.nowMs = 10_002 + waitMs;
       expect(turn()).toEqual({ 3: [`${undecided()}..${undecided() - 1}`] });
       // Until something is chosen again, proposals go to all voters.
@@ -268,21 +268,21 @@ describe('a voter that trails', () => {
 
     test('if it asks to learn what it is owed', () => {
       choose(4);
-      leader.telling.asked(3, 4);
+      leader.replication.asked(3, 4);
       expect(told()).toEqual({ 3: ['4..4'] });
-      leader.telling.asked(3, 4);
-      leader.telling.asked(9, 4);
+      leader.replication.asked(3, 4);
+      leader.replication.asked(9, 4);
       expect(told()).toEqual({});
       // A learner is owed nothing, and is not told what is chosen without the values.
       s.state.configuration = configuration([member(1), member(2), member(3, 'learner')]);
       s.state.learner.chosenUpTo++;
-      leader.telling.asked(3, 4);
+      leader.replication.asked(3, 4);
       expect(told()).toEqual({});
     });
 
     test('before it is told what is chosen', () => {
       choose(4);
-      leader.telling.greet(3);
+      leader.replication.greet(3);
       expect(told()).toEqual({ 3: ['4..4', '..4'] });
     });
 
@@ -294,7 +294,7 @@ describe('a voter that trails', () => {
       expect(turn()).toEqual({ 2: ['5..4'], 3: ['4,5..4'] });
       s.state.configuration = configuration([member(1), member(2)]);
       choose(5);
-      expect(trailing()).toEqual([]);
+      expect(deferred()).toEqual([]);
     });
 
     test('if the window drains for a successor, which is also told at once what is chosen', () => {
@@ -306,9 +306,9 @@ describe('a voter that trails', () => {
 
     test('if it is needed because another voter has gone down', () => {
       s.state.alive.delete(2);
-      leader.telling.regroup();
+      leader.replication.regroup();
       expect(told()).toEqual({ 3: ['4..3'] });
-      expect([trailing(), propose()]).toEqual([[], { 3: ['5..3'] }]);
+      expect([deferred(), propose()]).toEqual([[], { 3: ['5..3'] }]);
     });
   });
 
@@ -316,7 +316,7 @@ describe('a voter that trails', () => {
     propose();
     propose();
     s.state.alive.delete(3);
-    leader.telling.regroup();
+    leader.replication.regroup();
     expect(told()).toEqual({});
     propose();
     s.state.nowMs = 200;
@@ -325,10 +325,10 @@ describe('a voter that trails', () => {
 
   test('counts as caught up although it lacks what it is owed', () => {
     s.state.learner.chosenUpTo = 3 * tuning.windowInstances + 5;
-    leader.telling.acknowledged(3, 5);
-    expect(leader.telling.isCaughtUp(3)).toBe(true);
+    leader.replication.acknowledged(3, 5);
+    expect(leader.replication.isCaughtUp(3)).toBe(true);
     s.state.learner.chosenUpTo++;
-    expect(leader.telling.isCaughtUp(3)).toBe(false);
+    expect(leader.replication.isCaughtUp(3)).toBe(false);
   });
 
   test('does not exist if announceDelayMs is 0', () => {
@@ -338,7 +338,7 @@ describe('a voter that trails', () => {
 });
 
 describe('the needed voters are', () => {
-  const trailingOf = (
+  const deferredOf = (
     self: number,
     config: Configuration,
     down: readonly number[] = [],
@@ -349,7 +349,7 @@ describe('the needed voters are', () => {
       state.alive.add(nodeId);
       state.disks.set(nodeId, disk(nodeId));
     }
-    new Trailing(state, options({ self: { ...speaker(self), boot: 1 }, tuning })).regroup();
+    new Thrifty(state, options({ self: { ...speaker(self), boot: 1 }, tuning })).regroup();
     return state.proposer.trailing.voters;
   };
 
@@ -379,7 +379,7 @@ describe('the needed voters are', () => {
     ],
     ['all voters when the group is founded', 1, initialConfiguration(three.members), [], []],
   ])('%s', (_sentence, self, config, down, expected) => {
-    expect(trailingOf(self, config, down)).toEqual(expected);
+    expect(deferredOf(self, config, down)).toEqual(expected);
   });
 
   test('a quorum with the leader if there is one, and none of them is superfluous', () => {
@@ -389,7 +389,7 @@ describe('the needed voters are', () => {
         const [members, outgoing] = [side, old ?? []].map((each) => [1, ...each].map((id) => member(id)));
         const config = configuration(members ?? [], old === null ? undefined : outgoing);
         const live = votersOf(config).filter((nodeId) => !down.includes(nodeId));
-        const late = trailingOf(1, config, down);
+        const late = deferredOf(1, config, down);
         const isQuorum = (votes: readonly number[]): boolean => quorumSystem(config).isQuorum(new Set(votes));
         const needed = live.filter((nodeId) => !late.includes(nodeId));
         const without = (nodeId: number): number[] => needed.filter((each) => each !== nodeId);
@@ -418,23 +418,23 @@ describe('two voters change places', () => {
     for (let i = 0; i < count; i++) act();
   };
 
-  test('when the trailing one was quicker sixteen times, and the needed one never in between', () => {
+  test('when the deferred one was quicker sixteen times, and the needed one never in between', () => {
     times(15, () => atOnce(3, 1, 2));
     atOnce(2, 1, 3);
     times(15, () => atOnce(3, 1, 2));
-    expect(trailing()).toEqual([3]);
+    expect(deferred()).toEqual([3]);
     atOnce(3, 1, 2);
-    expect(trailing()).toEqual([2]);
+    expect(deferred()).toEqual([2]);
     times(15, () => atOnce(2, 1, 3));
-    expect(trailing()).toEqual([2]);
+    expect(deferred()).toEqual([2]);
   });
 
-  test('after four times if the trailing one was sent the instances later', () => {
+  test('after four times if the deferred one was sent the instances later', () => {
     atOnce(2, 1);
     times(3, () => decide(3, 1));
-    expect(trailing()).toEqual([3]);
+    expect(deferred()).toEqual([3]);
     decide(3, 1);
-    expect(trailing()).toEqual([2]);
+    expect(deferred()).toEqual([2]);
   });
 
   test('and the newly needed one is sent everything that it is owed', () => {
@@ -442,36 +442,36 @@ describe('two voters change places', () => {
     propose();
     const { next } = s.state.proposer;
     times(4, () => leader.vote(3, next - 1));
-    expect([told(), trailing()]).toEqual([{ 3: [`${next - 1}..${next - 2}`] }, [2]]);
+    expect([told(), deferred()]).toEqual([{ 3: [`${next - 1}..${next - 2}`] }, [2]]);
   });
 
   test("but not because the leader's own disk is slow", () => {
     times(40, () => atOnce(2, 3, 1));
     times(40, () => atOnce(1, 2, 3));
-    expect(trailing()).toEqual([3]);
+    expect(deferred()).toEqual([3]);
   });
 
   test('and a needed one that was only first because it was sent the instance earlier does not prevent it', () => {
     times(15, () => atOnce(3, 1, 2));
     decide(2, 1);
     atOnce(3, 1, 2);
-    expect(trailing()).toEqual([2]);
+    expect(deferred()).toEqual([2]);
   });
 
   test('until another reign begins', () => {
     times(16, () => atOnce(3, 1, 2));
     s.state.proposer.reign = 5;
     leader.pipeline.lead();
-    expect(trailing()).toEqual([2]);
+    expect(deferred()).toEqual([2]);
     s.state.proposer.reign = 0;
     leader.pipeline.lead();
-    expect(trailing()).toEqual([3]);
+    expect(deferred()).toEqual([3]);
   });
 
   test('and with several needed ones, the slowest is replaced', () => {
     begin(five);
-    expect(trailing()).toEqual([4, 5]);
+    expect(deferred()).toEqual([4, 5]);
     times(8, () => atOnce(3, 5, 4, 1, 2));
-    expect(trailing()).toEqual([2, 5]);
+    expect(deferred()).toEqual([2, 5]);
   });
 });

@@ -1,12 +1,12 @@
 /**
- * Voters that trail (docs/protocol.md, "Voters that trail"). The leader sends everything at once to just enough voters
- * for a quorum, and these decide it. The other live voters are owed it, and receive what has gathered in one `Accept`,
- * every ten times `announceDelayMs`. By then most of it is chosen, and the same message says so. So they store,
- * conclude and execute it with one write. (A proposal goes to "some set of acceptors": Paxos Made Simple, section 2.2.
- * There Is More Consensus in Egalitarian Parliaments, 2013, calls this "thrifty".)
+ * Thrifty replication (docs/protocol.md, "Voters that trail"). The leader sends everything at once to just enough
+ * voters for a quorum, and these decide it. The other live voters are owed it, and receive what has gathered in one
+ * `Accept`, every ten times `announceDelayMs`. By then most of it is chosen, and the same message says so. So they
+ * store, conclude and execute it with one write. (A proposal goes to "some set of acceptors": Paxos Made Simple,
+ * section 2.2. There Is More Consensus in Egalitarian Parliaments, 2013, calls this "thrifty".)
  *
  * Safety does not depend on this, since an `Accept` may be late or lost at any time. If a needed voter falls silent,
- * the others are sent what is undecided much sooner. All trailing voters are sent the same entries at the same time, so
+ * the others are sent what is undecided much sooner. All deferred voters are sent the same entries at the same time, so
  * there is one list of what they are owed.
  */
 
@@ -17,7 +17,7 @@ import { mayVote, quorumSystem } from '../protocol/quorum.ts';
 import type { ReplicaOptions } from '../protocol/replica-api.ts';
 import type { Flight, ReplicaState } from '../state/state.ts';
 
-/** The interval between two messages to trailing voters, in units of `announceDelayMs`. */
+/** The interval between two messages to deferred voters, in units of `announceDelayMs`. */
 const PERIOD = 10;
 /**
  * The most bytes that are held back. Larger amounts cost by the byte, not by the message. Sent at the end of a period,
@@ -31,14 +31,14 @@ const PATIENCE = 4;
 /** Weight of the last wait in the average of what is usual. */
 const LAST_SHARE = 1 / 8;
 
-/** A trailing voter changes places with a needed one after it was quicker this many times in a row. */
+/** A deferred voter changes places with a needed one after it was quicker this many times in a row. */
 const OVERTAKEN_MAX = 16;
 /** How many times it counts if a voter was quicker although it was sent the instance later. */
 const OVERTAKEN_LATE = 4;
 /** A group that rarely proposes on a busy node sends every so many instances to all voters, to see who is quicker. */
 const PROBE_INSTANCES = 16;
 
-export class Trailing {
+export class Thrifty {
   readonly #state: ReplicaState;
   readonly #options: ReplicaOptions;
 
@@ -55,9 +55,9 @@ export class Trailing {
   }
 
   /**
-   * Recomputes which voters trail, because the configuration, the live nodes or the ranks have changed. The leader
-   * itself is always needed, since it executes only what is on its own disk. If the live voters are no quorum, or are
-   * all needed for one, as when a group is founded, nobody trails.
+   * Recomputes which voters are deferred, because the configuration, the live nodes or the ranks have changed. The
+   * leader itself is always needed, since it executes only what is on its own disk. If the live voters are no quorum,
+   * or are all needed for one, as when a group is founded, nobody is deferred.
    */
   regroup(): void {
     const { configuration, alive, disks, proposer } = this.#state;
@@ -98,7 +98,7 @@ export class Trailing {
   /**
    * Adds proposals to what is owed, and returns true; or returns false if they must be sent at once. That is the case
    * if the period is over (but see `#joinsOtherGroups`), if one of them is a change of configuration (nothing follows
-   * it until it is concluded), if a trailing voter made one of them and waits for it, or if the list would exceed a
+   * it until it is concluded), if a deferred voter made one of them and waits for it, or if the list would exceed a
    * window or `OWED_BYTES_MAX`.
    */
   defer(entries: readonly InstanceValue[]): boolean {
@@ -138,7 +138,7 @@ export class Trailing {
     return this.#state.proposer.trailing.owed.length > 0;
   }
 
-  /** Whether to send what is owed now: its time has come, a trailing voter waits, or the window drains. */
+  /** Whether to send what is owed now: its time has come, a deferred voter waits, or the window drains. */
   get isDue(): boolean {
     const { proposer, nowMs } = this.#state;
     const { trailing, askers, transferTo } = proposer;
@@ -193,7 +193,7 @@ export class Trailing {
 
   /**
    * Whether to hold back the first proposals after a pause. On an idle node there is nothing to gain. But a load that is
-   * spread over many groups consists of such proposals only, and the trailing voters would write each one by itself.
+   * spread over many groups consists of such proposals only, and the deferred voters would write each one by itself.
    */
   #joinsOtherGroups(entries: readonly InstanceValue[]): boolean {
     const { proposer, learner, nowMs } = this.#state;
@@ -204,7 +204,7 @@ export class Trailing {
     return entries.every(({ instanceId }) => instanceId % PROBE_INSTANCES !== 0);
   }
 
-  /** Whether a trailing voter has a proposal in this instance. */
+  /** Whether a deferred voter has a proposal in this instance. */
   #isOfTheirs({ instanceId }: InstanceValue): boolean {
     const flight = this.#state.proposer.inflight.get(instanceId);
     if (flight === undefined || flight.origins.length === 0) return false;

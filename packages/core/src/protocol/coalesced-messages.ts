@@ -1,6 +1,6 @@
 /**
- * The usual step of many groups in one message between two nodes (steady-state.ts). For each group, it says what an `Accept` or
- * an `AcceptReply` for the group's next instance would say.
+ * The steady-state step of many groups in one message between two nodes (steady-state.ts). For each group, it says what
+ * an `Accept` or an `AcceptReply` for the group's next instance would say.
  */
 
 import type { Ballot } from './ballot.ts';

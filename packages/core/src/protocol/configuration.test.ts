@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { SYSTEM_SM_ID } from '@gaios/sm-base';
 import { bytes, configuration, disk, member, three } from '../../test/step.ts';
 import {
+  SYSTEM_SM_ID_CORE,
   applyChange,
   boundStorage,
   configurationAfter,
@@ -15,7 +16,6 @@ import {
   membersOf,
   votersOf,
 } from './configuration.ts';
-import { SYSTEM_SM_ID_CORE } from './system.ts';
 
 const change = { gid: 77, fromVersion: 1, members: [member(1), member(2)] };
 const joint = configuration(
@@ -64,7 +64,7 @@ describe('a change', () => {
 
   test.each([
     ['made from another version', { ...change, fromVersion: 2 }],
-    ['made for another life of the group', { ...change, gid: 78 }],
+    ['made for another incarnation of the group', { ...change, gid: 78 }],
     ['without voters', { ...change, members: [member(1, 'learner')] }],
     ['without voters on the old side', { ...change, outgoing: [member(1, 'learner')] }],
     ['that names a node twice', { ...change, members: [member(1), member(1)] }],
@@ -73,7 +73,7 @@ describe('a change', () => {
     expect(applyChange(three, wrong, 9)).toBe(three);
   });
 
-  test('keeps the life of the group', () => {
+  test('keeps the incarnation of the group', () => {
     const initial = initialConfiguration(three.members, 4);
     expect(initial).toMatchObject({ gid: 0, life: 4, version: 0 });
     const founded = applyChange(initial, { ...change, fromVersion: 0, gid: 5 }, 1);

@@ -6,7 +6,11 @@
 import type { Proposal } from '@gaios/sm-base';
 import type { Ballot } from './ballot.ts';
 import { once } from '../util/once.ts';
-import { SYSTEM_SM_ID_CORE } from './system.ts';
+
+/**
+ * The reserved id of the membership machine. Repeats `SYSTEM_SM_ID` of sm-base, from which the core imports only types.
+ */
+export const SYSTEM_SM_ID_CORE = 100_000_000;
 
 export type Role = 'voter' | 'learner';
 
@@ -19,12 +23,12 @@ export interface Member {
 }
 
 export interface Configuration {
-  /** Identifies this life of the group and its current era; 0 before instance 1. */
+  /** Identifies this incarnation of the group and its current generation; 0 before instance 1. */
   readonly gid: number;
   /**
-   * Which life of its index the group is, as told by the node that starts it. Absent: the first life, which the options
-   * define. It is on disk before the group is founded and has a gid, so that the files are never taken for those of
-   * another life.
+   * Which incarnation of its index the group is, as told by the node that starts it. Absent: the first incarnation,
+   * which the options define. It is on disk before the group is founded and has a gid, so that the files are never
+   * taken for those of another incarnation.
    */
   readonly life?: number;
   /**
@@ -42,18 +46,21 @@ export interface Configuration {
    * an unbound disk can be skipped for good. Absent: none.
    */
   readonly formerDisks?: readonly string[];
-  /** Earlier eras of this group, each ended by an offline repair, oldest first (generations.ts). Absent: none. */
+  /**
+   * Earlier generations of this group, each ended by an offline repair, oldest first (generations.ts). Absent: none.
+   */
   readonly formerEras?: readonly FormerEra[];
 }
 
 /**
- * An era that ended when the group had lost its quorum for good. The repair continued the same group under another gid.
+ * A generation that ended when the group had lost its quorum for good. The repair continued the same group under
+ * another gid.
  */
 export interface FormerEra {
   readonly gid: number;
-  /** Everything that was chosen in that era up to this instance is still the same. */
+  /** Everything that was chosen in that generation up to this instance is still the same. */
   readonly certainUpTo: number;
-  /** The instance that ended the era: the change of configuration made by the repair. */
+  /** The instance that ended the generation: the change of configuration made by the repair. */
   readonly upTo: number;
   /** Hash of the plan of the repair. */
   readonly plan: string;
@@ -149,23 +156,23 @@ const isSound = ({ members, outgoing }: ConfigurationChange, former: readonly st
 };
 
 /**
- * Applies a change at an instance. A change has no effect if it was made from another version or for another life of
- * the group (phxpaxos: gid and version conflict). It has none either if its sides contradict each other or have no
- * voters, or if it binds a disk that has lost its binding before.
+ * Applies a change at an instance. A change has no effect if it was made from another version or for another
+ * incarnation of the group (phxpaxos: gid and version conflict). It has none either if its sides contradict each other
+ * or have no voters, or if it binds a disk that has lost its binding before.
  */
 export const applyChange = (
   current: Configuration,
   change: ConfigurationChange,
   instanceId: number,
 ): Configuration => {
-  const sameLife = isInitial(current) || change.gid === current.gid;
+  const sameIncarnation = isInitial(current) || change.gid === current.gid;
   const { members, outgoing } = change;
   const former = current.formerDisks ?? [];
-  if (!sameLife || change.fromVersion !== current.version || !isSound(change, former)) return current;
-  if (change.repair !== undefined && !startsEra(current, change.repair)) return current;
+  if (!sameIncarnation || change.fromVersion !== current.version || !isSound(change, former)) return current;
+  if (change.repair !== undefined && !startsGeneration(current, change.repair)) return current;
   const bound = disksOf(members, outgoing);
   const lost = disksOf(current.members, current.outgoing).filter((disk) => !bound.includes(disk));
-  const formerEras = erasAfter(current, change, instanceId);
+  const formerEras = generationsAfter(current, change, instanceId);
   const { initialGroups } = isInitial(current) ? change : current;
   return {
     gid: change.repair?.gid ?? change.gid,
@@ -180,19 +187,21 @@ export const applyChange = (
 };
 
 /** A repair needs a gid that was never used. An old gid would let in again the nodes that it has shut out. */
-const startsEra = (current: Configuration, { gid }: Repair): boolean =>
-  !isInitial(current) && gid !== current.gid && !formerErasOf(current).some((era) => era.gid === gid);
+const startsGeneration = (current: Configuration, { gid }: Repair): boolean =>
+  !isInitial(current) &&
+  gid !== current.gid &&
+  !formerGenerationsOf(current).some((generation) => generation.gid === gid);
 
-const formerErasOf = ({ formerEras = [] }: Configuration): readonly FormerEra[] => formerEras;
+const formerGenerationsOf = ({ formerEras = [] }: Configuration): readonly FormerEra[] => formerEras;
 
-const erasAfter = (
+const generationsAfter = (
   current: Configuration,
   { repair }: ConfigurationChange,
   instanceId: number,
 ): readonly FormerEra[] => {
-  if (repair === undefined) return formerErasOf(current);
+  if (repair === undefined) return formerGenerationsOf(current);
   const { certainUpTo, plan } = repair;
-  return [...formerErasOf(current), { gid: current.gid, certainUpTo, upTo: instanceId, plan }];
+  return [...formerGenerationsOf(current), { gid: current.gid, certainUpTo, upTo: instanceId, plan }];
 };
 
 /** The configuration after an instance that holds these proposals. */

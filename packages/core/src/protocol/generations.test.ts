@@ -8,7 +8,7 @@ const change = { gid: three.gid, fromVersion: three.version, members: [member(1)
 const repaired = applyChange(three, change, 9);
 
 describe('a repair', () => {
-  test('starts another era, which remembers the one before', () => {
+  test('starts another generation, which remembers the one before', () => {
     expect(repaired).toEqual({
       gid: 99,
       version: 9,
@@ -26,7 +26,7 @@ describe('a repair', () => {
     expect(applyChange(after, again, 20).formerEras?.map(({ gid }) => gid)).toEqual([three.gid, 99]);
   });
 
-  test('makes changes of the old era ineffective', () => {
+  test('makes changes of the old generation ineffective', () => {
     expect(applyChange(repaired, { ...change, fromVersion: 9 }, 10)).toBe(repaired);
   });
 
@@ -46,7 +46,7 @@ describe('a repair', () => {
   });
 });
 
-describe('the eras of a group', () => {
+describe('the generations of a group', () => {
   test('each instance has the gid under which it was proposed', () => {
     expect([1, 9, 10].map((instanceId) => gidAt(repaired, instanceId))).toEqual([three.gid, three.gid, 99]);
     expect(gidAt(configuration([member(1)]), 1)).toBe(configuration([member(1)]).gid);
@@ -66,7 +66,7 @@ describe('the eras of a group', () => {
     expect(isStateOf(repaired, { gid, instanceId })).toBe(isTrue);
   });
 
-  test('only a node that holds nothing uncertain may go on learning an ended era', () => {
+  test('only a node that holds nothing uncertain may go on learning an ended generation', () => {
     const heard = (message: Parameters<typeof isFromCertainPast>[2], gid = three.gid): boolean =>
       isFromCertainPast(repaired, gid, message);
     expect(heard({ kind: 'AskForLearn', from: 8 })).toBe(true);

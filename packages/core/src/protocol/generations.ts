@@ -1,9 +1,9 @@
 /**
- * The eras of a group. If a group has lost its quorum for good, an offline repair lets it continue under a new gid.
- * Messages with the old gid are refused from then on, which fences the nodes that were given up.
+ * The generations of a group. If a group has lost its quorum for good, an offline repair lets it continue under a new
+ * gid. Messages with the old gid are refused from then on, which fences the nodes that were given up.
  *
  * There is one exception, because otherwise no node could ever join again: a node that learns the log from its
- * beginning passes through all eras. It is served as long as everything it holds was certainly chosen before the
+ * beginning passes through all generations. It is served as long as everything it holds was certainly chosen before the
  * repair. A node that holds more may have seen what only the lost nodes had chosen, and is refused. Each page is sent
  * with the gid that its reader has at that point: that of the configuration of the page's first instance (rule 4: each
  * instance has one configuration, and so one gid).
@@ -14,7 +14,7 @@ import type { Message } from './messages.ts';
 
 /** The gid under which instance `instanceId` was proposed. */
 export const gidAt = ({ gid, formerEras = [] }: Configuration, instanceId: number): number =>
-  formerEras.find((era) => instanceId <= era.upTo)?.gid ?? gid;
+  formerEras.find((generation) => instanceId <= generation.upTo)?.gid ?? gid;
 
 /**
  * Whether a repair has decided the last instances up to this one again. A state as of this instance may then contain
@@ -29,15 +29,18 @@ export const isStateOf = (
   { gid, instanceId }: { readonly gid: number; readonly instanceId: number },
 ): boolean => gid === gidAt(configuration, instanceId + 1) && !isDecidedAnew(configuration, instanceId);
 
-/** Whether a message of a former era may be answered. It may if its sender is still learning that era's log. */
+/**
+ * Whether a message of a former generation may be answered. It may if its sender is still learning that generation's
+ * log.
+ */
 export const isFromCertainPast = (
   { formerEras = [] }: Configuration,
   gid: number,
   message: Message,
 ): boolean => {
-  const era = formerEras.find((each) => each.gid === gid);
-  if (era === undefined) return false;
+  const generation = formerEras.find((each) => each.gid === gid);
+  if (generation === undefined) return false;
   if (message.kind === 'AskForLearn' || message.kind === 'ConfirmAskForLearn')
-    return message.from <= era.certainUpTo + 1;
-  return message.kind === 'SendLearnValueAck' && message.upTo <= era.upTo;
+    return message.from <= generation.certainUpTo + 1;
+  return message.kind === 'SendLearnValueAck' && message.upTo <= generation.upTo;
 };

@@ -184,7 +184,7 @@ export type Message = { [K in MessageKind]: MessageOf<K> }[MessageKind];
 
 /**
  * A message as it travels. `gid` is 0 until the sender has concluded instance 1. `life` says from the first message on
- * which life of its index the group is; absent: the first one, which the options define.
+ * which incarnation of its index the group is; absent: the first one, which the options define.
  */
 export interface GroupMessage {
   readonly groupIdx: number;

@@ -175,8 +175,8 @@ export interface Proposed {
 }
 
 /**
- * The usual step of a settled group (steady-state.ts). Each method returns undefined if it leaves the step to the replica's
- * other inputs. Then use those at once. Otherwise, perform its effects at once.
+ * The steady-state step of a settled group (steady-state.ts). Each method returns undefined if it leaves the step to
+ * the replica's other inputs. Then use those at once. Otherwise, perform its effects at once.
  */
 export interface ReplicaSteps {
   /** Call this in place of `take`. `bytesMax`: of the value. */

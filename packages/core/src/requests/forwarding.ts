@@ -7,7 +7,7 @@
 import type { Ballot } from '../protocol/ballot.ts';
 import { travelMs } from '../util/bytes.ts';
 import type { MessageMap, ProposalUnit, Speaker } from '../protocol/messages.ts';
-import type { Outbox } from '../state/effect-buffer.ts';
+import type { EffectBuffer } from '../state/effect-buffer.ts';
 import type { Pipeline } from '../proposer/pipeline.ts';
 import type { Relay } from './relay.ts';
 import type { ReplicaOptions } from '../protocol/replica-api.ts';
@@ -16,7 +16,7 @@ import type { ReplicaState } from '../state/state.ts';
 
 export class Forwarding {
   readonly #state: ReplicaState;
-  readonly #out: Outbox;
+  readonly #out: EffectBuffer;
   readonly #options: ReplicaOptions;
   readonly #session: Session;
   readonly #pipeline: Pipeline;
@@ -24,7 +24,7 @@ export class Forwarding {
 
   constructor(
     state: ReplicaState,
-    out: Outbox,
+    out: EffectBuffer,
     options: ReplicaOptions,
     session: Session,
     pipeline: Pipeline,

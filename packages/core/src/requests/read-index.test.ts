@@ -1,24 +1,24 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { configuration, disk, member, sends, speaker, step, tuning, type Step } from '../../test/step.ts';
 import type { MessageMap } from '../protocol/messages.ts';
-import { Reader } from './read-index.ts';
+import { ReadIndexer } from './read-index.ts';
 import { Relay } from './relay.ts';
 
 const ballot = 65_537;
 let s: Step;
-let reader: Reader;
+let readIndexer: ReadIndexer;
 let round: number;
 
 beforeEach(() => {
   s = step();
   for (const peer of [2, 3]) s.state.alive.add(peer);
   Object.assign(s.state.proposer, { role: 'leader', ballot, next: 2 });
-  reader = new Reader(s.state, s.out, { ...speaker(1), boot: 4 }, tuning, new Relay(s.state));
+  readIndexer = new ReadIndexer(s.state, s.out, { ...speaker(1), boot: 4 }, tuning, new Relay(s.state));
 });
 
 const start = (): number => {
-  const readId = reader.read();
-  reader.pump(true);
+  const readId = readIndexer.read();
+  readIndexer.pump(true);
   round = s.state.reader.round?.round ?? 0;
   return readId;
 };
@@ -26,7 +26,7 @@ const confirm = (
   from: ReturnType<typeof speaker>,
   more: Partial<MessageMap['ConfirmLeaderReply']> = {},
 ): boolean =>
-  reader.confirmLeaderReply(from, { ballot, proposer: disk(1), round, promised: ballot, ...more });
+  readIndexer.confirmLeaderReply(from, { ballot, proposer: disk(1), round, promised: ballot, ...more });
 
 describe('at the leader', () => {
   test('a round asks the other voters, and ends with a quorum that includes the own vote', () => {
@@ -54,20 +54,20 @@ describe('at the leader', () => {
   });
 
   test('nothing begins before the leader is ready', () => {
-    reader.read();
-    reader.pump(false);
+    readIndexer.read();
+    readIndexer.pump(false);
     expect(s.effects()).toEqual({});
   });
 
   test('a read that arrives during a round waits for the next one', () => {
     const first = start();
-    const second = reader.read();
-    reader.pump(true);
+    const second = readIndexer.read();
+    readIndexer.pump(true);
     s.effects();
     s.state.learner.chosenUpTo = 5;
     confirm(speaker(2));
     expect(s.effects()).toEqual({ reads: [{ readId: first, instanceId: 1 }] });
-    reader.pump(true);
+    readIndexer.pump(true);
     s.effects();
     round = s.state.reader.round?.round ?? 0;
     confirm(speaker(2));
@@ -87,27 +87,27 @@ describe('at the leader', () => {
     start();
     s.effects();
     const old = round;
-    reader.configurationChanged();
+    readIndexer.configurationChanged();
     s.state.configuration = configuration([member(1), member(4), member(5)]);
     confirm(speaker(4));
-    reader.pump(true);
+    readIndexer.pump(true);
     expect(s.state.reader.round?.round).not.toBe(old);
     confirm(speaker(4), { round: old });
     expect(s.effects().reads).toBeUndefined();
   });
 
   test('other nodes share the round, and are told if this node stops leading', () => {
-    reader.askForReadIndex(speaker(3), { boot: 1, requestId: 8 });
-    reader.askForReadIndex(speaker(3), { boot: 1, requestId: 9 });
-    reader.pump(true);
+    readIndexer.askForReadIndex(speaker(3), { boot: 1, requestId: 8 });
+    readIndexer.askForReadIndex(speaker(3), { boot: 1, requestId: 9 });
+    readIndexer.pump(true);
     round = s.state.reader.round?.round ?? 0;
     s.effects();
     confirm(speaker(2));
     expect(sends(s.effects())).toEqual([
       { to: 3, after: 0, kind: 'ReadIndex', boot: 1, requestId: 9, instanceId: 1 },
     ]);
-    reader.askForReadIndex(speaker(2), { boot: 1, requestId: 5 });
-    reader.steppedDown();
+    readIndexer.askForReadIndex(speaker(2), { boot: 1, requestId: 5 });
+    readIndexer.steppedDown();
     expect(sends(s.effects())).toEqual([
       { to: 2, after: 0, kind: 'ReadIndex', boot: 1, requestId: 5, instanceId: 0 },
     ]);
@@ -115,7 +115,7 @@ describe('at the leader', () => {
 
   test('own reads keep waiting when this node stops leading', () => {
     const readId = start();
-    reader.steppedDown();
+    readIndexer.steppedDown();
     expect([s.state.reader.waiting, s.state.reader.round]).toEqual([[readId], undefined]);
   });
 
@@ -123,8 +123,8 @@ describe('at the leader', () => {
     start();
     confirm(speaker(4));
     s.effects();
-    s.state.nowMs = reader.deadlineMs;
-    reader.tick();
+    s.state.nowMs = readIndexer.deadlineMs;
+    readIndexer.tick();
     expect(sends(s.effects())).toMatchObject([
       { to: 2, round },
       { to: 3, round },
@@ -134,8 +134,8 @@ describe('at the leader', () => {
 
 describe('at another node', () => {
   const ask = (): { readId: number; requestId: number } => {
-    const readId = reader.read();
-    reader.pump(false);
+    const readId = readIndexer.read();
+    readIndexer.pump(false);
     return { readId, requestId: s.state.reader.ask?.requestId ?? 0 };
   };
 
@@ -147,10 +147,10 @@ describe('at another node', () => {
   test('the leader is asked, with one request at a time', () => {
     const { readId, requestId } = ask();
     expect(sends(s.effects())).toEqual([{ to: 2, after: 0, kind: 'AskForReadIndex', boot: 4, requestId }]);
-    const later = reader.read();
-    reader.pump(false);
+    const later = readIndexer.read();
+    readIndexer.pump(false);
     expect(s.effects()).toEqual({});
-    expect(reader.readIndex(speaker(2), { boot: 4, requestId, instanceId: 7 })).toBe('taken');
+    expect(readIndexer.readIndex(speaker(2), { boot: 4, requestId, instanceId: 7 })).toBe('taken');
     expect(s.effects()).toEqual({ reads: [{ readId, instanceId: 7 }] });
     expect(s.state.reader.waiting).toEqual([later]);
   });
@@ -161,27 +161,27 @@ describe('at another node', () => {
   ])('an answer %s is ignored', (_what, more) => {
     const { requestId } = ask();
     s.effects();
-    reader.readIndex(speaker(2), { boot: 4, requestId, instanceId: 7, ...more });
+    readIndexer.readIndex(speaker(2), { boot: 4, requestId, instanceId: 7, ...more });
     expect(s.effects()).toEqual({});
   });
 
   test('a read keeps waiting after a refusal, a change of leader, or silence', () => {
     const { readId, requestId } = ask();
-    expect(reader.readIndex(speaker(2), { boot: 4, requestId, instanceId: 0 })).toBe('not-leader');
+    expect(readIndexer.readIndex(speaker(2), { boot: 4, requestId, instanceId: 0 })).toBe('not-leader');
     expect(s.state.reader.waiting).toEqual([readId]);
-    reader.pump(false);
-    reader.leaderChanged();
+    readIndexer.pump(false);
+    readIndexer.leaderChanged();
     expect(s.state.reader.waiting).toEqual([readId]);
-    reader.pump(false);
-    s.state.nowMs = reader.deadlineMs;
-    reader.tick();
+    readIndexer.pump(false);
+    s.state.nowMs = readIndexer.deadlineMs;
+    readIndexer.tick();
     expect([s.state.reader.waiting, s.state.reader.ask]).toEqual([[readId], undefined]);
   });
 
   test('without a leader nothing is asked, and requests of other nodes are refused', () => {
     Object.assign(s.state.leader, { nodeId: 0, ballot, chosenUpTo: 0 });
     ask();
-    reader.askForReadIndex(speaker(3), { boot: 1, requestId: 9 });
+    readIndexer.askForReadIndex(speaker(3), { boot: 1, requestId: 9 });
     expect(sends(s.effects())).toEqual([
       { to: 3, after: 0, kind: 'ReadIndex', boot: 1, requestId: 9, instanceId: 0 },
     ]);

@@ -8,22 +8,22 @@
 import { appended, NONE } from '../util/lists.ts';
 import { votersOf, type Configuration } from '../protocol/configuration.ts';
 import type { MessageMap, Speaker } from '../protocol/messages.ts';
-import type { Outbox } from '../state/effect-buffer.ts';
+import type { EffectBuffer } from '../state/effect-buffer.ts';
 import { mayVote, quorumSystem } from '../protocol/quorum.ts';
 import type { Relay } from './relay.ts';
 import type { ReplicaTuning } from '../protocol/replica-api.ts';
 import type { ReadRound, RemoteRead, ReplicaState } from '../state/state.ts';
 
-export class Reader {
+export class ReadIndexer {
   readonly #state: ReplicaState;
-  readonly #out: Outbox;
+  readonly #out: EffectBuffer;
   readonly #self: Speaker & { readonly boot: number };
   readonly #tuning: ReplicaTuning;
   readonly #relay: Relay;
 
   constructor(
     state: ReplicaState,
-    out: Outbox,
+    out: EffectBuffer,
     self: Speaker & { readonly boot: number },
     tuning: ReplicaTuning,
     relay: Relay,

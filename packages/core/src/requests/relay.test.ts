@@ -1,17 +1,17 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { sends, speaker, step, tuning, type Step } from '../../test/step.ts';
-import { Reader } from './read-index.ts';
+import { ReadIndexer } from './read-index.ts';
 import { Relay } from './relay.ts';
 
 let s: Step;
 let relay: Relay;
-let reader: Reader;
+let readIndexer: ReadIndexer;
 
 beforeEach(() => {
   s = step();
   for (const peer of [2, 3]) s.state.alive.add(peer);
   relay = new Relay(s.state);
-  reader = new Reader(s.state, s.out, { ...speaker(1), boot: 4 }, tuning, relay);
+  readIndexer = new ReadIndexer(s.state, s.out, { ...speaker(1), boot: 4 }, tuning, relay);
 });
 
 describe('a relay', () => {
@@ -52,43 +52,43 @@ describe('a relay', () => {
 
 describe('a request for a read index', () => {
   test('goes to the relay while there is no leader', () => {
-    reader.read();
-    reader.pump(false);
+    readIndexer.read();
+    readIndexer.pump(false);
     expect(s.effects()).toEqual({});
     relay.heard(2, 9, 1);
-    reader.pump(false);
+    readIndexer.pump(false);
     expect(sends(s.effects())).toMatchObject([{ to: 2, kind: 'AskForReadIndex', boot: 4 }]);
   });
 
   test('of a peer is passed on to the leader with its origin, and so is the answer', () => {
     s.state.leader.nodeId = 3;
-    reader.askForReadIndex(speaker(2), { boot: 7, requestId: 5 });
+    readIndexer.askForReadIndex(speaker(2), { boot: 7, requestId: 5 });
     const asked = { kind: 'AskForReadIndex', boot: 7, requestId: 5, origin: 2 };
     expect(sends(s.effects())).toEqual([{ to: 3, after: 0, ...asked }]);
     const answer = { boot: 7, requestId: 5, instanceId: 12, origin: 2 };
-    expect(reader.readIndex(speaker(3), answer)).toBe('taken');
+    expect(readIndexer.readIndex(speaker(3), answer)).toBe('taken');
     expect(sends(s.effects())).toEqual([{ to: 2, after: 0, kind: 'ReadIndex', ...answer }]);
   });
 
   test('is not relayed twice, nor back to the node that sent it', () => {
     s.state.leader.nodeId = 3;
-    reader.askForReadIndex(speaker(2), { boot: 7, requestId: 5, origin: 4 });
+    readIndexer.askForReadIndex(speaker(2), { boot: 7, requestId: 5, origin: 4 });
     const refused = { kind: 'ReadIndex', boot: 7, instanceId: 0 };
     expect(sends(s.effects())).toEqual([{ to: 2, after: 0, ...refused, requestId: 5, origin: 4 }]);
-    reader.askForReadIndex(speaker(3), { boot: 7, requestId: 6 });
+    readIndexer.askForReadIndex(speaker(3), { boot: 7, requestId: 6 });
     expect(sends(s.effects())).toEqual([{ to: 3, after: 0, ...refused, requestId: 6 }]);
   });
 
   test('does not replace that of another node behind the same relay', () => {
     s.state.proposer.role = 'leader';
-    reader.askForReadIndex(speaker(2), { boot: 7, requestId: 5, origin: 4 });
-    reader.askForReadIndex(speaker(2), { boot: 7, requestId: 6, origin: 5 });
-    reader.askForReadIndex(speaker(2), { boot: 7, requestId: 8, origin: 4 });
+    readIndexer.askForReadIndex(speaker(2), { boot: 7, requestId: 5, origin: 4 });
+    readIndexer.askForReadIndex(speaker(2), { boot: 7, requestId: 6, origin: 5 });
+    readIndexer.askForReadIndex(speaker(2), { boot: 7, requestId: 8, origin: 4 });
     expect(s.state.reader.waitingRemote.map(({ peer, requestId }) => [peer, requestId])).toEqual([
       [5, 6],
       [4, 8],
     ]);
-    reader.steppedDown();
+    readIndexer.steppedDown();
     expect(sends(s.effects())).toMatchObject([
       { to: 2, kind: 'ReadIndex', requestId: 6, instanceId: 0, origin: 5 },
       { to: 2, kind: 'ReadIndex', requestId: 8, instanceId: 0, origin: 4 },

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { bytes, disk, options, present, step } from '../../test/step.ts';
 import { decodeConcluded } from '../protocol/configuration.ts';
-import { Outbox } from './effect-buffer.ts';
+import { EffectBuffer } from './effect-buffer.ts';
 import { cloneState } from './clone.ts';
 import { restoreState } from './state.ts';
 import type { LogRecord } from '@gaios/sm-base';
@@ -62,7 +62,7 @@ test('whether a meta row is waiting is part of the state, so a copied replica wr
   state.acceptor.promised = 65_537;
   out.meta(false);
   out.take();
-  const copy = new Outbox(cloneState(state));
+  const copy = new EffectBuffer(cloneState(state));
   expect(copy.hasLazyMeta).toBe(true);
   copy.record(record(2));
   expect(copy.take().write?.meta?.promised).toBe(65_537);
@@ -114,16 +114,16 @@ test('every message has the gid of the group', () => {
   expect(out.take().sends[0]?.gid).toBe(77);
 });
 
-test('the life of the group is on disk before the group is founded', () => {
+test('the incarnation of the group is on disk before the group is founded', () => {
   const later = restoreState(options({ life: 3 }), { stored: undefined, tail: [] });
   expect(later.configuration).toMatchObject({ life: 3, version: 0 });
-  const out = new Outbox(later);
+  const out = new EffectBuffer(later);
   out.meta(true);
   const meta = out.take().write?.meta;
   const found = { stored: meta === undefined ? undefined : { groupIdx: 0, meta }, tail: [] };
-  // The life on disk counts, whatever the options say.
+  // The incarnation on disk counts, whatever the options say.
   expect(restoreState(options(), found).configuration).toEqual(later.configuration);
-  const first = new Outbox(restoreState(options(), { stored: undefined, tail: [] }));
+  const first = new EffectBuffer(restoreState(options(), { stored: undefined, tail: [] }));
   first.meta(true);
   expect(first.take().write?.meta?.configuration).toHaveLength(0);
 });

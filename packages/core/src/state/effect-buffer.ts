@@ -21,7 +21,7 @@ import { encodeConcluded, isInitial, type Configuration } from '../protocol/conf
 
 const NO_BYTES = new Uint8Array(0);
 
-export class Outbox {
+export class EffectBuffer {
   readonly #state: ReplicaState;
   #records: readonly LogRecord[] = NONE;
   #metaUrgent = false;
@@ -89,7 +89,9 @@ export class Outbox {
     this.#installed = instanceId;
   }
 
-  /** Leaves at once. `gid`: that of the receiver's era, if it is not the present one (protocol/generations.ts). */
+  /**
+   * Leaves at once. `gid`: that of the receiver's generation, if it is not the present one (protocol/generations.ts).
+   */
   send(to: number, message: Message, gid?: number): void {
     this.#push(to, message, 0, gid);
   }

@@ -94,7 +94,7 @@ export interface Promise1 {
 export interface Flight {
   readonly value: Uint8Array;
   readonly acks: Set<number>;
-  /** Trailing voters were sent it later than the others. */
+  /** Deferred voters were sent it later than the others. */
   isLate: boolean;
   /** Other nodes whose proposals are in the value. */
   readonly origins: readonly number[];
@@ -131,7 +131,7 @@ export interface TrailingState {
   /** Since when the leader has waited for the next instance to be chosen, and how long that usually takes. */
   waitsSinceMs: number;
   usualMs: number;
-  /** How often a trailing voter was quicker than a needed one since the needed ones last came first. */
+  /** How often a deferred voter was quicker than a needed one since the needed ones last came first. */
   overtaken: number;
   /** Ranks of the voters that have changed places. The others have their default rank. */
   readonly ranks: Map<number, number>;

@@ -1,8 +1,8 @@
 /**
  * The state machine by which the replicas of a group compare their results and states (docs/service.md, "When replicas
  * differ"). A value in the log makes all replicas inspect their machines after the same operation, which is called a
- * *look*. Each replica then reports through the log what it found. So all replicas see the same reports in the same
- * order.
+ * *round* (`'look'` in the log). Each replica then reports through the log what it found. So all replicas see the same
+ * reports in the same order.
  *
  * A replica that differs from a majority cannot execute the report that proves it. It stops at that instance, and stops
  * there again after a restart.
@@ -13,10 +13,10 @@ import type { FrameworkMachine } from '../execution/framework-state.ts';
 import { completed, decodeAudit, type GotResults, type Report } from './values.ts';
 import { differences, verdictOf, type Verdict } from './verdict.ts';
 
-/** Reports are accepted for this many of the latest looks. */
-const LOOKS_KEPT = 4;
+/** Reports are accepted for this many of the latest rounds. */
+const ROUNDS_KEPT = 4;
 
-export interface Look {
+export interface AuditRound {
   readonly instanceId: number;
   /** By node id. */
   readonly reports: ReadonlyMap<number, Report>;
@@ -27,7 +27,7 @@ export interface Look {
   readonly differing: ReadonlySet<string>;
 }
 
-interface StoredLook {
+interface StoredRound {
   readonly instanceId: number;
   readonly reports: readonly Report[];
   readonly differing: readonly string[];
@@ -35,16 +35,17 @@ interface StoredLook {
 
 export interface AuditHooks {
   /**
-   * Called when all operations before the look are executed. The next ones wait until this has settled. Must not
+   * Called when all operations before the round are executed. The next ones wait until this has settled. Must not
    * reject.
    */
-  look(instanceId: number): void | Promise<void>;
+  inspect(instanceId: number): void | Promise<void>;
   /**
-   * Called for each further report of a look, at `instanceId`. `look.differing` does not take this report into account.
+   * Called for each further report of a round, at `instanceId`. `round.differing` does not take this report into
+   * account.
    *
    * @throws GaiosError REPLICA_DIFFERS if the report proves that this replica differs
    */
-  heard(look: Look, verdict: Verdict, instanceId: number): void;
+  heard(round: AuditRound, verdict: Verdict, instanceId: number): void;
   /** Concerns only waiting callers, and no state. */
   results(results: GotResults): void;
 }
@@ -55,7 +56,7 @@ export class AuditMachine extends StateMachine<void> implements FrameworkMachine
   readonly mayBeAbsent = true;
   hooks: AuditHooks | undefined;
   readonly #voters: () => readonly number[];
-  #looks: readonly Look[] = [];
+  #rounds: readonly AuditRound[] = [];
 
   /** `voters`: as of the operation that is being executed. */
   constructor(voters: () => readonly number[]) {
@@ -65,52 +66,52 @@ export class AuditMachine extends StateMachine<void> implements FrameworkMachine
 
   execute(value: Uint8Array, { instanceId }: ExecuteContext): void | Promise<void> {
     const said = decodeAudit(value);
-    if (said?.kind === 'look') return this.#look(instanceId);
+    if (said?.kind === 'look') return this.#beginRound(instanceId);
     if (said?.kind === 'results') return this.hooks?.results(said);
     if (said === undefined) return;
-    const at = this.#looks.findIndex((each) => each.instanceId === said.instanceId);
-    const before = this.#looks[at];
+    const at = this.#rounds.findIndex((each) => each.instanceId === said.instanceId);
+    const before = this.#rounds[at];
     if (before === undefined) return;
     const told = before.reports.get(said.nodeId);
     const report = told?.storageId === said.storageId ? completed(said, told) : said;
-    const look = { ...before, reports: new Map([...before.reports, [said.nodeId, report]]) };
-    const reports = [...look.reports.values()];
+    const round = { ...before, reports: new Map([...before.reports, [said.nodeId, report]]) };
+    const reports = [...round.reports.values()];
     const verdict = verdictOf(reports, this.#voters());
-    this.hooks?.heard(look, verdict, instanceId);
+    this.hooks?.heard(round, verdict, instanceId);
     const found = reports.filter((each) => differences(each, verdict).length > 0);
-    const differing = new Set([...look.differing, ...found.map(({ storageId }) => storageId)]);
-    this.#looks = this.#looks.with(at, { ...look, differing });
+    const differing = new Set([...round.differing, ...found.map(({ storageId }) => storageId)]);
+    this.#rounds = this.#rounds.with(at, { ...round, differing });
   }
 
   encodeState(): Uint8Array {
-    if (this.#looks.length === 0) return new Uint8Array(0);
-    const looks: StoredLook[] = this.#looks.map(({ instanceId, reports, differing }) => ({
+    if (this.#rounds.length === 0) return new Uint8Array(0);
+    const rounds: StoredRound[] = this.#rounds.map(({ instanceId, reports, differing }) => ({
       instanceId,
       reports: [...reports.values()].toSorted((a, b) => a.nodeId - b.nodeId),
       differing: [...differing].toSorted(),
     }));
-    return new TextEncoder().encode(JSON.stringify(looks));
+    return new TextEncoder().encode(JSON.stringify(rounds));
   }
 
   /** @throws GaiosError STORAGE_DAMAGED */
   loadState(bytes: Uint8Array): void {
-    this.#looks = bytes.length === 0 ? [] : decodeLooks(bytes);
+    this.#rounds = bytes.length === 0 ? [] : decodeRounds(bytes);
   }
 
-  /** Ignores a second look in the same instance, which another leader may have requested. */
-  #look(instanceId: number): void | Promise<void> {
-    if (this.#looks.at(-1)?.instanceId === instanceId) return;
-    this.#looks = [...this.#looks, { instanceId, reports: new Map(), differing: new Set<string>() }].slice(
-      -LOOKS_KEPT,
+  /** Ignores a second round in the same instance, which another leader may have requested. */
+  #beginRound(instanceId: number): void | Promise<void> {
+    if (this.#rounds.at(-1)?.instanceId === instanceId) return;
+    this.#rounds = [...this.#rounds, { instanceId, reports: new Map(), differing: new Set<string>() }].slice(
+      -ROUNDS_KEPT,
     );
-    return this.hooks?.look(instanceId);
+    return this.hooks?.inspect(instanceId);
   }
 }
 
-const decodeLooks = (bytes: Uint8Array): Look[] => {
+const decodeRounds = (bytes: Uint8Array): AuditRound[] => {
   try {
-    const looks = parseJson(new TextDecoder().decode(bytes)) as StoredLook[];
-    return looks.map(({ instanceId, reports, differing }) => ({
+    const rounds = parseJson(new TextDecoder().decode(bytes)) as StoredRound[];
+    return rounds.map(({ instanceId, reports, differing }) => ({
       instanceId,
       reports: new Map(reports.map((report) => [report.nodeId, report])),
       differing: new Set(differing),

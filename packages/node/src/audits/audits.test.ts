@@ -1,16 +1,16 @@
 import { describe, expect, test } from '@jest/globals';
 import type { ExecuteContext } from '@gaios/sm-base';
-import { AuditMachine, type Look } from './audit-machine.ts';
+import { AuditMachine, type AuditRound } from './audit-machine.ts';
 import { decodeAudit, encodeAudit, type AuditValue, type Report } from './values.ts';
 import { differences, verdictOf } from './verdict.ts';
 
-const LOOK = 5;
+const ROUND = 5;
 
 const report = (nodeId: number, results: string, states: Report['states'] = {}): Report => ({
   kind: 'found',
   nodeId,
   storageId: `disk ${nodeId}`,
-  instanceId: LOOK,
+  instanceId: ROUND,
   results,
   states,
 });
@@ -66,13 +66,13 @@ describe('the audit machine', () => {
 
   test('continues from a stored state as if it had executed everything', () => {
     const machine = audited();
-    say(machine, { kind: 'look' }, LOOK);
+    say(machine, { kind: 'look' }, ROUND);
     say(machine, report(2, 'a', { 7: 'x' }), 6);
     const other = audited();
     other.loadState(machine.encodeState());
-    const heard: Look[] = [];
+    const heard: AuditRound[] = [];
     for (const each of [machine, other]) {
-      each.hooks = { look() {}, results() {}, heard: (look) => void heard.push(look) };
+      each.hooks = { inspect() {}, results() {}, heard: (round) => void heard.push(round) };
       say(each, report(1, 'b'), 7);
     }
     expect(heard[0]?.reports.size).toBe(2);
@@ -83,9 +83,9 @@ describe('the audit machine', () => {
   test('remembers which replicas differed, even if the voters change', () => {
     let voters = [1, 2, 3];
     const machine = new AuditMachine(() => voters);
-    say(machine, { kind: 'look' }, LOOK);
+    say(machine, { kind: 'look' }, ROUND);
     const known: unknown[] = [];
-    machine.hooks = { look() {}, results() {}, heard: (look) => void known.push([...look.differing]) };
+    machine.hooks = { inspect() {}, results() {}, heard: (round) => void known.push([...round.differing]) };
     for (const [nodeId, results] of [
       [3, 'b'],
       [1, 'a'],
@@ -103,9 +103,9 @@ describe('the audit machine', () => {
 
   test('keeps the report of a node that was restarted and cannot tell any more, unless it has a new disk', () => {
     const machine = audited();
-    say(machine, { kind: 'look' }, LOOK);
-    const heard: Look[] = [];
-    machine.hooks = { look() {}, results() {}, heard: (look) => void heard.push(look) };
+    say(machine, { kind: 'look' }, ROUND);
+    const heard: AuditRound[] = [];
+    machine.hooks = { inspect() {}, results() {}, heard: (round) => void heard.push(round) };
     const first = report(1, 'a', { 7: 'x' });
     for (const said of [first, report(1, ''), { ...report(1, ''), storageId: 'another' }])
       say(machine, said, 6);
@@ -118,10 +118,10 @@ describe('the audit machine', () => {
 
   test('does not keep a report that it cannot execute', () => {
     const machine = audited();
-    say(machine, { kind: 'look' }, LOOK);
+    say(machine, { kind: 'look' }, ROUND);
     const before = machine.encodeState();
     machine.hooks = {
-      look() {},
+      inspect() {},
       results() {},
       heard() {
         throw new Error('it differs');

@@ -1,6 +1,6 @@
 /**
- * The part of one group in audits on this node: collects the results of the machines since the last look, requests the
- * next look when it is due, reports what this replica has found, and decides whether this replica differs.
+ * The part of one group in audits on this node: collects the results of the machines since the last round, requests the
+ * next round when it is due, reports what this replica has found, and decides whether this replica differs.
  */
 
 import { createHash, type Hash } from 'node:crypto';
@@ -19,7 +19,7 @@ import { appended, NONE, votersOf, withoutFirst } from '@gaios/core';
 import { checkStateHash } from '../api/machine-results.ts';
 import { encodeResult } from '../execution/result-bytes.ts';
 import type { Telemetry } from '../api/telemetry.ts';
-import { AuditMachine, type AuditHooks, type Look } from './audit-machine.ts';
+import { AuditMachine, type AuditHooks, type AuditRound } from './audit-machine.ts';
 import { Confirmations, type ConfirmingGroup } from './confirmations.ts';
 import { completed, encodeAudit, type AuditValue, type Finding, type GotResults } from './values.ts';
 import { differences, nameOf, type Verdict } from './verdict.ts';
@@ -58,22 +58,24 @@ export class GroupAudit implements AuditHooks {
   readonly machine = new AuditMachine(() => votersOf(this.#parts.group.membership.machine.configuration));
   readonly confirmations: Confirmations;
   readonly #parts: AuditParts;
-  /** Undefined: there was no result since the last look. */
+  /** Undefined: there was no result since the last round. */
   #results: Hash | undefined;
   #count = 0;
-  /** Whether this process has executed all operations since the last look, or since the beginning. */
+  /** Whether this process has executed all operations since the last round, or since the beginning. */
   #isWhole = true;
   readonly #own = new Map<number, Finding>();
   /**
    * The instance at which this replica was found to differ. When it has received the state of the others, its own
-   * reports of looks up to that instance do not apply any more (`#mendedUpTo`).
+   * reports of rounds up to that instance do not apply any more (`#repairedUpTo`).
    */
   #differedAt = 0;
-  #mendedUpTo = 0;
-  /** Values to propose once their instances are executed. A replica that was behind may pass several looks in a row. */
+  #repairedUpTo = 0;
+  /**
+   * Values to propose once their instances are executed. A replica that was behind may pass several rounds in a row.
+   */
   #unsaid: readonly AuditValue[] = NONE;
   #isAsked = false;
-  /** For each look, the differences that were reported to the user. */
+  /** For each round, the differences that were reported to the user. */
   readonly #told = new Map<number, Set<string>>();
 
   constructor(parts: AuditParts) {
@@ -101,7 +103,7 @@ export class GroupAudit implements AuditHooks {
   jumped(): void {
     this.#isWhole = false;
     this.#own.clear();
-    this.#mendedUpTo = this.#differedAt;
+    this.#repairedUpTo = this.#differedAt;
     this.confirmations.jumped();
   }
 
@@ -120,7 +122,7 @@ export class GroupAudit implements AuditHooks {
     this.#say({ kind: 'look' });
   }
 
-  look(instanceId: number): void | Promise<void> {
+  inspect(instanceId: number): void | Promise<void> {
     const results = this.#isWhole ? (this.#results ?? createHash('sha256')).digest('hex') : '';
     this.#results = undefined;
     this.#isWhole = true;
@@ -136,16 +138,16 @@ export class GroupAudit implements AuditHooks {
     return this.#statesOf(hashing).then((states) => this.#found(instanceId, { results, states }));
   }
 
-  heard(look: Look, verdict: Verdict, instanceId: number): void {
+  heard(round: AuditRound, verdict: Verdict, instanceId: number): void {
     const { replayTo, self, group } = this.#parts;
-    if (instanceId > replayTo) this.#tell(look, verdict);
-    const found = differences(this.#mine(look), verdict);
-    const isMended = look.instanceId <= this.#mendedUpTo || look.differing.has(self.storageId);
-    if (found.length === 0 || isMended || this.#wasBeyond(instanceId)) return;
+    if (instanceId > replayTo) this.#emitDivergences(round, verdict);
+    const found = differences(this.#mine(round), verdict);
+    const isRepaired = round.instanceId <= this.#repairedUpTo || round.differing.has(self.storageId);
+    if (found.length === 0 || isRepaired || this.#wasBeyond(instanceId)) return;
     this.#differedAt = instanceId;
     const { groupIdx } = group;
-    const facts = { groupIdx, instanceId: look.instanceId, differences: found };
-    const detail = `at instance ${look.instanceId} this replica differs from a majority in ${found.join(', ')}`;
+    const facts = { groupIdx, instanceId: round.instanceId, differences: found };
+    const detail = `at instance ${round.instanceId} this replica differs from a majority in ${found.join(', ')}`;
     throw new GaiosError('REPLICA_DIFFERS', detail, { facts });
   }
 
@@ -154,11 +156,11 @@ export class GroupAudit implements AuditHooks {
   }
 
   /**
-   * What this replica has found at a look. Where this process has not executed everything itself, its state is that of
+   * What this replica has found in a round. Where this process has not executed everything itself, its state is that of
    * the process before it, and so that process's report applies. The report of a former disk does not: the new disk was
    * rebuilt from the state of others.
    */
-  #mine({ instanceId, reports }: Look): Finding {
+  #mine({ instanceId, reports }: AuditRound): Finding {
     const { nodeId, storageId } = this.#parts.self;
     const report = reports.get(nodeId);
     const said = report?.storageId === storageId ? report : NOTHING;
@@ -207,7 +209,7 @@ export class GroupAudit implements AuditHooks {
    * Emits each difference once: for the nodes that differ from a majority, and for aspects in which there is no
    * majority.
    */
-  #tell({ instanceId, reports }: Look, verdict: Verdict): void {
+  #emitDivergences({ instanceId, reports }: AuditRound, verdict: Verdict): void {
     const { group, telemetry } = this.#parts;
     const { groupIdx } = group;
     const told = this.#told.get(instanceId) ?? new Set();
@@ -226,9 +228,9 @@ export class GroupAudit implements AuditHooks {
   /** Proposes a value only once. If it is lost, this replica is not compared. */
   #say(value: AuditValue): void {
     const { group, telemetry } = this.#parts;
-    const isLook = value.kind === 'look';
+    const beginsRound = value.kind === 'look';
     const ended = (): void => {
-      if (isLook) this.#isAsked = false;
+      if (beginsRound) this.#isAsked = false;
     };
     const refused = group.refusal(true)?.code;
     if (refused !== undefined && !SPEAKS_WHILE.includes(refused)) return ended();

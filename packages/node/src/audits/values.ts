@@ -2,9 +2,9 @@
 
 import { parseJson } from '@gaios/sm-base';
 
-/** What one replica has found at a look. Hashes are in hex. */
+/** What one replica has found in a round. Hashes are in hex. */
 export interface Finding {
-  /** Hash of the results of all operations since the last look; '': this process has not executed all of them. */
+  /** Hash of the results of all operations since the last round; '': this process has not executed all of them. */
   readonly results: string;
   /** Hashes of the states of all machines that have a `stateHash`, by smId. */
   readonly states: Readonly<Record<string, string>>;
@@ -21,7 +21,7 @@ export interface Report extends Finding {
   readonly kind: 'found';
   readonly nodeId: number;
   readonly storageId: string;
-  /** The instance of the look. */
+  /** The instance of the round. */
   readonly instanceId: number;
 }
 

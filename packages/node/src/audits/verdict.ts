@@ -1,4 +1,4 @@
-/** Compares the reports of one look. */
+/** Compares the reports of one round. */
 
 import type { Finding, Report } from './values.ts';
 

@@ -264,7 +264,7 @@ test('a follower handles the step of a group that is not settled as a message of
   expect(follower.take()).toMatchObject([{ message: { groups: [1] } }]);
 });
 
-test('a group of another life does not accept, and neither does one that does not exist', () => {
+test('a group of another incarnation does not accept, and neither does one that does not exist', () => {
   const proposals = [
     { groupIdx: 0, life: 1, gid: 77, step: next(8) },
     { groupIdx: 2, life: 1, gid: 77, step: next(3) },
@@ -301,7 +301,7 @@ test('votes for a disk that this node had before do not count', () => {
   expect(leader.groups[0].counted).toEqual([]);
 });
 
-test('votes for a former life of a group do not count', () => {
+test('votes for a former incarnation of a group do not count', () => {
   const votes = coalescedReply(disk(1), [
     { groupIdx: 0, gid: 76, step: next(8) },
     { groupIdx: 1, gid: 77, step: next(3) },

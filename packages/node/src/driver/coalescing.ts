@@ -1,7 +1,7 @@
 /**
- * Lets many groups take their usual step together (core steps.ts). All groups that propose in a turn send one message to
- * the followers that they need, and each follower answers with one message when all of its writes are durable. Each
- * group still counts its own votes.
+ * Lets many groups take their steady-state step together (core steady-state.ts). All groups that propose in a turn send
+ * one message to the followers that they need, and each follower answers with one message when all of its writes are
+ * durable. Each group still counts its own votes.
  *
  * A follower handles the step of any group that is not settled as an `Accept`. Lost messages are made up for by the
  * leader of each group, which repeats what is not accepted.
@@ -194,8 +194,8 @@ export class Coalescing {
       const group = groupAt(groupIdx);
       const isOnePair = mine?.group === group && mine?.gid === gid && isSameVote(mine.step, step);
       if (mine !== undefined && !isOnePair) this.#countOne(mine);
-      // A late vote may be for a former life of the group. A new replica that hears a gid concludes that its group
-      // already has a log, and would never found it.
+      // A late vote may be for a former incarnation of the group. A new replica that hears a gid concludes that its
+      // group already has a log, and would never found it.
       if (group?.gid === gid) group.count(isOnePair ? both : theirs, gid, step);
     }
     for (; at < own.length; at++) this.#countOne(own[at] as Step);

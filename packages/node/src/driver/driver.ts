@@ -193,8 +193,8 @@ export class Driver {
   }
 
   /**
-   * Performs the effects of a step (core steps.ts), hardly ever more than its write and what is chosen. The caller sets
-   * the deadline.
+   * Performs the effects of a step (core steady-state.ts), hardly ever more than its write and what is chosen. The
+   * caller sets the deadline.
    */
   performStep(group: Driven, effects: Effects): void {
     const { write, sends, chosen, chosenAfter, loads, reads, events } = effects;

@@ -3,7 +3,7 @@
 import { GaiosError } from '@gaios/sm-base';
 import { appended, NONE } from '@gaios/core';
 
-interface Rest {
+interface Barrier {
   /** The inspection happens when exactly this instance is executed; 0: at the next opportunity. */
   readonly at: number;
   readonly take: () => void;
@@ -11,7 +11,7 @@ interface Rest {
 }
 
 export class ExecutionBarriers {
-  #waiting: readonly Rest[] = NONE;
+  #waiting: readonly Barrier[] = NONE;
   #stopped = false;
 
   add<T>(take: () => T, at: number): Promise<T> {

@@ -1,6 +1,6 @@
 /**
  * Runs the executor in random interleavings. Machines fail, answer late, are added late, or contain more than the log.
- * Queries, checkpoints and jumps come in between. The expected state of each machine at each instance is computed
+ * Queries, checkpoints and restores come in between. The expected state of each machine at each instance is computed
  * beforehand. `GAIOS_SEEDS=5000` runs more seeds.
  */
 
@@ -216,8 +216,8 @@ class Fuzzed extends Plain {
   }
 }
 
-/** The jump that a node would make from a checkpoint. The checkpoint names only machines that had an operation. */
-const jumpTo = (world: World, { machines }: Host, instanceId: number): Restore => {
+/** The restore that a node would make from a checkpoint. The checkpoint names only machines that had an operation. */
+const restoreTo = (world: World, { machines }: Host, instanceId: number): Restore => {
   const point = must(world.points[instanceId - 1]);
   const named = SM_IDS.filter((smId) => world.logOf(smId, instanceId).length > 0);
   const loads = named.map((smId) => ({
@@ -289,7 +289,7 @@ const run = async (seed: number): Promise<object> => {
         executor.machineAdded(machine);
       },
     ],
-    // First a jump that turns out to be unnecessary, then one that is ahead of the log.
+    // First a restore that turns out to be unnecessary, then one that is ahead of the log.
     [1, () => track(executor.jump(Promise.resolve(undefined)))],
     [
       0.5,
@@ -297,7 +297,7 @@ const run = async (seed: number): Promise<object> => {
         const instanceId = next + random.below(10);
         if (instanceId > LENGTH) return;
         next = instanceId + 1;
-        track(executor.jump(jumpTo(world, host, instanceId)));
+        track(executor.jump(restoreTo(world, host, instanceId)));
       },
     ],
   ];

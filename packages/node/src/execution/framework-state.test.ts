@@ -1,6 +1,6 @@
 /**
  * Loading a snapshot of any instance and replaying the rest must lead to the same bytes as a full replay. Also tests
- * what a jump does to waiting proposals and queries.
+ * what a restore does to waiting proposals and queries.
  */
 
 import { describe, expect, test } from '@jest/globals';
@@ -247,9 +247,9 @@ describe('a snapshot and the rest of the log', () => {
         await first.execute(log, 1, at);
         const taken = await first.snapshot();
         const second = new Replay();
-        const landed = second.executor.jump({ ...taken, loads: [loading(second, taken)] });
+        const finished = second.executor.jump({ ...taken, loads: [loading(second, taken)] });
         await second.clock.settle();
-        await landed;
+        await finished;
         expect(await second.snapshot()).toEqual({ ...taken, loads: [] });
         await second.execute(log, at + 1, length);
         expect(await second.snapshot()).toEqual(expected);
@@ -317,7 +317,7 @@ describe('the state of a checkpoint', () => {
   });
 });
 
-describe('a jump', () => {
+describe('a restore', () => {
   const text = (value: string): Uint8Array => new TextEncoder().encode(value);
   const request = (value: string, rest: Partial<Parameters<typeof wrapValue>[0]> = {}): ProposalRequest =>
     wrapValue({ smId: 1, payload: text(value), requestId: undefined, ifMasterVersion: undefined, ...rest });
@@ -359,9 +359,9 @@ describe('a jump', () => {
     const replay = new Replay();
     await replay.execute(log, 1, 1);
     for (const [i, each] of requests.entries()) replay.waiting.set(i + 1, each);
-    const landed = replay.executor.jump({ ...taken, loads: [loading(replay, taken)] });
+    const finished = replay.executor.jump({ ...taken, loads: [loading(replay, taken)] });
     await replay.clock.settle();
-    await landed;
+    await finished;
     expect(replay.ends).toEqual([
       [1, 'repeat'],
       [2, { instanceId: 3, result: { total: 97 + 98 } }],
@@ -497,19 +497,19 @@ describe('a jump', () => {
     expect(replay.executor.isStalled).toBe(true);
   });
 
-  test('needs no state for a machine that is added while another jump is under way', async () => {
+  test('needs no state for a machine that is added while another restore is under way', async () => {
     const taken = await checkpoint();
     const replay = new Replay();
     let end = (): void => {};
     void replay.executor.jump(new Promise((resolve) => (end = () => resolve(undefined))));
-    const landed = replay.executor.jump({ ...taken, loads: [loading(replay, taken)] });
+    const finished = replay.executor.jump({ ...taken, loads: [loading(replay, taken)] });
     await replay.clock.settle();
     const added = Object.assign(new Sum(), { smId: 2 });
     replay.machines.add(added);
     replay.executor.machineAdded(added);
     end();
     await replay.clock.settle();
-    await landed;
+    await finished;
     expect([replay.stopped, replay.executor.executedUpTo]).toEqual([undefined, 4]);
   });
 
@@ -542,11 +542,11 @@ describe('between two instances', () => {
     const log = randomLog(2, 20);
     const replay = new Replay();
     const seen: number[] = [];
-    const look = (): void => {
+    const inspect = (): void => {
       seen.push(replay.executor.executedUpTo);
       replay.executor.freezeFramework();
     };
-    const taken = [12, 5, 0].map((at) => replay.executor.between(look, at));
+    const taken = [12, 5, 0].map((at) => replay.executor.between(inspect, at));
     await replay.execute(log, 1, 20);
     await Promise.all(taken);
     expect(seen).toEqual([0, 5, 12]);

@@ -33,7 +33,7 @@ beforeEach(() => {
   feed = new LogFeed(host, { executeQueueBytes: 1_000, executePageBytes: 100 }, 6);
 });
 
-test('after a jump, the log is read at once, even if an earlier read still waits for a peer', async () => {
+test('after a restore, the log is read at once, even if an earlier read still waits for a peer', async () => {
   expect(feed.take()).toBeUndefined();
   feed.jump(4);
   expect(feed.take()).toBeUndefined();

@@ -29,7 +29,7 @@ export class LogFeed {
   readonly #limits: LogFeedLimits;
   readonly #queue: ExecutionQueue;
   #fetching = false;
-  #jumps = 0;
+  #restores = 0;
   #stopped = false;
 
   constructor(host: LogFeedHost, limits: LogFeedLimits, chosenUpTo: number) {
@@ -47,9 +47,9 @@ export class LogFeed {
     this.#queue.add(value);
   }
 
-  /** A jump is about to follow, so the page that is being read is of no use. */
+  /** A restore is about to follow, so the page that is being read is of no use. */
   hold(): void {
-    this.#jumps++;
+    this.#restores++;
     this.#fetching = false;
   }
 
@@ -76,15 +76,15 @@ export class LogFeed {
 
   async #fetch(missing: { readonly from: number; readonly to: number }): Promise<void> {
     this.#fetching = true;
-    const jumps = this.#jumps;
+    const restores = this.#restores;
     try {
       const page = await this.#host.readLog({ ...missing, bytesMax: this.#limits.executePageBytes });
-      if (this.#isOver(jumps)) return;
+      if (this.#isOver(restores)) return;
       this.#fetching = false;
       this.#queue.page(page);
       this.#host.wake();
     } catch (error) {
-      if (this.#isOver(jumps)) return;
+      if (this.#isOver(restores)) return;
       this.#fetching = false;
       // No peer could repair the damaged value yet. The next `take` tries again.
       if (repairableOf(error) === undefined) this.#host.stop(error);
@@ -96,9 +96,9 @@ export class LogFeed {
    * Whether the page that was read is of no use any more. If so, wakes the host, because there may be another one to
    * read.
    */
-  #isOver(jumps: number): boolean {
+  #isOver(restores: number): boolean {
     if (this.#stopped) return true;
-    if (jumps === this.#jumps) return false;
+    if (restores === this.#restores) return false;
     this.#host.wake();
     return true;
   }

@@ -87,15 +87,15 @@ export class Queries {
   }
 
   async #await(query: Query, instanceId: number, result: PromiseLike<unknown>): Promise<void> {
-    const place: StallPoint = { smId: query.smId, instanceId: instanceId + 1, isQuery: true };
+    const point: StallPoint = { smId: query.smId, instanceId: instanceId + 1, isQuery: true };
     this.#underWay ??= new Set();
-    this.#underWay.add(place);
+    this.#underWay.add(point);
     try {
       query.answer(instanceId, await result);
     } catch (error) {
       query.fail(error);
     }
-    this.#underWay.delete(place);
+    this.#underWay.delete(point);
     if (this.#underWay.size === 0) this.#underWay = undefined;
     this.#ended();
   }

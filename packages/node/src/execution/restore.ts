@@ -1,7 +1,7 @@
 /**
  * Lets execution continue behind a checkpoint, at the start or in the running process (docs/checkpoints.md). Machines
  * that are behind the checkpoint load their files. Its framework state replaces the present one. Own proposals whose
- * turn fell into the jump end, with as much as is known about them.
+ * turn the checkpoint covers end, with as much as is known about them.
  */
 
 import { GaiosError, unwrapRequest, type SMFac, type StateMachine } from '@gaios/sm-base';
@@ -98,12 +98,12 @@ export interface RestoreQueueParts {
   /** A machine cannot load the checkpoint, or is missing. */
   readonly fail: (at: { instanceId: number; smId: number }, error: unknown, waitsFor?: WaitsFor) => void;
   /** The machines and the framework have the state of the checkpoint. Execution continues behind it. */
-  readonly land: (jump: Restore) => void;
+  readonly land: (restore: Restore) => void;
   /** A machine has stopped loading. */
   readonly loaded: () => void;
 }
 
-/** Runs jumps one after the other. Nothing is executed in the meantime. */
+/** Runs restores one after the other. Nothing is executed in the meantime. */
 export class RestoreQueue {
   readonly #parts: RestoreQueueParts;
   #underWay = 0;
@@ -129,15 +129,15 @@ export class RestoreQueue {
   }
 
   /**
-   * Resolves when the jump is done, or the group has stopped. Nothing is executed while the checkpoint is still looked
-   * for. `undefined`: there is none, and execution goes on as before.
+   * Resolves when the restore is done, or the group has stopped. Nothing is executed while the checkpoint is still
+   * looked for. `undefined`: there is none, and execution goes on as before.
    */
-  add(jump: Restore | Promise<Restore | undefined>): Promise<void> {
+  add(restore: Restore | Promise<Restore | undefined>): Promise<void> {
     this.#underWay++;
-    // A machine that is added while this jump waits, and that the checkpoint does not name, had no operation. It begins
-    // empty.
+    // A machine that is added while this restore waits, and that the checkpoint does not name, had no operation. It
+    // begins empty.
     const there = this.#parts.machines.users();
-    this.#last = this.#last.then(() => this.#run(jump, there));
+    this.#last = this.#last.then(() => this.#run(restore, there));
     // Does not rely on the machines, which may never answer.
     return Promise.race([this.#last, this.#ended]);
   }
@@ -150,12 +150,12 @@ export class RestoreQueue {
   async #run(pending: Restore | Promise<Restore | undefined>, there: readonly StateMachine[]): Promise<void> {
     const { host, executor } = this.#parts;
     try {
-      const jump = await pending;
-      await jump?.ready;
+      const restore = await pending;
+      await restore?.ready;
       await executor.whenIdle();
-      if (jump !== undefined && jump.base.instanceId > executor.executedUpTo) {
-        for (const load of jump.loads) await this.#load(jump, load);
-        if (!this.#stopped) this.#land(jump, there);
+      if (restore !== undefined && restore.base.instanceId > executor.executedUpTo) {
+        for (const load of restore.loads) await this.#load(restore, load);
+        if (!this.#stopped) this.#finish(restore, there);
       }
     } catch (error) {
       if (!this.#stopped) host.stop(error);
@@ -193,18 +193,18 @@ export class RestoreQueue {
     this.#parts.loaded();
   }
 
-  #land(jump: Restore, there: readonly StateMachine[]): void {
+  #finish(restore: Restore, there: readonly StateMachine[]): void {
     const { state, builtIn, records, host, land } = this.#parts;
-    const { instanceId } = jump.base;
+    const { instanceId } = restore.base;
     const behind = there.filter(({ smId }) => records.of(smId).heldUpTo < instanceId);
     if (behind.length > 0)
       throw incomplete(
         host.groupIdx,
-        jump,
+        restore,
         behind.map(({ smId }) => smId),
       );
-    restoreFramework(jump.state, jump.base, state, builtIn);
-    land(jump);
+    restoreFramework(restore.state, restore.base, state, builtIn);
+    land(restore);
   }
 }
 

@@ -72,7 +72,7 @@ const STALLED_FROM_ATTEMPT = 2;
  * Number of checks within `executeSilenceMs` whether execution still waits for the same promise. This way, single
  * operations need no timers.
  */
-const LOOKS = 4;
+const CHECKS = 4;
 
 export class Stalls implements Due {
   dueMs = Infinity;
@@ -84,7 +84,7 @@ export class Stalls implements Due {
   #passed: (() => void)[] = [];
   #seen: StallPoint | undefined;
   /** How many checks in a row have found the same promise. A pause of the process counts as one check only. */
-  #looks = 0;
+  #checks = 0;
 
   constructor(parts: StallsParts) {
     this.#parts = parts;
@@ -111,13 +111,13 @@ export class Stalls implements Due {
 
   get longLoad(): LongLoad | undefined {
     const seen = this.#seen;
-    if (seen?.isLoad !== true || this.#looks < LOOKS || this.#parts.awaited() !== seen) return undefined;
+    if (seen?.isLoad !== true || this.#checks < CHECKS || this.#parts.awaited() !== seen) return undefined;
     return { instanceId: seen.instanceId, smId: seen.smId, sinceMs: this.#silentMs };
   }
 
   /** Called when execution begins to wait for a promise. */
   watch(): void {
-    if (this.heapIndex < 0) this.#lookLater();
+    if (this.heapIndex < 0) this.#checkLater();
   }
 
   fail({ instanceId, smId }: StallPoint, thrown: unknown, waitsFor?: WaitsFor): void {
@@ -133,7 +133,7 @@ export class Stalls implements Due {
       );
       deadlines.set(this, host.nowMs() + delayMs);
     }
-    this.#tell({ instanceId, smId, error, attempt, waitsFor });
+    this.#report({ instanceId, smId, error, attempt, waitsFor });
   }
 
   /** Execution goes on. */
@@ -167,7 +167,7 @@ export class Stalls implements Due {
     // While a machine loads a checkpoint, the load takes the place of the blocked operation, so there is nothing to
     // retry.
     if (this.#blocked && this.#parts.awaited()?.isLoad !== true) this.retry();
-    else this.#look();
+    else this.#check();
   }
 
   stop(): void {
@@ -179,27 +179,27 @@ export class Stalls implements Due {
     return this.#stall === undefined ? 1 : this.#stall.attempt + (this.isSilent ? 0 : 1);
   }
 
-  #look(): void {
+  #check(): void {
     const awaited = this.#parts.awaited();
-    this.#looks = awaited !== undefined && awaited === this.#seen ? this.#looks + 1 : 0;
+    this.#checks = awaited !== undefined && awaited === this.#seen ? this.#checks + 1 : 0;
     this.#seen = awaited;
     // `watch` starts the checks again.
     if (awaited === undefined) return;
-    this.#lookLater();
+    this.#checkLater();
     // Reports after `executeSilenceMs`, and after two, four, eight … times as long.
-    if (this.#looks < LOOKS || !Number.isInteger(Math.log2(this.#looks / LOOKS))) return;
+    if (this.#checks < CHECKS || !Number.isInteger(Math.log2(this.#checks / CHECKS))) return;
     const { longLoad } = this;
     if (longLoad === undefined) this.#tellSilence(awaited);
     else this.#parts.host.loadsLong(longLoad);
   }
 
   get #silentMs(): number {
-    return (this.#looks / LOOKS) * this.#parts.limits.executeSilenceMs;
+    return (this.#checks / CHECKS) * this.#parts.limits.executeSilenceMs;
   }
 
-  #lookLater(): void {
+  #checkLater(): void {
     const { host, limits, deadlines } = this.#parts;
-    deadlines.set(this, host.nowMs() + limits.executeSilenceMs / LOOKS);
+    deadlines.set(this, host.nowMs() + limits.executeSilenceMs / CHECKS);
   }
 
   #tellSilence({ instanceId, smId, isQuery }: StallPoint): void {
@@ -209,10 +209,10 @@ export class Stalls implements Due {
     const promise = isQuery === true ? 'the promise of a query' : 'its promise';
     const detail = `${promise} has not settled for ${silentMs / 1000} s`;
     const error = new GaiosError('TIMEOUT', detail, { facts });
-    this.#tell({ instanceId, smId, error, attempt: this.#attempt, silent: true });
+    this.#report({ instanceId, smId, error, attempt: this.#attempt, silent: true });
   }
 
-  #tell(stall: Stall): void {
+  #report(stall: Stall): void {
     this.#stall = stall;
     this.#parts.host.stalled(stall);
     this.#parts.stalled();

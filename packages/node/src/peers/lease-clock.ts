@@ -14,14 +14,14 @@ export interface Moment {
 
 export class LeaseClock {
   readonly #read: () => number;
-  readonly #look: () => Moment;
+  readonly #peek: () => Moment;
   #readingMs: number | undefined;
   #moment: Moment | undefined;
 
-  /** `read` takes a fresh reading and checks whether the machine was asleep. `look` only reads both clocks. */
-  constructor(read: () => number, look: () => Moment) {
+  /** `read` takes a fresh reading and checks whether the machine was asleep. `peek` only reads both clocks. */
+  constructor(read: () => number, peek: () => Moment) {
     this.#read = read;
-    this.#look = look;
+    this.#peek = peek;
   }
 
   /** A request has arrived, or may have. Earlier readings are too old for it. */
@@ -41,7 +41,7 @@ export class LeaseClock {
    */
   moment(): Moment {
     if (this.#moment === undefined) {
-      this.#moment = this.#look();
+      this.#moment = this.#peek();
       this.#readingMs = undefined;
     }
     return this.#moment;

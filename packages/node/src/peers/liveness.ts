@@ -297,14 +297,14 @@ export class PeerLiveness implements Due {
         this.#settle();
       });
     }
-    for (const event of events) this.#heed(event);
+    for (const event of events) this.#handleEvent(event);
   }
 
   #send({ to, message }: PairSend): void {
     this.#parts.transport.sendUrgent(to, encodePayload({ kind: 'pair', message }));
   }
 
-  #heed(event: SupportEvent): void {
+  #handleEvent(event: SupportEvent): void {
     const { supportChanged, supportersChanged } = this.#parts;
     if (event.kind === 'stoppedCleanly') return this.#onCleanStop?.();
     if (event.kind === 'held' || event.kind === 'lapsed') return supportChanged(event.nodeId);

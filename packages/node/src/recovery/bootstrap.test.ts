@@ -32,13 +32,13 @@ test.each([
   ['founded, with the gid in the directory', disk(1, 500), entry(1, 500), true],
   ['not founded yet', disk(1, 0), entry(1, 500), true],
   ['of a group whose gid the directory does not know yet', disk(0, 500), entry(0, 0), true],
-  ['of an earlier life', disk(1, 500), entry(2, 501), false],
-  ['not founded, of an earlier life', disk(1, 0), entry(2, 501), false],
+  ['of an earlier incarnation', disk(1, 500), entry(2, 501), false],
+  ['not founded, of an earlier incarnation', disk(1, 0), entry(2, 501), false],
   // A repair of group 0 has lost the creation of the first group, and another one was created.
-  ['of another group with the same life', disk(1, 500), entry(1, 501), false],
+  ['of another group with the same incarnation', disk(1, 500), entry(1, 501), false],
   ['repaired, and the directory does not know it yet', disk(1, 501, 500), entry(1, 500), true],
-  ['still learning an earlier era of a repaired group', disk(1, 500), entry(1, 501, [500]), true],
-  ['repaired, of an earlier life', disk(1, 501, 500), entry(2, 502), false],
-])('whether the disk holds the life in the entry: %s', (_name, stored, named, same) => {
+  ['still learning an earlier generation of a repaired group', disk(1, 500), entry(1, 501, [500]), true],
+  ['repaired, of an earlier incarnation', disk(1, 501, 500), entry(2, 502), false],
+])('whether the disk holds the incarnation in the entry: %s', (_name, stored, named, same) => {
   expect(isSameLife(stored, named)).toBe(same);
 });

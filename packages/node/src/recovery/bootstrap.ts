@@ -67,9 +67,9 @@ export const initialCount = (groupCount: number, stored: ReadonlyMap<number, Sto
 };
 
 /**
- * Whether the disk holds the life of the group that the entry describes. Comparing `life` is not enough: a repair of
- * group 0 may have lost the creation of a group, and another group was then created with the same index and life.
- * Comparing `gid` is not enough either, because a repair of the group itself changes it.
+ * Whether the disk holds the incarnation of the group that the entry describes. Comparing `life` is not enough: a
+ * repair of group 0 may have lost the creation of a group, and another group was then created with the same index and
+ * incarnation. Comparing `gid` is not enough either, because a repair of the group itself changes it.
  */
 export const isSameLife = (disk: StoredIncarnation, { life, gid, formerGids = [] }: GroupEntry): boolean => {
   if (disk.gid === 0 || gid === 0) return disk.life === life;

@@ -1,4 +1,4 @@
-/** Trailing voters between real replicas. src/trailing.test.ts has the step tests. */
+/** Deferred voters between real replicas. src/proposer/thrifty.test.ts has the step tests. */
 
 import { beforeEach, expect, test } from '@jest/globals';
 import { kindsOnWire, Lab, pass } from './support.ts';
@@ -25,7 +25,7 @@ test('a voter that asks to learn what it is owed is sent exactly that', () => {
   expect(lab.node(3).events.map(({ kind }) => kind)).not.toContain('learned');
 });
 
-test('a voter trails after another one was down for a while', () => {
+test('a voter is deferred after another one was down for a while', () => {
   lab.crash(2);
   propose('c');
   lab.restart(2);
@@ -36,7 +36,7 @@ test('a voter trails after another one was down for a while', () => {
   expect(kindsOnWire(lab)).toEqual(['1>2 Accept']);
 });
 
-test('a trailing voter learns what was lost on the way to it', () => {
+test('a deferred voter learns what was lost on the way to it', () => {
   lab.nowMs += 50;
   lab.tick(1);
   expect(lab.drop(({ to }) => to === 3)).toBe(1);

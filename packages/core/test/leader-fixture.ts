@@ -1,17 +1,17 @@
-/** A leader for step tests: `Pipeline` and `Telling` with the state of node 1 (step.ts). */
+/** A leader for step tests: `Pipeline` and `Replication` with the state of node 1 (step.ts). */
 
 import { Acceptor } from '../src/acceptor/acceptor.ts';
 import type { ProposalUnit } from '../src/protocol/messages.ts';
 import { Pipeline } from '../src/proposer/pipeline.ts';
-import { Telling } from '../src/proposer/replication.ts';
+import { Replication } from '../src/proposer/replication.ts';
 import { bytes, disk, options, speaker, tuning, type Step } from './step.ts';
 
 /** The leader's ballot. */
 export const ballot = 65_537;
 
-export interface Leader {
+export interface LeaderFixture {
   readonly pipeline: Pipeline;
-  readonly telling: Telling;
+  readonly replication: Replication;
   /** Own units that were cut into an instance. */
   readonly cut: readonly number[];
   readonly vote: (from: number, ...instanceIds: readonly number[]) => void;
@@ -22,15 +22,15 @@ export interface Leader {
 }
 
 /** A leader that is about to start, with a quorum of promises. */
-export const leaderOver = (s: Step, more: Parameters<typeof options>[0] = {}): Leader => {
+export const leaderOver = (s: Step, more: Parameters<typeof options>[0] = {}): LeaderFixture => {
   const { state, out } = s;
   const cut: number[] = [];
   const acceptor = new Acceptor(state, out, tuning);
-  const telling = new Telling(state, out, options(more));
-  const pipeline = new Pipeline(state, out, options(more), acceptor, telling, {
+  const replication = new Replication(state, out, options(more));
+  const pipeline = new Pipeline(state, out, options(more), acceptor, replication, {
     cut: (seq) => cut.push(seq),
   });
-  const vote: Leader['vote'] = (from, ...instanceIds) =>
+  const vote: LeaderFixture['vote'] = (from, ...instanceIds) =>
     pipeline.acceptReply(speaker(from), {
       kind: 'AcceptReply',
       ballot,
@@ -58,7 +58,7 @@ export const leaderOver = (s: Step, more: Parameters<typeof options>[0] = {}): L
   };
   Object.assign(state.proposer, { role: 'preparing', ballot, from: 2 });
   Object.assign(state.acceptor, { promised: ballot, promisedTo: disk(1) });
-  return { pipeline, telling, cut, vote, lead, conclude };
+  return { pipeline, replication, cut, vote, lead, conclude };
 };
 
 /** Proposals that share an instance. */
