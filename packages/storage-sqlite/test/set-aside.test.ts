@@ -128,3 +128,25 @@ test('checkpoints that the first release left behind belong to the disk that com
   adoptDisk(folder, { keptIn });
   expect(await contentsOf(folder)).toEqual(whole);
 });
+
+test('checkpoints that were copied to the disk come back to their own volume, wherever that is interrupted', async () => {
+  for (let renames = 1, isDone = false; !isDone; renames++) {
+    const folder = await moved(`copy-${renames}`);
+    volume = join(folder, 'checkpoints');
+    fs.rmSync(volume, { recursive: true });
+    fs.mkdirSync(volume);
+    const keptIn = await started(folder);
+    for (const groupIdx of [0, 1]) putCheckpoint(join(folder, keptIn), groupIdx, 'old');
+    fs.writeFileSync(join(folder, keptIn, 'checkpoints/1/old/state'), 'state');
+    renamesLeft = renames;
+    try {
+      isDone = adoptDisk(folder, { keptIn }).place === 'same';
+    } catch {
+      // The next opening goes on.
+    }
+    renamesLeft = Infinity;
+    expect(await contentsOf(folder)).toEqual(whole);
+    expect(fs.readFileSync(join(volume, '1/old/state'), 'utf8')).toBe('state');
+    expect([fs.readdirSync(volume), fs.existsSync(join(folder, keptIn))]).toEqual([['0', '1'], false]);
+  }
+}, 60_000);

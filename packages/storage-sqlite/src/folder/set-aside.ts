@@ -4,8 +4,8 @@
  * was interrupted.
  */
 
-import { mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, symlinkSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { cpSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, symlinkSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { codeOf } from '../base/errors.ts';
 import { exists, folderPaths, segmentPath, segmentsIn, syncPath } from './files.ts';
 import type { FolderPaths } from './files.ts';
@@ -62,7 +62,7 @@ function bringBack(paths: FolderPaths, aside: FolderPaths): void {
   moveFiles([aside.marker], paths);
   syncPath(paths.folder);
   moveFiles(logFiles(aside), paths);
-  moveCheckpoints(aside, paths);
+  moveCheckpoints(aside, paths, moveOrCopy);
   syncFolders(paths, aside);
   moveFiles([aside.database], paths);
   syncFolders(paths, aside);
@@ -93,12 +93,31 @@ function moveFiles(files: readonly string[], { folder }: FolderPaths): void {
 }
 
 /** Each group has a folder that is named by its index. */
-function moveCheckpoints(from: FolderPaths, to: FolderPaths): void {
+function moveCheckpoints(from: FolderPaths, to: FolderPaths, move: typeof moveOrCopy = renameSync): void {
   const names = exists(from.checkpoints) ? readdirSync(from.checkpoints) : [];
   for (const name of names.filter((each) => /^\d+$/.test(each))) {
     mkdirSync(to.checkpoints, { recursive: true });
-    renameSync(join(from.checkpoints, name), join(to.checkpoints, name));
+    move(join(from.checkpoints, name), join(to.checkpoints, name));
   }
+}
+
+/** Moves a folder, also to another volume. It gets its name there only when it is whole and durable. */
+function moveOrCopy(from: string, to: string): void {
+  try {
+    return renameSync(from, to);
+  } catch (error) {
+    if (codeOf(error) !== 'EXDEV') throw error;
+  }
+  if (!exists(to)) {
+    const draft = `${to}.new`;
+    rmSync(draft, { recursive: true, force: true });
+    cpSync(from, draft, { recursive: true });
+    for (const name of readdirSync(draft, { recursive: true, encoding: 'utf8' })) syncPath(join(draft, name));
+    syncPath(draft);
+    renameSync(draft, to);
+  }
+  syncPath(dirname(to));
+  rmSync(from, { recursive: true });
 }
 
 function syncFolders(...all: readonly FolderPaths[]): void {
