@@ -2,6 +2,7 @@
  * Reports on a data folder for its operator, and adopts a moved folder, which the operator asserts to be the only copy.
  */
 
+import { readdirSync, statSync } from 'node:fs';
 import { GaiosError } from '@gaios/sm-base';
 import type { Identity } from '@gaios/sm-base';
 import { wasCondemned } from './folder/quarantine.ts';
@@ -88,6 +89,7 @@ function adoptSetAside(paths: FolderPaths, keptIn: string, force: boolean): Disk
   const { nodeId, storageId } = describeDisk(folder).identity;
   const lock = FolderLock.acquire(paths);
   try {
+    checkNotDamaged(paths, keptIn);
     const kept = describeDisk(asidePaths(paths, keptIn).folder);
     if (kept.identity.nodeId !== nodeId) throw wrongNode(kept.identity.nodeId, nodeId);
     checkAdoptable(kept, { force, keptIn });
@@ -100,6 +102,20 @@ function adoptSetAside(paths: FolderPaths, keptIn: string, force: boolean): Disk
     lock.release();
   }
   return describeDisk(folder);
+}
+
+/** Such a disk may have lost votes, even if it opens. Only the disk that replaced it says why it was set aside. */
+function checkNotDamaged(paths: FolderPaths, keptIn: string): void {
+  const { folder } = paths;
+  const kept = asidePaths(paths, keptIn).folder;
+  const others = readdirSync(folder).filter((name) => name.startsWith('set-aside-'));
+  for (const each of [paths, ...others.map((name) => asidePaths(paths, name))]) {
+    const replaced = statSync(each.folder).isDirectory() ? readPlace(each.place)?.replaced : undefined;
+    if (replaced === undefined || asidePaths(paths, replaced.keptIn).folder !== kept) continue;
+    if (!wasCondemned(replaced)) continue;
+    const detail = `disk ${replaced.storageId} cannot come back: it was set aside because it is damaged`;
+    throw new GaiosError('DISK_NOT_MOVED', detail, { facts: { folder } });
+  }
 }
 
 function reportOf(offline: OfflineFolder): DiskReport {

@@ -21,6 +21,9 @@ jest.unstable_mockModule('node:fs', () => ({
   },
 }));
 const { adoptDisk, describeDisk, SqliteLogStorage } = await import('../src/index.ts');
+const { GaiosError } = await import('@gaios/sm-base');
+const { folderPaths } = await import('../src/folder/files.ts');
+const { condemn } = await import('../src/folder/quarantine.ts');
 const { removeFolder, temporaryFolder } = await import('./folders.ts');
 
 let directory: string;
@@ -150,3 +153,24 @@ test('checkpoints that were copied to the disk come back to their own volume, wh
     expect([fs.readdirSync(volume), fs.existsSync(join(folder, keptIn))]).toEqual([['0', '1'], false]);
   }
 }, 60_000);
+
+test.each([0, 1])(
+  'a disk that was set aside for damage does not come back (%i moves later)',
+  async (moves) => {
+    let folder = await moved('copy');
+    const { storageId } = adoptDisk(folder).identity;
+    condemn(
+      folderPaths(folder),
+      { nodeId: 3, synchronous: 'off' },
+      storageId,
+      new GaiosError('STORAGE_DAMAGED'),
+    );
+    const keptIn = await started(folder);
+    if (moves > 0) {
+      fs.cpSync(folder, (folder = join(directory, 'further')), { recursive: true });
+      await started(folder);
+    }
+    expect(() => adoptDisk(folder, { keptIn, force: true })).toThrow('set aside because it is damaged');
+    expect(await contentsOf(folder)).toEqual({ records: 0, checkpoints: [] });
+  },
+);
