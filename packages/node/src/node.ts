@@ -754,7 +754,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   #group(groupIdx: number): Group {
     const group = this.#runtime.groups.at(groupIdx);
     if (group !== undefined) return group;
-    throw this.#runtime.directory.lives.absence(groupIdx);
+    throw this.#runtime.directory.reconciler.absence(groupIdx);
   }
 
   #tellUser(name: string, tell: () => void): void {

@@ -222,7 +222,7 @@ export const checkpointBugs = {
       },
       {
         file: node('checkpoints/manager'),
-        find: 'this.#groups.get(groupIdx)?.shipping.mayNeed === true',
+        find: 'this.#groups.get(groupIdx)?.transfer.mayNeed === true',
         replace: 'this.#groups.has(groupIdx)',
       },
     ],

@@ -1,9 +1,8 @@
 /** `/checkpoint`: lets all replicas of a group make a checkpoint at the same instance. */
 
 import { integerField, invalid, onlyFields } from './body.ts';
+import { GROUP_MAX } from '../api/limits.ts';
 import { timeoutOf, type Action } from './source.ts';
-
-const GROUP_MAX = 65_535;
 
 export const createCheckpoint: Action = async ({ source, fields, signal }) => {
   onlyFields(fields, ['group', 'timeoutMs'], 'a checkpoint');

@@ -51,7 +51,7 @@ export class Gate {
   }
 
   /** Returns undefined if the request is allowed. */
-  refusesLook(request: IncomingMessage): Answer | undefined {
+  refusesQuery(request: IncomingMessage): Answer | undefined {
     if (this.#token === undefined || hasCertificate(request)) return undefined;
     const { authorization } = request.headers;
     const [, token = ''] = /^Bearer (.+)$/i.exec(authorization ?? '') ?? [];

@@ -2,14 +2,11 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { integerField, invalid, onlyFields, type Fields } from './body.ts';
+import { GROUP_MAX, NODE_ID_MAX } from '../api/limits.ts';
 import { movesToBalance, type Move } from './balance.ts';
-import { queriedGroups, timeoutOf, type Action, type Look } from './source.ts';
+import { queriedGroups, timeoutOf, type Action, type Query } from './source.ts';
 
-const GROUP_MAX = 65_535;
-/** The call itself checks whether there is such a node. */
-const NODE_ID_MAX = 65_535;
-
-export const showMasters: Look = (source, query) => {
+export const showMasters: Query = (source, query) => {
   const wanted = new Set(queriedGroups(source, query));
   const groups = source
     .status()

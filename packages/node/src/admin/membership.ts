@@ -3,6 +3,7 @@
 import type { MembershipOperation } from '@gaios/config-sm';
 import { GaiosError } from '@gaios/sm-base';
 import type { ChangedMembership, ChangeOptions, NodeEvents } from '../api/types.ts';
+import { INSTANCE_MAX } from '../api/limits.ts';
 import { rolloutStages, introduce } from '../membership/rollout.ts';
 import { booleanField, integerField, invalid, onlyFields, type Fields } from './body.ts';
 import { carryOut, operationOf, restOf } from './operations.ts';
@@ -14,11 +15,8 @@ import {
   type Action,
   type ActionCall,
   type AdminSource,
-  type Look,
+  type Query,
 } from './source.ts';
-
-/** Versions are instance ids. This is the highest one. */
-const VERSION_MAX = 2 ** 47 - 1;
 
 /** The result for one group. `unchanged`: the operation was already done there. */
 type GroupEnd =
@@ -26,7 +24,7 @@ type GroupEnd =
   | { readonly groupIdx: number; readonly unchanged: true; readonly version: number }
   | { readonly groupIdx: number; readonly error: unknown };
 
-export const showMembership: Look = (source, query) => ({
+export const showMembership: Query = (source, query) => ({
   code: 200,
   body: {
     nodeId: source.nodeId,
@@ -38,8 +36,8 @@ export const planMembership: Action = async ({ source, fields }) => {
   onlyFields(fields, ['group', 'operation'], 'a plan');
   const operation = operationOf(fields['operation'], source.nodeId);
   const group = chosenGroup(source, fields);
-  const turns = rolloutStages(operation, group === 'all' ? groupsOf(source) : [group]);
-  const ends = await forGroups(turns, async (groupIdx) => ({
+  const stages = rolloutStages(operation, group === 'all' ? groupsOf(source) : [group]);
+  const ends = await forGroups(stages, async (groupIdx) => ({
     groupIdx,
     plan: await source.planMembership(groupIdx, operation),
   }));
@@ -73,7 +71,7 @@ export const changeMembership: Action = async (call) => {
 };
 
 const changeOptions = (fields: Fields): ChangeOptions => {
-  const version = integerField(fields, 'version', 0, VERSION_MAX);
+  const version = integerField(fields, 'version', 0, INSTANCE_MAX);
   const force = booleanField(fields, 'force');
   return { ...timeoutOf(fields), force, ...(version === undefined ? {} : { version }) };
 };
@@ -107,11 +105,11 @@ const changer = (
 };
 
 const forGroups = async <T extends { readonly groupIdx: number }>(
-  turns: readonly (readonly number[])[],
+  stages: readonly (readonly number[])[],
   work: (groupIdx: number) => Promise<T>,
 ): Promise<(T | { readonly groupIdx: number; readonly error: unknown })[]> => {
   const ends: (T | { readonly groupIdx: number; readonly error: unknown })[] = [];
-  for (const groups of turns) {
+  for (const groups of stages) {
     const some = groups.map((groupIdx) => work(groupIdx).catch((error: unknown) => ({ groupIdx, error })));
     ends.push(...(await Promise.all(some)));
   }

@@ -4,16 +4,16 @@ import { failure, type Answer } from './answer.ts';
 import { createCheckpoint } from './checkpoint.ts';
 import { balanceMasters, dropMaster, showMasters, transferMaster } from './master.ts';
 import { changeMembership, planMembership, showMembership } from './membership.ts';
-import type { Action, Look } from './source.ts';
+import type { Action, Query } from './source.ts';
 
 const withoutQuery = (query: URLSearchParams): Answer | undefined => {
   const [name] = query.keys();
   return name === undefined ? undefined : failure(400, 'unknown parameter');
 };
 
-const status: Look = (source, query) => withoutQuery(query) ?? { code: 200, body: source.status() };
+const status: Query = (source, query) => withoutQuery(query) ?? { code: 200, body: source.status() };
 
-const ready: Look = (source, query) => {
+const ready: Query = (source, query) => {
   const forRestart = query.getAll('forRestart');
   query.delete('forRestart');
   const refused = withoutQuery(query);
@@ -25,7 +25,7 @@ const ready: Look = (source, query) => {
 };
 
 /** `GET`: these change nothing. */
-export const looks: Readonly<Record<string, Look>> = {
+export const queries: Readonly<Record<string, Query>> = {
   '/status': status,
   '/ready': ready,
   '/membership': showMembership,
@@ -43,4 +43,4 @@ export const actions: Readonly<Record<string, Action>> = {
 };
 
 export const notFound = (): Answer =>
-  failure(404, `not found; there are ${[...Object.keys(looks), ...Object.keys(actions)].join(', ')}`);
+  failure(404, `not found; there are ${[...Object.keys(queries), ...Object.keys(actions)].join(', ')}`);

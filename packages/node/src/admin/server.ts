@@ -19,7 +19,7 @@ import { failure } from './answer.ts';
 import { parseBody, readBody } from './body.ts';
 import { Gate } from './gate.ts';
 import { Reply } from './reply.ts';
-import { actions, looks, notFound } from './routes.ts';
+import { actions, notFound, queries } from './routes.ts';
 import type { Action, AdminSource } from './source.ts';
 
 export interface AdminOptions {
@@ -40,8 +40,8 @@ export interface AdminPorts {
 
 /** Time to receive a request. Requests are short. */
 const REQUEST_MS = 5_000;
-/** How often Node looks for requests that take too long. Its own default is 30 s. */
-const LOOK_MS = 1_000;
+/** How often Node checks for requests that take too long. Its own default is 30 s. */
+const CHECK_MS = 1_000;
 /** Time that a client has to read the answer, from the end of it. */
 const ANSWER_MS = 30_000;
 /** The same after an invalid request. */
@@ -114,7 +114,7 @@ export class AdminServer {
     const query = new URLSearchParams(at < 0 ? '' : url.slice(at + 1));
     try {
       const action = Object.hasOwn(actions, path) ? actions[path] : undefined;
-      if (action === undefined) this.#look(request, reply, path, query);
+      if (action === undefined) this.#query(request, reply, path, query);
       else await this.#act(action, request, response, reply);
     } catch (error) {
       reply.failed(error);
@@ -130,16 +130,16 @@ export class AdminServer {
     socket.once('close', () => timer.cancel());
   }
 
-  #look(request: IncomingMessage, reply: Reply, path: string, query: URLSearchParams): void {
+  #query(request: IncomingMessage, reply: Reply, path: string, query: URLSearchParams): void {
     const { method = '' } = request;
     // A challenge is open to everybody, since it is worthless without the secret.
     if (path === '/challenge' && method === 'GET') return this.#challenge(reply);
-    const refusal = this.#gate.refusesLook(request);
+    const refusal = this.#gate.refusesQuery(request);
     if (refusal !== undefined) return reply.answer(refusal);
     if (method !== 'GET' && method !== 'HEAD')
       return reply.answer(failure(405, 'only GET and HEAD are answered here'));
-    const look = Object.hasOwn(looks, path) ? looks[path] : undefined;
-    reply.answer(look === undefined ? notFound() : look(this.#source, query));
+    const handler = Object.hasOwn(queries, path) ? queries[path] : undefined;
+    reply.answer(handler === undefined ? notFound() : handler(this.#source, query));
   }
 
   #challenge(reply: Reply): void {
@@ -187,7 +187,7 @@ const makeServer = (tls: TlsOptions | undefined, handler: Handler): Server => {
   const limits = {
     requestTimeout: REQUEST_MS,
     headersTimeout: REQUEST_MS,
-    connectionsCheckingInterval: LOOK_MS,
+    connectionsCheckingInterval: CHECK_MS,
   };
   if (tls === undefined) return createHttp(limits, handler);
   const { ca, cert, key } = tls;

@@ -2,6 +2,7 @@
 
 import type { EventEmitter } from 'eventemitter3';
 import type { NodeApi, NodeEvents } from '../api/types.ts';
+import { GROUP_MAX, TIMEOUT_MAX_MS } from '../api/limits.ts';
 import type { Readiness } from '../api/readiness.ts';
 import type { Answer } from './answer.ts';
 import { integerField, invalid, type Fields } from './body.ts';
@@ -12,7 +13,7 @@ export interface AdminSource
 }
 
 /** A `GET` endpoint, which changes nothing. */
-export type Look = (source: AdminSource, query: URLSearchParams) => Answer;
+export type Query = (source: AdminSource, query: URLSearchParams) => Answer;
 
 export interface ActionCall {
   readonly source: AdminSource;
@@ -28,10 +29,6 @@ export interface ActionCall {
  * Fails with a GaiosError.
  */
 export type Action = (call: ActionCall) => unknown;
-
-/** The longest timeout of the node's own calls, ms. */
-const TIMEOUT_MAX_MS = 24 * 3_600_000;
-const GROUP_MAX = 65_535;
 
 export const timeoutOf = (fields: Fields): { readonly timeoutMs?: number } => {
   const timeoutMs = integerField(fields, 'timeoutMs', 0, TIMEOUT_MAX_MS);

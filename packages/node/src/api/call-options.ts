@@ -5,9 +5,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { CallOptions, ChangeOptions, ProposeOptions, ReadOptions, WaitTarget } from './types.ts';
-
-/** A call must end, so Infinity is refused, and so is NaN. */
-const TIMEOUT_MAX_MS = 24 * 3_600_000;
+import { TIMEOUT_MAX_MS } from './limits.ts';
 
 /** Shared by all calls without options, which are most. */
 export const NO_OPTIONS: CallOptions = {};

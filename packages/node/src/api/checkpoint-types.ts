@@ -76,7 +76,7 @@ export interface CheckpointEvents {
   checkpointInstalled: [event: { groupIdx: number; from: number; id: string; instanceId: number }];
   /** This node has caught up. The sender need not keep log for it any more. */
   checkpointCaughtUp: [event: { groupIdx: number; from: number; id: string }];
-  /** The checkpoint was damaged, or is of no use to this group, for example from another life of it. */
+  /** The checkpoint was damaged, or is of no use to this group, for example from another incarnation of it. */
   checkpointRemoved: [event: { groupIdx: number; id: string; error: unknown }];
   /** Two nodes made different checkpoints of the same instance (`node.checkpoint`). */
   checkpointDivergence: [

@@ -34,7 +34,8 @@ export const checkConsistency = (
   const { gid, groupIdx, instanceId } = consistency;
   if (groupIdx !== group.groupIdx || !Number.isSafeInteger(instanceId) || instanceId < 0)
     throw wrong(consistency);
-  // gid 0: this node does not know yet which life of the group it is in. It checks the read again before it answers.
+  // gid 0: this node does not know yet which incarnation of the group it is in. It checks the read again before it
+  // answers.
   if (group.gid === 0 || gid === group.gid) return;
   throw new GaiosError('FOREIGN_SESSION', undefined, {
     facts: { groupIdx, gid: group.gid, sessionGid: gid },

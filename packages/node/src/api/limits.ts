@@ -1,5 +1,14 @@
 /** Fixed limits that options are checked against, and that several parts of the runtime share. */
 
+export const NODE_ID_MAX = 65_535;
+export const GROUP_COUNT_MAX = 65_536;
+/** The highest index of a group. */
+export const GROUP_MAX = GROUP_COUNT_MAX - 1;
+/** The highest instance id, and so the highest version of a membership. */
+export const INSTANCE_MAX = 2 ** 47 - 1;
+/** The longest timeout of a call, ms. A call must end, so Infinity is refused. */
+export const TIMEOUT_MAX_MS = 24 * 3_600_000;
+
 /**
  * The uptime of the computer is known to a hundredth of a second. If it gains more than this on the monotonic clock,
  * ms, the computer slept. A shorter sleep goes unnoticed, so this much is subtracted from all support that is relied

@@ -4,7 +4,7 @@ import { GaiosError, isSameAddress, parseAddress } from '@gaios/sm-base';
 import { GROUP_KIND_LENGTH_MAX, GROUP_KINDS_MAX } from '@gaios/config-sm';
 import { countedMs } from '@gaios/master';
 import { reasonOf } from '../util/errors.ts';
-import { SLEEP_SLACK_MS, PRIORITY_MAX } from './limits.ts';
+import { GROUP_COUNT_MAX, NODE_ID_MAX, PRIORITY_MAX, SLEEP_SLACK_MS } from './limits.ts';
 import type { NodeAddress, NodeOptions } from './types.ts';
 import { abandon, callHook, guardLogger } from './hooks.ts';
 import { isLoopbackIp } from '@gaios/transport-ws';
@@ -30,8 +30,6 @@ export interface CheckedOptions {
   readonly tuning: Tuning;
 }
 
-export const NODE_ID_MAX = 65_535;
-export const GROUP_COUNT_MAX = 65_536;
 /** Each pair of nodes has its own connections and heartbeats, and Paxos groups are small. */
 const NODES_MAX = 128;
 const CLUSTER_NAME_MAX = 128;

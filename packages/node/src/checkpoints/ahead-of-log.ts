@@ -1,13 +1,13 @@
 /**
  * Finds state machines that hold more than the log of this node. This cannot happen as long as the two stay together
- * (rule 6). Either the log was lost or set aside, or the state was left behind by another life of the group, or by
- * another cluster. Nothing tells which. So the state cannot be used, since it lacks what the log has under the same
+ * (rule 6). Either the log was lost or set aside, or the state was left behind by another incarnation of the group, or
+ * by another cluster. Nothing tells which. So the state cannot be used, since it lacks what the log has under the same
  * instances. It cannot be deleted either, since it may be the last copy.
  *
  * There is one exception: a state that was loaded with a checkpoint. A machine that goes on while its checkpoint is
- * copied is at a later instance there than the checkpoint itself, and a slow disk may not have written the end of the log
- * yet. The node is then ahead of its log until it has learned that log. This is known as long as the checkpoint is on
- * this disk.
+ * copied is at a later instance there than the checkpoint itself, and a slow disk may not have written the end of the
+ * log yet. The node is then ahead of its log until it has learned that log. This is known as long as the checkpoint is
+ * on this disk.
  */
 
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
@@ -50,7 +50,7 @@ const aheadOfLog = (groupIdx: number, smId: number, instanceId: number): GaiosEr
   );
 
 /**
- * `checkpoints`: those of this disk and this life of the group that the start can use.
+ * `checkpoints`: those of this disk and this incarnation of the group that the start can use.
  *
  * @throws GaiosError INVALID_ARGUMENT if a machine names no instance, and what the machine throws
  */

@@ -12,7 +12,7 @@ import { optionRows } from '../api/tuning.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 /** How often to check whether the nodes that need the log have got further. */
-const BLOCKED_LOOK_MS = 1_000;
+const BLOCKED_CHECK_MS = 1_000;
 /** How often to ask these nodes. A thousand groups may wait for the same slow node. */
 const ASK_MS = 10_000;
 
@@ -58,7 +58,7 @@ export class GroupCleaning {
     this.#group = group;
     this.#holders = holders;
     this.#cleaner = new Cleaner(shared.cleaner, shared.time.nowMs());
-    this.#alarm = new Alarm(shared.time, () => this.look());
+    this.#alarm = new Alarm(shared.time, () => this.check());
   }
 
   get isPaused(): boolean {
@@ -76,12 +76,12 @@ export class GroupCleaning {
 
   continue(): void {
     this.#cleaner.continue();
-    this.look();
+    this.check();
   }
 
   setHoldLogCount(count: number): void {
     this.#cleaner.setHoldLogCount(count);
-    this.look();
+    this.check();
   }
 
   stop(): void {
@@ -95,7 +95,7 @@ export class GroupCleaning {
     const { hold, lag } = this.#shared.logBytes;
     const grainBytes = Math.max(GRAIN.bytesMin, Math.min(GRAIN.share * Math.min(hold, lag), GRAIN.bytesMax));
     this.#sizes = new LogSizes(grainBytes, { instanceId, bytes });
-    this.look();
+    this.check();
   }
 
   executed(): void {
@@ -106,14 +106,14 @@ export class GroupCleaning {
   /** Call when this node has made a checkpoint. */
   made(): void {
     if (this.#measuring === 'no') this.#measuring = 'due';
-    this.look();
+    this.check();
   }
 
   /** Call when a peer reports how far it is. */
   heard(identity: Identity, { gid, chosenUpTo }: FactMessageOf<'Facts'>): void {
     if (this.#stopped || gid !== this.#group.view.gid || !this.#isMember(identity.nodeId)) return;
     this.#told.set(identity.nodeId, { identity, chosenUpTo });
-    if (this.#alarm.isSet) this.look();
+    if (this.#alarm.isSet) this.check();
   }
 
   /** Forgets the reports of nodes that have left. A node that comes back starts anew, even within one process. */
@@ -122,7 +122,7 @@ export class GroupCleaning {
   }
 
   /** Call when more log may have become useless, or when it is time. */
-  look(): void {
+  check(): void {
     if (this.#stopped || this.#group.isStopped || this.isPaused) return;
     const { telemetry, time } = this.#shared;
     const { groupIdx } = this.#group;
@@ -165,7 +165,7 @@ export class GroupCleaning {
         break;
       }
       await sleep(time, cleaner.intervalMs);
-      this.look();
+      this.check();
     }
     this.#measuring = 'no';
   }
@@ -193,7 +193,7 @@ export class GroupCleaning {
     const wanted = Math.max(limit, facts.holdFrom, facts.checkpointInstanceId + 1 - this.holdLogCount);
     if (facts.checkpointInstanceId === 0 || wanted <= facts.minChosen) return this.#alarm.cancel();
     const { time, cleaner } = this.#shared;
-    const restMs = limit > facts.minChosen ? cleaner.intervalMs : BLOCKED_LOOK_MS;
+    const restMs = limit > facts.minChosen ? cleaner.intervalMs : BLOCKED_CHECK_MS;
     this.#alarm.in(Math.max(restMs, this.#cleaner.dueMs - time.nowMs()));
     if (limit < wanted) this.#ask(facts, wanted);
   }

@@ -18,7 +18,7 @@ import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.t
 import { differences, markerOf, type MadeReport } from './marker.ts';
 
 /** How often the policy is asked while a checkpoint is owed. Nothing else may happen in the group. */
-const RETRY_LOOK_MS = 5_000;
+const RETRY_CHECK_MS = 5_000;
 /** Markers whose results are remembered. */
 const MARKERS_MAX = 16;
 
@@ -56,7 +56,7 @@ export class CheckpointCreation {
     this.#group = group;
     this.#replay = replay;
     this.#made = made;
-    this.#alarm = new Alarm(shared.time, () => this.#look());
+    this.#alarm = new Alarm(shared.time, () => this.#check());
   }
 
   get isUnderWay(): boolean {
@@ -90,8 +90,8 @@ export class CheckpointCreation {
     this.#policy?.owe(left?.manifest.instanceId ?? 0);
     this.#isOwed = true;
     // An alarm that was set before may come too late.
-    this.#alarm.in(RETRY_LOOK_MS);
-    this.#look();
+    this.#alarm.in(RETRY_CHECK_MS);
+    this.#check();
   }
 
   /** Call when more was executed. */
@@ -100,7 +100,7 @@ export class CheckpointCreation {
     const { openedBytes } = this.#group.executor;
     this.#policy.executed(openedBytes - this.#bytes);
     this.#bytes = openedBytes;
-    this.#look();
+    this.#check();
   }
 
   /** Call when a marker is executed. The checkpoint holds exactly what is up to its instance. */
@@ -108,8 +108,8 @@ export class CheckpointCreation {
     const taken = this.#take(instanceId);
     this.#markers.set(instanceId, taken);
     for (const old of this.#markers.keys()) if (this.#markers.size > MARKERS_MAX) this.#markers.delete(old);
-    const looks = (): void => this.#look();
-    taken.then(looks, looks);
+    const check = (): void => this.#check();
+    taken.then(check, check);
   }
 
   /** The checkpoint of a marker that was executed here. */
@@ -152,21 +152,21 @@ export class CheckpointCreation {
     await this.#last.catch(() => {});
   }
 
-  #look(): void {
+  #check(): void {
     const { time } = this.#shared;
     const { executedUpTo } = this.#group.executor;
     // A checkpoint at a marker was requested, and is not aborted for an automatic one.
     if (this.#stopped || this.#isDue || this.isUnderWay || this.#policy === undefined) return;
     if (!this.#policy.isDue(executedUpTo, time.nowMs())) {
       const { everyMs } = this.#shared.policy;
-      const lookMs = this.#isOwed ? RETRY_LOOK_MS : everyMs;
-      if (lookMs > 0 && !this.#alarm.isSet) this.#alarm.in(lookMs);
+      const checkMs = this.#isOwed ? RETRY_CHECK_MS : everyMs;
+      if (checkMs > 0 && !this.#alarm.isSet) this.#alarm.in(checkMs);
       return;
     }
     const isPaused = this.#group.executor.isStalled || this.#replay.replayer?.isPaused === true;
     const mayBegin = !isPaused && !isDecidedAnew(this.#group.view.configuration, executedUpTo);
     if (!mayBegin) {
-      if (!this.#alarm.isSet) this.#alarm.in(RETRY_LOOK_MS);
+      if (!this.#alarm.isSet) this.#alarm.in(RETRY_CHECK_MS);
       return;
     }
     // A machine that offers no checkpoints stays in the group, so this is checked less and less often.
@@ -181,7 +181,7 @@ export class CheckpointCreation {
   /** What was executed meanwhile may call for another checkpoint. */
   #settled(): void {
     this.#isDue = false;
-    this.#look();
+    this.#check();
   }
 
   #mayOffer(): boolean {
@@ -196,7 +196,7 @@ export class CheckpointCreation {
   /** `at` 0: an automatic checkpoint, as of the instance that is executed when it is this group's turn. */
   async #take(at: number): Promise<StoredCheckpoint> {
     const { groupIdx } = this.#group;
-    const { telemetry, time, makings } = this.#shared;
+    const { telemetry, time, writers } = this.#shared;
     const sinceMs = time.nowMs();
     try {
       // At a marker, the state is frozen when its instance is executed, however long the checkpoint waits to be
@@ -205,13 +205,13 @@ export class CheckpointCreation {
       const write = async (pass?: () => void): Promise<StoredCheckpoint> =>
         this.#write(frozen ?? (await this.#freeze(0)), pass);
       // A checkpoint that waits for its replay, which may be paused, does not make other groups wait.
-      const made = await (this.#replay.replayer === undefined ? makings.take(write) : write());
+      const made = await (this.#replay.replayer === undefined ? writers.take(write) : write());
       this.#isOwed = false;
       this.#policy?.made(made.manifest.instanceId, time.nowMs());
       telemetry.tell('checkpointMade', { groupIdx, durationMs: time.nowMs() - sinceMs, ...infoOf(made) });
       this.#made();
       // An automatic checkpoint may have become due meanwhile.
-      if (at > 0) this.#look();
+      if (at > 0) this.#check();
       return made;
     } catch (error) {
       this.#failed(error);
@@ -224,7 +224,7 @@ export class CheckpointCreation {
     const { groupIdx } = this.#group;
     this.#isOwed = true;
     this.#policy?.failed(this.#shared.time.nowMs());
-    this.#alarm.in(RETRY_LOOK_MS);
+    this.#alarm.in(RETRY_CHECK_MS);
     const reason = error instanceof Error ? error.message : String(error);
     this.#shared.telemetry.tell('checkpointFailed', {
       groupIdx,

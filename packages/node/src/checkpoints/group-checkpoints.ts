@@ -27,10 +27,10 @@ import { CheckpointTransfer } from './transfer.ts';
 const REPLAY_RETRY_MS = 10_000;
 
 export class GroupCheckpoints {
-  readonly making: CheckpointCreation;
+  readonly creation: CheckpointCreation;
   readonly cleaning: GroupCleaning;
   readonly replay: GroupReplay;
-  readonly shipping: CheckpointTransfer;
+  readonly transfer: CheckpointTransfer;
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;
   readonly #replayTo: number;
@@ -52,27 +52,27 @@ export class GroupCheckpoints {
     this.#replayTo = stored.stored?.meta.chosenUpTo ?? 0;
     this.replay = new GroupReplay(shared, group);
     this.#replayAgain = new Alarm(shared.time, () => this.#beginReplay());
-    this.shipping = new CheckpointTransfer({
+    this.transfer = new CheckpointTransfer({
       shared,
       group,
       has: () => this.#has,
       // The log on disk may contain the report that this replica differs. So it must be executed first.
       isSound: () => !this.#isSuspect && group.hasReplayed,
       install: (checkpoint, from) => this.#install(checkpoint, from),
-      lost: () => this.making.owe(),
-      wanted: (above) => this.making.wanted(above),
+      lost: () => this.creation.owe(),
+      wanted: (above) => this.creation.wanted(above),
     });
-    this.making = new CheckpointCreation(shared, group, this.replay, () => this.cleaning.made());
+    this.creation = new CheckpointCreation(shared, group, this.replay, () => this.cleaning.made());
     this.cleaning = new GroupCleaning(shared, group, {
-      holds: () => [...this.shipping.holds(), ...this.#replayHold],
-      releaseBelow: (instanceId) => this.shipping.releaseBelow(instanceId),
+      holds: () => [...this.transfer.holds(), ...this.#replayHold],
+      releaseBelow: (instanceId) => this.transfer.releaseBelow(instanceId),
     });
     const marker = group.machines.get(CHECKPOINT_SM_ID) as CheckpointMarker;
     marker.onTake = (instanceId) => {
-      if (instanceId > this.#replayTo) this.making.marked(instanceId);
+      if (instanceId > this.#replayTo) this.creation.marked(instanceId);
     };
     marker.onReport = (report, instanceId) => {
-      if (instanceId > this.#replayTo) this.making.reported(report);
+      if (instanceId > this.#replayTo) this.creation.reported(report);
     };
     this.#begin(stored);
   }
@@ -98,15 +98,15 @@ export class GroupCheckpoints {
     const { replayer } = this.replay;
     return {
       stored: this.#shared.store.list(this.groupIdx).map(infoOf),
-      making: this.making.isUnderWay,
-      receiving: this.shipping.state,
-      sending: this.shipping.sending,
+      making: this.creation.isUnderWay,
+      receiving: this.transfer.state,
+      sending: this.transfer.sending,
       holdLogCount: this.cleaning.holdLogCount,
       cleanerPaused: this.cleaning.isPaused,
       ...(replayer === undefined
         ? {}
         : { replayer: { instanceId: replayer.instanceId, paused: replayer.isPaused } }),
-      notOfferedBy: this.making.without,
+      notOfferedBy: this.creation.without,
     };
   }
 
@@ -114,7 +114,7 @@ export class GroupCheckpoints {
     if (!this.#hasBegun) return;
     this.replay.advance();
     this.cleaning.executed();
-    this.making.executed();
+    this.creation.executed();
   }
 
   machineAdded(): void {
@@ -127,22 +127,22 @@ export class GroupCheckpoints {
   differs(): void {
     const { executor } = this.#group;
     this.#isSuspect = true;
-    this.shipping.withdraw();
-    this.making.abort();
+    this.transfer.withdraw();
+    this.creation.abort();
     // There are no checkpoints. Only executing the log from its beginning can help.
-    if (this.making.without.length > 0) return;
+    if (this.creation.without.length > 0) return;
     this.#note(executor.stall?.instanceId ?? 0);
     this.#shared.needs(this.groupIdx);
   }
 
   receive(from: number, message: CheckpointMessage): void {
-    if (!this.#group.isStopped) this.shipping.receive(from, message);
+    if (!this.#group.isStopped) this.transfer.receive(from, message);
   }
 
   /** Log is not kept for nodes that have left. */
   membersChanged(): void {
     const now = this.#group.members.map(({ nodeId }) => nodeId);
-    this.shipping.forget((nodeId) => now.includes(nodeId), this.#members);
+    this.transfer.forget((nodeId) => now.includes(nodeId), this.#members);
     this.#members = now;
     this.cleaning.membersChanged();
     void this.#removeForeign();
@@ -155,11 +155,11 @@ export class GroupCheckpoints {
 
   async #end(): Promise<void> {
     this.#replayAgain.cancel();
-    this.making.stop();
+    this.creation.stop();
     this.cleaning.stop();
     const replayed = this.replay.stop();
-    await this.shipping.stop();
-    await this.making.idle();
+    await this.transfer.stop();
+    await this.creation.idle();
     await replayed;
   }
 
@@ -227,7 +227,7 @@ export class GroupCheckpoints {
     this.#hasBegun = true;
     this.#starting?.release();
     this.#beginReplay();
-    this.making.begin(this.#newest);
+    this.creation.begin(this.#newest);
     this.cleaning.begin();
     if (this.isLost) {
       this.#group.waitsForCheckpoint();
@@ -289,7 +289,7 @@ export class GroupCheckpoints {
     for (const checkpoint of usable) {
       const local = await this.#verified(checkpoint);
       if (local === undefined) continue;
-      this.#mended(checkpoint);
+      this.#repaired(checkpoint);
       this.replay.begin(local);
       return local;
     }
@@ -349,7 +349,7 @@ export class GroupCheckpoints {
    * The machines have the state of this checkpoint now. Removes checkpoints that were made here while this replica may
    * have differed.
    */
-  #mended({ manifest }: StoredCheckpoint): void {
+  #repaired({ manifest }: StoredCheckpoint): void {
     const { store } = this.#shared;
     const differsAt = store.differsAt(this.groupIdx);
     if (manifest.instanceId < differsAt) return;
@@ -397,8 +397,8 @@ export class GroupCheckpoints {
     const { instanceId } = manifest;
     // The node may have closed before the state was loaded.
     if (this.#stopped || this.#group.executor.executedUpTo < instanceId) return;
-    this.#mended(checkpoint);
-    this.making.begin(instanceId);
+    this.#repaired(checkpoint);
+    this.creation.begin(instanceId);
     this.#shared.telemetry.tell('checkpointInstalled', { groupIdx: this.groupIdx, from, id, instanceId });
     this.cleaning.begin();
   }

@@ -40,8 +40,8 @@ import { PatientFiles } from './retrying-files.ts';
 import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
 import { Semaphore } from '../util/semaphore.ts';
 
-/** How often groups that wait for their turn to ask look whether there is room. */
-const WAITING_LOOK_MS = 1_000;
+/** How often groups that wait for their turn to ask check whether there is room. */
+const WAITING_CHECK_MS = 1_000;
 /** How long the deletion of a group waits for what it is still writing, ms. */
 const LAST_WORK_MS = 2_000;
 /** How long the start of a node waits for a shortage to pass. Later work waits until the node stops. */
@@ -223,7 +223,7 @@ export class CheckpointManager {
   /** @throws GaiosError CHECKPOINT_NOT_OFFERED, and why the group refuses proposals */
   checkCanTake(group: CheckpointedGroup): void {
     const { groupIdx } = group;
-    const { without: smIds } = this.of(groupIdx).making;
+    const { without: smIds } = this.of(groupIdx).creation;
     if (smIds.length > 0) {
       throw new GaiosError('CHECKPOINT_NOT_OFFERED', undefined, { facts: { groupIdx, smIds } });
     }
@@ -247,7 +247,7 @@ export class CheckpointManager {
     const { instanceId } = (await group.proposals.start(call)) as ProposeResult;
     const leftMs = Math.max(0, untilMs - clock.monotonicMs());
     const facts = { groupIdx, instanceId };
-    const made = checkpoints.making.at(instanceId);
+    const made = checkpoints.creation.at(instanceId);
     return infoOf(await this.limited(made, { timeoutMs: leftMs, signal, facts }));
   }
 
@@ -282,7 +282,7 @@ export class CheckpointManager {
   heard(from: Identity, facts: FactMessageOf<'Facts'>): void {
     const group = this.#groups.get(facts.groupIdx);
     group?.cleaning.heard(from, facts);
-    group?.shipping.heard(from.nodeId, facts);
+    group?.transfer.heard(from.nodeId, facts);
   }
 
   executed(groupIdx: number): void {
@@ -290,7 +290,7 @@ export class CheckpointManager {
   }
 
   peerUp(peer: number): void {
-    for (const group of this.#groups.values()) group.shipping.reconnected(peer);
+    for (const group of this.#groups.values()) group.transfer.reconnected(peer);
   }
 
   membersChanged(groupIdx: number): void {
@@ -300,7 +300,7 @@ export class CheckpointManager {
   /** A group lacks log, from this instance on, that nobody has any more. */
   needed(groupIdx: number, from: number): void {
     this.#parts.telemetry.tell('needsCheckpoint', { groupIdx, from });
-    if (this.#groups.get(groupIdx)?.shipping.awaitsSender() === true) return;
+    if (this.#groups.get(groupIdx)?.transfer.awaitsSender() === true) return;
     if (this.isOn) return this.#need(groupIdx);
     const detail =
       'the group cannot go on here: it needs a checkpoint, and `checkpoints: false` refuses them';
@@ -319,7 +319,7 @@ export class CheckpointManager {
   rowsGone(groupIdx: number): void {
     const group = this.#groups.get(groupIdx);
     if (group?.isLost === true) this.#need(groupIdx);
-    else group?.cleaning.look();
+    else group?.cleaning.check();
   }
 
   /** Rejects with TIMEOUT or ABORTED if the caller no longer waits. The work continues. */
@@ -341,21 +341,21 @@ export class CheckpointManager {
 
   #need(groupIdx: number): void {
     // A group that is already getting a checkpoint would otherwise be sent a second one.
-    if (this.#groups.get(groupIdx)?.shipping.mayNeed === true) this.#waiting.add(groupIdx);
+    if (this.#groups.get(groupIdx)?.transfer.mayNeed === true) this.#waiting.add(groupIdx);
     this.#admit();
   }
 
   /** Lets waiting groups ask for a checkpoint, as far as there is room. They share memory and disk. */
   #admit(): void {
     const { checkpointReceivesMax } = this.#parts.tuning;
-    let busy = this.all.filter(({ shipping }) => shipping.isBusy).length;
+    let busy = this.all.filter(({ transfer }) => transfer.isBusy).length;
     for (const groupIdx of this.#waiting) {
       if (busy >= checkpointReceivesMax) break;
       this.#waiting.delete(groupIdx);
-      this.#groups.get(groupIdx)?.shipping.need();
+      this.#groups.get(groupIdx)?.transfer.need();
       busy++;
     }
-    if (this.#waiting.size > 0) this.#alarm.in(WAITING_LOOK_MS);
+    if (this.#waiting.size > 0) this.#alarm.in(WAITING_CHECK_MS);
   }
 
   #share(parts: CheckpointParts, store: CheckpointStore, time: Time): CheckpointShared {
@@ -370,7 +370,7 @@ export class CheckpointManager {
       sending: bucketOf(time, tuning.checkpointSendBytes),
       writing: bucketOf(time, tuning.checkpointWriteBytes),
       load: { transfers: 0 },
-      makings: new Semaphore(tuning.checkpointMakingsMax),
+      writers: new Semaphore(tuning.checkpointMakingsMax),
       transfer: transferOptions({
         rateBytesPerSecond: tuning.checkpointSendBytes,
         transfersMax: tuning.checkpointSendsMax,

@@ -56,7 +56,7 @@ export interface Candidates {
   readonly above: StoredCheckpoint | undefined;
   /** Checkpoints from which the log continues, newest first. */
   readonly usable: readonly StoredCheckpoint[];
-  /** Checkpoints of another life of the group. */
+  /** Checkpoints of another incarnation of the group. */
   readonly foreign: readonly StoredCheckpoint[];
 }
 

@@ -35,7 +35,7 @@ export interface CheckpointShared {
   readonly writing: TokenBucket;
   readonly load: SharedLoad;
   /** Limits how many groups write a checkpoint at the same time. */
-  readonly makings: Semaphore;
+  readonly writers: Semaphore;
   readonly transfer: TransferOptions;
   readonly policy: PolicyOptions;
   readonly cleaner: CleanerOptions;

@@ -33,8 +33,8 @@ export interface DirectoryCallsParts {
   readonly barrier: (options: CallOptions) => Promise<unknown>;
   /** Rejects as `Node.propose` does. */
   readonly propose: (command: DirectoryCommand, options: CallOptions) => Promise<DirectoryResult>;
-  /** Whether this node still has anything of this life of the group, or of an older one. */
-  readonly holds: (groupIdx: number, life: number) => boolean;
+  /** Whether this node still has anything of this incarnation of the group, or of an older one. */
+  readonly holds: (groupIdx: number, incarnation: number) => boolean;
   readonly progress: (event: NodeEvents['groupProgress'][0]) => void;
 }
 

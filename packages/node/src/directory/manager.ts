@@ -33,8 +33,8 @@ export interface DirectoryManagerParts extends Pick<
   | 'table'
   | 'telemetry'
   | 'make'
-  | 'came'
-  | 'went'
+  | 'started'
+  | 'stopped'
   | 'idle'
   | 'outlast'
   | 'drop'
@@ -54,10 +54,10 @@ const START_RETRY_MS = 1_000;
 export class DirectoryManager {
   readonly machine: GroupDirectory;
   readonly calls: DirectoryCalls;
-  readonly lives: GroupReconciler;
+  readonly reconciler: GroupReconciler;
   readonly #parts: DirectoryManagerParts;
-  readonly #duties: DirectoryReports;
-  readonly #starts: StartBarrier;
+  readonly #reports: DirectoryReports;
+  readonly #startBarrier: StartBarrier;
   readonly #retry: Alarm;
   readonly #replayTo: number;
   #isRead = false;
@@ -74,37 +74,37 @@ export class DirectoryManager {
     });
     this.machine = directory;
     const changed = (groupIdx: number): void => this.calls.check(groupIdx);
-    const awaitBarrier = (groupIdx: number): void => this.#starts.add(groupIdx);
+    const awaitBarrier = (groupIdx: number): void => this.#startBarrier.add(groupIdx);
     const postponed = new Set<number>();
     const retry = new Alarm({ deadlines, nowMs }, () => {
       const due = [...postponed];
       postponed.clear();
-      for (const groupIdx of due) this.#safely(() => this.lives.look(groupIdx));
+      for (const groupIdx of due) this.#safely(() => this.reconciler.reconcile(groupIdx));
     });
     this.#retry = retry;
-    const lookLater = (groupIdx: number): void => {
+    const reconcileLater = (groupIdx: number): void => {
       postponed.add(groupIdx);
       if (!retry.isSet) retry.in(START_RETRY_MS);
     };
-    this.lives = new GroupReconciler({
+    this.reconciler = new GroupReconciler({
       ...parts,
       nodeId,
       groupCount,
       directory,
       changed,
       awaitBarrier,
-      lookLater,
+      reconcileLater,
     });
-    this.#starts = new StartBarrier({
+    this.#startBarrier = new StartBarrier({
       deadlines,
       nowMs,
       retryMs: tuning.heartbeatIntervalMs,
       // Only with a bound disk: a disk that group 0 will never bind has to be emptied, and that would end a group that
       // was founded on it.
       barrier: () => this.#barrier({ timeoutMs: tuning.timeoutMs }, true),
-      sure: (groupIdx) => this.#safely(() => this.lives.sure(groupIdx)),
+      passed: (groupIdx) => this.#safely(() => this.reconciler.barrierPassed(groupIdx)),
     });
-    this.#duties = new DirectoryReports({
+    this.#reports = new DirectoryReports({
       nodeId,
       kinds,
       directory,
@@ -113,7 +113,7 @@ export class DirectoryManager {
       limits: tuning,
       nowMs,
       isUp,
-      groupCount: () => this.lives.groupCount,
+      groupCount: () => this.reconciler.groupCount,
       maySpeak: () => table.at(0)?.refusal(true) === undefined,
       propose: async (command) => {
         try {
@@ -134,14 +134,14 @@ export class DirectoryManager {
       directory,
       deadlines,
       limits: tuning,
-      groupCount: () => this.lives.groupCount,
+      groupCount: () => this.reconciler.groupCount,
       nowMs,
       newGid: () => Math.max(1, parts.nextInteger()),
       isUp: (id) => id === nodeId || isUp(id),
       nodes: () => toTarget(table.at(0)?.members ?? []),
       barrier: (call) => this.#barrier(call),
       propose: async (command, call) => (await this.#propose(encodeCommand(command), call)).result,
-      holds: (groupIdx, life) => this.lives.holds(groupIdx, life),
+      holds: (groupIdx, incarnation) => this.reconciler.holds(groupIdx, incarnation),
       progress: (event: NodeEvents['groupProgress'][0]) => telemetry.tell('groupProgress', event),
     });
   }
@@ -157,7 +157,7 @@ export class DirectoryManager {
     if (this.#isRead) return;
     this.#isRead = true;
     this.machine.started();
-    this.#safely(() => this.lives.directoryRead());
+    this.#safely(() => this.reconciler.directoryRead());
   }
 
   /**
@@ -183,17 +183,17 @@ export class DirectoryManager {
   }
 
   /** The leader or the members of the group may have changed. */
-  look({ groupIdx }: Pick<Group, 'groupIdx'>): void {
-    if (groupIdx !== 0) this.#duties.look(groupIdx);
+  check({ groupIdx }: Pick<Group, 'groupIdx'>): void {
+    if (groupIdx !== 0) this.#reports.check(groupIdx);
     else
       for (const entry of this.machine.entries)
-        if (entry.state === 'draining') this.#duties.look(entry.groupIdx);
+        if (entry.state === 'draining') this.#reports.check(entry.groupIdx);
   }
 
   /** The node closes, or group 0 has stopped. */
   end(code: 'CLOSED' | 'GROUP_STOPPED', cause?: unknown): void {
-    this.#duties.stop();
-    this.#starts.stop();
+    this.#reports.stop();
+    this.#startBarrier.stop();
     this.#retry.cancel();
     this.calls.endAll(code, cause);
   }
@@ -222,9 +222,9 @@ export class DirectoryManager {
 
   #heard(entry: Omit<GroupInfo, 'runsHere'>): void {
     this.#safely(() => {
-      this.lives.look(entry.groupIdx);
-      this.#duties.look(entry.groupIdx);
-      if (entry.groupIdx === 0) this.#duties.lookAtSelf();
+      this.reconciler.reconcile(entry.groupIdx);
+      this.#reports.check(entry.groupIdx);
+      if (entry.groupIdx === 0) this.#reports.checkSelf();
       this.calls.check(entry.groupIdx);
       this.#parts.groupChanged(this.info(entry));
     });

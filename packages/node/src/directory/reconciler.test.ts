@@ -43,7 +43,7 @@ const fateOf = (disk: StoredReplica): string => {
     kind: '',
   };
   let fate = 'left alone';
-  const lives = new GroupReconciler({
+  const reconciler = new GroupReconciler({
     nodeId: SELF,
     groupCount: 1,
     stored: new Map([[GROUP, disk]]),
@@ -53,12 +53,12 @@ const fateOf = (disk: StoredReplica): string => {
       fate = 'started';
       return { groupIdx: GROUP };
     },
-    came: () => {},
+    started: () => {},
     drop: () => {
       fate = 'deleted';
     },
   } as unknown as GroupReconcilerParts);
-  lives.look(GROUP);
+  reconciler.reconcile(GROUP);
   return fate;
 };
 
@@ -77,14 +77,14 @@ test.each([
 
 test('an unknown group in messages of peers is looked up once, if its index is valid', () => {
   const asked: number[] = [];
-  const lives = new GroupReconciler({
+  const reconciler = new GroupReconciler({
     groupCount: 1,
     stored: new Map(),
     table: new GroupTable(),
     awaitBarrier: (groupIdx: number) => asked.push(groupIdx),
   } as unknown as GroupReconcilerParts);
-  for (const groupIdx of [GROUP, GROUP_IDX_MAX + 1, GROUP]) lives.met(groupIdx);
-  expect([asked, lives.groupCount]).toEqual([[GROUP], GROUP + 1]);
+  for (const groupIdx of [GROUP, GROUP_IDX_MAX + 1, GROUP]) reconciler.met(groupIdx);
+  expect([asked, reconciler.groupCount]).toEqual([[GROUP], GROUP + 1]);
 });
 
 test('a raised groupCount is not ignored in silence once there is a directory', () => {
@@ -125,18 +125,18 @@ test('a group that ends during a membership change is deleted only once, so that
     },
   } as unknown as Group);
   const dropped: number[] = [];
-  const lives = new GroupReconciler({
+  const reconciler = new GroupReconciler({
     nodeId: SELF,
     stored: new Map(),
     table,
     directory: { get: () => entry },
-    went: () => dropped.push(GROUP),
+    stopped: () => dropped.push(GROUP),
     idle: () => Promise.resolve(true),
     drop: () => {},
   } as unknown as GroupReconcilerParts);
-  lives.look(GROUP);
+  reconciler.reconcile(GROUP);
   expect(dropped).toEqual([]);
   entry = { ...entry, state: 'destroyed' };
-  lives.look(GROUP);
+  reconciler.reconcile(GROUP);
   expect(dropped).toEqual([GROUP]);
 });

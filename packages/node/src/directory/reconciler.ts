@@ -3,9 +3,9 @@
  * which the directory names this node a member. Every decision follows from what the directory says now, what runs, and
  * what the disk holds. So after a crash at any step, repeating the decision completes it.
  *
- * The data on disk says to which life of its index it belongs (docs/membership.md, "Kinds and lives"). An older life is
- * deleted durably before the next one starts. A younger life is left alone, because this node has not executed the
- * directory that far yet.
+ * The data on disk says to which incarnation of its index it belongs (docs/membership.md, "Kinds and lives"). An older
+ * incarnation is deleted durably before the next one starts. A younger incarnation is left alone, because this node has
+ * not executed the directory that far yet.
  */
 
 import { GaiosError } from '@gaios/sm-base';
@@ -34,19 +34,19 @@ export interface GroupReconcilerParts {
   readonly directory: Pick<GroupDirectory, 'get' | 'entries'>;
   /** @throws what the user's `stateMachines` throws */
   readonly make: (groupIdx: number, birth: GroupBootstrap, stored: StoredReplica) => Group;
-  /** `came`: the group runs from now on. `went`: it no longer runs. */
-  readonly came: (group: Group) => void;
-  readonly went: (group: Group) => void;
+  /** `started`: the group runs from now on. `stopped`: it no longer runs. */
+  readonly started: (group: Group) => void;
+  readonly stopped: (group: Group) => void;
   /** Waits for the group's machines, but not for ever. Returns false if they are still busy. */
   readonly idle: (group: Group) => Promise<boolean>;
   /** Waits for the group's machines as long as it takes, and deletes what they left. */
   readonly outlast: (group: Group) => Promise<void>;
   /** Deletes everything that the disk holds of the group. Calls `dropped` when that is durable. */
   readonly drop: (group: number, dropped: () => void) => void;
-  /** Calls `sure` when this node's copy of the directory is certain to be current. */
+  /** Calls `barrierPassed` when this node's copy of the directory is certain to be current. */
   readonly awaitBarrier: (groupIdx: number) => void;
-  /** Calls `look` after a while. */
-  readonly lookLater: (groupIdx: number) => void;
+  /** Calls `reconcile` after a while. */
+  readonly reconcileLater: (groupIdx: number) => void;
   /** Something has happened that a caller may wait for. */
   readonly changed: (groupIdx: number) => void;
 }
@@ -70,10 +70,10 @@ export class GroupReconciler {
   /** Groups that are being ended or deleted. */
   readonly #leaving = new Set<number>();
   /**
-   * Groups that are gone while a machine of theirs is still busy. It may write to files that the next life would use,
-   * so the next life has to wait.
+   * Groups that are gone while a machine of theirs is still busy. It may write to files that the next incarnation would
+   * use, so the next incarnation has to wait.
    */
-  readonly #haunted = new Set<number>();
+  readonly #lingering = new Set<number>();
   /** Groups that this node is a member of but cannot run, and why. */
   readonly #failed = new Map<number, { readonly life: number; readonly error: GaiosError }>();
   /** Initial groups that neither the options nor the disk name. Peers have founded them with this node as a member. */
@@ -154,45 +154,45 @@ export class GroupReconciler {
   }
 
   /** What this node knows of the directory was current at some time after `awaitBarrier` was called. */
-  sure(groupIdx: number): void {
+  barrierPassed(groupIdx: number): void {
     const { directory, table } = this.#parts;
     const entry = directory.get(groupIdx);
     if (table.at(groupIdx) !== undefined || this.#leaving.has(groupIdx)) return;
-    if (entry !== undefined) this.#lookAtDisk(entry, true);
+    if (entry !== undefined) this.#reconcileDisk(entry, true);
     else if (directory.entries.length === 0 && groupIdx < this.groupCount) this.#startInitial(groupIdx);
   }
 
   /** The directory has news of a group. */
-  look(groupIdx: number): void {
+  reconcile(groupIdx: number): void {
     const entry = this.#parts.directory.get(groupIdx);
     if (entry === undefined || groupIdx === 0 || this.#leaving.has(groupIdx)) return;
     const running = this.#parts.table.at(groupIdx);
-    if (running === undefined) this.#lookAtDisk(entry);
+    if (running === undefined) this.#reconcileDisk(entry);
     else if (running.birth.life < entry.life || entry.state === 'destroyed') this.#end(running, entry);
     else if (entry.version > 0 && hasLeft(entry, this.#parts.nodeId, running.view.configuration)) {
       // If this node was asked for the change, the caller has to be told first that it is done.
-      if (!running.membership.isChanging(() => this.look(groupIdx))) this.#end(running, entry);
+      if (!running.membership.isChanging(() => this.reconcile(groupIdx))) this.#end(running, entry);
     } else running.draining = entry.state === 'draining';
   }
 
-  /** Whether this node still has anything of this life of a group, or of an older one. */
-  holds(groupIdx: number, life: number): boolean {
+  /** Whether this node still has anything of this incarnation of a group, or of an older one. */
+  holds(groupIdx: number, incarnation: number): boolean {
     if (this.#leaving.has(groupIdx)) return true;
     const running = this.#parts.table.at(groupIdx);
     const disk = this.#onDisk.get(groupIdx);
     return (
-      (running !== undefined && running.birth.life <= life) ||
-      (disk !== undefined && storedLife(disk).life <= life)
+      (running !== undefined && running.birth.life <= incarnation) ||
+      (disk !== undefined && storedLife(disk).life <= incarnation)
     );
   }
 
   /**
-   * Whether this life of a group has ended here, so that this disk never votes in it again. The group must not run
-   * here.
+   * Whether this incarnation of a group has ended here, so that this disk never votes in it again. The group must not
+   * run here.
    */
-  isOver(groupIdx: number, life: number): boolean {
+  isOver(groupIdx: number, incarnation: number): boolean {
     const entry = this.#parts.directory.get(groupIdx);
-    if (entry === undefined || life !== entry.life) return life < (entry?.life ?? 0);
+    if (entry === undefined || incarnation !== entry.life) return incarnation < (entry?.life ?? 0);
     return entry.state === 'destroyed' || !isMember(entry, this.#parts.nodeId);
   }
 
@@ -214,7 +214,7 @@ export class GroupReconciler {
     return new GaiosError('UNKNOWN_GROUP', detail, { facts: { groupIdx, state, gid, members } });
   }
 
-  #lookAtDisk(entry: GroupEntry, isSure = false): void {
+  #reconcileDisk(entry: GroupEntry, directoryIsCurrent = false): void {
     const { groupIdx } = entry;
     const stored = this.#onDisk.get(groupIdx);
     const disk = stored === undefined ? undefined : storedLife(stored);
@@ -230,9 +230,10 @@ export class GroupReconciler {
     // An initial group whose members never changed. Its members know it from their options.
     const isByOptions =
       entry.life === 0 && entry.version === 0 && disk === undefined && !this.#met.has(groupIdx);
-    if (isByOptions && isSure && this.#missed.has(groupIdx) && !isOut) return this.#startInitial(groupIdx);
+    if (isByOptions && directoryIsCurrent && this.#missed.has(groupIdx) && !isOut)
+      return this.#startInitial(groupIdx);
     if (isOut || (isByOptions && (this.#hasBegun || groupIdx >= this.#parts.groupCount))) return;
-    if (disk === undefined && !isSure) return this.#parts.awaitBarrier(groupIdx);
+    if (disk === undefined && !directoryIsCurrent) return this.#parts.awaitBarrier(groupIdx);
     this.#start(groupIdx, birthOf(entry, this.#parts.nodeId), entry.state === 'draining');
   }
 
@@ -244,21 +245,21 @@ export class GroupReconciler {
     );
     this.#onDisk.delete(groupIdx);
     this.#parts.table.add(group);
-    this.#parts.came(group);
+    this.#parts.started(group);
   }
 
   #start(groupIdx: number, birth: GroupBootstrap, draining: boolean): void {
     const { table, telemetry } = this.#parts;
     const failed = this.#failed.get(groupIdx);
     const hasFailed = failed?.life === birth.life;
-    if ((hasFailed && !isShortage(failed.error)) || this.#haunted.has(groupIdx)) return;
+    if ((hasFailed && !isShortage(failed.error)) || this.#lingering.has(groupIdx)) return;
     try {
       const group = this.#make(groupIdx, birth);
       this.#onDisk.delete(groupIdx);
       this.#failed.delete(groupIdx);
       group.draining = draining;
       table.add(group);
-      this.#parts.came(group);
+      this.#parts.started(group);
     } catch (cause) {
       const { kind, life } = birth;
       const facts = { groupIdx, kind };
@@ -269,7 +270,7 @@ export class GroupReconciler {
       if (!isShortage(error)) return telemetry.tell('groupStopped', { groupIdx, error });
       if (!hasFailed)
         telemetry.log('warn', 'a group waits until its machines can open their files', { groupIdx, error });
-      this.#parts.lookLater(groupIdx);
+      this.#parts.reconcileLater(groupIdx);
     }
   }
 
@@ -286,12 +287,12 @@ export class GroupReconciler {
     const isGone = entry.state === 'destroyed' || birth.life < entry.life;
     const code: EndCode = isGone ? 'GROUP_DESTROYED' : 'NOT_A_MEMBER';
     const facts = { groupIdx, gid: group.gid };
-    // First, because whoever is told of the end calls `look` again, and nothing may be deleted twice.
+    // First, because whoever is told of the end calls `reconcile` again, and nothing may be deleted twice.
     this.#leaving.add(groupIdx);
     group.retire(isGone ? new GaiosError(code, undefined, { facts }) : notMember(entry), code);
     this.#numbers.set(groupIdx, group.view.numbers);
     this.#parts.table.delete(groupIdx);
-    this.#parts.went(group);
+    this.#parts.stopped(group);
     void this.#delete(group);
   }
 
@@ -299,14 +300,14 @@ export class GroupReconciler {
     const { groupIdx } = group;
     const { idle, outlast, telemetry } = this.#parts;
     if (await idle(group)) return this.#drop(groupIdx);
-    this.#haunted.add(groupIdx);
+    this.#lingering.add(groupIdx);
     const detail =
       'a state machine is still busy for a group that has ended: the next group with this index has to wait';
     telemetry.log('warn', detail, { groupIdx });
     await new Promise<void>((resolve) => this.#drop(groupIdx, resolve));
     await outlast(group);
-    this.#haunted.delete(groupIdx);
-    this.look(groupIdx);
+    this.#lingering.delete(groupIdx);
+    this.reconcile(groupIdx);
   }
 
   #drop(groupIdx: number, dropped?: () => void): void {
@@ -314,7 +315,7 @@ export class GroupReconciler {
     this.#parts.drop(groupIdx, () => {
       this.#onDisk.delete(groupIdx);
       this.#leaving.delete(groupIdx);
-      this.look(groupIdx);
+      this.reconcile(groupIdx);
       this.#parts.changed(groupIdx);
       dropped?.();
     });
@@ -327,12 +328,12 @@ const isMember = ({ members }: GroupEntry, nodeId: number): boolean =>
 /**
  * Whether the node is no longer a member. Its own log may know a younger membership than the directory, which is not
  * told when only a disk is bound. Versions are instances, and a repair may continue from an earlier instance than the
- * one that the directory has. So if the log says that the directory's era is over, the directory does not count.
+ * one that the directory has. So if the log says that the directory's generation is over, the directory does not count.
  */
 const hasLeft = (entry: GroupEntry, nodeId: number, own: Configuration | undefined): boolean => {
   if (isMember(entry, nodeId)) return false;
   const { version = 0, members = [], outgoing = [], formerEras = [] } = own ?? {};
-  const isYounger = version > entry.version || formerEras.some((era) => era.gid === entry.gid);
+  const isYounger = version > entry.version || formerEras.some(({ gid }) => gid === entry.gid);
   return !isYounger || ![...members, ...outgoing].some((member) => member.nodeId === nodeId);
 };
 

@@ -58,7 +58,7 @@ export class DirectoryReports implements Due {
   }
 
   /** The directory's entry of a group has changed, or its leader, or its members. */
-  look(groupIdx: number): void {
+  check(groupIdx: number): void {
     const { deadlines, nowMs } = this.#parts;
     if (this.#stopped) return;
     this.#pending.add(groupIdx);
@@ -67,8 +67,8 @@ export class DirectoryReports implements Due {
   }
 
   /** The directory has just appeared, or its entry of group 0 has changed. */
-  lookAtSelf(): void {
-    this.look(SELF);
+  checkSelf(): void {
+    this.check(SELF);
   }
 
   stop(): void {

@@ -5,7 +5,7 @@ import { StartBarrier } from './start-barrier.ts';
 
 const setUp = () => {
   const clock = new VirtualClock();
-  const sure: number[] = [];
+  const passed: number[] = [];
   const asked: { resolve: () => void; reject: () => void }[] = [];
   const starts = new StartBarrier({
     deadlines: new Deadlines(clock),
@@ -15,28 +15,28 @@ const setUp = () => {
       new Promise<void>((resolve, reject) => {
         asked.push({ resolve, reject: () => reject(new Error('no quorum')) });
       }),
-    sure: (groupIdx) => void sure.push(groupIdx),
+    passed: (groupIdx) => void passed.push(groupIdx),
   });
-  return { clock, sure, asked, starts };
+  return { clock, passed, asked, starts };
 };
 
 test('several groups share a read, and groups that are added during a read wait for the next one', async () => {
-  const { clock, sure, asked, starts } = setUp();
+  const { clock, passed, asked, starts } = setUp();
   for (const groupIdx of [3, 4, 3]) starts.add(groupIdx);
   await clock.advance(1);
   starts.add(5);
   expect(asked).toHaveLength(1);
   asked[0]?.resolve();
   await clock.advance(1);
-  expect(sure).toEqual([3, 4]);
+  expect(passed).toEqual([3, 4]);
   expect(asked).toHaveLength(2);
   asked[1]?.resolve();
   await clock.advance(1);
-  expect(sure).toEqual([3, 4, 5]);
+  expect(passed).toEqual([3, 4, 5]);
 });
 
 test('repeats a failed read after a while, but not after stop()', async () => {
-  const { clock, sure, asked, starts } = setUp();
+  const { clock, passed, asked, starts } = setUp();
   starts.add(3);
   await clock.advance(1);
   asked[0]?.reject();
@@ -47,5 +47,5 @@ test('repeats a failed read after a while, but not after stop()', async () => {
   starts.stop();
   asked[1]?.resolve();
   await clock.advance(500);
-  expect([sure, asked.length]).toEqual([[], 2]);
+  expect([passed, asked.length]).toEqual([[], 2]);
 });

@@ -13,7 +13,7 @@ export interface StartBarrierParts {
   readonly retryMs: number;
   /** A linearizable read of group 0. Rejects if it fails. */
   readonly barrier: () => Promise<void>;
-  readonly sure: (groupIdx: number) => void;
+  readonly passed: (groupIdx: number) => void;
 }
 
 export class StartBarrier implements Due {
@@ -47,18 +47,18 @@ export class StartBarrier implements Due {
   }
 
   async #ask(asked: ReadonlySet<number>): Promise<void> {
-    const { barrier, sure, retryMs } = this.#parts;
-    let isSure = true;
+    const { barrier, passed, retryMs } = this.#parts;
+    let directoryIsCurrent = true;
     await barrier().catch(() => {
-      isSure = false;
+      directoryIsCurrent = false;
     });
     this.#isAsking = false;
     if (this.#stopped) return;
     for (const groupIdx of asked) {
-      if (isSure) sure(groupIdx);
+      if (directoryIsCurrent) passed(groupIdx);
       else this.#waiting.add(groupIdx);
     }
-    this.#arm(isSure ? 0 : retryMs);
+    this.#arm(directoryIsCurrent ? 0 : retryMs);
   }
 
   #arm(delayMs: number): void {

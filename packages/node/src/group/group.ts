@@ -500,7 +500,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
       this.membership.machine.started();
     }
     this.audit.progressed();
-    if (!this.#mayPropose) this.disk.look(this.view);
+    if (!this.#mayPropose) this.disk.check(this.view);
     this.#shared.executed(this.groupIdx, upTo);
     if (this.#onReplayed !== undefined && this.hasReplayed) this.#onReplayed();
     if (telemetry.wants('executed'))
@@ -615,7 +615,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     const { view } = this;
     const { gid, bound } = view;
     this.#mayPropose = gid === 0 || bound;
-    this.disk.look(view);
+    this.disk.check(view);
     const { nodeId, storageId } = this.#shared.self;
     const isMember = memberOf(view.configuration, nodeId) !== undefined;
     this.#isRemoved = !isMember && view.configuration.formerDisks?.includes(storageId) === true;

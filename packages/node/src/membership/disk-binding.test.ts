@@ -31,42 +31,42 @@ const steps = (): { readonly told: string[]; readonly disk: DiskBinding } => {
 
 test('nothing is reported about a disk that was always bound', () => {
   const { told, disk } = steps();
-  disk.look(sight({ gid: 0, version: 0, members: [member(2, '')] }));
-  disk.look(sight(bound(self.storageId)));
+  disk.check(sight({ gid: 0, version: 0, members: [member(2, '')] }));
+  disk.check(sight(bound(self.storageId)));
   expect([told, disk.lines]).toEqual([[], []]);
 });
 
 test('a new disk rebuilds, catches up and is bound, and each step is reported once', () => {
   const { told, disk } = steps();
   const lost = bound('c'.repeat(32));
-  disk.look(sight(lost, { isBehind: true }));
-  disk.look(sight(lost, { executedUpTo: 8 }));
+  disk.check(sight(lost, { isBehind: true }));
+  disk.check(sight(lost, { executedUpTo: 8 }));
   expect(disk.lines).toEqual([
     'another disk is bound to this node: this one does not vote, and is learning the log',
   ]);
-  disk.look(sight(lost));
-  disk.look(sight(lost, { isBehind: true }));
-  disk.look(sight(bound(self.storageId, { version: 11 })));
+  disk.check(sight(lost));
+  disk.check(sight(lost, { isBehind: true }));
+  disk.check(sight(bound(self.storageId, { version: 11 })));
   expect(told).toEqual(['rebuilding', 'caughtUp', 'bound']);
   expect(disk.lines).toEqual(['this disk is bound, since instance 11']);
 });
 
 test('a new disk no longer waits to be bound when its node is removed', () => {
   const { told, disk } = steps();
-  disk.look(sight(bound('c'.repeat(32)), { isBehind: true }));
-  disk.look(sight({ gid: 7, version: 5, members: [member(1, 'a'.repeat(32))] }));
+  disk.check(sight(bound('c'.repeat(32)), { isBehind: true }));
+  disk.check(sight({ gid: 7, version: 5, members: [member(1, 'a'.repeat(32))] }));
   expect([told, disk.lines]).toEqual([['rebuilding'], []]);
 });
 
 test('a former disk says how its node can come back', () => {
   const formerDisks = [self.storageId];
   const replaced = steps();
-  replaced.disk.look(sight(bound('c'.repeat(32), { formerDisks })));
+  replaced.disk.check(sight(bound('c'.repeat(32), { formerDisks })));
   expect(replaced.disk.lines).toEqual([
     'this disk was bound once and never is again: start the node with an empty folder, if its other groups can do without this one',
   ]);
   const removed = steps();
-  removed.disk.look(sight({ gid: 7, version: 4, members: [member(1, 'a'.repeat(32))], formerDisks }));
+  removed.disk.check(sight({ gid: 7, version: 4, members: [member(1, 'a'.repeat(32))], formerDisks }));
   expect(removed.told).toEqual(['former']);
   expect(removed.disk.lines[0]).toContain('node 2 was removed from the group');
 });

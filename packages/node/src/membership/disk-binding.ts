@@ -30,7 +30,7 @@ export class DiskBinding {
     return this.#line === undefined ? [] : [this.#line];
   }
 
-  look(sight: DiskSight): void {
+  check(sight: DiskSight): void {
     const step = this.#stepOf(sight);
     if (step === undefined) return this.#leave(sight);
     if (step === this.#step) return;

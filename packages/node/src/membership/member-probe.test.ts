@@ -26,16 +26,16 @@ test('a node that answered at once does not look behind while others are waited 
       return own;
     },
   };
-  const book = new MemberProbe(host, INTERVAL_MS);
-  expect(book.ask([1, 2, 3])).toEqual([2, 3]);
-  book.answered(identity(2), factsAt(1_000));
+  const probe = new MemberProbe(host, INTERVAL_MS);
+  expect(probe.ask([1, 2, 3])).toEqual([2, 3]);
+  probe.answered(identity(2), factsAt(1_000));
   nowMs = INTERVAL_MS;
   own = factsAt(2_000);
-  expect(book.finished()).toBe(true);
+  expect(probe.finished()).toBe(true);
   const members = [1, 2, 3].map((nodeId) => ({
     ...identity(nodeId),
     address: `memory:${nodeId}`,
     role: 'voter' as const,
   }));
-  expect([...readyAmong(members, book.facts())]).toEqual([1, 2]);
+  expect([...readyAmong(members, probe.facts())]).toEqual([1, 2]);
 });

@@ -72,7 +72,7 @@ export class GroupMembership implements Due, MemberProbeHost {
   readonly steps = new Map<number, string>();
   readonly #parts: GroupMembershipParts;
   readonly #duties: LeaderDuties;
-  readonly #book: MemberProbe;
+  readonly #probe: MemberProbe;
   readonly #notices: RemovalNotices;
   readonly #intervalMs: number;
   #leads = false;
@@ -93,7 +93,7 @@ export class GroupMembership implements Due, MemberProbeHost {
       retryMs: this.#intervalMs,
       covers: (change) => this.#isCovered(change),
     });
-    this.#book = new MemberProbe(this, this.#intervalMs);
+    this.#probe = new MemberProbe(this, this.#intervalMs);
     this.#notices = new RemovalNotices({
       nodeId: host.self.nodeId,
       speaker: (nodeId) => host.speaker(nodeId),
@@ -166,7 +166,7 @@ export class GroupMembership implements Due, MemberProbeHost {
       this.#work();
     });
     const { configuration } = this.machine;
-    const plan = planMembership(configuration, operation, this.#book.facts());
+    const plan = planMembership(configuration, operation, this.#probe.facts());
     this.#parts.host.checkPeers(newAddresses(configuration, plan.target));
     return plan;
   }
@@ -191,13 +191,13 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   receive(from: Identity, message: FactMessage): void {
     const { host, birth } = this.#parts;
-    // A message from another life of the group is ignored. Until this node knows the group's gid, the gid that it is to
-    // be founded with decides.
+    // A message from another incarnation of the group is ignored. Until this node knows the group's gid, the gid that
+    // it is to be founded with decides.
     const gid = host.view.gid || birth.gid;
     if (message.gid !== 0 && gid !== 0 && message.gid !== gid) return;
     if (message.kind === 'AskForFacts') return this.#tell(from.nodeId, message.version);
-    this.#book.answered(from, message);
-    const { configuration: told } = this.#book.facts();
+    this.#probe.answered(from, message);
+    const { configuration: told } = this.#probe.facts();
     if (told !== undefined && isRemoval(this.machine.configuration, told, this.self.nodeId)) host.inquire();
     this.#work();
   }
@@ -222,16 +222,16 @@ export class GroupMembership implements Due, MemberProbeHost {
     this.#leads = leads;
     this.#duties.leads(leads);
     if (!leads) this.steps.clear();
-    if (leads) this.#look();
+    if (leads) this.#check();
   }
 
   peerUp(peer: Identity): void {
     this.#notices.peerUp(this.machine.configuration, peer);
-    this.#look();
+    this.#check();
   }
 
   peerDown(nodeId: number): void {
-    this.#book.peerDown(nodeId);
+    this.#probe.peerDown(nodeId);
     if (this.#call !== undefined || this.#planners.length > 0) this.#work();
   }
 
@@ -306,7 +306,7 @@ export class GroupMembership implements Due, MemberProbeHost {
   }
 
   /** Asks for facts if this node leads and has a duty: a disk that is not bound, or a joint configuration. */
-  #look(): void {
+  #check(): void {
     if (!this.#isBusyLeader()) return;
     this.#ask();
     this.#work();
@@ -329,12 +329,12 @@ export class GroupMembership implements Due, MemberProbeHost {
     if (this.#ended) return;
     const { gid } = host.view;
     const { version } = this.machine.configuration;
-    const told = this.#book.facts().configuration;
+    const told = this.#probe.facts().configuration;
     const nodeIds = new Set([
       ...membersOf(this.machine.configuration),
       ...(told === undefined ? [] : membersOf(told)),
     ]);
-    for (const to of this.#book.ask([...nodeIds])) {
+    for (const to of this.#probe.ask([...nodeIds])) {
       host.sendFacts(to, { kind: 'AskForFacts', groupIdx: host.groupIdx, gid, version });
     }
     this.#nextRoundMs = this.nowMs() + this.#intervalMs;
@@ -366,7 +366,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     const changer = this.#call?.changer;
     this.#duties.tick(nowMs);
     changer?.tick(nowMs);
-    if (this.#book.finished()) this.#roundOver();
+    if (this.#probe.finished()) this.#roundOver();
     // A changer decides for itself when it needs new facts.
     if (changer === undefined && this.#nextRoundMs <= nowMs && this.#isBusyLeader()) this.#ask();
     this.#doDuties();
@@ -374,7 +374,7 @@ export class GroupMembership implements Due, MemberProbeHost {
   }
 
   #roundOver(): void {
-    const facts = this.#book.facts();
+    const facts = this.#probe.facts();
     if (this.#leads) this.#duties.facts(facts);
     this.#call?.changer.facts(facts);
     for (const planner of this.#planners.splice(0)) planner();
@@ -388,7 +388,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     if (this.#ended) return;
     const { deadlines } = this.#parts;
     const dueMs = Math.min(
-      this.#book.deadlineMs,
+      this.#probe.deadlineMs,
       this.#leads ? this.#duties.deadlineMs : Infinity,
       this.#call?.changer.deadlineMs ?? Infinity,
       this.#call === undefined && this.#isBusyLeader() ? this.#nextRoundMs : Infinity,
@@ -465,7 +465,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     const { configuration } = this.machine;
     const target: Configuration = { ...change, version: configuration.version };
     if (host.leads) return host.fortifiersCover(target);
-    const fortifiers = this.#book.fortifiersOf(host.view.leader);
+    const fortifiers = this.#probe.fortifiersOf(host.view.leader);
     return [target.members, target.outgoing ?? target.members].every((members) => {
       const voters = votersOf({ ...configuration, members, outgoing: [] });
       return voters.filter((nodeId) => fortifiers.has(nodeId)).length * 2 > voters.length;

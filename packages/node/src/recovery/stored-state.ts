@@ -4,6 +4,7 @@ import { GaiosError, isSameAddress, type LogRecord, type LogStorage, type Stored
 import type { Member, StoredReplica } from '@gaios/core';
 import { decodeConcluded } from '@gaios/core';
 import { decodeNodeRecord, type NodeRecord } from '@gaios/master';
+import { INSTANCE_MAX } from '../api/limits.ts';
 
 /** Bytes of one page of the tail. What a replica accepts ahead limits the tail itself. */
 const PAGE_BYTES = 8 * 1024 * 1024;
@@ -37,9 +38,6 @@ const readTail = async (storage: LogStorage, { groupIdx, meta }: StoredGroup): P
     from = last.instanceId + 1;
   }
 };
-
-/** Instance ids stay below 2^47. */
-const INSTANCE_MAX = 2 ** 47 - 1;
 
 /**
  * Describes how the members in the options differ from those in the log; undefined if they do not. The options count at

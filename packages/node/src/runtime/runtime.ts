@@ -216,12 +216,12 @@ export class Runtime {
       checkpoints: this.checkpoints,
       groups: this.groups,
       isKnown: (groupIdx) => this.directory.machine.get(groupIdx) !== undefined,
-      isOver: (groupIdx, life) => this.directory.lives.isOver(groupIdx, life),
+      isOver: (groupIdx, life) => this.directory.reconciler.isOver(groupIdx, life),
       self: storage.identity,
       send: (to, message) => outbox.add(to, message),
       initialMet: (groupIdx, isFounded) => {
-        if (isFounded) this.directory.lives.met(groupIdx);
-        else this.directory.lives.missed(groupIdx);
+        if (isFounded) this.directory.reconciler.met(groupIdx);
+        else this.directory.reconciler.missed(groupIdx);
       },
       telemetry,
     });
@@ -252,8 +252,8 @@ export class Runtime {
         unstarted.delete(groupIdx);
         return group;
       },
-      came: (group) => this.#groupStarted(group),
-      went: (group) => this.#groupEnded(group),
+      started: (group) => this.#groupStarted(group),
+      stopped: (group) => this.#groupEnded(group),
       idle: async ({ executor }) => {
         await this.#shutdown.limited(executor.whenIdle(), LAST_WORK_MS);
         return executor.idle;
@@ -279,7 +279,7 @@ export class Runtime {
       driver: this.#driver,
       deadlines: this.#deadlines,
     });
-    this.directory.lives.begin();
+    this.directory.reconciler.begin();
     this.#reportMismatches(stored, initial);
   }
 
@@ -467,7 +467,7 @@ export class Runtime {
       membersChanged: (groupIdx, peers) => {
         this.#addressBook.set(groupIdx, peers);
         this.checkpoints.membersChanged(groupIdx);
-        this.directory.look({ groupIdx });
+        this.directory.check({ groupIdx });
       },
       builtIn: (groupIdx) => [...this.directory.builtIn(groupIdx), this.checkpoints.builtIn()],
       executed: (groupIdx, upTo) => {
@@ -543,7 +543,7 @@ export class Runtime {
     if (!this.#started) return;
     this.#elections.consider(group);
     this.balancer.consider(group);
-    this.directory.look(group);
+    this.directory.check(group);
   }
 
   #moment(): Moment {
