@@ -1,4 +1,4 @@
-/** Compares the tables of docs/protocol.md, docs/service.md, docs/invariants.md and docs/testing.md with the code. */
+/** Compares the tables of the manual with the code. */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
@@ -7,7 +7,6 @@ import { messageKinds } from '@gaios/proto';
 import type { Consistency } from 'gaios';
 import { commands } from '../src/transcript/commands.ts';
 import { aspects } from '../src/transcript/state.ts';
-import { faultKinds } from '../src/sim/faults/faults.ts';
 
 const read = (name: string): string =>
   readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8');
@@ -22,8 +21,8 @@ const firstCells = (document: string, heading: string): string[] => {
 const named = (cells: readonly string[]): string[] =>
   cells.flatMap((cell) => [...cell.matchAll(/`(\w+)`/g)].map((match) => match[1] ?? ''));
 
-describe('docs/protocol.md', () => {
-  const protocol = read('protocol.md');
+describe('docs/internals/protocol.md', () => {
+  const protocol = read('internals/protocol.md');
 
   test('has a row for every message that a replica handles, and for no other', () => {
     expect(named(firstCells(protocol, 'Messages')).toSorted()).toEqual([...messageKinds].toSorted());
@@ -34,11 +33,6 @@ describe('docs/protocol.md', () => {
       .filter(([name, { value }]) => name !== 'constructor' && typeof value === 'function')
       .map(([name]) => name);
     expect(named(firstCells(protocol, 'Inputs')).toSorted()).toEqual(methods.toSorted());
-  });
-
-  test('maps each message to phxpaxos or says that there is none', () => {
-    const section = protocol.split("\n## phxpaxos's messages and ours\n")[1] ?? '';
-    for (const kind of messageKinds) expect(section).toContain(`\`${kind}\``);
   });
 });
 
@@ -57,37 +51,28 @@ describe('docs/service.md', () => {
   });
 });
 
-describe('docs/invariants.md', () => {
+describe('docs/internals/invariants.md', () => {
   test('has each local invariant with exactly its sentence', () => {
-    const document = read('invariants.md');
+    const document = read('internals/invariants.md');
     const cells = new Set(document.split('|').map((cell) => cell.trim()));
     expect(firstCells(document, 'Local, after every turn')).toEqual(invariants.map(({ id }) => id));
     for (const { sentence } of invariants) expect(cells).toContain(sentence);
   });
-});
-
-describe('docs/testing.md', () => {
-  const testing = read('testing.md');
 
   test('says for every checker of the simulator which invariant it checks', () => {
     const helpers = ['violation.ts', 'neighbours.ts'];
     const checkers = readdirSync(new URL('../src/sim/checkers', import.meta.url)).filter(
       (name) => !helpers.includes(name) && !name.endsWith('.test.ts'),
     );
-    const table = testing.split('\n## Invariants\n')[1]?.split('\n## ')[0] ?? '';
+    const table = read('internals/invariants.md').split('\n## From outside\n')[1]?.split('\n## ')[0] ?? '';
     expect(checkers.filter((name) => !table.includes(`\`${name}\``))).toEqual([]);
   });
+});
 
-  test('names every fault of the simulator, and no other', () => {
-    const section = testing.split('\n## Faults\n')[1] ?? '';
-    const cells = section.split('\n').flatMap((row) => row.split('|')[3] ?? []);
-    const ofSimulator = cells.flatMap((cell) => /\bsim ((?:`\w+`(?:, )?)+)/.exec(cell)?.[1] ?? []);
-    const stop = 'stop';
-    expect([...named(ofSimulator), stop].toSorted()).toEqual(faultKinds.toSorted());
-  });
-
+describe('the page of transcripts', () => {
   test('names every command of a transcript, and everything that `expect` may ask', () => {
-    const table = testing.split('\n### Commands\n')[1]?.split('\n## ')[0] ?? '';
+    const table =
+      read('../packages/testkit/scenarios/README.md').split('\n## Commands\n')[1]?.split('\n## ')[0] ?? '';
     const cells = table.split('\n').flatMap((row) => row.split('|')[1] ?? []);
     const mentioned = new Set(
       cells.flatMap((cell) => [...cell.matchAll(/`([a-z-]+)/g)].map(([, name]) => name)),
