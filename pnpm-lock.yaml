@@ -196,13 +196,6 @@ importers:
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
-    devDependencies:
-      '@gaios/proto':
-        specifier: workspace:*
-        version: link:../../proto
-      '@gaios/testkit':
-        specifier: workspace:*
-        version: link:../testkit
 
   packages/cli:
     dependencies:
@@ -292,9 +285,6 @@ importers:
         specifier: 'catalog:'
         version: 5.0.4
     devDependencies:
-      '@gaios/testkit':
-        specifier: workspace:*
-        version: link:../testkit
       pino:
         specifier: ^10.4.0
         version: 10.4.0
@@ -328,10 +318,6 @@ importers:
       better-sqlite3:
         specifier: 'catalog:'
         version: 12.11.1
-    devDependencies:
-      '@gaios/testkit':
-        specifier: workspace:*
-        version: link:../testkit
 
   packages/testkit:
     dependencies:
@@ -365,10 +351,6 @@ importers:
       ws:
         specifier: 'catalog:'
         version: 8.23.0
-    devDependencies:
-      '@gaios/testkit':
-        specifier: workspace:*
-        version: link:../testkit
 
   proto:
     dependencies:

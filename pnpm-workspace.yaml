@@ -5,6 +5,13 @@ packages:
   - bench
   - verify
 
+# Packages that these two depend on use them in their tests. As development dependencies they would
+# form cycles, so they are linked into the root's node_modules, where every test finds them.
+publicHoistPattern:
+  - '@gaios/proto'
+  - '@gaios/testkit'
+disallowWorkspaceCycles: true
+
 # Dependencies whose install scripts may run. pnpm 12 fails on any that is not listed, so the
 # refusals are listed too: these ship their binaries as optional packages.
 allowBuilds:
