@@ -16,9 +16,9 @@ interface Shipped {
 
 /** Returns undefined if the node has nothing to make a checkpoint of. */
 export const checkpointOf = (node: ModelNode): ModelCheckpoint | undefined => {
-  const { state, executedUpTo, configuration, table, jump } = node;
+  const { state, executedUpTo, configuration, table, restore } = node;
   const checksum = state && checksumAt(state.learner, executedUpTo);
-  if (state === undefined || jump !== undefined || checksum === undefined) return undefined;
+  if (state === undefined || restore !== undefined || checksum === undefined) return undefined;
   if (configuration.version === 0) return undefined;
   const copy = new Map([...table].map(([nodeId, row]) => [nodeId, { ...row }]));
   // Take the ballot from the disk. The replica may already have concluded a later change, which is not executed yet.

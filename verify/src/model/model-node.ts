@@ -20,7 +20,7 @@ export interface ModelCheckpoint {
 }
 
 /** A checkpoint that is being installed. Nothing is executed until it is durable. */
-export interface ModelJump {
+export interface ModelRestore {
   readonly checkpoint: ModelCheckpoint;
   /** The number of the write that makes the checkpoint count. All such numbers count from the last durable write. */
   readonly after: number;
@@ -56,7 +56,7 @@ export interface ModelNode {
   held: Send[];
   heldLoads: Load[];
   waiting: { readonly chosen: ChosenInstance; readonly after: number }[];
-  jump: ModelJump | undefined;
+  restore: ModelRestore | undefined;
   executedUpTo: number;
   /** The table and the configuration both follow from the log up to `executedUpTo`. */
   table: ExecutionTable;

@@ -111,9 +111,9 @@ class Turn {
 
   #install(replica: Replica, checkpoint: ModelCheckpoint): void {
     const node = this.#node;
-    if (node.jump !== undefined || replica.install(checkpoint.base) !== 'installed') return;
+    if (node.restore !== undefined || replica.install(checkpoint.base) !== 'installed') return;
     node.disk.checkpoints = keptWith(node, checkpoint);
-    node.jump = { checkpoint, after: Infinity };
+    node.restore = { checkpoint, after: Infinity };
     this.#configuration = checkpoint.base.configuration;
   }
 
@@ -215,8 +215,8 @@ class Turn {
   #perform(replica: Replica, effects: Effects): boolean {
     const node = this.#node;
     if (effects.write !== undefined) node.unsynced.push(effects.write);
-    if (effects.installed !== undefined && node.jump !== undefined)
-      node.jump = { ...node.jump, after: effects.installed.after };
+    if (effects.installed !== undefined && node.restore !== undefined)
+      node.restore = { ...node.restore, after: effects.installed.after };
     const started = effects.events.filter(
       (each) => each.kind === 'campaign' && each.phase === 'dry-run',
     ).length;
@@ -284,14 +284,14 @@ class Turn {
       replica.loaded(load, this.#readLog(load));
       acted = true;
     }
-    if (node.jump !== undefined && node.jump.after <= node.durable) {
-      Object.assign(node, loaded(node.jump.checkpoint), { jump: undefined });
+    if (node.restore !== undefined && node.restore.after <= node.durable) {
+      Object.assign(node, loaded(node.restore.checkpoint), { restore: undefined });
       replica.executed(node.executedUpTo, { done: settledBy(node), early: [] });
       acted = true;
     }
     for (
       let first = node.waiting[0];
-      node.jump === undefined && first !== undefined && first.after <= node.durable;
+      node.restore === undefined && first !== undefined && first.after <= node.durable;
       first = node.waiting[0]
     ) {
       node.waiting.shift();
@@ -347,7 +347,7 @@ const notRunning = ({ unsynced }: ModelSetup): Omit<ModelNode, Kept> => ({
   held: [],
   heldLoads: [],
   waiting: [],
-  jump: undefined,
+  restore: undefined,
   ...nothingExecuted(),
 });
 

@@ -117,7 +117,7 @@ const normaliseWrites = (node: ModelNode, state: ReplicaState): void => {
   node.held = node.held.map((send) => ({ ...send, after: since(send.after) }));
   node.heldLoads = node.heldLoads.map((load) => ({ ...load, after: since(load.after) }));
   node.waiting = node.waiting.map((each) => ({ ...each, after: since(each.after) }));
-  if (node.jump !== undefined) node.jump = { ...node.jump, after: since(node.jump.after) };
+  if (node.restore !== undefined) node.restore = { ...node.restore, after: since(node.restore.after) };
   for (const [instanceId, held] of state.acceptor.accepted) {
     if (held.writeSeq > 0)
       state.acceptor.accepted.set(instanceId, { ...held, writeSeq: since(held.writeSeq) });

@@ -30,7 +30,7 @@ import { changesConfiguration, decodeBatch, encodeBatch, SYSTEM_SM_ID, type LogR
 import * as core from '@gaios/core';
 import { crc32 } from 'node:zlib';
 import { loadCheckpoint, newMachine, settledBy, startingPoint, takeCheckpoint } from './checkpoints.ts';
-import { labTuning, type LabJump, type LabNode, type LabOptions, type Letter } from './types.ts';
+import { labTuning, type LabRestore, type LabNode, type LabOptions, type Letter } from './types.ts';
 import type { LabObserver } from './observer.ts';
 import { checkNothingFollows, LabViolation, LabWatch, textOf, type LabDisk } from './checker.ts';
 
@@ -472,7 +472,7 @@ export class Lab {
       acted = true;
     }
     if (node.jump !== undefined && node.jump.after <= node.durable) {
-      this.#jump(node, node.jump);
+      this.#restore(node, node.jump);
       acted = true;
     }
     while (
@@ -488,7 +488,7 @@ export class Lab {
   }
 
   /** Replaces the state of the machines with that of the checkpoint. */
-  #jump(node: LabNode, { checkpoint }: LabJump): void {
+  #restore(node: LabNode, { checkpoint }: LabRestore): void {
     node.jump = undefined;
     Object.assign(node, loadCheckpoint(checkpoint));
     const done = settledBy(node);

@@ -72,7 +72,7 @@ export interface LabMachine {
 }
 
 /** A checkpoint that the node is installing. */
-export interface LabJump {
+export interface LabRestore {
   readonly checkpoint: LabCheckpoint;
   /** The seq of the write that makes the checkpoint count; Infinity until it is known. */
   after: number;
@@ -94,7 +94,7 @@ export interface LabNode extends LabMachine {
   /** Checkpoints that this node made or received, oldest first. */
   checkpoints: LabCheckpoint[];
   /** The checkpoint that is being installed. Nothing is executed until it is durable. */
-  jump: LabJump | undefined;
+  jump: LabRestore | undefined;
   /** Own seqs that will never be executed, because this disk is not bound. */
   readonly skipped: Set<number>;
   /** Ids of pending reads, each with the highest instance that any node had executed when the read began. */

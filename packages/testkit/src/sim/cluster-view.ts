@@ -15,15 +15,15 @@ export const holdersOf = ({ nodes }: World, groupIdx: number): number[] => {
   return holders;
 };
 
-export const lookAround = (world: World): WorldSeen => {
+export const clusterView = (world: World): WorldSeen => {
   const { nodes, links, groupCount } = world;
   const groups = Array.from({ length: groupCount }, (_, groupIdx) => groupIdx);
-  const strays = nodes.some(({ strayRate }) => strayRate > 0);
+  const misroutes = nodes.some(({ strayRate }) => strayRate > 0);
   const moves = world.operator.open > 0 || groups.some((groupIdx) => isUnsettled(world, groupIdx));
   const versions = groups.map((groupIdx) => world.roster.configuration(groupIdx).version).join();
   const state = `${links.version} ${world.handOversAsked} ${nodes.map(conditionOf).join(' ')} ${versions}`;
   return {
-    state: links.isDisturbed || strays || (world.changes && moves) ? undefined : state,
+    state: links.isDisturbed || misroutes || (world.changes && moves) ? undefined : state,
     isSound: nodes.every((node) => !node.isUp || node.isSound),
     groups: groups.map((groupIdx) => groupOf(world, groupIdx)),
   };

@@ -3,7 +3,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { GaiosError } from '@gaios/sm-base';
 import { SeededRandom } from '../ports/seeded-random.ts';
-import { CheckpointEnding } from './final-checkpoint-checks.ts';
+import { FinalCheckpointChecks } from './final-checkpoint-checks.ts';
 import { SimDisk } from './machine/disk.ts';
 import type { World } from './world.ts';
 
@@ -12,7 +12,7 @@ const WANTED = '000000000000009-b';
 
 let disk: SimDisk;
 let wrong: unknown[];
-let ending: CheckpointEnding;
+let checks: FinalCheckpointChecks;
 /** Checkpoints that the node reports as damaged when it reads them. */
 let refused: string[];
 
@@ -20,10 +20,10 @@ const stateOf = (id: string): string => `/checkpoints/0/${id}/sm-1/state`;
 
 const settled = async (): Promise<boolean> => {
   for (let i = 0; i < 4; i++) {
-    ending.isDone();
+    checks.isDone();
     await Promise.resolve();
   }
-  return ending.isDone();
+  return checks.isDone();
 };
 
 beforeEach(async () => {
@@ -53,8 +53,12 @@ beforeEach(async () => {
     roster: { isMember: () => true, isBound: () => true },
     watcher: { tell: () => {}, fail: (error: unknown) => void wrong.push(error) },
   };
-  ending = new CheckpointEnding(world as unknown as World, { machines: [['files']], padBytes: 0, every: 1 });
-  ending.begin();
+  checks = new FinalCheckpointChecks(world as unknown as World, {
+    machines: [['files']],
+    padBytes: 0,
+    every: 1,
+  });
+  checks.begin();
 });
 
 test('a run is over when the requested checkpoint is there and all checkpoints are whole', async () => {

@@ -17,7 +17,7 @@ const RETRY_MS = 300;
 /** Longer than the largest checkpoint takes on the slowest disk, because a repeated request starts again. */
 const TIMEOUT_MS = 60_000;
 
-export class CheckpointEnding {
+export class FinalCheckpointChecks {
   readonly #world: World;
   readonly #plan: CheckpointPlan;
   /** For each group, the instance of the checkpoint that all members must have. */
@@ -58,13 +58,13 @@ export class CheckpointEnding {
       const expected = this.#replayed(groupIdx);
       for (const { life, nodeId, checkpoints } of this.#world.living) {
         if (!this.#world.roster.isMember(nodeId, groupIdx)) continue;
-        for (const witness of checkpoints.witnesses.get(groupIdx) ?? []) {
-          const state = witness.state(groupIdx);
-          const replayed = expected.get(witness.smId) ?? state;
+        for (const recorder of checkpoints.witnesses.get(groupIdx) ?? []) {
+          const state = recorder.state(groupIdx);
+          const replayed = expected.get(recorder.smId) ?? state;
           if (state === replayed) continue;
           violated(
             'checkpoint',
-            `machine ${witness.smId} of ${life}/${groupIdx} has state ${state}, but a replay gives ${replayed}`,
+            `machine ${recorder.smId} of ${life}/${groupIdx} has state ${state}, but a replay gives ${replayed}`,
           );
         }
       }

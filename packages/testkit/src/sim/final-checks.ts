@@ -5,7 +5,7 @@
  * replaces lost machines. In the end no configuration is joint, and every member is bound and has caught up.
  */
 
-import { CheckpointEnding } from './final-checkpoint-checks.ts';
+import { FinalCheckpointChecks } from './final-checkpoint-checks.ts';
 import { violated } from './checkers/violation.ts';
 import type { Clients } from './cluster/clients.ts';
 import type { CheckpointPlan } from './workload/kv-checkpoints.ts';
@@ -18,11 +18,11 @@ interface LastProposal {
   readonly again: () => void;
 }
 
-export class Ending {
+export class FinalChecks {
   /** Time limit of each step, simulated ms. Enough for several elections, the slowest retries and catching up. */
   static readonly limitMs = 120_000;
   /** Time between two looks whether the step is complete, ms. */
-  static readonly lookMs = 25;
+  static readonly pollMs = 25;
   readonly #world: World;
   readonly #clients: Clients;
   readonly #groups: readonly number[];
@@ -31,7 +31,7 @@ export class Ending {
   /** Last proposals that have not succeeded yet, by `node/group`. */
   readonly #wanted = new Map<string, LastProposal>();
   /** Set in runs with checkpoints of the simulator's own machines. */
-  readonly #checkpoints: CheckpointEnding | undefined;
+  readonly #checkpoints: FinalCheckpointChecks | undefined;
   /** Time of the last request to add a node to group 0 again. */
   #askedMs = -Infinity;
   #takesCheckpoints = false;
@@ -39,7 +39,7 @@ export class Ending {
   constructor(world: World, clients: Clients, plan?: CheckpointPlan) {
     this.#world = world;
     this.#clients = clients;
-    this.#checkpoints = plan && new CheckpointEnding(world, plan);
+    this.#checkpoints = plan && new FinalCheckpointChecks(world, plan);
     this.#groups = Array.from({ length: world.groupCount }, (_, groupIdx) => groupIdx);
   }
 
@@ -98,7 +98,7 @@ export class Ending {
     );
     const open = `${watcher.calls.open} proposals, ${this.#clients.openReads} reads and ${operator.open} changes are open, ${size} last proposals wanted`;
     const checkpoints = this.#checkpoints === undefined ? '' : `\n${this.#checkpoints.complaint()}`;
-    return `after ${Ending.limitMs} ms without faults: ${open}\n${changes.join('\n')}\n${nodes.join('\n')}${checkpoints}`;
+    return `after ${FinalChecks.limitMs} ms without faults: ${open}\n${changes.join('\n')}\n${nodes.join('\n')}${checkpoints}`;
   }
 
   /** Checks that every live replica of a member has executed the whole history in its present life. */

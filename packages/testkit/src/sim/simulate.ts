@@ -16,11 +16,11 @@ import { SimViolation } from './checkers/violation.ts';
 import type { CheckpointCounts } from './cluster/checkpoint-watcher.ts';
 import { clockFaultsBeyond } from './faults/clock.ts';
 import { Clients, type ClientCounts } from './cluster/clients.ts';
-import { Ending } from './final-checks.ts';
+import { FinalChecks } from './final-checks.ts';
 import { faultRow, type Fault, type FaultKind, type FaultOptions } from './faults/faults.ts';
 import { checkpointMachines, type CheckpointPlan } from './workload/kv-checkpoints.ts';
 import { KvFile, KvMachine } from './workload/kv-machine.ts';
-import { holdersOf, lookAround } from './cluster-view.ts';
+import { holdersOf, clusterView } from './cluster-view.ts';
 import type { ChangeCounts } from './cluster/operator.ts';
 import { drawScenario, kindsOf, type Mix, type Scenario } from './scenario.ts';
 import type { SimNode } from './cluster/sim-node.ts';
@@ -214,18 +214,18 @@ class Simulation {
   async #withoutFaults(): Promise<void> {
     const world = this.#world;
     const { watcher } = world;
-    const ending = new Ending(world, this.#clients, this.#plan);
-    for (const [phase, begin] of ending.phases) {
+    const checks = new FinalChecks(world, this.#clients, this.#plan);
+    for (const [phase, begin] of checks.phases) {
       if (watcher.failure !== undefined) return;
       watcher.tell(0, phase);
       begin();
-      const limitMs = world.nowMs + Ending.limitMs;
-      while (watcher.failure === undefined && !ending.isDone()) {
-        if (world.nowMs >= limitMs) throw new SimViolation('liveness', ending.complaint());
-        await this.#advance(world.nowMs + Ending.lookMs, () => false);
+      const limitMs = world.nowMs + FinalChecks.limitMs;
+      while (watcher.failure === undefined && !checks.isDone()) {
+        if (world.nowMs >= limitMs) throw new SimViolation('liveness', checks.complaint());
+        await this.#advance(world.nowMs + FinalChecks.pollMs, () => false);
       }
     }
-    watcher.check(() => ending.check());
+    watcher.check(() => checks.check());
     watcher.check(() => watcher.calls.finish());
     watcher.check(() => watcher.changes.finish());
     this.#clients.settle();
@@ -276,7 +276,7 @@ class Simulation {
   #lookNow(): void {
     const { watcher, nowMs } = this.#world;
     const limitMs = leaderlessLimitMs(this.#world.pace);
-    watcher.check(() => this.#leadership.look(nowMs, limitMs, lookAround(this.#world)));
+    watcher.check(() => this.#leadership.look(nowMs, limitMs, clusterView(this.#world)));
     for (const node of this.#world.nodes) {
       if (node.isUp && node.node !== undefined) this.#world.watcher.status(node, node.node.status());
     }

@@ -8,7 +8,7 @@ import type { Node, NodeEvents } from 'gaios';
 import type { LogChecker } from '../checkers/log.ts';
 import type { Shipping, Shipper } from '../checkers/shipping.ts';
 import { SimViolation, violated } from '../checkers/violation.ts';
-import { CheckpointExcuses, type ExcuseKind } from './expected-failures.ts';
+import { ExpectedFailures, type FailureCause } from './expected-failures.ts';
 import type { SimDisk } from '../machine/disk.ts';
 
 type CheckpointFailure = NodeEvents['checkpointFailed'][0];
@@ -16,7 +16,7 @@ type CheckpointFailure = NodeEvents['checkpointFailed'][0];
 /** A node, its life and its disk. */
 type SeenNode = Shipper & { readonly disk: Pick<SimDisk, 'storageId' | 'checkpoints' | 'isDamaged'> };
 
-export interface CheckpointEyesParts {
+export interface CheckpointWatcherParts {
   readonly logs: readonly LogChecker[];
   readonly shipping: Shipping;
   tell(nodeId: number, text: string): void;
@@ -43,22 +43,22 @@ const PLAIN_REASONS = new Set(['silence', 'unknown-transfer', 'gone', 'busy', 'a
 const FILE_REASONS = new Set(['io', 'full', 'damaged']);
 const DAMAGE_REASONS = new Set(['hash', 'damaged', 'other']);
 
-export class CheckpointEyes {
+export class CheckpointWatcher {
   readonly counts: CheckpointCounts = { made: 0, sent: 0, installed: 0, failed: 0, cleanings: 0 };
   /** Whether the nodes of this run have files. */
   isOn = false;
-  readonly excuses = new CheckpointExcuses();
-  readonly #watcher: CheckpointEyesParts;
+  readonly excuses = new ExpectedFailures();
+  readonly #parts: CheckpointWatcherParts;
 
-  constructor(watcher: CheckpointEyesParts) {
-    this.#watcher = watcher;
+  constructor(parts: CheckpointWatcherParts) {
+    this.#parts = parts;
   }
 
   started(node: SeenNode, running: Node): void {
     if (!this.isOn) return;
     const { nodeId } = node;
     this.#trusts(node, running);
-    const tell = (text: string): void => this.#watcher.tell(nodeId, text);
+    const tell = (text: string): void => this.#parts.tell(nodeId, text);
     running.on('checkpointMade', ({ groupIdx, id }) => {
       this.counts.made++;
       tell(`group ${groupIdx}: makes checkpoint ${id}`);
@@ -89,7 +89,7 @@ export class CheckpointEyes {
       log: (_level, message, facts) => {
         if (message !== 'a checkpoint was removed') return;
         const { groupIdx, id, error } = facts as { groupIdx: number; id: string; error: Error };
-        this.#watcher.tell(node.nodeId, `group ${groupIdx}: removes checkpoint ${id}: ${error.message}`);
+        this.#parts.tell(node.nodeId, `group ${groupIdx}: removes checkpoint ${id}: ${error.message}`);
         if (this.excuses.has('damage', [node.nodeId], groupIdx)) return;
         this.#fail(
           'checkpoint',
@@ -103,7 +103,7 @@ export class CheckpointEyes {
   cleaning(node: SeenNode, { groupIdx, deleteBelow }: GroupWrite): void {
     if (!this.isOn || deleteBelow === undefined) return;
     const { nodeId, disk } = node;
-    const { logs, shipping } = this.#watcher;
+    const { logs, shipping } = this.#parts;
     const isInstallation = deleteBelow > (logs[groupIdx]?.chosenUpTo(nodeId, disk.storageId) ?? 0) + 1;
     this.counts.cleanings++;
     const newest = Math.max(0, ...disk.checkpoints(groupIdx));
@@ -132,7 +132,7 @@ export class CheckpointEyes {
   #failed({ nodeId }: SeenNode, failure: CheckpointFailure): void {
     const { groupIdx, stage, peer, reason, error } = failure;
     this.counts.failed++;
-    this.#watcher.tell(nodeId, `group ${groupIdx}: a checkpoint fails (${stage}, ${peer}): ${reason}`);
+    this.#parts.tell(nodeId, `group ${groupIdx}: a checkpoint fails (${stage}, ${peer}): ${reason}`);
     if (this.#isExplained(nodeId, failure)) return;
     const cause = error instanceof Error ? `\n${error.stack ?? error.message}` : '';
     this.#fail('checkpoint', `node ${nodeId}: group ${groupIdx}: stage ${stage} fails: ${reason}${cause}`);
@@ -140,7 +140,7 @@ export class CheckpointEyes {
 
   /** Whether a fault of this node, or of its peer in the transfer, explains the failure. */
   #isExplained(nodeId: number, { groupIdx, stage, peer, reason, error }: CheckpointFailure): boolean {
-    const has = (kind: ExcuseKind, ...nodeIds: number[]): boolean =>
+    const has = (kind: FailureCause, ...nodeIds: number[]): boolean =>
       this.excuses.has(kind, nodeIds, groupIdx);
     if (error instanceof GaiosError && error.code === 'CLOSED') return true;
     if (isOfDisk(error) && has('files', nodeId)) return true;
@@ -153,6 +153,6 @@ export class CheckpointEyes {
   }
 
   #fail(check: string, sentence: string): void {
-    this.#watcher.fail(new SimViolation(check, sentence));
+    this.#parts.fail(new SimViolation(check, sentence));
   }
 }

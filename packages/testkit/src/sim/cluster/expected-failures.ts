@@ -1,9 +1,9 @@
 /**
- * Records the faults that explain why checkpoints fail. An excuse is valid for one node, and for one group if the fault
+ * Records the faults that explain why checkpoints fail. A cause applies to one node, and to one group if the fault
  * affected a single group.
  */
 
-export type ExcuseKind =
+export type FailureCause =
   /** A checkpoint file was damaged or lost. */
   | 'damage'
   /** File operations were made to fail, or the volume was full. */
@@ -13,22 +13,23 @@ export type ExcuseKind =
   /** Chunks that the node sends are changed on their way. */
   | 'chunks';
 
-export class CheckpointExcuses {
-  readonly #given = new Set<string>();
+export class ExpectedFailures {
+  readonly #expected = new Set<string>();
 
-  /** Without a group, the excuse is valid in all groups. */
-  give(kind: ExcuseKind, nodeId: number, groupIdx?: number): void {
-    this.#given.add(nameOf(kind, nodeId, groupIdx));
+  /** Without a group, failures are expected in all groups. */
+  give(kind: FailureCause, nodeId: number, groupIdx?: number): void {
+    this.#expected.add(nameOf(kind, nodeId, groupIdx));
   }
 
-  /** Whether one of these nodes has the excuse in this group. */
-  has(kind: ExcuseKind, nodeIds: readonly number[], groupIdx: number): boolean {
+  /** Whether failures of this kind are expected of one of these nodes in this group. */
+  has(kind: FailureCause, nodeIds: readonly number[], groupIdx: number): boolean {
     return nodeIds.some(
       (nodeId) =>
-        this.#given.has(nameOf(kind, nodeId, groupIdx)) || this.#given.has(nameOf(kind, nodeId, undefined)),
+        this.#expected.has(nameOf(kind, nodeId, groupIdx)) ||
+        this.#expected.has(nameOf(kind, nodeId, undefined)),
     );
   }
 }
 
-const nameOf = (kind: ExcuseKind, nodeId: number, groupIdx: number | undefined): string =>
+const nameOf = (kind: FailureCause, nodeId: number, groupIdx: number | undefined): string =>
   `${kind} ${nodeId}/${groupIdx ?? '*'}`;

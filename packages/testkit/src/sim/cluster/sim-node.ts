@@ -10,15 +10,15 @@ import { MemoryLogStorage } from '../../ports/memory-storage.ts';
 import type { MemoryNetwork } from '../../ports/memory-transport.ts';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
 import type { VirtualClock } from '../../ports/virtual-clock.ts';
-import { CheckpointSide } from '../machine/checkpoint-volume.ts';
+import { CheckpointVolume } from '../machine/checkpoint-volume.ts';
 import { SimDisk, SimStorage, type CrashAtCommit } from '../machine/disk.ts';
 import { SimViolation } from '../checkers/violation.ts';
 import { MachineClock, trueClock } from '../machine/clock.ts';
 import { Process } from '../machine/process.ts';
-import { strayOf } from '../machine/misrouting.ts';
+import { misroute } from '../machine/misrouting.ts';
 import { SimTransport } from '../machine/transport.ts';
 import type { Watcher } from './watcher.ts';
-import type { Witness } from '../machine/recorder.ts';
+import type { Recorder } from '../machine/recorder.ts';
 
 export interface SimNodeParts {
   readonly nodeId: number;
@@ -35,7 +35,7 @@ export interface SimNodeParts {
   readonly network: MemoryNetwork;
   readonly random: SeededRandom;
   readonly watcher: Watcher;
-  readonly stateMachines: (node: SimNode, groupIdx: number) => Witness[];
+  readonly stateMachines: (node: SimNode, groupIdx: number) => Recorder[];
   /** Called when the machine is lost for good, unless it gets another disk. */
   readonly lost: (node: SimNode) => void;
 }
@@ -68,8 +68,9 @@ export class SimNode {
   suspect = false;
   crashAt: CrashAtCommit | undefined;
   /** Probability that a received payload is also delivered to a wrong group. */
+  /** The share of arriving payloads that are also delivered to the wrong group. */
   strayRate = 0;
-  readonly checkpoints: CheckpointSide;
+  readonly checkpoints: CheckpointVolume;
   /** How long its processes support a peer, ms, if that differs from the other nodes. */
   supportMs: number | undefined;
   readonly #parts: SimNodeParts;
@@ -85,7 +86,7 @@ export class SimNode {
     this.members = members;
     this.#disk = this.#newDisk();
     this.machineClock = new MachineClock(clock, random.between(1_000, 1_000_000));
-    this.checkpoints = new CheckpointSide({
+    this.checkpoints = new CheckpointVolume({
       clock,
       random: parts.hasFiles ? random.fork() : random,
       disk: () => this.#disk,
@@ -248,8 +249,8 @@ export class SimNode {
       process,
       sent: (to, payload) => watcher.sent(this, to, payload),
       received: (from, payload) => watcher.received(this, from, payload),
-      stray: (payload) => this.#stray(payload),
-      trouble: this.checkpoints.trouble,
+      misroute: (payload) => this.#misroute(payload),
+      noise: this.checkpoints.trouble,
       warned: ({ storageId }) => watcher.copies.get(storageId)?.warn(this.disk),
     });
     const files = this.checkpoints.open(process);
@@ -262,7 +263,7 @@ export class SimNode {
       balanceMasters,
       stateMachines: (groupIdx) => {
         const made = stateMachines(this, groupIdx);
-        for (const witness of made) witness.works = () => this.#work(process);
+        for (const recorder of made) recorder.works = () => this.#work(process);
         this.checkpoints.witnesses.set(groupIdx, made);
         return made;
       },
@@ -309,12 +310,12 @@ export class SimNode {
       process.pause(this.machineClock.work(process.machineMs));
   }
 
-  #stray(payload: Uint8Array): Uint8Array | undefined {
+  #misroute(payload: Uint8Array): Uint8Array | undefined {
     const { random, groupCount, watcher } = this.#parts;
     if (this.strayRate === 0 || !random.chance(this.strayRate)) return undefined;
     const isFounded = (groupIdx: number): boolean =>
       watcher.logs[groupIdx]?.isFounded([this.nodeId]) ?? false;
-    return strayOf(payload, groupCount, isFounded);
+    return misroute(payload, groupCount, isFounded);
   }
 
   #started(process: Process, node: Node, damaged: boolean): void {

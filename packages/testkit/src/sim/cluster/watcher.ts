@@ -18,15 +18,15 @@ import { Reads } from '../checkers/reads.ts';
 import { Shipping } from '../checkers/shipping.ts';
 import type { AgreedTime } from '../checkers/time.ts';
 import { SimViolation } from '../checkers/violation.ts';
-import { CheckpointEyes } from './checkpoint-watcher.ts';
+import { CheckpointWatcher } from './checkpoint-watcher.ts';
 import { Changes } from '../checkers/changes.ts';
 import { Memberships, textOfMembers } from '../checkers/memberships.ts';
 import type { SimDisk } from '../machine/disk.ts';
-import type { OldCopy } from '../machine/rolled-back-disk.ts';
+import type { RolledBackDisk } from '../machine/rolled-back-disk.ts';
 import { groupMessagesIn } from '../machine/group-messages.ts';
 import { checkpointMessageOf } from '../machine/transfer-noise.ts';
 import type { Trace } from '../checkers/trace.ts';
-import { Witness, type Loaded, type Witnessed } from '../machine/recorder.ts';
+import { Recorder, type Loaded, type RecordedExecution } from '../machine/recorder.ts';
 
 /** Converts a value of a state machine to text. Equal values give equal texts. */
 export const textOfValue = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');
@@ -73,9 +73,9 @@ export class Watcher {
   readonly memberships: Memberships;
   readonly changes: Changes;
   readonly shipping: Shipping;
-  readonly checkpoints: CheckpointEyes;
+  readonly checkpoints: CheckpointWatcher;
   /** Disks that were rolled back and are running, by storageId. */
-  readonly copies = new Map<string, OldCopy>();
+  readonly copies = new Map<string, RolledBackDisk>();
   readonly logs: readonly LogChecker[];
   readonly #options: WatcherOptions;
   failure: Failure | undefined;
@@ -93,7 +93,7 @@ export class Watcher {
     this.memberships = new Memberships(this.logs);
     this.changes = new Changes(this.logs);
     this.shipping = new Shipping(options);
-    this.checkpoints = new CheckpointEyes(this);
+    this.checkpoints = new CheckpointWatcher(this);
   }
 
   /** Runs a check. Only the first violation counts. */
@@ -244,19 +244,19 @@ export class Watcher {
   // ---------------------------------------------------------------- machines
 
   /** Wraps a machine before the node receives it. */
-  witness(node: WatchedNode, groupIdx: number, machine: StateMachine): Witness {
+  witness(node: WatchedNode, groupIdx: number, machine: StateMachine): Recorder {
     const life = node.life;
-    const witness = new Witness(machine, {
+    const recorder = new Recorder(machine, {
       before: ({ instanceId }) =>
         this.check(() => this.logs[groupIdx]?.executing(node.nodeId, node.disk.storageId, instanceId)),
-      executed: (witnessed) => this.#witnessed(node, life, witnessed),
+      executed: (execution) => this.#executed(node, life, execution),
       loaded: (loaded) => this.#loaded(node, life, loaded),
     });
     const { smId } = machine;
     const instanceId = machine.getCheckpointInstanceId(groupIdx);
-    const state = witness.state(groupIdx);
+    const state = recorder.state(groupIdx);
     if (instanceId > 0) this.#loaded(node, life, { groupIdx, smId, instanceId, state });
-    return witness;
+    return recorder;
   }
 
   status(node: WatchedNode, { groups }: NodeStatus): void {
@@ -275,7 +275,11 @@ export class Watcher {
     this.check(() => this.operations.loaded(`${life}/${groupIdx}`, groupIdx, loaded));
   }
 
-  #witnessed(node: WatchedNode, life: string, { smId, value, context, result, state }: Witnessed): void {
+  #executed(
+    node: WatchedNode,
+    life: string,
+    { smId, value, context, result, state }: RecordedExecution,
+  ): void {
     const { groupIdx, instanceId, batchIndex, nowMs } = context;
     const text = textOfResult(result);
     this.tell(node.nodeId, `executes ${groupIdx}/${instanceId}.${batchIndex}: ${text}`);

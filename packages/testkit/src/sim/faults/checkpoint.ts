@@ -216,10 +216,10 @@ export const checkpointFaults = {
     weight: 3,
     draw: (random, shape) => onOne(random, shape, random.between(200, 5_000), random.pick([0.05, 0.3, 0.7])),
     begin: (world, { nodes: [nodeId = 0], amount }) => {
-      const { trouble } = world.node(nodeId).checkpoints;
+      const noise = world.node(nodeId).checkpoints.trouble;
       world.checkpoints.excuses.give('chunks', nodeId);
-      trouble.rates = { lost: 0, doubled: 0, late: 0, changed: amount };
-      return () => trouble.end();
+      noise.rates = { lost: 0, doubled: 0, late: 0, changed: amount };
+      return () => noise.end();
     },
   },
   strayChunks: {
@@ -227,9 +227,9 @@ export const checkpointFaults = {
     weight: 3,
     draw: (random, shape) => onOne(random, shape, random.between(200, 5_000), random.between(0.05, 0.4)),
     begin: (world, { nodes: [nodeId = 0], amount }) => {
-      const { trouble } = world.node(nodeId).checkpoints;
-      trouble.rates = { lost: amount, doubled: amount, late: amount, changed: 0 };
-      return () => trouble.end();
+      const noise = world.node(nodeId).checkpoints.trouble;
+      noise.rates = { lost: amount, doubled: amount, late: amount, changed: 0 };
+      return () => noise.end();
     },
   },
   strikeSender: {

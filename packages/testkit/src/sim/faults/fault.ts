@@ -7,10 +7,10 @@ import type { UnderWay } from '../../ports/memory-disk.ts';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
 import { nodeIdsOf, type Shape } from '../cluster/shape.ts';
 import type { VirtualClock } from '../../ports/virtual-clock.ts';
-import type { CheckpointEyes } from '../cluster/checkpoint-watcher.ts';
+import type { CheckpointWatcher } from '../cluster/checkpoint-watcher.ts';
 import type { SimDisk } from '../machine/disk.ts';
 import type { Links } from '../machine/links.ts';
-import type { OldCopy } from '../machine/rolled-back-disk.ts';
+import type { RolledBackDisk } from '../machine/rolled-back-disk.ts';
 import type { Operator } from '../cluster/operator.ts';
 import type { Roster } from '../cluster/roster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
@@ -61,9 +61,9 @@ export interface FaultyWorld {
    */
   snapshotLogs(node: SimNode): readonly (() => void)[];
   /** Records the faults that explain why a checkpoint fails. */
-  readonly checkpoints: CheckpointEyes;
+  readonly checkpoints: CheckpointWatcher;
   /** Disks that were rolled back and are running, by storageId. */
-  readonly copies: Map<string, OldCopy>;
+  readonly copies: Map<string, RolledBackDisk>;
   /** Whether this disk has stored a configuration in which its node alone is a quorum. */
   wasAlone(disk: SimDisk): boolean;
 }

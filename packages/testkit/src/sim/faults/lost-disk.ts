@@ -10,7 +10,7 @@
  */
 
 import { drawNodes, type FaultRow } from './fault.ts';
-import { OldCopy } from '../machine/rolled-back-disk.ts';
+import { RolledBackDisk } from '../machine/rolled-back-disk.ts';
 
 /** Time between two restarts, long enough for peers to see the new life, ms. */
 const LIFE_MS = 60;
@@ -101,7 +101,7 @@ export const lostDiskFaults = {
         node.isAway = true;
         node.mount(copy);
         for (const restore of logs) restore();
-        world.copies.set(copy.storageId, new OldCopy(copy));
+        world.copies.set(copy.storageId, new RolledBackDisk(copy));
         node.boot();
         undos.push(() => {
           world.copies.delete(copy.storageId);

@@ -8,10 +8,10 @@ import type { SimDisk } from './disk.ts';
 import { SimFiles } from './files.ts';
 import { trueClock } from './clock.ts';
 import type { Process } from './process.ts';
-import { ShippingTrouble } from './transfer-noise.ts';
-import type { Witness } from './recorder.ts';
+import { TransferNoise } from './transfer-noise.ts';
+import type { Recorder } from './recorder.ts';
 
-export interface CheckpointSideParts {
+export interface CheckpointVolumeParts {
   readonly clock: VirtualClock;
   readonly random: SeededRandom;
   readonly disk: () => SimDisk;
@@ -22,15 +22,15 @@ export interface CheckpointSideParts {
   readonly failed: () => void;
 }
 
-export class CheckpointSide {
-  readonly #parts: CheckpointSideParts;
+export class CheckpointVolume {
+  readonly #parts: CheckpointVolumeParts;
   #process: Process | undefined;
   /** Disturbs the messages with which the node ships checkpoints. */
-  readonly trouble: ShippingTrouble;
+  readonly trouble: TransferNoise;
   /** The files port of the present process; undefined without a volume. */
   files: SimFiles | undefined;
   /** The machines of the present process, by group. */
-  readonly witnesses = new Map<number, readonly Witness[]>();
+  readonly witnesses = new Map<number, readonly Recorder[]>();
   /** Whether the node's machines fail to provide checkpoints. */
   machinesFail = false;
   /** How long the load of a checkpoint holds the thread. */
@@ -40,10 +40,10 @@ export class CheckpointSide {
   /** Whether the checkpoint folder was lost, and the log may need the lost checkpoints. */
   lacksFiles = false;
 
-  constructor(parts: CheckpointSideParts) {
+  constructor(parts: CheckpointVolumeParts) {
     this.#parts = parts;
     const { clock, random, die } = parts;
-    this.trouble = new ShippingTrouble({
+    this.trouble = new TransferNoise({
       random,
       setTimer: (delayMs, callback) => clock.setTimer(delayMs, callback),
       die: () => die('lost'),

@@ -10,7 +10,7 @@ type Moved = <T extends { readonly groupIdx: number; readonly gid: number }>(all
  * of it. Only founded groups receive such messages, because other groups have no identity to compare. Returns undefined
  * if no message qualifies.
  */
-export const strayOf = (
+export const misroute = (
   payload: Uint8Array,
   groupCount: number,
   isFounded: (groupIdx: number) => boolean,
@@ -24,8 +24,8 @@ export const strayOf = (
         gid: groupCount === 1 ? each.gid + 1 : each.gid,
       }))
       .filter(({ groupIdx }) => isFounded(groupIdx));
-  const strayed = movedBy(moved, decodePayload(payload));
-  return strayed === undefined ? undefined : encodePayload(strayed);
+  const misrouted = movedBy(moved, decodePayload(payload));
+  return misrouted === undefined ? undefined : encodePayload(misrouted);
 };
 
 const movedBy = (moved: Moved, payload: PeerPayload): PeerPayload | undefined => {

@@ -1,10 +1,9 @@
 /** Wraps a user's state machine, and reports its inputs, results and states to the checkers. */
 
 import { isSnapshotMachine, StateMachine, type ExecuteContext } from '@gaios/sm-base';
-import { isPromise } from './is-promise.ts';
 import { hashOf } from '../checkers/trace.ts';
 
-export interface Witnessed {
+export interface RecordedExecution {
   readonly smId: number;
   readonly value: Uint8Array;
   readonly context: ExecuteContext;
@@ -22,15 +21,15 @@ export interface Loaded {
   readonly state: string;
 }
 
-export interface WitnessTells {
+export interface RecorderListener {
   /** Called before an operation is executed. */
   before(context: ExecuteContext): void;
-  executed(witnessed: Witnessed): void;
+  executed(execution: RecordedExecution): void;
   loaded(loaded: Loaded): void;
 }
 
 /** Methods that are forwarded unchanged if the machine has them. */
-const handedOn = [
+const forwarded = [
   'query',
   'executeForCheckpoint',
   'executeBatchForCheckpoint',
@@ -43,12 +42,12 @@ const handedOn = [
 
 type LoadState = NonNullable<StateMachine['loadCheckpointState']>;
 
-export class Witness extends StateMachine {
+export class Recorder extends StateMachine {
   readonly smId: number;
   readonly inner: StateMachine;
   /** Called for each operation and query, so that they can take time. */
   works = (): void => {};
-  readonly #tells: WitnessTells;
+  readonly #listener: RecorderListener;
   declare executeBatch?: NonNullable<StateMachine['executeBatch']>;
   declare query?: NonNullable<StateMachine['query']>;
   declare loadCheckpointState?: LoadState;
@@ -59,15 +58,15 @@ export class Witness extends StateMachine {
     instanceId: number,
   ) => unknown;
 
-  constructor(inner: StateMachine, tells: WitnessTells) {
+  constructor(inner: StateMachine, listener: RecorderListener) {
     super();
     this.smId = inner.smId;
     this.inner = inner;
-    this.#tells = tells;
+    this.#listener = listener;
     if (inner.executeBatch !== undefined) {
       this.executeBatch = (values, contexts) => this.#executeBatch(values, contexts);
     }
-    for (const name of handedOn) {
+    for (const name of forwarded) {
       if (inner[name] === undefined) continue;
       // Looks the method up at each call, because it may be replaced.
       const call = (...given: unknown[]): unknown => {
@@ -99,14 +98,14 @@ export class Witness extends StateMachine {
   }
 
   execute(value: Uint8Array, context: ExecuteContext): unknown {
-    this.#tells.before(context);
+    this.#listener.before(context);
     this.works();
     const result = this.inner.execute(value, context);
-    const told = (done: unknown): unknown => {
-      this.#told(value, context, done, true);
+    const record = (done: unknown): unknown => {
+      this.#record(value, context, done, true);
       return done;
     };
-    return isPromise(result) ? result.then(told) : told(result);
+    return isPromise(result) ? result.then(record) : record(result);
   }
 
   /** Hash of the present state. Empty if there is none, or if it is computed asynchronously. */
@@ -120,30 +119,35 @@ export class Witness extends StateMachine {
     contexts: readonly ExecuteContext[],
   ): unknown[] | Promise<unknown[]> {
     for (const context of contexts) {
-      this.#tells.before(context);
+      this.#listener.before(context);
       this.works();
     }
     const results = this.inner.executeBatch?.(values, contexts) ?? [];
-    const told = (done: unknown[]): unknown[] => {
+    const record = (done: unknown[]): unknown[] => {
       // No states are reported here. Only the state after the whole batch is known, and replicas may cut batches
       // differently.
       for (const [index, value] of values.entries()) {
-        this.#told(value, contexts[index] as ExecuteContext, done[index], false);
+        this.#record(value, contexts[index] as ExecuteContext, done[index], false);
       }
       return done;
     };
-    return isPromise(results) ? results.then(told) : told(results);
+    return isPromise(results) ? results.then(record) : record(results);
   }
 
   #loaded(groupIdx: number, instanceId: number, loading: void | Promise<void>): void | Promise<void> {
     const { smId } = this;
-    const tell = (): void => this.#tells.loaded({ groupIdx, smId, instanceId, state: this.state(groupIdx) });
-    return isPromise(loading) ? loading.then(tell) : tell();
+    const report = (): void =>
+      this.#listener.loaded({ groupIdx, smId, instanceId, state: this.state(groupIdx) });
+    return isPromise(loading) ? loading.then(report) : report();
   }
 
-  #told(value: Uint8Array, context: ExecuteContext, result: unknown, withState: boolean): void {
+  #record(value: Uint8Array, context: ExecuteContext, result: unknown, withState: boolean): void {
     const { smId } = this;
     const state = withState ? this.state(context.groupIdx) : '';
-    this.#tells.executed({ smId, value, context, result, state });
+    this.#listener.executed({ smId, value, context, result, state });
   }
 }
+
+/** Whether a state machine returned a promise instead of a result. */
+const isPromise = <T>(value: T | Promise<T>): value is Promise<T> =>
+  typeof value === 'object' && value !== null && 'then' in value;

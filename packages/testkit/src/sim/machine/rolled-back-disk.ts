@@ -7,7 +7,7 @@
 import { decodeNodeRecord } from '@gaios/master';
 import type { MemoryDisk } from '../../ports/memory-disk.ts';
 
-export class OldCopy {
+export class RolledBackDisk {
   readonly #storageId: string;
   readonly #boot: number;
   readonly #written: number;

@@ -8,14 +8,14 @@ import type { SeededRandom } from '../../ports/seeded-random.ts';
 import type { CheckpointMessage } from '../checkers/shipping.ts';
 
 /** The probability of each disturbance. */
-export interface TroubleRates {
+export interface NoiseRates {
   readonly lost: number;
   readonly doubled: number;
   readonly late: number;
   readonly changed: number;
 }
 
-export interface TroubleParts {
+export interface TransferNoiseParts {
   readonly random: SeededRandom;
   readonly setTimer: (delayMs: number, callback: () => void) => void;
   readonly die: () => void;
@@ -24,22 +24,22 @@ export interface TroubleParts {
 /** Range of delays, ms. Long enough for the sender to notice the gap and send the message again before. */
 const LATE_MS: readonly [number, number] = [1, 400];
 
-const NONE: TroubleRates = { lost: 0, doubled: 0, late: 0, changed: 0 };
+const NONE: NoiseRates = { lost: 0, doubled: 0, late: 0, changed: 0 };
 
 export const checkpointMessageOf = (payload: Uint8Array): CheckpointMessage | undefined => {
   const decoded = decodePayload(payload);
   return decoded.kind === 'checkpoint' ? decoded.message : undefined;
 };
 
-export class ShippingTrouble {
-  readonly #parts: TroubleParts;
-  rates: TroubleRates = NONE;
+export class TransferNoise {
+  readonly #parts: TransferNoiseParts;
+  rates: NoiseRates = NONE;
   /** The process dies at this message from now, sent or received; 1 is the next. */
   diesOf = Infinity;
   /** Number of messages whose content was changed. */
   changed = 0;
 
-  constructor(parts: TroubleParts) {
+  constructor(parts: TransferNoiseParts) {
     this.#parts = parts;
   }
 

@@ -9,7 +9,7 @@ import type {
   TransportHandlers,
 } from '@gaios/sm-base';
 import type { Process } from './process.ts';
-import type { ShippingTrouble } from './transfer-noise.ts';
+import type { TransferNoise } from './transfer-noise.ts';
 
 export interface SimTransportParts {
   readonly inner: Transport;
@@ -17,9 +17,9 @@ export interface SimTransportParts {
   readonly sent: (to: number, payload: Uint8Array) => void;
   readonly received: (from: number, payload: Uint8Array) => void;
   /** Returns a misdirected copy of a payload, to be delivered after it, or undefined. */
-  readonly stray: (payload: Uint8Array) => Uint8Array | undefined;
+  readonly misroute: (payload: Uint8Array) => Uint8Array | undefined;
   /** Disturbs the messages that ship checkpoints. */
-  readonly trouble: ShippingTrouble;
+  readonly noise: TransferNoise;
   /** Returns why the operator would refuse a peer, or undefined. */
   readonly warned: (peer: Identity) => string | undefined;
 }
@@ -32,7 +32,7 @@ export class SimTransport implements Transport {
   }
 
   start(self: Identity, handlers: TransportHandlers): Promise<void> {
-    const { inner, process, received, stray, warned, trouble } = this.#parts;
+    const { inner, process, received, misroute, warned, noise } = this.#parts;
     return inner.start(self, {
       onMessage: (from, payload, channel) =>
         process.enter(() => {
@@ -40,12 +40,12 @@ export class SimTransport implements Transport {
             received(from.nodeId, payload);
             handlers.onMessage(from, payload, channel);
           };
-          if (channel === 'bulk') trouble.arrives(payload, take);
+          if (channel === 'bulk') noise.arrives(payload, take);
           else take();
-          const strayed = process.isDead ? undefined : stray(payload);
-          if (strayed === undefined) return;
-          received(from.nodeId, strayed);
-          handlers.onMessage(from, strayed, channel);
+          const misrouted = process.isDead ? undefined : misroute(payload);
+          if (misrouted === undefined) return;
+          received(from.nodeId, misrouted);
+          handlers.onMessage(from, misrouted, channel);
         }),
       onPeerUp: (peer) => process.enter(() => handlers.onPeerUp(peer)),
       onPeerDown: (nodeId, reason) => process.enter(() => handlers.onPeerDown(nodeId, reason)),
@@ -68,10 +68,10 @@ export class SimTransport implements Transport {
 
   send(to: number, channel: Channel, payload: Uint8Array): void {
     if (!this.#parts.process.call()) return;
-    const { inner, sent, trouble, process } = this.#parts;
+    const { inner, sent, noise, process } = this.#parts;
     sent(to, payload);
     if (channel !== 'bulk') return inner.send(to, channel, payload);
-    trouble.leaves(payload, (bytes) => {
+    noise.leaves(payload, (bytes) => {
       if (!process.isDead) inner.send(to, channel, bytes);
     });
   }
