@@ -4,11 +4,11 @@
 const BROKEN_PROGRAM: ReadonlySet<string> = new Set(['ReferenceError', 'SyntaxError', 'TypeError']);
 
 /** The message of an error, preceded by the name of its class if the program itself is broken. */
-export const wordsOf = (error: unknown): string => {
+export const errorText = (error: unknown): string => {
   if (!(error instanceof Error)) return String(error);
   return BROKEN_PROGRAM.has(error.name) ? `${error.name}: ${error.message}` : error.message;
 };
 
-/** Whether a text from `wordsOf`, or its cause, names such an error. */
+/** Whether a text from `errorText`, or its cause, names such an error. */
 export const isOfBrokenProgram = (words: string): boolean =>
   [...BROKEN_PROGRAM].some((name) => words.includes(`${name}: `));

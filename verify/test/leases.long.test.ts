@@ -51,14 +51,14 @@ describe('an attack on leases', () => {
 
   const quickly: readonly LeaseBug[] = ['drift-applied-once', 'epoch-volatile', 'forlorn-leader-stays'];
   test.each(quickly)('finds the planted bug %s', async (name) => {
-    const { change, finders } = leaseBugs[name];
+    const { change, detectors } = leaseBugs[name];
     const planted = plant(change, ['packages/core', 'packages/master']);
     try {
       const modules: LeaseModules = {
         core: await planted.load('packages/core'),
         master: await planted.load('packages/master'),
       };
-      const { nemesis } = finders[0];
+      const { nemesis } = detectors[0];
       expect(search({ modules, ...(nemesis && { nemesis }) }, 20)).toBeDefined();
     } finally {
       planted.remove();

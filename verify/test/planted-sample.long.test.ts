@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { sampleNames } from '../src/planted/arguments.ts';
-import { core, type Finder, type PlantedBug } from '../src/planted/bug.ts';
+import { core, type Detector, type PlantedBug } from '../src/planted/bug.ts';
 import { ProbeProcess } from '../src/planted/probe-process.ts';
 import { judge } from '../src/planted/verdict.ts';
 
@@ -29,8 +29,8 @@ describe('the sample', () => {
     SAMPLE_MS,
   );
 
-  const laboratory: Finder = { by: 'laboratory', given: { steps: 100 } };
-  test.each<[string, string, Finder, RegExp]>([
+  const laboratory: Detector = { by: 'laboratory', given: { steps: 100 } };
+  test.each<[string, string, Detector, RegExp]>([
     ['uses an undefined name', 'missing.length;', laboratory, /^BROKEN, NOT WRONG: ReferenceError: missing/],
     [
       'does so in whole nodes',
@@ -41,9 +41,14 @@ describe('the sample', () => {
     ['ends its process', 'process.exit(3);', laboratory, /ended with 3/],
   ])(
     'a change that %s is reported as broken, and not as found',
-    async (_name, text, finder, wrong) => {
+    async (_name, text, detector, wrong) => {
       const change = [{ file: core('acceptor'), find: PROMISING, replace: `${text} ${PROMISING}` }];
-      const broken: PlantedBug = { rule: '1', does: 'is no bug of the protocol', change, finders: [finder] };
+      const broken: PlantedBug = {
+        rule: '1',
+        does: 'is no bug of the protocol',
+        change,
+        detectors: [detector],
+      };
       const verdict = await judge('quorum-too-small', sound, broken);
       expect(verdict).toMatchObject({ found: undefined, wrong: expect.stringMatching(wrong) });
     },
@@ -51,7 +56,7 @@ describe('the sample', () => {
   );
 
   test(
-    'a change of a file that no finder runs is an error',
+    'a change of a file that no detector runs is an error',
     async () => {
       const change = [
         { file: 'verify/src/planted/report.ts', find: 'const WHAT_MAX', replace: 'let WHAT_MAX' },
@@ -62,18 +67,18 @@ describe('the sample', () => {
   );
 
   test(
-    'a finder that finds nothing reports nothing',
+    'a detector that finds nothing reports nothing',
     async () => {
-      const answer = await sound.ask({ finder: { by: 'simulator', seeds: 2 }, seconds: 60 });
+      const answer = await sound.ask({ detector: { by: 'simulator', seeds: 2 }, seconds: 60 });
       expect(answer).toEqual({});
     },
     SAMPLE_MS,
   );
 
   test(
-    'an error of a finder does not count as found',
+    'an error of a detector does not count as found',
     async () => {
-      const answer = await sound.ask({ finder: { by: 'transcript', name: 'none' }, seconds: 60 });
+      const answer = await sound.ask({ detector: { by: 'transcript', name: 'none' }, seconds: 60 });
       expect(answer).toMatchObject({ error: expect.stringMatching(/none/) });
     },
     SAMPLE_MS,

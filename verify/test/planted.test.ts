@@ -54,11 +54,11 @@ const typeErrors = (mutations: readonly Mutation[]): string[] => {
 
 describe('the list', () => {
   test.each(bugNames)('%s still applies', (name) => {
-    const { change, finders } = bugOf(name);
+    const { change, detectors } = bugOf(name);
     for (const { find, replace } of change) expect(replace).not.toBe(find);
     expect(() => mutatedTexts([...change, ...withoutAssertions])).not.toThrow();
-    for (const finder of finders.filter((each) => each.by === 'transcript')) {
-      expect(existsSync(join(ROOT, `packages/testkit/scenarios/${finder.name}.txt`))).toBe(true);
+    for (const detector of detectors.filter((each) => each.by === 'transcript')) {
+      expect(existsSync(join(ROOT, `packages/testkit/scenarios/${detector.name}.txt`))).toBe(true);
     }
   });
 

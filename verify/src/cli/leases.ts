@@ -3,7 +3,7 @@
  *
  * - `pnpm leases [first seed] [seconds]` attacks leases with random faults and with each nemesis in turn, until the
  *   time is over or a seed violates a rule.
- * - `pnpm leases planted [seconds] [name]` plants each bug of leases, and looks for it with the bug's own finder. The
+ * - `pnpm leases planted [seconds] [name]` plants each bug of leases, and looks for it with the bug's own detector. The
  *   seed that finds the bug must find nothing in the sound sources.
  */
 
@@ -62,7 +62,7 @@ const searchPlanted = async (seconds: number, only: string): Promise<void> => {
   let missed = 0;
   for (const [name, bug] of Object.entries<PlantedBug>(leaseBugs)) {
     if (!name.includes(only)) continue;
-    const { nemesis } = bug.finders[0] as ByLeases;
+    const { nemesis } = bug.detectors[0] as ByLeases;
     const { seeds, error } = search(1, seconds, nemesis, await load(bug));
     if (error === undefined) missed++;
     else attack(seeds, nemesis);

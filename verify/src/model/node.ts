@@ -20,7 +20,7 @@ import {
 } from '@gaios/core';
 import { decodeBatch, SYSTEM_SM_ID, type LogRecord } from '@gaios/sm-base';
 import { storageIdOf, type Letter, LabWatch } from '@gaios/testkit';
-import { wordsOf } from '../error-text.ts';
+import { errorText } from '../error-text.ts';
 import { checkNode } from './check.ts';
 import {
   checkpointOf,
@@ -385,7 +385,7 @@ export const stepNode = (
     turn.checkConfiguration();
     violation = checkNode(before, node);
   } catch (error) {
-    violation = wordsOf(error);
+    violation = errorText(error);
   }
   if (!raw) normalise(node, setup.bounds.timeouts > 0);
   const { sends, concluded, accepted, campaigns } = turn;

@@ -64,7 +64,7 @@ export interface ByMasters {
   readonly seeds?: number;
 }
 
-export type Finder = BySimulator | ByLaboratory | ByModel | ByTranscript | ByLeases | ByMasters;
+export type Detector = BySimulator | ByLaboratory | ByModel | ByTranscript | ByLeases | ByMasters;
 
 /** What the bug breaks: a safety rule by its number (docs/invariants.md), or another promise. */
 export type Rule =
@@ -95,12 +95,12 @@ export interface PlantedBug {
   readonly does: string;
   readonly change: readonly Mutation[];
   /** Tried one after the other until one finds the bug. */
-  readonly finders: readonly Finder[];
+  readonly detectors: readonly Detector[];
   /** The bug is found within seconds, so every test run looks for it. */
   readonly sample?: true;
 }
 
-/** The finder of most bugs: whole nodes, with everything drawn from the seed. */
+/** The detector of most bugs: whole nodes, with everything drawn from the seed. */
 export const simulator: BySimulator = { by: 'simulator' };
 
 /** Three voters of one busy group, whose leases expire soon. A run is short, and any of them may lead at first. */

@@ -38,7 +38,7 @@ export const checkpointBugs = {
         replace: '    learner.checksum = checksum;\n    acceptor.promised = base.ballot;\n',
       },
     ],
-    finders: [laboratory],
+    detectors: [laboratory],
     sample: true,
   },
   'install-wipes-acceptances': {
@@ -51,7 +51,7 @@ export const checkpointBugs = {
         replace: 'acceptor.accepted.delete(id);',
       },
     ],
-    finders: [laboratory],
+    detectors: [laboratory],
   },
   'install-lowers-chosen': {
     rule: '5',
@@ -63,7 +63,7 @@ export const checkpointBugs = {
         replace: '',
       },
     ],
-    finders: [laboratory],
+    detectors: [laboratory],
     sample: true,
   },
   'truncated-promises': {
@@ -92,7 +92,7 @@ export const checkpointBugs = {
         replace: 'reports nothing for what was chosen long ago (rule 3).',
       },
     ],
-    finders: [{ by: 'transcript', name: 'truncated-acceptor-alone' }],
+    detectors: [{ by: 'transcript', name: 'truncated-acceptor-alone' }],
   },
   'log-cut-too-far': {
     rule: '6',
@@ -104,7 +104,7 @@ export const checkpointBugs = {
         replace: ') return false;\n    this.#cut(Math.max(below, learner.chosenUpTo + 2));',
       },
     ],
-    finders: [laboratory],
+    detectors: [laboratory],
   },
   'maximum-over-machines': {
     rule: 'checkpoint',
@@ -122,7 +122,7 @@ export const checkpointBugs = {
         replace: 'if (machine.instanceId < 0)',
       },
     ],
-    finders: [shipping],
+    detectors: [shipping],
   },
   'chunk-not-verified': {
     rule: 'checkpoint',
@@ -135,7 +135,7 @@ export const checkpointBugs = {
       },
     ],
     // Node 3 falls behind the logs of the others, and the checkpoint that it needs is damaged on its way.
-    finders: [
+    detectors: [
       scheduled(
         [
           { kind: 'leftBehind', atMs: 200, durationMs: 1_000, nodes: [3], amount: 0 },
@@ -171,7 +171,7 @@ export const checkpointBugs = {
         replace: 'executions: executions.slice(0, 0).map(([nodeId, { storageId, boot, last }]) =>',
       },
     ],
-    finders: [shipping],
+    detectors: [shipping],
   },
   'manifest-not-verified': {
     rule: 'checkpoint',
@@ -183,7 +183,7 @@ export const checkpointBugs = {
         replace: "if (sha256Of(body) === '') {",
       },
     ],
-    finders: [
+    detectors: [
       { by: 'simulator', given: { mix: 'checkpoints', faults: { kinds: ['damagedFile'], everyMs: 100 } } },
     ],
   },
@@ -197,7 +197,7 @@ export const checkpointBugs = {
         replace: '      this.#written.push',
       },
     ],
-    finders: [shipping],
+    detectors: [shipping],
   },
   'log-cleaned-during-a-transfer': {
     rule: 'checkpoint',
@@ -209,7 +209,7 @@ export const checkpointBugs = {
         replace: 'return [];',
       },
     ],
-    finders: [shipping],
+    detectors: [shipping],
   },
   'asks-while-receiving': {
     rule: 'checkpoint',
@@ -226,6 +226,6 @@ export const checkpointBugs = {
         replace: 'this.#groups.has(groupIdx)',
       },
     ],
-    finders: [shipping],
+    detectors: [shipping],
   },
 } as const satisfies Readonly<Record<string, PlantedBug>>;

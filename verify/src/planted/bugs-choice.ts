@@ -28,7 +28,7 @@ export const choiceBugs = {
           'this.#state.learner.chosenUpTo = next.instanceId - 1;\n      this.#parts.learner.conclude(this.#state.proposer.ballot, next.value);',
       },
     ],
-    finders: [{ by: 'laboratory', given: { steps: 900, order: 0.2, weights: { propose: 15 } } }],
+    detectors: [{ by: 'laboratory', given: { steps: 900, order: 0.2, weights: { propose: 15 } } }],
   },
   'prepare-kept-across-change': {
     rule: '4',
@@ -40,7 +40,7 @@ export const choiceBugs = {
         replace: 'if (proposer.ballot > 0) return true;\n    proposer.regathering',
       },
     ],
-    finders: [{ by: 'transcript', name: 'phxpaxos-s1' }],
+    detectors: [{ by: 'transcript', name: 'phxpaxos-s1' }],
   },
   'ballots-after-change': {
     rule: '4',
@@ -52,7 +52,7 @@ export const choiceBugs = {
         replace: '    this.#out.meta(true);',
       },
     ],
-    finders: [{ by: 'model', scenario: 'replace-two', depth: 13 }],
+    detectors: [{ by: 'model', scenario: 'replace-two', depth: 13 }],
   },
   'proposes-beyond-change': {
     rule: '4',
@@ -64,7 +64,7 @@ export const choiceBugs = {
         replace: 'return proposer.regathering || proposer.transferTo !== 0;',
       },
     ],
-    finders: [changes],
+    detectors: [changes],
   },
   'one-side-of-joint': {
     rule: '4',
@@ -76,7 +76,7 @@ export const choiceBugs = {
         replace: 'return { isQuorum: (votes) => majority(members, votes) };',
       },
     ],
-    finders: [changes],
+    detectors: [changes],
   },
   'next-proves-choice': {
     rule: '5',
@@ -89,7 +89,7 @@ export const choiceBugs = {
           'else out.send(from.nodeId, reply);\n      }\n      const { leader } = state;\n      if (leader.ballot === message.ballot) leader.chosenUpTo = Math.max(leader.chosenUpTo, first - 1);\n      followerRole.believe(from, message);\n    },\n    AcceptReply',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'chosen-at-another-ballot': {
     rule: '5',
@@ -101,7 +101,7 @@ export const choiceBugs = {
         replace: 'const byLeader = instanceId <= leader.chosenUpTo;',
       },
     ],
-    finders: [{ by: 'transcript', name: 'phxpaxos-s3' }],
+    detectors: [{ by: 'transcript', name: 'phxpaxos-s3' }],
   },
   'acceptance-proves-choice': {
     rule: '5',
@@ -113,7 +113,7 @@ export const choiceBugs = {
         replace: 'if (!held.chosen && !byLeader && held.ballot !== leader.ballot) return;',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'foreign-value-goes-on': {
     rule: '5',
@@ -125,7 +125,7 @@ export const choiceBugs = {
         replace: "if (isForeign && role === 'preparing') {",
       },
     ],
-    finders: [{ by: 'transcript', name: 'leader-learns-foreign-value' }],
+    detectors: [{ by: 'transcript', name: 'leader-learns-foreign-value' }],
   },
   'unchosen-served': {
     rule: '5',
@@ -137,7 +137,7 @@ export const choiceBugs = {
         replace: 'const to = stream.next + INSTANCES_PER_LOAD - 1;',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'checksum-not-extended': {
     rule: 'integrity',
@@ -149,7 +149,7 @@ export const choiceBugs = {
         replace: 'learner.checksum = this.#hooks.chain(0, value);',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
     sample: true,
   },
   'checksum-not-chained': {
@@ -162,7 +162,7 @@ export const choiceBugs = {
         replace: 'crc32(value, 0 * checksum);',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'frame-not-checked': {
     rule: 'integrity',
@@ -174,6 +174,8 @@ export const choiceBugs = {
         replace: 'if (continued(body, startChecksum(frame)) === -1)',
       },
     ],
-    finders: [scheduled([{ kind: 'corruption', atMs: 500, durationMs: 1_000, nodes: [1, 2], amount: 0.1 }])],
+    detectors: [
+      scheduled([{ kind: 'corruption', atMs: 500, durationMs: 1_000, nodes: [1, 2], amount: 0.1 }]),
+    ],
   },
 } as const satisfies Readonly<Record<string, PlantedBug>>;

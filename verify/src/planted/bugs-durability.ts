@@ -16,7 +16,7 @@ export const durabilityBugs = {
         replace: 'this.#push(to, message, 0);',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
     sample: true,
   },
   'own-vote-before-write': {
@@ -29,7 +29,7 @@ export const durabilityBugs = {
         replace: 'this.#out.send(self.nodeId, this.#acceptor.accept(self, message));',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'shared-vote-before-write': {
     rule: '1',
@@ -41,7 +41,7 @@ export const durabilityBugs = {
         replace: 'if (accepted.length > 0) this.#answer(from, accepted, groups);',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'shared-own-vote-before-write': {
     rule: '1',
@@ -54,7 +54,7 @@ export const durabilityBugs = {
       },
     ],
     // The leader's disk is slower than a follower's, so that follower learns what is chosen before the leader has it.
-    finders: [
+    detectors: [
       scheduled([{ kind: 'slowDisk', atMs: 500, durationMs: 1_400, nodes: [1], amount: 100 }], {
         groups: 3,
         operationsPerSecond: 50,
@@ -72,7 +72,7 @@ export const durabilityBugs = {
         replace: 'acceptor.promisedTo = to;',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'promise-lowered': {
     rule: '1',
@@ -85,7 +85,7 @@ export const durabilityBugs = {
           'acceptor.accepted.set(instanceId, { ballot, value, chosen: true, writeSeq });\n    acceptor.promised = ballot;\n    this.#out.meta(true);',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'promise-forgotten': {
     rule: '1',
@@ -97,7 +97,7 @@ export const durabilityBugs = {
         replace: 'promised: raised ? ballot : 0,',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'acceptances-forgotten': {
     rule: '1',
@@ -109,7 +109,7 @@ export const durabilityBugs = {
         replace: 'tail: (await readTail(storage, row)).slice(0, 0)',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'commit-awaited-by-nobody': {
     rule: '1',
@@ -122,7 +122,7 @@ export const durabilityBugs = {
           '    for (const { group, seq } of gathered) group.persisted(seq);\n    this.#underWay.push({ gathered,',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'commit-failure-ignored': {
     rule: '1',
@@ -134,7 +134,7 @@ export const durabilityBugs = {
         replace: 'this.#committed',
       },
     ],
-    finders: [scheduled([{ kind: 'failingDisk', atMs: 500, durationMs: 1_000, nodes: [2], amount: 0 }])],
+    detectors: [scheduled([{ kind: 'failingDisk', atMs: 500, durationMs: 1_000, nodes: [2], amount: 0 }])],
   },
   'last-commit-ends-first': {
     rule: '1',
@@ -143,7 +143,7 @@ export const durabilityBugs = {
       { file: node('driver/group-commit'), find: 'this.#underWay.shift()', replace: 'this.#underWay.pop()' },
     ],
     // Only a slow disk has several commits under way.
-    finders: [
+    detectors: [
       scheduled([
         { kind: 'slowDisk', atMs: 500, durationMs: 1_000, nodes: [2], amount: 50 },
         { kind: 'slowDisk', atMs: 500, durationMs: 1_000, nodes: [3], amount: 50 },
@@ -160,7 +160,7 @@ export const durabilityBugs = {
         replace: "this.#out.send(nodeId, { kind: 'Prepare', ...message });",
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'ballot-reused': {
     rule: '2',
@@ -173,7 +173,7 @@ export const durabilityBugs = {
           "proposer.role = 'preparing';\n    const isOwn = acceptor.promisedTo === this.#self.storageId && this.#state.leader.ballot < acceptor.promised;\n    proposer.ballot = isOwn ? acceptor.promised : ballotAbove(this.#self.nodeId, acceptor.promised, proposer.highestSeen);",
       },
     ],
-    finders: [{ by: 'transcript', name: 'replies-of-an-old-ballot' }],
+    detectors: [{ by: 'transcript', name: 'replies-of-an-old-ballot' }],
   },
   'execution-before-disk': {
     rule: '6',
@@ -185,6 +185,6 @@ export const durabilityBugs = {
         replace: 'this.#chosenAfter = Math.min(this.#chosenAfter, after);',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
 } as const satisfies Readonly<Record<string, PlantedBug>>;

@@ -17,7 +17,7 @@ export const executionBugs = {
       },
     ],
     // Little memory and slow reads of the log.
-    finders: [
+    detectors: [
       {
         by: 'simulator',
         given: {
@@ -42,7 +42,7 @@ export const executionBugs = {
         replace: 'return instanceId < 0;',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
     sample: true,
   },
   'retry-executed-twice': {
@@ -55,7 +55,7 @@ export const executionBugs = {
         replace: '',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'table-not-recovered': {
     rule: 'once',
@@ -68,7 +68,7 @@ export const executionBugs = {
           'if (next.instanceId === this.#parts.chosenUpTo + 1) this.#parts.state.table.clear();\n    const instance = this.#parts.state.open(next.instanceId, next.value, next.ballot, next.checksum);',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'floor-ignored': {
     rule: 'progress',
@@ -80,7 +80,7 @@ export const executionBugs = {
         replace: 'const due = Math.max(row.last, 0 * floor) + 1;',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'early-executed': {
     rule: 'order',
@@ -92,7 +92,7 @@ export const executionBugs = {
         replace: '',
       },
     ],
-    finders: [
+    detectors: [
       {
         by: 'simulator',
         // Of two proposals under way, the first is lost: once on its way, and once with its leader.
@@ -118,7 +118,7 @@ export const executionBugs = {
         replace: 'if (row === undefined || row.storageId !== storageId || boot !== row.boot) {',
       },
     ],
-    finders: [
+    detectors: [
       {
         by: 'laboratory',
         given: { steps: 1200, order: 0.2, weights: { crash: 2, restart: 6, propose: 15 } },
@@ -136,7 +136,7 @@ export const executionBugs = {
       },
     ],
     // The clock of node 1 is a little ahead, and its successors stamp before they have executed its last values.
-    finders: [
+    detectors: [
       scheduled(
         [
           { kind: 'wallJump', atMs: 0, durationMs: 1_900, nodes: [1], amount: 400 },
@@ -157,7 +157,7 @@ export const executionBugs = {
       },
     ],
     // The first proposal of node 2 is chosen only after the node has restarted and made another first proposal.
-    finders: [
+    detectors: [
       {
         ...scheduled(
           [
@@ -184,7 +184,7 @@ export const executionBugs = {
         replace: "return 'never-sent';",
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
     sample: true,
   },
   'result-of-the-neighbour': {
@@ -198,7 +198,7 @@ export const executionBugs = {
           'const own: ProposeResult = { instanceId, batchIndex, result: index > 0 ? pending.results?.[index - 1]?.result : result };',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'owed-forgotten': {
     rule: 'progress',
@@ -210,7 +210,7 @@ export const executionBugs = {
         replace: '    this.#thrifty.regroup();',
       },
     ],
-    finders: [{ by: 'transcript', name: 'trailing-voter' }],
+    detectors: [{ by: 'transcript', name: 'trailing-voter' }],
   },
   'nobody-is-told': {
     rule: 'progress',
@@ -227,7 +227,7 @@ export const executionBugs = {
         replace: '',
       },
     ],
-    finders: [
+    detectors: [
       { by: 'laboratory', given: { steps: 900, learners: [4], weights: { cut: 5, heal: 3, campaign: 3 } } },
     ],
   },

@@ -27,7 +27,7 @@ export const leaseBugs = {
           'if (candidate.nodeId === this.#options.self.nodeId) return 0;\n    if (fortified !== undefined) return isOf(fortified, candidate)',
       },
     ],
-    finders: [leases()],
+    detectors: [leases()],
   },
   'bond-not-kept': {
     rule: 'lease',
@@ -39,7 +39,7 @@ export const leaseBugs = {
         replace: 'return 0;',
       },
     ],
-    finders: [leases()],
+    detectors: [leases()],
   },
   'bond-ends-at-a-higher-word': {
     rule: 'lease',
@@ -51,7 +51,7 @@ export const leaseBugs = {
         replace: 'if (bond !== 0 && ballot < 0) {',
       },
     ],
-    finders: [leases('oldConfiguration')],
+    detectors: [leases('oldConfiguration')],
   },
   'epoch-volatile': {
     rule: 'lease',
@@ -63,7 +63,7 @@ export const leaseBugs = {
         replace: 'answered.storageId === held.storageId && answered.epoch === held.epoch;',
       },
     ],
-    finders: [leases('reborn')],
+    detectors: [leases('reborn')],
   },
   'withdrawal-keeps-epoch': {
     rule: 'lease',
@@ -75,7 +75,7 @@ export const leaseBugs = {
         replace: 'if (isNew) grant.epoch = grant.nodeId;',
       },
     ],
-    finders: [leases('renewal')],
+    detectors: [leases('renewal')],
   },
   'counted-from-the-answer': {
     rule: 'lease',
@@ -93,7 +93,7 @@ export const leaseBugs = {
         replace: 'HeartbeatAnswer: (from, message, arguments_readingMs) => {',
       },
     ],
-    finders: [leases('slowAnswers')],
+    detectors: [leases('slowAnswers')],
   },
   'counted-from-a-later-heartbeat': {
     rule: 'lease',
@@ -106,7 +106,7 @@ export const leaseBugs = {
           'const untilMs = Math.max(...this.#sent.values()) + countedMs(durationMs, this.#driftPpm) - this.#slackMs;',
       },
     ],
-    finders: [leases('slowAnswers')],
+    detectors: [leases('slowAnswers')],
   },
   'drift-not-applied': {
     rule: 'lease',
@@ -118,7 +118,7 @@ export const leaseBugs = {
         replace: 'return durationMs + 0 * rho;',
       },
     ],
-    finders: [leases('expiry')],
+    detectors: [leases('expiry')],
   },
   'drift-applied-once': {
     rule: 'lease',
@@ -130,7 +130,7 @@ export const leaseBugs = {
         replace: 'return durationMs * (1 - rho);',
       },
     ],
-    finders: [leases('expiry')],
+    detectors: [leases('expiry')],
   },
   'no-wait-after-a-restart': {
     rule: 'lease',
@@ -142,7 +142,7 @@ export const leaseBugs = {
         replace: 'startMs + (wasClean ? 0 : 0)',
       },
     ],
-    finders: [leases('restart')],
+    detectors: [leases('restart')],
   },
   'wait-of-the-configured-duration': {
     rule: 'lease',
@@ -154,7 +154,7 @@ export const leaseBugs = {
         replace: 'wasClean ? startMs : startMs + durationMs',
       },
     ],
-    finders: [leases('restart')],
+    detectors: [leases('restart')],
   },
   'clean-stop-without-asking': {
     rule: 'lease',
@@ -166,7 +166,7 @@ export const leaseBugs = {
         replace: "if (this.#stopping !== 'dropping') return;",
       },
     ],
-    finders: [leases('cleanStop')],
+    detectors: [leases('cleanStop')],
   },
   'clean-stop-within-the-wait': {
     rule: 'lease',
@@ -178,7 +178,7 @@ export const leaseBugs = {
         replace: 'if (readingMs < 0) return;',
       },
     ],
-    finders: [leases('cleanStopWithinWait')],
+    detectors: [leases('cleanStopWithinWait')],
   },
   'dropped-support-counted': {
     rule: 'lease',
@@ -190,7 +190,7 @@ export const leaseBugs = {
         replace: 'if (epoch === 0) return;',
       },
     ],
-    finders: [leases('lateAnswers')],
+    detectors: [leases('lateAnswers')],
   },
   'release-outlives-fortification': {
     rule: 'lease',
@@ -202,7 +202,7 @@ export const leaseBugs = {
         replace: 'if (fortified?.nodeId !== ballotNode(ballot)) return;',
       },
     ],
-    finders: [leases('lateRelease')],
+    detectors: [leases('lateRelease')],
   },
   'release-for-a-later-promise': {
     rule: 'lease',
@@ -215,7 +215,7 @@ export const leaseBugs = {
           'if (ballotNode(ballot) === ballotNode(acceptor.promised)) lease.released = acceptor.promised;',
       },
     ],
-    finders: [leases('lateReleaseAfterRestart')],
+    detectors: [leases('lateReleaseAfterRestart')],
   },
   'old-configuration-only': {
     rule: 'lease',
@@ -227,7 +227,7 @@ export const leaseBugs = {
         replace: 'return [configuration, ...(proposer.proposed === undefined ? [] : [])];',
       },
     ],
-    finders: [leases('rebinding')],
+    detectors: [leases('rebinding')],
   },
   'lease-before-ready': {
     rule: 'lease',
@@ -244,7 +244,7 @@ export const leaseBugs = {
         replace: '',
       },
     ],
-    finders: [leases()],
+    detectors: [leases()],
   },
   'cached-reading': {
     rule: 'lease',
@@ -257,7 +257,7 @@ export const leaseBugs = {
           'holdsLease(readingMs: number): boolean {\n    return this.#lease.isHeld(Math.min(readingMs, this.state.nowMs));',
       },
     ],
-    finders: [leases()],
+    detectors: [leases()],
   },
   'fortified-at-promise': {
     rule: 'lease',
@@ -270,7 +270,7 @@ export const leaseBugs = {
           "      if (reply.verdict === 'promised') {\n        out.vote(from.nodeId, reply);\n        if (lease.fortify(from, message.ballot)) lease.answer(from, message.ballot);\n      } else out.send(from.nodeId, reply);\n      if (reply",
       },
     ],
-    finders: [leases('candidateDies')],
+    detectors: [leases('candidateDies')],
   },
   'never-releases': {
     rule: 'lease',
@@ -282,7 +282,7 @@ export const leaseBugs = {
         replace: '    if (ballot !== -1) return undefined;\n    lease.unreleased = 0;',
       },
     ],
-    finders: [leases('dropped')],
+    detectors: [leases('dropped')],
   },
   'forlorn-leader-stays': {
     rule: 'lease',
@@ -294,7 +294,7 @@ export const leaseBugs = {
         replace: '',
       },
     ],
-    finders: [leases('forlorn')],
+    detectors: [leases('forlorn')],
   },
   'one-way-link-keeps-support': {
     rule: 'lease',
@@ -306,7 +306,7 @@ export const leaseBugs = {
         replace: 'if (this.#open) this.#extend(grant, readingMs);',
       },
     ],
-    finders: [leases('oneWay')],
+    detectors: [leases('oneWay')],
   },
   'answer-of-another-boot': {
     rule: 'lease',
@@ -318,7 +318,7 @@ export const leaseBugs = {
         replace: 'this.#holdings.answer(from, message);',
       },
     ],
-    finders: [leases('oldAnswers')],
+    detectors: [leases('oldAnswers')],
   },
   'chosen-not-repeated': {
     rule: 'lease',
@@ -330,7 +330,7 @@ export const leaseBugs = {
         replace: '',
       },
     ],
-    finders: [leases('quiet')],
+    detectors: [leases('quiet')],
   },
 } as const satisfies Readonly<Record<string, PlantedBug>>;
 

@@ -13,7 +13,7 @@ export const masterBugs = {
         replace: '',
       },
     ],
-    finders: [{ by: 'masters', check: 'inOrder' }],
+    detectors: [{ by: 'masters', check: 'inOrder' }],
   },
   'record-kept-for-another-ballot': {
     rule: 'master',
@@ -26,6 +26,6 @@ export const masterBugs = {
           'payload: ((lease as { kept?: Uint8Array }).kept ??= encodeMasterRecord({ nodeId, boot, ballot, reign, leaseMs }))',
       },
     ],
-    finders: [{ by: 'masters', check: 'again' }],
+    detectors: [{ by: 'masters', check: 'again' }],
   },
 } as const satisfies Readonly<Record<string, PlantedBug>>;

@@ -68,7 +68,7 @@ export const membershipBugs = {
         replace: '',
       },
     ],
-    finders: [lostDisks],
+    detectors: [lostDisks],
   },
   'reply-to-former-disk': {
     rule: '7',
@@ -85,7 +85,7 @@ export const membershipBugs = {
         replace: 'message.ballot === proposer.ballot',
       },
     ],
-    finders: [{ by: 'transcript', name: 'reply-to-a-former-disk' }],
+    detectors: [{ by: 'transcript', name: 'reply-to-a-former-disk' }],
   },
   'rebinding-leaves-promise-low': {
     rule: '7',
@@ -99,7 +99,7 @@ export const membershipBugs = {
           "    const was = before.members.find(({ nodeId }) => nodeId === this.#options.self.nodeId)?.storageId ?? '';\n    if (was === '' || was === this.#options.self.storageId) this.#acceptor.promise(ballot, '');\n    this.#out.meta(true);",
       },
     ],
-    finders: [lostDisks],
+    detectors: [lostDisks],
   },
   'new-disk-without-promise': {
     rule: '7',
@@ -113,7 +113,7 @@ export const membershipBugs = {
           "    const was = before.members.find(({ nodeId }) => nodeId === this.#options.self.nodeId)?.storageId ?? '';\n    if (was !== '') this.#acceptor.promise(ballot, '');\n    this.#out.meta(true);",
       },
     ],
-    finders: [lostDisks],
+    detectors: [lostDisks],
   },
   'former-disk-bound': {
     rule: '7',
@@ -130,7 +130,7 @@ export const membershipBugs = {
         replace: 'formerDisks.includes(`${storageId} `);',
       },
     ],
-    finders: [churn],
+    detectors: [churn],
   },
   'rolled-back-disk-taken': {
     rule: '7',
@@ -142,7 +142,7 @@ export const membershipBugs = {
         replace: 'if (seen !== undefined && peer.boot < 0) {',
       },
     ],
-    finders: [rolledBack],
+    detectors: [rolledBack],
   },
   'removal-reported-early': {
     rule: '4',
@@ -154,7 +154,7 @@ export const membershipBugs = {
         replace: 'executedAt(configuration, facts).size >= 0;',
       },
     ],
-    finders: [churn],
+    detectors: [churn],
   },
   'counted-in-next-configuration': {
     rule: '4',
@@ -167,7 +167,7 @@ export const membershipBugs = {
           'const counted = proposer.changeAt === instanceId && !isInitial(configuration) ? (proposer.proposed ?? configuration) : configuration;\n    if (flight === undefined || !quorumSystem(counted).isQuorum(flight.acks)) return undefined;',
       },
     ],
-    finders: [lostDisks],
+    detectors: [lostDisks],
   },
   'joint-left-early': {
     rule: '4',
@@ -180,7 +180,7 @@ export const membershipBugs = {
           'const next = configuration.outgoing === undefined ? undefined : proposer.proposed;\n    const counted = proposer.changeAt === instanceId && next?.outgoing === undefined ? (next ?? configuration) : configuration;\n    if (flight === undefined || !quorumSystem(counted).isQuorum(flight.acks)) return undefined;',
       },
     ],
-    finders: [lostDisks],
+    detectors: [lostDisks],
   },
   'removed-node-counted': {
     rule: '5',
@@ -203,7 +203,7 @@ export const membershipBugs = {
         replace: 'for (const nodeId of alive) {',
       },
     ],
-    finders: [lostDisks],
+    detectors: [lostDisks],
   },
   'learner-counted': {
     rule: '5',
@@ -225,7 +225,7 @@ export const membershipBugs = {
         replace: 'for (const nodeId of alive) {',
       },
     ],
-    finders: [lostDisks],
+    detectors: [lostDisks],
   },
   'version-not-checked': {
     rule: '4',
@@ -238,7 +238,7 @@ export const membershipBugs = {
           'if (!sameIncarnation || change.fromVersion > current.version || !isSound(change, former)) return current;',
       },
     ],
-    finders: [churn],
+    detectors: [churn],
   },
   'two-without-joint': {
     rule: '4',
@@ -255,7 +255,7 @@ export const membershipBugs = {
         replace: 'if (!quorumsMeet(from, { members: from.members, ...(outgoing && { outgoing }) })) {',
       },
     ],
-    finders: [churn],
+    detectors: [churn],
   },
   'unbound-executed': {
     rule: 'once',
@@ -269,7 +269,7 @@ export const membershipBugs = {
       },
     ],
     // Proposals of a node are still on their way when it is removed.
-    finders: [
+    detectors: [
       {
         by: 'simulator',
         given: {
@@ -293,6 +293,6 @@ export const membershipBugs = {
           'if (!proposer.regathering) for (const reported of message.accepted) this.#takeReport(reported);',
       },
     ],
-    finders: [{ by: 'transcript', name: 'reports-of-new-members' }],
+    detectors: [{ by: 'transcript', name: 'reports-of-new-members' }],
   },
 } as const satisfies Readonly<Record<string, PlantedBug>>;

@@ -16,7 +16,7 @@ export const quorumBugs = {
         replace: '(!chosen && known.ballot <= ballot)',
       },
     ],
-    finders: [{ by: 'model', scenario: 'rivals' }],
+    detectors: [{ by: 'model', scenario: 'rivals' }],
   },
   'reported-ignored': {
     rule: '3',
@@ -28,7 +28,7 @@ export const quorumBugs = {
         replace: 'if (recovered?.chosen === true) return { value: recovered.value, origins: [] };',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'report-cut-short': {
     rule: '3',
@@ -41,7 +41,7 @@ export const quorumBugs = {
       },
     ],
     // Many instances in flight, each of which fills a page.
-    finders: [
+    detectors: [
       {
         by: 'simulator',
         given: {
@@ -80,7 +80,7 @@ export const quorumBugs = {
         replace: 'reports nothing for what was chosen long ago (rule 3).',
       },
     ],
-    finders: [{ by: 'transcript', name: 'truncated-acceptor' }],
+    detectors: [{ by: 'transcript', name: 'truncated-acceptor' }],
   },
   'gap-not-filled': {
     rule: '3',
@@ -93,7 +93,7 @@ export const quorumBugs = {
           'while (proposer.next < proposer.recoveredUpTo && !proposer.recovered.has(proposer.next)) proposer.next++;\n    const recovered = proposer.recovered.get(proposer.next);',
       },
     ],
-    finders: [{ by: 'transcript', name: 'candidate-with-a-gap' }],
+    detectors: [{ by: 'transcript', name: 'candidate-with-a-gap' }],
   },
   'own-value-in-gap': {
     rule: '3',
@@ -105,7 +105,7 @@ export const quorumBugs = {
         replace: '',
       },
     ],
-    finders: [{ by: 'transcript', name: 'candidate-with-a-gap' }],
+    detectors: [{ by: 'transcript', name: 'candidate-with-a-gap' }],
     sample: true,
   },
   'quorum-too-small': {
@@ -118,7 +118,7 @@ export const quorumBugs = {
         replace: 'return voted * 2 > all - 2;',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
     sample: true,
   },
   'counted-twice': {
@@ -132,7 +132,7 @@ export const quorumBugs = {
           '      const silent = configuration.members.find(({ nodeId }) => !flight.acks.has(nodeId))?.nodeId;\n      flight.acks.add(flight.acks.has(from.nodeId) ? (silent ?? 0) : from.nodeId);',
       },
     ],
-    finders: [{ by: 'transcript', name: 'repeated-acceptance' }],
+    detectors: [{ by: 'transcript', name: 'repeated-acceptance' }],
   },
   'refusal-counted': {
     rule: '5',
@@ -150,7 +150,7 @@ export const quorumBugs = {
           "leaderRole.conclude();\n      if (message.verdict === 'refused') leaderRole.outbid(from, message.promised);",
       },
     ],
-    finders: [{ by: 'transcript', name: 'refused-acceptance' }],
+    detectors: [{ by: 'transcript', name: 'refused-acceptance' }],
   },
   'stale-votes-counted': {
     rule: '2',
@@ -162,7 +162,7 @@ export const quorumBugs = {
         replace: 'message.proposer === this.#parts.self.storageId',
       },
     ],
-    finders: [{ by: 'transcript', name: 'replies-of-an-old-ballot' }],
+    detectors: [{ by: 'transcript', name: 'replies-of-an-old-ballot' }],
   },
   'stale-promises-counted': {
     rule: '2',
@@ -174,7 +174,7 @@ export const quorumBugs = {
         replace: 'return message.proposer === this.#self.storageId;',
       },
     ],
-    finders: [{ by: 'transcript', name: 'replies-of-an-old-ballot' }],
+    detectors: [{ by: 'transcript', name: 'replies-of-an-old-ballot' }],
   },
   'lower-ballot-promised': {
     rule: '2',
@@ -186,7 +186,7 @@ export const quorumBugs = {
         replace: '',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'lower-ballot-accepted': {
     rule: '2',
@@ -198,7 +198,7 @@ export const quorumBugs = {
         replace: 'if (message.ballot < 0) {',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'accepts-without-promise': {
     rule: '1',
@@ -210,7 +210,7 @@ export const quorumBugs = {
         replace: 'let taken',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'outbid-leader-goes-on': {
     rule: '5',
@@ -222,7 +222,7 @@ export const quorumBugs = {
         replace: 'if (holdsBallot && acceptor.promised > Infinity)',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'unbound-disk-votes': {
     rule: '7',
@@ -239,7 +239,7 @@ export const quorumBugs = {
         replace: 'return true;',
       },
     ],
-    finders: [
+    detectors: [
       {
         by: 'laboratory',
         given: { steps: 1200, spares: [4], weights: { reconfigure: 1.5, wipe: 0.3 } },
@@ -256,7 +256,7 @@ export const quorumBugs = {
         replace: 'for (const entry of message.entries) open = appended(open, entry);',
       },
     ],
-    finders: [{ by: 'laboratory', given: { steps: 900 } }],
+    detectors: [{ by: 'laboratory', given: { steps: 900 } }],
   },
   'founded-by-majority': {
     rule: 'bootstrap',
@@ -268,6 +268,6 @@ export const quorumBugs = {
         replace: 'if (isInitial(configuration)) return { isQuorum: (votes) => majority(members, votes) };',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
 } as const satisfies Readonly<Record<string, PlantedBug>>;

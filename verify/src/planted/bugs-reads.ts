@@ -27,7 +27,7 @@ export const readBugs = {
         replace: '',
       },
     ],
-    finders: [{ by: 'transcript', name: 'bug-read-confirmed-by-others' }],
+    detectors: [{ by: 'transcript', name: 'bug-read-confirmed-by-others' }],
   },
   'read-before-execution': {
     rule: 'reads',
@@ -39,7 +39,7 @@ export const readBugs = {
         replace: 'if (instanceId > 0) this.#query(read);',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
     sample: true,
   },
   'read-before-own-instance': {
@@ -52,7 +52,7 @@ export const readBugs = {
         replace: "return proposer.role === 'leader' && executedUpTo >= 0;",
       },
     ],
-    finders: [{ by: 'transcript', name: 'bug-read-before-own-instance' }],
+    detectors: [{ by: 'transcript', name: 'bug-read-before-own-instance' }],
   },
   'read-within-instance': {
     rule: 'reads',
@@ -64,7 +64,7 @@ export const readBugs = {
         replace: 'if (this.#queries.waiting > 0)',
       },
     ],
-    finders: [
+    detectors: [
       {
         by: 'simulator',
         // Only one operation is executed per turn, so that reads arrive while an instance is half executed.
@@ -87,7 +87,7 @@ export const readBugs = {
         replace: 'return this.#executedUpTo + 0 * smId;',
       },
     ],
-    finders: [
+    detectors: [
       {
         by: 'simulator',
         given: {
@@ -116,7 +116,7 @@ export const readBugs = {
           '    const { round } = reader;\n    if (round === undefined) reader.waiting = appended(reader.waiting, readId);\n    else (round.local as number[]).push(readId);',
       },
     ],
-    finders: [{ by: 'transcript', name: 'bug-read-round-too-early' }],
+    detectors: [{ by: 'transcript', name: 'bug-read-round-too-early' }],
   },
   'lease-read-before-execution': {
     rule: 'reads',
@@ -129,7 +129,7 @@ export const readBugs = {
       },
     ],
     // The followers are a quorum, so the leader knows of chosen values long before its disk has them.
-    finders: [scheduled([{ kind: 'slowDisk', atMs: 500, durationMs: 1_400, nodes: [1], amount: 50 }])],
+    detectors: [scheduled([{ kind: 'slowDisk', atMs: 500, durationMs: 1_400, nodes: [1], amount: 50 }])],
   },
   'lease-read-before-own-instance': {
     rule: 'reads',
@@ -143,7 +143,7 @@ export const readBugs = {
     ],
     // The followers have not heard what node 1 got chosen last, and their disks take long over the first instance of
     // its successor.
-    finders: [
+    detectors: [
       {
         ...scheduled(
           [
@@ -181,7 +181,7 @@ export const readBugs = {
     ],
     // The group must have no turn between the pause and the read, since that would renew the reading. So it is idle,
     // and no earlier call waits for node 1.
-    finders: [
+    detectors: [
       {
         ...pausedLeader,
         calls: [
@@ -201,7 +201,7 @@ export const readBugs = {
         replace: 'leaseReading(): number {',
       },
     ],
-    finders: [
+    detectors: [
       {
         by: 'simulator',
         given: { ...leased, tuning: quick, faults: { kinds: ['suspend'], everyMs: 400 } },
@@ -219,7 +219,7 @@ export const readBugs = {
       },
     ],
     // The answers to node 2 take long, while the others go on writing.
-    finders: [
+    detectors: [
       scheduled(
         [
           { kind: 'delay', atMs: 300, durationMs: 1_600, nodes: [1, 2], amount: 300 },
@@ -239,7 +239,7 @@ export const readBugs = {
         replace: 'if (ageMs * ms < 0 * limits.maxClockDriftPpm) return false;',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
     sample: true,
   },
   'bounded-through-sleep': {
@@ -252,7 +252,7 @@ export const readBugs = {
         replace: 'return uptimeMs >= asked.uptimeMs - SLEEP_SLACK_MS;',
       },
     ],
-    finders: [{ by: 'simulator', given: { ...leased, faults: { kinds: ['suspend'], everyMs: 300 } } }],
+    detectors: [{ by: 'simulator', given: { ...leased, faults: { kinds: ['suspend'], everyMs: 300 } } }],
   },
   'session-does-not-wait': {
     rule: 'reads',
@@ -264,7 +264,7 @@ export const readBugs = {
         replace: 'return this.#query(read);',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'session-of-another-life': {
     rule: 'reads',
@@ -281,7 +281,7 @@ export const readBugs = {
         replace: 'if (read.gid < 0)',
       },
     ],
-    finders: [simulator],
+    detectors: [simulator],
   },
   'hung-disk-lends-life': {
     rule: 'progress',
@@ -293,7 +293,7 @@ export const readBugs = {
         replace: 'if (connected.length === 0 || !this.#lendsLife(-Infinity)) return;',
       },
     ],
-    finders: [
+    detectors: [
       {
         by: 'simulator',
         given: {
@@ -316,7 +316,7 @@ export const readBugs = {
         replace: 'const isForeign = gid < 0 && gid !== mine;',
       },
     ],
-    finders: [
+    detectors: [
       scheduled([{ kind: 'straying', atMs: 200, durationMs: 1_700, nodes: [1, 2, 3], amount: 0.3 }], {
         groups: 2,
         operationsPerSecond: 60,
@@ -334,6 +334,6 @@ export const readBugs = {
         replace: 'this.#readingMs = (this as { keptMs?: number }).keptMs ??= this.#read();',
       },
     ],
-    finders: [pausedLeader],
+    detectors: [pausedLeader],
   },
 } as const satisfies Readonly<Record<string, PlantedBug>>;

@@ -18,7 +18,7 @@ export const timeBugs = {
         replace: 'const checkedMs = own.wallMs;',
       },
     ],
-    finders: [wrongLeader(3)],
+    detectors: [wrongLeader(3)],
   },
   'upper-median': {
     rule: 'time',
@@ -26,7 +26,7 @@ export const timeBugs = {
     change: [
       { file: node('peers/peer-clocks'), find: 'sorted[(count - 1) >> 1]', replace: 'sorted[count >> 1]' },
     ],
-    finders: [wrongLeader(2)],
+    detectors: [wrongLeader(2)],
   },
   'time-stands-still': {
     rule: 'time',
@@ -34,6 +34,6 @@ export const timeBugs = {
     change: [
       { file: node('peers/timestamps'), find: 'const SLOW_RATE = 9 / 10;', replace: 'const SLOW_RATE = 0;' },
     ],
-    finders: [wrongLeader(1)],
+    detectors: [wrongLeader(1)],
   },
 } as const satisfies Readonly<Record<string, PlantedBug>>;

@@ -1,4 +1,4 @@
-/** Runs one finder on the sources that this process has loaded. */
+/** Runs one detector on the sources that this process has loaded. */
 
 import * as core from '@gaios/core';
 import { readFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ import {
 import { attackLeases } from '../leases/attack.ts';
 import { checkModel } from '../model/model.ts';
 import { changeScenario, rivalScenario, smallScenario, type Scenario } from '../model/scenarios.ts';
-import { wordsOf } from '../error-text.ts';
+import { errorText } from '../error-text.ts';
 import type {
   ByLaboratory,
   ByLeases,
@@ -23,7 +23,7 @@ import type {
   BySimulator,
   ByTranscript,
   Call,
-  Finder,
+  Detector,
 } from './bug.ts';
 import { masterChecks } from './masters.ts';
 
@@ -44,12 +44,15 @@ export interface HuntLimits {
   readonly only?: number;
 }
 
-/** Returns undefined if the finder found nothing within its limits. */
-export const hunt = (finder: Finder, limits: HuntLimits): Promise<Find | undefined> =>
-  // The row was looked up by the kind of the finder, so the types match.
-  (hunters[finder.by] as (finder: Finder, limits: HuntLimits) => Promise<Find | undefined>)(finder, limits);
+/** Returns undefined if the detector found nothing within its limits. */
+export const hunt = (detector: Detector, limits: HuntLimits): Promise<Find | undefined> =>
+  // The row was looked up by the kind of the detector, so the types match.
+  (hunters[detector.by] as (detector: Detector, limits: HuntLimits) => Promise<Find | undefined>)(
+    detector,
+    limits,
+  );
 
-/** If this many seeds do not reveal a bug, the finder cannot find it. */
+/** If this many seeds do not reveal a bug, the detector cannot find it. */
 const SEEDS = 300;
 
 const usedSeconds = (): number => {
@@ -77,7 +80,7 @@ const messageOf = (run: () => unknown): string | undefined => {
     run();
     return undefined;
   } catch (error) {
-    return wordsOf(error);
+    return errorText(error);
   }
 };
 
@@ -126,7 +129,7 @@ const hunters = {
         await masterChecks[check](seed);
         return undefined;
       } catch (error) {
-        return wordsOf(error);
+        return errorText(error);
       }
     }),
 
@@ -148,7 +151,7 @@ const hunters = {
     const what = errors[0] ?? (at < 0 ? undefined : `line ${at + 1} is different: ${lines[at]}`);
     return Promise.resolve(what === undefined ? undefined : { what, after: 1 });
   },
-} as const satisfies Readonly<Record<Finder['by'], unknown>>;
+} as const satisfies Readonly<Record<Detector['by'], unknown>>;
 
 /** More than any bug in the list needs. */
 const DEPTH = 1000;

@@ -1,4 +1,4 @@
-/** Starts and controls a process that runs finders (probe.ts). */
+/** Starts and controls a process that runs detectors (probe.ts). */
 
 import { fork, type ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

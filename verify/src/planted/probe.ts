@@ -1,30 +1,30 @@
 /**
- * The process that runs finders. It is compiled from the sources with a planted bug, or from the sound sources, and
+ * The process that runs detectors. It is compiled from the sources with a planted bug, or from the sound sources, and
  * runs in the root directory of the repository.
  */
 
-import type { Finder } from './bug.ts';
+import type { Detector } from './bug.ts';
 import { hunt, type Find } from './hunt.ts';
 
 export interface ProbeOrder {
-  readonly finder: Finder;
+  readonly detector: Detector;
   readonly seconds: number;
   readonly only?: number;
 }
 
-/** `error` is set if the finder itself failed. */
+/** `error` is set if the detector itself failed. */
 export type ProbeAnswer = { readonly find: Find | undefined } | { readonly error: string };
 
 const answer = (message: ProbeAnswer): void => void process.send?.(message);
 
 process.on('disconnect', () => process.exit());
 
-process.on('message', ({ finder, seconds, only }: ProbeOrder) => {
+process.on('message', ({ detector, seconds, only }: ProbeOrder) => {
   const hunting = async (): Promise<Find | undefined> => {
     // Leaves the message handler first. Ticks that are requested inside it run before promise callbacks, but virtual
     // time needs them to run after.
     await new Promise<void>((resolve) => void setImmediate(resolve));
-    return hunt(finder, only === undefined ? { seconds } : { seconds, only });
+    return hunt(detector, only === undefined ? { seconds } : { seconds, only });
   };
   void hunting().then(
     (find) => answer({ find }),

@@ -1,7 +1,7 @@
 /** Formats the verdicts of `pnpm planted`. */
 
 import { invariants } from '@gaios/core';
-import type { Finder } from './bug.ts';
+import type { Detector } from './bug.ts';
 import { bugOf } from './bugs.ts';
 import type { Found, Verdict } from './verdict.ts';
 
@@ -17,8 +17,8 @@ export const brief = (what: string): string => {
 
 const count = (value: number): string => value.toLocaleString('en-US');
 
-const effort = ({ finder, after }: Found): string => {
-  const units: Readonly<Record<Finder['by'], string>> = {
+const effort = ({ detector, after }: Found): string => {
+  const units: Readonly<Record<Detector['by'], string>> = {
     simulator: 'seed',
     laboratory: 'seed',
     leases: 'seed',
@@ -26,11 +26,11 @@ const effort = ({ finder, after }: Found): string => {
     transcript: 'run',
     masters: 'seed',
   };
-  return `${count(after)} ${units[finder.by]}${after === 1 ? '' : 's'}`;
+  return `${count(after)} ${units[detector.by]}${after === 1 ? '' : 's'}`;
 };
 
 const sentence = (found: Found): string =>
-  `${found.finder.by}: ${brief(found.what)} (after ${effort(found)})`;
+  `${found.detector.by}: ${brief(found.what)} (after ${effort(found)})`;
 
 export const lineOf = (verdict: Verdict): string => {
   const { name, found, outside, wrong, seconds } = verdict;

@@ -1,14 +1,14 @@
-/** Judges one planted bug: plants it, runs its finders, and checks that they find nothing in the sound sources. */
+/** Judges one planted bug: plants it, runs its detectors, and checks that they find nothing in the sound sources. */
 
 import { isOfBrokenProgram } from '../error-text.ts';
 import { bugOf, withoutAssertions, type BugName } from './bugs.ts';
-import type { Finder, PlantedBug } from './bug.ts';
+import type { Detector, PlantedBug } from './bug.ts';
 import type { Find } from './hunt.ts';
 import type { Mutation } from './loader.ts';
 import { ProbeProcess } from './probe-process.ts';
 
 export interface Found extends Find {
-  readonly finder: Finder;
+  readonly detector: Detector;
 }
 
 export interface Verdict {
@@ -21,7 +21,7 @@ export interface Verdict {
   readonly wrong: string | undefined;
 }
 
-/** Limit of processor time for one finder, s. */
+/** Limit of processor time for one detector, s. */
 const SECONDS = 60;
 /** The same limit for the second search without assertions. It is shorter, because the bug has already been found. */
 const OUTSIDE_SECONDS = 2;
@@ -57,22 +57,22 @@ export const judge = async (
   }
 };
 
-/** @throws Error if the change no longer applies, or a finder fails */
+/** @throws Error if the change no longer applies, or a detector fails */
 const seek = async (
-  { finders }: PlantedBug,
+  { detectors }: PlantedBug,
   change: readonly Mutation[],
   seconds: number,
 ): Promise<Found | undefined> => {
   const probe = await ProbeProcess.start(change);
   try {
-    for (const finder of finders) {
-      const answer = await probe.ask({ finder, seconds });
+    for (const detector of detectors) {
+      const answer = await probe.ask({ detector, seconds });
       if ('error' in answer) throw new Error(answer.error);
       if (answer.find === undefined) continue;
       // The program crashes instead of breaking a rule. So the planted text or its surroundings are not what the author
       // expected.
       if (isOfBrokenProgram(answer.find.what)) throw new Error(`BROKEN, NOT WRONG: ${answer.find.what}`);
-      return { ...answer.find, finder };
+      return { ...answer.find, detector };
     }
     return undefined;
   } finally {
@@ -81,11 +81,11 @@ const seek = async (
 };
 
 /**
- * Runs the same finder with the same seed on the sound sources. Returns what it finds, or undefined if it finds
+ * Runs the same detector with the same seed on the sound sources. Returns what it finds, or undefined if it finds
  * nothing, as it should.
  */
-const falseAlarm = async ({ finder, after }: Found, sound: ProbeProcess): Promise<string | undefined> => {
-  const isSeeded = finder.by !== 'model' && finder.by !== 'transcript';
-  const answer = await sound.ask({ finder, seconds: SECONDS, ...(isSeeded ? { only: after } : {}) });
+const falseAlarm = async ({ detector, after }: Found, sound: ProbeProcess): Promise<string | undefined> => {
+  const isSeeded = detector.by !== 'model' && detector.by !== 'transcript';
+  const answer = await sound.ask({ detector, seconds: SECONDS, ...(isSeeded ? { only: after } : {}) });
   return 'error' in answer ? answer.error : answer.find?.what;
 };

@@ -78,7 +78,7 @@ export class LogChecker {
     return this.#configurations.length - 1;
   }
 
-  /** The life of the group; 0 if it is not founded. */
+  /** The incarnation of the group; 0 if it is not founded. */
   get gid(): number {
     return this.#configurations[1]?.gid ?? 0;
   }

@@ -24,7 +24,7 @@ export interface ReadCall {
   readonly boundMs: number;
   /** For session reads: the last instance that the session saw. */
   readonly sawUpTo: number;
-  /** For session reads: the session belongs to another life of the group. */
+  /** For session reads: the session belongs to another incarnation of the group. */
   readonly isForeign: boolean;
 }
 
@@ -106,7 +106,10 @@ export class Reads {
     if (instanceId < least)
       violated('reads', `${name} is answered at ${instanceId}, but ${least} was seen before`);
     if (read.isForeign)
-      violated('reads', `${name} is answered although its session belongs to another life of the group`);
+      violated(
+        'reads',
+        `${name} is answered although its session belongs to another incarnation of the group`,
+      );
     if (level === 'lease' && !this.#options.leases) {
       violated('reads', `${name} is answered, although leases are not read by`);
     }

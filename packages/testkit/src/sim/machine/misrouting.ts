@@ -6,9 +6,9 @@ import { decodePayload, encodePayload, type PeerPayload } from '@gaios/proto';
 type Moved = <T extends { readonly groupIdx: number; readonly gid: number }>(all: readonly T[]) => T[];
 
 /**
- * Returns the messages of a payload as if they belonged to the next group. With a single group, they name another life
- * of it. Only founded groups receive such messages, because other groups have no identity to compare. Returns undefined
- * if no message qualifies.
+ * Returns the messages of a payload as if they belonged to the next group. With a single group, they name another
+ * incarnation of it. Only founded groups receive such messages, because other groups have no identity to compare.
+ * Returns undefined if no message qualifies.
  */
 export const misroute = (
   payload: Uint8Array,

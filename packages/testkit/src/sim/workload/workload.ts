@@ -24,7 +24,7 @@ export type WorkloadOperation =
 
 /**
  * For sessions, `own` is the session of the client, `ahead` names an instance that nobody has seen yet, and `foreign`
- * is a session of another life of the group.
+ * is a session of another incarnation of the group.
  */
 export type WorkloadConsistency =
   | 'linearizable'
