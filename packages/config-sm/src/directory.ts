@@ -1,6 +1,7 @@
 /**
- * The directory of groups, as a state machine of group 0, of which every node is a member (docs/membership.md, "The
- * directory of groups"). It lists the groups. The runtime starts and stops their replicas.
+ * The directory of groups, as a state machine of group 0, of which every node is a member
+ * (docs/internals/subsystems.md, "The directory of groups"). It lists the groups. The runtime starts and stops their
+ * replicas.
  */
 
 import { DIRECTORY_SM_ID, GaiosError, StateMachine, type ExecuteContext } from '@gaios/sm-base';

@@ -2,7 +2,7 @@
  * The way from one membership to another, as a series of configurations. The quorums of neighbouring ones intersect.
  * New nodes learn first. A single voter is added or removed by one change. Larger changes, and any that end the
  * leader's own vote, pass through a joint configuration, in which a leader that has to go hands over
- * (docs/membership.md, "The steps of a change").
+ * (docs/internals/subsystems.md, "The steps of a change").
  */
 
 import { InvariantViolation } from '@gaios/sm-base';

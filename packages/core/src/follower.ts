@@ -1,8 +1,8 @@
 /**
- * Which leader this replica follows, and because of which leader it refuses others (docs/protocol.md, "Leases"). It
- * follows a leader that has spoken at a ballot which a quorum has promised. While it is bound to a leader, by a
- * fortification or after a restart, it follows no other. It then only learns from other leaders what is chosen, and
- * asks the leader that it is bound to whether it still leads.
+ * Which leader this replica follows, and because of which leader it refuses others (docs/internals/protocol.md,
+ * "Leases"). It follows a leader that has spoken at a ballot which a quorum has promised. While it is bound to a
+ * leader, by a fortification or after a restart, it follows no other. It then only learns from other leaders what is
+ * chosen, and asks the leader that it is bound to whether it still leads.
  *
  * An `Accept` or `ProposerSendSuccess` at a higher ballot does prove that a quorum has promised it, but a quorum of the
  * sender's configuration. If that is an older one, its quorums need not intersect those of the leader that holds the

@@ -1,4 +1,4 @@
-/** What a replica does with each message, one row per kind. docs/protocol.md describes the same table. */
+/** What a replica does with each message, one row per kind. docs/internals/protocol.md describes the same table. */
 
 import type { Acceptor } from './acceptor/acceptor.ts';
 import type { Auditor } from './learner/auditor.ts';

@@ -1,4 +1,6 @@
-/** The rules of leases (docs/protocol.md, "Leases"), with a table of support that the tests change directly. */
+/**
+ * The rules of leases (docs/internals/protocol.md, "Leases"), with a table of support that the tests change directly.
+ */
 
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { makeBallot, type HeldSupport, type LeaseOptions, type SupportTable } from '@gaios/core';

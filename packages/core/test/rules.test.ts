@@ -1,6 +1,6 @@
 /**
- * One group of tests for each safety rule (docs/invariants.md) that fails when the rule is broken. The laboratory
- * (testkit `lab/checker.ts`) checks the rules as well.
+ * One group of tests for each safety rule (docs/internals/invariants.md) that fails when the rule is broken. The
+ * laboratory (testkit `lab/checker.ts`) checks the rules as well.
  */
 
 import { makeBallot, type MessageOf, type Reported } from '@gaios/core';

@@ -1,7 +1,7 @@
 /**
  * The supporting side of each pair of nodes: which peers this node supports, at which epoch, and until when on its own
  * clock. While this node supports a peer, those of its groups that have fortified a leader there promise nothing to
- * other nodes (docs/protocol.md, "Leases").
+ * other nodes (docs/internals/protocol.md, "Leases").
  *
  * An epoch is identified by this node's storageId and boot and a number, and is never reused. Every clock reading
  * passed in must have been taken after the input arrived.

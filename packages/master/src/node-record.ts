@@ -1,7 +1,7 @@
 /**
  * The record that a node keeps in its storage for the safety of others, and its encoding. It holds the duration of the
  * support that the node has granted, and the boot and commits of each peer's disk, by which an older copy of that disk
- * is recognised (docs/protocol.md, "Restored copies of a disk").
+ * is recognised (docs/internals/protocol.md, "Restored copies of a disk").
  */
 
 /** A peer's disk, as last seen. */

@@ -1,6 +1,6 @@
 /**
- * Messages between two nodes about support (docs/protocol.md, "Leases"). The authenticated connection tells the
- * sender's node, disk and boot (`Identity`). Where the receiver's boot matters, the message names it.
+ * Messages between two nodes about support (docs/internals/protocol.md, "Leases"). The authenticated connection tells
+ * the sender's node, disk and boot (`Identity`). Where the receiver's boot matters, the message names it.
  */
 
 export interface PairMessageMap {

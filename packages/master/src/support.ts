@@ -1,8 +1,8 @@
 /**
- * Support between this node and each of its peers, as a pure state machine (docs/protocol.md, "Leases"). Its inputs are
- * messages and clock readings. Its outputs are messages, records for the disk, and events. All groups of the node read
- * it as their `SupportTable`. Every clock reading must be fresh: taken after the input was received, and before a
- * heartbeat is sent.
+ * Support between this node and each of its peers, as a pure state machine (docs/internals/protocol.md, "Leases"). Its
+ * inputs are messages and clock readings. Its outputs are messages, records for the disk, and events. All groups of the
+ * node read it as their `SupportTable`. Every clock reading must be fresh: taken after the input was received, and
+ * before a heartbeat is sent.
  */
 
 import type { Identity } from '@gaios/sm-base';
@@ -234,8 +234,8 @@ export class Support implements SupportTable {
    * Ends a clean stop once all support is dropped or has expired. With that on disk, the next start need not wait.
    *
    * If this process has never supported a peer, it writes nothing. Otherwise an old copy of a disk, which all peers
-   * refuse, would gain commits with each stop, until they no longer recognise it (docs/protocol.md, "Restored copies of
-   * a disk").
+   * refuse, would gain commits with each stop, until they no longer recognise it (docs/internals/protocol.md, "Restored
+   * copies of a disk").
    */
   #settle(readingMs: number): void {
     if (this.#stopping !== 'dropping' || this.#grants.supported.length > 0) return;

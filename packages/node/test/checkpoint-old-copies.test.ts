@@ -1,6 +1,6 @@
 /**
- * A copy that lacks executed operations makes the checkpoint fail (docs/checkpoints.md, "Making a checkpoint"), also
- * after a restart.
+ * A copy that lacks executed operations makes the checkpoint fail (docs/internals/subsystems.md, "Making a
+ * checkpoint"), also after a restart.
  */
 
 import { afterEach, beforeEach, expect, test } from '@jest/globals';

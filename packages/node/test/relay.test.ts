@@ -1,6 +1,6 @@
 /**
- * A chain of links A-B-C: C reaches the leader A through B, for proposals and reads (docs/protocol.md, "Reaching a
- * leader through a peer").
+ * A chain of links A-B-C: C reaches the leader A through B, for proposals and reads (docs/internals/protocol.md,
+ * "Reaching a leader through a peer").
  */
 
 import { afterEach, describe, expect, test } from '@jest/globals';

@@ -1,6 +1,6 @@
 /**
  * Proposals with a request id are executed once, no matter how often and at which nodes they are made
- * (docs/protocol.md, "Exactly once").
+ * (docs/internals/protocol.md, "Exactly once").
  */
 
 import { afterEach, describe, expect, test } from '@jest/globals';

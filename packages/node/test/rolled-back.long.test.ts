@@ -1,6 +1,6 @@
 /**
  * A disk that was rolled back without its node's knowledge is refused by every peer that has seen more of it
- * (docs/protocol.md, "Restored copies of a disk").
+ * (docs/internals/protocol.md, "Restored copies of a disk").
  */
 
 import { afterEach, expect, test } from '@jest/globals';

@@ -65,8 +65,8 @@ export interface LogStorage {
   readonly created: boolean;
   /**
    * The number of durable commits on this disk, over all openings; an opening itself does not count. It never
-   * decreases, so a peer that has seen a higher number knows that this disk is an old copy (docs/protocol.md, "Restored
-   * copies of a disk").
+   * decreases, so a peer that has seen a higher number knows that this disk is an old copy (docs/internals/protocol.md,
+   * "Restored copies of a disk").
    */
   readonly commits: number;
   /** The disk that this one replaces, because its folder was copied or moved. */

@@ -2,8 +2,8 @@
  * Optional headers in front of a proposed value. Three bits of the entry's smId say which headers there are. Only the
  * proposer and the executor read them.
  *
- * - Bit 31: the client's id of the request, so that it can be repeated through any node (docs/protocol.md, "Exactly
- *   once").
+ * - Bit 31: the client's id of the request, so that it can be repeated through any node (docs/internals/protocol.md,
+ *   "Exactly once").
  * - Bit 30: the version that the master must have when the operation is executed (docs/master.md).
  * - Bit 29, without a header: the replicas report their results, so that the proposer can compare them
  *   (docs/service.md, "Confirmed results").

@@ -1,7 +1,7 @@
 /**
- * A simulation for attacking leases (docs/protocol.md, "Leases"). It runs the real `Replica` and `Support` of a few
- * nodes, with clocks that drift, disks that take time, and links that lose, delay and duplicate messages. Only the
- * simulation knows true time.
+ * A simulation for attacking leases (docs/internals/protocol.md, "Leases"). It runs the real `Replica` and `Support` of
+ * a few nodes, with clocks that drift, disks that take time, and links that lose, delay and duplicate messages. Only
+ * the simulation knows true time.
  *
  * After every event, it checks that no two nodes hold the lease of the group, and that a lease covers everything that
  * any node knows to be chosen.

@@ -1,7 +1,8 @@
 /**
- * Converts a schedule of the model checker to a scenario of the laboratory (docs/testing.md), which may be checked in.
- * Both have the same replicas and the same letters in the same order. The laboratory keeps letters that the model has
- * removed as dead. So each command is tried out as it is written, to make sure that it names the right letter.
+ * Converts a schedule of the model checker to a scenario of the laboratory (packages/testkit/scenarios/README.md),
+ * which may be checked in. Both have the same replicas and the same letters in the same order. The laboratory keeps
+ * letters that the model has removed as dead. So each command is tried out as it is written, to make sure that it names
+ * the right letter.
  */
 
 import { runTranscript, labTuning, type Lab, type Letter } from '@gaios/testkit';

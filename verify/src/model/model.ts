@@ -1,5 +1,5 @@
 /**
- * The model checker: explores every schedule of the real `Replica` within bounds, breadth-first. docs/testing.md
+ * The model checker: explores every schedule of the real `Replica` within bounds, breadth-first. CONTRIBUTING.md
  * explains how to read its reports.
  */
 

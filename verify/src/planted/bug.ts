@@ -66,7 +66,7 @@ export interface ByMasters {
 
 export type Detector = BySimulator | ByLaboratory | ByModel | ByTranscript | ByLeases | ByMasters;
 
-/** What the bug breaks: a safety rule by its number (docs/invariants.md), or another promise. */
+/** What the bug breaks: a safety rule by its number (docs/internals/invariants.md), or another promise. */
 export type Rule =
   | '1'
   | '2'

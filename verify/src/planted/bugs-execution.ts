@@ -1,6 +1,6 @@
 /**
  * Planted bugs in execution: what state machines execute, when and how often, and what proposers are told (rule 6;
- * docs/protocol.md, "Exactly once").
+ * docs/internals/protocol.md, "Exactly once").
  */
 
 import { core, node, scheduled, simulator, type PlantedBug } from './bug.ts';

@@ -1,6 +1,7 @@
 /**
- * Planted bugs in support, fortification and leases (docs/protocol.md, "Leases"). Each breaks one rule in one place.
- * The attack on leases finds them, usually with the nemesis that is directed against that rule (leases/nemeses.ts).
+ * Planted bugs in support, fortification and leases (docs/internals/protocol.md, "Leases"). Each breaks one rule in one
+ * place. The attack on leases finds them, usually with the nemesis that is directed against that rule
+ * (leases/nemeses.ts).
  */
 
 import { core, leases, master, type PlantedBug } from './bug.ts';

@@ -1,4 +1,4 @@
-/** Planted bugs in the agreed time (docs/protocol.md, "Agreed time"). */
+/** Planted bugs in the agreed time (docs/internals/protocol.md, "Agreed time"). */
 
 import { node, type BySimulator, type PlantedBug } from './bug.ts';
 

@@ -1,5 +1,5 @@
 /**
- * Runs the long versions of abuse-*.test.ts: `pnpm --filter @gaios/example-kv run abuse -- MODE`. docs/testing.md
+ * Runs the long versions of abuse-*.test.ts: `pnpm --filter @gaios/example-kv run abuse -- MODE`. ../README.md
  * describes the modes and options.
  */
 

@@ -1,6 +1,6 @@
 /**
- * The messages that transfer a checkpoint (docs/checkpoints.md, "Sending a checkpoint"). They use the bulk channel and
- * are not seen by the replicas. The sender of a message is known from the authenticated connection.
+ * The messages that transfer a checkpoint (docs/internals/subsystems.md, "Sending a checkpoint"). They use the bulk
+ * channel and are not seen by the replicas. The sender of a message is known from the authenticated connection.
  *
  *   receiver                                       sender
  *   AskForCheckpoint (to all)        ─────────▶

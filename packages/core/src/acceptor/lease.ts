@@ -1,7 +1,7 @@
 /**
- * Leases of one group (docs/protocol.md, "Leases"). As a voter, this replica fortifies a leader. While its node then
- * supports the leader's node at the same epoch, it promises nothing to anybody else and accepts nothing from anybody
- * else. As a leader, it holds the lease while a quorum has fortified it at epochs that are current and have not
+ * Leases of one group (docs/internals/protocol.md, "Leases"). As a voter, this replica fortifies a leader. While its
+ * node then supports the leader's node at the same epoch, it promises nothing to anybody else and accepts nothing from
+ * anybody else. As a leader, it holds the lease while a quorum has fortified it at epochs that are current and have not
  * expired. While it holds the lease, no other node gets a value chosen.
  *
  * Without a `SupportTable` there are no leases, and nothing here has any effect.

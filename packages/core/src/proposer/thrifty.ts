@@ -1,7 +1,7 @@
 /**
- * Thrifty replication (docs/protocol.md, "Voters that trail"). The leader sends everything at once to just enough
- * voters for a quorum, and these decide it. The other live voters are owed it, and receive what has gathered in one
- * `Accept`, every ten times `announceDelayMs`. By then most of it is chosen, and the same message says so. So they
+ * Thrifty replication (docs/internals/protocol.md, "Deferred voters"). The leader sends everything at once to just
+ * enough voters for a quorum, and these decide it. The other live voters are owed it, and receive what has gathered in
+ * one `Accept`, every ten times `announceDelayMs`. By then most of it is chosen, and the same message says so. So they
  * store, conclude and execute it with one write. (A proposal goes to "some set of acceptors": Paxos Made Simple,
  * section 2.2. There Is More Consensus in Egalitarian Parliaments, 2013, calls this "thrifty".)
  *

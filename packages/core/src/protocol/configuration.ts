@@ -1,6 +1,7 @@
 /**
  * The configuration of a group: who votes, who learns, and which disk is bound to each member. Only an instance of the
- * log replaces it (rule 4). Instance 1 makes the first one from the initial voters (docs/protocol.md, "Instance 1").
+ * log replaces it (rule 4). Instance 1 makes the first one from the initial voters (docs/internals/protocol.md,
+ * "Instance 1").
  */
 
 import type { Proposal } from '@gaios/sm-base';

@@ -1,6 +1,6 @@
 /**
  * What a replica asks its driver to do. Effects are collected during a turn and taken once, at its end. The comment of
- * each field says what the driver must guarantee; together they are the ordering rules of ARCHITECTURE.md.
+ * each field says what the driver must guarantee; together they are the ordering rules of docs/internals/invariants.md.
  */
 
 import type { GroupMeta, LogRecord } from '@gaios/sm-base';

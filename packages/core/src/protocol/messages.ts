@@ -1,7 +1,7 @@
 /**
  * All messages of the protocol, in this order: election, choice, learning, forwarding, reading, auditing. Each message
  * has one entry here, one handler (handlers.ts) and one row in the codec (proto). The names are those of phxpaxos where
- * it has the same message; docs/protocol.md compares them.
+ * it has the same message; docs/internals/protocol.md names the differences.
  *
  * A message travels with its group index and `gid` (`GroupMessage`). The identity of its sender (`Speaker`) comes from
  * the authenticated connection, so a vote always names the disk that remembers it (rule 7).

@@ -1,6 +1,6 @@
 /**
- * The support between this node and its peers, as a replica reads it (docs/protocol.md, "Leases"). All groups of the
- * node share one table. Its epochs advance before any group acts on the change.
+ * The support between this node and its peers, as a replica reads it (docs/internals/protocol.md, "Leases"). All groups
+ * of the node share one table. Its epochs advance before any group acts on the change.
  */
 
 import type { Speaker } from './messages.ts';

@@ -1,6 +1,6 @@
 /**
- * What must hold for the state of one replica at the end of every turn. docs/invariants.md lists these invariants by
- * id. They are cheap enough to be checked in production, where a violation stops the group.
+ * What must hold for the state of one replica at the end of every turn. docs/internals/invariants.md lists these
+ * invariants by id. They are cheap enough to be checked in production, where a violation stops the group.
  */
 
 import { NONE } from '../util/lists.ts';

@@ -363,8 +363,8 @@ const checkTuning = (options: NodeOptions, violations: Violation[]): Tuning => {
 
 /**
  * A lease counts less of a peer's support than `electionTimeoutMs`: the drift of two clocks and an unnoticed sleep are
- * subtracted (docs/protocol.md, "Leases"). If the rest were shorter than the time to the next heartbeat, every lease
- * would lapse before it is renewed.
+ * subtracted (docs/internals/protocol.md, "Leases"). If the rest were shorter than the time to the next heartbeat,
+ * every lease would lapse before it is renewed.
  */
 const checkSupport = (tuning: Tuning, violations: Violation[]): void => {
   const { heartbeatIntervalMs, electionTimeoutMs, maxClockDriftPpm } = tuning;

@@ -1,7 +1,7 @@
 /**
- * Encodes what a machine returned, for the results that are remembered under clients' request ids (docs/protocol.md,
- * "Exactly once"). These results are part of the replicated state and of every checkpoint, so equal results have equal
- * bytes on every replica.
+ * Encodes what a machine returned, for the results that are remembered under clients' request ids
+ * (docs/internals/protocol.md, "Exactly once"). These results are part of the replicated state and of every checkpoint,
+ * so equal results have equal bytes on every replica.
  *
  * Plain data decodes to an equal value, except that the order of an object's keys may change and a Buffer becomes a
  * Uint8Array. Everything else is not encoded: functions, instances of classes such as Date, and values that are too

@@ -51,8 +51,8 @@ export const eventHandlers = (
     learned: ({ from, to, peer }) => {
       telemetry.tell('learned', { groupIdx, from, to, peer });
     },
-    // The user is told when the instance is executed, because callbacks keep the order of execution (ARCHITECTURE.md,
-    // ordering rule 4).
+    // The user is told when the instance is executed, because callbacks keep the order of execution
+    // (docs/internals/invariants.md, D4).
     configuration: () => {
       hooks.checkBinding();
       shared.membersChanged(groupIdx, group.peers);

@@ -1,7 +1,8 @@
 /**
- * Heartbeats and support between this node and each peer, and whether a peer is up (docs/protocol.md, "Leases"). This
- * works per node, so ten thousand idle groups cost no more than one. `Support` (packages/master) decides what is
- * granted and relied on. This file gives it messages, timers and clock readings, each taken at the moment it is needed.
+ * Heartbeats and support between this node and each peer, and whether a peer is up (docs/internals/protocol.md,
+ * "Leases"). This works per node, so ten thousand idle groups cost no more than one. `Support` (packages/master)
+ * decides what is granted and relied on. This file gives it messages, timers and clock readings, each taken at the
+ * moment it is needed.
  *
  * A peer is up while there is a connection to it and this node supports it: this node hears the peer, and the peer
  * shows that it hears this node.

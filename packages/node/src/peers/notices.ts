@@ -76,8 +76,8 @@ export class Strangers {
 }
 
 /**
- * Reports that the data folder was found to be a copy, or to have been moved, at the start (docs/protocol.md, "Restored
- * copies of a disk").
+ * Reports that the data folder was found to be a copy, or to have been moved, at the start (docs/internals/protocol.md,
+ * "Restored copies of a disk").
  */
 export const replacedLine = ({ storageId, why, keptIn }: NonNullable<LogStorage['replaced']>): string =>
   `disk ${storageId} counts as lost: ${why}; its contents are kept in ${keptIn}, do not delete them before this node has rebuilt its data on a new disk`;

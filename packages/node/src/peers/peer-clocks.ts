@@ -1,6 +1,7 @@
 /**
- * The wall clocks of the peers, as their heartbeats report them (docs/protocol.md, "Agreed time"). A report is aged on
- * this node's monotonic clock, so it does not depend on this node's wall clock. It lags by the time that it travelled.
+ * The wall clocks of the peers, as their heartbeats report them (docs/internals/protocol.md, "Agreed time"). A report
+ * is aged on this node's monotonic clock, so it does not depend on this node's wall clock. It lags by the time that it
+ * travelled.
  */
 
 /** Both clocks of this node, read together. */

@@ -1,6 +1,6 @@
 /**
  * Remembers the boot and the number of commits of each peer's disk, also across restarts, and refuses a disk that comes
- * with less (docs/protocol.md, "Restored copies of a disk").
+ * with less (docs/internals/protocol.md, "Restored copies of a disk").
  *
  * A peer reports its boot and its durable commits when it connects, and the commits in each heartbeat. Neither number
  * decreases as long as the disk is the same, even after `kill -9` or a power failure, because only what is durable is

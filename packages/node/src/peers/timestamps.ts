@@ -1,7 +1,7 @@
 /**
- * The time that a leader writes into the values of one group (docs/protocol.md, "Agreed time"). Execution takes the
- * maximum of all stamps, so one that is too late can never be taken back. Hence it is checked here, before it is in
- * the log.
+ * The time that a leader writes into the values of one group (docs/internals/protocol.md, "Agreed time"). Execution
+ * takes the maximum of all stamps, so one that is too late can never be taken back. Hence it is checked here, before it
+ * is in the log.
  */
 
 import { votersOf, type ReplicaView } from '@gaios/core';

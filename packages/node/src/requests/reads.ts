@@ -1,5 +1,5 @@
 /**
- * The reads of one group (ARCHITECTURE.md, "The life of a read"). A linearizable read requests a read index after it
+ * The reads of one group (ARCHITECTURE.md, "One read"). A linearizable read requests a read index after it
  * has arrived, waits until this node has executed up to that index, and then runs its query between two instances.
  * Reads that arrived before an index was requested share it. A later read never does.
  */

@@ -409,7 +409,7 @@ export class Runtime {
 
   /**
    * After a failed write, this node sends nothing that would need to be on disk. It keeps running so that it can be
-   * examined (ARCHITECTURE.md, "The ordering rules").
+   * examined (docs/internals/invariants.md, "Ordering rules").
    */
   storageFailed(error: unknown): void {
     if (this.#storageError !== undefined) return;

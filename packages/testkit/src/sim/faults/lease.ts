@@ -1,7 +1,7 @@
 /**
- * Faults that target leaders and the conditions that their leases depend on (docs/protocol.md, "Leases"). Random faults
- * seldom occur in a harmful order. Faults with several steps derive their random choices from `amount`, so that a
- * scenario remains plain data.
+ * Faults that target leaders and the conditions that their leases depend on (docs/internals/protocol.md, "Leases").
+ * Random faults seldom occur in a harmful order. Faults with several steps derive their random choices from `amount`,
+ * so that a scenario remains plain data.
  */
 
 import { GaiosError } from '@gaios/sm-base';
