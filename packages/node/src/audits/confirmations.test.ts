@@ -75,7 +75,7 @@ test('the majority is one of the voters at the time of the operation', async () 
 
 test('a call does not wait for reports that a checkpoint has skipped', async () => {
   const { confirmations, confirmed } = executedAmong({ configuration: votedBy(1, 2, 3) });
-  confirmations.jumped();
+  confirmations.restored();
   await expect(confirmed()).rejects.toMatchObject({ code: 'NOT_CONFIRMED', outcome: 'executed' });
 });
 

@@ -117,7 +117,7 @@ export class Confirmations {
   }
 
   /** A checkpoint was installed, and the results that others have reported meanwhile are not known. */
-  jumped(): void {
+  restored(): void {
     for (const { confirmation } of this.#open.values()) confirmation.fail(this.#passedOver());
   }
 

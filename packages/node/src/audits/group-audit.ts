@@ -100,11 +100,11 @@ export class GroupAudit implements AuditHooks {
   }
 
   /** A checkpoint was installed in place of what this process has executed. */
-  jumped(): void {
+  restored(): void {
     this.#isWhole = false;
     this.#own.clear();
     this.#repairedUpTo = this.#differedAt;
-    this.confirmations.jumped();
+    this.confirmations.restored();
   }
 
   /** Further instances were executed. */

@@ -168,7 +168,7 @@ export class GroupCheckpoints {
    */
   get #has(): number {
     const { view, executor } = this.#group;
-    if (!this.isLost || executor.isJumping) return view.chosenUpTo;
+    if (!this.isLost || executor.isRestoring) return view.chosenUpTo;
     const differsAt = this.#shared.store.differsAt(this.groupIdx);
     return Math.max(executor.executedUpTo, view.minChosen - 2, differsAt - 1);
   }
@@ -304,14 +304,14 @@ export class GroupCheckpoints {
   async #finish(checkpoint: StoredCheckpoint): Promise<boolean> {
     const local = await this.#verified(checkpoint);
     if (local === undefined) return false;
-    const { verdict, landed } = this.#group.installations.start(local);
+    const { verdict, finished } = this.#group.installations.start(local);
     if (verdict === 'unfit') await this.#remove(checkpoint, new Error('it does not fit this log'));
     if (verdict !== 'installed') return verdict === 'stopped';
     this.replay.begin(local);
     const pin = this.#starting;
     this.#starting = undefined;
-    void landed.then(() => pin?.release());
-    void landed.then(() => this.#installed(checkpoint, 0));
+    void finished.then(() => pin?.release());
+    void finished.then(() => this.#installed(checkpoint, 0));
     return true;
   }
 

@@ -13,7 +13,13 @@ import type { Configuration, Numbers, StoredReplica } from '@gaios/core';
 import { GROUP_IDX_MAX, type GroupDirectory, type GroupEntry } from '@gaios/config-sm';
 import type { Group } from '../group/group.ts';
 import type { EndCode } from '../group/types.ts';
-import { birthOf, foundedCount, isSameLife, storedLife, type GroupBootstrap } from '../recovery/bootstrap.ts';
+import {
+  bootstrapOf,
+  foundedCount,
+  isSameIncarnation,
+  storedIncarnation,
+  type GroupBootstrap,
+} from '../recovery/bootstrap.ts';
 import type { GroupTable } from '../group/table.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
@@ -104,7 +110,7 @@ export class GroupReconciler {
     const isNew = (this.#onDisk.get(0)?.stored?.meta.chosenUpTo ?? 0) === 0;
     for (let groupIdx = 0; groupIdx < this.#parts.groupCount; groupIdx++) {
       const stored = this.#onDisk.get(groupIdx) ?? NOTHING;
-      const { life, gid } = storedLife(stored);
+      const { life, gid } = storedIncarnation(stored);
       if (groupIdx === 0 || (life === 0 && (isNew || gid !== 0))) this.#startInitial(groupIdx);
     }
   }
@@ -182,7 +188,7 @@ export class GroupReconciler {
     const disk = this.#onDisk.get(groupIdx);
     return (
       (running !== undefined && running.birth.life <= incarnation) ||
-      (disk !== undefined && storedLife(disk).life <= incarnation)
+      (disk !== undefined && storedIncarnation(disk).life <= incarnation)
     );
   }
 
@@ -217,8 +223,8 @@ export class GroupReconciler {
   #reconcileDisk(entry: GroupEntry, directoryIsCurrent = false): void {
     const { groupIdx } = entry;
     const stored = this.#onDisk.get(groupIdx);
-    const disk = stored === undefined ? undefined : storedLife(stored);
-    const isOld = disk !== undefined && !isSameLife(disk, entry);
+    const disk = stored === undefined ? undefined : storedIncarnation(stored);
+    const isOld = disk !== undefined && !isSameIncarnation(disk, entry);
     if (isOld && disk.life > entry.life) return;
     if (isOld || (disk !== undefined && entry.state === 'destroyed')) return this.#drop(groupIdx);
     if (entry.state === 'destroyed') return void this.#failed.delete(groupIdx);
@@ -234,7 +240,7 @@ export class GroupReconciler {
       return this.#startInitial(groupIdx);
     if (isOut || (isByOptions && (this.#hasBegun || groupIdx >= this.#parts.groupCount))) return;
     if (disk === undefined && !directoryIsCurrent) return this.#parts.awaitBarrier(groupIdx);
-    this.#start(groupIdx, birthOf(entry, this.#parts.nodeId), entry.state === 'draining');
+    this.#start(groupIdx, bootstrapOf(entry, this.#parts.nodeId), entry.state === 'draining');
   }
 
   #startInitial(groupIdx: number): void {

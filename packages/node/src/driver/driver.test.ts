@@ -7,7 +7,7 @@ import { VirtualClock } from '@gaios/testkit';
 import type { NodeEvents } from '../api/types.ts';
 import { GroupCommit } from './group-commit.ts';
 import { Driver, type Driven } from './driver.ts';
-import { DurabilityGate, type Released } from './durability-gate.ts';
+import { DurabilityGate, type GateTarget } from './durability-gate.ts';
 import { Outbox } from './outbox.ts';
 import { Telemetry } from '../api/telemetry.ts';
 
@@ -37,9 +37,9 @@ const nothing: Effects = {
   events: [],
 };
 
-class FakeGroup implements Driven, Released {
+class FakeGroup implements Driven, GateTarget {
   marked = false;
-  readonly held = new DurabilityGate(this);
+  readonly gate = new DurabilityGate(this);
   readonly groupIdx: number;
   readonly happened: string[];
   readonly #rig: Rig;
@@ -53,9 +53,9 @@ class FakeGroup implements Driven, Released {
   turn(): Effects {
     return this.effects.shift() ?? nothing;
   }
-  heed(): void {}
+  handleEvents(): void {}
   persisted(upTo: number): void {
-    this.held.persisted(upTo);
+    this.gate.persisted(upTo);
   }
   send({ to, gid, message }: Send): void {
     this.#rig.driver.outbox.add(to, { groupIdx: this.groupIdx, gid, message });

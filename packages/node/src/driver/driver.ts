@@ -18,11 +18,11 @@ import { TimeSlice } from '../util/time-slice.ts';
 /** A group, as its driver sees it. */
 export interface Driven extends Committer {
   marked: boolean;
-  readonly held: DurabilityGate;
+  readonly gate: DurabilityGate;
   /** Does the group's work for this turn, then takes the replica's effects. Undefined: there are none. */
   turn(): Effects | undefined;
   /** Handles the read indexes and events in the effects, and sets the group's deadline. */
-  heed(effects: Effects): void;
+  handleEvents(effects: Effects): void;
 }
 
 /**
@@ -185,11 +185,11 @@ export class Driver {
     if (this.#stopped) return;
     const { write, installed, sends, chosen, chosenAfter, loads } = effects;
     if (write !== undefined) this.commits.gather(group, write);
-    if (installed !== undefined) group.held.installed(installed);
-    for (const send of sends) group.held.send(send);
-    group.held.chosen(chosen, chosenAfter);
-    for (const load of loads) group.held.load(load);
-    group.heed(effects);
+    if (installed !== undefined) group.gate.installed(installed);
+    for (const send of sends) group.gate.send(send);
+    group.gate.chosen(chosen, chosenAfter);
+    for (const load of loads) group.gate.load(load);
+    group.handleEvents(effects);
   }
 
   /**
@@ -201,6 +201,6 @@ export class Driver {
     if (sends.length + loads.length + reads.length + events.length > 0) return this.perform(group, effects);
     if (this.#stopped) return;
     if (write !== undefined) this.commits.gather(group, write);
-    group.held.chosen(chosen, chosenAfter);
+    group.gate.chosen(chosen, chosenAfter);
   }
 }

@@ -15,7 +15,7 @@ import {
 } from '@gaios/core';
 
 /** Where effects go when they are released. */
-export interface Released {
+export interface GateTarget {
   send(send: Send): void;
   chosen(instances: readonly ChosenInstance[]): void;
   load(load: Load): void;
@@ -29,14 +29,14 @@ interface HeldChosen {
 }
 
 export class DurabilityGate {
-  readonly #to: Released;
+  readonly #to: GateTarget;
   #durable: WriteSeq = 0;
   #sends: readonly Send[] = NONE;
   #loads: readonly Load[] = NONE;
   #chosen: readonly HeldChosen[] = NONE;
   #installed: readonly InstalledCheckpoint[] = NONE;
 
-  constructor(to: Released) {
+  constructor(to: GateTarget) {
     this.#to = to;
   }
 

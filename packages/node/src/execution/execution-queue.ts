@@ -85,7 +85,7 @@ export class ExecutionQueue {
   }
 
   /** A checkpoint covers everything up to `executedUpTo`. Drops the values up to there. */
-  jump(executedUpTo: number): void {
+  restore(executedUpTo: number): void {
     const kept = this.#values.slice(this.#head).filter(({ instanceId }) => instanceId > executedUpTo);
     // The values in memory are consecutive. If they do not begin right here, all of them are read from the log.
     const goesOn = kept[0]?.instanceId === executedUpTo + 1;

@@ -290,14 +290,14 @@ const run = async (seed: number): Promise<object> => {
       },
     ],
     // First a restore that turns out to be unnecessary, then one that is ahead of the log.
-    [1, () => track(executor.jump(Promise.resolve(undefined)))],
+    [1, () => track(executor.restore(Promise.resolve(undefined)))],
     [
       0.5,
       () => {
         const instanceId = next + random.below(10);
         if (instanceId > LENGTH) return;
         next = instanceId + 1;
-        track(executor.jump(restoreTo(world, host, instanceId)));
+        track(executor.restore(restoreTo(world, host, instanceId)));
       },
     ],
   ];

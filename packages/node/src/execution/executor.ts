@@ -37,8 +37,8 @@ export class Executor {
   readonly #feed: LogFeed;
   readonly #queries: Queries;
   readonly #stalls: Stalls;
-  readonly #jumps: RestoreQueue;
-  readonly #rests = new ExecutionBarriers();
+  readonly #restores: RestoreQueue;
+  readonly #barriers = new ExecutionBarriers();
   readonly #records = new MachineRecords();
   /** Opened instances. There is more than one only while a batch across instances is put together. */
   #open: readonly OpenInstance[] = NONE;
@@ -71,16 +71,16 @@ export class Executor {
     this.#feed = new LogFeed(host, limits, chosenUpTo);
     this.#queries = new Queries(host.groupIdx, machines, () => this.#queryEnded());
     const awaited = (): StallPoint | undefined =>
-      this.#awaited ?? this.#jumps.awaited ?? this.#queries.awaited;
+      this.#awaited ?? this.#restores.awaited ?? this.#queries.awaited;
     const stalled = (): void => this.#endWaiting();
     this.#stalls = new Stalls({ host, limits, deadlines, awaited, stalled, retry: () => host.wake() });
-    this.#jumps = new RestoreQueue({
+    this.#restores = new RestoreQueue({
       ...parts,
       records: this.#records,
       stalls: this.#stalls,
       executor: this,
       fail: (instance, error, waitsFor) => this.#fail(instance, error, waitsFor),
-      land: (jump) => this.#land(jump),
+      finishRestore: (restore) => this.#finishRestore(restore),
       loaded: () => this.#noteIdle(),
     });
     for (const machine of machines.all()) this.#noteCheckpoint(machine);
@@ -115,12 +115,12 @@ export class Executor {
 
   /** The log begins after the next instance to execute. A checkpoint has to come first. */
   get lacksLog(): boolean {
-    return this.#executedUpTo + 1 < (this.#parts.minChosen ?? 1) && !this.#jumps.isUnderWay;
+    return this.#executedUpTo + 1 < (this.#parts.minChosen ?? 1) && !this.#restores.isUnderWay;
   }
 
   /** Whether execution waits for a checkpoint that is being loaded or looked for. */
-  get isJumping(): boolean {
-    return this.#jumps.isUnderWay;
+  get isRestoring(): boolean {
+    return this.#restores.isUnderWay;
   }
 
   /** The last instance that is chosen and on this node's disk. */
@@ -166,7 +166,7 @@ export class Executor {
 
   /** Whether no machine is executing, answering a query or loading. */
   get idle(): boolean {
-    return (this.#awaited ?? this.#queries.awaited ?? this.#jumps.awaited) === undefined;
+    return (this.#awaited ?? this.#queries.awaited ?? this.#restores.awaited) === undefined;
   }
 
   /** Resolves when the executor is `idle`. The caller makes sure that nothing new begins. */
@@ -187,7 +187,7 @@ export class Executor {
    */
   between<T>(take: () => T, at = 0): Promise<T> {
     if (at === 0 && this.isStalled) return Promise.reject(this.stalledError());
-    const taken = this.#rests.add(take, at);
+    const taken = this.#barriers.add(take, at);
     this.#parts.host.wake();
     return taken;
   }
@@ -203,11 +203,11 @@ export class Executor {
   }
 
   /**
-   * Stops execution until the checkpoint has taken effect, and resolves then. Several jumps run one after the other.
+   * Stops execution until the checkpoint has taken effect, and resolves then. Several restores run one after the other.
    */
-  jump(jump: Restore | Promise<Restore | undefined>): Promise<void> {
+  restore(restore: Restore | Promise<Restore | undefined>): Promise<void> {
     this.#feed.hold();
-    const done = this.#jumps.add(jump);
+    const done = this.#restores.add(restore);
     // The group cannot lead meanwhile.
     this.#parts.host.wake();
     return done;
@@ -235,8 +235,8 @@ export class Executor {
     this.#stopped = true;
     this.#feed.stop();
     this.#stalls.stop();
-    this.#rests.stop();
-    this.#jumps.stop();
+    this.#barriers.stop();
+    this.#restores.stop();
   }
 
   /** Executes what can be executed now, up to a limit. Called once per turn. */
@@ -260,12 +260,12 @@ export class Executor {
 
   #mayGoOn(): boolean {
     if (this.#stopped || this.#awaited !== undefined) return false;
-    if (this.#jumps.isUnderWay) {
-      // The jump waits for queries that are under way.
+    if (this.#restores.isUnderWay) {
+      // The restore waits for queries that are under way.
       if (this.#queries.awaited !== undefined) this.#stalls.watch();
       return false;
     }
-    if (this.#open.length === 0) this.#rests.take(this.#executedUpTo);
+    if (this.#open.length === 0) this.#barriers.take(this.#executedUpTo);
     if (this.#next === 0 && this.#queries.waiting > 0) this.#beginQueries();
     if (this.#stalls.isBlocked) return false;
     if (this.#queries.awaited !== undefined) {
@@ -500,7 +500,7 @@ export class Executor {
   }
 
   #openNext(): OpenInstance | undefined {
-    if (this.#rests.holds(this.#open.at(-1)?.instanceId ?? this.#executedUpTo)) return undefined;
+    if (this.#barriers.holds(this.#open.at(-1)?.instanceId ?? this.#executedUpTo)) return undefined;
     if (this.lacksLog) return undefined;
     const next = this.#feed.take();
     if (next === undefined) return undefined;
@@ -527,32 +527,34 @@ export class Executor {
 
   /**
    * Whether the group is stalled in a way that lets no query run: its state is wrong, or it stopped within an instance,
-   * during a jump, or in an operation that does not answer.
+   * during a restore, or in an operation that does not answer.
    */
   get #refusesQueries(): boolean {
     if (!this.isStalled) return false;
     if (this.differs) return true;
-    return this.#next > 0 || this.#jumps.isUnderWay || (this.#awaited !== undefined && this.#stalls.isSilent);
+    return (
+      this.#next > 0 || this.#restores.isUnderWay || (this.#awaited !== undefined && this.#stalls.isSilent)
+    );
   }
 
   #endWaiting(): void {
     if (this.#refusesQueries) this.#queries.failAll(this.stalledError());
-    if (this.isStalled) this.#rests.giveUp(this.stalledError());
+    if (this.isStalled) this.#barriers.giveUp(this.stalledError());
   }
 
-  // ---------------------------------------------------------------- jumps
+  // ---------------------------------------------------------------- restores
 
   /** The machines and the log have reached the checkpoint. Execution continues behind it. */
-  #land({ base: { instanceId, checksum }, loads }: Restore): void {
+  #finishRestore({ base: { instanceId, checksum }, loads }: Restore): void {
     for (const { smId, load } of loads) if (load !== undefined) this.#records.noteOperation(smId, 0);
     this.#open = NONE;
     this.#next = 0;
     this.#executedUpTo = instanceId;
     this.#checksum = checksum;
-    this.#feed.jump(instanceId);
+    this.#feed.restore(instanceId);
     this.#stalls.end();
-    this.#parts.audit?.jumped();
-    this.#own.jumped(this.#parts.state);
+    this.#parts.audit?.restored();
+    this.#own.restored(this.#parts.state);
     this.#report();
   }
 

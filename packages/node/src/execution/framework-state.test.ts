@@ -247,7 +247,7 @@ describe('a snapshot and the rest of the log', () => {
         await first.execute(log, 1, at);
         const taken = await first.snapshot();
         const second = new Replay();
-        const finished = second.executor.jump({ ...taken, loads: [loading(second, taken)] });
+        const finished = second.executor.restore({ ...taken, loads: [loading(second, taken)] });
         await second.clock.settle();
         await finished;
         expect(await second.snapshot()).toEqual({ ...taken, loads: [] });
@@ -359,13 +359,13 @@ describe('a restore', () => {
     const replay = new Replay();
     await replay.execute(log, 1, 1);
     for (const [i, each] of requests.entries()) replay.waiting.set(i + 1, each);
-    const finished = replay.executor.jump({ ...taken, loads: [loading(replay, taken)] });
+    const finished = replay.executor.restore({ ...taken, loads: [loading(replay, taken)] });
     await replay.clock.settle();
     await finished;
     expect(replay.ends).toEqual([
       [1, 'repeat'],
       [2, { instanceId: 3, result: { total: 97 + 98 } }],
-      [3, 'jumped'],
+      [3, 'covered'],
     ]);
     expect([replay.done, replay.early]).toEqual([[1, 2, 3], [4]]);
     // Only the proposal that may still be executed is executed.
@@ -399,8 +399,8 @@ describe('a restore', () => {
     encodeBatch({ timeMs: 1, proposals: [own(1, request('z'), rest)] });
 
   test.each([
-    ['another boot has followed', [later({ boot: 2 })], ['jumped', 'jumped']],
-    ['another disk has followed', [rebinding, later({ storageId: disk(1, 2) })], ['jumped', 'jumped']],
+    ['another boot has followed', [later({ boot: 2 })], ['covered', 'covered']],
+    ['another disk has followed', [rebinding, later({ storageId: disk(1, 2) })], ['covered', 'covered']],
     ['another disk is bound', [rebinding], ['repeat', 'unbound']],
   ])('tells what is known of own proposals when %s', async (_name, values, ends) => {
     const taken = await checkpoint(values);
@@ -408,7 +408,7 @@ describe('a restore', () => {
     await replay.execute(log, 1, 1);
     replay.waiting.set(1, must(requests[0]));
     replay.waiting.set(9, must(requests[3]));
-    void replay.executor.jump({ ...taken, loads: [loading(replay, taken)] });
+    void replay.executor.restore({ ...taken, loads: [loading(replay, taken)] });
     await replay.clock.settle();
     expect(replay.ends).toEqual([
       [1, ends[0]],
@@ -421,7 +421,7 @@ describe('a restore', () => {
     const replay = new Replay();
     await replay.execute(log, 1, 1);
     let ready = (): void => {};
-    void replay.executor.jump({
+    void replay.executor.restore({
       ...taken,
       loads: [loading(replay, taken)],
       ready: new Promise((resolve) => {
@@ -448,7 +448,7 @@ describe('a restore', () => {
     replay.sum.failures = 3;
     const answers: unknown[] = [];
     replay.executor.query(query(answers));
-    void replay.executor.jump({ ...taken, loads: [loading(replay, taken)] });
+    void replay.executor.restore({ ...taken, loads: [loading(replay, taken)] });
     await replay.clock.settle();
     expect([replay.stalls, replay.executor.executedUpTo]).toEqual([1, 0]);
     await replay.clock.advance(1000);
@@ -459,7 +459,7 @@ describe('a restore', () => {
   test('stops the group if the checkpoint has nothing for one of its machines', async () => {
     const taken = await checkpoint();
     const replay = new Replay();
-    void replay.executor.jump(taken);
+    void replay.executor.restore(taken);
     await replay.clock.settle();
     expect(replay.stopped).toMatchObject({ code: 'STORAGE_DAMAGED', facts: { smIds: [1] } });
   });
@@ -471,7 +471,7 @@ describe('a restore', () => {
     replay.executor.add({ instanceId: 1, ballot: 1, value: must(log[0]) });
     replay.executor.add({ instanceId: 2, ballot: 1, value: must(log[1]) });
     replay.executor.run();
-    await replay.executor.jump(Promise.resolve(undefined));
+    await replay.executor.restore(Promise.resolve(undefined));
     await replay.clock.settle();
     expect([executed, replay.executor.executedUpTo]).toEqual([1, 2]);
   });
@@ -489,7 +489,7 @@ describe('a restore', () => {
     await begin();
     await begin();
     expect([open.length, replay.executor.isStalled]).toEqual([2, true]);
-    void replay.executor.jump(new Promise(() => {}));
+    void replay.executor.restore(new Promise(() => {}));
     open[0]?.();
     await replay.clock.settle();
     expect(replay.executor.isStalled).toBe(false);
@@ -501,8 +501,8 @@ describe('a restore', () => {
     const taken = await checkpoint();
     const replay = new Replay();
     let end = (): void => {};
-    void replay.executor.jump(new Promise((resolve) => (end = () => resolve(undefined))));
-    const finished = replay.executor.jump({ ...taken, loads: [loading(replay, taken)] });
+    void replay.executor.restore(new Promise((resolve) => (end = () => resolve(undefined))));
+    const finished = replay.executor.restore({ ...taken, loads: [loading(replay, taken)] });
     await replay.clock.settle();
     const added = Object.assign(new Sum(), { smId: 2 });
     replay.machines.add(added);
@@ -530,7 +530,7 @@ describe('a restore', () => {
       });
     const taken = await checkpoint([record(65_538), record(131_074)]);
     const replay = new Replay();
-    void replay.executor.jump({ ...taken, loads: [loading(replay, taken)] });
+    void replay.executor.restore({ ...taken, loads: [loading(replay, taken)] });
     await replay.clock.settle();
     replay.system.started();
     expect(replay.told).toEqual(['master 6', 'members 1']);

@@ -17,7 +17,7 @@ export interface InstallationsParts {
   readonly machines: SMFac;
   /** The replica's `install`. */
   readonly install: (base: CheckpointBase) => InstallVerdict;
-  readonly jump: (jump: Restore | Promise<Restore | undefined>) => Promise<void>;
+  readonly restore: (restore: Restore | Promise<Restore | undefined>) => Promise<void>;
 }
 
 export class Installations {
@@ -35,7 +35,7 @@ export class Installations {
    * continues, or when the group has stopped.
    */
   begin(checkpoint: LocalCheckpoint | Promise<LocalCheckpoint | undefined>): Promise<void> {
-    return this.#parts.jump(checkpoint);
+    return this.#parts.restore(checkpoint);
   }
 
   /**
@@ -44,8 +44,8 @@ export class Installations {
    * STORAGE_DAMAGED or STORAGE_NEWER_FORMAT.
    */
   async install(checkpoint: LocalCheckpoint): Promise<InstallVerdict> {
-    const { verdict, landed } = this.start(checkpoint);
-    await landed;
+    const { verdict, finished } = this.start(checkpoint);
+    await finished;
     return this.#stopped ? 'stopped' : verdict;
   }
 
@@ -53,16 +53,16 @@ export class Installations {
    * The same as `install`, but returns the verdict at once.
    * @throws GaiosError STORAGE_DAMAGED, STORAGE_NEWER_FORMAT
    */
-  start(checkpoint: LocalCheckpoint): { readonly verdict: InstallVerdict; readonly landed: Promise<void> } {
+  start(checkpoint: LocalCheckpoint): { readonly verdict: InstallVerdict; readonly finished: Promise<void> } {
     const { base, state } = checkpoint;
     this.#check(checkpoint);
     decodeFramework(state, base);
     const verdict = this.#stopped ? 'stopped' : this.#parts.install(base);
-    if (verdict !== 'installed') return { verdict, landed: Promise.resolve() };
+    if (verdict !== 'installed') return { verdict, finished: Promise.resolve() };
     const ready = new Promise<void>((resolve) =>
       this.#waiting.push({ instanceId: base.instanceId, resolve }),
     );
-    return { verdict, landed: this.#parts.jump({ ...checkpoint, ready }) };
+    return { verdict, finished: this.#parts.restore({ ...checkpoint, ready }) };
   }
 
   /** The log on disk records that a checkpoint covers everything up to this instance. */

@@ -35,7 +35,7 @@ beforeEach(() => {
 
 test('after a restore, the log is read at once, even if an earlier read still waits for a peer', async () => {
   expect(feed.take()).toBeUndefined();
-  feed.jump(4);
+  feed.restore(4);
   expect(feed.take()).toBeUndefined();
   expect(reads.map(({ from }) => from)).toEqual([1, 5]);
   reads[0]?.give([row(1), row(2)]);

@@ -54,9 +54,9 @@ export class LogFeed {
   }
 
   /** Execution continues behind this instance. A page that is being read belongs to the part that was skipped. */
-  jump(executedUpTo: number): void {
+  restore(executedUpTo: number): void {
     this.hold();
-    this.#queue.jump(executedUpTo);
+    this.#queue.restore(executedUpTo);
   }
 
   /**

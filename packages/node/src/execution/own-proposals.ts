@@ -57,10 +57,10 @@ export class OwnProposals {
   }
 
   /**
-   * Called after execution jumped to a checkpoint, which may cover own proposals. Those that may still be executed are
+   * Called after a checkpoint was restored, which may cover own proposals. Those that may still be executed are
    * proposed again. `state` is the state of the checkpoint.
    */
-  jumped(state: ReplayState): void {
+  restored(state: ReplayState): void {
     for (const [seq, request] of this.#proposals.waiting()) {
       const fate = fateOf(state, seq, request);
       if (fate.kind === 'waits') this.early(seq);

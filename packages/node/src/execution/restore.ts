@@ -47,15 +47,15 @@ export type Fate =
     }
   /**
    * - `repeat`: executed, but the result is not known.
-   * - `jumped`: it is not even known whether it was executed.
+   * - `covered`: it is not even known whether it was executed.
    * - `expired`: its request is older than the results that are kept of its client.
    * - `reused`: its request id names a request to another machine.
    * - `unbound`: it was not executed and never will be.
    */
-  | { readonly kind: 'over'; readonly why: 'repeat' | 'expired' | 'reused' | 'jumped' | 'unbound' };
+  | { readonly kind: 'over'; readonly why: 'repeat' | 'expired' | 'reused' | 'covered' | 'unbound' };
 
 const WAITS: Fate = { kind: 'waits' };
-const JUMPED: Fate = { kind: 'over', why: 'jumped' };
+const COVERED: Fate = { kind: 'over', why: 'covered' };
 
 /** `state` is the framework state of the checkpoint. */
 export const fateOf = (state: ReplayState, seq: number, request: ProposalRequest): Fate => {
@@ -63,8 +63,8 @@ export const fateOf = (state: ReplayState, seq: number, request: ProposalRequest
   const row = state.table.get(nodeId);
   // A disk is bound only once. So the time of this disk is either over, or has not come yet.
   const isFormer = state.configuration.formerDisks?.includes(storageId) === true;
-  if (row === undefined || row.storageId !== storageId) return isFormer ? JUMPED : WAITS;
-  if (row.boot > boot) return JUMPED;
+  if (row === undefined || row.storageId !== storageId) return isFormer ? COVERED : WAITS;
+  if (row.boot > boot) return COVERED;
   // Its caller still waits, so no floor has skipped it. What the row has passed has had its turn.
   if (row.boot === boot && seq <= row.last) return fateInTurn(state, request);
   return isFormer ? { kind: 'over', why: 'unbound' } : WAITS;
@@ -84,7 +84,7 @@ const fateInTurn = (state: ReplayState, request: ProposalRequest): Fate => {
   }
   // Otherwise it may have been refused because of the master, or its client may have been forgotten.
   const isSure = requestId === undefined && ifMasterVersion === undefined;
-  return { kind: 'over', why: isSure ? 'repeat' : 'jumped' };
+  return { kind: 'over', why: isSure ? 'repeat' : 'covered' };
 };
 
 export interface RestoreQueueParts {
@@ -98,7 +98,7 @@ export interface RestoreQueueParts {
   /** A machine cannot load the checkpoint, or is missing. */
   readonly fail: (at: { instanceId: number; smId: number }, error: unknown, waitsFor?: WaitsFor) => void;
   /** The machines and the framework have the state of the checkpoint. Execution continues behind it. */
-  readonly land: (restore: Restore) => void;
+  readonly finishRestore: (restore: Restore) => void;
   /** A machine has stopped loading. */
   readonly loaded: () => void;
 }
@@ -194,7 +194,7 @@ export class RestoreQueue {
   }
 
   #finish(restore: Restore, there: readonly StateMachine[]): void {
-    const { state, builtIn, records, host, land } = this.#parts;
+    const { state, builtIn, records, host, finishRestore } = this.#parts;
     const { instanceId } = restore.base;
     const behind = there.filter(({ smId }) => records.of(smId).heldUpTo < instanceId);
     if (behind.length > 0)
@@ -204,7 +204,7 @@ export class RestoreQueue {
         behind.map(({ smId }) => smId),
       );
     restoreFramework(restore.state, restore.base, state, builtIn);
-    land(restore);
+    finishRestore(restore);
   }
 }
 

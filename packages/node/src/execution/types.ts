@@ -10,10 +10,10 @@ import type { StallsHost } from './stalls.ts';
 import type { TimeSlice } from '../util/time-slice.ts';
 
 /**
- * Why an own proposal will never be executed. `jumped`: not known, because a checkpoint replaced the instances that
+ * Why an own proposal will never be executed. `covered`: not known, because a checkpoint replaced the instances that
  * would tell.
  */
-export type Skip = 'repeat' | 'old' | 'unbound' | 'expired' | 'master-changed' | 'reused' | 'jumped';
+export type Skip = 'repeat' | 'old' | 'unbound' | 'expired' | 'master-changed' | 'reused' | 'covered';
 
 /** The group, as its executor sees it. */
 export interface ExecutorHost extends LogFeedHost, StallsHost {
@@ -53,7 +53,7 @@ export interface ExecutionWitness {
     executed(operation: Operation, result: Uint8Array | undefined | typeof EXECUTED_BEFORE): void;
   };
   /** A checkpoint has replaced operations. */
-  jumped(): void;
+  restored(): void;
 }
 
 export interface ExecutorParts {

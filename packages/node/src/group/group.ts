@@ -46,8 +46,7 @@ import type { GroupFacts } from '../api/readiness.ts';
 import { Reads } from '../requests/reads.ts';
 import { replicaOptions } from './replica-options.ts';
 import { ReplayState } from '../execution/replay-state.ts';
-import { LogRepair } from '../recovery/log-repair.ts';
-import { rowRepairsHost } from '../recovery/row-repairs-host.ts';
+import { LogRepair, logRepairHost } from '../recovery/log-repair.ts';
 import type { LongLoad, Stall } from '../execution/stalls.ts';
 import { Timestamps } from '../peers/timestamps.ts';
 import { Waiters } from '../requests/waiters.ts';
@@ -62,7 +61,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   readonly groupIdx: number;
   readonly birth: GroupBootstrap;
   readonly tuning: Tuning;
-  readonly held: DurabilityGate;
+  readonly gate: DurabilityGate;
   readonly machines: SMFac;
   readonly replica: GuardedReplica;
   readonly executor: Executor;
@@ -126,7 +125,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
       limits: tuning,
     });
     this.disk = new DiskBinding(self, (step, line) => telemetry.tell('diskStep', { groupIdx, step, line }));
-    this.rows = new LogRepair(rowRepairsHost(this, shared, () => this.#rowDelayed()));
+    this.rows = new LogRepair(logRepairHost(this, shared, () => this.#rowDelayed()));
     this.audit = new GroupAudit({ group: this, self, telemetry, clock, replayTo });
     const builtIn = [
       this.master.machine,
@@ -148,7 +147,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     this.replica = new GuardedReplica(new Replica(options, stored), this);
     const { replica } = this;
     this.#others = new OtherVoters(self, replica, liveness);
-    this.held = new DurabilityGate(this);
+    this.gate = new DurabilityGate(this);
     const overload = new Overload(tuning, random, (ratePercent) =>
       telemetry.tell('overload', { groupIdx, ratePercent }),
     );
@@ -193,7 +192,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
       groupIdx,
       machines: this.machines,
       install: (base) => this.replica.install(base),
-      jump: (jump) => this.executor.jump(jump),
+      restore: (restore) => this.executor.restore(restore),
     });
     this.#eventHandlers = eventHandlers(this, shared, {
       checkBinding: () => {
@@ -253,8 +252,8 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
 
   /** Whether nothing can be executed until something else happens. */
   get standsStill(): boolean {
-    const { isStalled, isJumping, lacksLog } = this.executor;
-    return isStalled || isJumping || lacksLog || this.lacksRow;
+    const { isStalled, isRestoring, lacksLog } = this.executor;
+    return isStalled || isRestoring || lacksLog || this.lacksRow;
   }
 
   get stopError(): unknown {
@@ -416,7 +415,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     return effects;
   }
 
-  heed({ reads, events }: Effects): void {
+  handleEvents({ reads, events }: Effects): void {
     if (this.#stopped !== undefined) return;
     for (const { readId, instanceId } of reads) this.reads.verdict(readId, instanceId);
     for (const event of events) this.#handleEvent(event);
@@ -435,7 +434,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   }
 
   persisted(upTo: number): void {
-    if (this.#stopped === undefined) this.held.persisted(upTo);
+    if (this.#stopped === undefined) this.gate.persisted(upTo);
   }
 
   // ---------------------------------------------------------------- what is released by its write
@@ -565,7 +564,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     this.#stopped = { error, code };
     this.executor.stop();
     this.rows.stop();
-    this.held.clear();
+    this.gate.clear();
     this.installations.stop();
     this.#shared.deadlines.remove(this);
     const last = this.replica.stop(reasonOf(error));

@@ -13,14 +13,14 @@ import type { Candidate } from '../leadership/elections.ts';
 import type { FrameworkMachine } from '../execution/framework-state.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { ReplicaGuard } from '../driver/guarded-replica.ts';
-import type { Released } from '../driver/durability-gate.ts';
+import type { GateTarget } from '../driver/durability-gate.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
 import type { LeaseClock } from '../peers/lease-clock.ts';
 import type { Tuning } from '../api/tuning.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
 /** A group as driver/ sees it: its turns, its deadline, the inputs of its replica, and its durable effects. */
-export interface DrivenGroup extends Driven, Due, ReplicaGuard, Released {}
+export interface DrivenGroup extends Driven, Due, ReplicaGuard, GateTarget {}
 
 /** What a group shares with the other groups of its node. */
 export interface GroupShared {

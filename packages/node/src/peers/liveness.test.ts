@@ -15,7 +15,7 @@ const peer: Identity = { nodeId: 2, storageId: 'b'.repeat(32), boot: 1 };
 
 interface Rig {
   readonly clock: VirtualClock & { uptimeMs?(): number };
-  readonly pairs: PeerLiveness;
+  readonly liveness: PeerLiveness;
   /** The callbacks that `PeerLiveness` called. */
   readonly said: string[];
   readonly sent: PairMessage[];
@@ -53,7 +53,7 @@ const setUp = (record: NodeRecord = { longestMs: 1000, cleanBoot: 2 }, pauseMs =
     close: () => Promise.resolve(),
   };
   const events = new EventEmitter<NodeEvents>();
-  const pairs = new PeerLiveness({
+  const liveness = new PeerLiveness({
     self,
     clock,
     deadlines: new Deadlines(clock),
@@ -74,9 +74,9 @@ const setUp = (record: NodeRecord = { longestMs: 1000, cleanBoot: 2 }, pauseMs =
     supportersChanged: () => said.push('supporters'),
   });
   isStarting = false;
-  pairs.setPeers([2]);
-  pairs.start();
-  return { clock, pairs, said, sent, records, events, writing, sleep };
+  liveness.setPeers([2]);
+  liveness.start();
+  return { clock, liveness, said, sent, records, events, writing, sleep };
 };
 
 const heartbeat = (seq: number, echo: number): PairMessage => ({
@@ -91,33 +91,33 @@ const beats = ({ sent }: Rig): PairMessageOf<'Heartbeat'>[] =>
 const ups = ({ said }: Rig): string[] => said.filter((word) => /up \d|down/.test(word));
 
 /** Lets the peer acknowledge the answer to its first heartbeat. */
-const meet = ({ pairs }: Rig, from = peer): void => {
-  pairs.connected(from);
-  pairs.received(from, heartbeat(1, 0));
-  pairs.received(from, heartbeat(2, 1));
+const meet = ({ liveness }: Rig, from = peer): void => {
+  liveness.connected(from);
+  liveness.received(from, heartbeat(1, 0));
+  liveness.received(from, heartbeat(2, 1));
 };
 
 describe('a peer', () => {
   test('is up once it shows that it hears this node, and down when it is not heard for the duration', async () => {
     const rig = setUp();
-    rig.pairs.connected(peer);
-    rig.pairs.received(peer, heartbeat(1, 0));
+    rig.liveness.connected(peer);
+    rig.liveness.received(peer, heartbeat(1, 0));
     expect(ups(rig)).toEqual([]);
-    rig.pairs.received(peer, heartbeat(2, 1));
+    rig.liveness.received(peer, heartbeat(2, 1));
     expect(ups(rig)).toEqual(['up 2']);
     await rig.clock.advance(999);
-    expect(rig.pairs.support.granted(peer)).toBe(1);
+    expect(rig.liveness.support.granted(peer)).toBe(1);
     await rig.clock.advance(2);
-    expect(rig.pairs.support.granted(peer)).toBe(0);
+    expect(rig.liveness.support.granted(peer)).toBe(0);
     expect(ups(rig)).toEqual(['up 2', 'down 2']);
-    expect(rig.pairs.isUp(2)).toBe(false);
+    expect(rig.liveness.isUp(2)).toBe(false);
   });
 
   test('gets a heartbeat once an interval while it is connected', async () => {
     const rig = setUp();
     await rig.clock.advance(500);
     expect(beats(rig)).toEqual([]);
-    rig.pairs.connected(peer);
+    rig.liveness.connected(peer);
     await rig.clock.advance(1000);
     expect(beats(rig)).toHaveLength(11);
     const seqs = beats(rig).map(({ seq }) => seq);
@@ -126,43 +126,43 @@ describe('a peer', () => {
 
   test('gets an acknowledgement of its first answer at once', () => {
     const rig = setUp();
-    rig.pairs.connected(peer);
+    rig.liveness.connected(peer);
     const answer = { kind: 'HeartbeatAnswer', boot: 3, seq: 1, epoch: 0, durationMs: 0 } as const;
-    rig.pairs.received(peer, answer);
+    rig.liveness.received(peer, answer);
     expect(beats(rig).map(({ echo }) => echo)).toEqual([0, 1]);
-    rig.pairs.received(peer, { ...answer, seq: 2 });
+    rig.liveness.received(peer, { ...answer, seq: 2 });
     expect(beats(rig)).toHaveLength(2);
   });
 
   test('whose connection breaks is down at once, but supported until the support expires', () => {
     const rig = setUp();
     meet(rig);
-    rig.pairs.disconnected(2, 'gone');
+    rig.liveness.disconnected(2, 'gone');
     expect(ups(rig)).toEqual(['up 2', 'down 2']);
-    expect(rig.pairs.support.granted(peer)).toBe(1);
+    expect(rig.liveness.support.granted(peer)).toBe(1);
     // A late heartbeat of the previous connection.
-    rig.pairs.received(peer, heartbeat(3, 1));
+    rig.liveness.received(peer, heartbeat(3, 1));
     expect(ups(rig)).toHaveLength(2);
-    rig.pairs.connected(peer);
-    rig.pairs.received(peer, heartbeat(4, 1));
+    rig.liveness.connected(peer);
+    rig.liveness.received(peer, heartbeat(4, 1));
     expect(ups(rig)).toEqual(['up 2', 'down 2', 'up 2']);
-    expect(rig.pairs.support.granted(peer)).toBe(1);
+    expect(rig.liveness.support.granted(peer)).toBe(1);
   });
 
   test('counts as another peer after a restart', () => {
     const rig = setUp();
     meet(rig);
-    rig.pairs.connected({ ...peer, boot: 2 });
+    rig.liveness.connected({ ...peer, boot: 2 });
     expect(ups(rig)).toEqual(['up 2', 'down 2']);
-    rig.pairs.received(peer, heartbeat(8, 2));
+    rig.liveness.received(peer, heartbeat(8, 2));
     expect(ups(rig)).toHaveLength(2);
   });
 
   test('causes a callback when its support begins or expires', async () => {
     const rig = setUp();
     meet(rig);
-    rig.pairs.received(peer, { kind: 'HeartbeatAnswer', boot: 3, seq: 1, epoch: 7, durationMs: 1000 });
-    expect(rig.pairs.support.held(2)?.epoch).toBe(7);
+    rig.liveness.received(peer, { kind: 'HeartbeatAnswer', boot: 3, seq: 1, epoch: 7, durationMs: 1000 });
+    expect(rig.liveness.support.held(2)?.epoch).toBe(7);
     expect(rig.said.at(-1)).toBe('support of 2');
     const before = rig.said.length;
     await rig.clock.advance(1000);
@@ -172,7 +172,7 @@ describe('a peer', () => {
 
 test('sends no heartbeats while a write takes too long, nor after a storage error', async () => {
   const rig = setUp();
-  rig.pairs.connected(peer);
+  rig.liveness.connected(peer);
   rig.writing.sinceMs = rig.clock.monotonicMs();
   await rig.clock.advance(499);
   const before = beats(rig).length;
@@ -183,7 +183,7 @@ test('sends no heartbeats while a write takes too long, nor after a storage erro
   await rig.clock.advance(200);
   const again = beats(rig).length;
   expect(again).toBeGreaterThan(before);
-  rig.pairs.silence();
+  rig.liveness.silence();
   await rig.clock.advance(1000);
   expect(beats(rig)).toHaveLength(again);
 });
@@ -195,41 +195,41 @@ test('after a pause of this process, waiting messages are received before suppor
   meet(rig);
   // For ten seconds, no timer fired and no message was received.
   const wokenMs = rig.clock.monotonicMs() + 10_000;
-  rig.pairs.onDue(wokenMs);
+  rig.liveness.onDue(wokenMs);
   expect(paused).toEqual([10_000]);
-  expect(rig.pairs.holdUntilMs).toBe(wokenMs + 100);
+  expect(rig.liveness.holdUntilMs).toBe(wokenMs + 100);
   expect(ups(rig)).toEqual(['up 2']);
 });
 
 test('after the computer slept, no support counts until it is renewed', () => {
   const rig = setUp();
   meet(rig);
-  rig.pairs.received(peer, { kind: 'HeartbeatAnswer', boot: 3, seq: 1, epoch: 7, durationMs: 1000 });
+  rig.liveness.received(peer, { kind: 'HeartbeatAnswer', boot: 3, seq: 1, epoch: 7, durationMs: 1000 });
   rig.sleep.ms = 40;
-  rig.pairs.leaseReading();
-  expect(rig.pairs.support.held(2)).toBeDefined();
-  expect(rig.pairs.hasSlept).toBe(false);
+  rig.liveness.leaseReading();
+  expect(rig.liveness.support.held(2)).toBeDefined();
+  expect(rig.liveness.hasSlept).toBe(false);
   rig.sleep.ms = 500;
-  expect(rig.pairs.hasSlept).toBe(true);
-  expect(rig.pairs.leaseReading()).toBe(rig.clock.monotonicMs());
-  expect(rig.pairs.support.held(2)).toBeUndefined();
-  expect(rig.pairs.hasSlept).toBe(false);
+  expect(rig.liveness.hasSlept).toBe(true);
+  expect(rig.liveness.leaseReading()).toBe(rig.clock.monotonicMs());
+  expect(rig.liveness.support.held(2)).toBeUndefined();
+  expect(rig.liveness.hasSlept).toBe(false);
 });
 
 test('a pause during the start does not hide a sleep', () => {
   const rig = setUp(undefined, 400);
   rig.sleep.ms = 300;
-  expect(rig.pairs.hasSlept).toBe(true);
+  expect(rig.liveness.hasSlept).toBe(true);
 });
 
 test('support longer than ever before is stored before it is granted', async () => {
   const rig = setUp({ longestMs: 0, cleanBoot: 0 });
   expect(decodeNodeRecord(rig.records[0] ?? new Uint8Array(1))?.longestMs).toBe(1000);
   meet(rig);
-  expect(rig.pairs.support.granted(peer)).toBe(0);
+  expect(rig.liveness.support.granted(peer)).toBe(0);
   await rig.clock.advance(10);
-  rig.pairs.received(peer, heartbeat(3, 2));
-  expect(rig.pairs.support.granted(peer)).toBe(1);
+  rig.liveness.received(peer, heartbeat(3, 2));
+  expect(rig.liveness.support.granted(peer)).toBe(1);
 });
 
 test('a clean stop waits until the peers no longer rely on support', async () => {
@@ -238,14 +238,14 @@ test('a clean stop waits until the peers no longer rely on support', async () =>
   const reasons: string[] = [];
   rig.events.on('peerDown', ({ reason }) => reasons.push(reason));
   let isStopped = false;
-  const stopped = rig.pairs.stopCleanly();
+  const stopped = rig.liveness.stopCleanly();
   void stopped.finally(() => {
     isStopped = true;
   });
   expect(rig.sent.at(-1)).toEqual({ kind: 'DropSupport', epoch: 1 });
   await rig.clock.advance(50);
   expect(isStopped).toBe(false);
-  rig.pairs.received(peer, { kind: 'SupportDropped', boot: 3, epoch: 1 });
+  rig.liveness.received(peer, { kind: 'SupportDropped', boot: 3, epoch: 1 });
   await rig.clock.advance(1);
   expect(isStopped).toBe(true);
   expect(reasons).toEqual(['this node is stopping']);
@@ -256,10 +256,10 @@ test("heartbeats carry the wall clock, and a peer's counts until the computer sl
   const rig = setUp();
   meet(rig);
   expect(beats(rig).at(-1)?.wallMs).toBe(rig.clock.wallMs());
-  rig.pairs.received(peer, { kind: 'Heartbeat', seq: 3, echo: 1, supports: [], commits: 0, wallMs: 5 });
+  rig.liveness.received(peer, { kind: 'Heartbeat', seq: 3, echo: 1, supports: [], commits: 0, wallMs: 5 });
   const own = { nowMs: rig.clock.monotonicMs() + 2, wallMs: 100 };
-  expect(rig.pairs.clocks.medianMs([1, 2], own)).toBe(7);
+  expect(rig.liveness.clocks.medianMs([1, 2], own)).toBe(7);
   rig.sleep.ms = 500;
-  rig.pairs.leaseReading();
-  expect(rig.pairs.clocks.medianMs([1, 2], own)).toBe(-Infinity);
+  rig.liveness.leaseReading();
+  expect(rig.liveness.clocks.medianMs([1, 2], own)).toBe(-Infinity);
 });

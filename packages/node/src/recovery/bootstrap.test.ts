@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { encodeConcluded, type FormerEra } from '@gaios/core';
 import type { GroupEntry } from '@gaios/config-sm';
-import { isSameLife, storedLife } from './bootstrap.ts';
+import { isSameIncarnation, storedIncarnation } from './bootstrap.ts';
 
 const disk = (life: number, gid: number, ...ended: number[]) => {
   const formerEras = ended.map((each): FormerEra => ({ gid: each, certainUpTo: 5, upTo: 6, plan: 'p' }));
@@ -14,7 +14,7 @@ const disk = (life: number, gid: number, ...ended: number[]) => {
     minChosen: 1,
     configuration: encodeConcluded({ configuration, ballot: 1 }),
   };
-  return storedLife({ stored: { groupIdx: 7, meta }, tail: [] });
+  return storedIncarnation({ stored: { groupIdx: 7, meta }, tail: [] });
 };
 
 const entry = (life: number, gid: number, formerGids?: readonly number[]): GroupEntry => ({
@@ -40,5 +40,5 @@ test.each([
   ['still learning an earlier generation of a repaired group', disk(1, 500), entry(1, 501, [500]), true],
   ['repaired, of an earlier incarnation', disk(1, 501, 500), entry(2, 502), false],
 ])('whether the disk holds the incarnation in the entry: %s', (_name, stored, named, same) => {
-  expect(isSameLife(stored, named)).toBe(same);
+  expect(isSameIncarnation(stored, named)).toBe(same);
 });

@@ -19,7 +19,7 @@ export interface GroupBootstrap {
  * From an entry of the directory. If the group is already founded, this node begins as a learner. Its log will say what
  * role it has by now.
  */
-export const birthOf = (
+export const bootstrapOf = (
   { members, gid, life, kind, version }: GroupEntry,
   nodeId: number,
 ): GroupBootstrap => ({
@@ -41,7 +41,7 @@ export interface StoredIncarnation {
   readonly configuration: Configuration | undefined;
 }
 
-export const storedLife = ({ stored }: StoredReplica): StoredIncarnation => {
+export const storedIncarnation = ({ stored }: StoredReplica): StoredIncarnation => {
   const bytes = stored?.meta.configuration;
   const concluded = bytes === undefined || bytes.length === 0 ? undefined : decodeConcluded(bytes);
   const configuration = concluded?.configuration;
@@ -60,7 +60,7 @@ export const foundedCount = (ofGroup0: Configuration | undefined): number | unde
  */
 export const initialCount = (groupCount: number, stored: ReadonlyMap<number, StoredReplica>): number => {
   const founded = [...stored].filter(([, replica]) => {
-    const { life, gid } = storedLife(replica);
+    const { life, gid } = storedIncarnation(replica);
     return life === 0 && gid !== 0;
   });
   return founded.reduce((count, [groupIdx]) => Math.max(count, groupIdx + 1), groupCount);
@@ -71,7 +71,10 @@ export const initialCount = (groupCount: number, stored: ReadonlyMap<number, Sto
  * repair of group 0 may have lost the creation of a group, and another group was then created with the same index and
  * incarnation. Comparing `gid` is not enough either, because a repair of the group itself changes it.
  */
-export const isSameLife = (disk: StoredIncarnation, { life, gid, formerGids = [] }: GroupEntry): boolean => {
+export const isSameIncarnation = (
+  disk: StoredIncarnation,
+  { life, gid, formerGids = [] }: GroupEntry,
+): boolean => {
   if (disk.gid === 0 || gid === 0) return disk.life === life;
   if (disk.gid === gid) return true;
   const { formerEras = [] } = disk.configuration ?? {};

@@ -214,7 +214,7 @@ export class Proposals implements Due, WaitingProposals {
     // The call still waits, so its seq was not given up. Its row is ahead because a checkpoint was installed: the
     // proposal was executed, and the result is lost.
     if (why === 'repeat') this.#fail(pending, 'RESULT_LOST', 'executed');
-    else if (why === 'jumped') this.#fail(pending, 'OUTCOME_UNKNOWN', 'unknown');
+    else if (why === 'covered') this.#fail(pending, 'OUTCOME_UNKNOWN', 'unknown');
     else if (why === 'expired') this.#fail(pending, 'REQUEST_EXPIRED', 'unknown');
     else if (why === 'reused') this.#fail(pending, 'REQUEST_ID_REUSED', 'not-executed');
     else if (why === 'master-changed') this.#fail(pending, 'MASTER_CHANGED', 'not-executed');
