@@ -25,15 +25,12 @@ export interface EventHooks {
   leadershipChanged(): void;
 }
 
-type EventShared = Pick<GroupShared, 'telemetry' | 'membersChanged' | 'needsCheckpoint' | 'strangerMet'>;
-
 export const eventHandlers = (
   group: EventfulGroup,
-  shared: EventShared,
+  { telemetry, listener }: Pick<GroupShared, 'telemetry' | 'listener'>,
   hooks: EventHooks,
 ): EventHandlers => {
   const { groupIdx } = group;
-  const { telemetry } = shared;
   return {
     leaderChange: ({ leader, ballot }) => {
       telemetry.tell('leaderChange', { groupIdx, leader, ballot });
@@ -55,7 +52,7 @@ export const eventHandlers = (
     // (docs/internals/invariants.md, D4).
     configuration: () => {
       hooks.checkBinding();
-      shared.membersChanged(groupIdx, group.peers);
+      listener.membersChanged(groupIdx, group.peers);
       hooks.leadershipChanged();
     },
     notVoting: ({ reason }) => {
@@ -70,8 +67,8 @@ export const eventHandlers = (
     messageRejected: ({ peer, message, gid, reason }) => {
       const { bound, configuration } = group.view;
       // A disk that is not bound may be learning a repaired group from its beginning. It then has the gid of an earlier
-      // era, while the others send the present one.
-      if (bound && gid !== 0 && gid !== configuration.gid) shared.strangerMet(peer, groupIdx);
+      // generation, while the others send the present one.
+      if (bound && gid !== 0 && gid !== configuration.gid) listener.strangerMet(peer, groupIdx);
       const text = `group ${groupIdx}, ${message}: ${reason}`;
       telemetry.tell('messageRejected', { peer, reason: text });
     },
@@ -80,7 +77,7 @@ export const eventHandlers = (
       hooks.notVotes(reason);
       // Listeners rely on the event. Its log line would be wrong, since the node keeps its vote.
       telemetry.emit('notVoting', { groupIdx, reason });
-      shared.needsCheckpoint(groupIdx, from);
+      listener.needsCheckpoint(groupIdx, from);
     },
     needsNoCheckpoint: () => {},
     peerNeedsCheckpoint: () => {},

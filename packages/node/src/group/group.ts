@@ -500,7 +500,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     }
     this.audit.progressed();
     if (!this.#mayPropose) this.disk.check(this.view);
-    this.#shared.executed(this.groupIdx, upTo);
+    this.#shared.listener.executed(this.groupIdx, upTo);
     if (this.#onReplayed !== undefined && this.hasReplayed) this.#onReplayed();
     if (telemetry.wants('executed'))
       telemetry.tell('executed', { groupIdx: this.groupIdx, executedUpTo: upTo });
@@ -511,7 +511,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     this.wake();
     if (!this.executor.isStalled) return;
     this.leadership.resign('a state machine cannot execute');
-    if (this.executor.differs) this.#shared.differs(this.groupIdx);
+    if (this.executor.differs) this.#shared.listener.differs(this.groupIdx);
     this.#onReplayed?.();
   }
 
@@ -552,7 +552,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     if (this.#stopped !== undefined) return;
     this.#end('GROUP_STOPPED', error, release);
     this.#shared.telemetry.tell('groupStopped', { groupIdx: this.groupIdx, error });
-    this.#shared.stopped(this.groupIdx);
+    this.#shared.listener.stopped(this.groupIdx);
   }
 
   /** This node has no part in the group any more. Every waiting call ends with this error. */
@@ -602,7 +602,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   #readFailed(error: unknown): void {
     if (this.#stopped !== undefined) return;
     if (error instanceof GaiosError && error.code === 'STORAGE_DAMAGED') this.stop(error);
-    else this.#shared.storageFailed(error);
+    else this.#shared.listener.storageFailed(error);
   }
 
   #handleEvent(event: ReplicaEvent): void {

@@ -91,7 +91,7 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
     this.#stoodBack = this.#group.standsStill;
     // A leader may have handed over to this node without knowing that it cannot execute. Reads would wait for it.
     if (this.leads && this.#stoodBack) this.resign('it cannot execute anything');
-    this.#shared.leadershipChanged(this);
+    this.#shared.listener.leadershipChanged(this);
   }
 
   /** Execution may have come to a halt, or go on again. */
@@ -100,7 +100,7 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
   }
 
   masterChanged(node: number, version: number): void {
-    this.#shared.masterChanged({ groupIdx: this.groupIdx, node, version });
+    this.#shared.listener.masterChanged({ groupIdx: this.groupIdx, node, version });
   }
 
   // ---------------------------------------------------------------- the lease
@@ -143,7 +143,7 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
 
   /** Gives up leadership and does not stand for a while, so that the others can take over. */
   drop(): void {
-    this.#shared.gaveUp(this);
+    this.#shared.listener.gaveUp(this);
     this.#group.replica.drop(this.nowMs() + NOT_STANDING * this.#group.tuning.electionTimeoutMs);
   }
 

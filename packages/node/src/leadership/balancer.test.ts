@@ -51,7 +51,7 @@ const setUp = (nodeId: number, count = 1, priority = 10) => {
     isOn: true,
     limits,
     deadlines: new Deadlines(clock),
-    nowMs: () => clock.monotonicMs(),
+    clock,
     priorityOf: () => priority,
     groupAt: (groupIdx) => groups[groupIdx],
     send: (to, message) => sent.push({ atMs: Math.round(clock.monotonicMs() - beganMs), to, message }),

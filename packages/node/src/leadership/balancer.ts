@@ -10,6 +10,7 @@
  * ask for a group that its user made it give up.
  */
 
+import type { Clock } from '@gaios/sm-base';
 import { boundStorage, votersOf, type Configuration } from '@gaios/core';
 import type { LeadMessage } from '@gaios/master';
 import type { Deadlines, Due } from '../util/deadlines.ts';
@@ -38,7 +39,7 @@ export interface BalancerParts {
   readonly isOn: boolean;
   readonly limits: BalancerLimits;
   readonly deadlines: Deadlines;
-  readonly nowMs: () => number;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly priorityOf: (groupIdx: number) => number;
   readonly groupAt: (groupIdx: number) => Balanced | undefined;
   readonly send: (to: number, message: LeadMessage) => void;
@@ -86,7 +87,7 @@ export class Balancer {
   }
 
   start(): void {
-    this.#startMs = this.#parts.nowMs();
+    this.#startMs = this.#parts.clock.monotonicMs();
   }
 
   close(): void {
@@ -96,7 +97,7 @@ export class Balancer {
   }
 
   peerUp(nodeId: number): void {
-    this.#upSinceMs.set(nodeId, this.#parts.nowMs());
+    this.#upSinceMs.set(nodeId, this.#parts.clock.monotonicMs());
   }
 
   peerDown(nodeId: number): void {
@@ -186,7 +187,7 @@ export class Balancer {
     if (wish.refusedBallot === wish.group.view.ballot) return;
     const { balanceAfterMs, balanceRetryMaxMs } = this.#parts.limits;
     const waitMs = Math.min(balanceRetryMaxMs, balanceAfterMs * 2 ** Math.min(wish.attempts, 16));
-    this.#parts.deadlines.set(wish, this.#parts.nowMs() + waitMs);
+    this.#parts.deadlines.set(wish, this.#parts.clock.monotonicMs() + waitMs);
   }
 
   /** Otherwise reserves a time slot for the question, so that waiting groups are not checked again and again. */
@@ -246,6 +247,6 @@ export class Balancer {
     const sinceMs = this.#upSinceMs.get(to) ?? Infinity;
     // Half the time is enough: the other node has waited the full time, but may have seen this node before this one saw
     // it.
-    return this.#parts.nowMs() >= sinceMs + this.#parts.limits.balanceAfterMs / 2;
+    return this.#parts.clock.monotonicMs() >= sinceMs + this.#parts.limits.balanceAfterMs / 2;
   }
 }

@@ -66,11 +66,15 @@ const setUp = (
     random: new SeededRandom(nodeId),
     deadlines: new Deadlines(clock),
     limits,
-    nowMs: () => clock.monotonicMs(),
-    isUp: (peer) => up.has(peer),
+    clock,
+    liveness: {
+      isUp: (peer) => up.has(peer),
+      get holdUntilMs() {
+        return hold.ms;
+      },
+    },
     priorityOf: () => priority.of,
     isFreeOf: () => true,
-    holdUntilMs: () => hold.ms,
   });
   const groups = Array.from({ length: count }, (_, i) => new Group(i, clock));
   return { clock, elections, hold, priority, up, groups };

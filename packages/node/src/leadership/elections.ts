@@ -7,7 +7,7 @@
  * log, and from its place in an order that all nodes compute alike. A node with a lower priority simply waits longer.
  */
 
-import type { Random } from '@gaios/sm-base';
+import type { Clock, Random } from '@gaios/sm-base';
 import { ballotNode, membersOf, quorumSystem, votersOf, type Ballot, type Configuration } from '@gaios/core';
 import { PRIORITY_MAX } from '../api/limits.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
@@ -46,14 +46,16 @@ export interface ElectionsParts {
   readonly random: Random;
   readonly deadlines: Deadlines;
   readonly limits: ElectionLimits;
-  readonly nowMs: () => number;
-  readonly isUp: (nodeId: number) => boolean;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly liveness: {
+    isUp(nodeId: number): boolean;
+    /** After a pause of this process, no campaign starts before this time. */
+    readonly holdUntilMs: number;
+  };
   /** This node's own priority, 0 … `PRIORITY_MAX`. */
   readonly priorityOf: (groupIdx: number) => number;
   /** Whether `nodeId` is known not to support `leader`. */
   readonly isFreeOf: (nodeId: number, leader: number) => boolean;
-  /** After a pause of this process, no campaign starts before this time. */
-  readonly holdUntilMs: () => number;
 }
 
 /**
@@ -118,7 +120,7 @@ export class Elections {
     const needed = !this.#closed && (group.needsLeader || this.#campaigns(group));
     if (!needed) {
       if (candidacy === undefined) return;
-      this.#foundMs = this.#parts.nowMs();
+      this.#foundMs = this.#parts.clock.monotonicMs();
       this.#drop(candidacy);
       return;
     }
@@ -130,7 +132,7 @@ export class Elections {
     this.consider(group);
     const candidacy = this.#candidacies.get(group);
     if (candidacy === undefined || candidacy.running || this.#queue.has(candidacy)) return;
-    const nowMs = this.#parts.nowMs();
+    const nowMs = this.#parts.clock.monotonicMs();
     const dueMs = nowMs + this.#delayMs(group);
     if (dueMs >= candidacy.dueMs) return;
     candidacy.fromMs = nowMs;
@@ -168,8 +170,8 @@ export class Elections {
 
   #notBeforeMs(candidacy: Candidacy, nowMs: number): number {
     const { group } = candidacy;
-    const { limits, holdUntilMs } = this.#parts;
-    if (nowMs < holdUntilMs()) return holdUntilMs() + this.#delayMs(group);
+    const { limits, liveness } = this.#parts;
+    if (nowMs < liveness.holdUntilMs) return liveness.holdUntilMs + this.#delayMs(group);
     if (!this.#hasLivePeer(group)) return nowMs + limits.electionRetryMs;
     const yieldedMs = this.#yieldsUntil(candidacy, nowMs);
     if (yieldedMs > nowMs) return yieldedMs;
@@ -177,9 +179,9 @@ export class Elections {
   }
 
   #schedule(group: Candidate): void {
-    const candidacy = new Candidacy(this, group, this.#parts.nowMs());
+    const candidacy = new Candidacy(this, group, this.#parts.clock.monotonicMs());
     this.#candidacies.set(group, candidacy);
-    this.#parts.deadlines.set(candidacy, this.#parts.nowMs() + this.#delayMs(group));
+    this.#parts.deadlines.set(candidacy, this.#parts.clock.monotonicMs() + this.#delayMs(group));
   }
 
   #campaign(candidacy: Candidacy, nowMs: number): void {
@@ -211,9 +213,9 @@ export class Elections {
    * this node knows may be gone for good, and the learner may know their successors.
    */
   #hasLivePeer({ view }: Candidate): boolean {
-    const { nodeId, isUp } = this.#parts;
+    const { nodeId, liveness } = this.#parts;
     return (
-      membersOf(view.configuration).some((member) => member !== nodeId && isUp(member)) ||
+      membersOf(view.configuration).some((member) => member !== nodeId && liveness.isUp(member)) ||
       votersOf(view.configuration).every((voter) => voter === nodeId)
     );
   }
@@ -246,10 +248,11 @@ export class Elections {
    * longer than the delays by rank, this could go on for ever.
    */
   #waitsForRival(candidacy: Candidacy): boolean {
-    const { nodeId, isUp } = this.#parts;
+    const { nodeId, liveness } = this.#parts;
     const { promised, ballot } = candidacy.group.view;
     const rival = ballotNode(promised);
-    if (promised <= ballot || rival === nodeId || !isUp(rival) || promised === candidacy.rival) return false;
+    if (promised <= ballot || rival === nodeId || !liveness.isUp(rival) || promised === candidacy.rival)
+      return false;
     candidacy.rival = promised;
     return true;
   }
@@ -271,7 +274,7 @@ export class Elections {
       next.isCalled = true;
       this.#running++;
       // Runs when the deadlines fire next, not within the present call.
-      this.#parts.deadlines.set(next, this.#parts.nowMs());
+      this.#parts.deadlines.set(next, this.#parts.clock.monotonicMs());
       return;
     }
   }
@@ -295,9 +298,11 @@ export class Elections {
    * behind comes last.
    */
   #rank({ groupIdx, view }: Candidate): number {
-    const { nodeId, isUp } = this.#parts;
+    const { nodeId, liveness } = this.#parts;
     const { configuration, ballot, promised } = view;
-    const live = inRank(groupIdx, votersOf(configuration)).filter((voter) => voter === nodeId || isUp(voter));
+    const live = inRank(groupIdx, votersOf(configuration)).filter(
+      (voter) => voter === nodeId || liveness.isUp(voter),
+    );
     const last = ballot === 0 ? ballotNode(promised) : view.lastLeader;
     if (view.isBehind) return live.length;
     if (last === nodeId) return 0;

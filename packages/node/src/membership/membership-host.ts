@@ -39,10 +39,10 @@ type HostedGroup = Pick<MembershipHost, 'groupIdx' | 'leads' | 'view' | 'nowMs' 
   readonly leadership: Pick<MembershipHost, 'transfer' | 'fortifiersCover'>;
 };
 
-type HostShared = Pick<
-  MembershipHost,
-  'self' | 'speaker' | 'sendFacts' | 'checkPeers' | 'membershipChanged'
-> & {
+type HostShared = Pick<MembershipHost, 'self' | 'checkPeers'> & {
+  readonly liveness: Pick<MembershipHost, 'speaker'>;
+  readonly sender: { facts(to: number, message: FactMessage): void };
+  readonly listener: Pick<MembershipHost, 'membershipChanged'>;
   readonly checkMembers: (groupIdx: number, members: readonly TargetMember[]) => void;
   readonly telemetry: Telemetry;
 };
@@ -64,7 +64,7 @@ export const membershipHost = (group: HostedGroup, shared: HostShared): Membersh
       return group.view;
     },
     nowMs: () => group.nowMs(),
-    speaker: (nodeId) => shared.speaker(nodeId),
+    speaker: (nodeId) => shared.liveness.speaker(nodeId),
     refusal,
     proposeTo: async (smId, payload, timeoutMs) => {
       const why = refusal(true);
@@ -74,11 +74,11 @@ export const membershipHost = (group: HostedGroup, shared: HostShared): Membersh
     },
     transfer: (nodeId) => group.leadership.transfer(nodeId),
     fortifiersCover: (configuration) => group.leadership.fortifiersCover(configuration),
-    sendFacts: (to, message) => shared.sendFacts(to, message),
+    sendFacts: (to, message) => shared.sender.facts(to, message),
     checkPeers: (peers) => shared.checkPeers(peers),
     checkMembers: (members) => shared.checkMembers(groupIdx, members),
     inquire: () => group.replica.campaign(false),
-    membershipChanged: (change) => shared.membershipChanged(change),
+    membershipChanged: (change) => shared.listener.membershipChanged(change),
     membershipProgress: (event) => telemetry.tell('membershipProgress', { groupIdx, ...event }),
     membershipDuty: (event, line) => telemetry.tell('membershipDuty', { groupIdx, line, ...event }),
   };

@@ -12,7 +12,7 @@ const open = (): { book: AddressBook; clock: VirtualClock; told: number[][] } =>
   const book = new AddressBook({
     nodeId: 1,
     deadlines: new Deadlines(clock),
-    nowMs: () => clock.monotonicMs(),
+    clock,
     changed: (peers) => told.push(peers.map((peer) => peer.nodeId)),
   });
   return { book, clock, told };

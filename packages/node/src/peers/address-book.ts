@@ -4,7 +4,7 @@
  * that it can learn that it was removed.
  */
 
-import type { PeerAddress } from '@gaios/sm-base';
+import type { Clock, PeerAddress } from '@gaios/sm-base';
 import type { Deadlines, Due } from '../util/deadlines.ts';
 
 /** Long enough to learn a log of the usual length over a link that has just come up, ms. */
@@ -13,7 +13,7 @@ const LINGER_MS = 60_000;
 export interface AddressBookParts {
   readonly nodeId: number;
   readonly deadlines: Deadlines;
-  readonly nowMs: () => number;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly changed: (peers: readonly PeerAddress[]) => void;
 }
 
@@ -92,8 +92,8 @@ export class AddressBook implements Due {
   #leave(nodeId: number): void {
     const entry = this.#entries.get(nodeId);
     if (entry === undefined || --entry.groups > 0) return;
-    const { deadlines, nowMs } = this.#parts;
-    entry.untilMs = nowMs() + LINGER_MS;
+    const { deadlines, clock } = this.#parts;
+    entry.untilMs = clock.monotonicMs() + LINGER_MS;
     if (entry.untilMs < this.dueMs || this.heapIndex < 0) deadlines.set(this, entry.untilMs);
   }
 }

@@ -69,15 +69,15 @@ interface RepairShared {
   readonly storage: LogStorage;
   readonly clock: Clock;
   readonly telemetry: Telemetry;
-  readonly isUp: (nodeId: number) => boolean;
-  readonly sendRows: (to: number, message: RowMessage) => void;
-  readonly rowsGone: (groupIdx: number) => void;
+  readonly liveness: { isUp(nodeId: number): boolean };
+  readonly sender: { rows(to: number, message: RowMessage): void };
+  readonly listener: { rowsGone(groupIdx: number): void };
 }
 
 /** Connects the repair to its group. */
 export const logRepairHost = (
   group: RepairedGroup,
-  { self, storage, clock, telemetry, isUp, sendRows, rowsGone }: RepairShared,
+  { self, storage, clock, telemetry, liveness, sender, listener }: RepairShared,
   delayed: () => void,
 ): LogRepairHost => ({
   groupIdx: group.groupIdx,
@@ -93,14 +93,14 @@ export const logRepairHost = (
   },
   get peersUp() {
     const ids = group.members.map(({ nodeId }) => nodeId);
-    return ids.filter((nodeId) => nodeId !== self.nodeId && isUp(nodeId));
+    return ids.filter((nodeId) => nodeId !== self.nodeId && liveness.isUp(nodeId));
   },
   storage,
   clock,
   telemetry,
-  send: sendRows,
+  send: (to, message) => sender.rows(to, message),
   delayed,
-  gone: () => rowsGone(group.groupIdx),
+  gone: () => listener.rowsGone(group.groupIdx),
   // The promise is intact, so the group may still announce that it no longer leads.
   lost: (error) => group.stop(error, true),
 });

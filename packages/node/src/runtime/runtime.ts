@@ -16,9 +16,7 @@ import {
 } from '@gaios/sm-base';
 import type { Configuration, Member, StoredReplica } from '@gaios/core';
 import type { CheckpointStore } from '@gaios/checkpoint';
-import type { FactMessage } from '@gaios/config-sm';
 import type { NodeRecord } from '@gaios/master';
-import { encodePayload } from '@gaios/proto';
 import type { GroupInfo } from '../api/types.ts';
 import { Balancer, type Balanced } from '../leadership/balancer.ts';
 import { CheckpointManager } from '../checkpoints/manager.ts';
@@ -31,7 +29,7 @@ import { Driver } from '../driver/driver.ts';
 import { DirectoryManager } from '../directory/manager.ts';
 import { Elections, type Candidate } from '../leadership/elections.ts';
 import { Group } from '../group/group.ts';
-import type { GroupShared } from '../group/types.ts';
+import type { GroupListener, GroupShared } from '../group/types.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import { GroupTable } from '../group/table.ts';
 import { abandon } from '../api/hooks.ts';
@@ -41,6 +39,7 @@ import { invalidOptions, type CheckedOptions } from '../api/options.ts';
 import { LeaseClock, type Moment } from '../peers/lease-clock.ts';
 import { Outbox } from '../driver/outbox.ts';
 import { PeerLiveness } from '../peers/liveness.ts';
+import { PeerSender } from '../peers/peer-sender.ts';
 import { AddressBook } from '../peers/address-book.ts';
 import { memberMismatch } from '../recovery/stored-state.ts';
 import { movedLines, replacedLine, Refusals, Strangers, whyRemoved } from '../peers/notices.ts';
@@ -59,8 +58,8 @@ export interface RuntimeParts {
   readonly ports: RuntimePorts;
   readonly telemetry: Telemetry;
   readonly stateMachines: (groupIdx: number, kind: string, life: number) => readonly StateMachine[];
-  readonly masterChanged: GroupShared['masterChanged'];
-  readonly membershipChanged: GroupShared['membershipChanged'];
+  readonly masterChanged: GroupListener['masterChanged'];
+  readonly membershipChanged: GroupListener['membershipChanged'];
   readonly stored: ReadonlyMap<number, StoredReplica>;
   readonly groupChanged: (group: GroupInfo) => void;
   /** The stored record of the support that was granted in the past, and of peers' disks. */
@@ -69,7 +68,7 @@ export interface RuntimeParts {
   readonly filesAreGiven: boolean;
 }
 
-export class Runtime {
+export class Runtime implements GroupListener {
   readonly options: CheckedOptions;
   readonly ports: RuntimePorts;
   readonly telemetry: Telemetry;
@@ -77,6 +76,8 @@ export class Runtime {
   readonly groups = new GroupTable();
   readonly directory: DirectoryManager;
   readonly checkpoints: CheckpointManager;
+  readonly masterChanged: GroupListener['masterChanged'];
+  readonly membershipChanged: GroupListener['membershipChanged'];
   readonly #addressBook: AddressBook;
   readonly #driver: Driver;
   readonly #commits: GroupCommit;
@@ -104,6 +105,9 @@ export class Runtime {
     this.options = options;
     this.ports = ports;
     this.telemetry = telemetry;
+    this.masterChanged = parts.masterChanged;
+    this.membershipChanged = parts.membershipChanged;
+    const sender = new PeerSender(transport);
     this.#refusals = new Refusals((peer, reason, kind) =>
       telemetry.tell('peerRefused', { nodeId: peer, reason, kind }),
     );
@@ -131,10 +135,7 @@ export class Runtime {
       commits: this.#commits,
       limits: tuning,
       groupAt: (groupIdx) => this.groups.at(groupIdx)?.steps,
-      send: (to, message) => {
-        const payload = encodePayload({ kind: 'coalesced', message });
-        for (const peer of to) transport.send(peer, 'consensus', payload);
-      },
+      send: (to, message) => sender.coalesced(to, message),
       receive: (from, message) => this.#inbound.single(from, message),
       flush: () => this.#driver.flush(),
     });
@@ -168,26 +169,25 @@ export class Runtime {
       random,
       deadlines: this.#deadlines,
       limits: tuning,
-      nowMs: () => clock.monotonicMs(),
-      isUp: (peer) => this.#liveness.isUp(peer),
+      clock,
+      liveness: this.#liveness,
       priorityOf: options.masterPriority,
       isFreeOf: (node, leader) => this.#isFreeOf(node, leader),
-      holdUntilMs: () => this.#liveness.holdUntilMs,
     });
     this.balancer = new Balancer({
       nodeId,
       isOn: options.balanceMasters,
       limits: tuning,
       deadlines: this.#deadlines,
-      nowMs: () => clock.monotonicMs(),
+      clock,
       priorityOf: options.masterPriority,
       groupAt: (groupIdx) => this.groups.at(groupIdx)?.leadership,
-      send: (to, message) => transport.send(to, 'consensus', encodePayload({ kind: 'lead', message })),
+      send: (to, message) => sender.lead(to, message),
     });
     this.#addressBook = new AddressBook({
       nodeId,
       deadlines: this.#deadlines,
-      nowMs: () => clock.monotonicMs(),
+      clock,
       changed: (peers) => this.#peersChanged(peers),
     });
     this.checkpoints = new CheckpointManager({
@@ -203,10 +203,10 @@ export class Runtime {
         const entry = this.directory.machine.get(groupIdx);
         return entry === undefined ? [] : machinesOf(parts, groupIdx, entry);
       },
-      send: (to, message) => transport.send(to, 'bulk', encodePayload({ kind: 'checkpoint', message })),
+      send: (to, message) => sender.checkpoint(to, message),
       isUp: (peer) => this.#liveness.isUp(peer),
       speaker: (peer) => this.#liveness.speaker(peer),
-      sendFacts: (to, message) => this.#sendFacts(to, message),
+      sendFacts: (to, message) => sender.facts(to, message),
     });
     this.#inbound = new Inbound({
       isPeer: (peer) => this.#addressBook.has(peer),
@@ -225,7 +225,7 @@ export class Runtime {
       },
       telemetry,
     });
-    const shared = this.#shared(parts);
+    const shared = this.#shared(parts, sender);
     const initial = options.nodes.map((node) => ({ ...node, storageId: '' }));
     // A start that is repeated takes the same machines, since some of them may have locked their files already.
     const unstarted = new Map<
@@ -366,7 +366,7 @@ export class Runtime {
       if (peer !== undefined) group.peerUp(peer);
     }
     group.markDirty();
-    this.#leadershipChanged(group.leadership);
+    this.leadershipChanged(group.leadership);
   }
 
   async #drop(groupIdx: number, dropped: () => void): Promise<void> {
@@ -403,10 +403,6 @@ export class Runtime {
     }
   }
 
-  #sendFacts(to: number, message: FactMessage): void {
-    this.ports.transport.send(to, 'consensus', encodePayload({ kind: 'facts', message }));
-  }
-
   /**
    * After a failed write, this node sends nothing that would need to be on disk. It keeps running so that it can be
    * examined (docs/internals/invariants.md, "Ordering rules").
@@ -431,7 +427,56 @@ export class Runtime {
     return this.#shutdown.abandon();
   }
 
-  #shared(parts: RuntimeParts): GroupShared {
+  // ---------------------------------------------------------------- what groups report
+
+  leadershipChanged(group: Candidate & Balanced): void {
+    if (!this.#started) return;
+    this.#elections.consider(group);
+    this.balancer.consider(group);
+    this.directory.check(group);
+  }
+
+  gaveUp(group: Balanced): void {
+    this.balancer.gaveUp(group);
+  }
+
+  membersChanged(groupIdx: number, peers: readonly Member[]): void {
+    this.#addressBook.set(groupIdx, peers);
+    this.checkpoints.membersChanged(groupIdx);
+    this.directory.check({ groupIdx });
+  }
+
+  executed(groupIdx: number, upTo: number): void {
+    this.directory.executed(groupIdx, upTo);
+    this.checkpoints.executed(groupIdx);
+  }
+
+  needsCheckpoint(groupIdx: number, from: number): void {
+    this.checkpoints.needed(groupIdx, from);
+  }
+
+  differs(groupIdx: number): void {
+    this.checkpoints.differs(groupIdx);
+  }
+
+  strangerMet(nodeId: number, groupIdx: number): void {
+    this.#strangers.met(nodeId, groupIdx);
+  }
+
+  rowsGone(groupIdx: number): void {
+    this.checkpoints.rowsGone(groupIdx);
+  }
+
+  stopped(groupIdx: number): void {
+    this.#countGroups();
+    const { isStopped, stopError } = this.groups.at(0) ?? {};
+    if (isStopped === true) this.directory.end('GROUP_STOPPED', stopError);
+    this.checkpoints.groupStopped(groupIdx);
+  }
+
+  // ---------------------------------------------------------------- inside
+
+  #shared(parts: RuntimeParts, sender: PeerSender): GroupShared {
     const { clock, random, storage } = parts.ports;
     return {
       self: storage.identity,
@@ -444,47 +489,16 @@ export class Runtime {
       telemetry: parts.telemetry,
       changeValueBeforePropose: parts.options.changeValueBeforePropose,
       liveness: this.#liveness,
-      leadershipChanged: (group) => this.#leadershipChanged(group),
-      gaveUp: (group) => this.balancer.gaveUp(group),
-      isUp: (nodeId) => this.#liveness.isUp(nodeId),
-      speaker: (nodeId) => this.#liveness.speaker(nodeId),
-      sendFacts: (to, message) => this.#sendFacts(to, message),
-      sendRows: (to, message) =>
-        parts.ports.transport.send(
-          to,
-          message.kind === 'Rows' ? 'bulk' : 'consensus',
-          encodePayload({ kind: 'rows', message }),
-        ),
+      sender,
+      listener: this,
       checkPeers: (peers) => parts.ports.transport.checkPeers?.(peers),
       checkMembers: (groupIdx, members) => this.directory.checkMembers(groupIdx, members),
       leaseReads: parts.options.leaseReads,
       followNodeId: parts.options.followNodeId,
       useMaster: parts.options.useMaster,
-      masterChanged: parts.masterChanged,
-      membershipChanged: parts.membershipChanged,
       leaseClock: this.#leaseClock,
       clockWarnings: new ClockWarnings(parts.telemetry, clock),
-      membersChanged: (groupIdx, peers) => {
-        this.#addressBook.set(groupIdx, peers);
-        this.checkpoints.membersChanged(groupIdx);
-        this.directory.check({ groupIdx });
-      },
       builtIn: (groupIdx) => [...this.directory.builtIn(groupIdx), this.checkpoints.builtIn()],
-      executed: (groupIdx, upTo) => {
-        this.directory.executed(groupIdx, upTo);
-        this.checkpoints.executed(groupIdx);
-      },
-      needsCheckpoint: (groupIdx, from) => this.checkpoints.needed(groupIdx, from),
-      differs: (groupIdx) => this.checkpoints.differs(groupIdx),
-      strangerMet: (nodeId, groupIdx) => this.#strangers.met(nodeId, groupIdx),
-      rowsGone: (groupIdx) => this.checkpoints.rowsGone(groupIdx),
-      storageFailed: (error) => this.storageFailed(error),
-      stopped: (groupIdx) => {
-        this.#countGroups();
-        const { isStopped, stopError } = this.groups.at(0) ?? {};
-        if (isStopped === true) this.directory.end('GROUP_STOPPED', stopError);
-        this.checkpoints.groupStopped(groupIdx);
-      },
     };
   }
 
@@ -537,13 +551,6 @@ export class Runtime {
     const { support } = this.#liveness;
     if (nodeId === this.options.nodeId) return !support.supported.includes(leader);
     return support.supports(nodeId, leader, this.ports.clock.monotonicMs()) === false;
-  }
-
-  #leadershipChanged(group: Candidate & Balanced): void {
-    if (!this.#started) return;
-    this.#elections.consider(group);
-    this.balancer.consider(group);
-    this.directory.check(group);
   }
 
   #moment(): Moment {

@@ -1,0 +1,38 @@
+/** Encodes the messages that do not go through the outbox, and sends each kind on its channel. */
+
+import type { Transport } from '@gaios/sm-base';
+import type { CoalescedMessage, RowMessage } from '@gaios/core';
+import type { CheckpointMessage } from '@gaios/checkpoint';
+import type { FactMessage } from '@gaios/config-sm';
+import type { LeadMessage } from '@gaios/master';
+import { encodePayload } from '@gaios/proto';
+
+export class PeerSender {
+  readonly #transport: Pick<Transport, 'send'>;
+
+  constructor(transport: Pick<Transport, 'send'>) {
+    this.#transport = transport;
+  }
+
+  coalesced(to: readonly number[], message: CoalescedMessage): void {
+    const payload = encodePayload({ kind: 'coalesced', message });
+    for (const peer of to) this.#transport.send(peer, 'consensus', payload);
+  }
+
+  lead(to: number, message: LeadMessage): void {
+    this.#transport.send(to, 'consensus', encodePayload({ kind: 'lead', message }));
+  }
+
+  facts(to: number, message: FactMessage): void {
+    this.#transport.send(to, 'consensus', encodePayload({ kind: 'facts', message }));
+  }
+
+  rows(to: number, message: RowMessage): void {
+    const channel = message.kind === 'Rows' ? 'bulk' : 'consensus';
+    this.#transport.send(to, channel, encodePayload({ kind: 'rows', message }));
+  }
+
+  checkpoint(to: number, message: CheckpointMessage): void {
+    this.#transport.send(to, 'bulk', encodePayload({ kind: 'checkpoint', message }));
+  }
+}
