@@ -12,7 +12,9 @@ import { exportedNames, threeNodes, typed } from './programs.ts';
 import { codeBlocks, freePorts, offerCompiledSqlite, Project, root } from './project.ts';
 
 const LONG_MS = 900_000;
-const GUIDE = 'docs/service.md';
+const GUIDE = 'docs/getting-started.md';
+/** The pages whose code continues that of the guide. */
+const SEQUELS = ['docs/state-machines.md', 'docs/requests.md'];
 
 let scratch: string;
 let env: NodeJS.ProcessEnv;
@@ -170,7 +172,7 @@ needs('git')(
     const movePorts = await freePorts();
     // A block is a file if its first line names one. The others are options of serve.js, or continue it.
     const files = new Map<string, string>();
-    for (const block of codeBlocks(GUIDE, 'js').map(movePorts)) {
+    for (const block of [GUIDE, ...SEQUELS].flatMap((page) => codeBlocks(page, 'js')).map(movePorts)) {
       const name = /^\/\/ (\w+\.js)\b/.exec(block)?.[1];
       const serve = files.get('serve.js')!;
       if (name !== undefined) files.set(name, block);
