@@ -27,8 +27,8 @@ const STOP_MS = 8_000;
 const LAST_WORDS_MS = 50;
 
 /**
- * With less than one core per node, V8's own threads would take the cores from the nodes. docs/service.md advises this
- * flag.
+ * With less than one core per node, V8's own threads would take the cores from the nodes. docs/operating.md advises
+ * this flag.
  */
 export const nodeFlags: readonly string[] = availableParallelism() < 3 ? ['--single-threaded-gc'] : [];
 

@@ -1,6 +1,6 @@
 /**
- * A learner with `followNodeId`: the leader sends it announcements, but nothing of the log (docs/membership.md, "Where
- * a learner gets the log").
+ * A learner with `followNodeId`: the leader sends it announcements, but nothing of the log (docs/membership.md, "Add a
+ * node").
  */
 
 import { afterEach, expect, test } from '@jest/globals';

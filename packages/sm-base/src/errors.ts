@@ -3,7 +3,7 @@
  * proposal, its outcome. A bug is reported as an `InvariantViolation`, which stops the group.
  */
 
-/** What is known about a proposal whose call failed (docs/service.md, "What becomes of a proposal"). */
+/** What is known about a proposal whose call failed (docs/requests.md, "What becomes of a proposal"). */
 export type Outcome = 'not-executed' | 'unknown' | 'executed';
 
 /** The default message of each code. */

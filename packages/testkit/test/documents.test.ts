@@ -36,7 +36,7 @@ describe('docs/internals/protocol.md', () => {
   });
 });
 
-describe('docs/service.md', () => {
+describe('docs/requests.md', () => {
   test('has a row for every level of reads, and for no other', () => {
     type Level = Extract<Consistency, string> | Exclude<Consistency, string>['level'];
     const levels: Record<Level, true> = {
@@ -46,7 +46,7 @@ describe('docs/service.md', () => {
       session: true,
       local: true,
     };
-    const cells = firstCells(read('service.md'), 'What a read sees');
+    const cells = firstCells(read('requests.md'), 'What a read sees');
     expect(cells.map((cell) => /^`(\w+)/.exec(cell)?.[1])).toEqual(Object.keys(levels));
   });
 });

@@ -1,6 +1,6 @@
 /**
  * The state of one peer, and the final decision on which process may act as the peer. Its disk must not be an older
- * copy of one seen before (docs/membership.md), and only one process may run as the peer.
+ * copy of one seen before (docs/recovery.md), and only one process may run as the peer.
  */
 
 import { isSameAddress, type Clock, type PeerStatus } from '@gaios/sm-base';

@@ -1,4 +1,4 @@
-/** Planted bugs in reads that miss something (docs/service.md, "What a read sees"), and in keeping groups apart. */
+/** Planted bugs in reads that miss something (docs/requests.md, "What a read sees"), and in keeping groups apart. */
 
 import { core, node, scheduled, simulator, type PlantedBug } from './bug.ts';
 

@@ -1,5 +1,5 @@
 /**
- * The read level of a connection: one of Gaios's levels ("What a read sees" in docs/service.md). For the level
+ * The read level of a connection: one of Gaios's levels ("What a read sees" in docs/requests.md). For the level
  * `session`, it also holds the last instance of each group that the connection has seen. A session can be written as a
  * token, with which another connection continues it, on any node.
  */

@@ -68,7 +68,7 @@ export interface NodeOptions {
   /** Folder of this node's data. Created with mode 0700 if it is missing. Required unless `ports.storage` is given. */
   readonly dataDir?: string | undefined;
   /**
-   * What to do if the data folder looks moved or copied, and so may lack votes (docs/operating.md).
+   * What to do if the data folder looks moved or copied, and so may lack votes (docs/recovery.md).
    * - `rebuild` (default): set its contents aside and learn from the others. If a majority does so, nothing is served
    *   until their folders are adopted.
    * - `refuse`: reject with STORAGE_MOVED. The node is down until its folder is adopted or emptied.

@@ -1,8 +1,8 @@
 /**
  * The state of the framework at one instance: everything that replaying the log from instance 1 would build, besides
- * the state of the users' machines. Each checkpoint contains it (docs/checkpoints.md): the exactly-once table, the
- * results of clients' requests, the agreed time, the configuration with its former disks, and the state of Gaios's own
- * machines. It contains nothing that belongs to a single node, such as the ballot at which a node learned the
+ * the state of the users' machines. Each checkpoint contains it (docs/internals/subsystems.md): the exactly-once table,
+ * the results of clients' requests, the agreed time, the configuration with its former disks, and the state of Gaios's
+ * own machines. It contains nothing that belongs to a single node, such as the ballot at which a node learned the
  * configuration, so replicas can compare the bytes.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Handles a state machine that cannot go on (docs/service.md, "Rules for state machines"). A failed operation is
+ * Handles a state machine that cannot go on (docs/state-machines.md, "Rules for state machines"). A failed operation is
  * retried with backoff, forever, and never skipped. Callers get an error once it has failed often enough.
  *
  * If a promise does not settle, that is reported as well, but the operation is not retried: nobody knows what it has

@@ -1,6 +1,6 @@
 /**
- * Follows what happens to this node's own disk in one group, for events and `/status` (docs/membership.md, "Lost,
- * replaced and copied disks"). What the leader does about the disk is reported by the leader (membership.ts).
+ * Follows what happens to this node's own disk in one group, for events and `/status` (docs/recovery.md, "A disk is
+ * lost"). What the leader does about the disk is reported by the leader (membership.ts).
  */
 
 import type { Identity } from '@gaios/sm-base';

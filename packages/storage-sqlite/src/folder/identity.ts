@@ -1,5 +1,5 @@
 /**
- * Detects copied and moved data folders, since a copy must not vote (docs/membership.md). The place file beside the
+ * Detects copied and moved data folders, since a copy must not vote (docs/recovery.md). The place file beside the
  * database records which file the database is: its inode, time of birth and kind of file system. If these differ, the
  * folder may be an older copy that lacks later promises, or one of several copies. So it counts as a lost disk.
  *

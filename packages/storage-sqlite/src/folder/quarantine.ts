@@ -1,5 +1,5 @@
 /**
- * A folder whose damage may have destroyed a vote counts as a lost disk (docs/membership.md): its contents are set
+ * A folder whose damage may have destroyed a vote counts as a lost disk (docs/recovery.md): its contents are set
  * aside, and the node begins with an empty disk. Damage that cannot have hit a vote, namely to the value of a chosen
  * instance, is repaired instead (`Overlay.mend`).
  *

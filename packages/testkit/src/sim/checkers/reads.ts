@@ -1,5 +1,5 @@
 /**
- * Checks the promise of each consistency level (docs/service.md, "What a read sees"), in true time. When a read is
+ * Checks the promise of each consistency level (docs/requests.md, "What a read sees"), in true time. When a read is
  * called, the checker notes what it must see, based on everything that was answered anywhere before. The workload
  * checks that the read saw exactly the instances up to the one that it names.
  */

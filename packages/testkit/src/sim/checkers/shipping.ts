@@ -1,7 +1,7 @@
 /**
- * Checks the transfer of checkpoints on the wire, and what may be deleted meanwhile (docs/checkpoints.md). A receiver
- * must not ask for another checkpoint while it receives one, and must take one checkpoint from one sender. The sender
- * must keep its log behind the checkpoint until the receiver has caught up.
+ * Checks the transfer of checkpoints on the wire, and what may be deleted meanwhile (docs/internals/subsystems.md). A
+ * receiver must not ask for another checkpoint while it receives one, and must take one checkpoint from one sender. The
+ * sender must keep its log behind the checkpoint until the receiver has caught up.
  */
 
 import type { PeerPayload } from '@gaios/proto';

@@ -61,7 +61,7 @@ export class Roster {
 
   /**
    * Whether the node is or may become a member of any group, or is the only one that knows about its removal. In the
-   * last case, the other nodes may still need it to complete the change (docs/membership.md, "When a change is done").
+   * last case, the other nodes may still need it to complete the change (docs/membership.md, "Remove a node").
    */
   isNeeded(nodeId: number): boolean {
     return this.#parts.logs.some(

@@ -1,5 +1,5 @@
 /**
- * Disks that are lost, swapped or rolled back (docs/membership.md, "Lost, replaced and copied disks"). None of these
+ * Disks that are lost, swapped or rolled back (docs/recovery.md, "A disk is lost"). None of these
  * faults may break safety. They occur only while every configuration that may be in force keeps a quorum, because a
  * group cannot recover once a majority has forgotten everything.
  *
