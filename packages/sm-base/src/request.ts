@@ -6,7 +6,7 @@
  *   "Exactly once").
  * - Bit 30: the version that the master must have when the operation is executed (docs/master.md).
  * - Bit 29, without a header: the replicas report their results, so that the proposer can compare them
- *   (docs/service.md, "Confirmed results").
+ *   (docs/requests.md, "Confirmed results").
  *
  *     client length u8 | client UTF-8 | number f64 little-endian | version f64 little-endian | value
  */

@@ -1,6 +1,6 @@
 /**
  * The proposals of one group that callers on this node wait for: admission, deadlines, abort signals, and the outcome
- * of each (docs/service.md, "What becomes of a proposal"). There is one promise per call. All calls share a single
+ * of each (docs/requests.md, "What becomes of a proposal"). There is one promise per call. All calls share a single
  * entry in the node's deadlines, since nearly all of them end long before their timeout.
  */
 
