@@ -1,7 +1,7 @@
 /** All planted bugs still fit the sources. `pnpm planted` searches for them. */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { parseArguments, sampleNames } from '../src/planted/arguments.ts';
@@ -24,12 +24,10 @@ const areApart = (mutations: readonly Mutation[]): boolean => {
 const typeErrors = (mutations: readonly Mutation[]): string[] => {
   const planted = plant(mutations, ['packages/node']);
   try {
-    const compilerOptions = {
-      composite: false,
-      declarationMap: false,
-      noEmit: true,
-      typeRoots: [join(ROOT, 'node_modules/@types')],
-    };
+    // The types of libraries are installed in the root, which is not copied.
+    mkdirSync(join(planted.directory, 'node_modules'));
+    symlinkSync(join(ROOT, 'node_modules/@types'), join(planted.directory, 'node_modules/@types'), 'dir');
+    const compilerOptions = { composite: false, declarationMap: false, noEmit: true };
     const files = [...new Set(mutations.map(({ file }) => file))];
     const config = { extends: join(ROOT, 'tsconfig.base.json'), compilerOptions, files };
     writeFileSync(join(planted.directory, 'tsconfig.json'), JSON.stringify(config));
