@@ -122,7 +122,7 @@ describe('a repaired cluster', () => {
       expect(groupAt(1).leader).toBe(leader);
       await stop(5);
 
-      // A new node learns the log from its beginning, through both eras.
+      // A new node learns the log from its beginning, through both generations.
       const joins = boot(6, [...voters(2), { nodeId: 6, address: addressOf(6), role: 'learner' }]);
       const { version } = await nodeOf(1).addMember(0, 6, addressOf(6), { timeoutMs: 30_000 });
       await joins;

@@ -176,7 +176,7 @@ describe('three of five nodes are lost', () => {
       await expect(applyRepair(folders, hash, { onFolder })).rejects.toBe(cut);
       const eras = folders.map((folder) => read(folder).configuration);
       for (const { gid, members } of eras) {
-        // In the old era, two of five are no quorum. In the new era, both are needed.
+        // In the old generation, two of five are no quorum. In the new generation, both are needed.
         expect(members).toHaveLength(gid === GID ? 5 : 2);
       }
       const again = planOf(...folders);
@@ -485,7 +485,7 @@ describe('configurations', () => {
     expect(configuration.members).toEqual([member(1)]);
     expect(configuration.formerEras).toHaveLength(2);
     expect(new Set(configuration.formerEras?.map(({ gid }) => gid).concat(configuration.gid)).size).toBe(3);
-    // The other folder is now in a former era.
+    // The other folder is now in a former generation.
     expect(planOf(...folders)).toMatchObject({ hash: '', groups: [{ excluded: [{ nodeId: 2 }] }] });
   });
 });

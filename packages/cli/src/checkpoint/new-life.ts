@@ -2,7 +2,8 @@
  * Turns the checkpoint of a group into the first state of that group in a new cluster:
  * - The group gets a new random gid, so it refuses all messages of the old cluster and of other imports.
  * - It gets new members with new disks. The old disks become former disks, so their proposals are skipped.
- * - It has no former eras. After a repair, these let old nodes learn the log; here the old nodes are another cluster.
+ * - It has no former generations. After a repair, these let old nodes learn the log; here the old nodes are another
+ *   cluster.
  *
  * Everything else stays: results of client requests, the agreed time, and the master record.
  */
@@ -91,8 +92,8 @@ export const newLives = (old: readonly OldGroup[], { members, drawGid }: NewLife
 };
 
 /**
- * Checks that the directory in group 0 names the present life of each group. A group that was created at run time would
- * not start otherwise, so the checkpoint of group 0 must not be older than the group.
+ * Checks that the directory in group 0 names the present incarnation of each group. A group that was created at run
+ * time would not start otherwise, so the checkpoint of group 0 must not be older than the group.
  * @throws GaiosError CHECKPOINT_INCOMPLETE
  */
 export const checkNamed = (old: readonly OldGroup[]): void => {

@@ -11,15 +11,18 @@ export interface Witness {
 }
 
 export interface Agreement {
-  /** Folders of one history and one era, or of no era yet. The longest log comes first. */
+  /** Folders of one history and one generation, or of no generation yet. The longest log comes first. */
   readonly kept: readonly Witness[];
-  /** Folders in a former era, with the beginning of the history of `kept`: an interrupted repair did not reach them. */
+  /**
+   * Folders in a former generation, with the beginning of the history of `kept`: an interrupted repair did not reach
+   * them.
+   */
   readonly unfinished: readonly Witness[];
   readonly excluded: readonly Excluded[];
 }
 
 const erasOf = ({ concluded }: GroupSight): readonly FormerEra[] => concluded?.configuration.formerEras ?? [];
-/** The life of the group: higher after the group was destroyed and created again. */
+/** The incarnation of the group: higher after the group was destroyed and created again. */
 const lifeOf = ({ concluded }: GroupSight): number => concluded?.configuration.life ?? 0;
 const gidOf = ({ concluded }: GroupSight): number => concluded?.configuration.gid ?? 0;
 
@@ -45,8 +48,8 @@ export const agreementOf = (groupIdx: number, witnesses: readonly Witness[]): Ag
 const DIVERGED = 'DIVERGED: its history differs from that of the others';
 
 /**
- * Checks that all folders belong to one cluster. A cluster keeps the same group 0 for life, apart from its eras. The
- * histories of two clusters must not be compared: the longer log would win by chance, in some groups that of one
+ * Checks that all folders belong to one cluster. A cluster keeps the same group 0 for ever, apart from its generations.
+ * The histories of two clusters must not be compared: the longer log would win by chance, in some groups that of one
  * cluster and in some groups that of the other.
  * @throws GaiosError REPAIR_FOLDERS
  */
@@ -65,7 +68,7 @@ export const checkOneCluster = (witnesses: readonly Witness[]): void => {
   }
 };
 
-/** Whether the era of one is a present or former era of the other. */
+/** Whether the generation of one is a present or former generation of the other. */
 const isOfOneLine = (a: GroupSight, b: GroupSight): boolean => {
   const isIn = (gid: number, sight: GroupSight): boolean =>
     gid === gidOf(sight) || erasOf(sight).some((era) => era.gid === gid);
@@ -73,7 +76,8 @@ const isOfOneLine = (a: GroupSight, b: GroupSight): boolean => {
 };
 
 /**
- * Keeps the folders of the newest era. A folder in an older era may be one that an interrupted repair did not reach.
+ * Keeps the folders of the newest generation. A folder in an older generation may be one that an interrupted repair did
+ * not reach.
  */
 const ofOneEra = (
   witnesses: readonly Witness[],

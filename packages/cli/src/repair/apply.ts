@@ -1,7 +1,7 @@
 /**
  * Carries out a repair plan, one folder after the other. First it copies the rows that a folder lacks, in pages, as a
- * learner stores chosen values above a gap. Then one commit for all groups moves the folder from the old era to the new
- * one. After an interruption at any point, the same call continues the repair.
+ * learner stores chosen values above a gap. Then one commit for all groups moves the folder from the old generation to
+ * the new one. After an interruption at any point, the same call continues the repair.
  */
 
 import { GaiosError, type GroupWrite, type LogRecord, type StoredGroup } from '@gaios/sm-base';
@@ -15,7 +15,7 @@ import { INSTANCE_MAX, recordsOf, withSurvivors } from './survey.ts';
 export interface Applied {
   readonly nodeId: number;
   readonly folder: string;
-  /** Groups that were written. Empty if the folder was already in the new era. */
+  /** Groups that were written. Empty if the folder was already in the new generation. */
   readonly groups: readonly number[];
 }
 

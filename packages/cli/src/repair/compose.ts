@@ -1,9 +1,9 @@
 /**
  * Composes the last commit to a folder, which covers all of its groups. Everything up to the repair's change of
  * configuration is chosen, at a ballot above all that any folder has promised or accepted, and the folder promises at
- * least that ballot. So no instance of the old era is still open in a folder of the new era. A node that starts on the
- * folder waits, as after any start, for the longest support that it may have given a leader, and then promises any
- * higher ballot.
+ * least that ballot. So no instance of the old generation is still open in a folder of the new generation. A node that
+ * starts on the folder waits, as after any start, for the longest support that it may have given a leader, and then
+ * promises any higher ballot.
  */
 
 import {
@@ -97,9 +97,9 @@ const repaired = (plan: string, group: RepairedGroup, survivors: readonly Surviv
 /**
  * The part of one group in the last commit. `meta` is what the folder has of the group so far.
  *
- * `open` lists the instances after the repair's change for which the folder accepted something in the old era. These
- * acceptances must not count any more: reported at their own ballots, they could outbid what the new era has chosen.
- * The store cannot delete them, so they become no-ops at the lowest ballot.
+ * `open` lists the instances after the repair's change for which the folder accepted something in the old generation.
+ * These acceptances must not count any more: reported at their own ballots, they could outbid what the new generation
+ * has chosen. The store cannot delete them, so they become no-ops at the lowest ballot.
  *
  * `beginsAt` moves the beginning of the log, because no folder has the instances in between.
  */

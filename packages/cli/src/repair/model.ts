@@ -61,7 +61,7 @@ export interface UntouchedGroup {
   readonly excluded: readonly Excluded[];
 }
 
-/** A group that has lost its quorum and continues in a new era. */
+/** A group that has lost its quorum and continues in a new generation. */
 export interface RepairedGroup {
   readonly kind: 'repair';
   readonly groupIdx: number;
@@ -84,7 +84,9 @@ export interface RepairedGroup {
   readonly ballot: number;
 }
 
-/** A group whose repair was interrupted: some folders are in the new era, and the others still have to follow. */
+/**
+ * A group whose repair was interrupted: some folders are in the new generation, and the others still have to follow.
+ */
 export interface FinishedGroup {
   readonly kind: 'finish';
   readonly groupIdx: number;

@@ -4,12 +4,13 @@
  * same after an `apply` that was interrupted when it had extended only some of the logs.
  *
  * An `apply` that reached only some of the folders cannot lead to two histories:
- * - In the new era, a quorum of the new configuration is needed, and its members are the survivors.
- * - The remaining folders are still in the old era. They are less than a quorum there, or there would be no repair.
- * - A folder moves to the new era in one commit, so it is never in both. The eras exchange no messages.
+ * - In the new generation, a quorum of the new configuration is needed, and its members are the survivors.
+ * - The remaining folders are still in the old generation. They are less than a quorum there, or there would be no
+ *   repair.
+ * - A folder moves to the new generation in one commit, so it is never in both. The generations exchange no messages.
  *
- * So the new era makes progress once a quorum of the survivors has reached it. The old era never does, as long as the
- * dead nodes stay dead. The operator vouches for that.
+ * So the new generation makes progress once a quorum of the survivors has reached it. The old generation never does, as
+ * long as the dead nodes stay dead. The operator vouches for that.
  */
 
 import { createHash } from 'node:crypto';
@@ -161,9 +162,9 @@ const everybody = ({ members, outgoing = [] }: Configuration): readonly Member[]
 ];
 
 /**
- * The members of the new era, with their disks. A disk need not have been bound before: a promise that it may have
- * forgotten was made in the old era. A disk that has lost its binding is never bound again. If no voter is left, the
- * learners become voters.
+ * The members of the new generation, with their disks. A disk need not have been bound before: a promise that it may
+ * have forgotten was made in the old generation. A disk that has lost its binding is never bound again. If no voter is
+ * left, the learners become voters.
  */
 const membersOf = (current: Configuration, witnesses: readonly Witness[]): readonly Member[] => {
   const { formerDisks = [] } = current;
@@ -224,7 +225,7 @@ const hashOf = (groups: readonly GroupPlan[], survivors: readonly Survivor[]): s
   return sha256(JSON.stringify({ format: 1, disks, outcome })).slice(0, HASH_DIGITS);
 };
 
-/** The gid of the next era. It follows from the plan, so that repeating the same plan gives the same gid. */
+/** The gid of the next generation. It follows from the plan, so that repeating the same plan gives the same gid. */
 export const nextGid = (plan: string, { groupIdx, current }: RepairedGroup): number => {
   for (let round = 0; ; round++) {
     const digits = sha256(plan, `${groupIdx}/${current.gid}/${round}`).slice(0, 13);
