@@ -64,8 +64,8 @@ const kvBlock = (plan: Plan, rows: readonly KvRow[]): Block => ({
 });
 
 /**
- * Returns the table of ratios. `nodeChild` belongs to the other checkout. The clusters start in a different order in each
- * round, because starting first may be an advantage.
+ * Returns the table of ratios. `nodeChild` belongs to the other checkout. The clusters start in a different order in
+ * each round, because starting first may be an advantage.
  */
 export const runPairs = async (plan: Plan, nodeChild: URL): Promise<string> => {
   const blocks = [

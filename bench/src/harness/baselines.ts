@@ -43,8 +43,8 @@ export class BaselineMeter {
   }
 
   /**
-   * Runs a block of rows. Returns what it found, and the mean of the baselines before and after it. The baselines after one
-   * block are also those before the next.
+   * Runs a block of rows. Returns what it found, and the mean of the baselines before and after it. The baselines after
+   * one block are also those before the next.
    */
   async around<T>(
     measureMs: number,

@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import Database from 'better-sqlite3';
-import { lookTwice, verifyTwice } from './confirm-corruption.ts';
+import { confirmCorruption, verifyTwice } from './confirm-corruption.ts';
 
 let folder: string;
 let file: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'gaios-second-look-'));
+  folder = mkdtempSync(join(tmpdir(), 'gaios-confirm-corruption-'));
   file = join(folder, 'state.db');
   writeFileSync(file, 'all of it');
 });
@@ -20,45 +20,49 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const malformed = new Database.SqliteError('database disk image is malformed', 'SQLITE_CORRUPT');
 
 const corrupt = (times: number): (() => string) => {
-  let looks = 0;
+  let attempts = 0;
   return () => {
-    if (++looks <= times) throw malformed;
+    if (++attempts <= times) throw malformed;
     return 'whole';
   };
 };
 
 test('a database that SQLite reports as corrupt only once is intact', () => {
-  expect(lookTwice(file, {}, corrupt(1))).toBe('whole');
+  expect(confirmCorruption(file, {}, corrupt(1))).toBe('whole');
 });
 
 test('a database that SQLite reports as corrupt twice is damaged', () => {
-  expect(() => lookTwice(file, {}, corrupt(2))).toThrow(expect.objectContaining({ code: 'STORAGE_DAMAGED' }));
+  expect(() => confirmCorruption(file, {}, corrupt(2))).toThrow(
+    expect.objectContaining({ code: 'STORAGE_DAMAGED' }),
+  );
 });
 
 test('an unreadable file is an error of the disk, not damage', () => {
   // Reading a folder like a file fails.
-  expect(() => lookTwice(folder, {}, corrupt(1))).toThrow(expect.objectContaining({ code: 'STORAGE_IO' }));
+  expect(() => confirmCorruption(folder, {}, corrupt(1))).toThrow(
+    expect.objectContaining({ code: 'STORAGE_IO' }),
+  );
 });
 
 test('other errors are not checked again', () => {
   const full = new Database.SqliteError('database or disk is full', 'SQLITE_FULL');
-  let looks = 0;
-  const look = (): void => {
-    looks++;
+  let attempts = 0;
+  const attempt = (): void => {
+    attempts++;
     throw full;
   };
-  expect(() => lookTwice(file, {}, look)).toThrow(full);
-  expect(looks).toBe(1);
+  expect(() => confirmCorruption(file, {}, attempt)).toThrow(full);
+  expect(attempts).toBe(1);
 });
 
 test('a copy that fails its check only once is intact', async () => {
   const found = [{ verdict: 'Tree 2 page 3: unable to get the page' }, { verdict: 'ok' }];
-  const look = (): Promise<{ verdict?: string }> => Promise.resolve(found.shift() ?? {});
-  expect(await verifyTwice(file, look)).toEqual({ verdict: 'ok' });
+  const attempt = (): Promise<{ verdict?: string }> => Promise.resolve(found.shift() ?? {});
+  expect(await verifyTwice(file, attempt)).toEqual({ verdict: 'ok' });
 });
 
 test('an unreadable copy does not count as damaged', async () => {
-  const look = (): Promise<{ verdict?: string }> => Promise.resolve({ verdict: 'damaged' });
-  expect(await verifyTwice(file, look)).toEqual({ verdict: 'damaged' });
-  await expect(verifyTwice(folder, look)).rejects.toMatchObject({ code: 'EISDIR' });
+  const attempt = (): Promise<{ verdict?: string }> => Promise.resolve({ verdict: 'damaged' });
+  expect(await verifyTwice(file, attempt)).toEqual({ verdict: 'damaged' });
+  await expect(verifyTwice(folder, attempt)).rejects.toMatchObject({ code: 'EISDIR' });
 });

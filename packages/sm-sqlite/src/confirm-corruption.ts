@@ -14,16 +14,16 @@ import { codeOf, messageOf, toGaiosError, type Facts } from './errors.ts';
 
 const PIECE_BYTES = 2 ** 20;
 
-/** `look` opens the database, and closes it before it throws. @throws GaiosError, or the first error of `look` */
-export const lookTwice = <T>(path: string, facts: Facts, look: () => T): T => {
+/** `attempt` opens the database, and closes it before it throws. @throws GaiosError, or the first error of `attempt` */
+export const confirmCorruption = <T>(path: string, facts: Facts, attempt: () => T): T => {
   try {
-    return look();
+    return attempt();
   } catch (error) {
     if (!isCalledCorrupt(error)) throw error;
   }
   try {
     for (const each of [path, `${path}-wal`]) readThrough(each);
-    return look();
+    return attempt();
   } catch (error) {
     if (!isCalledCorrupt(error)) throw toGaiosError(error, 'STORAGE_IO', facts);
     throw new GaiosError('STORAGE_DAMAGED', messageOf(error), { facts, cause: error });
@@ -41,8 +41,8 @@ export interface Verdict {
  * Does the same for a possibly large copy that is not in use. Rejects with the system's error if the file is
  * unreadable.
  */
-export const verifyTwice = async (path: string, look: () => Promise<Verdict>): Promise<Verdict> => {
-  const first = await look();
+export const verifyTwice = async (path: string, attempt: () => Promise<Verdict>): Promise<Verdict> => {
+  const first = await attempt();
   if (first.verdict === 'ok') return first;
   const handle = await open(path, 'r');
   try {
@@ -51,7 +51,7 @@ export const verifyTwice = async (path: string, look: () => Promise<Verdict>): P
   } finally {
     await handle.close();
   }
-  return look();
+  return attempt();
 };
 
 const readThrough = (path: string): void => {

@@ -5,13 +5,19 @@
 import { readdirSync, statSync } from 'node:fs';
 import { GaiosError } from '@gaios/sm-base';
 import type { Identity } from '@gaios/sm-base';
-import { wasCondemned } from './folder/quarantine.ts';
+import { wasQuarantined } from './folder/quarantine.ts';
 import { toStorageError, wrongNode } from './base/errors.ts';
 import { folderPaths } from './folder/files.ts';
 import type { FolderPaths } from './folder/files.ts';
 import { FolderLock } from './folder/lock.ts';
 import { OfflineFolder } from './offline.ts';
-import { asideName, emptyPlace, measure, readPlace, writePlace } from './folder/identity.ts';
+import {
+  asideName,
+  emptyFolderIdentity,
+  measure,
+  readFolderIdentity,
+  writeFolderIdentity,
+} from './folder/identity.ts';
 import type { FileMark, ReplacedDisk } from './folder/identity.ts';
 import { asidePaths, moveDisks } from './folder/set-aside.ts';
 
@@ -71,12 +77,12 @@ export function checkAdoptable(report: DiskReport, { force = false, keptIn }: Ad
   if (!report.closedCleanly && !force) throw new GaiosError('DISK_NOT_CLOSED', undefined, { facts });
 }
 
-function adoptPresent({ folder, place }: FolderPaths, force: boolean): DiskReport {
+function adoptPresent({ folder, identity: path }: FolderPaths, force: boolean): DiskReport {
   const offline = OfflineFolder.open(folder);
   try {
     const report = reportOf(offline);
     checkAdoptable(report, { force });
-    writePlace(place, { ...readPlace(place)!, mark: report.mark }, true);
+    writeFolderIdentity(path, { ...readFolderIdentity(path)!, mark: report.mark }, true);
     const { why: _, ...rest } = report;
     return { ...rest, place: 'same' };
   } finally {
@@ -95,9 +101,13 @@ function adoptSetAside(paths: FolderPaths, keptIn: string, force: boolean): Disk
     checkAdoptable(kept, { force, keptIn });
     const why = `disk ${kept.identity.storageId} was adopted in its place`;
     const leaving = { storageId, why, keptIn: asideName(folder, storageId) };
-    const place = { ...(readPlace(paths.place) ?? emptyPlace), leaving, returning: keptIn };
-    writePlace(paths.place, place, true);
-    moveDisks(paths, place, true);
+    const recorded = {
+      ...(readFolderIdentity(paths.identity) ?? emptyFolderIdentity),
+      leaving,
+      returning: keptIn,
+    };
+    writeFolderIdentity(paths.identity, recorded, true);
+    moveDisks(paths, recorded, true);
   } finally {
     lock.release();
   }
@@ -110,9 +120,11 @@ function checkNotDamaged(paths: FolderPaths, keptIn: string): void {
   const kept = asidePaths(paths, keptIn).folder;
   const others = readdirSync(folder).filter((name) => name.startsWith('set-aside-'));
   for (const each of [paths, ...others.map((name) => asidePaths(paths, name))]) {
-    const replaced = statSync(each.folder).isDirectory() ? readPlace(each.place)?.replaced : undefined;
+    const replaced = statSync(each.folder).isDirectory()
+      ? readFolderIdentity(each.identity)?.replaced
+      : undefined;
     if (replaced === undefined || asidePaths(paths, replaced.keptIn).folder !== kept) continue;
-    if (!wasCondemned(replaced)) continue;
+    if (!wasQuarantined(replaced)) continue;
     const detail = `disk ${replaced.storageId} cannot come back: it was set aside because it is damaged`;
     throw new GaiosError('DISK_NOT_MOVED', detail, { facts: { folder } });
   }
@@ -122,18 +134,18 @@ function reportOf(offline: OfflineFolder): DiskReport {
   const { folder, identity, lastCommit } = offline;
   const paths = folderPaths(folder);
   const mark = measure(paths.database);
-  const place = readPlace(paths.place);
+  const recorded = readFolderIdentity(paths.identity);
   const why = offline.moved;
   return {
     folder,
     identity,
     groups: offline.groups().length,
     lastCommit,
-    closedCleanly: place?.closedBoot === identity.boot && place.closedCommit === lastCommit,
-    place: place === undefined ? 'unknown' : why === undefined ? 'same' : 'moved',
+    closedCleanly: recorded?.closedBoot === identity.boot && recorded.closedCommit === lastCommit,
+    place: recorded === undefined ? 'unknown' : why === undefined ? 'same' : 'moved',
     ...(why === undefined ? {} : { why }),
     mark,
-    ...(place?.replaced === undefined ? {} : { replaced: place.replaced }),
-    ...(place?.replaced !== undefined && wasCondemned(place.replaced) && { replacedForDamage: true }),
+    ...(recorded?.replaced === undefined ? {} : { replaced: recorded.replaced }),
+    ...(recorded?.replaced !== undefined && wasQuarantined(recorded.replaced) && { replacedForDamage: true }),
   };
 }

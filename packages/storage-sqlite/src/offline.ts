@@ -14,9 +14,9 @@ import { FolderLock } from './folder/lock.ts';
 import { readMarker } from './folder/marker.ts';
 import { openDatabase } from './tables/open-database.ts';
 import { examine, readAll } from './engine/recovery.ts';
-import type { Overlay } from './engine/memtable.ts';
-import { measure, readPlace, whyMoved, type ReplacedDisk } from './folder/identity.ts';
-import { checkFiles, lookTwice } from './folder/confirm-corruption.ts';
+import type { Memtable } from './engine/memtable.ts';
+import { measure, readFolderIdentity, whyMoved, type ReplacedDisk } from './folder/identity.ts';
+import { checkFiles, confirmCorruption } from './folder/confirm-corruption.ts';
 import { Segments } from './journal/segments.ts';
 import type { Tables } from './tables/tables.ts';
 
@@ -34,7 +34,7 @@ export class OfflineFolder {
   readonly #lock: FolderLock;
   readonly #database: Database.Database;
   readonly #tables: Tables;
-  readonly #overlay: Overlay;
+  readonly #memtable: Memtable;
   readonly #segments: Segments;
 
   private constructor(
@@ -43,7 +43,7 @@ export class OfflineFolder {
     database: Database.Database,
     parts: {
       readonly tables: Tables;
-      readonly overlay: Overlay;
+      readonly memtable: Memtable;
       readonly segments: Segments;
       readonly lastCommit: number;
     },
@@ -53,11 +53,11 @@ export class OfflineFolder {
     this.identity = { nodeId, storageId, boot };
     this.lastCommit = parts.lastCommit;
     this.moved = movedFrom(folder);
-    this.replaced = readPlace(folderPaths(folder).place)?.replaced;
+    this.replaced = readFolderIdentity(folderPaths(folder).identity)?.replaced;
     this.#lock = lock;
     this.#database = database;
     this.#tables = parts.tables;
-    this.#overlay = parts.overlay;
+    this.#memtable = parts.memtable;
     this.#segments = parts.segments;
   }
 
@@ -70,7 +70,7 @@ export class OfflineFolder {
     const { folder } = paths;
     let lock: FolderLock | undefined;
     try {
-      if (readPlace(paths.place)?.returning !== undefined) {
+      if (readFolderIdentity(paths.identity)?.returning !== undefined) {
         const detail = `the adoption of ${folder} was interrupted: start its node, which completes it`;
         throw new GaiosError('STORAGE_MISSING', detail, { facts: { folder } });
       }
@@ -80,7 +80,7 @@ export class OfflineFolder {
       }
       const locked = (lock = FolderLock.acquire(paths));
       bringBackLog(paths.wal);
-      return lookTwice(
+      return confirmCorruption(
         () => checkFiles([paths.database, paths.wal]),
         () => OfflineFolder.#openLocked(paths, locked),
       );
@@ -111,18 +111,18 @@ export class OfflineFolder {
   }
 
   groups(): StoredGroup[] {
-    return this.#overlay.groups();
+    return this.#memtable.groups();
   }
 
   /** See `LogStorage.nodeRecord`. */
   nodeRecord(): Uint8Array {
-    return this.#overlay.nodeRecord ?? this.#tables.node().record;
+    return this.#memtable.nodeRecord ?? this.#tables.node().record;
   }
 
   /** See `LogStorage.read`. @throws GaiosError STORAGE_DAMAGED */
   read(range: ReadRange): LogRecord[] {
     try {
-      return this.#overlay.read(range);
+      return this.#memtable.read(range);
     } catch (error) {
       throw toStorageError(error, { groupIdx: range.groupIdx });
     }
@@ -139,7 +139,7 @@ export class OfflineFolder {
 }
 
 function movedFrom(folder: string): string | undefined {
-  const { place, database } = folderPaths(folder);
-  const known = readPlace(place);
+  const { identity: path, database } = folderPaths(folder);
+  const known = readFolderIdentity(path);
   return known === undefined ? undefined : whyMoved(known, measure(database));
 }

@@ -25,7 +25,7 @@ import type { EngineOptions } from './engine/engine.ts';
 import type { Synchronous } from './base/database-options.ts';
 import { checkPlatform, toStorageError } from './base/errors.ts';
 import { folderPaths } from './folder/files.ts';
-import { readPlace } from './folder/identity.ts';
+import { readFolderIdentity } from './folder/identity.ts';
 import type { ReplacedDisk } from './folder/identity.ts';
 import { groupMax, instanceMax } from './tables/schema.ts';
 import { isShortage, shortageRetryMs } from './base/shortage.ts';
@@ -63,10 +63,10 @@ export interface SqliteStorageOptions {
 }
 
 /**
- * On the main thread, a commit needs no hop to another thread, and libuv's pool waits for a slow disk (journal/sync.ts).
- * What remains on the event loop is computing and copying, a few ms for a MiB. With three nodes on two cores, the
- * worker has 0.8 to 0.9 times the throughput for small values, and a lone client waits 0.1 to 0.2 ms longer. The worker
- * pays off for large values, which would block the event loop for too long.
+ * On the main thread, a commit needs no hop to another thread, and libuv's pool waits for a slow disk
+ * (journal/sync.ts). What remains on the event loop is computing and copying, a few ms for a MiB. With three nodes on
+ * two cores, the worker has 0.8 to 0.9 times the throughput for small values, and a lone client waits 0.1 to 0.2 ms
+ * longer. The worker pays off for large values, which would block the event loop for too long.
  */
 const threadDefault = 'main';
 
@@ -101,7 +101,10 @@ export class SqliteLogStorage implements LogStorage {
     const inWorker = (options.thread ?? threadDefault) === 'worker';
     const backend = inWorker ? await WorkerBackend.open(engineOptions) : new MainThreadBackend(engineOptions);
     try {
-      return new SqliteLogStorage(backend, readPlace(folderPaths(options.dataDir).place)?.replaced);
+      return new SqliteLogStorage(
+        backend,
+        readFolderIdentity(folderPaths(options.dataDir).identity)?.replaced,
+      );
     } catch (error) {
       // The caller gets no store to close, so the folder would stay locked.
       await backend.close().catch(() => {});
@@ -153,9 +156,9 @@ export class SqliteLogStorage implements LogStorage {
     if (failure) throw failure;
     if (this.#closed) throw new GaiosError('STORAGE_CLOSED');
     let records: readonly LogRecord[] = [];
-    // Alone in the queue, because a commit under way may delete or replace the row.
+    // Alone in the queue, because a commit in flight may delete or replace the row.
     await this.#queue.alone(async () => {
-      records = await this.#backend.mend(groupIdx, offered);
+      records = await this.#backend.repair(groupIdx, offered);
       if (records.length > 0) await this.#backend.commit([{ groupIdx, records }]);
     });
     return records.map(({ instanceId }) => instanceId);

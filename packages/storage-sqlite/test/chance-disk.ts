@@ -18,7 +18,7 @@ interface Kept {
   readonly since: number;
 }
 
-interface UnderWay extends Kept {
+interface InFlightSync extends Kept {
   readonly name: string;
   readonly done: (error: Error | null) => void;
 }
@@ -27,7 +27,7 @@ interface UnderWay extends Kept {
 const sectorBytes = 512;
 
 export class ChanceDisk implements SyncCalls {
-  readonly underWay: UnderWay[] = [];
+  readonly inFlight: InFlightSync[] = [];
   /** Whether the store should see a disk so slow that the pool waits for it. */
   isSlow = false;
   /** Probability that a sync fails. */
@@ -58,14 +58,14 @@ export class ChanceDisk implements SyncCalls {
 
   readonly later = (descriptor: number, done: (error: Error | null) => void): void => {
     const name = this.#nameOf(descriptor);
-    this.underWay.push({ name, bytes: this.read(name), since: ++this.#syncs, done });
+    this.inFlight.push({ name, bytes: this.read(name), since: ++this.#syncs, done });
   };
 
   readonly nowMs = (): number => (this.#nowMs += this.isSlow ? 10 : 0.3);
 
-  /** Ends a random sync that is under way. It may also have covered what was written since it began. */
+  /** Ends a random sync that is in flight. It may also have covered what was written since it began. */
   answer(): void {
-    const [sync] = this.underWay.splice(this.#random.below(this.underWay.length), 1);
+    const [sync] = this.inFlight.splice(this.#random.below(this.inFlight.length), 1);
     if (sync === undefined) return;
     if (this.#fails()) return sync.done(ioError());
     const isThere = existsSync(join(this.#folder, sync.name));

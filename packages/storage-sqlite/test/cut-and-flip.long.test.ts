@@ -335,8 +335,8 @@ describe('the journal', () => {
   });
 });
 
-/** What a crash leaves between the steps of a fold: a partly updated index, and the whole journal. */
-describe('a fold', () => {
+/** What a crash leaves between the steps of a flush: a partly updated index, and the whole journal. */
+describe('a flush', () => {
   const pageBytes = 512;
   const journalBytesMax = 30_000;
   const stages: { files: Files; content: string }[] = [];
@@ -369,10 +369,10 @@ describe('a fold', () => {
   });
 
   it('is really interrupted in these tests, more than once', () => {
-    // A fold is under way if SQLite's log is not copied into the database yet.
-    const underWay = stages.filter(({ files }) => inUse(files.wal)).length;
-    expect(underWay).toBeGreaterThan(10);
-    expect(underWay).toBeLessThan(stages.length - 10);
+    // A flush is running if SQLite's log is not copied into the database yet.
+    const inFlight = stages.filter(({ files }) => inUse(files.wal)).length;
+    expect(inFlight).toBeGreaterThan(10);
+    expect(inFlight).toBeLessThan(stages.length - 10);
     const inOther = stages.filter(({ files }) => framesEnd(files.otherJournal) > 0 && inUse(files.wal));
     expect(inOther.length).toBeGreaterThan(3);
   });

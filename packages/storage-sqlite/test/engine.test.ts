@@ -201,10 +201,10 @@ describe('refused openings', () => {
     const journal = join(crashed, 'gaios.journal-0');
     const cut = readFileSync(journal).subarray(0, 600);
     writeFileSync(journal, cut);
-    writeFileSync(log, 'of a fold that was cut off');
+    writeFileSync(log, 'of a flush that was cut off');
     for (let i = 0; i < 2; i++) {
       await expect(open({ dataDir: crashed })).rejects.toMatchObject({ code: 'STORAGE_DAMAGED' });
-      expect(readFileSync(log, 'latin1')).toBe('of a fold that was cut off');
+      expect(readFileSync(log, 'latin1')).toBe('of a flush that was cut off');
       expect(readFileSync(journal)).toEqual(cut);
     }
     removeFolder(crashed);
@@ -283,7 +283,7 @@ describe('failures', () => {
     await (await open()).close();
     const count = (): number => readdirSync('/dev/fd').length;
     const before = count();
-    // Makes it impossible to write the place file.
+    // Makes it impossible to write the identity file.
     mkdirSync(file('gaios.place.new'));
     await expect(open()).rejects.toMatchObject({ code: 'STORAGE_IO' });
     expect(count()).toBe(before);
@@ -320,7 +320,7 @@ describe('damaged and missing rows', () => {
     ['a changed value', () => damageValue(dataDir, 0, 3)],
     ['a missing segment', () => rmSync(file('gaios.segment-1'))],
     ['a segment that is cut off', () => truncateSync(file('gaios.segment-1'), 100)],
-    ['a changed place', () => tamper("UPDATE extents SET places = x'09' WHERE key = 1")],
+    ['a changed value pointer', () => tamper("UPDATE extents SET places = x'09' WHERE key = 1")],
     ['a changed position', () => tamper('UPDATE extents SET ballot = 9')],
     ['an extent in the place of another', () => tamper('UPDATE extents SET key = 9 WHERE key = 1')],
     ['an extent with the number of another', () => tamper('DELETE FROM extents WHERE key = 1')],

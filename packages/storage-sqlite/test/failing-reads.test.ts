@@ -75,7 +75,7 @@ test('an index that could not be read once does not count as damaged: while the 
   await expectAll();
 });
 
-test('an index that could not be read once does not count as damaged: during a fold, which stops the store', async () => {
+test('an index that could not be read once does not count as damaged: during a flush, which stops the store', async () => {
   const storage = await SqliteLogStorage.open({ dataDir, nodeId: 3, synchronous: 'off', journalBytesMax: 1 });
   const commit = (): Promise<void> => storage.commit([{ groupIdx: 1, deleteBelow: 1 }]);
   jest.spyOn(Tables.prototype, 'putSegment').mockImplementationOnce(malformed);
@@ -91,7 +91,7 @@ test('an opening that fails at its very end unlocks the folder', async () => {
   const options = {
     nodeId: 3,
     synchronous: 'off',
-    // Everything is open by the time the place file is read.
+    // Everything is open by the time the identity file is read.
     get dataDir() {
       return asked++ === 0 ? dataDir : elsewhere;
     },

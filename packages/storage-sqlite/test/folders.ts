@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { segmentPath } from '../src/folder/files.ts';
-import { Places } from '../src/tables/value-pointers.ts';
+import { ValuePointers } from '../src/tables/value-pointers.ts';
 
 export function temporaryFolder(): string {
   return mkdtempSync(join(tmpdir(), 'gaios-storage-'));
@@ -32,7 +32,7 @@ export function fileNames(folder: string): string[] {
 
 /** Copies the files as they are now, as a killed process would leave them. The store may have them open. */
 export function copyFolder(from: string, to: string = temporaryFolder()): string {
-  // The place file would reveal the copy, which is not what these tests are about.
+  // The identity file would reveal the copy, which is not what these tests are about.
   rmSync(join(to, 'gaios.place'), { force: true });
   for (const name of fileNames(to)) rmSync(join(to, name), { force: true });
   for (const name of fileNames(from)) cpSync(join(from, name), join(to, name));
@@ -47,10 +47,10 @@ export function damageValue(folder: string, groupIdx: number, instanceId: number
     .all(groupIdx) as { segment: number; firstInstanceId: number; places: Uint8Array }[];
   database.close();
   for (const { segment, firstInstanceId, places: stored } of rows) {
-    const places = new Places(firstInstanceId, stored);
-    const index = places.indexFrom(instanceId);
-    if (index === places.size || places.instanceAt(index) !== instanceId) continue;
-    const { position, length } = places.at(index);
+    const pointers = new ValuePointers(firstInstanceId, stored);
+    const index = pointers.indexFrom(instanceId);
+    if (index === pointers.size || pointers.instanceAt(index) !== instanceId) continue;
+    const { position, length } = pointers.at(index);
     const path = segmentPath(folder, segment);
     const bytes = readFileSync(path);
     const at = position + (length >> 1);

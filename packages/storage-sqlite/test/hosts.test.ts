@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { needs } from '../../../test/support/needs.ts';
 import { describeDisk, SqliteLogStorage } from '../src/index.ts';
 import { openDatabase } from '../src/tables/open-database.ts';
-import { readPlace, writePlace } from '../src/folder/identity.ts';
+import { readFolderIdentity, writeFolderIdentity } from '../src/folder/identity.ts';
 import { removeFolder, temporaryFolder } from './folders.ts';
 
 const { platform } = process;
@@ -32,13 +32,17 @@ const use = async (dataDir = folder): Promise<void> => (await open(dataDir)).clo
 test('another number for the file system is a move on Linux, but not on macOS', async () => {
   await use();
   const path = join(folder, 'gaios.place');
-  const place = readPlace(path)!;
-  writePlace(path, { ...place, mark: { ...place.mark, fileSystem: place.mark.fileSystem + 1 } }, false);
+  const recorded = readFolderIdentity(path)!;
+  writeFolderIdentity(
+    path,
+    { ...recorded, mark: { ...recorded.mark, fileSystem: recorded.mark.fileSystem + 1 } },
+    false,
+  );
   runOn('linux');
   expect(describeDisk(folder).place).toBe('moved');
   runOn('darwin');
   const storage = await open();
-  expect(storage.identity).toMatchObject({ storageId: place.storageId, boot: 2 });
+  expect(storage.identity).toMatchObject({ storageId: recorded.storageId, boot: 2 });
   await storage.close();
 });
 

@@ -1,6 +1,6 @@
 /**
- * Compares the journal, folds and segments with a naive model: random commits to many groups, deletions, large values,
- * node records, crashes and closings, with a journal so short that something is always being moved.
+ * Compares the journal, flushes and segments with a naive model: random commits to many groups, deletions, large
+ * values, node records, crashes and closings, with a journal so short that something is always being moved.
  */
 
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
@@ -19,7 +19,7 @@ import { Segments } from '../src/journal/segments.ts';
 import { engineSizes } from '../src/base/sizes.ts';
 import type { EngineSizes } from '../src/base/sizes.ts';
 import { Tables } from '../src/tables/tables.ts';
-import { UncachedWriter } from '../src/journal/direct-io.ts';
+import { DirectWriter } from '../src/journal/direct-io.ts';
 import { copyFolder, damageValue, fileNames, removeFolder, tamper, temporaryFolder } from './folders.ts';
 
 const pageBytes = 512;
@@ -59,25 +59,25 @@ const inodeOf = (descriptor: number): bigint => fstatSync(descriptor, { bigint: 
 /** Syncs of segments and of SQLite's files last until the test ends them, or until the store waits for one. */
 class SlowDisk implements SyncCalls {
   readonly held: (() => void)[] = [];
-  /** How often the store waited for a file whose sync was under way. */
+  /** How often the store waited for a file whose sync was in flight. */
   waits = 0;
-  #underWay = new Set<bigint>();
+  #inFlight = new Set<bigint>();
 
   now = (descriptor: number): void => {
-    if (this.#underWay.delete(inodeOf(descriptor))) this.waits++;
+    if (this.#inFlight.delete(inodeOf(descriptor))) this.waits++;
   };
 
   later = (descriptor: number, done: (error: Error | null) => void): void => {
-    this.#underWay.add(inodeOf(descriptor));
+    this.#inFlight.add(inodeOf(descriptor));
     this.held.push(() => {
-      this.#underWay.delete(inodeOf(descriptor));
+      this.#inFlight.delete(inodeOf(descriptor));
       done(null);
     });
   };
 
   nowMs = (): number => 0;
 
-  /** Ends all syncs that are under way, and those that follow. */
+  /** Ends all syncs that are in flight, and those that follow. */
   answer(): void {
     for (let next = this.held.shift(); next !== undefined; next = this.held.shift()) next();
   }
@@ -227,7 +227,7 @@ const record = (instanceId: number, length = 50): LogRecord => ({
 });
 
 it.each([1, 2, 3, 4])(
-  'agrees with the model while folds of two long logs take many slices (seed %d)',
+  'agrees with the model while flushes of two long logs take many steps (seed %d)',
   (seed) => {
     const random = new SeededRandom(seed);
     const model: Model = { metas: new Map(), logs: new Map(), node: new Uint8Array(0) };
@@ -268,7 +268,7 @@ it.each([1, 2, 3, 4])(
 
 const everything = { groupIdx: 0, from: 1, to: 1e9, bytesMax: 1e9 };
 
-describe('a fold', () => {
+describe('a flush', () => {
   it('loses nothing acknowledged when the disk is full, before or after the next opening', () => {
     const fileBytesMax = 40_000;
     const engine = open({ fileBytesMax });
@@ -332,12 +332,12 @@ describe('a fold', () => {
     expect(idsIn(open())).toEqual([1000, 1001]);
   });
 
-  it('lets the journal grow up to its limit while the previous lot is being made durable', () => {
+  it('lets the journal grow up to its limit while the previous buffer is being made durable', () => {
     const disk = new SlowDisk();
     const engine = open({ synchronous: 'full', journalBytesMax: 3_000_000 }, disk);
     let id = 1;
     while (disk.held.length === 0) putOne(engine, id++, 4000);
-    // The lot was full at 1 MiB.
+    // The buffer was full at 1 MiB.
     const begun = id;
     while (disk.waits === 0) putOne(engine, id++, 4000);
     expect(id - begun).toBeGreaterThan(700);
@@ -360,17 +360,17 @@ describe('a fold', () => {
       },
       nowMs: () => 0,
     };
-    const engine = open({ synchronous: 'full' }, disk, { ...engineSizes, lotBytesMin: 10_000 });
+    const engine = open({ synchronous: 'full' }, disk, { ...engineSizes, bufferBytesMin: 10_000 });
     const fill = (): void => {
       for (let id = 1; id < 100; id++) putOne(engine, id, 1000);
     };
     expect(fill).toThrow(expect.objectContaining({ code: 'STORAGE_IO' }));
   });
 
-  it('leaves SQLite syncing if the thread ends during a fold and Node closes the database', () => {
+  it('leaves SQLite syncing if the thread ends during a flush and Node closes the database', () => {
     const pragma = jest.spyOn(Database.prototype, 'pragma');
     const disk = new SlowDisk();
-    const sizes = { ...engineSizes, lotBytesMin: 10_000, lotBytesPerGroup: 1000, sliceGroupsMax: 1 };
+    const sizes = { ...engineSizes, bufferBytesMin: 10_000, bufferBytesPerGroup: 1000, sliceGroupsMax: 1 };
     const engine = open({ synchronous: 'full' }, disk, sizes);
     const [database] = pragma.mock.contexts as Database.Database[];
     pragma.mockRestore();
@@ -391,7 +391,7 @@ describe('a fold', () => {
 
   it('indexes many groups a few at a time', () => {
     const transaction = jest.spyOn(Tables.prototype, 'transaction');
-    const sizes = { ...engineSizes, lotBytesMin: 1, lotBytesPerGroup: 1000, sliceGroupsMax: 1 };
+    const sizes = { ...engineSizes, bufferBytesMin: 1, bufferBytesPerGroup: 1000, sliceGroupsMax: 1 };
     const engine = open({ journalBytesMax: 1e6 }, undefined, sizes);
     let most = 0;
     for (let id = 1; id <= 20; id++) {
@@ -409,7 +409,7 @@ describe('a fold', () => {
     expect(most).toBeLessThan(100);
   });
 
-  it('continues after a lot that had nothing for the index', () => {
+  it('continues after a buffer that had nothing for the index', () => {
     const engine = open();
     engine.commit([], Uint8Array.of(1));
     crash(engine);
@@ -423,9 +423,9 @@ describe('a fold', () => {
   it('turns to the other file early, unless many groups have something in the file', () => {
     const paths = [join(folders.at(-1)!, 'one'), join(folders.at(-1)!, 'other')] as const;
     const fill = (journal: Journal, length: number): void => {
-      const stretch = journal.lot.reserve(length);
-      stretch.length = length;
-      journal.append({ stretch, at: 0, length, commit: 1, valuesWhole: true, durable: 0 });
+      const slice = journal.buffer.reserve(length);
+      slice.length = length;
+      journal.append({ slice, at: 0, length, commit: 1, valuesWhole: true, durable: 0 });
     };
     const segments = new Segments(folders.at(-1)!, true);
     const journal = new Journal(paths, segments, { bytesMax: 8 * 2 ** 20, sizes: engineSizes });
@@ -461,7 +461,7 @@ describe('a fold', () => {
 
 describe('commits', () => {
   /** The kinds of files that contain the last record written to group 1. */
-  function placeOfLast(engine: Engine): string[] {
+  function locationOfLast(engine: Engine): string[] {
     const folder = folders.at(-1)!;
     const value = Buffer.from(engine.read({ ...everything, groupIdx: 1 }).at(-1)?.value ?? []);
     const isIn = (name: string): boolean => readFileSync(join(folder, name)).includes(value);
@@ -478,9 +478,9 @@ describe('commits', () => {
     let id = 0;
     const put = (bytes: number): string[] => {
       engine.commit([{ groupIdx: 1, records: [{ ...record(++id), value: random.bytes(bytes) }] }]);
-      const places = placeOfLast(engine);
+      const locations = locationOfLast(engine);
       engine.maintain();
-      return places;
+      return locations;
     };
     expect(put(10_000)).toEqual(['gaios.journal']);
     for (let times = 0; times < 40; times++) put(10_000);
@@ -502,10 +502,10 @@ describe('commits', () => {
     });
 
     /** Commits 40 large values. Returns the positions of those that were to bypass the page cache. */
-    function uncachedOf(synchronous: 'off' | 'full', writeMs: number): number[] {
+    function directIoPositions(synchronous: 'off' | 'full', writeMs: number): number[] {
       let nowMs = 0;
       const positions: number[] = [];
-      jest.spyOn(UncachedWriter.prototype, 'write').mockImplementation((_path, _piece, position) => {
+      jest.spyOn(DirectWriter.prototype, 'write').mockImplementation((_path, _piece, position) => {
         positions.push(position);
         nowMs += writeMs;
         return false;
@@ -530,17 +530,17 @@ describe('commits', () => {
     }
 
     it('bypass the page cache of a fast disk, each from the beginning of a page', () => {
-      const positions = uncachedOf('full', 0.3);
+      const positions = directIoPositions('full', 0.3);
       expect(positions.length).toBeGreaterThan(20);
       expect(positions.filter((position) => position % 4096 !== 0)).toEqual([]);
     });
 
     it('do not once such a write has shown that the disk is slow', () => {
-      expect(uncachedOf('full', 20)).toHaveLength(1);
+      expect(directIoPositions('full', 20)).toHaveLength(1);
     });
 
     it('do not if nobody is to wait for the disk', () => {
-      expect(uncachedOf('off', 0.3)).toEqual([]);
+      expect(directIoPositions('off', 0.3)).toEqual([]);
     });
   });
 
@@ -548,8 +548,8 @@ describe('commits', () => {
     const sizes = {
       ...engineSizes,
       directBytesMin: 1000,
-      lotBytesMin: 10_000,
-      lotBytesPerGroup: 1000,
+      bufferBytesMin: 10_000,
+      bufferBytesPerGroup: 1000,
       pieceBytes: 4096,
     };
     const options = { synchronous: 'full', journalBytesMax: 1e6, ifDamaged: 'refuse' } as const;
@@ -557,8 +557,8 @@ describe('commits', () => {
     let expected = '';
 
     /**
-     * Leaves what a crash would: one lot in a segment and the index, one that is being copied there, and after it one
-     * that was written there directly.
+     * Leaves what a crash would: one buffer in a segment and the index, one that is being copied there, and after it
+     * one that was written there directly.
      */
     beforeEach(() => {
       const disk = new SlowDisk();
@@ -594,7 +594,7 @@ describe('commits', () => {
       }
     });
 
-    it('are found after a lot that had nothing for the index', () => {
+    it('are found after a buffer that had nothing for the index', () => {
       const engine = open(options, undefined, sizes);
       for (let id = 1; id <= 10; id++) putOne(engine, 1000 + id, 3000);
       crash(engine);

@@ -12,18 +12,18 @@ const statSync = (path: PathLike, options?: StatSyncOptions): unknown => {
   return stats;
 };
 jest.unstable_mockModule('node:fs', () => ({ ...fs, statSync }));
-const { measure, whyMoved, emptyPlace } = await import('../src/folder/identity.ts');
+const { measure, whyMoved, emptyFolderIdentity } = await import('../src/folder/identity.ts');
 
 test('a database does not seem to have moved after it was written', () => {
   const folder = temporaryFolder();
   const path = `${folder}/database`;
   fs.writeFileSync(path, 'as it was at the start');
-  const place = { ...emptyPlace, storageId: 'ab', mark: measure(path) };
+  const recorded = { ...emptyFolderIdentity, storageId: 'ab', mark: measure(path) };
   fs.utimesSync(path, 1, 1);
   const born = `${fs.statSync(path, { bigint: true }).birthtimeNs}`;
   const now = measure(path);
   removeFolder(folder);
-  expect(whyMoved(place, now)).toBeUndefined();
+  expect(whyMoved(recorded, now)).toBeUndefined();
   // Nor after an upgrade to a system with `statx`.
-  expect(whyMoved(place, { ...now, born })).toBeUndefined();
+  expect(whyMoved(recorded, { ...now, born })).toBeUndefined();
 });

@@ -117,7 +117,7 @@ test.each([0, 4, 40])(
     const folder = temporaryFolder();
     const disk = new WatchedDisk(folder);
     const engine = Engine.open(optionsOf(folder), disk.calls);
-    let underWay = 0;
+    let inFlight = 0;
     try {
       disk.keepAll();
       for (let round = 0; round < 45; round++) {
@@ -133,10 +133,10 @@ test.each([0, 4, 40])(
           expect([round, when, openedAfter(least) === content]).toEqual([round, when, true]);
           if (when === 'before') engine.maintain();
         }
-        if (disk.answers.length > 0) underWay++;
-        if (underWay > late) {
+        if (disk.answers.length > 0) inFlight++;
+        if (inFlight > late) {
           for (const { answer } of disk.answers.splice(0)) answer();
-          underWay = 0;
+          inFlight = 0;
         }
       }
     } finally {
@@ -166,7 +166,7 @@ test('an opening makes durable what a killed process has written before it build
 
 test.each([
   ['the sync of the database fails', ['gaios.db']],
-  ['another sync fails while that of the database is under way', ['gaios.journal-0', 'gaios.journal-1']],
+  ['another sync fails while that of the database is in flight', ['gaios.journal-0', 'gaios.journal-1']],
 ] as const)('nothing is lost if %s and the store is then closed', (_what, refused) => {
   const folder = temporaryFolder();
   const disk = new WatchedDisk(folder);

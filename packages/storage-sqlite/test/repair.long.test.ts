@@ -83,7 +83,7 @@ const filesOf = (): { readonly running: Files; readonly closed: Files } => {
   return { running, closed: take() };
 };
 
-type End = 'unaffected' | 'repaired' | 'rebuilt' | 'refused' | 'condemned';
+type End = 'unaffected' | 'repaired' | 'rebuilt' | 'refused' | 'quarantined';
 
 /** Opens the files and returns what became of them. Throws if that is none of the allowed results. */
 const endOf = (): End => {
@@ -118,21 +118,21 @@ const contentOf = (engine: Engine): End => {
       return end;
     } catch (error) {
       if (!(error instanceof GaiosError) || error.code !== 'STORAGE_DAMAGED') throw error;
-      if (error.facts['repairable'] !== true) return 'condemned';
+      if (error.facts['repairable'] !== true) return 'quarantined';
       const value = records[Number(error.facts['instanceId']) - 1]?.value ?? new Uint8Array(0);
       const wrong = Uint8Array.from(value, (byte) => byte ^ 1);
       const instanceId = Number(error.facts['instanceId']);
-      expect(engine.mend(0, [{ instanceId, value: wrong }])).toEqual([]);
-      const mended = engine.mend(0, [{ instanceId, value }]);
-      expect(mended).toHaveLength(1);
-      engine.commit([{ groupIdx: 0, records: mended }]);
+      expect(engine.repair(0, [{ instanceId, value: wrong }])).toEqual([]);
+      const repaired = engine.repair(0, [{ instanceId, value }]);
+      expect(repaired).toHaveLength(1);
+      engine.commit([{ groupIdx: 0, records: repaired }]);
       end = 'repaired';
     }
   }
   throw new Error('it cannot be repaired');
 };
 
-/** Counts the results of flipping every `stride`-th byte. A condemned disk must be set aside at its next opening. */
+/** Counts the results of flipping every `stride`-th byte. A quarantined disk must be set aside at its next opening. */
 const endsOf = (files: Files, name: string, stride: number): Map<End, number> => {
   const ends = new Map<End, number>();
   const whole = files.get(name)!;
@@ -143,7 +143,7 @@ const endsOf = (files: Files, name: string, stride: number): Map<End, number> =>
     try {
       const end = endOf();
       ends.set(end, (ends.get(end) ?? 0) + 1);
-      if (end === 'condemned') expect(endOf()).toBe('rebuilt');
+      if (end === 'quarantined') expect(endOf()).toBe('rebuilt');
     } catch (error) {
       throw new Error(`${name} flipped at ${at}: ${String(error)}`, { cause: error });
     }

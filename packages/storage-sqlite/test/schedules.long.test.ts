@@ -1,4 +1,4 @@
-/** Random sequences of commits, folds, compactions, failures and crashes: see schedules.ts. */
+/** Random sequences of commits, flushes, compactions, failures and crashes: see schedules.ts. */
 
 import { expect, test } from '@jest/globals';
 import { runSchedule } from './schedules.ts';
@@ -16,6 +16,6 @@ test('a random schedule loses nothing that was acknowledged, and brings nothing 
   }
   // There must have been a crash in every phase.
   for (const phase of ['nothing', 'gaios.segment', 'gaios.db-wal', 'gaios.db', 'gaios.journal'])
-    expect([phase, met.get(`${phase} is under way`)]).toEqual([phase, expect.any(Number)]);
+    expect([phase, met.get(`${phase} is in flight`)]).toEqual([phase, expect.any(Number)]);
   expect(met.get('failed')).toBeGreaterThan(0);
 }, 60_000);

@@ -66,7 +66,7 @@ const textOf = ({ instanceId, ballot, chosen, value }: LogRecord): string =>
 const textOfMeta = (meta: GroupMeta): string =>
   `${meta.promised} ${meta.promisedTo} ${meta.chosenUpTo} ${meta.checksum} ${meta.minChosen} ${hex(meta.configuration)}`;
 
-/** Read in small pages, so that some end where an extent or the overlay begins or ends. */
+/** Read in small pages, so that some end where an extent or the memtable begins or ends. */
 function inPages(engine: Engine, groupIdx: number): LogRecord[] {
   const found: LogRecord[] = [];
   for (let from = 1; ;) {
@@ -136,11 +136,11 @@ class Schedule {
   #folder = temporaryFolder();
   #disk: ChanceDisk;
   #engine: Engine;
-  /** The acknowledged state. `#next` has the state after each later commit, which is under way or failed. */
+  /** The acknowledged state. `#next` has the state after each later commit, which is in flight or failed. */
   #model = new Model();
   #next: Model[] = [];
-  /** Number of commits in `#next` that are under way. */
-  #underWay = 0;
+  /** Number of commits in `#next` that are in flight. */
+  #inFlight = 0;
   #round = 0;
   #imaging = false;
   #isMaintaining = false;
@@ -163,8 +163,8 @@ class Schedule {
     };
     this.#sizes = {
       ...engineSizes,
-      lotBytesMin: random.pick([1000, 10_000, 40_000]),
-      lotBytesPerGroup: random.pick([100, 4000]),
+      bufferBytesMin: random.pick([1000, 10_000, 40_000]),
+      bufferBytesPerGroup: random.pick([100, 4000]),
       directBytesMin: random.pick([200, 1000, 4000, Infinity]),
       segmentBytes: random.pick([5000, 50_000, 500_000]),
       pieceBytes: random.pick([1000, 4096, 100_000]),
@@ -199,7 +199,7 @@ class Schedule {
     if (!this.#hasFailed) {
       for (let times = random.below(4); times > 0 && !this.#hasFailed; times--) this.#maintain();
     }
-    while (this.#disk.underWay.length > 0 && random.chance(this.#answerShare)) this.#answer();
+    while (this.#disk.inFlight.length > 0 && random.chance(this.#answerShare)) this.#answer();
     if (this.#hasFailed || random.chance(0.03)) this.#leave();
   }
 
@@ -223,13 +223,13 @@ class Schedule {
     const random = this.#random;
     const isWaitedFor = random.chance(0.25);
     const roomFor = (): number => (isWaitedFor ? 1 : this.#engine.commitsAtOnce);
-    while (this.#underWay > 0 && this.#underWay >= roomFor()) {
+    while (this.#inFlight > 0 && this.#inFlight >= roomFor()) {
       this.#image('waiting');
       if (random.chance(0.02)) return this.#leave(false);
       this.#answer();
     }
     if (this.#hasFailed) return;
-    if (this.#underWay > 0) this.#count('several at once');
+    if (this.#inFlight > 0) this.#count('several at once');
     const round = this.#round++;
     const writes = Array.from({ length: random.below(6) }, () => this.#write(round));
     const node = random.chance(0.1) ? random.bytes(20) : undefined;
@@ -247,14 +247,14 @@ class Schedule {
 
   #commitThen(writes: GroupWrite[], node: Uint8Array | undefined, next: Model): void {
     const engine = this.#engine;
-    this.#underWay++;
+    this.#inFlight++;
     engine.commitThen(writes, node, (failure) => {
       if (engine !== this.#engine) return; // that process is dead
-      this.#underWay--;
+      this.#inFlight--;
       if (failure === undefined) this.#acknowledged(next);
       else this.#failed(failure);
     });
-    if (this.#underWay > 0) this.#count('waited in the pool');
+    if (this.#inFlight > 0) this.#count('waited in the pool');
   }
 
   #acknowledged(next: Model): void {
@@ -272,7 +272,7 @@ class Schedule {
 
   /** Waits for all commits, as a caller does before closing. */
   #settle(): void {
-    while (this.#underWay > 0) this.#answer();
+    while (this.#inFlight > 0) this.#answer();
   }
 
   /** Ends the process. The next one finds the folder as a closing, a crash or a power failure leaves it. */
@@ -325,7 +325,7 @@ class Schedule {
   #begin(before: Files, crash?: Crash): void {
     [this.#disk, this.#engine] = this.#open(before, crash);
     this.#isOpen = true;
-    this.#underWay = 0;
+    this.#inFlight = 0;
     this.#model = this.#reached(this.#check(this.#engine));
     this.#next = [];
   }
@@ -359,9 +359,9 @@ class Schedule {
     // Checked more often, because these moments are rare and of many kinds.
     const times = when === 'maintaining' ? 5 : 1;
     if (this.#imaging || !this.#random.chance(times * this.#imageShare)) return;
-    const kinds = this.#disk.underWay.map(({ name }) => name.replace(/-\d+$/, ''));
-    for (const kind of new Set(kinds)) this.#count(`${kind} is under way`);
-    if (kinds.length === 0) this.#count('nothing is under way');
+    const kinds = this.#disk.inFlight.map(({ name }) => name.replace(/-\d+$/, ''));
+    for (const kind of new Set(kinds)) this.#count(`${kind} is in flight`);
+    if (kinds.length === 0) this.#count('nothing is in flight');
     this.#look(when, this.#random.chance(0.2) ? this.#disk.files() : this.#disk.afterPowerFailure());
   }
 

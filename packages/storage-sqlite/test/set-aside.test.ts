@@ -23,7 +23,7 @@ jest.unstable_mockModule('node:fs', () => ({
 const { adoptDisk, describeDisk, SqliteLogStorage } = await import('../src/index.ts');
 const { GaiosError } = await import('@gaios/sm-base');
 const { folderPaths } = await import('../src/folder/files.ts');
-const { condemn } = await import('../src/folder/quarantine.ts');
+const { quarantine } = await import('../src/folder/quarantine.ts');
 const { removeFolder, temporaryFolder } = await import('./folders.ts');
 
 let directory: string;
@@ -159,7 +159,7 @@ test.each([0, 1])(
   async (moves) => {
     let folder = await moved('copy');
     const { storageId } = adoptDisk(folder).identity;
-    condemn(
+    quarantine(
       folderPaths(folder),
       { nodeId: 3, synchronous: 'off' },
       storageId,

@@ -103,7 +103,7 @@ test('commits wait when the journal is full, and go on in order afterwards', asy
 test('closing does not wait for the end of a shortage', async () => {
   const storage = await filled();
   const waiting = storage.commit(write(4)).catch((error: unknown) => error);
-  // The store's own descriptors are free when it writes the place file.
+  // The store's own descriptors are free when it writes the identity file.
   isShort = () => fs.existsSync(`${dataDir}/gaios.db-wal`);
   await storage.close();
   expect(await waiting).toMatchObject({ code: 'STORAGE_IO', facts: { cause: 'EMFILE' } });

@@ -1,8 +1,6 @@
-/** The names of the two channels. */
+/** Recognizes the names of the two channels. */
 
 import type { Channel } from '@gaios/sm-base';
-
-export const channelNames: readonly Channel[] = ['consensus', 'bulk'];
 
 export function isChannel(value: unknown): value is Channel {
   return value === 'consensus' || value === 'bulk';

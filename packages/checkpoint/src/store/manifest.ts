@@ -28,7 +28,7 @@ export interface ManifestFile {
 
 export interface Manifest {
   readonly groupIdx: number;
-  /** Identifies the life of the group that the checkpoint belongs to. */
+  /** Identifies the incarnation of the group that the checkpoint belongs to. */
   readonly gid: number;
   /** The instance of the framework's state. The log continues with the next one. */
   readonly instanceId: number;

@@ -56,7 +56,7 @@ const COMPRESS_BYTES_MIN = 128;
 /** Several chunks are read at once, since a system call per chunk takes as long as the chunk itself. */
 const READ_AHEAD_CHUNKS = 4;
 
-const NO_BYTES = new Uint8Array(0);
+export const NO_BYTES = new Uint8Array(0);
 const nothing = (): void => {};
 
 export class Chunks {

@@ -8,7 +8,7 @@
 
 import type { Compression } from '../base/compression.ts';
 import { chunkCrc, hashesCrc } from './message-checksums.ts';
-import { Chunks, type Chunk, type ChunkBody, type PageName } from './chunk-reader.ts';
+import { Chunks, NO_BYTES, type Chunk, type ChunkBody, type PageName } from './chunk-reader.ts';
 import type { CheckpointMessage, CheckpointMessageOf, FailReason } from './messages.ts';
 import type { TransferEvent, TransferOptions } from '../base/options.ts';
 import type { Position } from './staging.ts';
@@ -49,7 +49,6 @@ interface Sent {
 const HEAD_BYTES = 100;
 const RESEND_MAX_MS = 30_000;
 
-const NO_BYTES = new Uint8Array(0);
 const nothing = (): void => {};
 
 export class Sender {

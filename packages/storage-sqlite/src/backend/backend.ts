@@ -11,15 +11,15 @@ export interface Backend {
   /** As far as this thread knows. */
   readonly commits: number;
   commit(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): Promise<void>;
-  /** How many commits may be under way now. */
+  /** How many commits may be in flight now. */
   readonly commitsAtOnce: number;
   /** Call it after each commit, once the callers waiting for the commit have been answered. */
   maintain(): void;
   nodeRecord(): Promise<Uint8Array>;
   groups(): Promise<readonly StoredGroup[]>;
   read(range: ReadRange): Promise<readonly LogRecord[]>;
-  /** See `Engine.mend`. */
-  mend(groupIdx: number, offered: readonly ChosenValue[]): Promise<readonly LogRecord[]>;
+  /** See `Engine.repair`. */
+  repair(groupIdx: number, offered: readonly ChosenValue[]): Promise<readonly LogRecord[]>;
   close(): Promise<void>;
 }
 
@@ -68,8 +68,8 @@ export class MainThreadBackend implements Backend {
     return attempt(() => this.#engine.read(range));
   }
 
-  mend(groupIdx: number, offered: readonly ChosenValue[]): Promise<readonly LogRecord[]> {
-    return attempt(() => this.#engine.mend(groupIdx, offered));
+  repair(groupIdx: number, offered: readonly ChosenValue[]): Promise<readonly LogRecord[]> {
+    return attempt(() => this.#engine.repair(groupIdx, offered));
   }
 
   close(): Promise<void> {

@@ -1,5 +1,5 @@
 /**
- * The queue in front of the engine. It keeps as many transactions under way as the engine accepts; commits that arrive
+ * The queue in front of the engine. It keeps as many transactions in flight as the engine accepts; commits that arrive
  * in the meantime form the next one. There is no timer: a lone commit starts at once, and a slower disk gets larger
  * batches.
  */
@@ -31,8 +31,8 @@ export class CommitQueue {
   readonly #backend: Pick<Backend, 'commit' | 'commitsAtOnce' | 'maintain'>;
   readonly #waiting: WaitingCommit[] = [];
   /** Number of transactions. */
-  #underWay = 0;
-  /** The transaction under way was added by `alone`, or waits for the end of a shortage. */
+  #inFlight = 0;
+  /** The transaction in flight was added by `alone`, or waits for the end of a shortage. */
   #isAlone = false;
   #isClosing = false;
   /** Number of scheduled calls of `run`. */
@@ -48,15 +48,15 @@ export class CommitQueue {
     return this.#enqueue({ writes, nodeRecord, valueBytes: valueBytesOf(writes) });
   }
 
-  /** Runs `instead` in its turn, with nothing else under way. For writes that depend on the stored state. */
+  /** Runs `instead` in its turn, with nothing else in flight. For writes that depend on the stored state. */
   alone(instead: () => Promise<void>): Promise<void> {
     return this.#enqueue({ writes: [], nodeRecord: undefined, valueBytes: Infinity, instead });
   }
 
-  /** Resolves when nothing waits or is under way. Nothing may be added after this call, and a shortage is final. */
+  /** Resolves when nothing waits or is in flight. Nothing may be added after this call, and a shortage is final. */
   idle(): Promise<void> {
     this.#isClosing = true;
-    if (this.#toRun === 0 && this.#underWay === 0) return Promise.resolve();
+    if (this.#toRun === 0 && this.#inFlight === 0) return Promise.resolve();
     return new Promise((resolve) => {
       this.#whenIdle = resolve;
     });
@@ -73,20 +73,20 @@ export class CommitQueue {
   }
 
   get #hasRoom(): boolean {
-    if (this.#underWay === 0) return true;
+    if (this.#inFlight === 0) return true;
     if (this.#isAlone || this.#waiting[0]?.instead !== undefined) return false;
-    return this.#underWay < this.#backend.commitsAtOnce;
+    return this.#inFlight < this.#backend.commitsAtOnce;
   }
 
   /** Starts a transaction. It uses callbacks because an async loop would create several more promises for each one. */
   readonly #run = (): void => {
     this.#toRun--;
     if (this.#waiting.length === 0) {
-      if (this.#underWay === 0 && this.#toRun === 0) this.#whenIdle();
+      if (this.#inFlight === 0 && this.#toRun === 0) this.#whenIdle();
       return;
     }
     if (!this.#hasRoom) return;
-    this.#underWay++;
+    this.#inFlight++;
     const batch = this.#waiting.splice(0, batchLength(this.#waiting));
     this.#write(batch).then(
       () => this.#succeed(batch),
@@ -115,7 +115,7 @@ export class CommitQueue {
     this.#ended();
   }
 
-  /** The engine refuses a transaction for a shortage only when no other is under way, so the order is kept. */
+  /** The engine refuses a transaction for a shortage only when no other is in flight, so the order is kept. */
   #postpone(batch: readonly WaitingCommit[]): void {
     this.#waiting.unshift(...batch);
     this.#isAlone = true;
@@ -127,7 +127,7 @@ export class CommitQueue {
    * when they are answered, and other work gets its turn.
    */
   #ended(): void {
-    this.#underWay--;
+    this.#inFlight--;
     this.#toRun++;
     setImmediate(this.#goOn);
   }

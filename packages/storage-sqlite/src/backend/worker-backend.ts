@@ -72,10 +72,10 @@ export class WorkerBackend implements Backend {
     return unpackRecords(reply.records);
   }
 
-  async mend(groupIdx: number, offered: readonly ChosenValue[]): Promise<readonly LogRecord[]> {
+  async repair(groupIdx: number, offered: readonly ChosenValue[]): Promise<readonly LogRecord[]> {
     const records = offered.map((each) => ({ ...each, ballot: 0, chosen: true }));
     const packed = packWrites([{ groupIdx, records }]);
-    const reply = await this.#link.ask({ kind: 'mend', offered: packed }, transferOf(packed));
+    const reply = await this.#link.ask({ kind: 'repair', offered: packed }, transferOf(packed));
     if (reply.kind !== 'records') throw unexpected(reply);
     return unpackRecords(reply.records);
   }

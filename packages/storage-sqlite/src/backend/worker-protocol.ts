@@ -10,7 +10,7 @@ export type WorkerRequest =
   | { readonly kind: 'groups' }
   | { readonly kind: 'read'; readonly range: ReadRange }
   /** Offered values of one group. The reply contains records. */
-  | { readonly kind: 'mend'; readonly offered: Packed }
+  | { readonly kind: 'repair'; readonly offered: Packed }
   | { readonly kind: 'close' };
 
 export type WorkerReply =

@@ -53,9 +53,9 @@ function answer(
       reply({ kind: 'records', records }, transferOf(records));
       return;
     }
-    case 'mend': {
+    case 'repair': {
       const [{ groupIdx, records: offered = [] } = { groupIdx: 0 }] = unpackWrites(request.offered);
-      const records = packRecords(engine.mend(groupIdx, offered));
+      const records = packRecords(engine.repair(groupIdx, offered));
       reply({ kind: 'records', records }, transferOf(records));
       return;
     }

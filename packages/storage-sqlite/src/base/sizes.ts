@@ -7,17 +7,17 @@ export interface EngineSizes {
    * Size at which a journal file is full if few groups are in it, bytes. Its contents then move into a segment and the
    * index. It is small so that the contents are still in the processor's cache.
    */
-  readonly lotBytesMin: number;
+  readonly bufferBytesMin: number;
   /** Size of the pieces of memory in which frames are encoded, bytes. */
   readonly memoryBytes: number;
   /**
    * With many groups, a journal file is full only at this size for each group in it, bytes. Each group costs some rows
-   * of the index per fold, however little it wrote.
+   * of the index per flush, however little it wrote.
    */
-  readonly lotBytesPerGroup: number;
+  readonly bufferBytesPerGroup: number;
   /** If commits are at least this large on average, they are written directly into a segment, bytes. */
   readonly directBytesMin: number;
-  /** A segment of this size gets no further lots, bytes. */
+  /** A segment of this size gets no further buffers, bytes. */
   readonly segmentBytes: number;
   /** A segment is synced each time this much was appended, bytes. A larger sync would delay those of the commits. */
   readonly pieceBytes: number;
@@ -36,9 +36,9 @@ export interface EngineSizes {
 const poolThreads = Number(process.env['UV_THREADPOOL_SIZE']) || 4;
 
 export const engineSizes: EngineSizes = {
-  lotBytesMin: 2 ** 20,
+  bufferBytesMin: 2 ** 20,
   memoryBytes: 2 ** 20,
-  lotBytesPerGroup: 2 ** 16,
+  bufferBytesPerGroup: 2 ** 16,
   directBytesMin: 96 * 2 ** 10,
   segmentBytes: 64 * 2 ** 20,
   pieceBytes: 2 ** 18,

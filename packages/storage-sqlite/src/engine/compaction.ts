@@ -5,7 +5,7 @@
  */
 
 import type { GroupWrite, LogRecord } from '@gaios/sm-base';
-import type { Overlay } from './memtable.ts';
+import type { Memtable } from './memtable.ts';
 import { overheadBytes } from '../tables/value-pointers.ts';
 import type { ExtentHead, SegmentRow } from '../tables/schema.ts';
 import { isShortage } from '../base/shortage.ts';
@@ -22,20 +22,20 @@ const nothing: readonly GroupWrite[] = [];
 
 export class Compaction {
   readonly #tables: Tables;
-  readonly #overlay: Overlay;
+  readonly #memtable: Memtable;
   readonly #sizes: EngineSizes;
   /** Extents of the present segment that are still to be moved. */
   #heads: ExtentHead[] = [];
   /** The first instance of the first extent that is still to be moved; 0 if none of it has moved. */
   #from = 0;
   /**
-   * Segments whose compaction has begun. They are removed with the next fold, or stay if something in them is damaged.
+   * Segments whose compaction has begun. They are removed with the next flush, or stay if something in them is damaged.
    */
   readonly #begun = new Set<number>();
 
-  constructor(tables: Tables, overlay: Overlay, sizes: EngineSizes) {
+  constructor(tables: Tables, memtable: Memtable, sizes: EngineSizes) {
     this.#tables = tables;
-    this.#overlay = overlay;
+    this.#memtable = memtable;
     this.#sizes = sizes;
   }
 
@@ -95,12 +95,12 @@ export class Compaction {
   /** The records of the extent that are still valid: neither overwritten elsewhere nor deleted. */
   #recordsOf(head: ExtentHead): LogRecord[] {
     const { groupIdx, lastInstanceId: to } = head;
-    const from = Math.max(this.#from, this.#overlay.hiddenBelow(groupIdx));
+    const from = Math.max(this.#from, this.#memtable.hiddenBelow(groupIdx));
     const range = { groupIdx, from, to, bytesMax: this.#sizes.moveBytesMax };
     return this.#tables.extents.read(
       range,
       this.#tables.group(groupIdx),
-      (instanceId, extent) => extent === head.number && !this.#overlay.has(groupIdx, instanceId),
+      (instanceId, extent) => extent === head.number && !this.#memtable.has(groupIdx, instanceId),
     );
   }
 }

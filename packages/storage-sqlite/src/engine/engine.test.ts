@@ -109,12 +109,12 @@ test('a slow disk gets several commits at once, and they complete in order even 
   ]);
 });
 
-test('commits under way use separate descriptors, since the kernel reports a write error once per descriptor', () => {
+test('commits in flight use separate descriptors, since the kernel reports a write error once per descriptor', () => {
   commitEach(2, 3);
   expect(new Set(synced).size).toBe(2);
 });
 
-test('commits under way begin on pages of their own, and the journal turns when the file is full and none is under way', () => {
+test('commits in flight begin on pages of their own, and the journal turns when the file is full and none is in flight', () => {
   let count = 0;
   for (; engine.commitsAtOnce === 2 && count < 600; count += 2) {
     commitEach(count + 2, count + 3);
@@ -131,8 +131,8 @@ test('commits under way begin on pages of their own, and the journal turns when 
   expect(engine.commitsAtOnce).toBe(2);
 });
 
-test('compaction does not write records again that another commit under way deletes', () => {
-  const small = { lotBytesMin: 20_000, lotBytesPerGroup: 100, segmentBytes: 20_000, moveBytesMax: 100 };
+test('compaction does not write records again that another commit in flight deletes', () => {
+  const small = { bufferBytesMin: 20_000, bufferBytesPerGroup: 100, segmentBytes: 20_000, moveBytesMax: 100 };
   const records = (from: number, count: number, bytes: number): LogRecord[] =>
     Array.from({ length: count }, (_, at) => {
       return { instanceId: from + at, ballot: 1, chosen: true, value: new Uint8Array(bytes) };
@@ -212,7 +212,7 @@ test('finds a commit after one that was too large for the common memory', () => 
   expect(idsWithout(4)).toEqual([1, 2, 3]);
 });
 
-test('after a power failure that left only the second of two commits under way, neither is there', () => {
+test('after a power failure that left only the second of two commits in flight, neither is there', () => {
   commitEach(2, 3);
   expect([idsWithout(3), idsWithout(2)]).toEqual([[1, 2], [1]]);
 });

@@ -2,9 +2,9 @@
  * The store itself, synchronous: one folder, one SQLite connection. It runs in the thread that calls it;
  * sqlite-storage.ts puts it into the main thread or a worker.
  *
- * A commit is one frame in the journal (journal/journal.ts). Once durable, the frame is added to the overlay (memtable.ts),
- * which answers reads together with the index (tables/extents.ts). When a journal file is full, a fold (flush.ts) moves its
- * contents into a segment (journal/segments.ts) and the index.
+ * A commit is one frame in the journal (journal/journal.ts). Once durable, the frame is added to the memtable
+ * (memtable.ts), which answers reads together with the index (tables/extents.ts). When a journal file is full, a flush
+ * (flush.ts) moves its contents into a segment (journal/segments.ts) and the index.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -12,15 +12,15 @@ import { GaiosError } from '@gaios/sm-base';
 import type { ChosenValue, GroupWrite, Identity, LogRecord, ReadRange, StoredGroup } from '@gaios/sm-base';
 import type Database from 'better-sqlite3';
 import { Background } from './background.ts';
-import { Checkpoint } from './wal-checkpoint.ts';
-import { CommitsUnderWay } from '../journal/in-flight.ts';
+import { WalCheckpoint } from './wal-checkpoint.ts';
+import { InFlightCommits } from '../journal/in-flight.ts';
 import type { Done } from '../journal/in-flight.ts';
 import { Compaction } from './compaction.ts';
-import { condemn, isCondemned, setAsideDamaged } from '../folder/quarantine.ts';
+import { quarantine, needsQuarantine, setAsideDamaged } from '../folder/quarantine.ts';
 import { toStorageError } from '../base/errors.ts';
 import { bringBackLog, closeRefused, folderPaths, makeFolder, openAll, pageBytes } from '../folder/files.ts';
 import { FolderLock } from '../folder/lock.ts';
-import { Fold } from './flush.ts';
+import { Flush } from './flush.ts';
 import { Journal } from '../journal/journal.ts';
 import { FrameEncoder, saltBytes } from '../journal/frame.ts';
 import type { Frame } from '../journal/frame.ts';
@@ -31,12 +31,12 @@ import { isEmpty, openDatabase } from '../tables/open-database.ts';
 import type { DatabaseOptions } from '../base/database-options.ts';
 import { beginBoot, create, examine, load } from './recovery.ts';
 import type { Found } from './recovery.ts';
-import { Overlay } from './memtable.ts';
-import { emptyPlace, measure, readPlace, writePlace } from '../folder/identity.ts';
+import { Memtable } from './memtable.ts';
+import { emptyFolderIdentity, measure, readFolderIdentity, writeFolderIdentity } from '../folder/identity.ts';
 import type { ReplacedDisk } from '../folder/identity.ts';
-import { findPlace } from '../folder/placing.ts';
+import { handleMovedFolder } from '../folder/moved.ts';
 import { Reclaimable } from './reclaimable.ts';
-import { checkFiles, lookTwice } from '../folder/confirm-corruption.ts';
+import { checkFiles, confirmCorruption } from '../folder/confirm-corruption.ts';
 import { Segments } from '../journal/segments.ts';
 import { isShortage } from '../base/shortage.ts';
 import { engineSizes } from '../base/sizes.ts';
@@ -57,8 +57,8 @@ export interface EngineOptions extends DatabaseOptions {
   readonly ifDamaged?: 'replace' | 'refuse';
 }
 
-/** A fold finishes by the time the other journal file is filled to 1/`foldLead`. */
-const foldLead = 2;
+/** A flush finishes by the time the other journal file is filled to 1/`flushLead`. */
+const flushLead = 2;
 
 interface EngineParts {
   readonly calls: SyncCalls;
@@ -73,27 +73,27 @@ export class Engine {
   readonly #lock: FolderLock;
   readonly #tables: Tables;
   readonly #segments: Segments;
-  readonly #overlay: Overlay;
+  readonly #memtable: Memtable;
   readonly #journal: Journal;
   readonly #encoder: FrameEncoder;
   readonly #sync: LogSync;
   readonly #background: Background;
-  readonly #checkpoint: Checkpoint;
+  readonly #walCheckpoint: WalCheckpoint;
   readonly #compaction: Compaction;
   readonly #reclaimable: Reclaimable;
   readonly #witness: Witness;
   /** The last durable commit. All commits before it are durable too. */
   #lastCommit: number;
   /** Commits after `#lastCommit`. */
-  readonly #underWay = new CommitsUnderWay(
+  readonly #inFlight = new InFlightCommits(
     (frame) => {
       this.#settle(frame);
       this.#witness.recordSoon(frame.commit);
     },
     (error) => this.#fail(error),
   );
-  /** The latest fold. It is running while the background is busy. */
-  #fold: Fold | undefined;
+  /** The latest flush. It is running while the background is busy. */
+  #flush: Flush | undefined;
   #failure: GaiosError | undefined;
   /** Why the journal could not turn at the last attempt. */
   #shortage: GaiosError | undefined;
@@ -118,19 +118,19 @@ export class Engine {
     this.identity = { nodeId, storageId, boot };
     if (found.created) createMarker(paths.marker, { nodeId, storageId }, this.#lastCommit);
     this.#segments = found.segments;
-    this.#overlay = new Overlay(this.#tables);
-    this.#encoder = new FrameEncoder({ salt, tailOf: (groupIdx) => this.#overlay.tailOf(groupIdx) });
+    this.#memtable = new Memtable(this.#tables);
+    this.#encoder = new FrameEncoder({ salt, tailOf: (groupIdx) => this.#memtable.tailOf(groupIdx) });
     this.#sync = new LogSync(calls);
     this.#background = new Background(calls, this.#isDurable, (error) => this.#fail(error));
-    this.#compaction = new Compaction(this.#tables, this.#overlay, sizes);
+    this.#compaction = new Compaction(this.#tables, this.#memtable, sizes);
     this.#reclaimable = new Reclaimable(this.#tables);
     const { journalBytesMax: bytesMax, fileBytesMax, synchronous } = options;
     const { database: databasePath, wal: walPath } = paths;
-    [this.#witness, this.#journal, this.#checkpoint] = openAll<[Witness, Journal, Checkpoint]>(
+    [this.#witness, this.#journal, this.#walCheckpoint] = openAll<[Witness, Journal, WalCheckpoint]>(
       [
         () => new Witness(paths.marker, storageId, (error) => this.#fail(error)),
         () => new Journal(paths.journal, found.segments, { bytesMax, sizes, fileBytesMax }),
-        () => new Checkpoint({ database, synchronous, databasePath, walPath }),
+        () => new WalCheckpoint({ database, synchronous, databasePath, walPath }),
       ],
       (file) => file.close(),
     );
@@ -151,7 +151,7 @@ export class Engine {
       makeFolder(paths.folder);
       lock = FolderLock.acquire(paths);
       bringBackLog(paths.wal);
-      findPlace(paths, options);
+      handleMovedFolder(paths, options);
       return Engine.#openLocked(options, parts, lock);
     } catch (error) {
       const refused = toStorageError(error, { folder: paths.folder });
@@ -168,7 +168,7 @@ export class Engine {
 
   static #openLocked(options: EngineOptions, parts: EngineParts, lock: FolderLock): Engine {
     const { database, wal } = folderPaths(options.dataDir);
-    return lookTwice(
+    return confirmCorruption(
       () => checkFiles([database, wal]),
       () => Engine.#openOnce(options, parts, lock),
     );
@@ -199,8 +199,8 @@ export class Engine {
 
   /**
    * Commits everything or nothing, durable on return. After a failure, every later commit throws the same error,
-   * unless it is a shortage (base/shortage.ts): then nothing was written, and the commit may be repeated after `maintain`.
-   * Must not be called while another commit is under way.
+   * unless it is a shortage (base/shortage.ts): then nothing was written, and the commit may be repeated after
+   * `maintain`. Must not be called while another commit is in flight.
    */
   commit(writes: readonly GroupWrite[], nodeRecord?: Uint8Array): void {
     this.#checkRoom();
@@ -217,12 +217,12 @@ export class Engine {
 
   /**
    * Like `commit`, but a thread of libuv's pool waits for the disk if that is slow. Commits complete in order. While
-   * some are under way, another may begin only if there are fewer than `commitsAtOnce`. Throws only the error of an
+   * some are in flight, another may begin only if there are fewer than `commitsAtOnce`. Throws only the error of an
    * earlier commit, or a shortage; its own goes to `done`.
    */
   commitThen(writes: readonly GroupWrite[], nodeRecord: Uint8Array | undefined, done: Done): void {
     this.#checkRoom();
-    const { last } = this.#underWay;
+    const { last } = this.#inFlight;
     if (writes.length === 0 && nodeRecord === undefined && last === undefined) return done(undefined);
     let frame: Frame;
     try {
@@ -230,15 +230,15 @@ export class Engine {
     } catch (error) {
       return done(this.#fail(error));
     }
-    const synced = this.#underWay.begin(frame, done);
+    const synced = this.#inFlight.begin(frame, done);
     if (this.#isDurable) this.#sync.run(this.#journal.descriptorOf(frame), synced);
     else synced(undefined);
   }
 
   /**
-   * How many commits may be under way now. More than one pays off only on a slow disk. It must be one when the journal
+   * How many commits may be in flight now. More than one pays off only on a slow disk. It must be one when the journal
    * is about to turn to its other file, and during a compaction: the records that compaction adds to a commit may be
-   * the subject of another commit under way.
+   * the subject of another commit in flight.
    */
   get commitsAtOnce(): number {
     const isOne = !this.#sync.isSlow || this.#compaction.isBusy || this.#isToTurn;
@@ -254,25 +254,25 @@ export class Engine {
   }
 
   groups(): StoredGroup[] {
-    return this.#reading({}, () => this.#overlay.groups());
+    return this.#reading({}, () => this.#memtable.groups());
   }
 
   nodeRecord(): Uint8Array {
-    return this.#reading({}, () => this.#overlay.nodeRecord ?? this.#tables.node().record);
+    return this.#reading({}, () => this.#memtable.nodeRecord ?? this.#tables.node().record);
   }
 
   read(range: ReadRange): LogRecord[] {
-    return this.#reading({ groupIdx: range.groupIdx }, () => this.#overlay.read(range));
+    return this.#reading({ groupIdx: range.groupIdx }, () => this.#memtable.read(range));
   }
 
   /** Returns the records to write for those of the offered values that repair damage. The caller commits them. */
-  mend(groupIdx: number, offered: readonly ChosenValue[]): LogRecord[] {
-    return this.#overlay.mend(groupIdx, offered);
+  repair(groupIdx: number, offered: readonly ChosenValue[]): LogRecord[] {
+    return this.#memtable.repair(groupIdx, offered);
   }
 
   /**
-   * Does a slice of the work that is due between commits. It is separate from `commit` so that no acknowledgement waits
-   * for it. If it fails, the journal remains valid, and the next commit reports the failure.
+   * Does one step of the work that is due between commits. It is separate from `commit` so that no acknowledgement
+   * waits for it. If it fails, the journal remains valid, and the next commit reports the failure.
    */
   maintain(): void {
     if (this.#failure) return;
@@ -281,9 +281,9 @@ export class Engine {
       this.#reclaimable.review();
       const isReclaiming = this.#reclaimable.isDue;
       if (isReclaiming) this.#background.hurry(() => this.maintain());
-      if (this.#underWay.last !== undefined || !this.#isToTurn) return;
+      if (this.#inFlight.last !== undefined || !this.#isToTurn) return;
       this.#background.finish();
-      this.#journal.turn(this.#beginFold().behind);
+      this.#journal.turn(this.#beginFlush().behind);
       this.#shortage = undefined;
       if (isReclaiming) this.#background.hurry(() => this.maintain());
     } catch (error) {
@@ -296,7 +296,7 @@ export class Engine {
     try {
       if (!this.#failure) this.#finish();
       this.#closeFiles();
-      if (!this.#failure) this.#place(this.identity.boot, this.#lastCommit);
+      if (!this.#failure) this.#recordIdentity(this.identity.boot, this.#lastCommit);
     } catch (error) {
       throw toStorageError(error, { folder: this.#options.dataDir });
     } finally {
@@ -314,48 +314,48 @@ export class Engine {
   #begin(): void {
     this.#witness.record(this.#lastCommit);
     if (this.#isDurable) this.#witness.sync();
-    this.#place(0, 0);
+    this.#recordIdentity(0, 0);
   }
 
   #closeFiles(): void {
     this.#witness.close();
     this.#journal.close();
     this.#segments.close();
-    this.#checkpoint.close();
+    this.#walCheckpoint.close();
   }
 
   /** If damage may have cost a vote, marks the folder, and the next opening gives up this disk. */
   #reading<T>(facts: Readonly<Record<string, unknown>>, read: () => T): T {
     try {
-      return lookTwice(() => this.#checkpoint.checkReadable(), read);
+      return confirmCorruption(() => this.#walCheckpoint.checkReadable(), read);
     } catch (error) {
       const refused = toStorageError(error, facts);
       if (refused.code !== 'STORAGE_DAMAGED') throw refused;
-      const repairable = this.#overlay.isRepairable(refused);
-      if (!repairable) this.#condemn(refused);
+      const repairable = this.#memtable.isRepairable(refused);
+      if (!repairable) this.#quarantine(refused);
       throw new GaiosError('STORAGE_DAMAGED', refused.message, { facts: { ...refused.facts, repairable } });
     }
   }
 
-  #condemn(damage: GaiosError): void {
-    if (!isCondemned(damage, this.#options)) return;
+  #quarantine(damage: GaiosError): void {
+    if (!needsQuarantine(damage, this.#options)) return;
     const paths = folderPaths(this.#options.dataDir);
     try {
-      this.#leaving ??= condemn(paths, this.#options, this.identity.storageId, damage);
+      this.#leaving ??= quarantine(paths, this.#options, this.identity.storageId, damage);
     } catch {
       // The disk may be full as well. The reader must hear of the damage in any case, and the next read tries again.
     }
   }
 
   /** Records which file the database is and, when closing, that the store was closed in order. */
-  #place(closedBoot: number, closedCommit: number): void {
-    const { place, database } = folderPaths(this.#options.dataDir);
-    const { replaced } = readPlace(place) ?? emptyPlace;
+  #recordIdentity(closedBoot: number, closedCommit: number): void {
+    const { identity: path, database } = folderPaths(this.#options.dataDir);
+    const { replaced } = readFolderIdentity(path) ?? emptyFolderIdentity;
     const { storageId } = this.identity;
     const leaving = this.#leaving === undefined ? {} : { leaving: this.#leaving };
     const about = replaced === undefined ? leaving : { replaced, ...leaving };
     const mark = measure(database);
-    writePlace(place, { storageId, mark, closedBoot, closedCommit, ...about }, this.#isDurable);
+    writeFolderIdentity(path, { storageId, mark, closedBoot, closedCommit, ...about }, this.#isDurable);
   }
 
   get #isDurable(): boolean {
@@ -364,27 +364,30 @@ export class Engine {
 
   #fail(error: unknown): GaiosError {
     this.#background.giveUp();
-    const failure = toStorageError(this.#checkpoint.judge(error), { folder: this.#options.dataDir });
+    const failure = toStorageError(this.#walCheckpoint.judge(error), { folder: this.#options.dataDir });
     // The next opening might not notice this damage, and the node would fail again and again.
-    if (!this.#overlay.isRepairable(failure)) this.#condemn(failure);
+    if (!this.#memtable.isRepairable(failure)) this.#quarantine(failure);
     this.#failure = failure;
     return failure;
   }
 
   /** Writes the frame to the journal. It is not durable yet. */
   #append(writes: readonly GroupWrite[], nodeRecord: Uint8Array | undefined): Frame {
-    const { lot } = this.#journal;
-    const before = this.#underWay.last;
+    const { buffer } = this.#journal;
+    const before = this.#inFlight.last;
     this.#reclaimable.note(writes);
     const along = this.#compaction.take(writes);
     // The moved records come first, so that the commit's own writes override them.
     const all = along.length === 0 ? writes : [...along, ...writes];
-    const isInSegment = this.#journal.place !== undefined;
+    const isInSegment = this.#journal.location !== undefined;
     // Starts a new page: a page that is on its way to the disk must not be written again until the disk has it, and one
     // that has bypassed the cache would have to be read first.
-    if (before !== undefined || isInSegment) lot.align(pageBytes);
+    if (before !== undefined || isInSegment) buffer.align(pageBytes);
     const commit = (before?.commit ?? this.#lastCommit) + 1;
-    const frame = this.#encoder.encode({ commit, durable: this.#lastCommit, writes: all, nodeRecord }, lot);
+    const frame = this.#encoder.encode(
+      { commit, durable: this.#lastCommit, writes: all, nodeRecord },
+      buffer,
+    );
     // This thread may wait for the write only if it is going to wait for the sync anyway.
     const mayWait = this.#isDurable && !this.#sync.isSlow;
     if (isInSegment && mayWait) this.#sync.ahead(() => this.#journal.append(frame, true));
@@ -395,48 +398,51 @@ export class Engine {
   /** Called when the frame is durable. From now on, reads see it. */
   #settle(frame: Frame): void {
     this.#lastCommit = frame.commit;
-    this.#overlay.apply(frame);
+    this.#memtable.apply(frame);
   }
 
   /** How full the journal file is. At 1 or more it is time to turn to the other one. */
   get #fill(): number {
-    return this.#journal.fillWith(this.#overlay.groupCount);
+    return this.#journal.fillWith(this.#memtable.groupCount);
   }
 
-  /** This lot may grow while the previous one is still being folded. Waiting for the fold would block all commits. */
+  /**
+   * This buffer may grow while the previous one is still being flushed. Waiting for the flush would block all commits.
+   */
   get #isToTurn(): boolean {
     const isDue = this.#fill >= 1 || this.#reclaimable.isDue;
     return isDue && (!this.#background.isBusy || this.#journal.isFull);
   }
 
-  /** Advances the fold just enough to stay ahead of the journal. The work is in proportion to the commits. */
+  /** Advances the flush just enough to stay ahead of the journal. The work is in proportion to the commits. */
   #goOn(): void {
-    const isDue = ({ progress }: Fold): boolean => progress === 1 || progress <= foldLead * this.#fill;
-    while (this.#background.isReady && this.#fold !== undefined && isDue(this.#fold)) this.#background.step();
+    const isDue = ({ progress }: Flush): boolean => progress === 1 || progress <= flushLead * this.#fill;
+    while (this.#background.isReady && this.#flush !== undefined && isDue(this.#flush))
+      this.#background.step();
   }
 
-  #beginFold(): Fold {
+  #beginFlush(): Flush {
     this.#compaction.review();
     const parts = {
       tables: this.#tables,
-      overlay: this.#overlay,
+      memtable: this.#memtable,
       segments: this.#segments,
-      checkpoint: this.#checkpoint,
+      checkpoint: this.#walCheckpoint,
       sizes: this.#sizes,
     };
-    const { lot: frames, place: standsAt } = this.#journal;
-    const fold = new Fold(parts, { frames, upTo: this.#lastCommit, standsAt });
-    this.#fold = fold;
-    this.#reclaimable.folded();
-    this.#background.begin(fold.run());
-    return fold;
+    const { buffer: frames, location: standsAt } = this.#journal;
+    const flush = new Flush(parts, { frames, upTo: this.#lastCommit, standsAt });
+    this.#flush = flush;
+    this.#reclaimable.flushed();
+    this.#background.begin(flush.run());
+    return flush;
   }
 
   /** During a shortage, this is left to the next opening. */
-  #foldAll(): void {
+  #flushAll(): void {
     this.#background.finish();
     try {
-      if (!this.#overlay.isEmpty) this.#beginFold();
+      if (!this.#memtable.isEmpty) this.#beginFlush();
     } catch (error) {
       if (!isShortage(error)) throw error;
     }
@@ -446,7 +452,7 @@ export class Engine {
   /** On failure, what could not be moved stays in the journal. */
   #finish(): void {
     try {
-      this.#foldAll();
+      this.#flushAll();
       this.#witness.record(this.#lastCommit);
       if (this.#isDurable) this.#witness.sync();
     } catch (error) {

@@ -1,9 +1,9 @@
 /**
  * Everything that is in the journal but not in the index yet, in memory, as positions in the bytes that were written.
- * The overlay is built from frames alone. So the result is the same whether a frame has just become durable or is read
+ * The memtable is built from frames alone. So the result is the same whether a frame has just become durable or is read
  * back at an opening.
  *
- * Records are in two layers. New ones go to `fresh`. `frozen` is what a fold is moving out of the journal; it stays
+ * Records are in two layers. New ones go to `fresh`. `frozen` is what a flush is moving out of the journal; it stays
  * until all of it is in a segment and the index. A read uses the first of `fresh`, `frozen` and the index that has the
  * instance.
  */
@@ -15,23 +15,23 @@ import type { ValueDamage } from '../base/errors.ts';
 import { valueChecksum } from '../base/checksums.ts';
 import { metaAt, recordAt, visitFrame } from '../journal/frame.ts';
 import type { Frame, FrameVisitor, MetaTail } from '../journal/frame.ts';
-import type { Stretch } from '../journal/buffer.ts';
+import type { BufferSlice } from '../journal/buffer.ts';
 import { RecordLayer } from '../journal/record-layer.ts';
 import { instanceMax } from '../tables/schema.ts';
 import type { Tables } from '../tables/tables.ts';
 
-export interface GroupOverlay {
+export interface GroupMemtable {
   readonly groupIdx: number;
   /** The meta at the last freeze or drop. A later one is still in its frame (`freshMeta`), and decoded when needed. */
   meta: GroupMeta | undefined;
-  freshMeta: Stretch | undefined;
+  freshMeta: BufferSlice | undefined;
   freshMetaAt: number;
   /** The tail of the fresh meta. */
   tail: MetaTail;
   /** The group was dropped, so its meta in the tables is void. */
   dropped: boolean;
   /**
-   * Indexed records below this instance are deleted, those in the overlay are not. For the two limits, see `release`.
+   * Indexed records below this instance are deleted, those in the memtable are not. For the two limits, see `release`.
    */
   freshBelow: number;
   frozenBelow: number;
@@ -46,13 +46,13 @@ const voteBytesMax = 2 ** 22;
 
 const noTail: MetaTail = { promisedTo: '', configuration: new Uint8Array(0) };
 
-export class Overlay implements FrameVisitor {
+export class Memtable implements FrameVisitor {
   readonly #tables: Tables;
-  readonly #groups = new Map<number, GroupOverlay>();
+  readonly #groups = new Map<number, GroupMemtable>();
   #node: Uint8Array | undefined;
   /** The commit being applied, and the group in it. The group is undefined if the tables already include the commit. */
   #commit = 0;
-  #group: GroupOverlay | undefined;
+  #group: GroupMemtable | undefined;
 
   constructor(tables: Tables) {
     this.#tables = tables;
@@ -62,7 +62,7 @@ export class Overlay implements FrameVisitor {
     return this.#groups.size === 0 && this.#node === undefined;
   }
 
-  /** Number of groups with something in the overlay. */
+  /** Number of groups with something in the memtable. */
   get groupCount(): number {
     return this.#groups.size;
   }
@@ -74,8 +74,8 @@ export class Overlay implements FrameVisitor {
   }
 
   group(groupIdx: number): void {
-    const isFolded = this.#commit <= this.#tables.group(groupIdx).lastCommit;
-    this.#group = isFolded ? undefined : (this.#groups.get(groupIdx) ?? this.#add(groupIdx));
+    const isFlushed = this.#commit <= this.#tables.group(groupIdx).lastCommit;
+    this.#group = isFlushed ? undefined : (this.#groups.get(groupIdx) ?? this.#add(groupIdx));
     if (this.#group) this.#group.touched = true;
   }
 
@@ -88,16 +88,16 @@ export class Overlay implements FrameVisitor {
     this.deleteBelow(instanceMax + 1);
   }
 
-  meta(stretch: Stretch, at: number, tail: MetaTail | undefined): void {
+  meta(slice: BufferSlice, at: number, tail: MetaTail | undefined): void {
     const group = this.#group;
     if (!group) return;
     group.tail = tail ?? this.tailOf(group.groupIdx) ?? noTail;
-    group.freshMeta = stretch;
+    group.freshMeta = slice;
     group.freshMetaAt = at;
   }
 
-  record(instanceId: number, stretch: Stretch, at: number): void {
-    this.#group?.fresh.put(instanceId, stretch, at);
+  record(instanceId: number, slice: BufferSlice, at: number): void {
+    this.#group?.fresh.put(instanceId, slice, at);
   }
 
   deleteBelow(instanceId: number): void {
@@ -108,7 +108,7 @@ export class Overlay implements FrameVisitor {
     group.frozen.removeBelow(instanceId);
   }
 
-  /** Whether the overlay has the instance, so that an indexed record of it is void. */
+  /** Whether the memtable has the instance, so that an indexed record of it is void. */
   has(groupIdx: number, instanceId: number): boolean {
     const group = this.#groups.get(groupIdx);
     return group !== undefined && (group.fresh.has(instanceId) || group.frozen.has(instanceId));
@@ -133,7 +133,7 @@ export class Overlay implements FrameVisitor {
     return group?.freshMeta ? group.tail : (group?.meta ?? this.#metaBelow(groupIdx, group));
   }
 
-  #metaBelow(groupIdx: number, group: GroupOverlay | undefined): GroupMeta | undefined {
+  #metaBelow(groupIdx: number, group: GroupMemtable | undefined): GroupMeta | undefined {
     return group?.dropped === true ? undefined : this.#tables.group(groupIdx).meta;
   }
 
@@ -167,7 +167,7 @@ export class Overlay implements FrameVisitor {
     for (let from = Math.max(1, range.from); from <= to;) {
       const visible = { ...range, from: Math.max(from, this.hiddenBelow(groupIdx)) };
       const stored = this.#tables.extents.read(visible, row, isIndexed);
-      // If the index stopped at its size limit, its next records may come before some of the overlay's.
+      // If the index stopped at its size limit, its next records may come before some of the memtable's.
       const all = bytesOf(stored) <= bytesMax;
       const upTo = all ? to : stored.at(-1)!.instanceId;
       for (const record of this.#merge(group, stored, from, upTo)) {
@@ -205,7 +205,7 @@ export class Overlay implements FrameVisitor {
   }
 
   /** Returns records for those of the offered values that match the checksum of a damaged one. */
-  mend(groupIdx: number, offered: readonly ChosenValue[]): LogRecord[] {
+  repair(groupIdx: number, offered: readonly ChosenValue[]): LogRecord[] {
     return offered.flatMap(({ instanceId, value }) => {
       const row = this.#damageAt(groupIdx, instanceId);
       if (row === undefined || valueChecksum(value) !== row.valueChecksum) return [];
@@ -225,7 +225,7 @@ export class Overlay implements FrameVisitor {
   }
 
   /** Begins a new `fresh` layer. Returns the groups whose `frozen` layer is to be indexed before `release`. */
-  freeze(): GroupOverlay[] {
+  freeze(): GroupMemtable[] {
     const groups = [...this.#groups.values()];
     for (const group of groups) {
       // Decoded now, because an encoded meta would keep its frame in memory.
@@ -244,7 +244,7 @@ export class Overlay implements FrameVisitor {
    * To be called when everything frozen is indexed. Only later deletions still apply to the index. Earlier ones must
    * not: a record that was written below such a deletion afterwards is in the index now and has to stay.
    */
-  release(groups: Iterable<GroupOverlay>): void {
+  release(groups: Iterable<GroupMemtable>): void {
     for (const group of groups) {
       group.frozenBelow = 0;
       if (group.touched) group.frozen = new RecordLayer();
@@ -257,7 +257,7 @@ export class Overlay implements FrameVisitor {
     if (this.#node === record) this.#node = undefined;
   }
 
-  #add(groupIdx: number): GroupOverlay {
+  #add(groupIdx: number): GroupMemtable {
     const group = {
       groupIdx,
       meta: undefined,
@@ -275,7 +275,12 @@ export class Overlay implements FrameVisitor {
     return group;
   }
 
-  *#merge(group: GroupOverlay, stored: readonly LogRecord[], from: number, to: number): Generator<LogRecord> {
+  *#merge(
+    group: GroupMemtable,
+    stored: readonly LogRecord[],
+    from: number,
+    to: number,
+  ): Generator<LogRecord> {
     let next = 0;
     for (const id of idsWithin(group, from, to)) {
       while (next < stored.length && stored[next]!.instanceId < id) yield stored[next++]!;
@@ -286,12 +291,12 @@ export class Overlay implements FrameVisitor {
   }
 
   /** Copies the value, so that keeping it does not keep all the bytes that were written with it. */
-  #recordOf({ groupIdx, fresh, frozen }: GroupOverlay, id: number): LogRecord {
+  #recordOf({ groupIdx, fresh, frozen }: GroupMemtable, id: number): LogRecord {
     const layer = fresh.has(id) ? fresh : frozen;
     const index = layer.indexFrom(id);
-    const stretch = layer.stretchAt(index);
-    const { valueAt, valueBytes, ...head } = recordAt(stretch, layer.placeAt(index));
-    const value = new Uint8Array(stretch.bytes.subarray(valueAt, valueAt + valueBytes));
+    const slice = layer.sliceAt(index);
+    const { valueAt, valueBytes, ...head } = recordAt(slice, layer.offsetAt(index));
+    const value = new Uint8Array(slice.bytes.subarray(valueAt, valueAt + valueBytes));
     if (valueChecksum(value) !== head.valueChecksum) {
       throw valueDamaged('a record of the journal is damaged', { groupIdx, ...head });
     }
@@ -300,12 +305,12 @@ export class Overlay implements FrameVisitor {
   }
 }
 
-function metaHere({ meta, freshMeta, freshMetaAt, tail }: GroupOverlay): GroupMeta | undefined {
+function metaHere({ meta, freshMeta, freshMetaAt, tail }: GroupMemtable): GroupMeta | undefined {
   return freshMeta ? metaAt(freshMeta, freshMetaAt, tail) : meta;
 }
 
 /** The instances of both layers in order, each once. */
-function* idsWithin({ fresh, frozen }: GroupOverlay, from: number, to: number): Generator<number> {
+function* idsWithin({ fresh, frozen }: GroupMemtable, from: number, to: number): Generator<number> {
   let nextFresh = fresh.indexFrom(from);
   let nextFrozen = frozen.indexFrom(from);
   for (;;) {

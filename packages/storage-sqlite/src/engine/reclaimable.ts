@@ -1,6 +1,6 @@
 /**
- * Notices when deletions have emptied a segment. It is removed only by the next fold, and on a quiet node the journal
- * may take days to fill, so the engine folds early then.
+ * Notices when deletions have emptied a segment. It is removed only by the next flush, and on a quiet node the journal
+ * may take days to fill, so the engine flushes early then.
  */
 
 import type { GroupWrite } from '@gaios/sm-base';
@@ -8,7 +8,7 @@ import type { Tables } from '../tables/tables.ts';
 
 export class Reclaimable {
   readonly #tables: Tables;
-  /** For each group: below which instance it was deleted since the last fold began. */
+  /** For each group: below which instance it was deleted since the last flush began. */
   readonly #deleted = new Map<number, number>();
   #isReviewed = true;
   #isDue = false;
@@ -17,7 +17,7 @@ export class Reclaimable {
     this.#tables = tables;
   }
 
-  /** Whether a fold would free a segment, as of the last `review`. */
+  /** Whether a flush would free a segment, as of the last `review`. */
   get isDue(): boolean {
     return this.#isDue;
   }
@@ -31,7 +31,7 @@ export class Reclaimable {
     }
   }
 
-  /** Throws STORAGE_DAMAGED, as the fold would. */
+  /** Throws STORAGE_DAMAGED, as the flush would. */
   review(): void {
     if (this.#isReviewed) return;
     this.#isReviewed = true;
@@ -47,8 +47,8 @@ export class Reclaimable {
     this.#isDue = closed.some(({ segment, extentCount }) => gone.get(segment) === extentCount);
   }
 
-  /** Call when a fold begins. */
-  folded(): void {
+  /** Call when a flush begins. */
+  flushed(): void {
     this.#deleted.clear();
     this.#isDue = false;
   }

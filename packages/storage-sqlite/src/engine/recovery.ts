@@ -8,16 +8,16 @@ import { emptyLog } from './wal-checkpoint.ts';
 import { checkFormat, damaged, wrongNode } from '../base/errors.ts';
 import { exists, syncPath } from '../folder/files.ts';
 import type { FolderPaths } from '../folder/files.ts';
-import { Fold } from './flush.ts';
-import type { FoldedLot } from './flush.ts';
-import type { Frames, Stretch } from '../journal/buffer.ts';
+import { Flush } from './flush.ts';
+import type { FlushedBuffer } from './flush.ts';
+import type { Frames, BufferSlice } from '../journal/buffer.ts';
 import { createJournalFiles, readJournal, secureJournal } from '../journal/journal.ts';
 import type { JournalBytes } from '../journal/file.ts';
 import type { SyncCalls } from '../journal/sync.ts';
 import { readMarker } from '../folder/marker.ts';
 import type { MarkerContent } from '../folder/marker.ts';
 import { checkTables, createTables } from '../tables/open-database.ts';
-import { Overlay } from './memtable.ts';
+import { Memtable } from './memtable.ts';
 import type { Segments } from '../journal/segments.ts';
 import type { EngineSizes } from '../base/sizes.ts';
 import { Tables } from '../tables/tables.ts';
@@ -63,12 +63,12 @@ export function create(
   return { created: true, tables: new Tables(database, segments), segments, boot: 0, lastCommit: 0 };
 }
 
-/** The contents of a store: the tables, and on top of them the overlay with what is still in the journal. */
+/** The contents of a store: the tables, and on top of them the memtable with what is still in the journal. */
 export interface Read {
   readonly created: boolean;
   readonly tables: Tables;
-  readonly overlay: Overlay;
-  /** The frames from which the overlay was made, and the files from which they were read. */
+  readonly memtable: Memtable;
+  /** The frames from which the memtable was made, and the files from which they were read. */
   readonly frames: Frames;
   readonly journal: readonly JournalBytes[];
   readonly lastCommit: number;
@@ -89,25 +89,25 @@ export function load(
   { segments, sizes, calls }: LoadParts,
 ): Found {
   const read = readAll(database, opener, marker, paths, segments);
-  const { created, tables, overlay, frames, journal, lastCommit } = read;
-  overlay.checkVotes(); // while nothing is changed yet
+  const { created, tables, memtable, frames, journal, lastCommit } = read;
+  memtable.checkVotes(); // while nothing is changed yet
   if (frames.length > 0) {
     const sync = opener.synchronous === 'off' ? () => {} : calls.now;
     // After a killed process, the end of the journal may exist only in the kernel's memory. The index must not outlive
     // it.
     secureJournal(journal, sync);
-    const lot = { frames, upTo: lastCommit, ...intoAnother(tables, journal) };
+    const buffer = { frames, upTo: lastCommit, ...intoAnother(tables, journal) };
     // One transaction for all groups. If only some were indexed before a failure, the copied segment would stay, and
     // the next opening would make another copy, even on a disk that is too full for one.
     const atOnce = { ...sizes, sliceGroupsMax: Infinity };
-    const fold = new Fold({ tables, overlay, segments, sizes: atOnce }, lot);
-    for (const file of fold.run()) if (file !== undefined) sync(file.onTheSpot);
+    const flush = new Flush({ tables, memtable, segments, sizes: atOnce }, buffer);
+    for (const file of flush.run()) if (file !== undefined) sync(file.onTheSpot);
   }
   return { created, tables, segments, boot: created ? 0 : tables.store.boot, lastCommit };
 }
 
 /** If part of the journal is in segments, it is copied into a new one, so that nothing is overwritten too early. */
-function intoAnother(tables: Tables, journal: readonly JournalBytes[]): Pick<FoldedLot, 'into'> {
+function intoAnother(tables: Tables, journal: readonly JournalBytes[]): Pick<FlushedBuffer, 'into'> {
   const read = journal.flatMap(({ segment }) => segment ?? []);
   const written = tables.segmentRows().map(({ segment }) => segment);
   return read.length === 0 ? {} : { into: { segment: Math.max(...read, ...written) + 1, position: 0 } };
@@ -141,7 +141,7 @@ function readFrames(
   paths: FolderPaths,
   segments: Segments,
   acknowledged: number,
-): Pick<Read, 'overlay' | 'frames' | 'journal' | 'lastCommit'> {
+): Pick<Read, 'memtable' | 'frames' | 'journal' | 'lastCommit'> {
   const { salt, foldedCommit, nextSegment: segment, nextPosition: position } = tables.journal;
   const bounds = { salt: Buffer.from(salt, 'hex'), foldedCommit, acknowledged };
   const tails = segments.tails({ segment, position });
@@ -161,16 +161,16 @@ function readFrames(
   if (salt !== '' && inTables > inJournal) {
     throw damaged('the end of the journal is lost', { folder, inTables, inJournal });
   }
-  const overlay = new Overlay(tables);
-  const stretches: Stretch[] = [];
+  const memtable = new Memtable(tables);
+  const slices: BufferSlice[] = [];
   let length = 0;
   for (const frame of frames) {
-    const stretch = { ...frame.stretch, lotAt: length };
-    overlay.apply({ ...frame, stretch });
-    stretches.push(stretch);
+    const slice = { ...frame.slice, bufferAt: length };
+    memtable.apply({ ...frame, slice });
+    slices.push(slice);
     length += frame.length;
   }
-  return { overlay, frames: { stretches, length }, journal, lastCommit };
+  return { memtable, frames: { slices, length }, journal, lastCommit };
 }
 
 /**

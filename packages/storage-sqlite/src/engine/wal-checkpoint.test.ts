@@ -2,14 +2,14 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type Database from 'better-sqlite3';
 import { readFileSync } from 'node:fs';
 import { removeFolder, temporaryFolder } from '../../test/folders.ts';
-import { Checkpoint, emptyLog } from './wal-checkpoint.ts';
+import { WalCheckpoint, emptyLog } from './wal-checkpoint.ts';
 import { folderPaths } from '../folder/files.ts';
 import type { FolderPaths } from '../folder/files.ts';
 import { openDatabase } from '../tables/open-database.ts';
 
 let paths: FolderPaths;
 let database: Database.Database;
-let checkpoint: Checkpoint;
+let checkpoint: WalCheckpoint;
 
 const level = (): unknown => database.pragma('synchronous', { simple: true });
 
@@ -19,7 +19,7 @@ beforeEach(() => {
   database = openDatabase(paths.database, { synchronous, pageBytes: 512, fileBytesMax: undefined });
   database.exec('CREATE TABLE t (x)');
   emptyLog(database);
-  checkpoint = new Checkpoint({
+  checkpoint = new WalCheckpoint({
     database,
     synchronous,
     databasePath: paths.database,

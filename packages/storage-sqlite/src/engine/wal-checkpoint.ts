@@ -19,7 +19,7 @@ import { checkDescriptor, reconsider } from '../folder/confirm-corruption.ts';
 import { setSynchronous } from '../tables/open-database.ts';
 import type { Synchronous } from '../base/database-options.ts';
 
-export interface CheckpointParts {
+export interface WalCheckpointParts {
   readonly database: Database.Database;
   readonly synchronous: Synchronous;
   readonly databasePath: string;
@@ -29,17 +29,17 @@ export interface CheckpointParts {
 /** SQLite finds no frames in a log that begins with these bytes. */
 const noHeader = Buffer.alloc(32);
 
-export class Checkpoint {
+export class WalCheckpoint {
   /** SQLite's log. It must exist and remain the same file until `close`. */
   readonly #wal: SyncedFile;
   readonly #database: SyncedFile;
-  readonly #parts: CheckpointParts;
+  readonly #parts: WalCheckpointParts;
   /** The whole log is copied into the database, but the copy may not be durable yet. */
   #isCopied = false;
   #isGuarded = false;
 
   /** From now on, everything written to SQLite must be in the journal too. SQLite's log must be empty, durably. */
-  constructor(parts: CheckpointParts) {
+  constructor(parts: WalCheckpointParts) {
     this.#parts = parts;
     [this.#wal, this.#database] = openAll<[SyncedFile, SyncedFile]>(
       [() => new SyncedFile(parts.walPath), () => new SyncedFile(parts.databasePath)],

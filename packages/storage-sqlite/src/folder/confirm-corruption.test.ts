@@ -4,7 +4,7 @@ import { expect, jest, test } from '@jest/globals';
 import { tmpdir } from 'node:os';
 import Database from 'better-sqlite3';
 import { toStorageError } from '../base/errors.ts';
-import { checkFiles, lookTwice, reconsider } from './confirm-corruption.ts';
+import { checkFiles, confirmCorruption, reconsider } from './confirm-corruption.ts';
 
 const malformed = new Database.SqliteError('database disk image is malformed', 'SQLITE_CORRUPT');
 const unreadable = Object.assign(new Error('i/o error, read'), { code: 'EIO' });
@@ -18,17 +18,17 @@ const failing = (times: number, error: Error): (() => string) => {
 };
 
 test('corruption that is reported only once is ignored', () => {
-  expect(lookTwice(() => {}, failing(1, malformed))).toBe('whole');
-  expect(lookTwice(() => {}, failing(1, toStorageError(malformed)))).toBe('whole');
+  expect(confirmCorruption(() => {}, failing(1, malformed))).toBe('whole');
+  expect(confirmCorruption(() => {}, failing(1, toStorageError(malformed)))).toBe('whole');
 });
 
 test('corruption that is reported twice is believed', () => {
-  expect(() => lookTwice(() => {}, failing(2, malformed))).toThrow(malformed);
+  expect(() => confirmCorruption(() => {}, failing(2, malformed))).toThrow(malformed);
 });
 
 test('if the disk cannot be read, that error is reported and not the corruption', () => {
   const look = (): string =>
-    lookTwice(
+    confirmCorruption(
       () => {
         throw unreadable;
       },
@@ -40,7 +40,7 @@ test('if the disk cannot be read, that error is reported and not the corruption'
 
 test('other errors are not checked again', () => {
   const check = jest.fn();
-  expect(() => lookTwice(check, failing(1, unreadable))).toThrow(unreadable);
+  expect(() => confirmCorruption(check, failing(1, unreadable))).toThrow(unreadable);
   expect(check).not.toHaveBeenCalled();
 });
 

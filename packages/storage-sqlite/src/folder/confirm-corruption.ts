@@ -12,13 +12,13 @@ import { exists } from './files.ts';
 const pieceBytes = 2 ** 20;
 
 /** `checkReadable` throws the system's error if a file cannot be read. */
-export function lookTwice<T>(checkReadable: () => void, look: () => T): T {
+export function confirmCorruption<T>(checkReadable: () => void, attempt: () => T): T {
   try {
-    return look();
+    return attempt();
   } catch (error) {
     if (!isCalledCorrupt(error)) throw error;
     checkReadable();
-    return look();
+    return attempt();
   }
 }
 

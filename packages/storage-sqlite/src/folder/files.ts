@@ -19,7 +19,7 @@ export interface FolderPaths {
   readonly wal: string;
   readonly journal: readonly [string, string];
   readonly marker: string;
-  readonly place: string;
+  readonly identity: string;
   readonly lock: string;
   readonly pid: string;
   /** The node's checkpoints. The store only moves them along with the log. */
@@ -35,7 +35,7 @@ export function folderPaths(dataDir: string): FolderPaths {
     wal: `${database}-wal`,
     journal: [join(folder, 'gaios.journal-0'), join(folder, 'gaios.journal-1')],
     marker: join(folder, 'gaios.marker'),
-    place: join(folder, 'gaios.place'),
+    identity: join(folder, 'gaios.place'),
     lock: join(folder, 'gaios.lock'),
     pid: join(folder, 'gaios.pid'),
     checkpoints: join(folder, 'checkpoints'),
@@ -61,7 +61,9 @@ export function segmentsIn(folder: string): number[] {
     .filter((segment) => Number.isSafeInteger(segment));
 }
 
-/** Creates the folder, for its owner alone, and its missing parents. Each name is on disk before anything is put inside. */
+/**
+ * Creates the folder, for its owner alone, and its missing parents. Each name is on disk before anything is put inside.
+ */
 export function makeFolder(folder: string): void {
   const firstParent = mkdirSync(dirname(folder), { recursive: true });
   const own = mkdirSync(folder, { recursive: true, mode: 0o700 });

@@ -1,12 +1,13 @@
 /**
- * Detects copied and moved data folders, since a copy must not vote (docs/recovery.md). The place file beside the
- * database records which file the database is: its inode, time of birth and kind of file system. If these differ, the
- * folder may be an older copy that lacks later promises, or one of several copies. So it counts as a lost disk.
+ * Detects copied and moved data folders, since a copy must not vote (docs/recovery.md). The identity file
+ * (`gaios.place`) records which file the database is: its inode, time of birth and kind of file system. If these
+ * differ, the folder may be an older copy that lacks later promises, or one of several copies. So it counts as a lost
+ * disk.
  *
  * The device number is not compared, because it may change whenever the machine starts; all nodes would then lose their
  * disks at once. Copies below the file system go unnoticed: a snapshot of the volume, or a clone of the machine.
  *
- * The place file also records whether the last process closed the store in order, and which disk this one replaced.
+ * The identity file also records whether the last process closed the store in order, and which disk this one replaced.
  */
 
 import { readFileSync, statfsSync, statSync } from 'node:fs';
@@ -31,7 +32,7 @@ export interface ReplacedDisk {
   readonly keptIn: string;
 }
 
-export interface Place {
+export interface FolderIdentity {
   /** Empty if there is no database yet. */
   readonly storageId: string;
   readonly mark: FileMark;
@@ -64,32 +65,37 @@ function tellsBirths(): boolean {
 }
 
 /** Undefined if the file is missing or damaged. Then the folder is assumed to be in its place. */
-export function readPlace(path: string): Place | undefined {
+export function readFolderIdentity(path: string): FolderIdentity | undefined {
   if (!exists(path)) return undefined;
   const [sum = '', text = ''] = readFileSync(path, 'utf8').split('\n');
   if (sum !== sumOf(text)) return undefined;
-  return JSON.parse(text) as Place;
+  return JSON.parse(text) as FolderIdentity;
 }
 
-export function writePlace(path: string, place: Place, durable: boolean): void {
-  const text = JSON.stringify(place);
+export function writeFolderIdentity(path: string, recorded: FolderIdentity, durable: boolean): void {
+  const text = JSON.stringify(recorded);
   replaceFile(path, `${sumOf(text)}\n${text}\n`, durable);
 }
 
 /** Explains why the database is not the recorded file; undefined if it is. */
-export function whyMoved(place: Place, now: FileMark): string | undefined {
-  const { mark } = place;
+export function whyMoved(recorded: FolderIdentity, now: FileMark): string | undefined {
+  const { mark } = recorded;
   const names = { inode: 'inode', born: 'time of birth', fileSystem: 'file system' } as const;
   const compared: (keyof FileMark)[] = ['inode'];
   if (mark.born !== '0' && now.born !== '0') compared.push('born');
   if (process.platform === 'linux') compared.push('fileSystem');
   const differing = compared.filter((each) => mark[each] !== now[each]);
-  if (place.storageId === '' || differing.length === 0) return undefined;
+  if (recorded.storageId === '' || differing.length === 0) return undefined;
   const parts = differing.map((each) => `${names[each]} ${now[each]} was ${mark[each]}`);
   return `the database is not the file that it was: ${parts.join(', ')}`;
 }
 
-export const emptyPlace: Place = { storageId: '', mark: noMark, closedBoot: 0, closedCommit: 0 };
+export const emptyFolderIdentity: FolderIdentity = {
+  storageId: '',
+  mark: noMark,
+  closedBoot: 0,
+  closedCommit: 0,
+};
 
 /** A subfolder name that is not taken. */
 export function asideName(folder: string, storageId: string): string {

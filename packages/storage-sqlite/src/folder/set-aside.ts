@@ -1,7 +1,7 @@
 /**
  * Moves a disk, which is a log and its checkpoints, into a subfolder of the data folder, and back. Nothing of it is
- * deleted. The place file says what is being moved and is the last to change, so the next opening completes a move that
- * was interrupted.
+ * deleted. The identity file says what is being moved and is the last to change, so the next opening completes a move
+ * that was interrupted.
  */
 
 import { cpSync, mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, symlinkSync } from 'node:fs';
@@ -9,13 +9,13 @@ import { basename, dirname, join } from 'node:path';
 import { codeOf } from '../base/errors.ts';
 import { exists, folderPaths, segmentPath, segmentsIn, syncPath } from './files.ts';
 import type { FolderPaths } from './files.ts';
-import { emptyPlace, measure, readPlace, writePlace } from './identity.ts';
-import type { Place } from './identity.ts';
+import { emptyFolderIdentity, measure, readFolderIdentity, writeFolderIdentity } from './identity.ts';
+import type { FolderIdentity } from './identity.ts';
 
-/** Carries out the moves that the place file announces. No file of the store may be open. */
-export function moveDisks(paths: FolderPaths, place: Place, durable: boolean): void {
-  if (place.leaving !== undefined) setAside(paths, place, place.leaving, durable);
-  if (place.returning !== undefined) bringBack(paths, asidePaths(paths, place.returning));
+/** Carries out the moves that the identity file announces. No file of the store may be open. */
+export function moveDisks(paths: FolderPaths, recorded: FolderIdentity, durable: boolean): void {
+  if (recorded.leaving !== undefined) setAside(paths, recorded, recorded.leaving, durable);
+  if (recorded.returning !== undefined) bringBack(paths, asidePaths(paths, recorded.returning));
 }
 
 export function asidePaths({ folder }: FolderPaths, keptIn: string): FolderPaths {
@@ -24,21 +24,21 @@ export function asidePaths({ folder }: FolderPaths, keptIn: string): FolderPaths
 
 function setAside(
   paths: FolderPaths,
-  place: Place,
-  leaving: NonNullable<Place['leaving']>,
+  recorded: FolderIdentity,
+  leaving: NonNullable<FolderIdentity['leaving']>,
   durable: boolean,
 ): void {
-  const { leaving: _, returning, ...before } = place;
+  const { leaving: _, returning, ...before } = recorded;
   const aside = asidePaths(paths, leaving.keptIn);
   mkdirSync(aside.folder, { recursive: true });
-  writePlace(aside.place, before, durable);
+  writeFolderIdentity(aside.identity, before, durable);
   moveFiles([...logFiles(paths), paths.database, paths.marker], aside);
   // The first release left the checkpoints behind when it set a disk aside. Those belong to the disk that returns.
   const areOwn = returning === undefined || exists(asidePaths(paths, returning).checkpoints);
   if (areOwn) setCheckpointsAside(paths, aside);
   if (durable) syncFolders(aside, paths);
   const next = returning === undefined ? {} : { returning };
-  writePlace(paths.place, { ...emptyPlace, replaced: leaving, ...next }, durable);
+  writeFolderIdentity(paths.identity, { ...emptyFolderIdentity, replaced: leaving, ...next }, durable);
 }
 
 /** The folder `checkpoints` stays, since it may be a link or a mount point. */
@@ -66,14 +66,18 @@ function bringBack(paths: FolderPaths, aside: FolderPaths): void {
   syncFolders(paths, aside);
   moveFiles([aside.database], paths);
   syncFolders(paths, aside);
-  writePlace(paths.place, { ...(readPlace(aside.place) ?? emptyPlace), mark: measure(paths.database) }, true);
+  writeFolderIdentity(
+    paths.identity,
+    { ...(readFolderIdentity(aside.identity) ?? emptyFolderIdentity), mark: measure(paths.database) },
+    true,
+  );
   removeEmptied(paths, aside);
 }
 
 function removeEmptied(paths: FolderPaths, aside: FolderPaths): void {
   const isLinked = exists(join(paths.checkpoints, basename(aside.folder)));
   try {
-    for (const path of [aside.place, aside.lock, aside.pid]) rmSync(path, { force: true });
+    for (const path of [aside.identity, aside.lock, aside.pid]) rmSync(path, { force: true });
     if (isLinked) {
       rmdirSync(join(paths.checkpoints, basename(aside.folder)));
       rmSync(aside.checkpoints);

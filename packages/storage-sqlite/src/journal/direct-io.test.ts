@@ -6,14 +6,14 @@ import { pageBytes } from '../folder/files.ts';
 import type { Piece } from '../folder/files.ts';
 import { FrameFile } from './file.ts';
 import { viewOf } from './buffer.ts';
-import { uncachedBytesMax, UncachedWriter } from './direct-io.ts';
+import { directIoBytesMax, DirectWriter } from './direct-io.ts';
 
 let folder: string;
-let writer: UncachedWriter;
+let writer: DirectWriter;
 
 beforeEach(() => {
   folder = temporaryFolder();
-  writer = new UncachedWriter();
+  writer = new DirectWriter();
 });
 
 afterEach(() => {
@@ -37,8 +37,8 @@ const pieceOf = (byte: number, length: number): Piece => ({
 /** Appends as the journal does. */
 const append = (path: string, { bytes, at, length }: Piece, position: number): void => {
   const file = new FrameFile(path, position, { descriptors: 1, fileBytesMax: Infinity });
-  const stretch = { bytes, view: viewOf(bytes), at, lotAt: 0, fileAt: 0, length };
-  file.append({ commit: 1, durable: 0, stretch, at, length, valuesWhole: true }, writer);
+  const slice = { bytes, view: viewOf(bytes), at, bufferAt: 0, fileAt: 0, length };
+  file.append({ commit: 1, durable: 0, slice, at, length, valuesWhole: true }, writer);
   file.close();
 };
 
@@ -53,7 +53,7 @@ const isAllowedFor = (path: string): boolean => {
 
 test('bypasses the cache wherever the file system allows it', () => {
   const path = emptyFile('segment');
-  expect(writer.write(path, pieceOf(1, uncachedBytesMax), pageBytes)).toBe(isAllowedFor(path));
+  expect(writer.write(path, pieceOf(1, directIoBytesMax), pageBytes)).toBe(isAllowedFor(path));
 });
 
 test('leaves nothing of an earlier piece behind a later one, and each in its own file', () => {
@@ -69,8 +69,8 @@ test('leaves nothing of an earlier piece behind a later one, and each in its own
 
 test('a piece that is too large is written in the ordinary way', () => {
   const path = emptyFile('segment');
-  append(path, pieceOf(1, uncachedBytesMax + 1), 0);
-  expect(readFileSync(path).equals(Buffer.alloc(uncachedBytesMax + 1, 1))).toBe(true);
+  append(path, pieceOf(1, directIoBytesMax + 1), 0);
+  expect(readFileSync(path).equals(Buffer.alloc(directIoBytesMax + 1, 1))).toBe(true);
 });
 
 test.each([0, 1])('so is one that the file system refuses, after it has taken %i', (taken) => {
@@ -88,7 +88,7 @@ test('does not try again after a file could not be opened', () => {
 
 test('a full disk is an error, not a refusal', () => {
   const path = emptyFile('segment');
-  writer = new UncachedWriter(pageBytes);
+  writer = new DirectWriter(pageBytes);
   const outcome = (): unknown => {
     try {
       return writer.write(path, pieceOf(1, 100), pageBytes);

@@ -12,13 +12,13 @@ import type { Piece } from '../folder/files.ts';
 import { isShortage } from '../base/shortage.ts';
 
 /** Larger pieces are left to the kernel, which gives the disk many parts of them at once. */
-export const uncachedBytesMax = 2 ** 20;
+export const directIoBytesMax = 2 ** 20;
 
 /** Memory from `malloc` begins at a multiple of this. */
 const allocationBytes = 8;
 
 /** Writes to one file at a time, which stays open until `close` or until another file is written. */
-export class UncachedWriter {
+export class DirectWriter {
   readonly #fileBytesMax: number;
   /** Aligned as the disk needs it. */
   #memory: Buffer | undefined;
@@ -35,7 +35,7 @@ export class UncachedWriter {
    * page. Returns false if the piece must be written in the ordinary way. Throws if the disk fails.
    */
   write(path: string, piece: Piece, position: number): boolean {
-    if (this.#isRefused || piece.length > uncachedBytesMax) return false;
+    if (this.#isRefused || piece.length > directIoBytesMax) return false;
     const descriptor = this.#open(path);
     if (descriptor === undefined) return false;
     this.#isRefused = !this.#writePadded(descriptor, piece, position);
@@ -75,7 +75,7 @@ export class UncachedWriter {
    * addresses, which under `ulimit -v` the rest of the process then lacks.)
    */
   #findMemory(descriptor: number, position: number): Buffer | undefined {
-    const bytes = Buffer.alloc(uncachedBytesMax + pageBytes);
+    const bytes = Buffer.alloc(directIoBytesMax + pageBytes);
     for (let at = 0; at < pageBytes; at += allocationBytes) {
       if (this.#attempt(descriptor, { bytes, at, length: pageBytes }, position)) return bytes.subarray(at);
     }

@@ -1,5 +1,5 @@
 /**
- * The files to which the frames of a lot are written: one of the journal's own two files, which are overwritten in
+ * The files to which the frames of a buffer are written: one of the journal's own two files, which are overwritten in
  * turn, or a segment, where the frames stay. A sync is faster where the file was written before, so small commits go to
  * the journal's files and are copied later. For large commits, a second copy would cost more than the slower sync.
  */
@@ -7,7 +7,7 @@
 import { closeSync, ftruncateSync, openSync, writeFileSync } from 'node:fs';
 import { openAll, pageBytes, writeFully } from '../folder/files.ts';
 import type { Frame } from './frame.ts';
-import type { UncachedWriter } from './direct-io.ts';
+import type { DirectWriter } from './direct-io.ts';
 
 /** Zeros are written ahead of the frames. If a commit changed the size of the file, its sync would take two writes. */
 const growthBytesMax = 2 ** 20;
@@ -16,7 +16,7 @@ const growthBytesMin = 2 ** 16;
 const zeros = Buffer.alloc(pageBytes);
 
 export interface FileOptions {
-  /** How many descriptors to open: one for each commit under way, since the kernel reports an error once for each. */
+  /** How many descriptors to open: one for each commit in flight, since the kernel reports an error once for each. */
   readonly descriptors: number;
   /** The file may not grow beyond this, bytes. For tests of a full disk. */
   readonly fileBytesMax: number;
@@ -37,11 +37,11 @@ export class FrameFile {
     this.#position = position;
   }
 
-  /** With `uncached`, the frame must begin at a page. */
-  append({ stretch, at, length }: Frame, uncached?: UncachedWriter): void {
-    const position = this.#position + stretch.fileAt + at - stretch.at;
-    const piece = { bytes: stretch.bytes, at, length };
-    if (uncached?.write(this.#path, piece, position) === true) return;
+  /** With `directWriter`, the frame must begin at a page. */
+  append({ slice, at, length }: Frame, directWriter?: DirectWriter): void {
+    const position = this.#position + slice.fileAt + at - slice.at;
+    const piece = { bytes: slice.bytes, at, length };
+    if (directWriter?.write(this.#path, piece, position) === true) return;
     writeFully(this.descriptors[0]!, piece, position, this.fileBytesMax);
   }
 
@@ -62,8 +62,8 @@ export class JournalFile extends FrameFile {
   }
 
   override append(frame: Frame): void {
-    const { stretch, at, length } = frame;
-    const end = stretch.fileAt + at - stretch.at + length;
+    const { slice, at, length } = frame;
+    const end = slice.fileAt + at - slice.at + length;
     if (end > this.#size) this.#grow(end);
     super.append(frame);
   }

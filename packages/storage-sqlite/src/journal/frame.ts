@@ -1,6 +1,6 @@
 /**
  * The format of a commit in the journal, and later in a segment. A commit is one frame: the numbers first, then the
- * values. It is encoded in the memory of its lot (buffer.ts). All numbers are little endian.
+ * values. It is encoded in the memory of its buffer (buffer.ts). All numbers are little endian.
  *
  *   header   salt (8), checksum of the heads (4), bytes of the heads (4), bytes of the frame (4),
  *            sections (3), commits before this one that were not durable yet (1), commit (8)
@@ -17,7 +17,7 @@ import { crc32 } from 'node:zlib';
 import type { GroupMeta, GroupWrite, LogRecord } from '@gaios/sm-base';
 import { valueChecksum } from '../base/checksums.ts';
 import { viewOf } from './buffer.ts';
-import type { Lot, Stretch } from './buffer.ts';
+import type { JournalBuffer, BufferSlice } from './buffer.ts';
 
 export const saltBytes = 8;
 /** Frames begin at multiples of this in their file, so that an opening need not search every byte. */
@@ -37,8 +37,8 @@ export interface Frame {
   readonly commit: number;
   /** Everything up to this commit was durable when the frame was written. */
   readonly durable: number;
-  readonly stretch: Stretch;
-  /** Position in the bytes of the stretch. */
+  readonly slice: BufferSlice;
+  /** Position in the bytes of the slice. */
   readonly at: number;
   readonly length: number;
   /** False if some of the values are damaged. The heads are always intact, and say what the values were. */
@@ -58,8 +58,8 @@ export interface FrameVisitor {
   /** Everything known about the group so far is void. */
   drop(): void;
   /** `tail` is undefined if it is the same as in the group's previous meta. */
-  meta(stretch: Stretch, at: number, tail: MetaTail | undefined): void;
-  record(instanceId: number, stretch: Stretch, at: number): void;
+  meta(slice: BufferSlice, at: number, tail: MetaTail | undefined): void;
+  record(instanceId: number, slice: BufferSlice, at: number): void;
   deleteBelow(instanceId: number): void;
   node(record: Uint8Array): void;
 }
@@ -71,7 +71,11 @@ export interface RecordHead extends Omit<LogRecord, 'value'> {
   readonly valueAt: number;
 }
 
-export function metaAt({ view }: Stretch, at: number, { promisedTo, configuration }: MetaTail): GroupMeta {
+export function metaAt(
+  { view }: BufferSlice,
+  at: number,
+  { promisedTo, configuration }: MetaTail,
+): GroupMeta {
   return {
     promised: view.getFloat64(at, true),
     promisedTo,
@@ -82,7 +86,7 @@ export function metaAt({ view }: Stretch, at: number, { promisedTo, configuratio
   };
 }
 
-export function recordAt({ view }: Stretch, at: number): RecordHead {
+export function recordAt({ view }: BufferSlice, at: number): RecordHead {
   return {
     instanceId: view.getFloat64(at, true),
     ballot: view.getFloat64(at + 8, true),
@@ -125,14 +129,14 @@ export class FrameEncoder {
   }
 
   /** Call it in the order of commits, and append every frame: later ones omit tails that earlier ones contain. */
-  encode(encoded: EncodedCommit, lot: Lot): Frame {
+  encode(encoded: EncodedCommit, buffer: JournalBuffer): Frame {
     const { commit, durable } = encoded;
     const headsMax = headsBytesMax(encoded);
-    const stretch = lot.reserve(headsMax + valuesBytes(encoded) + frameAlignment);
-    const { bytes, view } = stretch;
-    const at = stretch.at + stretch.length;
-    const headsEnd = this.#writeHeads(encoded, stretch, at + headerBytes);
-    const end = this.#writeValues(encoded, stretch, headsEnd);
+    const slice = buffer.reserve(headsMax + valuesBytes(encoded) + frameAlignment);
+    const { bytes, view } = slice;
+    const at = slice.at + slice.length;
+    const headsEnd = this.#writeHeads(encoded, slice, at + headerBytes);
+    const end = this.#writeValues(encoded, slice, headsEnd);
     const length = Math.ceil((end - at) / frameAlignment) * frameAlignment;
     bytes.fill(0, end, at + length);
     this.#parts.salt.copy(bytes, at);
@@ -142,12 +146,12 @@ export class FrameEncoder {
     view.setUint8(at + 23, commit - 1 - durable);
     view.setFloat64(at + 24, commit, true);
     view.setUint32(at + 8, crc32(bytes.subarray(at + 12, headsEnd)), true);
-    stretch.length += length;
-    return { commit, durable, stretch, at, length, valuesWhole: true };
+    slice.length += length;
+    return { commit, durable, slice, at, length, valuesWhole: true };
   }
 
   /** Returns the end of the heads, where the first value begins. */
-  #writeHeads({ writes, nodeRecord }: EncodedCommit, stretch: Stretch, from: number): number {
+  #writeHeads({ writes, nodeRecord }: EncodedCommit, slice: BufferSlice, from: number): number {
     let at = from;
     this.#heads = 0;
     for (const { groupIdx, drop, meta, records, deleteBelow } of writes) {
@@ -158,24 +162,24 @@ export class FrameEncoder {
         (tail ? sectionFlags.tail : 0) |
         (deleteBelow === undefined ? 0 : sectionFlags.deleteBelow) |
         (drop ? sectionFlags.drop : 0);
-      at = writeSection(stretch, at, groupIdx, flags, records?.length ?? 0);
-      if (meta) at = writeMeta(stretch, at, meta, tail);
-      if (deleteBelow !== undefined) at = writeNumber(stretch, at, deleteBelow);
+      at = writeSection(slice, at, groupIdx, flags, records?.length ?? 0);
+      if (meta) at = writeMeta(slice, at, meta, tail);
+      if (deleteBelow !== undefined) at = writeNumber(slice, at, deleteBelow);
       if (records === undefined) continue;
       for (const record of records) {
         this.#headAts[this.#heads++] = at;
-        at = writeRecordHead(stretch, at, record);
+        at = writeRecordHead(slice, at, record);
       }
     }
     if (nodeRecord) {
-      at = writeSection(stretch, at, 0, sectionFlags.node, 0);
-      at = writeBytes(stretch, at, nodeRecord);
+      at = writeSection(slice, at, 0, sectionFlags.node, 0);
+      at = writeBytes(slice, at, nodeRecord);
     }
     return at;
   }
 
   /** Writes the values, and into each head the distance to its value. Returns the end of the values. */
-  #writeValues({ writes }: EncodedCommit, { bytes, view }: Stretch, from: number): number {
+  #writeValues({ writes }: EncodedCommit, { bytes, view }: BufferSlice, from: number): number {
     let at = from;
     let next = 0;
     for (const { records } of writes) {
@@ -214,17 +218,17 @@ export function frameAt(bytes: Buffer, at: number, salt: Buffer): Frame | undefi
   const length = view.getUint32(at + 16, true);
   if (headsBytes < headerBytes || headsBytes > length || at + length > bytes.length) return undefined;
   if (crc32(bytes.subarray(at + 12, at + headsBytes)) !== view.getUint32(at + 8, true)) return undefined;
-  const stretch = { bytes, view, at, lotAt: 0, fileAt: at, length };
+  const slice = { bytes, view, at, bufferAt: 0, fileAt: at, length };
   const commit = view.getFloat64(at + 24, true);
   const durable = commit - 1 - view.getUint8(at + 23);
-  const frame = { commit, durable, stretch, at, length, valuesWhole: true };
+  const frame = { commit, durable, slice, at, length, valuesWhole: true };
   const values = new ValueCheck();
   visitFrame(frame, values);
   return { ...frame, valuesWhole: values.whole };
 }
 
-export function visitFrame({ stretch, at: frameBegin }: Frame, visitor: FrameVisitor): void {
-  const { bytes, view } = stretch;
+export function visitFrame({ slice, at: frameBegin }: Frame, visitor: FrameVisitor): void {
+  const { bytes, view } = slice;
   let at = frameBegin + headerBytes;
   for (let left = view.getUint32(frameBegin + 20, true) & sectionsMask; left > 0; left--) {
     const flags = view.getUint32(at + 4, true);
@@ -239,24 +243,24 @@ export function visitFrame({ stretch, at: frameBegin }: Frame, visitor: FrameVis
     visitor.group(view.getUint32(at, true));
     at += sectionBytes;
     if (flags & sectionFlags.drop) visitor.drop();
-    if (flags & sectionFlags.meta) at = visitMeta(stretch, at, (flags & sectionFlags.tail) !== 0, visitor);
+    if (flags & sectionFlags.meta) at = visitMeta(slice, at, (flags & sectionFlags.tail) !== 0, visitor);
     let deleteBelow: number | undefined;
     if (flags & sectionFlags.deleteBelow) {
       deleteBelow = view.getFloat64(at, true);
       at += 8;
     }
     for (let i = 0; i < recordCount; i++, at += recordHeadBytes) {
-      visitor.record(view.getFloat64(at, true), stretch, at);
+      visitor.record(view.getFloat64(at, true), slice, at);
     }
     if (deleteBelow !== undefined) visitor.deleteBelow(deleteBelow);
   }
 }
 
-function visitMeta(stretch: Stretch, from: number, hasTail: boolean, visitor: FrameVisitor): number {
-  const { bytes, view } = stretch;
+function visitMeta(slice: BufferSlice, from: number, hasTail: boolean, visitor: FrameVisitor): number {
+  const { bytes, view } = slice;
   const tailAt = from + metaNumbersBytes;
   if (!hasTail) {
-    visitor.meta(stretch, from, undefined);
+    visitor.meta(slice, from, undefined);
     return tailAt;
   }
   const toAt = tailAt + 4;
@@ -264,7 +268,7 @@ function visitMeta(stretch: Stretch, from: number, hasTail: boolean, visitor: Fr
   const configurationAt = toEnd + 4;
   const end = configurationAt + view.getUint32(toEnd, true);
   const promisedTo = bytes.toString('utf8', toAt, toEnd);
-  visitor.meta(stretch, from, {
+  visitor.meta(slice, from, {
     promisedTo,
     configuration: copyOf(bytes, configurationAt, end - configurationAt),
   });
@@ -278,9 +282,9 @@ class ValueCheck implements FrameVisitor {
   meta(): void {}
   deleteBelow(): void {}
   node(): void {}
-  record(_instanceId: number, stretch: Stretch, at: number): void {
-    const { valueAt, valueBytes, valueChecksum: expected } = recordAt(stretch, at);
-    if (valueChecksum(stretch.bytes.subarray(valueAt, valueAt + valueBytes)) !== expected) this.whole = false;
+  record(_instanceId: number, slice: BufferSlice, at: number): void {
+    const { valueAt, valueBytes, valueChecksum: expected } = recordAt(slice, at);
+    if (valueChecksum(slice.bytes.subarray(valueAt, valueAt + valueBytes)) !== expected) this.whole = false;
   }
 }
 
@@ -303,7 +307,7 @@ function valuesBytes({ writes }: EncodedCommit): number {
 }
 
 function writeSection(
-  { view }: Stretch,
+  { view }: BufferSlice,
   at: number,
   groupIdx: number,
   flags: number,
@@ -315,13 +319,13 @@ function writeSection(
   return at + sectionBytes;
 }
 
-function writeNumber({ view }: Stretch, at: number, number: number): number {
+function writeNumber({ view }: BufferSlice, at: number, number: number): number {
   view.setFloat64(at, number, true);
   return at + 8;
 }
 
-function writeMeta(stretch: Stretch, from: number, meta: GroupMeta, tail: MetaTail | undefined): number {
-  const { bytes, view } = stretch;
+function writeMeta(slice: BufferSlice, from: number, meta: GroupMeta, tail: MetaTail | undefined): number {
+  const { bytes, view } = slice;
   view.setFloat64(from, meta.promised, true);
   view.setFloat64(from + 8, meta.chosenUpTo, true);
   view.setFloat64(from + 16, meta.checksum, true);
@@ -330,11 +334,11 @@ function writeMeta(stretch: Stretch, from: number, meta: GroupMeta, tail: MetaTa
   if (!tail) return at;
   const toBytes = bytes.write(tail.promisedTo, at + 4, 'utf8');
   view.setUint32(at, toBytes, true);
-  return writeBytes(stretch, at + 4 + toBytes, tail.configuration);
+  return writeBytes(slice, at + 4 + toBytes, tail.configuration);
 }
 
 /** The distance to the value is filled in later, when all heads are written. */
-function writeRecordHead({ view }: Stretch, at: number, record: LogRecord): number {
+function writeRecordHead({ view }: BufferSlice, at: number, record: LogRecord): number {
   view.setFloat64(at, record.instanceId, true);
   view.setFloat64(at + 8, record.ballot, true);
   view.setUint32(at + 16, record.chosen ? recordFlags.chosen : 0, true);
@@ -343,7 +347,7 @@ function writeRecordHead({ view }: Stretch, at: number, record: LogRecord): numb
   return at + recordHeadBytes;
 }
 
-function writeBytes({ bytes, view }: Stretch, at: number, part: Uint8Array): number {
+function writeBytes({ bytes, view }: BufferSlice, at: number, part: Uint8Array): number {
   view.setUint32(at, part.length, true);
   bytes.set(part, at + 4);
   return at + 4 + part.length;

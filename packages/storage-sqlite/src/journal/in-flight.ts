@@ -8,14 +8,14 @@ import type { Frame } from './frame.ts';
 
 export type Done = (failure: GaiosError | undefined) => void;
 
-interface CommitUnderWay {
+interface InFlightCommit {
   readonly frame: Frame;
   readonly done: Done;
   isSynced: boolean;
 }
 
-export class CommitsUnderWay {
-  readonly #commits: CommitUnderWay[] = [];
+export class InFlightCommits {
+  readonly #commits: InFlightCommit[] = [];
   readonly #settle: (frame: Frame) => void;
   readonly #fail: (error: unknown) => GaiosError;
 
@@ -25,7 +25,7 @@ export class CommitsUnderWay {
     this.#fail = fail;
   }
 
-  /** The latest commit under way. */
+  /** The latest commit in flight. */
   get last(): Frame | undefined {
     return this.#commits.at(-1)?.frame;
   }
@@ -54,7 +54,7 @@ export class CommitsUnderWay {
   }
 
   /** Fails the commit and all after it, even if those reach the disk. */
-  #lose(commit: CommitUnderWay, error: unknown): void {
+  #lose(commit: InFlightCommit, error: unknown): void {
     const at = this.#commits.indexOf(commit);
     if (at < 0) return;
     const failure = this.#fail(error);

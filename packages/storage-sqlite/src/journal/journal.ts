@@ -1,16 +1,16 @@
 /**
  * The journal: commits in order of arrival, in two files that take turns. A commit is one write and one fdatasync,
  * however many groups it covers. Its contents move into a segment and the index later, many commits at a time
- * (engine/flush.ts); then the file is overwritten from its start. So everything is written twice, but the write that callers
- * wait for always goes to blocks that are already allocated and written, where a sync is 1.3 times as fast. While
- * commits are large, a lot is written directly into a segment and stays there (file.ts).
+ * (engine/flush.ts); then the file is overwritten from its start. So everything is written twice, but the write that
+ * callers wait for always goes to blocks that are already allocated and written, where a sync is 1.3 times as fast.
+ * While commits are large, a buffer is written directly into a segment and stays there (file.ts).
  *
  * Commits are numbered without gaps, and the tables record up to which commit they are complete (`foldedCommit`). An
  * opening takes every intact frame after that, from whichever file, and their numbers must be consecutive. On a slow
- * disk, several commits may be under way at once, so each frame records up to which commit everything was durable when
+ * disk, several commits may be in flight at once, so each frame records up to which commit everything was durable when
  * the frame was written. A frame that is missing before another one was damaged after its acknowledgement, unless the
- * two were under way together. The very last frames may be torn or missing; the witness (folder/marker.ts) tells whether an
- * acknowledged one was lost.
+ * two were in flight together. The very last frames may be torn or missing; the witness (folder/marker.ts) tells
+ * whether an acknowledged one was lost.
  */
 
 import { closeSync, openSync, readFileSync } from 'node:fs';
@@ -21,15 +21,15 @@ import { FrameFile, JournalFile } from './file.ts';
 import type { FileOptions, JournalBytes } from './file.ts';
 import { frameAlignment, frameAt, saltBytes } from './frame.ts';
 import type { Frame } from './frame.ts';
-import { Lot } from './buffer.ts';
-import type { LotPlace } from './buffer.ts';
+import { JournalBuffer } from './buffer.ts';
+import type { SegmentLocation } from './buffer.ts';
 import type { Segments } from './segments.ts';
 import { isShortage } from '../base/shortage.ts';
 import type { EngineSizes } from '../base/sizes.ts';
-import { UncachedWriter } from './direct-io.ts';
+import { DirectWriter } from './direct-io.ts';
 
 export interface JournalOptions {
-  /** Size at which a lot is full in any case, bytes. */
+  /** Size at which a buffer is full in any case, bytes. */
   readonly bytesMax: number;
   readonly sizes: EngineSizes;
   /** No file can grow beyond this, bytes. For tests of a full disk. */
@@ -42,14 +42,14 @@ const meanShare = 1 / 8;
 export class Journal {
   readonly #segments: Segments;
   readonly #files: readonly [JournalFile, JournalFile];
-  readonly #lots: readonly [Lot, Lot];
+  readonly #buffers: readonly [JournalBuffer, JournalBuffer];
   readonly #bytesMax: number;
   readonly #sizes: EngineSizes;
   readonly #fileOptions: FileOptions;
-  readonly #uncached: UncachedWriter;
+  readonly #directWriter: DirectWriter;
   #active: 0 | 1 = 0;
-  /** Set while the present lot is written directly into a segment. */
-  #direct: { readonly place: LotPlace; readonly file: FrameFile } | undefined;
+  /** Set while the present buffer is written directly into a segment. */
+  #direct: { readonly location: SegmentLocation; readonly file: FrameFile } | undefined;
   /** Moving average of the size of a commit. */
   #meanBytes = 0;
 
@@ -63,13 +63,13 @@ export class Journal {
     this.#bytesMax = bytesMax;
     this.#sizes = sizes;
     this.#fileOptions = { descriptors: sizes.commitsAtOnceMax, fileBytesMax };
-    this.#uncached = new UncachedWriter(fileBytesMax);
+    this.#directWriter = new DirectWriter(fileBytesMax);
     const opener = (path: string) => (): JournalFile => new JournalFile(path, this.#fileOptions);
     const [first, second] = paths;
     this.#files = openAll<[JournalFile, JournalFile]>([opener(first), opener(second)], (file) =>
       file.close(),
     );
-    this.#lots = [new Lot(sizes.memoryBytes), new Lot(sizes.memoryBytes)];
+    this.#buffers = [new JournalBuffer(sizes.memoryBytes), new JournalBuffer(sizes.memoryBytes)];
   }
 
   /** The descriptor whose sync makes this frame durable. Call it right after appending the frame. */
@@ -78,50 +78,53 @@ export class Journal {
     return descriptors[commit % descriptors.length]!;
   }
 
-  /** The lot in which the next frame is to be encoded. */
-  get lot(): Lot {
-    return this.#lots[this.#active];
+  /** The buffer in which the next frame is to be encoded. */
+  get buffer(): JournalBuffer {
+    return this.#buffers[this.#active];
   }
 
-  /** Where the present lot stands in the segments, if it is written there directly. */
-  get place(): LotPlace | undefined {
-    return this.#direct?.place;
+  /** Where the present buffer stands in the segments, if it is written there directly. */
+  get location(): SegmentLocation | undefined {
+    return this.#direct?.location;
   }
 
-  /** How full the lot is if it contains something of `groups` groups. At 1 or more it is time to turn. */
+  /** How full the buffer is if it contains something of `groups` groups. At 1 or more it is time to turn. */
   fillWith(groups: number): number {
-    const { lotBytesMin, lotBytesPerGroup, directBytesMin } = this.#sizes;
-    const { length, fileLength } = this.lot;
+    const { bufferBytesMin, bufferBytesPerGroup, directBytesMin } = this.#sizes;
+    const { length, fileLength } = this.buffer;
     if (this.#direct !== undefined) {
       // Syncs of small commits take longer in a segment. The wide margin avoids switching whenever the size of commits
       // varies.
       const isMisplaced = fileLength > 0 && this.#meanBytes < directBytesMin / 4;
       return isMisplaced ? 1 : fileLength / this.#bytesMax;
     }
-    const lotBytes = Math.max(lotBytesMin, groups * lotBytesPerGroup);
-    return Math.max(length / Math.min(lotBytes, this.#bytesMax), fileLength / this.#bytesMax);
+    const bufferBytes = Math.max(bufferBytesMin, groups * bufferBytesPerGroup);
+    return Math.max(length / Math.min(bufferBytes, this.#bytesMax), fileLength / this.#bytesMax);
   }
 
-  /** Whether the journal must turn, even if it has to wait for the fold. */
+  /** Whether the journal must turn, even if it has to wait for the flush. */
   get isFull(): boolean {
-    return this.lot.fileLength >= this.#bytesMax;
+    return this.buffer.fileLength >= this.#bytesMax;
   }
 
-  /** `isUncached`: bypasses the page cache if possible, and then waits for the disk. Only for lots with a `place`. */
-  append(frame: Frame, isUncached = false): void {
-    this.#file.append(frame, isUncached ? this.#uncached : undefined);
+  /**
+   * `usesDirectIo`: bypasses the page cache if possible, and then waits for the disk. Only for buffers with a
+   * `location`.
+   */
+  append(frame: Frame, usesDirectIo = false): void {
+    this.#file.append(frame, usesDirectIo ? this.#directWriter : undefined);
     this.#meanBytes += (frame.length - this.#meanBytes) * meanShare;
   }
 
   /**
-   * Continues with the other lot. The contents of that lot must be in segments and the index, durably, and no commit
-   * may be under way. While commits are large, the new lot is written at `behind`, which nothing else uses.
+   * Continues with the other buffer. The contents of that buffer must be in segments and the index, durably, and no
+   * commit may be in flight. While commits are large, the new buffer is written at `behind`, which nothing else uses.
    */
-  turn(behind: LotPlace): void {
+  turn(behind: SegmentLocation): void {
     this.#closeDirect();
     this.#active = this.#active === 0 ? 1 : 0;
     if (this.#meanBytes >= this.#sizes.directBytesMin) this.#openDirect(behind);
-    this.lot.restart(this.#direct !== undefined);
+    this.buffer.restart(this.#direct !== undefined);
     this.#files[this.#active].restart(this.#bytesMax);
   }
 
@@ -130,11 +133,11 @@ export class Journal {
     this.#closeDirect();
   }
 
-  /** During a shortage the lot goes to the journal's own file, which is open. */
-  #openDirect(place: LotPlace): void {
+  /** During a shortage the buffer goes to the journal's own file, which is open. */
+  #openDirect(location: SegmentLocation): void {
     try {
-      const path = this.#segments.make(place.segment);
-      this.#direct = { place, file: new FrameFile(path, place.position, this.#fileOptions) };
+      const path = this.#segments.make(location.segment);
+      this.#direct = { location, file: new FrameFile(path, location.position, this.#fileOptions) };
     } catch (error) {
       if (!isShortage(error)) throw error;
     }
@@ -143,7 +146,7 @@ export class Journal {
   #closeDirect(): void {
     this.#direct?.file.close();
     this.#direct = undefined;
-    this.#uncached.close();
+    this.#directWriter.close();
   }
 
   get #file(): FrameFile {
@@ -215,7 +218,7 @@ export function readJournal(
   }
   return {
     frames,
-    files: files.filter(({ bytes }) => frames.some(({ stretch }) => stretch.bytes === bytes)),
+    files: files.filter(({ bytes }) => frames.some(({ slice }) => slice.bytes === bytes)),
   };
 }
 

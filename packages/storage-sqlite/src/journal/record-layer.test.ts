@@ -2,11 +2,11 @@ import { expect, test } from '@jest/globals';
 import { SeededRandom } from '@gaios/testkit';
 import { RecordLayer } from './record-layer.ts';
 
-const stretch = {
+const slice = {
   bytes: Buffer.alloc(0),
   view: new DataView(new ArrayBuffer(0)),
   at: 0,
-  lotAt: 0,
+  bufferAt: 0,
   fileAt: 0,
   length: 0,
 };
@@ -14,8 +14,8 @@ const stretch = {
 const contentOf = (layer: RecordLayer): [number, number][] =>
   Array.from({ length: layer.size }, (_, index) => {
     const id = layer.idAt(index)!;
-    expect([layer.has(id), layer.indexFrom(id), layer.stretchAt(index)]).toEqual([true, index, stretch]);
-    return [id, layer.placeAt(index)];
+    expect([layer.has(id), layer.indexFrom(id), layer.sliceAt(index)]).toEqual([true, index, slice]);
+    return [id, layer.offsetAt(index)];
   });
 
 test.each([
@@ -30,7 +30,7 @@ test.each([
   const layer = new RecordLayer();
   const twin = new Map<number, number>();
   ids.forEach((id, at) => {
-    layer.put(id, stretch, at);
+    layer.put(id, slice, at);
     twin.set(id, at);
     if (random.chance(0.1)) {
       const below = (ids[random.below(at + 1)] ?? 0) + random.below(3) - 1;

@@ -4,11 +4,11 @@
  * enough for the garbage collector to promote them, and die right after.
  */
 
-import type { Stretch } from './buffer.ts';
+import type { BufferSlice } from './buffer.ts';
 
 export class RecordLayer {
   readonly #ids: number[] = [];
-  readonly #stretches: Stretch[] = [];
+  readonly #slices: BufferSlice[] = [];
   readonly #ats: number[] = [];
 
   get size(): number {
@@ -20,12 +20,12 @@ export class RecordLayer {
     return this.#ids[index];
   }
 
-  stretchAt(index: number): Stretch {
-    return this.#stretches[index]!;
+  sliceAt(index: number): BufferSlice {
+    return this.#slices[index]!;
   }
 
-  /** Position of the record's head in the bytes of its stretch. */
-  placeAt(index: number): number {
+  /** Position of the record's head in the bytes of its slice. */
+  offsetAt(index: number): number {
     return this.#ats[index]!;
   }
 
@@ -51,17 +51,17 @@ export class RecordLayer {
   }
 
   /** Replaces the record with this instance, if there is one. */
-  put(id: number, stretch: Stretch, at: number): void {
+  put(id: number, slice: BufferSlice, at: number): void {
     const index = this.indexFrom(id);
     if (index === this.#ids.length) {
       this.#ids.push(id);
-      this.#stretches.push(stretch);
+      this.#slices.push(slice);
       this.#ats.push(at);
       return;
     }
     const replaced = this.#ids[index] === id ? 1 : 0;
     this.#ids.splice(index, replaced, id);
-    this.#stretches.splice(index, replaced, stretch);
+    this.#slices.splice(index, replaced, slice);
     this.#ats.splice(index, replaced, at);
   }
 
@@ -69,7 +69,7 @@ export class RecordLayer {
     const count = this.indexFrom(id);
     if (count === 0) return;
     this.#ids.splice(0, count);
-    this.#stretches.splice(0, count);
+    this.#slices.splice(0, count);
     this.#ats.splice(0, count);
   }
 }

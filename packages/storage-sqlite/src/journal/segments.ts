@@ -1,15 +1,15 @@
 /**
- * Segments are the files that hold the log permanently: lots of the journal, copied unchanged or written here directly,
- * and never changed afterwards. A segment is removed when nothing in it is needed any more, which the index counts
- * (tables/extents.ts). If only little is still needed, that is written again elsewhere (engine/compaction.ts). The index alone says
- * where the values in a segment are, and has their checksums.
+ * Segments are the files that hold the log permanently: buffers of the journal, copied unchanged or written here
+ * directly, and never changed afterwards. A segment is removed when nothing in it is needed any more, which the index
+ * counts (tables/extents.ts). If only little is still needed, that is written again elsewhere (engine/compaction.ts).
+ * The index alone says where the values in a segment are, and has their checksums.
  */
 
 import { closeSync, fsyncSync, openSync, readSync, statSync, unlinkSync } from 'node:fs';
 import { SyncedFile, exists, segmentPath, segmentsIn, writeFully } from '../folder/files.ts';
 import type { Piece } from '../folder/files.ts';
 import type { JournalBytes } from './file.ts';
-import type { LotPlace } from './buffer.ts';
+import type { SegmentLocation } from './buffer.ts';
 
 /** Number of files that are kept open. */
 const openMax = 32;
@@ -20,7 +20,7 @@ export class Segments {
   readonly #fileBytesMax: number | undefined;
   /** Most recently opened last. */
   readonly #descriptors = new Map<number, number>();
-  /** The segment to which a fold is appending. */
+  /** The segment to which a flush is appending. */
   #synced: { readonly segment: number; readonly file: SyncedFile } | undefined;
 
   constructor(folder: string, durable: boolean, fileBytesMax?: number) {
@@ -53,7 +53,7 @@ export class Segments {
     return this.#synced.file;
   }
 
-  /** May overwrite the remains of a lot that was never finished. After `begin`, it opens no file. */
+  /** May overwrite the remains of a buffer that was never finished. After `begin`, it opens no file. */
   write(segment: number, position: number, piece: Piece): void {
     writeFully(this.begin(segment).onTheSpot, piece, position, this.#fileBytesMax);
   }
@@ -75,7 +75,7 @@ export class Segments {
   }
 
   /** Everything from this position on, in files that have something there. */
-  tails({ segment: first, position }: LotPlace): JournalBytes[] {
+  tails({ segment: first, position }: SegmentLocation): JournalBytes[] {
     const later = segmentsIn(this.#folder).filter((segment) => segment >= first);
     return later
       .toSorted((a, b) => a - b)
@@ -97,7 +97,7 @@ export class Segments {
     if (exists(path)) unlinkSync(path);
   }
 
-  /** Removes what an interrupted fold or removal left behind. */
+  /** Removes what an interrupted flush or removal left behind. */
   removeOthers(known: ReadonlySet<number>): void {
     for (const segment of segmentsIn(this.#folder)) if (!known.has(segment)) this.remove(segment);
   }

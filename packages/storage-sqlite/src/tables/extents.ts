@@ -8,9 +8,9 @@ import type Database from 'better-sqlite3';
 import { valueChecksum } from '../base/checksums.ts';
 import { damaged, valueDamaged } from '../base/errors.ts';
 import { recordAt } from '../journal/frame.ts';
-import type { LotPlace } from '../journal/buffer.ts';
-import { Places, placesMax } from './value-pointers.ts';
-import type { Place } from './value-pointers.ts';
+import type { SegmentLocation } from '../journal/buffer.ts';
+import { ValuePointers, pointersMax } from './value-pointers.ts';
+import type { ValuePointer } from './value-pointers.ts';
 import type { RecordLayer } from '../journal/record-layer.ts';
 import { extentCells, extentChecksum, parseExtent, placesChecksum } from './rows.ts';
 import { instanceMax } from './schema.ts';
@@ -25,7 +25,7 @@ export type IsWanted = (instanceId: number, extent: number) => boolean;
 /** The indexed record of one instance. */
 interface Entry {
   readonly head: ExtentHead;
-  readonly place: Place;
+  readonly pointer: ValuePointer;
 }
 
 /** `<<` and `|` cast both operands to integers. A sum of the two would be a float. */
@@ -38,7 +38,7 @@ export class Extents {
   readonly #count: CountSegment;
   readonly #put: Database.Statement;
   readonly #deleteOne: Database.Statement;
-  readonly #places: Database.Statement;
+  readonly #pointers: Database.Statement;
   readonly #ofGroup: Database.Statement;
   readonly #ofSegment: Database.Statement;
   /** Extents of the groups that were read, ordered by number. */
@@ -49,7 +49,7 @@ export class Extents {
     this.#count = count;
     this.#put = database.prepare(`INSERT OR REPLACE INTO extents VALUES (${keyOf}, ${'?, '.repeat(8)}?)`);
     this.#deleteOne = database.prepare(`DELETE FROM extents WHERE key = ${keyOf}`);
-    this.#places = database.prepare(`SELECT places FROM extents WHERE key = ${keyOf}`).pluck();
+    this.#pointers = database.prepare(`SELECT places FROM extents WHERE key = ${keyOf}`).pluck();
     this.#ofGroup = database.prepare(`SELECT ${cells} FROM extents WHERE ${inGroup} ORDER BY key`).raw();
     this.#ofSegment = database.prepare(`SELECT key >> 47, ${cells} FROM extents WHERE segment = ?`).raw();
   }
@@ -69,13 +69,14 @@ export class Extents {
     );
   }
 
-  /** Adds the records of a layer, whose lot stands at `lot`. Records that they replace leave the index. */
-  add(row: GroupRow, layer: RecordLayer, lot: LotPlace): GroupRow {
+  /** Adds the records of a layer, whose journal buffer is at `location`. Records that they replace leave the index. */
+  add(row: GroupRow, layer: RecordLayer, location: SegmentLocation): GroupRow {
     let next = this.#without(row, layer);
     for (let index = 0; index < layer.size;) {
-      const run = this.#runAt(next, layer, index, lot);
+      const run = this.#runAt(next, layer, index, location);
       index += run.added;
-      next = run.goesOn === undefined ? this.#append(next, run) : this.#extend(next, run.goesOn, run.places);
+      next =
+        run.goesOn === undefined ? this.#append(next, run) : this.#extend(next, run.goesOn, run.pointers);
     }
     return next;
   }
@@ -108,10 +109,10 @@ export class Extents {
   read(range: ReadRange, row: GroupRow, wanted: IsWanted = () => true): LogRecord[] {
     const found: LogRecord[] = [];
     let bytes = 0;
-    for (const { head, place } of this.#entries(range, row)) {
-      if (!wanted(place.instanceId, head.number)) continue;
-      found.push(this.#recordOf(head, place));
-      bytes += place.length;
+    for (const { head, pointer } of this.#entries(range, row)) {
+      if (!wanted(pointer.instanceId, head.number)) continue;
+      found.push(this.#recordOf(head, pointer));
+      bytes += pointer.length;
       if (bytes > range.bytesMax) break;
     }
     return found;
@@ -140,21 +141,25 @@ export class Extents {
   }
 
   *#entriesOf(head: ExtentHead, from: number, to: number): Generator<Entry> {
-    const places = this.#placesOf(head);
-    for (let index = places.indexFrom(from); index < places.size && places.instanceAt(index) <= to; index++)
-      yield { head, place: places.at(index) };
+    const pointers = this.#pointersOf(head);
+    for (
+      let index = pointers.indexFrom(from);
+      index < pointers.size && pointers.instanceAt(index) <= to;
+      index++
+    )
+      yield { head, pointer: pointers.at(index) };
   }
 
   /** For overlapping extents: the one with the highest number has the valid record of an instance. */
   #newestOf(heads: readonly ExtentHead[], from: number, to: number): Entry[] {
     const newest = new Map<number, Entry>();
     for (const head of heads.toSorted((a, b) => a.number - b.number))
-      for (const entry of this.#entriesOf(head, from, to)) newest.set(entry.place.instanceId, entry);
-    return [...newest.values()].toSorted((a, b) => a.place.instanceId - b.place.instanceId);
+      for (const entry of this.#entriesOf(head, from, to)) newest.set(entry.pointer.instanceId, entry);
+    return [...newest.values()].toSorted((a, b) => a.pointer.instanceId - b.pointer.instanceId);
   }
 
-  #recordOf({ groupIdx, segment, ballot, chosen }: ExtentHead, place: Place): LogRecord {
-    const { instanceId, position, length, valueChecksum: expected } = place;
+  #recordOf({ groupIdx, segment, ballot, chosen }: ExtentHead, pointer: ValuePointer): LogRecord {
+    const { instanceId, position, length, valueChecksum: expected } = pointer;
     const value = this.#segments.read(segment, position, length);
     if (value === undefined || value.length < length || valueChecksum(value) !== expected) {
       const row = { groupIdx, instanceId, ballot, chosen, valueChecksum: expected };
@@ -163,50 +168,50 @@ export class Extents {
     return { instanceId, ballot, chosen, value };
   }
 
-  #placesOf({ groupIdx, number, firstInstanceId, placesChecksum: expected }: ExtentHead): Places {
-    const stored: unknown = this.#places.get(groupIdx, number);
+  #pointersOf({ groupIdx, number, firstInstanceId, placesChecksum: expected }: ExtentHead): ValuePointers {
+    const stored: unknown = this.#pointers.get(groupIdx, number);
     if (stored instanceof Uint8Array && placesChecksum(stored) === expected)
-      return new Places(firstInstanceId, stored);
+      return new ValuePointers(firstInstanceId, stored);
     throw damaged('an extent of the log is damaged', { groupIdx, number });
   }
 
   /** Collects the records from index `from` on that fit into one extent: the last one, if they continue it. */
-  #runAt(row: GroupRow, layer: RecordLayer, from: number, lot: LotPlace): Run {
+  #runAt(row: GroupRow, layer: RecordLayer, from: number, location: SegmentLocation): Run {
     const { ballot, chosen } = headAt(layer, from);
     const firstInstanceId = layer.idAt(from)!;
     const last = this.headsOf(row).at(-1);
     const mayGoOn =
       last !== undefined &&
-      last.segment === lot.segment &&
+      last.segment === location.segment &&
       last.ballot === ballot &&
       last.chosen === chosen &&
       last.lastInstanceId < firstInstanceId &&
-      last.lastInstanceId - last.firstInstanceId < placesMax;
-    const known = mayGoOn ? this.#placesOf(last) : undefined;
+      last.lastInstanceId - last.firstInstanceId < pointersMax;
+    const known = mayGoOn ? this.#pointersOf(last) : undefined;
     const goesOn = known?.hasRoomFor(firstInstanceId) === true;
-    const places = known !== undefined && goesOn ? known : new Places(firstInstanceId);
+    const pointers = known !== undefined && goesOn ? known : new ValuePointers(firstInstanceId);
     let index = from;
-    for (; index < layer.size && places.hasRoomFor(layer.idAt(index)!); index++) {
+    for (; index < layer.size && pointers.hasRoomFor(layer.idAt(index)!); index++) {
       const head = headAt(layer, index);
       if (head.ballot !== ballot || head.chosen !== chosen) break;
       const { instanceId, valueAt, valueBytes: length, valueChecksum: checksum } = head;
-      const { at, lotAt } = layer.stretchAt(index);
-      const position = lot.position + lotAt + valueAt - at;
-      places.add({ instanceId, position, length, valueChecksum: checksum });
+      const { at, bufferAt } = layer.sliceAt(index);
+      const position = location.position + bufferAt + valueAt - at;
+      pointers.add({ instanceId, position, length, valueChecksum: checksum });
     }
     return {
-      segment: lot.segment,
+      segment: location.segment,
       ballot,
       chosen,
-      places,
+      pointers,
       added: index - from,
       goesOn: goesOn ? last : undefined,
     };
   }
 
-  #append(row: GroupRow, { segment, ballot, chosen, places }: Run): GroupRow {
+  #append(row: GroupRow, { segment, ballot, chosen, pointers }: Run): GroupRow {
     const { groupIdx, extentCount, extentsSum, nextExtent: number } = row;
-    const head = this.#write({ groupIdx, number, segment, ballot, chosen }, places);
+    const head = this.#write({ groupIdx, number, segment, ballot, chosen }, pointers);
     this.headsOf(row).push(head);
     this.#count(segment, 1, head.neededBytes);
     const sum = (extentsSum ^ head.checksum) >>> 0;
@@ -214,9 +219,9 @@ export class Extents {
   }
 
   /** Replaces the last extent by a longer one. */
-  #extend(row: GroupRow, last: ExtentHead, places: Places): GroupRow {
+  #extend(row: GroupRow, last: ExtentHead, pointers: ValuePointers): GroupRow {
     const heads = this.headsOf(row);
-    const head = this.#rewrite(last, places);
+    const head = this.#rewrite(last, pointers);
     heads[heads.length - 1] = head;
     return { ...row, extentsSum: (row.extentsSum ^ last.checksum ^ head.checksum) >>> 0 };
   }
@@ -244,9 +249,9 @@ export class Extents {
   }
 
   #trim(head: ExtentHead, isKept: (instanceId: number) => boolean): ExtentHead[] {
-    const places = this.#placesOf(head);
-    const kept = places.filter(isKept);
-    if (kept?.size === places.size) return [head];
+    const pointers = this.#pointersOf(head);
+    const kept = pointers.filter(isKept);
+    if (kept?.size === pointers.size) return [head];
     if (kept !== undefined) return [this.#rewrite(head, kept)];
     this.#delete(head);
     return [];
@@ -257,8 +262,8 @@ export class Extents {
     return { ...row, extentCount: heads.length, extentsSum: sumOf(heads) };
   }
 
-  #rewrite(old: ExtentHead, places: Places): ExtentHead {
-    const head = this.#write(old, places);
+  #rewrite(old: ExtentHead, pointers: ValuePointers): ExtentHead {
+    const head = this.#write(old, pointers);
     this.#count(old.segment, 0, head.neededBytes - old.neededBytes);
     return head;
   }
@@ -268,8 +273,8 @@ export class Extents {
     this.#count(segment, -1, -neededBytes);
   }
 
-  #write({ groupIdx, number, segment, ballot, chosen }: ExtentKey, places: Places): ExtentHead {
-    const { firstInstanceId, lastInstanceId, neededBytes, bytes } = places;
+  #write({ groupIdx, number, segment, ballot, chosen }: ExtentKey, pointers: ValuePointers): ExtentHead {
+    const { firstInstanceId, lastInstanceId, neededBytes, bytes } = pointers;
     const range = { firstInstanceId, lastInstanceId, neededBytes, placesChecksum: placesChecksum(bytes) };
     const own = { groupIdx, number, segment, ballot, chosen, ...range };
     const head = { checksum: extentChecksum(own), ...own };
@@ -285,14 +290,14 @@ interface Run {
   readonly segment: number;
   readonly ballot: number;
   readonly chosen: boolean;
-  readonly places: Places;
+  readonly pointers: ValuePointers;
   readonly added: number;
-  /** The last extent, if the records are added to it. `places` then includes those that it had before. */
+  /** The last extent, if the records are added to it. `pointers` then includes those that it had before. */
   readonly goesOn: ExtentHead | undefined;
 }
 
 const headAt = (layer: RecordLayer, index: number): ReturnType<typeof recordAt> =>
-  recordAt(layer.stretchAt(index), layer.placeAt(index));
+  recordAt(layer.sliceAt(index), layer.offsetAt(index));
 
 function sumOf(heads: readonly ExtentHead[]): number {
   let sum = 0;

@@ -16,7 +16,7 @@ const noMeta: GroupMeta = {
   configuration: new Uint8Array(0),
 };
 
-const tags = { store: 1, group: 2, extent: 3, node: 4, journal: 5, segment: 6, places: 7 } as const;
+const tags = { store: 1, group: 2, extent: 3, node: 4, journal: 5, segment: 6, pointers: 7 } as const;
 
 export function storeChecksum(row: StoreRow): number {
   const { format, nodeId, boot, groupCount, lastCommit } = row;
@@ -165,8 +165,8 @@ export function parseSegment(cells: readonly unknown[]): SegmentRow {
   throw damaged('a segment row is damaged', { segment });
 }
 
-export function placesChecksum(places: Uint8Array): number {
-  return checksumOf(tags.places, [], places);
+export function placesChecksum(pointers: Uint8Array): number {
+  return checksumOf(tags.pointers, [], pointers);
 }
 
 export function extentChecksum(head: Omit<ExtentHead, 'checksum'>): number {
@@ -175,7 +175,7 @@ export function extentChecksum(head: Omit<ExtentHead, 'checksum'>): number {
   return checksumOf(tags.extent, [...own, neededBytes, head.placesChecksum]);
 }
 
-/** In the order of the table's columns, without the key and the places. */
+/** In the order of the table's columns, without the key and the value pointers. */
 export function extentCells(head: ExtentHead): Cell[] {
   const { segment, ballot, firstInstanceId, lastInstanceId, neededBytes } = head;
   const own = [segment, ballot, head.chosen ? 1 : 0, firstInstanceId, lastInstanceId, neededBytes];

@@ -2,11 +2,11 @@
  * The tables. Each opening compares them with the stored schema word for word. A difference means damage or another
  * version.
  *
- * Commits go to the journal first (journal/journal.ts), and then unchanged into segments (journal/segments.ts). The tables record the
- * result: the latest meta of each group, and where the values of its log are. An extent is a run of records in one
- * segment that were accepted at one ballot. Its key is one integer with 16 bits for the group and 47 for the extent's
- * number. SQLite computes it as `groupIdx << 47 | number`, so that no 64-bit integer crosses into JavaScript. If two
- * extents of a group contain the same instance, the one with the higher number is valid.
+ * Commits go to the journal first (journal/journal.ts), and then unchanged into segments (journal/segments.ts). The
+ * tables record the result: the latest meta of each group, and where the values of its log are. An extent is a run of
+ * records in one segment that were accepted at one ballot. Its key is one integer with 16 bits for the group and 47 for
+ * the extent's number. SQLite computes it as `groupIdx << 47 | number`, so that no 64-bit integer crosses into
+ * JavaScript. If two extents of a group contain the same instance, the one with the higher number is valid.
  *
  * SQLite's pages have no checksums, so every row has its own. That is not enough: a flipped pointer inside the B-tree,
  * or a disk that skips the write of a page, can make whole rows vanish or bring back older ones without an error. So
@@ -136,7 +136,7 @@ export interface GroupRow {
   readonly lastCommit: number;
 }
 
-/** A row of `extents`, without the places themselves. */
+/** A row of `extents`, without its value pointers (`places`). */
 export interface ExtentHead {
   readonly groupIdx: number;
   readonly number: number;

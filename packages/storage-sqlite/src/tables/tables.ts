@@ -1,6 +1,6 @@
 /**
  * The tables as the engine uses them: transactions, and a copy in memory of the rows in `store`, `journal`, `groups`
- * and `segments`. Anything newer is in the overlay (engine/memtable.ts).
+ * and `segments`. Anything newer is in the memtable (engine/memtable.ts).
  */
 
 import type { StoredGroup } from '@gaios/sm-base';

@@ -1,19 +1,21 @@
 /**
- * The places of an extent's values. For each record, in the order of instances: the distance of its instance from the
- * first one, the position of its value in the segment, its length and its checksum; four little-endian numbers of 32
- * bits.
+ * The pointers to an extent's values (the column `places`). For each record, in the order of instances: the distance of
+ * its instance from the first one, the position of its value in the segment, its length and its checksum; four
+ * little-endian numbers of 32 bits.
  */
 
-export const placeBytes = 16;
-/** Number of places in one extent, at most. They are always read and written together. */
-export const placesMax = 1024;
+import { viewOf } from '../journal/buffer.ts';
+
+export const pointerBytes = 16;
+/** Number of pointers in one extent, at most. They are always read and written together. */
+export const pointersMax = 1024;
 /** Bytes that a record takes in a segment besides its value, at most: a frame of its own, and its group's meta. */
 export const overheadBytes = 128;
 /** Instances further apart go into separate extents. Otherwise reads between them would look into the extent. */
-const distanceMax = placesMax;
+const distanceMax = pointersMax;
 
-/** The place of one value. */
-export interface Place {
+/** Where one value is stored. */
+export interface ValuePointer {
   readonly instanceId: number;
   /** Position in the segment. */
   readonly position: number;
@@ -21,7 +23,7 @@ export interface Place {
   readonly valueChecksum: number;
 }
 
-export class Places {
+export class ValuePointers {
   readonly firstInstanceId: number;
   #bytes: Uint8Array;
   #view: DataView;
@@ -39,7 +41,7 @@ export class Places {
   }
 
   get size(): number {
-    return this.#length / placeBytes;
+    return this.#length / pointerBytes;
   }
 
   /** About how many bytes of the segment these records need. */
@@ -51,7 +53,7 @@ export class Places {
     return this.instanceAt(this.size - 1);
   }
 
-  /** The places as stored. */
+  /** The pointers as stored. */
   get bytes(): Uint8Array {
     return this.#bytes.subarray(0, this.#length);
   }
@@ -60,7 +62,7 @@ export class Places {
     return this.firstInstanceId + this.#number(index, 0);
   }
 
-  at(index: number): Place {
+  at(index: number): ValuePointer {
     return {
       instanceId: this.instanceAt(index),
       position: this.#number(index, 1),
@@ -70,21 +72,21 @@ export class Places {
   }
 
   hasRoomFor(instanceId: number): boolean {
-    return this.size === 0 || (this.size < placesMax && instanceId - this.lastInstanceId <= distanceMax);
+    return this.size === 0 || (this.size < pointersMax && instanceId - this.lastInstanceId <= distanceMax);
   }
 
-  /** Appends a place. Its instance must be above the last one. */
-  add({ instanceId, position, length, valueChecksum }: Place): void {
+  /** Appends a pointer. Its instance must be above the last one. */
+  add({ instanceId, position, length, valueChecksum }: ValuePointer): void {
     if (this.#length === this.#bytes.length) this.#grow();
     this.#view.setUint32(this.#length, instanceId - this.firstInstanceId, true);
     this.#view.setUint32(this.#length + 4, position, true);
     this.#view.setUint32(this.#length + 8, length, true);
     this.#view.setUint32(this.#length + 12, valueChecksum, true);
-    this.#length += placeBytes;
+    this.#length += pointerBytes;
     this.#neededBytes += overheadBytes + length;
   }
 
-  /** The index of the first place whose instance is not below `instanceId`; `size` if there is none. */
+  /** The index of the first pointer whose instance is not below `instanceId`; `size` if there is none. */
   indexFrom(instanceId: number): number {
     let [from, to] = [0, this.size];
     while (from < to) {
@@ -96,28 +98,25 @@ export class Places {
   }
 
   /** Undefined if nothing is kept. */
-  filter(isKept: (instanceId: number) => boolean): Places | undefined {
-    let kept: Places | undefined;
+  filter(isKept: (instanceId: number) => boolean): ValuePointers | undefined {
+    let kept: ValuePointers | undefined;
     for (let index = 0; index < this.size; index++) {
-      const place = this.at(index);
-      if (!isKept(place.instanceId)) continue;
-      kept ??= new Places(place.instanceId);
-      kept.add(place);
+      const pointer = this.at(index);
+      if (!isKept(pointer.instanceId)) continue;
+      kept ??= new ValuePointers(pointer.instanceId);
+      kept.add(pointer);
     }
     return kept;
   }
 
   #number(index: number, column: number): number {
-    return this.#view.getUint32(index * placeBytes + 4 * column, true);
+    return this.#view.getUint32(index * pointerBytes + 4 * column, true);
   }
 
   #grow(): void {
-    const grown = new Uint8Array(Math.min(Math.max(4, 4 * this.size), placesMax) * placeBytes);
+    const grown = new Uint8Array(Math.min(Math.max(4, 4 * this.size), pointersMax) * pointerBytes);
     grown.set(this.#bytes);
     this.#bytes = grown;
     this.#view = viewOf(grown);
   }
 }
-
-const viewOf = ({ buffer, byteOffset, length }: Uint8Array): DataView =>
-  new DataView(buffer, byteOffset, length);

@@ -6,11 +6,11 @@ import { wrongNode } from '../base/errors.ts';
 import { exists } from './files.ts';
 import type { FolderPaths } from './files.ts';
 import { readMarker } from './marker.ts';
-import { asideName, measure, readPlace, whyMoved, writePlace } from './identity.ts';
-import type { Place } from './identity.ts';
+import { asideName, measure, readFolderIdentity, whyMoved, writeFolderIdentity } from './identity.ts';
+import type { FolderIdentity } from './identity.ts';
 import { moveDisks } from './set-aside.ts';
 
-export interface PlacingOptions {
+export interface MovedFolderOptions {
   readonly ifMoved?: 'replace' | 'refuse' | 'trust';
   readonly synchronous: string;
   /** The node that opens the folder. */
@@ -21,18 +21,18 @@ export interface PlacingOptions {
  * Afterwards the folder is in its place, trusted, or empty. Throws STORAGE_MOVED if it must be left alone, and
  * STORAGE_WRONG_NODE if it belongs to another node.
  */
-export function findPlace(paths: FolderPaths, options: PlacingOptions): void {
+export function handleMovedFolder(paths: FolderPaths, options: MovedFolderOptions): void {
   const { ifMoved = 'replace', synchronous, nodeId } = options;
   const durable = synchronous !== 'off';
-  const place = readPlace(paths.place);
-  if (place === undefined) return;
-  if (place.leaving !== undefined || place.returning !== undefined) {
-    moveDisks(paths, place, durable);
+  const recorded = readFolderIdentity(paths.identity);
+  if (recorded === undefined) return;
+  if (recorded.leaving !== undefined || recorded.returning !== undefined) {
+    moveDisks(paths, recorded, durable);
     return;
   }
   // A missing or empty database is reported by the next step of the opening.
   const isThere = exists(paths.database) && statSync(paths.database).size > 0;
-  const why = isThere ? whyMoved(place, measure(paths.database)) : undefined;
+  const why = isThere ? whyMoved(recorded, measure(paths.database)) : undefined;
   if (why === undefined || ifMoved === 'trust') return;
   const { folder } = paths;
   // A wrong path is more likely than a node that is meant to start anew in the folder of another one.
@@ -42,10 +42,10 @@ export function findPlace(paths: FolderPaths, options: PlacingOptions): void {
     const detail = `${folder}: ${why}; if it is the only copy and the latest, adopt it (gaios disk adopt)`;
     throw new GaiosError('STORAGE_MOVED', detail, { facts: { folder, why } });
   }
-  const { storageId } = place;
+  const { storageId } = recorded;
   const leaving = { storageId, why, keptIn: asideName(folder, storageId) };
-  const marked: Place = { ...place, leaving };
-  writePlace(paths.place, marked, durable);
+  const marked: FolderIdentity = { ...recorded, leaving };
+  writeFolderIdentity(paths.identity, marked, durable);
   moveDisks(paths, marked, durable);
 }
 

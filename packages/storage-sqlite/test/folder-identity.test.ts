@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { adoptDisk, describeDisk, OfflineFolder, SqliteLogStorage } from '../src/index.ts';
 import type { SqliteStorageOptions } from '../src/index.ts';
 import { folderPaths } from '../src/folder/files.ts';
-import { asideName, readPlace, writePlace } from '../src/folder/identity.ts';
+import { asideName, readFolderIdentity, writeFolderIdentity } from '../src/folder/identity.ts';
 import { removeFolder, temporaryFolder } from './folders.ts';
 
 let directory: string;
@@ -112,7 +112,7 @@ test('a folder cannot be adopted while in use, after a kill, after later writes,
   expect(() => adoptDisk(elsewhere)).toThrow(expect.objectContaining({ code: 'DISK_NOT_CLOSED' }));
   await storage.close();
   expect(() => adoptDisk(home)).toThrow(expect.objectContaining({ code: 'DISK_NOT_MOVED' }));
-  // The place file of an earlier closing beside newer files.
+  // The identity file of an earlier closing beside newer files.
   rmSync(elsewhere, { recursive: true });
   cpSync(home, elsewhere, { recursive: true });
   await (await open(home)).close();
@@ -133,7 +133,7 @@ test('an offline opening counts no boot and changes nothing', async () => {
   expect(readFileSync(join(home, 'gaios.place'))).toEqual(before);
 });
 
-test('without a readable place file, the folder is assumed to be in its place', async () => {
+test('without a readable identity file, the folder is assumed to be in its place', async () => {
   const storageId = await used();
   cpSync(home, elsewhere, { recursive: true });
   writeFileSync(join(elsewhere, 'gaios.place'), '00000000\n{}\n');
@@ -150,9 +150,9 @@ test.each([0, 1, 2, 3, 4])(
     cpSync(home, elsewhere, { recursive: true });
     const paths = folderPaths(elsewhere);
     const leaving = { storageId, why: 'moved', keptIn: asideName(elsewhere, storageId) };
-    writePlace(paths.place, { ...readPlace(paths.place)!, leaving }, false);
+    writeFolderIdentity(paths.identity, { ...readFolderIdentity(paths.identity)!, leaving }, false);
     const aside = join(elsewhere, leaving.keptIn);
-    cpSync(paths.place, join(aside, 'gaios.place'));
+    cpSync(paths.identity, join(aside, 'gaios.place'));
     for (const path of [...paths.journal, paths.database, paths.marker].slice(0, gone)) {
       renameSync(path, join(aside, path.slice(elsewhere.length + 1)));
     }
