@@ -3,8 +3,8 @@
  * the end of the turn, the driver takes the effects of each marked group and performs them: all writes gather into one
  * commit, and all messages for a peer into one payload, or two (coalescing.ts). There is no timer.
  *
- * An effect that names a write waits until that write is durable (ARCHITECTURE.md, "The ordering rules"). Payloads are
- * sent before the commit starts, so that the disks of the followers work at the same time as this one.
+ * An effect that names a write waits until that write is durable (docs/internals/invariants.md, "Ordering rules").
+ * Payloads are sent before the commit starts, so that the disks of the followers work at the same time as this one.
  */
 
 import type { Clock } from '@gaios/sm-base';
