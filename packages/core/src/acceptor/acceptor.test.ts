@@ -144,6 +144,13 @@ describe('accept', () => {
     expect(accept(two, b1, [1, 'a'], [2, 'b'], [far, 'c'], [far + 1, 'd']).instanceIds).toEqual([2, far]);
     expect(accept(two, b1, [1, 'a'])).toMatchObject({ verdict: 'chosen', instanceIds: [] });
   });
+
+  test('accepts beyond the window only up to a size, and within it always', () => {
+    acceptor = new Acceptor(s.state, s.out, { ...tuning, windowInstances: 2, acceptAheadBytes: 5 });
+    expect(accept(two, b1, [4, 'aaa'], [5, 'bb'], [6, 'c']).instanceIds).toEqual([4, 5]);
+    expect(accept(two, b1, [2, 'dddddd'], [3, 'eeeeee']).instanceIds).toEqual([2, 3]);
+    expect(accept(three, b2, [4, 'fff'], [6, 'c']).instanceIds).toEqual([4]);
+  });
 });
 
 describe('a promise', () => {

@@ -13,7 +13,9 @@ import type { ReplicaState } from '../state/state.ts';
 
 export interface AcceptorLimits {
   readonly pageBytes: number;
+  readonly windowInstances: number;
   readonly acceptAheadInstances: number;
+  readonly acceptAheadBytes?: number;
   readonly campaignTimeoutMs: number;
 }
 
@@ -129,9 +131,19 @@ export class Acceptor {
     const held = acceptor.accepted.get(instanceId);
     // What is known to be chosen stays as it is. Holding the same value is a vote for it at any later ballot.
     if (held !== undefined && (held.chosen || held.ballot === ballot)) return sameBytes(held.value, value);
+    if (held === undefined && !this.#hasRoom(entry)) return false;
     const writeSeq = this.#out.record({ instanceId, ballot, chosen: false, value });
     acceptor.accepted.set(instanceId, { ballot, value, chosen: false, writeSeq });
     return true;
+  }
+
+  /** The instances of one window always fit, so that a replica that keeps up never refuses its leader. */
+  #hasRoom({ instanceId, value }: InstanceValue): boolean {
+    const { acceptor, learner } = this.#state;
+    const { windowInstances, acceptAheadBytes } = this.#limits;
+    if (instanceId <= learner.chosenUpTo + windowInstances || acceptAheadBytes === undefined) return true;
+    const bytes = acceptor.accepted.values().reduce((sum, held) => sum + held.value.length, value.length);
+    return bytes <= acceptAheadBytes;
   }
 
   #report(from: number): { page: Reported[]; next: number } {

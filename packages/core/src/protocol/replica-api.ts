@@ -41,6 +41,8 @@ export interface ReplicaTuning {
    * An `Accept` that is further ahead of `chosenUpTo` than this is ignored. Bounds the memory of a replica that lags.
    */
   readonly acceptAheadInstances: number;
+  /** The same for the size of the accepted values, beyond the first `windowInstances`. Default: no limit. */
+  readonly acceptAheadBytes?: number;
   /** Bytes of one page of a `PrepareReply` or `SendLearnValue`. A page holds at least one value, whatever its size. */
   readonly pageBytes: number;
   /** Most unacknowledged bytes of a learning stream. */

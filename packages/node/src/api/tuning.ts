@@ -305,6 +305,14 @@ export const optionRows = {
     reason:
       'instances that a lagging follower accepts ahead; limits its memory, and must be above the window',
   },
+  acceptAheadBytes: {
+    unit: 'bytes',
+    default: 256 * MiB,
+    large: 1024 * MiB,
+    min: 0,
+    max: 16 * 1024 * MiB,
+    reason: 'the same as acceptAheadInstances, for their size; the first windowInstances are always accepted',
+  },
   pageBytes: {
     unit: 'bytes',
     default: MiB,
