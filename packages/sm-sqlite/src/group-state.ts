@@ -125,6 +125,9 @@ export class GroupState {
       return { directory, files: [CHECKPOINT_FILE], instanceId };
     } catch (error) {
       this.#removeFiles();
+      // A group that is removed loses its folder, so the copy may fail in any way.
+      if (!this.#connection.raw.open)
+        throw new GaiosError('STORAGE_CLOSED', 'the state machine is closed', { cause: error });
       throw toGaiosError(error, 'STORAGE_IO', { ...owner, directory });
     } finally {
       this.#copying = false;
