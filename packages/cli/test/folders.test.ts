@@ -172,3 +172,14 @@ needs('root')('commands that root runs keep the owner of the folder', async () =
   expect(await gaios(['repair', 'apply', '--plan-hash', hash, folder])).toMatchObject({ code: 0 });
   expect(below(directory).filter((path) => fs.statSync(path).uid !== user)).toEqual([]);
 });
+
+test.each(['disk show', 'disk adopt --yes', 'repair plan'])(
+  '%s keeps a path on its line',
+  async (command) => {
+    const named = join(directory, 'a\nforged');
+    fs.cpSync(folder, named, { recursive: true });
+    const { out } = await gaios([...command.split(' '), named]);
+    expect(out).toContain(String.raw`a\nforged`);
+    expect(out).not.toContain('\nforged');
+  },
+);

@@ -6,7 +6,7 @@
 
 import { isChannel } from './channels.ts';
 import { nodeIdMax } from './options.ts';
-import type { Channel } from '@gaios/sm-base';
+import { parseJson, type Channel } from '@gaios/sm-base';
 
 export interface Hello {
   /** Lowest and highest supported protocol version. The highest common one is used. */
@@ -51,7 +51,7 @@ export function encodeHello(hello: Hello): Buffer {
 export function decodeHello(bytes: Uint8Array): Hello | undefined {
   let value: unknown;
   try {
-    value = JSON.parse(Buffer.from(bytes).toString('utf8'));
+    value = parseJson(Buffer.from(bytes).toString('utf8'));
   } catch {
     return undefined;
   }

@@ -2,6 +2,7 @@
  * `gaios checkpoint list|verify|export|import`: shows the checkpoints in a data folder, and makes and restores backups.
  */
 
+import { printable } from '@gaios/sm-base';
 import { resolve } from 'node:path';
 import { Option } from 'commander';
 import type { TargetMember } from 'gaios';
@@ -207,11 +208,12 @@ const showVerified = async (folder: string, flags: Flags, io: CliIo): Promise<vo
     }));
     io.out(jsonLine({ damaged: isDamaged, checkpoints: rows, unusable: broken }));
   } else {
-    for (const { groupIdx: group, name, why } of broken) io.out(`group ${group} ${name}: DAMAGED: ${why}\n`);
+    for (const { groupIdx: group, name, why } of broken)
+      io.out(`group ${group} ${printable(name)}: DAMAGED: ${printable(why)}\n`);
     for (const { checkpoint, problems } of verified) {
       const { groupIdx: group, id, manifest } = checkpoint;
       if (problems.length === 0) io.out(`group ${group} ${id}: ${bytesText(manifest.bytesTotal)}, intact\n`);
-      for (const each of problems) io.out(`group ${group} ${id}: DAMAGED: ${problemText(each)}\n`);
+      for (const each of problems) io.out(`group ${group} ${id}: DAMAGED: ${printable(problemText(each))}\n`);
     }
   }
   if (isDamaged) throw new CliError('a checkpoint is damaged', { exit: 'told' });
@@ -238,7 +240,7 @@ const runExport = async (folder: string, flags: ExportFlags, io: CliIo): Promise
       dateText(madeMs),
     ]);
     const heads = ['group', 'id', 'instance', 'size', 'made (UTC)'];
-    io.out(`${table(heads, rows)}\nCopied to ${to} and verified.\n`);
+    io.out(`${table(heads, rows)}\nCopied to ${printable(to)} and verified.\n`);
   } catch (error) {
     bar.end();
     throw error;

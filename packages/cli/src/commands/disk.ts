@@ -1,5 +1,6 @@
 /** `gaios disk show|adopt`: inspects and adopts the data folder of a stopped node. */
 
+import { printable } from '@gaios/sm-base';
 import { adoptDisk, describeDisk, type DiskReport } from '@gaios/storage-sqlite';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { planAdoption, type Adoption } from './disk-adoption.ts';
@@ -66,14 +67,16 @@ const textOf = (report: DiskReport): string => {
       ? []
       : [`replaces  disk ${replaced.storageId}, which is kept in ${replaced.keptIn}: ${replaced.why}`]),
     '',
-  ].join('\n');
+  ]
+    .map(printable)
+    .join('\n');
 };
 
 const vouched = ({ disk, keptIn }: Adoption): string =>
   [
     ...(keptIn === undefined
       ? []
-      : [`The disk in ${keptIn} comes back. The disk that replaced it is set aside.`]),
+      : [`The disk in ${printable(keptIn)} comes back. The disk that replaced it is set aside.`]),
     onlyCopy(disk),
     ...(disk.closedCleanly
       ? []
@@ -81,6 +84,6 @@ const vouched = ({ disk, keptIn }: Adoption): string =>
   ].join('\n');
 
 const onlyCopy = ({ folder, identity: { nodeId, storageId, boot } }: DiskReport): string =>
-  `You confirm that ${folder} is the only copy of disk ${storageId} of node ${nodeId}, and the latest one: the disk was opened ${boot} times.
+  `You confirm that ${printable(folder)} is the only copy of disk ${storageId} of node ${nodeId}, and the latest one: the disk was opened ${boot} times.
 No node has run on another copy since this one was made, and none ever will. If this is not true, acknowledged writes may
 be lost, and replicas may diverge.`;

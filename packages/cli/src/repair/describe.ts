@@ -1,5 +1,6 @@
 /** A repair plan for people (`planText`) and as JSON (`planJson`). */
 
+import { printable } from '@gaios/sm-base';
 import { table } from '../table.ts';
 import { fillingOf } from './fill.ts';
 import type { FinishedGroup, GroupPlan, RepairedGroup, RepairPlan, Survivor, TailInstance } from './model.ts';
@@ -11,7 +12,7 @@ export const planText = (plan: RepairPlan): string => {
     why === undefined
       ? []
       : [
-          `${folder} HAS BEEN MOVED and must be adopted first (gaios disk adopt; with --force if its node was killed or its disk was full): ${why}\n`,
+          `${printable(folder)} HAS BEEN MOVED and must be adopted first (gaios disk adopt; with --force if its node was killed or its disk was full): ${printable(why)}\n`,
         ],
   );
   const fresh = plan.survivors.flatMap((survivor) => setAsideLine(survivor) ?? []);
@@ -23,7 +24,7 @@ const setAsideLine = ({ folder, setAside, groups }: Survivor): string | undefine
   const hasLearned = [...groups.values()].some(({ concluded }) => concluded !== undefined);
   if (setAside === undefined || hasLearned) return undefined;
   return (
-    `${folder} HAS A NEW DISK, which is still empty. The old disk is in ${setAside} and may be all that is left:\n` +
+    `${printable(folder)} HAS A NEW DISK, which is still empty. The old disk is in ${printable(setAside)} and may be all that is left:\n` +
     'do not empty this folder. Bring the old disk back (gaios disk adopt on this folder), and plan again\n'
   );
 };
