@@ -130,8 +130,9 @@ test(
     await nodeOf('1').propose(0, text('a'), COUNTER);
     cpSync(join(nodes.directory, '3'), join(nodes.directory, 'twin'), { recursive: true });
     const twin = await boot(3, 'twin', `127.0.0.1:${await freePort()}`);
-    await until('the twin is refused', () => twin.status().notices.some((line) => line.includes('refuses')));
-    expect(twin.status().notices.join()).toContain('node 3 is connected already from 127.0.0.1');
+    await until('the twin is refused', () =>
+      twin.status().notices.join().includes('node 3 is connected already from 127.0.0.1'),
+    );
     await until('node 1 refuses it', () => steps.includes('refused by 1'));
     await stop('twin');
     await nodeOf('1').removeMember(0, 3, { timeoutMs: 20_000 });
