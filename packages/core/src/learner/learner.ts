@@ -143,7 +143,7 @@ export class Learner {
   }
 
   /** A checkpoint has replaced what was missing. Continues from there. */
-  jumped(): void {
+  restored(): void {
     const { learner } = this.#state;
     learner.ask = undefined;
     learner.inquireMs = 0;

@@ -71,7 +71,7 @@ export class Truncation {
       this.#hooks.reconfigured(instanceId, base.configuration, base.ballot);
     }
     this.#out.installed(instanceId);
-    this.#learner.jumped();
+    this.#learner.restored();
     return 'installed';
   }
 

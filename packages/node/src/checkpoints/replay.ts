@@ -74,8 +74,8 @@ export class GroupReplay {
     void this.#replayer?.stop();
     this.#replayer = undefined;
     if (!group.machines.users().some(needsReplay)) return;
-    const { groupIdx, birth, executor } = group;
-    const second = new SecondState(new ReplayState(shared.self, birth), groupIdx);
+    const { groupIdx, bootstrap, executor } = group;
+    const second = new SecondState(new ReplayState(shared.self, bootstrap), groupIdx);
     if (from !== undefined) second.restore(from.state, from.base);
     const replayer = new Replayer(
       {

@@ -141,7 +141,7 @@ export class CheckpointTransfer {
       groupIdx,
       bucket,
       event: (event: TransferEvent) => (this.#tell[event.kind] as (event: TransferEvent) => void)(event),
-      gid: () => group.view.gid || group.birth.gid,
+      gid: () => group.view.gid || group.bootstrap.gid,
       // A node that knows nothing of the group yet trusts a sender that speaks for the group.
       isOurs: (state: Parameters<typeof isStateOf>[1]) =>
         group.view.gid === 0 || isStateOf(group.view.configuration, state),

@@ -60,7 +60,7 @@ export interface CheckpointShared {
 /** The part of a group that its checkpoints use. */
 export interface CheckpointedGroup {
   readonly groupIdx: number;
-  readonly birth: GroupBootstrap;
+  readonly bootstrap: GroupBootstrap;
   readonly view: ReplicaView;
   readonly members: readonly Member[];
   /** Nodes that may have what this node lacks. */

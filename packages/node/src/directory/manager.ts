@@ -27,7 +27,7 @@ import { StartBarrier } from './start-barrier.ts';
 
 export interface DirectoryManagerParts extends Pick<
   GroupReconcilerParts,
-  | 'birth'
+  | 'bootstrap'
   | 'hadLog'
   | 'stored'
   | 'table'
@@ -203,9 +203,9 @@ export class DirectoryManager {
     const { table } = this.#parts;
     const entries = this.machine.entries;
     if (entries.length > 0) return entries.map((entry) => this.info(entry));
-    return table.all.map(({ groupIdx, view, birth, members }) => {
+    return table.all.map(({ groupIdx, view, bootstrap, members }) => {
       const { gid, configuration } = view;
-      const { life, kind } = birth;
+      const { life, kind } = bootstrap;
       const { version } = configuration;
       return {
         groupIdx,
@@ -233,7 +233,7 @@ export class DirectoryManager {
   /** Completes an entry of the directory with what this node knows. */
   info(entry: Omit<GroupInfo, 'runsHere'>): GroupInfo {
     const group = this.#parts.table.at(entry.groupIdx);
-    const runsHere = group !== undefined && group.birth.life === entry.life;
+    const runsHere = group !== undefined && group.bootstrap.life === entry.life;
     // The directory learns the gid of an initial group only with the first change that is reported of it.
     const gid = entry.gid === 0 && runsHere ? group.gid : entry.gid;
     if (entry.groupIdx !== 0 || group === undefined) return { ...entry, gid, runsHere };

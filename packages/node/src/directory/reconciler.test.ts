@@ -109,7 +109,7 @@ test('a group that ends during a membership change is deleted only once, so that
   const table = new GroupTable();
   table.add({
     groupIdx: GROUP,
-    birth: { life: 1 },
+    bootstrap: { life: 1 },
     view: {},
     membership: {
       isChanging: (then: () => void) => {

@@ -26,7 +26,7 @@ import type { Telemetry } from '../api/telemetry.ts';
 export interface GroupReconcilerParts {
   readonly nodeId: number;
   /** What the options say about the initial groups. */
-  readonly birth: GroupBootstrap;
+  readonly bootstrap: GroupBootstrap;
   readonly groupCount: number;
   /**
    * This node must not found the initial groups. Either its disk replaces one that may have voted, or the options
@@ -39,7 +39,7 @@ export interface GroupReconcilerParts {
   readonly telemetry: Telemetry;
   readonly directory: Pick<GroupDirectory, 'get' | 'entries'>;
   /** @throws what the user's `stateMachines` throws */
-  readonly make: (groupIdx: number, birth: GroupBootstrap, stored: StoredReplica) => Group;
+  readonly make: (groupIdx: number, bootstrap: GroupBootstrap, stored: StoredReplica) => Group;
   /** `started`: the group runs from now on. `stopped`: it no longer runs. */
   readonly started: (group: Group) => void;
   readonly stopped: (group: Group) => void;
@@ -174,7 +174,7 @@ export class GroupReconciler {
     if (entry === undefined || groupIdx === 0 || this.#leaving.has(groupIdx)) return;
     const running = this.#parts.table.at(groupIdx);
     if (running === undefined) this.#reconcileDisk(entry);
-    else if (running.birth.life < entry.life || entry.state === 'destroyed') this.#end(running, entry);
+    else if (running.bootstrap.life < entry.life || entry.state === 'destroyed') this.#end(running, entry);
     else if (entry.version > 0 && hasLeft(entry, this.#parts.nodeId, running.view.configuration)) {
       // If this node was asked for the change, the caller has to be told first that it is done.
       if (!running.membership.isChanging(() => this.reconcile(groupIdx))) this.#end(running, entry);
@@ -187,7 +187,7 @@ export class GroupReconciler {
     const running = this.#parts.table.at(groupIdx);
     const disk = this.#onDisk.get(groupIdx);
     return (
-      (running !== undefined && running.birth.life <= incarnation) ||
+      (running !== undefined && running.bootstrap.life <= incarnation) ||
       (disk !== undefined && storedIncarnation(disk).life <= incarnation)
     );
   }
@@ -244,30 +244,30 @@ export class GroupReconciler {
   }
 
   #startInitial(groupIdx: number): void {
-    const { birth, groupCount: initialGroups } = this.#parts;
+    const { bootstrap, groupCount: initialGroups } = this.#parts;
     const group = this.#make(
       groupIdx,
-      groupIdx === 0 && initialGroups > 1 ? { ...birth, initialGroups } : birth,
+      groupIdx === 0 && initialGroups > 1 ? { ...bootstrap, initialGroups } : bootstrap,
     );
     this.#onDisk.delete(groupIdx);
     this.#parts.table.add(group);
     this.#parts.started(group);
   }
 
-  #start(groupIdx: number, birth: GroupBootstrap, draining: boolean): void {
+  #start(groupIdx: number, bootstrap: GroupBootstrap, draining: boolean): void {
     const { table, telemetry } = this.#parts;
     const failed = this.#failed.get(groupIdx);
-    const hasFailed = failed?.life === birth.life;
+    const hasFailed = failed?.life === bootstrap.life;
     if ((hasFailed && !isShortage(failed.error)) || this.#lingering.has(groupIdx)) return;
     try {
-      const group = this.#make(groupIdx, birth);
+      const group = this.#make(groupIdx, bootstrap);
       this.#onDisk.delete(groupIdx);
       this.#failed.delete(groupIdx);
       group.draining = draining;
       table.add(group);
       this.#parts.started(group);
     } catch (cause) {
-      const { kind, life } = birth;
+      const { kind, life } = bootstrap;
       const facts = { groupIdx, kind };
       const isTyped = cause instanceof GaiosError && cause.code === 'UNKNOWN_KIND';
       const detail = 'the state machines of the group could not be created';
@@ -280,17 +280,17 @@ export class GroupReconciler {
     }
   }
 
-  #make(groupIdx: number, birth: GroupBootstrap): Group {
+  #make(groupIdx: number, bootstrap: GroupBootstrap): Group {
     const { hadLog, make } = this.#parts;
     const numbers = this.#numbers.get(groupIdx);
     const onDisk = this.#onDisk.get(groupIdx) ?? NOTHING;
     const stored = numbers === undefined ? onDisk : { ...onDisk, numbers };
-    return make(groupIdx, birth, hadLog && birth.life === 0 ? { ...stored, hadLog } : stored);
+    return make(groupIdx, bootstrap, hadLog && bootstrap.life === 0 ? { ...stored, hadLog } : stored);
   }
 
   #end(group: Group, entry: GroupEntry): void {
-    const { groupIdx, birth } = group;
-    const isGone = entry.state === 'destroyed' || birth.life < entry.life;
+    const { groupIdx, bootstrap } = group;
+    const isGone = entry.state === 'destroyed' || bootstrap.life < entry.life;
     const code: EndCode = isGone ? 'GROUP_DESTROYED' : 'NOT_A_MEMBER';
     const facts = { groupIdx, gid: group.gid };
     // First, because whoever is told of the end calls `reconcile` again, and nothing may be deleted twice.

@@ -104,7 +104,7 @@ export class DirectoryReports implements Due {
     if (entry?.state !== 'live') return 'nothing';
     const group = this.#parts.table.at(groupIdx);
     const speaks = group !== undefined && (group.leads || this.#isMute(group.view.leader));
-    const told = speaks && group.birth.life === entry.life ? update(group, entry) : 'nothing';
+    const told = speaks && group.bootstrap.life === entry.life ? update(group, entry) : 'nothing';
     // Keep checking a group that is not founded yet: callers of `createGroup` are told which voters it waits for.
     return told === 'nothing' && entry.life > 0 && entry.version === 0 ? 'later' : told;
   }

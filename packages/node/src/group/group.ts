@@ -59,7 +59,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   /** The group is being destroyed: it finishes what is under way and accepts nothing new. */
   draining = false;
   readonly groupIdx: number;
-  readonly birth: GroupBootstrap;
+  readonly bootstrap: GroupBootstrap;
   readonly tuning: Tuning;
   readonly gate: DurabilityGate;
   readonly machines: SMFac;
@@ -104,13 +104,13 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   #onReplayed: (() => void) | undefined;
   readonly #foundsNothing: boolean;
 
-  constructor({ groupIdx, shared, birth, tuning, machines, stored }: GroupParts) {
+  constructor({ groupIdx, shared, bootstrap, tuning, machines, stored }: GroupParts) {
     const { deadlines, telemetry, clock, random, self, driver, liveness, leaseClock, leaseReads } = shared;
     this.groupIdx = groupIdx;
-    this.birth = birth;
+    this.bootstrap = bootstrap;
     this.tuning = tuning;
     this.#shared = shared;
-    this.#sender = new GroupSender({ groupIdx, birth, self, driver });
+    this.#sender = new GroupSender({ groupIdx, bootstrap, self, driver });
     this.#foundsNothing = stored.hadLog === true;
     const replayTo = stored.stored?.meta.chosenUpTo ?? 0;
     this.#replayTo = replayTo;
@@ -120,7 +120,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     this.membership = new GroupMembership({
       host: membershipHost(this, shared),
       deadlines,
-      birth,
+      bootstrap,
       replayTo,
       limits: tuning,
     });
@@ -134,13 +134,13 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
       ...shared.builtIn(groupIdx),
     ];
     this.machines = new SMFac(groupIdx, machines, builtIn);
-    const state = new ReplayState(self, birth);
+    const state = new ReplayState(self, bootstrap);
     const [peerClocks, warnings] = [liveness.clocks, shared.clockWarnings];
     this.timestamps = new Timestamps({ group: this, log: state, peerClocks, warnings, limits: tuning });
     const { lease } = this.leadership;
     const options = replicaOptions(
       groupIdx,
-      { birth, lease, rows: this.rows, timestamps: this.timestamps, ...shared },
+      { bootstrap, lease, rows: this.rows, timestamps: this.timestamps, ...shared },
       tuning,
       this.machines,
     );
@@ -223,11 +223,11 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
    * the rest.
    */
   get peers(): readonly Member[] {
-    const { members, view, birth } = this;
+    const { members, view, bootstrap } = this;
     const { formerDisks = [] } = view.configuration;
     if (view.bound || formerDisks.includes(this.#shared.self.storageId)) return members;
     const isNew = ({ nodeId }: Member): boolean => members.every((member) => member.nodeId !== nodeId);
-    return [...members, ...birth.members.filter(isNew)];
+    return [...members, ...bootstrap.members.filter(isNew)];
   }
 
   /** The number of waiting calls. */
@@ -305,7 +305,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
 
   /** The explanation for a call that found no leader. */
   get whyNoLeader(): WhyNoLeader {
-    const beginning = { isInitial: this.birth.life === 0, foundsNothing: this.#foundsNothing };
+    const beginning = { isInitial: this.bootstrap.life === 0, foundsNothing: this.#foundsNothing };
     return whyNoLeader(this.#others.facts, beginning);
   }
 

@@ -36,7 +36,7 @@ export interface ReplicaOptionsParts {
   readonly driver: ClockReading & { readonly commits: Pick<GroupCommit, 'wroteAtMs'> };
   readonly random: Random;
   readonly telemetry: Telemetry;
-  readonly birth: GroupBootstrap;
+  readonly bootstrap: GroupBootstrap;
   readonly changeValueBeforePropose: boolean;
   readonly lease: LeaseOptions;
   readonly followNodeId: number | undefined;
@@ -52,7 +52,7 @@ export const replicaOptions = (
   tuning: Tuning,
   machines: SMFac,
 ): ReplicaOptions => {
-  const { self, birth, lease, random, changeValueBeforePropose, telemetry } = parts;
+  const { self, bootstrap, lease, random, changeValueBeforePropose, telemetry } = parts;
   const change = (batch: Batch): Batch => beforePropose(groupIdx, machines, telemetry, batch);
   const { timestamps, driver } = parts;
   const stamped = (batch: Batch): Batch => {
@@ -63,10 +63,10 @@ export const replicaOptions = (
   return {
     groupIdx,
     self,
-    initialMembers: birth.members,
-    life: birth.life,
-    gidProposal: birth.gid || Math.max(1, random.nextInteger()),
-    ...(birth.initialGroups === undefined ? {} : { initialGroups: birth.initialGroups }),
+    initialMembers: bootstrap.members,
+    life: bootstrap.life,
+    gidProposal: bootstrap.gid || Math.max(1, random.nextInteger()),
+    ...(bootstrap.initialGroups === undefined ? {} : { initialGroups: bootstrap.initialGroups }),
     tuning,
     drainBeforePropose: changeValueBeforePropose,
     lease,

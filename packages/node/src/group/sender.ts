@@ -7,7 +7,7 @@ import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 
 export interface GroupSenderParts {
   readonly groupIdx: number;
-  readonly birth: GroupBootstrap;
+  readonly bootstrap: GroupBootstrap;
   readonly self: Identity;
   readonly driver: Driver;
 }
@@ -20,10 +20,10 @@ export class GroupSender {
   }
 
   add(to: number, gid: number, message: Message): void {
-    const { groupIdx, birth, driver } = this.#parts;
+    const { groupIdx, bootstrap, driver } = this.#parts;
     driver.outbox.add(
       to,
-      birth.life === 0 ? { groupIdx, gid, message } : { groupIdx, life: birth.life, gid, message },
+      bootstrap.life === 0 ? { groupIdx, gid, message } : { groupIdx, life: bootstrap.life, gid, message },
     );
   }
 

@@ -24,7 +24,7 @@ import type { Tuning } from '../api/tuning.ts';
 export const TICK_MIN_MS = 1;
 
 export interface SteadyStateHost extends Driven, Due {
-  readonly birth: GroupBootstrap;
+  readonly bootstrap: GroupBootstrap;
   readonly tuning: Pick<Tuning, 'announceDelayMs'>;
   readonly isStopped: boolean;
   readonly leads: boolean;
@@ -46,7 +46,7 @@ export class GroupSteadyState implements CoalescedGroup {
     shared: Pick<GroupShared, 'driver' | 'deadlines' | 'self'>,
   ) {
     this.groupIdx = group.groupIdx;
-    this.life = group.birth.life;
+    this.life = group.bootstrap.life;
     this.#group = group;
     this.#replica = replica;
     this.#shared = shared;

@@ -85,7 +85,7 @@ export interface GroupShared {
 export interface GroupParts {
   readonly groupIdx: number;
   readonly shared: GroupShared;
-  readonly birth: GroupBootstrap;
+  readonly bootstrap: GroupBootstrap;
   /** The group's own copy, which the setters of `Node` change. */
   readonly tuning: Tuning;
   readonly machines: readonly StateMachine[];

@@ -41,7 +41,7 @@ import { isRemoval, RemovalNotices } from './removal-notices.ts';
 export interface GroupMembershipParts {
   readonly host: MembershipHost;
   readonly deadlines: Deadlines;
-  readonly birth: Pick<GroupBootstrap, 'members' | 'gid' | 'life'>;
+  readonly bootstrap: Pick<GroupBootstrap, 'members' | 'gid' | 'life'>;
   /** The last instance that is replayed from the log on disk at the start. */
   readonly replayTo: number;
   readonly limits: { readonly heartbeatIntervalMs: number; readonly timeoutMs: number };
@@ -85,7 +85,7 @@ export class GroupMembership implements Due, MemberProbeHost {
   #ended = false;
 
   constructor(parts: GroupMembershipParts) {
-    const { host, birth, replayTo, limits } = parts;
+    const { host, bootstrap, replayTo, limits } = parts;
     this.#parts = parts;
     this.#intervalMs = limits.heartbeatIntervalMs;
     this.#duties = new LeaderDuties({
@@ -101,8 +101,8 @@ export class GroupMembership implements Due, MemberProbeHost {
     });
     this.machine = new SystemVSM({
       groupIdx: host.groupIdx,
-      initialMembers: birth.members,
-      life: birth.life,
+      initialMembers: bootstrap.members,
+      life: bootstrap.life,
       rules,
       replayedUpTo: replayTo,
       onMembershipChange: (groupIdx, members, version, configuration) => {
@@ -190,10 +190,10 @@ export class GroupMembership implements Due, MemberProbeHost {
   // ---------------------------------------------------------------- what comes in
 
   receive(from: Identity, message: FactMessage): void {
-    const { host, birth } = this.#parts;
+    const { host, bootstrap } = this.#parts;
     // A message from another incarnation of the group is ignored. Until this node knows the group's gid, the gid that
     // it is to be founded with decides.
-    const gid = host.view.gid || birth.gid;
+    const gid = host.view.gid || bootstrap.gid;
     if (message.gid !== 0 && gid !== 0 && message.gid !== gid) return;
     if (message.kind === 'AskForFacts') return this.#tell(from.nodeId, message.version);
     this.#probe.answered(from, message);

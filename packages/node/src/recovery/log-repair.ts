@@ -57,7 +57,7 @@ export interface LogRepairHost {
 
 interface RepairedGroup {
   readonly groupIdx: number;
-  readonly birth: { readonly life: number };
+  readonly bootstrap: { readonly life: number };
   readonly members: readonly Member[];
   readonly view: ReplicaView;
   readonly executor: { readonly availableUpTo: number };
@@ -81,7 +81,7 @@ export const logRepairHost = (
   delayed: () => void,
 ): LogRepairHost => ({
   groupIdx: group.groupIdx,
-  life: group.birth.life,
+  life: group.bootstrap.life,
   get gid() {
     return group.view.gid;
   },

@@ -83,11 +83,11 @@ export class Inbound {
   single(from: Identity, groupMessage: GroupMessage): void {
     const { groupIdx, life = 0, gid, message } = groupMessage;
     const group = this.#parts.groups.at(groupIdx);
-    if (group?.birth.life !== life) this.#answerLeft(from, groupMessage);
+    if (group?.bootstrap.life !== life) this.#answerLeft(from, groupMessage);
     if (group === undefined) {
       if (life === 0) this.#parts.initialMet(groupIdx, gid !== 0);
       this.#unknown(from, groupIdx);
-    } else if (group.birth.life !== life) this.#foreign(from, group, life);
+    } else if (group.bootstrap.life !== life) this.#foreign(from, group, life);
     else group.receive(from, message, gid);
   }
 
@@ -99,9 +99,9 @@ export class Inbound {
   }
 
   /** The group was destroyed and created again. Either this node or the peer does not know it yet. */
-  #foreign(from: Identity, { groupIdx, birth }: Group, life: number): void {
+  #foreign(from: Identity, { groupIdx, bootstrap }: Group, life: number): void {
     this.#parts.telemetry.count('gaios_foreign_lives_total');
-    this.#rejected(from, `group ${groupIdx} is in its life ${birth.life} here, not ${life}`);
+    this.#rejected(from, `group ${groupIdx} is in its life ${bootstrap.life} here, not ${life}`);
   }
 
   #unknown(from: Identity, groupIdx: number): void {

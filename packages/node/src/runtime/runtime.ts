@@ -234,7 +234,7 @@ export class Runtime implements GroupListener {
     >();
     this.directory = new DirectoryManager({
       options,
-      birth: { members: initial, gid: 0, life: 0, kind: '' },
+      bootstrap: { members: initial, gid: 0, life: 0, kind: '' },
       hadLog: storage.replaced !== undefined || !options.bootstrap,
       stored,
       table: this.groups,
@@ -243,11 +243,19 @@ export class Runtime implements GroupListener {
       nowMs: () => clock.monotonicMs(),
       nextInteger: () => random.nextInteger(),
       isUp: (peer) => this.#liveness.isUp(peer),
-      make: (groupIdx, birth, each) => {
+      make: (groupIdx, bootstrap, each) => {
         const earlier = unstarted.get(groupIdx);
-        const machines = earlier?.life === birth.life ? earlier.machines : machinesOf(parts, groupIdx, birth);
-        unstarted.set(groupIdx, { life: birth.life, machines });
-        const group = new Group({ groupIdx, shared, birth, tuning: { ...tuning }, machines, stored: each });
+        const machines =
+          earlier?.life === bootstrap.life ? earlier.machines : machinesOf(parts, groupIdx, bootstrap);
+        unstarted.set(groupIdx, { life: bootstrap.life, machines });
+        const group = new Group({
+          groupIdx,
+          shared,
+          bootstrap,
+          tuning: { ...tuning },
+          machines,
+          stored: each,
+        });
         this.checkpoints.add(group, each);
         unstarted.delete(groupIdx);
         return group;
@@ -569,7 +577,7 @@ export class Runtime implements GroupListener {
   #reportMismatches(stored: ReadonlyMap<number, StoredReplica>, initial: readonly Member[]): void {
     const groups = new Map<string, number[]>();
     for (const [groupIdx, each] of stored) {
-      if (this.groups.at(groupIdx)?.birth.life !== 0) continue;
+      if (this.groups.at(groupIdx)?.bootstrap.life !== 0) continue;
       const mismatch = memberMismatch(each, initial);
       if (mismatch === undefined) continue;
       const alike = groups.get(mismatch) ?? [];

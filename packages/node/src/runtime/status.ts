@@ -9,7 +9,7 @@ export const groupStatus = (group: Group, checkpoints: CheckpointManager): Group
   const master = group.master.status;
   return {
     groupIdx: group.groupIdx,
-    kind: group.birth.kind,
+    kind: group.bootstrap.kind,
     ...state,
     leader: view.leader,
     ballot: view.ballot,
