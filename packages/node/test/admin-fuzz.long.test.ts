@@ -4,7 +4,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { SeededRandom } from '@gaios/testkit';
 import { GaiosError, proveRequest, type Node } from 'gaios';
 import { errorAnswer, toJson } from '../src/admin/answer.ts';
-import { actions, looks } from '../src/admin/routes.ts';
+import { actions, queries } from '../src/admin/routes.ts';
 import { closeAll, runAlone } from './alone.ts';
 
 const SECRET = 'a secret of more than sixteen bytes';
@@ -122,7 +122,7 @@ test(`no request is a failure of the node (SEED=${SEED})`, async () => {
     const whole = drawObject(random, FIELDS[path] ?? []);
     const body = random.chance(0.05) ? whole.slice(0, random.below(whole.length)) : whole;
     const query = `${random.pick(['group', 'forRestart', '%', '__proto__'])}=${encodeURIComponent(random.pick(ODD).slice(0, 60))}`;
-    const look = `${random.pick(Object.keys(looks))}?${query}`;
+    const look = `${random.pick(Object.keys(queries))}?${query}`;
     const isLook = random.chance(0.15);
     const { status, last } = isLook
       ? await answerOf(await fetch(`http://${node.adminAddress}${look}`))
