@@ -716,17 +716,17 @@ export class Node extends GuardedEmitter implements NodeApi {
       masterChanged: (change) => {
         const { groupIdx, node } = change;
         this.#tellUser('onMasterChange', () => options.onMasterChange?.(groupIdx, node, change.version));
-        this.#telemetry.tell('masterChange', change);
+        this.#telemetry.emit('masterChange', change);
       },
       membershipChanged: (change) => {
         const { groupIdx, members } = change;
         const tell = (): void => options.onMembershipChange?.(groupIdx, members, change.version);
         this.#tellUser('onMembershipChange', tell);
-        this.#telemetry.tell('membershipChange', change);
+        this.#telemetry.emit('membershipChange', change);
       },
       groupChanged: (group) => {
         this.#tellUser('onGroupChange', () => options.onGroupChange?.(group));
-        this.#telemetry.tell('groupChange', group);
+        this.#telemetry.emit('groupChange', group);
       },
       stored,
       nodeRecord,

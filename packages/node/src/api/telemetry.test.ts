@@ -16,8 +16,8 @@ test('a peer whose messages are all refused does not fill the log; listeners and
     { log: (_level, _message, facts) => void lines.push(facts) },
     { count: () => counted++, gauge() {}, observe() {} },
   );
-  for (; nowMs < 20_000; nowMs++) telemetry.tell('messageRejected', { peer: 2, reason: `nonsense ${nowMs}` });
-  telemetry.tell('messageRejected', { peer: 3, reason: 'once' });
+  for (; nowMs < 20_000; nowMs++) telemetry.emit('messageRejected', { peer: 2, reason: `nonsense ${nowMs}` });
+  telemetry.emit('messageRejected', { peer: 3, reason: 'once' });
   expect(lines).toEqual([
     { peer: 2, reason: 'nonsense 0' },
     { peer: 2, reason: 'nonsense 10000', unlogged: 9_999 },

@@ -113,17 +113,17 @@ export class Telemetry {
     return this.#emitter.listenerCount(name) > 0;
   }
 
-  tell<K extends EventName>(name: K, ...event: NodeEvents[K]): void {
+  emit<K extends EventName>(name: K, ...event: NodeEvents[K]): void {
     const { level, message, counter } = eventRows[name];
     const more = name === 'messageRejected' ? this.#rejectedOf(event[0] as RejectedMessage) : {};
     if (level !== undefined && more !== undefined)
       this.#logger?.log(level, message, { ...event[0], ...more });
     if (counter !== undefined) this.#metrics?.count(counter);
-    this.emit(name, ...event);
+    this.emitUnlogged(name, ...event);
   }
 
-  /** Tells only the listeners. */
-  emit<K extends EventName>(name: K, ...event: NodeEvents[K]): void {
+  /** Reaches only the listeners: no log line and no counter. */
+  emitUnlogged<K extends EventName>(name: K, ...event: NodeEvents[K]): void {
     if (!this.wants(name)) return;
     // eventemitter3 types the arguments by a conditional type that a generic K does not resolve.
     (this.#emitter.emit as (name: EventName, ...args: unknown[]) => boolean).call(

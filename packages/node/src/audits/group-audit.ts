@@ -219,7 +219,7 @@ export class GroupAudit implements AuditHooks {
       const key = `${nodeId} ${found.join()}`;
       if (found.length === 0 || told.has(key)) return;
       told.add(key);
-      telemetry.tell('auditDivergence', { groupIdx, instanceId, nodeId, differences: found });
+      telemetry.emit('auditDivergence', { groupIdx, instanceId, nodeId, differences: found });
     };
     for (const [nodeId, report] of reports) tell(nodeId, differences(report, verdict));
     tell(0, verdict.open.map(nameOf));

@@ -87,6 +87,6 @@ export const setAsideAhead = async (
     const left = checkpointInstanceOf(machine, groupIdx);
     if (left !== 0) throw aheadOfLog(groupIdx, smId, left);
     executor.machineAdded(machine);
-    telemetry.tell('machineSetAside', { groupIdx, smId, instanceId, keptIn });
+    telemetry.emit('machineSetAside', { groupIdx, smId, instanceId, keptIn });
   }
 };

@@ -133,7 +133,7 @@ export class GroupCleaning {
     if (below !== undefined && this.#group.replica.truncate(below)) {
       this.#sizes?.truncated(below);
       telemetry.count('gaios_cleaned_instances_total', below - before);
-      telemetry.tell('logCleaned', { groupIdx, minChosen: below });
+      telemetry.emit('logCleaned', { groupIdx, minChosen: below });
     }
     this.#arm();
     if (this.#measuring === 'due') void this.#measure();
@@ -231,7 +231,7 @@ export class GroupCleaning {
       checkpointInstanceId,
       holdFrom: this.#sizes?.firstWithin(checkpointInstanceId, this.#holdBytes) ?? 1,
       lagFrom: this.#sizes?.firstWithin(checkpointInstanceId, this.#shared.logBytes.lag) ?? 1,
-      lostUpTo: this.#group.rows.lostUpTo,
+      lostUpTo: this.#group.logRepair.lostUpTo,
       holds: this.#isAlone ? [view.minChosen, ...holds] : holds,
       peers: [...this.#group.replica.peersAt()]
         .filter(([peer]) => this.#isMember(peer))

@@ -188,7 +188,7 @@ export class CheckpointCreation {
     const smIds = this.without;
     if (smIds.length === 0) return true;
     const { groupIdx } = this.#group;
-    if (!this.#saidWithout) this.#shared.telemetry.tell('checkpointNotOffered', { groupIdx, smIds });
+    if (!this.#saidWithout) this.#shared.telemetry.emit('checkpointNotOffered', { groupIdx, smIds });
     this.#saidWithout = true;
     return false;
   }
@@ -208,7 +208,7 @@ export class CheckpointCreation {
       const made = await (this.#replay.replayer === undefined ? writers.take(write) : write());
       this.#isOwed = false;
       this.#policy?.made(made.manifest.instanceId, time.nowMs());
-      telemetry.tell('checkpointMade', { groupIdx, durationMs: time.nowMs() - sinceMs, ...infoOf(made) });
+      telemetry.emit('checkpointMade', { groupIdx, durationMs: time.nowMs() - sinceMs, ...infoOf(made) });
       this.#made();
       // An automatic checkpoint may have become due meanwhile.
       if (at > 0) this.#check();
@@ -226,7 +226,7 @@ export class CheckpointCreation {
     this.#policy?.failed(this.#shared.time.nowMs());
     this.#alarm.in(RETRY_CHECK_MS);
     const reason = error instanceof Error ? error.message : String(error);
-    this.#shared.telemetry.tell('checkpointFailed', {
+    this.#shared.telemetry.emit('checkpointFailed', {
       groupIdx,
       stage: 'make',
       peer: 0,
@@ -359,7 +359,7 @@ export class CheckpointCreation {
       const found = differences(mine, theirs);
       if (found.length === 0) continue;
       const facts = { groupIdx, instanceId, peer: theirs.nodeId, differences: found };
-      this.#shared.telemetry.tell('checkpointDivergence', facts);
+      this.#shared.telemetry.emit('checkpointDivergence', facts);
     }
   }
 }

@@ -360,7 +360,7 @@ export class GroupCheckpoints {
   }
 
   async #remove({ id }: StoredCheckpoint, error: unknown): Promise<void> {
-    this.#shared.telemetry.tell('checkpointRemoved', { groupIdx: this.groupIdx, id, error });
+    this.#shared.telemetry.emit('checkpointRemoved', { groupIdx: this.groupIdx, id, error });
     await this.#shared.store.remove(this.groupIdx, id).catch(() => {});
   }
 
@@ -399,7 +399,7 @@ export class GroupCheckpoints {
     if (this.#stopped || this.#group.executor.executedUpTo < instanceId) return;
     this.#repaired(checkpoint);
     this.creation.begin(instanceId);
-    this.#shared.telemetry.tell('checkpointInstalled', { groupIdx: this.groupIdx, from, id, instanceId });
+    this.#shared.telemetry.emit('checkpointInstalled', { groupIdx: this.groupIdx, from, id, instanceId });
     this.cleaning.begin();
   }
 }

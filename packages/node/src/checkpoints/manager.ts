@@ -91,7 +91,7 @@ export const openCheckpoints = async (
   const root =
     dataDir === undefined ? '/checkpoints' : `${resolve(dataDir).replaceAll('\\', '/')}/checkpoints`;
   const onDamaged = (groupIdx: number, id: string, error: unknown): void =>
-    telemetry.tell('checkpointRemoved', { groupIdx, id, error });
+    telemetry.emit('checkpointRemoved', { groupIdx, id, error });
   return CheckpointStore.open({ files, codec: manifestCodec, onDamaged }, { root, keep });
 };
 
@@ -299,7 +299,7 @@ export class CheckpointManager {
 
   /** A group lacks log, from this instance on, that nobody has any more. */
   needed(groupIdx: number, from: number): void {
-    this.#parts.telemetry.tell('needsCheckpoint', { groupIdx, from });
+    this.#parts.telemetry.emit('needsCheckpoint', { groupIdx, from });
     if (this.#groups.get(groupIdx)?.transfer.awaitsSender() === true) return;
     if (this.isOn) return this.#need(groupIdx);
     const detail =

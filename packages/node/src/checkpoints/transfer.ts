@@ -161,7 +161,7 @@ export class CheckpointTransfer {
       isCaughtUp: () => this.#isCaughtUp(),
       install: (checkpoint: StoredCheckpoint) => install(checkpoint, this.#from),
       lost: ({ id }: StoredCheckpoint) => {
-        shared.telemetry.tell('checkpointRemoved', { groupIdx, id, error: new Error('it is damaged') });
+        shared.telemetry.emit('checkpointRemoved', { groupIdx, id, error: new Error('it is damaged') });
         lost();
       },
       wanted,
@@ -195,20 +195,20 @@ export class CheckpointTransfer {
       const isLast = event.bytesDone >= event.bytesTotal;
       if (!isLast && time.nowMs() < this.#toldMs + PROGRESS_MS) return;
       this.#toldMs = time.nowMs();
-      telemetry.tell('checkpointProgress', event);
+      telemetry.emit('checkpointProgress', event);
     },
     received: ({ from }) => void (this.#from = from),
     installed: ({ from }) => this.#installed(from),
     caughtUp: ({ groupIdx, from, id }) =>
-      this.#parts.shared.telemetry.tell('checkpointCaughtUp', { groupIdx, from, id }),
+      this.#parts.shared.telemetry.emit('checkpointCaughtUp', { groupIdx, from, id }),
     sent: ({ kind: _kind, ...event }) => {
       const { telemetry } = this.#parts.shared;
       telemetry.count('gaios_checkpoint_sent_bytes_total', event.bytesSent);
-      telemetry.tell('checkpointSent', event);
+      telemetry.emit('checkpointSent', event);
     },
     failed: ({ kind: _kind, side, ...event }) => {
       const stage = side === 'sender' ? 'send' : 'receive';
-      this.#parts.shared.telemetry.tell('checkpointFailed', { stage, ...event });
+      this.#parts.shared.telemetry.emit('checkpointFailed', { stage, ...event });
       if (side === 'receiver') this.#parts.shared.received();
     },
   };

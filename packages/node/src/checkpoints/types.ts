@@ -74,7 +74,7 @@ export interface CheckpointedGroup {
   readonly hasReplayed: boolean;
   /** The value that the group has to execute next is damaged, and nobody has it any more. */
   readonly lacksRow: boolean;
-  readonly rows: { readonly lostUpTo: number };
+  readonly logRepair: { readonly lostUpTo: number };
   readonly leads: boolean;
   readonly replica: {
     truncate(below: number): boolean;

@@ -142,7 +142,7 @@ export class DirectoryManager {
       barrier: (call) => this.#barrier(call),
       propose: async (command, call) => (await this.#propose(encodeCommand(command), call)).result,
       holds: (groupIdx, incarnation) => this.reconciler.holds(groupIdx, incarnation),
-      progress: (event: NodeEvents['groupProgress'][0]) => telemetry.tell('groupProgress', event),
+      progress: (event: NodeEvents['groupProgress'][0]) => telemetry.emit('groupProgress', event),
     });
   }
 

@@ -273,7 +273,7 @@ export class GroupReconciler {
       const detail = 'the state machines of the group could not be created';
       const error = isTyped ? cause : new GaiosError('GROUP_STOPPED', detail, { facts, cause });
       this.#failed.set(groupIdx, { life, error });
-      if (!isShortage(error)) return telemetry.tell('groupStopped', { groupIdx, error });
+      if (!isShortage(error)) return telemetry.emit('groupStopped', { groupIdx, error });
       if (!hasFailed)
         telemetry.log('warn', 'a group waits until its machines can open their files', { groupIdx, error });
       this.#parts.reconcileLater(groupIdx);

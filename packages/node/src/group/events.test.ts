@@ -5,7 +5,10 @@ type Parts = Parameters<typeof eventHandlers>;
 
 test('a peer belongs to another cluster if it sends another gid to a disk that is bound', () => {
   const met: number[] = [];
-  const shared = { telemetry: { tell: () => {} }, strangerMet: (peer: number) => void met.push(peer) };
+  const shared = {
+    telemetry: { emit: () => {} },
+    listener: { strangerMet: (peer: number) => void met.push(peer) },
+  };
   const hear = (peer: number, gid: number, bound: boolean): void => {
     const group = { groupIdx: 0, view: { bound, configuration: { gid: 7 } } };
     const handlers = eventHandlers(

@@ -33,20 +33,20 @@ export const eventHandlers = (
   const { groupIdx } = group;
   return {
     leaderChange: ({ leader, ballot }) => {
-      telemetry.tell('leaderChange', { groupIdx, leader, ballot });
+      telemetry.emit('leaderChange', { groupIdx, leader, ballot });
       if (leader !== 0) group.reads.leaderChanged();
       hooks.leadershipChanged();
       group.waiters.check();
     },
     campaign: ({ ballot, phase }) => {
-      telemetry.tell('campaign', { groupIdx, ballot, phase });
+      telemetry.emit('campaign', { groupIdx, ballot, phase });
     },
     steppedDown: ({ ballot, reason }) => {
-      telemetry.tell('steppedDown', { groupIdx, ballot, reason });
+      telemetry.emit('steppedDown', { groupIdx, ballot, reason });
       hooks.leadershipChanged();
     },
     learned: ({ from, to, peer }) => {
-      telemetry.tell('learned', { groupIdx, from, to, peer });
+      telemetry.emit('learned', { groupIdx, from, to, peer });
     },
     // The user is told when the instance is executed, because callbacks keep the order of execution
     // (docs/internals/invariants.md, D4).
@@ -57,11 +57,11 @@ export const eventHandlers = (
     },
     notVoting: ({ reason }) => {
       hooks.notVotes(reason);
-      telemetry.tell('notVoting', { groupIdx, reason });
+      telemetry.emit('notVoting', { groupIdx, reason });
     },
     divergence: ({ instanceId, mine, theirs, peer }) => {
       const facts = { instanceId, mine, theirs, peer };
-      telemetry.tell('divergence', { groupIdx, ...facts });
+      telemetry.emit('divergence', { groupIdx, ...facts });
       if (group.view.stopped !== undefined) group.stop(new InvariantViolation('replicas agree', facts));
     },
     messageRejected: ({ peer, message, gid, reason }) => {
@@ -70,13 +70,13 @@ export const eventHandlers = (
       // generation, while the others send the present one.
       if (bound && gid !== 0 && gid !== configuration.gid) listener.strangerMet(peer, groupIdx);
       const text = `group ${groupIdx}, ${message}: ${reason}`;
-      telemetry.tell('messageRejected', { peer, reason: text });
+      telemetry.emit('messageRejected', { peer, reason: text });
     },
     needsCheckpoint: ({ from }) => {
       const reason = `no peer has instance ${from} any more`;
       hooks.notVotes(reason);
       // Listeners rely on the event. Its log line would be wrong, since the node keeps its vote.
-      telemetry.emit('notVoting', { groupIdx, reason });
+      telemetry.emitUnlogged('notVoting', { groupIdx, reason });
       listener.needsCheckpoint(groupIdx, from);
     },
     needsNoCheckpoint: () => {},

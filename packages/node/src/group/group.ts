@@ -74,8 +74,8 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   readonly audit: GroupAudit;
   readonly installations: Installations;
   readonly disk: DiskBinding;
-  readonly rows: LogRepair;
-  readonly steps: GroupSteadyState;
+  readonly logRepair: LogRepair;
+  readonly steadyState: GroupSteadyState;
   readonly timestamps: Timestamps;
   readonly #shared: GroupShared;
   readonly #others: OtherVoters;
@@ -124,8 +124,8 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
       replayTo,
       limits: tuning,
     });
-    this.disk = new DiskBinding(self, (step, line) => telemetry.tell('diskStep', { groupIdx, step, line }));
-    this.rows = new LogRepair(logRepairHost(this, shared, () => this.#rowDelayed()));
+    this.disk = new DiskBinding(self, (step, line) => telemetry.emit('diskStep', { groupIdx, step, line }));
+    this.logRepair = new LogRepair(logRepairHost(this, shared, () => this.#repairDelayed()));
     this.audit = new GroupAudit({ group: this, self, telemetry, clock, replayTo });
     const builtIn = [
       this.master.machine,
@@ -140,7 +140,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     const { lease } = this.leadership;
     const options = replicaOptions(
       groupIdx,
-      { bootstrap, lease, rows: this.rows, timestamps: this.timestamps, ...shared },
+      { bootstrap, lease, logRepair: this.logRepair, timestamps: this.timestamps, ...shared },
       tuning,
       this.machines,
     );
@@ -149,7 +149,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     this.#others = new OtherVoters(self, replica, liveness);
     this.gate = new DurabilityGate(this);
     const overload = new Overload(tuning, random, (ratePercent) =>
-      telemetry.tell('overload', { groupIdx, ratePercent }),
+      telemetry.emit('overload', { groupIdx, ratePercent }),
     );
     // Without spreads, because V8 keeps what comes from a spread in a second object.
     this.proposals = new Proposals({
@@ -187,7 +187,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
       deadlines,
       slice: driver.slice,
     });
-    this.steps = new GroupSteadyState(this, this.replica, shared);
+    this.steadyState = new GroupSteadyState(this, this.replica, shared);
     this.installations = new Installations({
       groupIdx,
       machines: this.machines,
@@ -247,7 +247,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
 
   /** The next value to execute is damaged in the log, and no peer has it any more. */
   get lacksRow(): boolean {
-    return this.rows.isGone(this.executor.executedUpTo + 1);
+    return this.logRepair.isGone(this.executor.executedUpTo + 1);
   }
 
   /** Whether nothing can be executed until something else happens. */
@@ -405,7 +405,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
       this.executor.run();
     }
     if (isWoken) this.leadership.review();
-    if (this.#hasEntered && this.#shared.coalescing.propose(this.steps)) this.#hasEntered = false;
+    if (this.#hasEntered && this.#shared.coalescing.propose(this.steadyState)) this.#hasEntered = false;
     // Most executions have no effects.
     const effects = this.#hasEntered ? this.replica.take(this.#readLeaseClock) : undefined;
     this.#hasEntered = false;
@@ -451,7 +451,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     for (const instance of instances) this.executor.add(instance);
     if (telemetry.wants('chosen')) {
       for (const { instanceId } of instances)
-        telemetry.tell('chosen', { groupIdx: this.groupIdx, instanceId });
+        telemetry.emit('chosen', { groupIdx: this.groupIdx, instanceId });
     }
     // A follower first writes its vote, because the leader waits for it, and executes in the next turn. At the leader,
     // callers wait for the execution.
@@ -461,7 +461,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
 
   load(load: Load): void {
     const { from, to, bytesMax } = load;
-    this.rows.serve({ from, to, bytesMax }).then(
+    this.logRepair.serve({ from, to, bytesMax }).then(
       (records) => this.replica.loaded(load, records),
       (error: unknown) => this.#readFailed(error),
     );
@@ -503,11 +503,11 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     this.#shared.listener.executed(this.groupIdx, upTo);
     if (this.#onReplayed !== undefined && this.hasReplayed) this.#onReplayed();
     if (telemetry.wants('executed'))
-      telemetry.tell('executed', { groupIdx: this.groupIdx, executedUpTo: upTo });
+      telemetry.emit('executed', { groupIdx: this.groupIdx, executedUpTo: upTo });
   }
 
   stalled(stall: Stall): void {
-    this.#shared.telemetry.tell('stalled', { groupIdx: this.groupIdx, ...stall });
+    this.#shared.telemetry.emit('stalled', { groupIdx: this.groupIdx, ...stall });
     this.wake();
     if (!this.executor.isStalled) return;
     this.leadership.resign('a state machine cannot execute');
@@ -522,7 +522,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   }
 
   resumed(): void {
-    this.#shared.telemetry.tell('resumed', { groupIdx: this.groupIdx });
+    this.#shared.telemetry.emit('resumed', { groupIdx: this.groupIdx });
     this.leadership.changed();
   }
 
@@ -538,7 +538,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     readonly to: number;
     readonly bytesMax: number;
   }): Promise<readonly LogRecord[]> {
-    return this.rows.read(range);
+    return this.logRepair.read(range);
   }
 
   // ---------------------------------------------------------------- the end
@@ -551,7 +551,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   stop(error: unknown, release = false): void {
     if (this.#stopped !== undefined) return;
     this.#end('GROUP_STOPPED', error, release);
-    this.#shared.telemetry.tell('groupStopped', { groupIdx: this.groupIdx, error });
+    this.#shared.telemetry.emit('groupStopped', { groupIdx: this.groupIdx, error });
     this.#shared.listener.stopped(this.groupIdx);
   }
 
@@ -563,7 +563,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   #end(code: EndCode, error: unknown, release: boolean): void {
     this.#stopped = { error, code };
     this.executor.stop();
-    this.rows.stop();
+    this.logRepair.stop();
     this.gate.clear();
     this.installations.stop();
     this.#shared.deadlines.remove(this);
@@ -593,7 +593,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   // ---------------------------------------------------------------- inside
 
   /** Damaged values in the log could not be repaired yet. */
-  #rowDelayed(): void {
+  #repairDelayed(): void {
     if (this.lacksRow) return this.waitsForCheckpoint();
     this.#onReplayed?.();
     this.leadership.review();

@@ -41,7 +41,7 @@ export interface ReplicaOptionsParts {
   readonly lease: LeaseOptions;
   readonly followNodeId: number | undefined;
   readonly useMaster: (groupIdx: number) => boolean;
-  readonly rows: { readonly lostUpTo: number };
+  readonly logRepair: { readonly lostUpTo: number };
   readonly timestamps: Timestamps;
 }
 
@@ -72,7 +72,7 @@ export const replicaOptions = (
     lease,
     disk: parts.storage,
     activity: parts.driver.commits,
-    damage: parts.rows,
+    damage: parts.logRepair,
     ...(parts.followNodeId === undefined ? {} : { followNodeId: parts.followNodeId }),
     ports: {
       frame: (batch) =>

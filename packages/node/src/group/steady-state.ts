@@ -1,4 +1,6 @@
-/** The usual steps of one group (core steps.ts), which driver/coalescing.ts takes for many groups at once. */
+/**
+ * The short path of a settled group (core steady-state.ts), which driver/coalescing.ts takes for many groups at once.
+ */
 
 import {
   acceptOf,

@@ -79,8 +79,8 @@ export const membershipHost = (group: HostedGroup, shared: HostShared): Membersh
     checkMembers: (members) => shared.checkMembers(groupIdx, members),
     inquire: () => group.replica.campaign(false),
     membershipChanged: (change) => shared.listener.membershipChanged(change),
-    membershipProgress: (event) => telemetry.tell('membershipProgress', { groupIdx, ...event }),
-    membershipDuty: (event, line) => telemetry.tell('membershipDuty', { groupIdx, line, ...event }),
+    membershipProgress: (event) => telemetry.emit('membershipProgress', { groupIdx, ...event }),
+    membershipDuty: (event, line) => telemetry.emit('membershipDuty', { groupIdx, line, ...event }),
   };
 };
 

@@ -192,7 +192,7 @@ export class PeerLiveness implements Due {
     this.#lastSeenMs = nowMs;
     if (gapMs <= heartbeatIntervalMs + electionTimeoutMs * PAUSE_SHARE) return;
     this.#holdUntilMs = nowMs + heartbeatIntervalMs;
-    this.#parts.telemetry.tell('paused', { durationMs: Math.round(gapMs) });
+    this.#parts.telemetry.emit('paused', { durationMs: Math.round(gapMs) });
   }
 
   connected(identity: Identity): void {
@@ -275,7 +275,7 @@ export class PeerLiveness implements Due {
     if (clock.uptimeMs === undefined) return;
     const sleepMs = this.#sleepMs(clock.uptimeMs());
     if (sleepMs <= SLEEP_SLACK_MS) return;
-    telemetry.tell('paused', { durationMs: Math.round(sleepMs) });
+    telemetry.emit('paused', { durationMs: Math.round(sleepMs) });
     this.#sleptMs += sleepMs;
     this.support.suspended();
     this.clocks.clear();
@@ -327,14 +327,14 @@ export class PeerLiveness implements Due {
     const { identity } = peer;
     if (peer.up || !peer.heard || identity === undefined || this.support.granted(identity) === 0) return;
     peer.up = true;
-    this.#parts.telemetry.tell('peerUp', { peer: identity });
+    this.#parts.telemetry.emit('peerUp', { peer: identity });
     this.#parts.up(identity);
   }
 
   #down(peer: Peer, reason: string): void {
     if (!peer.up) return;
     peer.up = false;
-    this.#parts.telemetry.tell('peerDown', { nodeId: peer.nodeId, reason });
+    this.#parts.telemetry.emit('peerDown', { nodeId: peer.nodeId, reason });
     this.#parts.down(peer.nodeId);
   }
 }

@@ -313,7 +313,7 @@ export class LogRepair {
     const isTooEarly = tried.size === 0 && ++job.rounds === 1;
     if (job.told !== why && !isTooEarly) {
       job.told = why;
-      telemetry.tell('logDamaged', { groupIdx, instanceId, why, line: lineOf(instanceId, why) });
+      telemetry.emit('logDamaged', { groupIdx, instanceId, why, line: lineOf(instanceId, why) });
     }
     tried.clear();
     without.clear();
@@ -340,7 +340,7 @@ export class LogRepair {
       this.#repaired += repaired.length;
       this.#last = `the last of them instance ${to}, from node ${peer}`;
       telemetry.count('gaios_log_repairs_total', repaired.length);
-      telemetry.tell('logRepaired', { groupIdx, from: first, to, count: repaired.length, peer });
+      telemetry.emit('logRepaired', { groupIdx, from: first, to, count: repaired.length, peer });
     }
     for (const instanceId of repaired) {
       const ended = this.#jobs.get(instanceId);
@@ -348,7 +348,7 @@ export class LogRepair {
     }
     if (!this.#jobs.has(from)) return;
     if (entries.length > 0)
-      telemetry.tell('messageRejected', {
+      telemetry.emit('messageRejected', {
         peer,
         reason: `its instance ${from} does not fit the damaged row`,
       });

@@ -72,7 +72,7 @@ export class Inbound {
     }
     if (decoded.kind === 'rows') {
       const { message } = decoded;
-      groups.at(message.groupIdx)?.rows.receive(from, message);
+      groups.at(message.groupIdx)?.logRepair.receive(from, message);
       return;
     }
     coalescing.hurry();
@@ -110,6 +110,6 @@ export class Inbound {
   }
 
   #rejected({ nodeId }: Identity, reason: string): void {
-    this.#parts.telemetry.tell('messageRejected', { peer: nodeId, reason });
+    this.#parts.telemetry.emit('messageRejected', { peer: nodeId, reason });
   }
 }

@@ -109,7 +109,7 @@ export class Runtime implements GroupListener {
     this.membershipChanged = parts.membershipChanged;
     const sender = new PeerSender(transport);
     this.#refusals = new Refusals((peer, reason, kind) =>
-      telemetry.tell('peerRefused', { nodeId: peer, reason, kind }),
+      telemetry.emit('peerRefused', { nodeId: peer, reason, kind }),
     );
     this.#strangers = new Strangers(() => clock.monotonicMs());
     this.#rollbackDetector = new RollbackDetector({
@@ -118,7 +118,7 @@ export class Runtime implements GroupListener {
         this.#commits.gatherRecord(record, done);
         this.#driver.begin();
       },
-      refused: (peer, reason) => telemetry.tell('copyRefused', { peer, reason }),
+      refused: (peer, reason) => telemetry.emit('copyRefused', { peer, reason }),
     });
     this.#deadlines = new Deadlines(clock);
     this.#commits = new GroupCommit({
@@ -134,7 +134,7 @@ export class Runtime implements GroupListener {
       self: storage.identity,
       commits: this.#commits,
       limits: tuning,
-      groupAt: (groupIdx) => this.groups.at(groupIdx)?.steps,
+      groupAt: (groupIdx) => this.groups.at(groupIdx)?.steadyState,
       send: (to, message) => sender.coalesced(to, message),
       receive: (from, message) => this.#inbound.single(from, message),
       flush: () => this.#driver.flush(),
@@ -298,7 +298,7 @@ export class Runtime implements GroupListener {
   /** Messages for people about the node as a whole. */
   get notices(): readonly string[] {
     const { replaced } = this.ports.storage;
-    const damage = this.groups.all.flatMap(({ rows }) => rows.line ?? []);
+    const damage = this.groups.all.flatMap(({ logRepair }) => logRepair.line ?? []);
     const self = this.options.nodes.find(({ nodeId }) => nodeId === this.options.nodeId);
     return [
       ...(replaced === undefined ? [] : [replacedLine(replaced)]),
@@ -351,7 +351,7 @@ export class Runtime implements GroupListener {
     this.#started = true;
     const { replaced } = storage;
     if (replaced !== undefined)
-      this.telemetry.tell('diskReplaced', { ...replaced, line: replacedLine(replaced) });
+      this.telemetry.emit('diskReplaced', { ...replaced, line: replacedLine(replaced) });
     this.balancer.start();
     this.#peersChanged(this.#addressBook.peers);
     this.#liveness.start();
@@ -420,7 +420,7 @@ export class Runtime implements GroupListener {
     this.#storageError = { error };
     this.#liveness.silence();
     this.#commits.stop();
-    this.telemetry.tell('storageError', { error });
+    this.telemetry.emit('storageError', { error });
     for (const group of this.groups.all) group.stop(error, true);
     this.directory.end('GROUP_STOPPED', error);
   }

@@ -72,8 +72,8 @@ export class Shutdown {
       ports.clock.defer(() => ports.clock.defer(resolve));
     });
     await this.limited(commits.idle(), LAST_WORK_MS);
-    for (const { executor, rows } of groups.all) {
-      rows.stop();
+    for (const { executor, logRepair } of groups.all) {
+      logRepair.stop();
       executor.stop();
     }
     await this.limited(Promise.all(groups.all.map(({ executor }) => executor.whenIdle())), LAST_WORK_MS);
@@ -88,8 +88,8 @@ export class Shutdown {
     elections.close();
     liveness.stop();
     commits.stop();
-    for (const { executor, rows } of groups.all) {
-      rows.stop();
+    for (const { executor, logRepair } of groups.all) {
+      logRepair.stop();
       executor.stop();
     }
     await this.limited(checkpoints.stop(), LAST_WORK_MS);
