@@ -1,9 +1,9 @@
 /**
  * Decides what becomes of the instances above the certain ones. The dead nodes may have chosen values that no remaining
- * folder has; nobody can tell. As a new leader would (rule 3 in docs/invariants.md), the repair keeps the value with
- * the highest ballot for each instance, up to the first gap. A value after a gap may depend on what is lost, so it is
- * given up unless it is known to be chosen. Lost instances become no-ops, so that nothing of the old generation stays
- * open.
+ * folder has; nobody can tell. As a new leader would (rule 3 in docs/internals/invariants.md), the repair keeps the
+ * value with the highest ballot for each instance, up to the first gap. A value after a gap may depend on what is lost,
+ * so it is given up unless it is known to be chosen. Lost instances become no-ops, so that nothing of the old
+ * generation stays open.
  */
 
 import { encodeBatch, InvariantViolation, type LogRecord } from '@gaios/sm-base';
