@@ -3,9 +3,9 @@
  * which the directory names this node a member. Every decision follows from what the directory says now, what runs, and
  * what the disk holds. So after a crash at any step, repeating the decision completes it.
  *
- * The data on disk says to which incarnation of its index it belongs (docs/membership.md, "Kinds and lives"). An older
- * incarnation is deleted durably before the next one starts. A younger incarnation is left alone, because this node has
- * not executed the directory that far yet.
+ * The data on disk says to which incarnation of its index it belongs (docs/membership.md, "Kinds and incarnations"). An
+ * older incarnation is deleted durably before the next one starts. A younger incarnation is left alone, because this
+ * node has not executed the directory that far yet.
  */
 
 import { GaiosError } from '@gaios/sm-base';
