@@ -50,7 +50,7 @@ import { closePorts, openPorts } from './runtime/open-ports.ts';
 import { Runtime, type RuntimePorts } from './runtime/runtime.ts';
 import { groupStatus } from './runtime/status.ts';
 import { notExecuted } from './util/errors.ts';
-import { version } from './version.ts';
+import { version as gaiosVersion } from './version.ts';
 
 /**
  * Runs this process's part of all groups.
@@ -624,7 +624,7 @@ export class Node extends GuardedEmitter implements NodeApi {
       nodeId,
       storageId,
       boot,
-      version,
+      version: gaiosVersion,
       clusterName: options.clusterName,
       state: this.#state,
       peers: ports.transport.peers(),
@@ -736,7 +736,11 @@ export class Node extends GuardedEmitter implements NodeApi {
     this.#admin = await openAdmin(this, options, ports);
     await this.#runtime.start();
     await this.#runtime.replayed();
-    this.#telemetry.log('info', 'node runs', { ...identity, version, groups: checked.groupCount });
+    this.#telemetry.log('info', 'node runs', {
+      ...identity,
+      version: gaiosVersion,
+      groups: checked.groupCount,
+    });
     this.#certificate?.watch((notice) => this.#telemetry.log('warn', notice, {}));
   }
 

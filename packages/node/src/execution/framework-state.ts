@@ -17,6 +17,7 @@ import {
   type StoredClient,
 } from '@gaios/proto';
 import type { ReplaySnapshot, ReplayState } from './replay-state.ts';
+import { NO_BYTES } from '../util/bytes.ts';
 
 /** One of Gaios's own machines, which every replica of a group has. */
 export interface FrameworkMachine {
@@ -34,7 +35,6 @@ export interface FrameworkMachine {
 
 /** Increase this when older versions cannot read what this one writes. */
 const FORMAT = 1;
-const NO_BYTES = new Uint8Array(0);
 
 /**
  * The state at `instanceId`. `state` and `machines` must have executed exactly up to there. The result stays valid

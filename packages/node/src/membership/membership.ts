@@ -37,6 +37,7 @@ import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { MembershipHost } from './membership-host.ts';
 import { MemberProbe, type MemberProbeHost } from './member-probe.ts';
 import { isRemoval, RemovalNotices } from './removal-notices.ts';
+import { NO_BYTES } from '../util/bytes.ts';
 
 export interface GroupMembershipParts {
   readonly host: MembershipHost;
@@ -57,7 +58,6 @@ interface Call {
 }
 
 const rules = { applyChange, decodeChange, initialConfiguration };
-const NO_BYTES = new Uint8Array(0);
 /**
  * A change that the facts do not allow is refused only after this many rounds of questions. A busy machine may miss one
  * or two rounds, but not this many.
