@@ -1,7 +1,8 @@
 /**
- * Repairs damaged values of chosen instances from peers (docs/protocol.md, "Repair of damaged values"). The whole group
- * knows what such a row must hold, and no vote is lost with it, so this node goes on voting meanwhile. The storage
- * accepts only a value that matches the checksum in the damaged row. A peer whose answer does not match is skipped.
+ * Repairs damaged values of chosen instances from peers (docs/internals/protocol.md, "Repair of damaged values"). The
+ * whole group knows what such a row must hold, and no vote is lost with it, so this node goes on voting meanwhile. The
+ * storage accepts only a value that matches the checksum in the damaged row. A peer whose answer does not match is
+ * skipped.
  *
  * Peers are asked one after the other, until one of them has the value or a checkpoint replaces it.
  *
