@@ -17,6 +17,7 @@ const staticChecks = [
   ['format', [tool.prettier, '--check', '.']],
   ['types that users get', ['scripts/published-types.mjs']],
   ['API report', ['scripts/api.mjs', '--check']],
+  ['reference', ['scripts/reference.mjs', '--check']],
   ['generated code', ['proto/scripts/generate.js', '--check']],
 ];
 const checks = long ? [] : staticChecks;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { checkDeterminism, stateMachineConformance } from '@gaios/testkit';
 import { TestCluster } from '@gaios/testkit/cluster';
+import { simulate } from '@gaios/testkit/sim';
 import { StateMachine } from 'gaios';
 
 const BANK_ID = 1;
@@ -11,8 +12,8 @@ interface Transfer {
   readonly amount: number;
 }
 
-const transfer = (from: string, to: string, amount: number): Uint8Array =>
-  Buffer.from(JSON.stringify({ from, to, amount } satisfies Transfer));
+const transfer = (from: string, to: string, amount: number, id = 0): Uint8Array =>
+  Buffer.from(JSON.stringify({ from, to, amount, id }));
 
 /** Never throws: `execute` would be retried for ever. */
 const decode = (value: Uint8Array): Transfer | undefined => {
@@ -101,5 +102,27 @@ describe('bank', () => {
       expect(result).toBe(140);
     }
     await cluster.close();
+  });
+
+  it('agrees on every replica under random faults', async () => {
+    const names = ['ann', 'bob', 'cat'];
+    const report = await simulate({
+      seed: 1,
+      nodes: 3,
+      simulatedMs: 10_000,
+      operationsPerSecond: 20,
+      faults: { kinds: ['crash', 'loss', 'partition'] },
+      stateMachine: () => new Bank(),
+      workload: {
+        // The index makes each value unique, so that the checkers can follow it.
+        operation: (index, random) => ({
+          kind: 'propose',
+          smId: BANK_ID,
+          values: [transfer(random.pick(names), random.pick(names), 1 + random.below(80), index)],
+        }),
+      },
+    });
+    expect(report.failure).toBeUndefined();
+    expect(report.executed).toBeGreaterThan(20);
   });
 });

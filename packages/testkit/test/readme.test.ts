@@ -1,4 +1,4 @@
-/** README.md shows the tested example, letter for letter. */
+/** README.md shows the tested example, letter for letter but for the name under which it is installed. */
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
@@ -6,5 +6,6 @@ import { expect, test } from '@jest/globals';
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
 
 test('README.md shows the example', () => {
-  expect(read('../README.md')).toContain(`\`\`\`ts\n${read('./example.test.ts')}\`\`\`\n`);
+  const example = read('./example.test.ts').replaceAll("'@gaios/testkit", "'gaios/testkit");
+  expect(read('../README.md')).toContain(`\`\`\`ts\n${example}\`\`\`\n`);
 });

@@ -66,11 +66,13 @@ export interface CheckpointsApi {
 export interface CheckpointEvents {
   /** This node lacks log from `from` on that is deleted everywhere. It asks the others for a checkpoint. */
   needsCheckpoint: [event: { groupIdx: number; from: number }];
+  /** A checkpoint is complete and durable. */
   checkpointMade: [event: { groupIdx: number; durationMs: number } & CheckpointInfo];
   /** A checkpoint could not be made, sent or received. It is tried again, and what was there before is unchanged. */
   checkpointFailed: [event: CheckpointFailure];
   /** The progress of a transfer, about ten times per second. */
   checkpointProgress: [event: CheckpointProgress];
+  /** A peer has received a checkpoint from this node. */
   checkpointSent: [event: { groupIdx: number; to: number; id: string; bytesSent: number }];
   /** `from` 0: the checkpoint was already on this disk. */
   checkpointInstalled: [event: { groupIdx: number; from: number; id: string; instanceId: number }];
@@ -89,5 +91,6 @@ export interface CheckpointEvents {
    * state.
    */
   machineSetAside: [event: { groupIdx: number; smId: number; instanceId: number; keptIn: string }];
+  /** The log below `minChosen` was deleted. */
   logCleaned: [event: { groupIdx: number; minChosen: number }];
 }

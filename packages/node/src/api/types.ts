@@ -62,6 +62,7 @@ export interface NodePorts {
 }
 
 export interface NodeOptions {
+  /** The id of this node in `nodes`. */
   readonly nodeId: number;
   /** All initial members, including this node. The same on every node. */
   readonly nodes: readonly NodeAddress[];
@@ -99,6 +100,7 @@ export interface NodeOptions {
   readonly groupKinds?: readonly string[] | undefined;
   /** Secret that all nodes share, at least 16 bytes. Without `secret` or `tls`, only loopback addresses are allowed. */
   readonly secret?: string | Uint8Array | undefined;
+  /** Key, certificate and authority for mutual TLS between the nodes. */
   readonly tls?: TlsOptions | undefined;
   /** Address to listen on. Default: the address of this node in `nodes`. */
   readonly listenAddress?: string | undefined;
@@ -196,10 +198,13 @@ export interface NodeOptions {
    * they begin after `continueCheckpointReplayer`.
    */
   readonly useCheckpointReplayer?: boolean | undefined;
+  /** Gets the log lines, see `pinoLogger`. Default: nothing is logged. */
   readonly logger?: Logger | undefined;
+  /** Gets the metrics, see `promMetrics`. Default: nothing is measured. */
   readonly metrics?: Metrics | undefined;
+  /** Replacements for storage, transport, clock and others, as the testkit passes them. */
   readonly ports?: NodePorts | undefined;
-  /** All numeric options: `heartbeatIntervalMs`, `electionTimeoutMs`, `windowInstances`, … See `tuning.ts`. */
+  /** All numeric options: `heartbeatIntervalMs`, `electionTimeoutMs`, `windowInstances`, … See docs/reference.md. */
   readonly tuning?: Readonly<Partial<Record<OptionName, number | undefined>>> | undefined;
 }
 
@@ -392,8 +397,11 @@ export interface NodeStatus {
 
 /** The events of `Node`, which replace phxpaxos's breakpoints. Handlers run synchronously and must not throw. */
 export interface NodeEvents extends CheckpointEvents {
+  /** This node knows of another leader; 0 is none. */
   leaderChange: [event: { groupIdx: number; leader: number; ballot: number }];
+  /** The group has a new version of its master (see `onMasterChange`). */
   masterChange: [event: { groupIdx: number; node: number; version: number }];
+  /** A membership was executed (see `onMembershipChange`). */
   membershipChange: [event: { groupIdx: number; members: readonly NodeAddress[]; version: number }];
   /** Progress of a membership change that this node was asked for. */
   membershipProgress: [event: { readonly groupIdx: number } & ProgressEvent];
@@ -406,6 +414,7 @@ export interface NodeEvents extends CheckpointEvents {
   groupChange: [event: GroupInfo];
   /** A group that this node was asked to create waits for these voters, which are down. */
   groupProgress: [event: { groupIdx: number; gid: number; waitsFor: readonly number[] }];
+  /** A peer is reachable. */
   peerUp: [event: { peer: Identity }];
   /**
    * A peer refuses connections of this node, because this node was removed, runs twice, or has an older copy of its
@@ -435,16 +444,21 @@ export interface NodeEvents extends CheckpointEvents {
   logDamaged: [
     event: { groupIdx: number; instanceId: number; why: 'truncated' | 'unanswered'; line: string },
   ];
+  /** A peer is no longer reachable. */
   peerDown: [event: { nodeId: number; reason: string }];
+  /** This node knows that an instance is chosen. */
   chosen: [event: { groupIdx: number; instanceId: number }];
   /** This node has executed everything up to `executedUpTo`. */
   executed: [event: { groupIdx: number; executedUpTo: number }];
   /** This node was behind and has learned the instances `from` … `to` from a peer. */
   learned: [event: { groupIdx: number; from: number; to: number; peer: number }];
+  /** This node tries to become the leader. */
   campaign: [event: { groupIdx: number; ballot: number; phase: 'dry-run' | 'prepare' }];
+  /** This node has stopped leading. */
   steppedDown: [event: { groupIdx: number; ballot: number; reason: string }];
   /** A state machine failed or does not answer. This node executes nothing else in the group until it succeeds. */
   stalled: [event: { groupIdx: number; instanceId: number; smId: number; error: unknown; attempt: number }];
+  /** A stalled group executes again. */
   resumed: [event: { groupIdx: number }];
   /**
    * This node does not vote in the group. This ends with the step `bound` of `diskStep`. Also emitted with
@@ -463,8 +477,11 @@ export interface NodeEvents extends CheckpointEvents {
   ];
   /** The group has stopped on this node. Other groups go on. */
   groupStopped: [event: { groupIdx: number; error: unknown }];
+  /** The log store has failed. The node serves nothing until it is restarted. */
   storageError: [event: { error: unknown }];
+  /** A write to the log is durable. */
   commit: [event: { groups: number; records: number; bytes: number; durationMs: number }];
+  /** A message of a peer was invalid, and is ignored. */
   messageRejected: [event: { peer: number; reason: string }];
   /** The share of new proposals that this node refuses has changed. */
   overload: [event: { groupIdx: number; ratePercent: number }];

@@ -1,0 +1,63 @@
+/** Links between the documents lead somewhere, and so do the pages that comments and messages name. */
+
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from '@jest/globals';
+
+const root = fileURLToPath(new URL('..', import.meta.url));
+const NOT_OURS = new Set(['.git', 'node_modules', 'dist', 'data', 'coverage']);
+
+const filesIn = (folder: string): string[] =>
+  readdirSync(root + folder, { withFileTypes: true })
+    .filter(({ name }) => !NOT_OURS.has(name))
+    .flatMap((entry) => (entry.isDirectory() ? filesIn(`${folder}${entry.name}/`) : [folder + entry.name]));
+
+const files = filesIn('');
+const read = (path: string): string => readFileSync(root + path, 'utf8');
+const proseOf = (markdown: string): string => markdown.replaceAll(/^ *```[^]*?^ *```/gm, '');
+
+/** As GitHub makes them from headings. */
+const anchorsOf = (markdown: string): string[] =>
+  [...proseOf(markdown).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
+      .replaceAll(' ', '-'),
+  );
+
+const brokenLinks = (page: string, markdown: string): string[] =>
+  [...proseOf(markdown).matchAll(/\]\(([^)\s]+)\)/g)]
+    .map(([, link = '']) => link)
+    .filter((link) => {
+      if (/^[a-z]+:/.test(link)) return false;
+      const [path = '', anchor] = link.split('#');
+      const target = path === '' ? page : posix.join(posix.dirname(page), path);
+      if (!existsSync(root + target)) return true;
+      return anchor !== undefined && !anchorsOf(read(target)).includes(anchor);
+    });
+
+test('a missing page and a missing heading are found', () => {
+  const markdown = '[a](reference.md#error-codes) [b](reference.md#errors) [c](none.md) [d](../LICENSE)';
+  expect(brokenLinks('docs/master.md', markdown)).toEqual(['reference.md#errors', 'none.md']);
+});
+
+test.each(files.filter((path) => path.endsWith('.md')))('the links of %s lead somewhere', (page) => {
+  expect(brokenLinks(page, read(page))).toEqual([]);
+});
+
+test('the pages that the sources name exist, with their headings', () => {
+  const wrong = files
+    .filter((path) => /\.(ts|mjs|proto)$/.test(path))
+    .flatMap((path) => {
+      const text = read(path).replaceAll(/\n\s*(\*|\/\/) /g, ' ');
+      return [...text.matchAll(/\b(docs\/[\w/-]+\.md|ARCHITECTURE\.md|CONTRIBUTING\.md)(?:, "([^"]+)")?/g)]
+        .filter(
+          ([, page = '', heading]) =>
+            !files.includes(page) ||
+            (heading !== undefined && !anchorsOf(read(page)).includes(anchorsOf(`# ${heading}`)[0] ?? '')),
+        )
+        .map(([reference]) => `${path}: ${reference}`);
+    });
+  expect(wrong).toEqual([]);
+});
