@@ -11,7 +11,7 @@ const manifest = manifestOf(root);
 /** The range that a package asks for, looked up in pnpm's catalog if it is there. */
 const rangeOf = (name: string, range: string): string | undefined => {
   if (range !== 'catalog:') return range;
-  const catalog = readFileSync(join(root, 'pnpm-workspace.yaml'), 'utf8').split('\ncatalog:')[1]!;
+  const catalog = readFileSync(join(root, 'pnpm-workspace.yaml'), 'utf8').split('\ncatalog:')[1] ?? '';
   return new RegExp(`^  '?${name}'?: (.+)$`, 'm').exec(catalog)?.[1];
 };
 

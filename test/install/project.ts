@@ -13,7 +13,7 @@ export const root = fileURLToPath(new URL('../../', import.meta.url));
 export const codeBlocks = (file: string, language: string): string[] =>
   [...readFileSync(join(root, file), 'utf8').matchAll(/^```(\w*)\n(.*?)^```$/gms)]
     .filter((match) => match[1] === language)
-    .map((match) => match[2]!);
+    .map((match) => match[2] ?? '');
 
 /** What `npm test` says about this repository must not reach the user's npm. Settings of the machine must. */
 const OF_THIS_RUN =

@@ -47,6 +47,7 @@ const rejects = (): never => {
 const throws = (): never => {
   throw new Error('broken');
 };
+// oxlint-disable-next-line jest/no-standalone-expect -- it holds for every test of this file
 afterEach(() => expect(unheard).toBe(0));
 
 describe.each([

@@ -17,7 +17,7 @@ beforeEach(() => {
     if (host === '127.0.0.1') process.nextTick(callback, null, ...(rest.length > 1 ? [loopback] : [host, 4]));
     else asked.push(callback);
   };
-  jest.spyOn(dns, 'lookup').mockImplementation(lookup as never);
+  jest.spyOn(dns, 'lookup').mockImplementation(lookup);
 });
 
 afterEach(async () => {
