@@ -254,7 +254,7 @@ export class Node extends GuardedEmitter implements NodeApi {
       groupIdx,
       availableUpTo: group.executor.availableUpTo,
       minChosen: group.view.minChosen,
-      read: (range: { from: number; to: number; bytesMax: number }) => group.readLog(range),
+      read: (range: { from: number; to: number; bytesMax: number }) => group.logRepair.read(range),
     };
     return readInstances(source, from, to, group.tuning.readLogBytesMax);
   }

@@ -159,7 +159,7 @@ export class GroupCleaning {
     this.#measuring = 'reading';
     for (let floor = this.#unmeasuredFrom; floor !== undefined; floor = this.#unmeasuredFrom) {
       try {
-        await this.#sizes?.measure((range) => this.#group.readLog(range), floor);
+        await this.#sizes?.measure((range) => this.#group.logRepair.read(range), floor);
       } catch {
         // The read has reported the damage. The next checkpoint leads to another attempt.
         break;

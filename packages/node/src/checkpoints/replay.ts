@@ -83,7 +83,7 @@ export class GroupReplay {
         time: shared.time,
         slice: executor.slice,
         availableUpTo: () => Math.min(executor.executedUpTo, this.#heldAt),
-        read: (range) => group.readLog(range),
+        read: (range) => group.logRepair.read(range),
         open: (instanceId, value) => second.open(instanceId, value),
         machine: (smId) => group.machines.get(smId),
         stalled: (error, instanceId) =>

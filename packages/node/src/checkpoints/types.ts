@@ -74,7 +74,6 @@ export interface CheckpointedGroup {
   readonly hasReplayed: boolean;
   /** The value that the group has to execute next is damaged, and nobody has it any more. */
   readonly lacksRow: boolean;
-  readonly logRepair: { readonly lostUpTo: number };
   readonly leads: boolean;
   readonly replica: {
     truncate(below: number): boolean;
@@ -84,11 +83,14 @@ export interface CheckpointedGroup {
   /** The group needs a checkpoint before it can execute its log. */
   waitsForCheckpoint(): void;
   stop(error: unknown): void;
-  readLog(range: {
-    readonly from: number;
-    readonly to: number;
-    readonly bytesMax: number;
-  }): Promise<readonly LogRecord[]>;
+  readonly logRepair: {
+    readonly lostUpTo: number;
+    read(range: {
+      readonly from: number;
+      readonly to: number;
+      readonly bytesMax: number;
+    }): Promise<readonly LogRecord[]>;
+  };
 }
 
 export const infoOf = ({ id, manifest }: StoredCheckpoint): CheckpointInfo => ({

@@ -66,9 +66,11 @@ class FakeGroup implements Driven, GateTarget {
   load({ from }: Load): void {
     this.happened.push(`load ${from}`);
   }
-  installed(instanceId: number): void {
-    this.happened.push(`installed ${instanceId}`);
-  }
+  readonly installations = {
+    durable: (instanceId: number): void => {
+      this.happened.push(`installed ${instanceId}`);
+    },
+  };
 }
 
 class Rig {

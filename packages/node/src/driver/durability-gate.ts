@@ -19,8 +19,10 @@ export interface GateTarget {
   send(send: Send): void;
   chosen(instances: readonly ChosenInstance[]): void;
   load(load: Load): void;
-  /** A checkpoint now replaces everything up to this instance. */
-  installed(instanceId: number): void;
+  readonly installations: {
+    /** A checkpoint now replaces everything up to this instance. */
+    durable(instanceId: number): void;
+  };
 }
 
 interface HeldChosen {
@@ -58,7 +60,7 @@ export class DurabilityGate {
   }
 
   installed(installed: InstalledCheckpoint): void {
-    if (installed.after <= this.#durable) this.#to.installed(installed.instanceId);
+    if (installed.after <= this.#durable) this.#to.installations.durable(installed.instanceId);
     else this.#installed = appended(this.#installed, installed);
   }
 

@@ -79,10 +79,14 @@ class Host implements ExecutorHost {
     this.executor.add({ instanceId, ballot: 1, value });
     this.wake();
   }
-  readLog({ from, to }: { from: number; to: number }): Promise<readonly LogRecord[]> {
-    const records = [...this.log.values()].filter((each) => each.instanceId >= from && each.instanceId <= to);
-    return Promise.resolve(records.slice(0, 3));
-  }
+  readonly logRepair = {
+    read: ({ from, to }: { from: number; to: number }): Promise<readonly LogRecord[]> => {
+      const records = [...this.log.values()].filter(
+        (each) => each.instanceId >= from && each.instanceId <= to,
+      );
+      return Promise.resolve(records.slice(0, 3));
+    },
+  };
   wake(): void {
     this.clock.defer(() => this.executor.run());
   }
@@ -90,7 +94,6 @@ class Host implements ExecutorHost {
     this.stopped = error;
     this.executor.stop();
   }
-  nowMs = (): number => this.clock.monotonicMs();
   progressed(): void {}
   stalled(): void {}
   resumed(): void {}

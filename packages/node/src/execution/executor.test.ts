@@ -77,9 +77,6 @@ class Host implements ExecutorHost {
   stopped: unknown;
   executor!: Executor;
 
-  nowMs(): number {
-    return this.clock.monotonicMs();
-  }
   progressed(
     upTo: number,
     own: { readonly done: readonly number[]; readonly early: readonly number[] },
@@ -99,12 +96,14 @@ class Host implements ExecutorHost {
     this.stopped = error;
     this.executor.stop();
   }
-  readLog({ from, to }: { from: number; to: number }): Promise<readonly LogRecord[]> {
-    // Pages of two records.
-    return Promise.resolve(
-      this.log.filter(({ instanceId }) => instanceId >= from && instanceId <= to).slice(0, 2),
-    );
-  }
+  readonly logRepair = {
+    read: ({ from, to }: { from: number; to: number }): Promise<readonly LogRecord[]> => {
+      // Pages of two records.
+      return Promise.resolve(
+        this.log.filter(({ instanceId }) => instanceId >= from && instanceId <= to).slice(0, 2),
+      );
+    },
+  };
   wake(): void {
     this.clock.defer(() => this.executor.run());
   }

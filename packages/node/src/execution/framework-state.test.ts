@@ -115,9 +115,6 @@ class Replay implements ExecutorHost {
       chosenUpTo: 0,
     });
   }
-  nowMs(): number {
-    return this.clock.monotonicMs();
-  }
   end(seq: number, end: unknown): void {
     this.ends.push([seq, end]);
     this.waiting.delete(seq);
@@ -135,9 +132,11 @@ class Replay implements ExecutorHost {
     this.stopped = error;
     this.executor.stop();
   }
-  readLog(): Promise<never[]> {
-    return Promise.resolve([]);
-  }
+  readonly logRepair = {
+    read: (): Promise<never[]> => {
+      return Promise.resolve([]);
+    },
+  };
   wake(): void {
     this.clock.defer(() => this.executor.run());
   }

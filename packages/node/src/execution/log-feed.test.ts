@@ -29,7 +29,11 @@ beforeEach(() => {
   [reads, stops, wakes] = [[], [], 0];
   const readLog = ({ from }: { readonly from: number }): Promise<readonly LogRecord[]> =>
     new Promise((give, fail) => void reads.push({ from, give, fail }));
-  const host = { readLog, wake: () => void wakes++, stop: (error: unknown) => void stops.push(error) };
+  const host = {
+    logRepair: { read: readLog },
+    wake: () => void wakes++,
+    stop: (error: unknown) => void stops.push(error),
+  };
   feed = new LogFeed(host, { executeQueueBytes: 1_000, executePageBytes: 100 }, 6);
 });
 

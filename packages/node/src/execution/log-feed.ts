@@ -8,11 +8,14 @@ import { repairableOf } from '../recovery/log-repair.ts';
 import { ExecutionQueue, type QueuedValue } from './execution-queue.ts';
 
 export interface LogFeedHost {
-  readLog(range: {
-    readonly from: number;
-    readonly to: number;
-    readonly bytesMax: number;
-  }): Promise<readonly LogRecord[]>;
+  /** Reads the log, and repairs what is damaged. */
+  readonly logRepair: {
+    read(range: {
+      readonly from: number;
+      readonly to: number;
+      readonly bytesMax: number;
+    }): Promise<readonly LogRecord[]>;
+  };
   /** There may be a new value to take. */
   wake(): void;
   /** The log cannot be read. */
@@ -78,7 +81,7 @@ export class LogFeed {
     this.#fetching = true;
     const restores = this.#restores;
     try {
-      const page = await this.#host.readLog({ ...missing, bytesMax: this.#limits.executePageBytes });
+      const page = await this.#host.logRepair.read({ ...missing, bytesMax: this.#limits.executePageBytes });
       if (this.#isOver(restores)) return;
       this.#fetching = false;
       this.#queue.page(page);

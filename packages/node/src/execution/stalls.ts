@@ -7,7 +7,7 @@
  * does not count as a stall.
  */
 
-import { GaiosError } from '@gaios/sm-base';
+import { GaiosError, type Clock } from '@gaios/sm-base';
 import type { Deadlines, Due } from '../util/deadlines.ts';
 import { reasonOf } from '../util/errors.ts';
 
@@ -43,7 +43,7 @@ export interface LongLoad extends Pick<Stall, 'instanceId' | 'smId'> {
 
 export interface StallsHost {
   readonly groupIdx: number;
-  nowMs(): number;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
   stalled(stall: Stall): void;
   resumed(): void;
   loadsLong(load: LongLoad): void;
@@ -131,7 +131,7 @@ export class Stalls implements Due {
         limits.executeRetryMaxMs,
         limits.executeRetryMinMs * 2 ** Math.min(attempt - 1, 30),
       );
-      deadlines.set(this, host.nowMs() + delayMs);
+      deadlines.set(this, host.clock.monotonicMs() + delayMs);
     }
     this.#report({ instanceId, smId, error, attempt, waitsFor });
   }
@@ -199,7 +199,7 @@ export class Stalls implements Due {
 
   #checkLater(): void {
     const { host, limits, deadlines } = this.#parts;
-    deadlines.set(this, host.nowMs() + limits.executeSilenceMs / CHECKS);
+    deadlines.set(this, host.clock.monotonicMs() + limits.executeSilenceMs / CHECKS);
   }
 
   #tellSilence({ instanceId, smId, isQuery }: StallPoint): void {

@@ -3,7 +3,7 @@
  * stops this group and no other.
  */
 
-import { errorCodes, GaiosError, SMFac, type ErrorCode, type Identity, type LogRecord } from '@gaios/sm-base';
+import { errorCodes, GaiosError, SMFac, type Clock, type ErrorCode, type Identity } from '@gaios/sm-base';
 import {
   memberOf,
   Replica,
@@ -61,6 +61,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   readonly groupIdx: number;
   readonly bootstrap: GroupBootstrap;
   readonly tuning: Tuning;
+  readonly clock: Clock;
   readonly gate: DurabilityGate;
   readonly machines: SMFac;
   readonly replica: GuardedReplica;
@@ -109,6 +110,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     this.groupIdx = groupIdx;
     this.bootstrap = bootstrap;
     this.tuning = tuning;
+    this.clock = clock;
     this.#shared = shared;
     this.#sender = new GroupSender({ groupIdx, bootstrap, self, driver });
     this.#foundsNothing = stored.hadLog === true;
@@ -467,10 +469,6 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     );
   }
 
-  installed(instanceId: number): void {
-    this.installations.durable(instanceId);
-  }
-
   query(query: Query): void {
     this.executor.query(query);
     this.#mayExecute = true;
@@ -478,10 +476,6 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   }
 
   // ---------------------------------------------------------------- the executor's host
-
-  nowMs(): number {
-    return this.#shared.clock.monotonicMs();
-  }
 
   progressed(
     upTo: number,
@@ -531,14 +525,6 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
       groupIdx: this.groupIdx,
       ...load,
     });
-  }
-
-  readLog(range: {
-    readonly from: number;
-    readonly to: number;
-    readonly bytesMax: number;
-  }): Promise<readonly LogRecord[]> {
-    return this.logRepair.read(range);
   }
 
   // ---------------------------------------------------------------- the end

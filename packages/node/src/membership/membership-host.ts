@@ -32,7 +32,8 @@ export interface MembershipHost {
   membershipDuty(event: DutyEvent, line: string): void;
 }
 
-type HostedGroup = Pick<MembershipHost, 'groupIdx' | 'leads' | 'view' | 'nowMs' | 'refusal'> & {
+type HostedGroup = Pick<MembershipHost, 'groupIdx' | 'leads' | 'view' | 'refusal'> & {
+  readonly clock: { monotonicMs(): number };
   readonly replica: { campaign(mayStand: boolean): void };
   readonly executor: { readonly executedUpTo: number };
   readonly proposals: Proposals;
@@ -63,7 +64,7 @@ export const membershipHost = (group: HostedGroup, shared: HostShared): Membersh
     get view() {
       return group.view;
     },
-    nowMs: () => group.nowMs(),
+    nowMs: () => group.clock.monotonicMs(),
     speaker: (nodeId) => shared.liveness.speaker(nodeId),
     refusal,
     proposeTo: async (smId, payload, timeoutMs) => {
