@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { describeDisk, SqliteLogStorage } from '@gaios/storage-sqlite';
-import { encodeConcluded } from '@gaios/core';
+import { encodeConcluded, type Member } from '@gaios/core';
 import { Node, type NodeOptions } from 'gaios';
 import { needs } from '../../../test/support/needs.ts';
 import { writeCheckpoint } from './checkpoint-folders.ts';
@@ -69,6 +69,56 @@ describe('adopt', () => {
       err: expect.stringMatching(isBound ? /has been bound/ : /^$/),
     });
     expect(storageId()).toBe(isBound ? own : disk(1));
+  });
+
+  /** Opens the folder, and stores what its disk has learned. Returns the disk. */
+  const learn = async (members: Member[], chosenUpTo: number, promised = 1): Promise<string> => {
+    const storage = await open();
+    const configuration = encodeConcluded({ configuration: { gid: GID, version: 1, members }, ballot: 1 });
+    const meta = { promised, promisedTo: '', chosenUpTo, checksum: 0, minChosen: 1, configuration };
+    await storage.commit([{ groupIdx: 0, meta }]);
+    await storage.close();
+    return storage.identity.storageId;
+  };
+
+  test.each([
+    ['no member', [member(2)]],
+    ['a learner without a disk', [member(1, 'learner', ''), member(2)]],
+    ['a learner with the old disk', [member(1, 'learner'), member(2)]],
+  ])('keeps the disk that is furthest if its node is %s', async (_what, members) => {
+    migrate();
+    const newer = await learn(members, 9);
+    expect((await adopt()).err).toMatch(/DISK_NOT_MOVED.*is ahead of it/);
+    for (const isStarted of [false, true]) {
+      migrate();
+      if (isStarted) await start();
+      expect(await adopt()).toMatchObject({ code: 0, err: '' });
+      await start();
+      expect(storageId()).toBe(newer);
+    }
+  });
+
+  test.each([
+    ['keeps a disk that has promised more', 5, 2 ** 40, false],
+    ['brings back a disk that has learned more', 4, 2 ** 40, true],
+  ])('%s than the other, if neither is bound', async (_what, chosenUpTo, promised, isBack) => {
+    await learn([member(2)], 5, 2 ** 39);
+    migrate();
+    const newer = await learn([member(2)], chosenUpTo, promised);
+    await adopt();
+    expect(storageId()).toBe(isBack ? disk(1) : newer);
+  });
+
+  test.each([
+    ['has learned more', [member(1), member(2)], 9],
+    ['has not yet learned that it was added', [member(2)], 1],
+  ])("brings back a voter's disk past an empty one and one that %s", async (_what, members, chosenUpTo) => {
+    migrate();
+    await start();
+    migrate();
+    await learn(members, chosenUpTo);
+    expect(await adopt()).toMatchObject({ code: 0, err: '' });
+    expect(storageId()).toBe(disk(1));
   });
 
   test('does not bring back a disk that was set aside for damage', async () => {
