@@ -81,8 +81,14 @@ function adoptPresent({ folder, identity: path }: FolderPaths, force: boolean): 
   const offline = OfflineFolder.open(folder);
   try {
     const report = reportOf(offline);
+    const recorded = readFolderIdentity(path);
+    // `OfflineFolder.open` has refused a disk that is leaving for another reason.
+    if (recorded?.leaving !== undefined) {
+      const detail = `disk ${recorded.leaving.storageId} cannot be adopted: the next start sets it aside because it is damaged`;
+      throw new GaiosError('DISK_NOT_MOVED', detail, { facts: { folder } });
+    }
     checkAdoptable(report, { force });
-    writeFolderIdentity(path, { ...readFolderIdentity(path)!, mark: report.mark }, true);
+    writeFolderIdentity(path, { ...recorded!, mark: report.mark }, true);
     const { why: _, ...rest } = report;
     return { ...rest, place: 'same' };
   } finally {

@@ -12,6 +12,7 @@ import { bringBackLog, closeRefused, exists, folderPaths } from './folder/files.
 import type { FolderPaths } from './folder/files.ts';
 import { FolderLock } from './folder/lock.ts';
 import { readMarker } from './folder/marker.ts';
+import { wasQuarantined } from './folder/quarantine.ts';
 import { openDatabase } from './tables/open-database.ts';
 import { examine, readAll } from './engine/recovery.ts';
 import type { Memtable } from './engine/memtable.ts';
@@ -70,10 +71,7 @@ export class OfflineFolder {
     const { folder } = paths;
     let lock: FolderLock | undefined;
     try {
-      if (readFolderIdentity(paths.identity)?.returning !== undefined) {
-        const detail = `the adoption of ${folder} was interrupted: start its node, which completes it`;
-        throw new GaiosError('STORAGE_MISSING', detail, { facts: { folder } });
-      }
+      checkNotInterrupted(paths);
       // Checked before locking, which would leave a lock file in a folder that is not ours.
       if (!exists(paths.marker) && !exists(paths.database)) {
         throw new GaiosError('STORAGE_MISSING', `${folder} is not a data folder`, { facts: { folder } });
@@ -136,6 +134,19 @@ export class OfflineFolder {
       this.#lock.release();
     }
   }
+}
+
+/** Only an opening of the store completes the moves of folder/set-aside.ts. */
+function checkNotInterrupted({ folder, identity }: FolderPaths): void {
+  const { leaving, returning } = readFolderIdentity(identity) ?? {};
+  // A damaged disk waits in its place for the next opening, and may be inspected meanwhile.
+  const isLeaving = leaving !== undefined && !wasQuarantined(leaving);
+  if (returning === undefined && !isLeaving) return;
+  const detail =
+    returning === undefined
+      ? `setting aside the disk in ${folder} was interrupted: start its node, which completes it, then stop the node and try again`
+      : `the adoption of ${folder} was interrupted: start its node, which completes it`;
+  throw new GaiosError('STORAGE_MISSING', detail, { facts: { folder } });
 }
 
 function movedFrom(folder: string): string | undefined {

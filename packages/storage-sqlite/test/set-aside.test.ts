@@ -104,6 +104,25 @@ test('setting aside is completed after an interruption at any rename', async () 
   }
 });
 
+test.each(['was moved', 'is damaged'])(
+  'a disk that is marked to be set aside because it %s is not adopted',
+  async (why) => {
+    const folder = await moved('copy');
+    if (why === 'was moved') {
+      renamesLeft = 1;
+      await open(folder).catch(() => {});
+      renamesLeft = Infinity;
+    } else {
+      const { storageId } = describeDisk(folder).identity;
+      const error = new GaiosError('STORAGE_DAMAGED');
+      quarantine(folderPaths(folder), { nodeId: 3, synchronous: 'off' }, storageId, error);
+    }
+    expect(() => adoptDisk(folder, { force: true })).toThrow(
+      why === 'was moved' ? 'start its node, which completes it' : 'because it is damaged',
+    );
+  },
+);
+
 test('an adoption is completed after an interruption at any rename', async () => {
   let renames = 1;
   for (let isDone = false; !isDone; renames++) {
