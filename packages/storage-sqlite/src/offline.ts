@@ -137,11 +137,12 @@ export class OfflineFolder {
 }
 
 /** Only an opening of the store completes the moves of folder/set-aside.ts. */
-function checkNotInterrupted({ folder, identity }: FolderPaths): void {
-  const { leaving, returning } = readFolderIdentity(identity) ?? {};
+function checkNotInterrupted({ folder, identity, marker }: FolderPaths): void {
+  const { storageId, leaving, returning } = readFolderIdentity(identity) ?? {};
   // A damaged disk waits in its place for the next opening, and may be inspected meanwhile.
   const isLeaving = leaving !== undefined && !wasQuarantined(leaving);
-  if (returning === undefined && !isLeaving) return;
+  const isBetweenDisks = (leaving !== undefined || storageId === '') && !exists(marker);
+  if (returning === undefined && !isLeaving && !isBetweenDisks) return;
   const detail =
     returning === undefined
       ? `setting aside the disk in ${folder} was interrupted: start its node, which completes it, then stop the node and try again`

@@ -23,6 +23,7 @@ jest.unstable_mockModule('node:fs', () => ({
 const { adoptDisk, describeDisk, SqliteLogStorage } = await import('../src/index.ts');
 const { GaiosError } = await import('@gaios/sm-base');
 const { folderPaths } = await import('../src/folder/files.ts');
+const { readFolderIdentity } = await import('../src/folder/identity.ts');
 const { quarantine } = await import('../src/folder/quarantine.ts');
 const { removeFolder, temporaryFolder } = await import('./folders.ts');
 
@@ -122,6 +123,26 @@ test.each(['was moved', 'is damaged'])(
     );
   },
 );
+
+test('adopting says what to do, wherever the start that set the disk aside was interrupted', async () => {
+  let renames = 1;
+  for (; ; renames++) {
+    const folder = await moved(`copy-${renames}`);
+    renamesLeft = renames;
+    await started(folder).catch(() => {});
+    renamesLeft = Infinity;
+    const { replaced } = readFolderIdentity(folderPaths(folder).identity)!;
+    if (replaced !== undefined && fs.existsSync(folderPaths(folder).marker)) break;
+    expect(() => adoptDisk(folder)).toThrow('start its node, which completes it');
+    // As if it had ended before it began the new database, which takes no rename.
+    const begun = fs.readdirSync(folder).filter((name) => /^gaios\.(db|journal)/.test(name));
+    if (replaced !== undefined) for (const name of begun) fs.rmSync(join(folder, name));
+    expect(() => adoptDisk(folder)).toThrow('start its node, which completes it');
+    adoptDisk(folder, { keptIn: await started(folder) });
+    expect(await contentsOf(folder)).toEqual(whole);
+  }
+  expect(renames).toBeGreaterThan(9);
+}, 60_000);
 
 test('an adoption is completed after an interruption at any rename', async () => {
   let renames = 1;
