@@ -214,7 +214,8 @@ needs('root')('commands that root runs keep the owner of the folder', async () =
   const [backup, out] = [mounted('backup'), mounted('out')];
   migrate();
   await start();
-  for (const path of below(directory)) fs.chownSync(path, user, user);
+  // Root has copied the checkpoints into the folder.
+  for (const path of below(directory)) if (!path.includes('/checkpoints/')) fs.chownSync(path, user, user);
   expect(await adopt()).toMatchObject({ code: 0 });
   expect(await gaios(['checkpoint', 'export', folder, '--to', backup])).toMatchObject({ code: 0 });
   expect(await gaios(['checkpoint', 'import', backup, ...NODES, '--out', out])).toMatchObject({ code: 0 });

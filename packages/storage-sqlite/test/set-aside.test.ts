@@ -3,6 +3,7 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { needs } from '../../../test/support/needs.ts';
 
 let renamesLeft = Infinity;
 /** A folder that is a volume of its own. */
@@ -193,6 +194,27 @@ test('checkpoints that were copied to the disk come back to their own volume, wh
     expect([fs.readdirSync(volume), fs.existsSync(join(folder, keptIn))]).toEqual([['0', '1'], false]);
   }
 }, 60_000);
+
+for (const kind of ['mount point', 'link']) {
+  needs('root')(`checkpoints that root copies back to a ${kind} belong to the folder's owner`, async () => {
+    const user = 65_534;
+    const folder = await moved('copy');
+    const checkpoints = join(folder, 'checkpoints');
+    fs.rmSync(checkpoints, { recursive: true });
+    volume = kind === 'link' ? join(directory, 'volume') : checkpoints;
+    fs.mkdirSync(join(volume, 'lost+found'), { recursive: true });
+    if (kind === 'link') fs.symlinkSync(volume, checkpoints);
+    const keptIn = await started(folder);
+    putCheckpoint(join(folder, keptIn), 0, 'old');
+    fs.writeFileSync(join(folder, keptIn, 'checkpoints/0/old/state'), 'state');
+    fs.chownSync(folder, user, user);
+    adoptDisk(folder, { keptIn });
+    const owners = ['0', '0/old', '0/old/state', 'lost+found'].map(
+      (name) => fs.statSync(join(volume, name)).uid,
+    );
+    expect(owners).toEqual([user, user, user, 0]);
+  });
+}
 
 test.each([0, 1])(
   'a disk that was set aside for damage does not come back (%i moves later)',

@@ -36,24 +36,37 @@ function isDenied(path: string): boolean {
   }
 }
 
-/** Gives the files that root has made to the owner of the folder, whose node could not use them otherwise. */
-export function keepOwner(folder: string): void {
+/**
+ * Gives the files that root has made to the owner of the data folder, whose node could not use them otherwise. No link
+ * is followed, so checkpoints that were copied to a place behind one must be named as `copy`.
+ */
+export function keepOwner(folder: string, copy?: string): void {
   if (process.geteuid?.() !== 0) return;
   try {
     const owner = statSync(folder);
-    if (owner.uid !== 0) giveTo(owner, folder);
+    if (owner.uid === 0) return;
+    if (copy === undefined) giveContents(owner, folder, inDataFolder);
+    else give(owner, copy, anyName);
   } catch {
     // Some file systems do not let root do this. If the node cannot write a file, its next start names it.
   }
 }
 
-function giveTo(owner: Stats, folder: string): void {
-  for (const name of readdirSync(folder)) {
-    if (!/^(gaios\.|set-aside-|checkpoints$)/.test(name)) continue;
-    const path = join(folder, name);
-    const found = lstatSync(path);
-    if (found.isDirectory()) giveTo(owner, path);
-    // A file with a second name was not made here.
-    if (found.uid === 0 && (found.isDirectory() || found.nlink === 1)) lchownSync(path, owner.uid, owner.gid);
+/** The names that are ours. Either folder may be a mount point that holds other things. */
+const inDataFolder = /^(gaios\.|set-aside-|checkpoints$)/;
+const inCheckpoints = /^(\d+$|set-aside-)/;
+const anyName = /^/;
+
+function giveContents(owner: Stats, folder: string, ours: RegExp): void {
+  for (const name of readdirSync(folder).filter((each) => ours.test(each))) {
+    const below = ours !== inDataFolder ? anyName : name === 'checkpoints' ? inCheckpoints : inDataFolder;
+    give(owner, join(folder, name), below);
   }
+}
+
+function give(owner: Stats, path: string, oursBelow: RegExp): void {
+  const found = lstatSync(path);
+  if (found.isDirectory()) giveContents(owner, path, oursBelow);
+  // A file with a second name was not made here.
+  if (found.uid === 0 && (found.isDirectory() || found.nlink === 1)) lchownSync(path, owner.uid, owner.gid);
 }

@@ -11,6 +11,7 @@ import { exists, folderPaths, segmentPath, segmentsIn, syncPath } from './files.
 import type { FolderPaths } from './files.ts';
 import { emptyFolderIdentity, measure, readFolderIdentity, writeFolderIdentity } from './identity.ts';
 import type { FolderIdentity } from './identity.ts';
+import { keepOwner } from './permissions.ts';
 
 /** Carries out the moves that the identity file announces. No file of the store may be open. */
 export function moveDisks(paths: FolderPaths, recorded: FolderIdentity, durable: boolean): void {
@@ -62,7 +63,7 @@ function bringBack(paths: FolderPaths, aside: FolderPaths): void {
   moveFiles([aside.marker], paths);
   syncPath(paths.folder);
   moveFiles(logFiles(aside), paths);
-  moveCheckpoints(aside, paths, moveOrCopy);
+  moveCheckpoints(aside, paths, (from, to) => moveOrCopy(from, to, paths.folder));
   syncFolders(paths, aside);
   moveFiles([aside.database], paths);
   syncFolders(paths, aside);
@@ -97,7 +98,11 @@ function moveFiles(files: readonly string[], { folder }: FolderPaths): void {
 }
 
 /** Each group has a folder that is named by its index. */
-function moveCheckpoints(from: FolderPaths, to: FolderPaths, move: typeof moveOrCopy = renameSync): void {
+function moveCheckpoints(
+  from: FolderPaths,
+  to: FolderPaths,
+  move: (from: string, to: string) => void = renameSync,
+): void {
   const names = exists(from.checkpoints) ? readdirSync(from.checkpoints) : [];
   for (const name of names.filter((each) => /^\d+$/.test(each))) {
     mkdirSync(to.checkpoints, { recursive: true });
@@ -106,7 +111,7 @@ function moveCheckpoints(from: FolderPaths, to: FolderPaths, move: typeof moveOr
 }
 
 /** Moves a folder, also to another volume. It gets its name there only when it is whole and durable. */
-function moveOrCopy(from: string, to: string): void {
+function moveOrCopy(from: string, to: string, dataDir: string): void {
   try {
     return renameSync(from, to);
   } catch (error) {
@@ -116,6 +121,7 @@ function moveOrCopy(from: string, to: string): void {
     const draft = `${to}.new`;
     rmSync(draft, { recursive: true, force: true });
     cpSync(from, draft, { recursive: true });
+    keepOwner(dataDir, draft);
     for (const name of readdirSync(draft, { recursive: true, encoding: 'utf8' })) syncPath(join(draft, name));
     syncPath(draft);
     renameSync(draft, to);
