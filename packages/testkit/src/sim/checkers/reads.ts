@@ -24,7 +24,7 @@ export interface ReadCall {
   readonly boundMs: number;
   /** For session reads: the last instance that the session saw. */
   readonly sawUpTo: number;
-  /** For session reads: the session belongs to another incarnation of the group. */
+  /** For session reads: the session belongs to another life of the group. */
   readonly isForeign: boolean;
 }
 
@@ -108,7 +108,7 @@ export class Reads {
     if (read.isForeign)
       violated(
         'reads',
-        `${name} is answered although its session belongs to another incarnation of the group`,
+        `${name} is answered although its session belongs to another life of the group`,
       );
     if (level === 'lease' && !this.#options.leases) {
       violated('reads', `${name} is answered, although leases are not read by`);
