@@ -98,7 +98,7 @@ export class MembershipChanger {
     if (this.#ended || configuration.version <= (this.#configuration?.version ?? -1)) return;
     const before = this.#configuration;
     this.#configuration = configuration;
-    if (this.#target !== undefined) this.#heed(configuration, before, isTold);
+    if (this.#target !== undefined) this.#handleConfiguration(configuration, before, isTold);
     this.#advance();
   }
 
@@ -251,7 +251,11 @@ export class MembershipChanger {
    * Handles a new configuration. One that is not on the way to the target is somebody else's change. A rebinding keeps
    * the shape, and is no conflict.
    */
-  #heed(configuration: Configuration, before: Configuration | undefined, isTold: boolean): void {
+  #handleConfiguration(
+    configuration: Configuration,
+    before: Configuration | undefined,
+    isTold: boolean,
+  ): void {
     const { version } = configuration;
     const isOwn = this.#options.request.operation.kind === 'takeBack' || !isTakenBack(before, configuration);
     const step = isOwn ? this.#expected.get(shapeOf(configuration)) : undefined;

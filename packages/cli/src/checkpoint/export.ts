@@ -6,7 +6,7 @@
 
 import { join, makeDurableFolder, nodeFiles as files } from '@gaios/checkpoint';
 import { findCheckpoints, type FoundCheckpoint } from './find.ts';
-import { checkNamed, oldGroup } from './new-life.ts';
+import { checkNamed, oldGroup } from './new-incarnation.ts';
 import { copyCheckpoint, readFramework, type OnBytes } from './read.ts';
 import { newest, type Selection } from './select.ts';
 import { fillTarget } from './target.ts';

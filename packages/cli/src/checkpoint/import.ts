@@ -19,7 +19,7 @@ import {
 import { manifestCodec } from '@gaios/proto';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
 import { findCheckpoints, type FoundCheckpoint } from './find.ts';
-import { newLives, oldGroup, type NewGroup } from './new-life.ts';
+import { newIncarnations, oldGroup, type NewGroup } from './new-incarnation.ts';
 import { readFramework, verifiedPieces, type OnBytes } from './read.ts';
 import { newest, type Selection } from './select.ts';
 import { checkFree, fillTarget } from './target.ts';
@@ -65,7 +65,7 @@ export const importCheckpoints = async (options: ImportOptions): Promise<Importe
     const members = nodes
       .map((node): Member => ({ ...node, storageId: storageIds.get(node.nodeId) ?? '' }))
       .toSorted((a, b) => a.nodeId - b.nodeId);
-    const groups = newLives(old, { members, drawGid: () => randomInt(1, GIDS) });
+    const groups = newIncarnations(old, { members, drawGid: () => randomInt(1, GIDS) });
     const bytes = found.reduce((sum, { manifest }) => sum + manifest.bytesTotal, 0);
     const onBytes = options.onBegin(bytes * nodes.length);
     for (const { nodeId } of members) {

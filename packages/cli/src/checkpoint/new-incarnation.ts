@@ -62,7 +62,7 @@ const readState = (framework: Uint8Array, manifest: Manifest): FrameworkState =>
 const damaged = ({ groupIdx, instanceId }: Manifest, why: string): GaiosError =>
   new GaiosError('CHECKPOINT_DAMAGED', `group ${groupIdx}: ${why}`, { facts: { groupIdx, instanceId } });
 
-export interface NewLifeOptions {
+export interface NewIncarnationOptions {
   readonly members: readonly Member[];
   /** Returns a random positive gid. */
   readonly drawGid: () => number;
@@ -72,7 +72,10 @@ export interface NewLifeOptions {
  * Converts all groups at once, because the directory in group 0 names them all.
  * @throws GaiosError CHECKPOINT_INCOMPLETE if the directory knows of groups that are not here
  */
-export const newLives = (old: readonly OldGroup[], { members, drawGid }: NewLifeOptions): NewGroup[] => {
+export const newIncarnations = (
+  old: readonly OldGroup[],
+  { members, drawGid }: NewIncarnationOptions,
+): NewGroup[] => {
   checkNamed(old);
   const concluded = new Map(
     old.map((group) => [group.manifest.groupIdx, concludedIn(group, members, drawGid)]),
