@@ -170,7 +170,7 @@ export const readBugs = {
       {
         file: node('group/group'),
         find: 'this.#inTurn = true;',
-        replace: 'this.#inTurn = true;\n    Object.assign(this, { lookedMs: this.nowMs() });',
+        replace: 'this.#inTurn = true;\n    Object.assign(this, { lookedMs: this.clock.monotonicMs() });',
       },
       {
         file: node('requests/reads'),
