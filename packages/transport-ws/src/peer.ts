@@ -35,6 +35,8 @@ export class Peer {
   /** The process because of which the connected one is being probed. */
   #probedFor: string | undefined;
   #address: string;
+  /** When the consensus connection was last found silent or missing. */
+  #silentMs = -Infinity;
 
   constructor(address: string, parts: PeerParts) {
     this.nodeId = parts.peerId;
@@ -100,14 +102,20 @@ export class Peer {
 
   /**
    * Dials anew if the peer has fallen silent. The bulk connection alone proves nothing by its silence: a ping may wait
-   * behind a large transfer.
+   * behind a large transfer. It counts if it has not been heard since the consensus connection was silent, even if that
+   * is replaced by now.
    */
   redialIfSilent(nowMs: number): void {
     const { consensus, bulk } = this;
-    if (consensus.active?.pingIfQuiet(nowMs) ?? true) bulk.active?.pingIfQuiet(nowMs);
-    const isSilent = consensus.active?.isSilent(nowMs) ?? true;
-    if (isSilent) consensus.redial();
-    if (bulk.silent || (isSilent && bulk.active?.isSilent(nowMs))) bulk.redial();
+    const isQuiet = consensus.active?.pingIfQuiet(nowMs) ?? true;
+    if (consensus.active?.isSilent(nowMs) ?? true) {
+      this.#silentMs = nowMs;
+      consensus.redial();
+    }
+    if (!bulk.active) return;
+    const isSuspect = bulk.active.heard(nowMs) <= this.#silentMs;
+    if (isQuiet || isSuspect) bulk.active.pingIfQuiet(nowMs);
+    if (bulk.silent || (isSuspect && bulk.active.isSilent(nowMs))) bulk.redial();
   }
 
   /** Decides whether to admit a peer that has proved its hello. `replaces` is that of the dialler's hello. */

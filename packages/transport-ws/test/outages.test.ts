@@ -59,10 +59,28 @@ test.each([
   [1, 2],
   [2, 1],
 ])('node %d replaces its silent connections to node %d', async (fromId, toId) => {
-  const { from, to, relay } = await relayed(fromId, toId, { redialAfterMs: 100 });
+  // On a busy machine, a replacement may be under way when the relay holds everything.
+  const { from, to, relay } = await relayed(fromId, toId, { redialAfterMs: 100, handshakeTimeoutMs: 3_000 });
   relay.hold();
   await exchange(from, to, 'again');
   expect(relay.accepted).toBeGreaterThanOrEqual(4);
+});
+
+test('a bulk connection that falls silent later is replaced, although the peer is heard again', async () => {
+  const { from, to, relay } = await relayed(1, 2, { redialAfterMs: 400 });
+  const before = relay.accepted;
+  relay.isCut = true;
+  relay.hold('consensus');
+  await eventually(() => {
+    to.transport.send(1, 'bulk', Buffer.from('alive'));
+    return relay.accepted > before;
+  });
+  relay.hold();
+  await pause(120);
+  relay.isCut = false;
+  relay.release(relay.accepted, before);
+  await exchange(from, to, 'again');
+  expect(relay.accepted).toBeGreaterThanOrEqual(before + 2);
 });
 
 test('connections that come back to life before their replacements are kept, and lose nothing', async () => {

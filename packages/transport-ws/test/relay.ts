@@ -27,18 +27,18 @@ export class Relay {
   }
 
   /** Holds back everything on the present connections, their ends included. */
-  hold(which: 'all' | 'bulk' = 'all'): void {
+  hold(which: 'all' | 'bulk' | 'consensus' = 'all'): void {
     for (const pair of this.#pairs) {
-      if (which === 'bulk' && !pair.isBulk) continue;
+      if (which === (pair.isBulk ? 'consensus' : 'bulk')) continue;
       pair.isHeld = true;
       pair.near.unpipe().pause();
       pair.far.unpipe().pause();
     }
   }
 
-  /** Lets the oldest `count` connections go on. */
-  release(count: number): void {
-    for (const pair of this.#pairs.slice(0, count)) {
+  /** Lets the oldest `count` connections go on, but for the first `except`. */
+  release(count: number, except = 0): void {
+    for (const pair of this.#pairs.slice(except, count)) {
       if (pair.isHeld) pair.near.pipe(pair.far).pipe(pair.near);
       pair.isHeld = false;
     }
