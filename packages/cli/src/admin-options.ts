@@ -27,7 +27,10 @@ export const withAdmin = (command: Command): Command =>
     .option(
       '--admin <host:port>',
       `admin address of a node; several with commas, or repeated (or ${ADMIN_VARIABLE}=a:1,b:2)`,
-      (text: string, before: readonly string[] | undefined) => [...(before ?? []), ...addressList(text)],
+      (text: string, before: readonly string[] | undefined) => [
+        ...(before ?? []),
+        ...listed(text).map(address),
+      ],
     )
     .option('--secret-file <file>', `file with the shared secret of the nodes (or ${SECRET_FILE_VARIABLE})`)
     .option(
@@ -52,17 +55,17 @@ export const clientsOf = (flags: AdminFlags, io: CliIo): readonly AdminClient[] 
 };
 
 /** Addresses that are separated by commas. */
-const addressList = (text: string): string[] =>
+const listed = (text: string): string[] =>
   text
     .split(',')
     .map((each) => each.trim())
-    .filter((each) => each !== '')
-    .map((each) => address(each));
+    .filter((each) => each !== '');
 
-const fromEnvironment = (io: CliIo): string[] => {
-  const text = io.env[ADMIN_VARIABLE] ?? '';
+const fromEnvironment = (io: CliIo): string[] => listed(io.env[ADMIN_VARIABLE] ?? '').map(addressOfVariable);
+
+const addressOfVariable = (text: string): string => {
   try {
-    return addressList(text);
+    return address(text);
   } catch (error) {
     throw new CliError(`${ADMIN_VARIABLE}: "${text}": ${(error as Error).message}`, { exit: 'usage' });
   }
