@@ -1,5 +1,5 @@
 /**
- * `npm test`: installs, builds, and runs the static checks and the quick tests. With `--long`, it runs the long tests
+ * `npm test`: installs, builds, and runs the quick checks and tests. With `--long`, it runs the long ones
  * in their place. Ends with the plain line `N passed, N failed`. A failed check counts as a failed test, and does not
  * stop the others. Jest gets all other arguments.
  */
@@ -12,15 +12,15 @@ import { build, install, runNode, SIGNALS, tool, wasInterrupted } from './worksp
 const long = process.argv[2] === '--long';
 const jestArguments = process.argv.slice(long ? 3 : 2);
 
-const staticChecks = [
+const quickChecks = [
   ['lint', [tool.oxlint]],
-  ['format', [tool.prettier, '--check', '.']],
   ['types that users get', ['scripts/published-types.mjs']],
   ['API report', ['scripts/api.mjs', '--check']],
   ['reference', ['scripts/reference.mjs', '--check']],
   ['generated code', ['proto/scripts/generate.js', '--check']],
 ];
-const checks = long ? [] : staticChecks;
+const longChecks = [['format', [tool.prettier, '--check', '.']]];
+const checks = long ? longChecks : quickChecks;
 
 const heading = (title) => console.log(`\n== ${title}`);
 
