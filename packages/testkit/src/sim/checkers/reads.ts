@@ -106,10 +106,7 @@ export class Reads {
     if (instanceId < least)
       violated('reads', `${name} is answered at ${instanceId}, but ${least} was seen before`);
     if (read.isForeign)
-      violated(
-        'reads',
-        `${name} is answered although its session belongs to another life of the group`,
-      );
+      violated('reads', `${name} is answered although its session belongs to another life of the group`);
     if (level === 'lease' && !this.#options.leases) {
       violated('reads', `${name} is answered, although leases are not read by`);
     }
