@@ -42,7 +42,7 @@ describe('the sample', () => {
   ])(
     'a change that %s is reported as broken, and not as found',
     async (_name, text, detector, wrong) => {
-      const change = [{ file: core('acceptor'), find: PROMISING, replace: `${text} ${PROMISING}` }];
+      const change = [{ file: core('acceptor/acceptor'), find: PROMISING, replace: `${text} ${PROMISING}` }];
       const broken: PlantedBug = {
         rule: '1',
         does: 'is no bug of the protocol',
