@@ -13,18 +13,25 @@ interface Requirement {
 }
 
 /** The program is run, since a container may have it and forbid its use. */
-const program = (debianPackage: string, name: string, ...args: string[]): Requirement => ({
+const program = (packageName: string, name: string, ...args: string[]): Requirement => ({
   isMet: () => spawnSync(name, args, { stdio: 'ignore' }).status === 0,
-  remedy: `install the package ${debianPackage}`,
+  remedy: `install the package ${packageName}`,
 });
 
 /** `.ci/run` installs the packages that are named here. */
 const requirements = {
+  chromium: program('chromium', 'chromium', '--version'),
+  etcd: program('etcd of conda-forge', 'etcd', '--version'),
   git: program('git', 'git', '--version'),
+  helm: program('kubernetes-helm of conda-forge', 'helm', 'version'),
+  ip: program('iproute2', 'ip', '-V'),
+  'kube-apiserver': program('kubernetes-server of conda-forge', 'kube-apiserver', '--version'),
   openssl: program('openssl', 'openssl', 'version'),
+  promtool: program('promtool', 'promtool', '--version'),
   'redis-benchmark': program('redis-tools', 'redis-benchmark', '--version'),
   'redis-cli': program('redis-tools', 'redis-cli', '--version'),
   strace: program('strace', 'strace', '-o', '/dev/null', 'true'),
+  'systemd-analyze': program('systemd', 'systemd-analyze', '--version'),
   '/proc': { isMet: () => existsSync('/proc/self/status'), remedy: 'run on Linux' },
   root: { isMet: () => process.getuid?.() === 0, remedy: 'run as root' },
 } satisfies Record<string, Requirement>;
