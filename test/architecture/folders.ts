@@ -30,6 +30,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'membership',
     ],
     directory: ['util', 'api', 'recovery', 'execution', 'group'],
+    metrics: ['util', 'api'],
     admin: ['util', 'api', 'membership'],
     runtime: [
       'util',
@@ -62,6 +63,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'checkpoints',
       'group',
       'directory',
+      'metrics',
       'admin',
       'runtime',
     ],

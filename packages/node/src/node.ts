@@ -41,6 +41,7 @@ import { checkLeaving } from './directory/leaving.ts';
 import type { Group } from './group/group.ts';
 import type { GroupMaster } from './leadership/master.ts';
 import { changeInStages, introduce } from './membership/rollout.ts';
+import { NodeMetrics } from './metrics/node-metrics.ts';
 import { readNodeRecord, readStored } from './recovery/stored-state.ts';
 import { readInstances } from './requests/log-reader.ts';
 import type { ProposeCall } from './requests/proposals.ts';
@@ -63,6 +64,7 @@ import { version as gaiosVersion } from './version.ts';
  */
 export class Node extends GuardedEmitter implements NodeApi {
   readonly #telemetry: Telemetry;
+  readonly #metrics: NodeMetrics;
   #runtime!: Runtime;
   #admin: AdminServer | undefined;
   readonly #certificate: OwnCertificate | undefined;
@@ -70,8 +72,9 @@ export class Node extends GuardedEmitter implements NodeApi {
   #defaults: CallOptions = {};
   #closing: Promise<void> | undefined;
 
-  private constructor(options: NodeOptions) {
+  private constructor(options: NodeOptions, metrics: NodeMetrics) {
     super();
+    this.#metrics = metrics;
     const clock = options.ports?.clock ?? systemClock;
     this.#telemetry = new Telemetry(this, clock, options.logger, options.metrics);
     const { tls, nodeId, ports } = options;
@@ -89,10 +92,11 @@ export class Node extends GuardedEmitter implements NodeApi {
   static async run(options: NodeOptions): Promise<Node> {
     const checked = checkOptions(options);
     const logger = options.logger && guardLogger(options.logger);
-    const metrics = options.metrics && guardMetrics(options.metrics, logger);
+    const users = options.metrics && guardMetrics(options.metrics, logger);
+    const metrics = new NodeMetrics({ users, hasAdminPort: options.adminAddress !== undefined });
     // From here on, and in transport and storage, only the guarded ones are known.
-    const quiet = { ...options, logger, metrics };
-    const node = new Node(quiet);
+    const quiet = { ...options, logger, metrics: metrics.port };
+    const node = new Node(quiet, metrics);
     node.#timeoutMs = checked.tuning.timeoutMs;
     const ports = await openPorts(quiet, checked, (peer) => node.#runtime?.whyUnknown(peer));
     try {
@@ -733,7 +737,7 @@ export class Node extends GuardedEmitter implements NodeApi {
       checkpoints,
       filesAreGiven: options.ports?.files !== undefined,
     });
-    this.#admin = await openAdmin(this, options, ports);
+    this.#admin = await openAdmin(this, options, { ...ports, metrics: (which) => this.#metrics.text(which) });
     await this.#runtime.start();
     await this.#runtime.replayed();
     this.#telemetry.log('info', 'node runs', {

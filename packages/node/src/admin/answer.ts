@@ -6,6 +6,8 @@ import { reasonOf } from '../util/errors.ts';
 export interface Answer {
   readonly code: number;
   readonly body: unknown;
+  /** The content type of a body that is text already. Default: the body is encoded as JSON. */
+  readonly type?: string;
 }
 
 export const failure = (code: number, error: string): Answer => ({ code, body: { error } });

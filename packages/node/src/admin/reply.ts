@@ -22,11 +22,12 @@ export class Reply {
     this.#bodyless = bodyless;
   }
 
-  answer({ code, body }: Answer): void {
+  answer({ code, body, type }: Answer): void {
     const authenticate = code === 401 ? { 'www-authenticate': `Bearer, ${PROOF_SCHEME}` } : {};
-    const type = { 'content-type': 'application/json; charset=utf-8' };
-    this.#response.writeHead(code, { ...HEADERS, ...type, ...authenticate });
-    this.#response.end(this.#bodyless ? undefined : `${toJson(body)}\n`);
+    const content = { 'content-type': type ?? 'application/json; charset=utf-8' };
+    const text = type === undefined ? `${toJson(body)}\n` : String(body);
+    this.#response.writeHead(code, { ...HEADERS, ...content, ...authenticate });
+    this.#response.end(this.#bodyless ? undefined : text);
   }
 
   progress(event: unknown): void {

@@ -4,6 +4,7 @@ import { failure, type Answer } from './answer.ts';
 import { createCheckpoint } from './checkpoint.ts';
 import { balanceMasters, dropMaster, showMasters, transferMaster } from './master.ts';
 import { changeMembership, planMembership, showMembership } from './membership.ts';
+import { showMetrics } from './metrics.ts';
 import type { Action, Query } from './source.ts';
 
 const withoutQuery = (query: URLSearchParams): Answer | undefined => {
@@ -30,6 +31,8 @@ export const queries: Readonly<Record<string, Query>> = {
   '/ready': ready,
   '/membership': showMembership,
   '/master': showMasters,
+  '/metrics': (_source, query, { metrics }) =>
+    metrics === undefined ? notFound() : showMetrics(metrics, query),
 };
 
 /** `POST`: the sender has proved that it may make changes (gate.ts). */

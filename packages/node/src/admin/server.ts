@@ -20,7 +20,7 @@ import { parseBody, readBody } from './body.ts';
 import { Gate } from './gate.ts';
 import { Reply } from './reply.ts';
 import { actions, notFound, queries } from './routes.ts';
-import type { Action, AdminSource } from './source.ts';
+import type { Action, AdminInternals, AdminSource } from './source.ts';
 
 export interface AdminOptions {
   /** `host:port`; port 0: any. */
@@ -33,7 +33,7 @@ export interface AdminOptions {
   readonly tls?: TlsOptions | undefined;
 }
 
-export interface AdminPorts {
+export interface AdminPorts extends AdminInternals {
   readonly clock: Pick<Clock, 'monotonicMs' | 'setTimer'>;
   readonly random: Random;
 }
@@ -53,12 +53,14 @@ const BAD_REQUEST = 'HTTP/1.1 400 Bad Request\r\nconnection: close\r\ncontent-ty
 
 export class AdminServer {
   readonly #source: AdminSource;
+  readonly #internals: AdminInternals;
   readonly #gate: Gate;
   readonly #server: Server;
   readonly #clock: AdminPorts['clock'];
 
   private constructor(source: AdminSource, { token, secret, tls }: AdminOptions, ports: AdminPorts) {
     this.#source = source;
+    this.#internals = ports;
     this.#clock = ports.clock;
     this.#gate = new Gate({ token, secret, tls: tls !== undefined }, ports.clock, ports.random);
     this.#server = makeServer(tls, (request, response) => void this.#respond(request, response));
@@ -139,7 +141,7 @@ export class AdminServer {
     if (method !== 'GET' && method !== 'HEAD')
       return reply.answer(failure(405, 'only GET and HEAD are answered here'));
     const handler = Object.hasOwn(queries, path) ? queries[path] : undefined;
-    reply.answer(handler === undefined ? notFound() : handler(this.#source, query));
+    reply.answer(handler === undefined ? notFound() : handler(this.#source, query, this.#internals));
   }
 
   #challenge(reply: Reply): void {

@@ -6,14 +6,20 @@ import { GROUP_MAX, TIMEOUT_MAX_MS } from '../api/limits.ts';
 import type { Readiness } from '../api/readiness.ts';
 import type { Answer } from './answer.ts';
 import { integerField, invalid, type Fields } from './body.ts';
+import type { MetricsPage } from './metrics.ts';
 
 export interface AdminSource
   extends Omit<NodeApi, 'propose' | 'batchPropose'>, Pick<EventEmitter<NodeEvents>, 'on' | 'off'> {
   readiness(options: { readonly forRestart: boolean }): Readiness;
 }
 
+/** What the admin port needs of its node beyond the node's public methods. */
+export interface AdminInternals {
+  readonly metrics?: MetricsPage;
+}
+
 /** A `GET` endpoint, which changes nothing. */
-export type Query = (source: AdminSource, query: URLSearchParams) => Answer;
+export type Query = (source: AdminSource, query: URLSearchParams, internals: AdminInternals) => Answer;
 
 export interface ActionCall {
   readonly source: AdminSource;

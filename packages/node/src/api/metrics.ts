@@ -3,6 +3,8 @@
 interface Row {
   readonly help: string;
   readonly labels?: readonly string[];
+  /** Of a deprecated metric: the one to use instead. */
+  readonly replacedBy?: string;
 }
 
 export type MetricRow =
@@ -11,6 +13,7 @@ export type MetricRow =
 
 /** In ms: from a commit on a fast disk to a call that times out. */
 const buckets = [0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10_000];
+const secondsBuckets = buckets.map((ms) => ms / 1000);
 
 export const metricRows = {
   gaios_proposals_total: {
@@ -18,14 +21,35 @@ export const metricRows = {
     help: 'Proposals that ended, by result: ok, or the error code',
     labels: ['end'],
   },
-  gaios_propose_ms: { type: 'histogram', help: 'Time from propose to its result, ms', buckets },
+  gaios_propose_seconds: {
+    type: 'histogram',
+    help: 'Time from propose to its result',
+    buckets: secondsBuckets,
+  },
+  gaios_propose_ms: {
+    type: 'histogram',
+    help: 'Deprecated, use gaios_propose_seconds. Time from propose to its result, ms',
+    buckets,
+    replacedBy: 'gaios_propose_seconds',
+  },
   gaios_reads_total: {
     type: 'counter',
-    help: 'Linearizable reads that ended, by result: ok, or the error code',
+    help: 'Reads that ended, by result: ok, or the error code',
     labels: ['end'],
   },
+  gaios_read_seconds: { type: 'histogram', help: 'Time from read to its result', buckets: secondsBuckets },
   gaios_commits_total: { type: 'counter', help: 'Transactions written, one fsync each' },
-  gaios_commit_ms: { type: 'histogram', help: 'Duration of a transaction with its fsync, ms', buckets },
+  gaios_commit_seconds: {
+    type: 'histogram',
+    help: 'Duration of a transaction with its fsync',
+    buckets: secondsBuckets,
+  },
+  gaios_commit_ms: {
+    type: 'histogram',
+    help: 'Deprecated, use gaios_commit_seconds. Duration of a transaction with its fsync, ms',
+    buckets,
+    replacedBy: 'gaios_commit_seconds',
+  },
   gaios_committed_bytes_total: { type: 'counter', help: 'Bytes of values written to the log' },
   gaios_executed_total: { type: 'counter', help: 'Instances executed', labels: [] },
   gaios_leader_changes_total: { type: 'counter', help: 'Changes of the leader seen, over all groups' },

@@ -199,6 +199,7 @@ export class Proposals implements Due, WaitingProposals {
     const nowMs = this.#turnMs();
     overload.sample(pending.waitedMs(nowMs), nowMs);
     if (telemetry.measures) {
+      telemetry.observe('gaios_propose_seconds', pending.waitedMs(nowMs) / 1000);
       telemetry.observe('gaios_propose_ms', pending.waitedMs(nowMs));
       telemetry.count('gaios_proposals_total', 1, { end: 'ok' });
     }

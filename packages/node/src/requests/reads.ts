@@ -298,6 +298,9 @@ export class Reads implements Due {
   /** @internal */
   answer(read: PendingRead, result: ReadResult): void {
     if (read.done) return;
+    const { clock, telemetry } = this.#parts;
+    if (telemetry.measures)
+      telemetry.observe('gaios_read_seconds', (clock.monotonicMs() - read.dueMs + read.timeoutMs) / 1000);
     this.#end(read, 'ok');
     read.resolve(result);
   }
