@@ -64,6 +64,7 @@ const shapes: { readonly [K in keyof Required<NodeOptions>]: Shape } = {
   listenAddress: text,
   adminAddress: undefined,
   adminToken: text,
+  adminShowsValues: bool,
   timeoutMs: undefined,
   largeValueMode: bool,
   synchronous: undefined,

@@ -114,6 +114,11 @@ export interface NodeOptions {
    * Token for reading from the admin port, at least 16 bytes. Requests send it as `authorization: Bearer <adminToken>`.
    */
   readonly adminToken?: string | undefined;
+  /**
+   * Whether the console shows the values in the log to everybody who may read from the admin port. Default false: only
+   * to those who prove that they may change the cluster.
+   */
+  readonly adminShowsValues?: boolean | undefined;
   /** Timeout of all calls that name none, ms. Default 10,000. */
   readonly timeoutMs?: number | undefined;
   /** Allows values of up to 50 MiB instead of 10 MiB, and lengthens internal timeouts. Default false. */
