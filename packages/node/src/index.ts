@@ -118,6 +118,7 @@ export type {
   SessionRead,
   StepKind,
   TargetMember,
+  TlsFiles,
   TlsOptions,
   WaitTarget,
 } from './api/types.ts';

@@ -50,6 +50,7 @@ import { OwnCertificate } from './runtime/certificates.ts';
 import { closePorts, openPorts } from './runtime/open-ports.ts';
 import { Runtime, type RuntimePorts } from './runtime/runtime.ts';
 import { groupStatus } from './runtime/status.ts';
+import { readTls } from './runtime/tls-files.ts';
 import { notExecuted } from './util/errors.ts';
 import { version as gaiosVersion } from './version.ts';
 
@@ -79,7 +80,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     this.#telemetry = new Telemetry(this, clock, options.logger, options.metrics);
     const { tls, nodeId, ports } = options;
     const named = ports?.transport === undefined ? nodeId : undefined;
-    this.#certificate = tls && new OwnCertificate(tls, named, clock);
+    this.#certificate = tls && new OwnCertificate(readTls(tls), named, clock);
   }
 
   /**
@@ -737,7 +738,10 @@ export class Node extends GuardedEmitter implements NodeApi {
       checkpoints,
       filesAreGiven: options.ports?.files !== undefined,
     });
-    this.#admin = await openAdmin(this, options, { ...ports, metrics: (which) => this.#metrics.text(which) });
+    this.#admin = await openAdmin(this, options, options.tls && readTls(options.tls), {
+      ...ports,
+      metrics: (which) => this.#metrics.text(which),
+    });
     await this.#runtime.start();
     await this.#runtime.replayed();
     this.#telemetry.log('info', 'node runs', {

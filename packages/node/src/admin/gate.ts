@@ -13,13 +13,14 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { TLSSocket } from 'node:tls';
 import type { Clock, Random } from '@gaios/sm-base';
+import type { NodeOptions } from '../api/types.ts';
 import { failure, type Answer } from './answer.ts';
 import { PROOF_SCHEME, ProofChecker, type ProofVerdict } from './proof.ts';
 
 export interface GateOptions {
   readonly token?: string | undefined;
   /** The secret that the nodes share. */
-  readonly secret?: string | Uint8Array | undefined;
+  readonly secret?: NodeOptions['secret'];
   /** Whether the port speaks TLS, with the authority of the nodes. */
   readonly tls: boolean;
 }

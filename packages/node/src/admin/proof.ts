@@ -14,6 +14,7 @@
 
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import { trimSecret, type Clock, type Random } from '@gaios/sm-base';
+import type { NodeOptions } from '../api/types.ts';
 
 export const PROOF_SCHEME = 'Gaios-HMAC-SHA256';
 
@@ -49,7 +50,7 @@ const proofOf = (
 export type ProofVerdict = 'proved' | 'absent' | 'wrong' | 'expired' | 'used';
 
 export class ProofChecker {
-  /** The secret as it was given, and without the white space that its file may have added. */
+  /** Each secret as it was given, and without the white space that its file may have added. */
   readonly #secrets: readonly Uint8Array[];
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #random: Random;
@@ -57,10 +58,12 @@ export class ProofChecker {
   /** The used challenges and when they expire, in order of use. */
   readonly #used = new Map<string, number>();
 
-  constructor(secret: string | Uint8Array, clock: Pick<Clock, 'monotonicMs'>, random: Random) {
-    const bytes = Buffer.from(secret);
-    const trimmed = trimSecret(bytes);
-    this.#secrets = trimmed.length < SECRET_BYTES_MIN ? [bytes] : [bytes, trimmed];
+  constructor(secret: NonNullable<NodeOptions['secret']>, clock: Pick<Clock, 'monotonicMs'>, random: Random) {
+    this.#secrets = [secret].flat().flatMap((each) => {
+      const bytes = Buffer.from(each);
+      const trimmed = trimSecret(bytes);
+      return trimmed.length < SECRET_BYTES_MIN ? [bytes] : [bytes, trimmed];
+    });
     this.#clock = clock;
     this.#random = random;
     this.#key = Buffer.from(Array.from({ length: 5 }, () => this.#draw()).join(''), 'hex');

@@ -28,7 +28,7 @@ export interface AdminOptions {
   /** The token that `GET` requests must carry. */
   readonly token?: string | undefined;
   /** The secret of the nodes. Without `secret` and `tls`, the port refuses all changes. */
-  readonly secret?: string | Uint8Array | undefined;
+  readonly secret?: NodeOptions['secret'];
   /** The TLS options of the nodes. With them, the port speaks TLS, too. */
   readonly tls?: TlsOptions | undefined;
 }
@@ -178,7 +178,8 @@ export class AdminServer {
 /** Opens the admin port if the options name an address. Rejects with TRANSPORT_ADDRESS. */
 export const openAdmin = async (
   source: AdminSource,
-  { adminAddress: address, adminToken: token, secret, tls }: NodeOptions,
+  { adminAddress: address, adminToken: token, secret }: NodeOptions,
+  tls: TlsOptions | undefined,
   ports: AdminPorts,
 ): Promise<AdminServer | undefined> =>
   address === undefined ? undefined : AdminServer.listen(source, { address, token, secret, tls }, ports);

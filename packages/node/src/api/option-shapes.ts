@@ -37,6 +37,16 @@ const isBytes = (value: unknown): value is string | Uint8Array =>
 /** PEM text contains this marker. A path, which is the likely mistake, does not. */
 const isPem = (value: unknown): boolean => isBytes(value) && value.toString().includes('-----BEGIN ');
 
+const isPath = (value: unknown): boolean => typeof value === 'string' && value !== '' && !isPem(value);
+
+const isTls = (value: unknown): boolean => {
+  if (!isObject(value)) return false;
+  const texts = [value['ca'], value['cert'], value['key']];
+  const files = [value['caFile'], value['certFile'], value['keyFile']];
+  if (files.every((file) => file === undefined)) return texts.every(isPem);
+  return files.every(isPath) && texts.every((pem) => pem === undefined);
+};
+
 const bool: Shape = { is: (value) => typeof value === 'boolean', problem: 'must be true or false' };
 const text: Shape = { is: (value) => typeof value === 'string', problem: 'must be a string' };
 const object: Shape = { is: isObject, problem: 'must be an object' };
@@ -56,10 +66,13 @@ const shapes: { readonly [K in keyof Required<NodeOptions>]: Shape } = {
   groupCount: undefined,
   stateMachines: undefined,
   groupKinds: undefined,
-  secret: { is: isBytes, problem: 'must be a string or a Uint8Array' },
+  secret: {
+    is: (value) => isBytes(value) || (Array.isArray(value) && Array.from(value).every(isBytes)),
+    problem: 'must be a string or a Uint8Array, or a list of them',
+  },
   tls: {
-    is: (value) => isObject(value) && [value['ca'], value['cert'], value['key']].every(isPem),
-    problem: 'must have ca, cert and key: PEM texts, not file names',
+    is: isTls,
+    problem: 'must have ca, cert and key: PEM texts, not file names; or else caFile, certFile and keyFile',
   },
   listenAddress: text,
   adminAddress: undefined,

@@ -35,6 +35,8 @@ const NODES_MAX = 128;
 const CLUSTER_NAME_MAX = 128;
 const CHECKPOINT_SEND_BYTES_MIN = 32 * 1024;
 const SECRET_BYTES_MIN = 16;
+/** A change needs two. Each further one may cost a dial. */
+const SECRETS_MAX = 4;
 /** A lease must last at least this many heartbeat intervals, since one heartbeat may be lost. */
 const HEARTBEATS_COVERED = 2;
 const SUPPORT_OPTIONS = ['tuning.heartbeatIntervalMs', 'tuning.electionTimeoutMs', 'tuning.maxClockDriftPpm'];
@@ -297,18 +299,19 @@ const checkNodes = (options: NodeOptions, violations: Violation[]): void => {
   }
 };
 
-const checkSecurity = ({ secret, tls }: NodeOptions, violations: Violation[]): void => {
-  const bytes = secret === undefined ? undefined : Buffer.byteLength(secret);
-  if (bytes !== undefined && bytes < SECRET_BYTES_MIN) {
-    // The secret itself is never shown, only its length.
-    violations.push({
-      option: 'secret',
-      value: bytes,
-      problem: `must have at least ${SECRET_BYTES_MIN} bytes`,
-    });
+const checkSecurity = ({ secret }: NodeOptions, violations: Violation[]): void => {
+  if (secret === undefined) return;
+  const secrets = [secret].flat();
+  if (secrets.length === 0 || secrets.length > SECRETS_MAX) {
+    const problem = `must list 1 to ${SECRETS_MAX} secrets`;
+    violations.push({ option: 'secret', value: secrets.length, problem });
   }
-  if (secret !== undefined && tls !== undefined) {
-    violations.push({ option: 'secret', value: bytes, problem: 'cannot be combined with tls' });
+  for (const [at, each] of secrets.entries()) {
+    // The secret itself is never shown, only its length.
+    const value = Buffer.byteLength(each);
+    const option = Array.isArray(secret) ? `secret[${at}]` : 'secret';
+    if (value < SECRET_BYTES_MIN)
+      violations.push({ option, value, problem: `must have at least ${SECRET_BYTES_MIN} bytes` });
   }
 };
 

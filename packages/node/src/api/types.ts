@@ -44,11 +44,18 @@ export interface NodeAddress {
 export interface TlsOptions {
   /**
    * PEM texts. `ca` must have signed the certificates of all peers. Each certificate names its node as
-   * `URI:gaios://node/<nodeId>`.
+   * `URI:gaios://node/<nodeId>`, or by the host of its address (docs/security.md).
    */
   readonly ca: string | Buffer;
   readonly cert: string | Buffer;
   readonly key: string | Buffer;
+}
+
+/** Paths of the PEM files. The node reads them again while it runs, and uses what has changed (docs/security.md). */
+export interface TlsFiles {
+  readonly caFile: string;
+  readonly certFile: string;
+  readonly keyFile: string;
 }
 
 /** Ports that tests and simulations replace. Leave them out in production. */
@@ -98,10 +105,17 @@ export interface NodeOptions {
    * `createGroup` refuses a member that does not know the kind. Default: every kind is passed to `stateMachines`.
    */
   readonly groupKinds?: readonly string[] | undefined;
-  /** Secret that all nodes share, at least 16 bytes. Without `secret` or `tls`, only loopback addresses are allowed. */
-  readonly secret?: string | Uint8Array | undefined;
-  /** Key, certificate and authority for mutual TLS between the nodes. */
-  readonly tls?: TlsOptions | undefined;
+  /**
+   * Secret that all nodes share, at least 16 bytes. While it is being changed, a list of up to 4: the first signs, and
+   * all are accepted (docs/security.md). Without `secret` or `tls`, only loopback addresses are allowed.
+   */
+  readonly secret?: string | Uint8Array | readonly (string | Uint8Array)[] | undefined;
+  /**
+   * Authority, certificate and key for mutual TLS: `{ caFile, certFile, keyFile }`, which are reloaded when they
+   * change, or the PEM texts `{ ca, cert, key }`. With `secret` as well, the node accepts either, so that a cluster can
+   * move from one to the other (docs/security.md).
+   */
+  readonly tls?: TlsOptions | TlsFiles | undefined;
   /** Address to listen on. Default: the address of this node in `nodes`. */
   readonly listenAddress?: string | undefined;
   /**

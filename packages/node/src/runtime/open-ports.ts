@@ -9,6 +9,7 @@ import { systemClock, systemRandom } from '../adapters/system-ports.ts';
 import type { NodeOptions } from '../api/types.ts';
 import type { CheckedOptions } from '../api/options.ts';
 import type { Runtime, RuntimePorts } from './runtime.ts';
+import { readTls } from './tls-files.ts';
 import { transportTuning } from '../api/transport-tuning.ts';
 
 export const openPorts = async (
@@ -43,8 +44,8 @@ const makeTransport = (
       peers: nodes,
       whyUnknown,
       tuning: transportTuning(tuning),
-      ...(secret === undefined ? {} : { secret }),
-      ...(tls === undefined ? {} : { tls }),
+      ...(secret === undefined ? {} : { secret: [secret].flat()[0]! }),
+      ...(tls === undefined ? {} : { tls: readTls(tls) }),
     },
     {
       clock,
