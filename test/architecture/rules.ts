@@ -40,6 +40,7 @@ const BELOW_RUNTIME = [
 /** Every folder with a package, and the packages that it may import. Imports only point downwards. */
 export const layers: Readonly<Record<string, Layer>> = {
   'packages/sm-base': pure('@gaios/sm-base'),
+  'packages/codec': pure('@gaios/codec', '@gaios/sm-base'),
   'packages/core': pure('@gaios/core', '@gaios/sm-base'),
   'packages/master': pure('@gaios/master', '@gaios/core', '@gaios/sm-base'),
   'packages/config-sm': pure('@gaios/config-sm', '@gaios/core', '@gaios/sm-base'),

@@ -1,0 +1,96 @@
+/** A container that is being decoded, and the rules by which an item enters it. */
+
+import type { Container } from './format.ts';
+import { stepOf } from './path.ts';
+
+type Properties = Record<string, unknown>;
+
+const ARRAY_INDEX_MAX = 2 ** 32 - 2;
+
+const create = (kind: Container): object => {
+  if (kind === 'array') return [];
+  if (kind === 'object') return {};
+  if (kind === 'dictionary') return Object.create(null) as object;
+  return kind === 'map' ? new Map() : new Set();
+};
+
+const beginsWithDigit = (key: string): boolean =>
+  key.length > 0 && key.charCodeAt(0) >= 0x30 && key.charCodeAt(0) <= 0x39;
+
+export class Builder {
+  kind: Container;
+  target: object;
+  /** References may exist to the target, so it cannot be replaced. */
+  isShared = false;
+  /** The items so far. A key and its value count as two. */
+  index = 0;
+  readonly itemsPerEntry: number;
+  /** The number of items, or `Infinity` if a break ends the container. */
+  readonly count: number;
+  /** Where the container begins in the input. */
+  readonly start: number;
+  private key: unknown;
+  /** The keys in the order of the input, once that may differ from the order in which the object lists them. */
+  private order: string[] | undefined;
+
+  constructor(kind: Container, entries: number, start: number) {
+    this.kind = kind;
+    this.target = create(kind);
+    this.itemsPerEntry = kind === 'array' || kind === 'set' ? 1 : 2;
+    this.count = entries * this.itemsPerEntry;
+    this.start = start;
+  }
+
+  /** The step of a path that leads to the next item. */
+  get step(): string {
+    const isKey = this.itemsPerEntry === 2 && this.index % 2 === 0;
+    return stepOf(isKey ? 'map' : this.kind, this.index, this.key);
+  }
+
+  /** Returns the reason if the item cannot be added. */
+  add(item: unknown): string | undefined {
+    const index = this.index++;
+    if (this.kind === 'array') (this.target as unknown[]).push(item);
+    else if (this.kind === 'set') {
+      if ((this.target as Set<unknown>).add(item).size === index) return 'an element occurs twice in a set';
+    } else if (index % 2 === 0) return this.addKey(item);
+    else if (this.kind === 'map') (this.target as Map<unknown, unknown>).set(this.key, item);
+    else this.setProperty(this.key as string, item);
+    return undefined;
+  }
+
+  private addKey(key: unknown): string | undefined {
+    if (this.kind !== 'map' && typeof key !== 'string') {
+      if (this.kind === 'dictionary' || this.isShared) return 'a key of this map must be text';
+      this.becomeMap();
+    }
+    this.key = key;
+    const isRepeated =
+      this.kind === 'map'
+        ? (this.target as Map<unknown, unknown>).has(key)
+        : Object.hasOwn(this.target, key as string);
+    return isRepeated ? 'a key occurs twice in a map' : undefined;
+  }
+
+  /** Other languages write a map with keys of any type without a tag. */
+  private becomeMap(): void {
+    const object = this.target as Properties;
+    this.target = new Map((this.order ?? Object.keys(object)).map((key) => [key, object[key]]));
+    this.kind = 'map';
+  }
+
+  private setProperty(key: string, value: unknown): void {
+    const object = this.target as Properties;
+    if (this.order === undefined && beginsWithDigit(key)) {
+      this.order = Object.keys(object);
+      // V8 would give `{ 1000: 0 }` room for 1500 elements, 12 KB for 7 bytes. After a huge index it uses a hash table.
+      object[ARRAY_INDEX_MAX] = undefined;
+      delete object[ARRAY_INDEX_MAX];
+    }
+    this.order?.push(key);
+    // Assigning to an inherited name would call the setter of `__proto__`, or fail if the prototype is frozen.
+    if (key in object)
+      Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
+    else object[key] = value;
+  }
+}

@@ -1,0 +1,153 @@
+/** Reads a value or a state. The open containers are kept on a stack of our own, so the engine's limits nothing. */
+
+import { GaiosError } from '@gaios/sm-base';
+import { Builder } from './builder.ts';
+import * as cbor from './format.ts';
+import { isBytes } from './kinds.ts';
+import { pathOf } from './path.ts';
+import { Reader } from './reader.ts';
+
+/** Stands for a container whose items follow. */
+const OPENED = Symbol('opened');
+
+class Decoder {
+  private readonly reader: Reader;
+  private readonly open: Builder[] = [];
+  /** The items that references may name. Only a state has them. */
+  private readonly shared: unknown[] | undefined;
+
+  constructor(bytes: Uint8Array, shared?: unknown[]) {
+    if (!isBytes(bytes)) throw new GaiosError('INVALID_ARGUMENT', 'only a Uint8Array can be decoded');
+    this.reader = new Reader(bytes);
+    this.shared = shared;
+  }
+
+  decode(): unknown {
+    const { open, reader } = this;
+    let item = this.read();
+    while (open.length > 0) {
+      const builder = open[open.length - 1]!;
+      const refusal = item === OPENED ? undefined : builder.add(item);
+      if (refusal !== undefined) reader.refuse(refusal);
+      if (this.isComplete(builder)) {
+        open.pop();
+        item = builder.target;
+        reader.start = builder.start;
+      } else item = this.read();
+    }
+    if (reader.remaining > 0) reader.refuse('more bytes follow the end', reader.offset);
+    return item;
+  }
+
+  private isComplete({ index, count, itemsPerEntry, start }: Builder): boolean {
+    if (index === count) return true;
+    if (count === Infinity && index % itemsPerEntry === 0 && this.reader.takeBreak()) return true;
+    if (index === cbor.ENTRIES_MAX * itemsPerEntry)
+      this.reader.refuse(`a container has more than ${cbor.ENTRIES_MAX} entries`, start);
+    return false;
+  }
+
+  private read(): unknown {
+    const { reader } = this;
+    reader.start = reader.offset;
+    let initial = reader.byte();
+    let isShared = false;
+    while ((initial & cbor.MAJOR_MASK) === cbor.TAG) {
+      const tag = reader.argument(initial);
+      if (tag === cbor.TAG_SHAREABLE && this.shared !== undefined && !isShared) isShared = true;
+      else if (tag !== cbor.TAG_SELF_DESCRIBED) return this.note(this.readTagged(tag), isShared);
+      initial = reader.byte();
+    }
+    return this.note(this.readUntagged(initial), isShared);
+  }
+
+  /** A container is noted while it is still empty, because its own items may refer to it. */
+  private note(item: unknown, isShared: boolean): unknown {
+    if (!isShared) return item;
+    const builder = item === OPENED ? this.open.at(-1) : undefined;
+    if (builder !== undefined) builder.isShared = true;
+    this.shared?.push(builder === undefined ? item : builder.target);
+    return item;
+  }
+
+  private readUntagged(initial: number): unknown {
+    switch (initial & cbor.MAJOR_MASK) {
+      case cbor.UNSIGNED:
+      case cbor.NEGATIVE:
+        return this.reader.integer(initial);
+      case cbor.BYTES:
+        return this.reader.byteString(initial);
+      case cbor.TEXT:
+        return this.reader.text(initial);
+      case cbor.ARRAY:
+        return this.begin('array', initial);
+      case cbor.MAP:
+        return this.begin('object', initial);
+      default:
+        return this.reader.simple(initial);
+    }
+  }
+
+  private readTagged(tag: number): unknown {
+    const { reader } = this;
+    switch (tag) {
+      case cbor.TAG_BIGNUM:
+        return reader.bignum();
+      case cbor.TAG_NEGATIVE_BIGNUM:
+        return -1n - reader.bignum();
+      case cbor.TAG_UINT8_ARRAY:
+        return reader.byteString(reader.content(cbor.BYTES));
+      case cbor.TAG_WTF8:
+        return reader.wtf8();
+      case cbor.TAG_SET:
+        return this.begin('set', reader.content(cbor.ARRAY));
+      case cbor.TAG_MAP:
+        return this.begin('map', reader.content(cbor.MAP));
+      case cbor.TAG_TEXT_KEYS:
+        return this.begin('dictionary', reader.content(cbor.MAP));
+      case cbor.TAG_SHARED_REFERENCE:
+        return this.readReference();
+      default:
+        return reader.refuse(`tag ${tag} is not supported here`);
+    }
+  }
+
+  private readReference(): unknown {
+    const { reader, shared } = this;
+    if (shared === undefined) return reader.refuse('a value cannot have shared references');
+    const index = reader.argument(reader.content(cbor.UNSIGNED));
+    return index < shared.length ? shared[index] : reader.refuse('the reference names no earlier item');
+  }
+
+  private begin(kind: cbor.Container, initial: number): typeof OPENED {
+    const { open, reader } = this;
+    if (this.shared === undefined && open.length === cbor.VALUE_DEPTH_MAX) {
+      const limit = cbor.VALUE_DEPTH_MAX;
+      const path = pathOf('value', open, ({ step }) => step);
+      throw new GaiosError(
+        'VALUE_TOO_LARGE',
+        `value is too large at ${path}: the limit is ${limit} levels of nesting`,
+        {
+          facts: { path, limit, offset: reader.start },
+        },
+      );
+    }
+    open.push(new Builder(kind, reader.count(initial), reader.start));
+    return OPENED;
+  }
+}
+
+/**
+ * Decodes what `encodeValue` or a CBOR library of another language wrote. The result shares no memory with the bytes.
+ * The caller bounds their length.
+ *
+ * @throws GaiosError `NOT_DECODABLE` with `facts.offset`; `VALUE_TOO_LARGE` beyond `VALUE_DEPTH_MAX` levels.
+ */
+export const decodeValue = (bytes: Uint8Array): unknown => new Decoder(bytes).decode();
+
+/**
+ * Decodes what `encodeState` wrote, at any depth and with its shared objects and cycles.
+ *
+ * @throws GaiosError `NOT_DECODABLE` with `facts.offset`.
+ */
+export const decodeState = (bytes: Uint8Array): unknown => new Decoder(bytes, []).decode();

@@ -1,0 +1,88 @@
+/**
+ * Strings as bytes. A string with a lone surrogate has no UTF-8 form, so it becomes WTF-8, which writes such a surrogate
+ * as UTF-8 would write a character with its number.
+ */
+
+const encoder = new TextEncoder();
+// Without `ignoreBOM`, a leading U+FEFF would be dropped.
+const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
+/** Up to these lengths, a loop is faster than a call into the engine. */
+const WRITE_LOOP_MAX = 48;
+const READ_LOOP_MAX = 12;
+
+export const hasLoneSurrogate = (text: string): boolean => /\p{Cs}/u.test(text);
+
+/** The length in UTF-8 and in WTF-8 alike. */
+export const byteLengthOf = (text: string): number => {
+  if (text.length > WRITE_LOOP_MAX && !/[\u0080-\uffff]/.test(text)) return text.length;
+  let length = 0;
+  for (let index = 0; index < text.length; index++) {
+    const point = text.codePointAt(index)!;
+    length += point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4;
+    if (point > 0xffff) index++;
+  }
+  return length;
+};
+
+export const writeUtf8 = (text: string, bytes: Uint8Array, offset: number): void => {
+  if (text.length > WRITE_LOOP_MAX) encoder.encodeInto(text, bytes.subarray(offset));
+  else writeWtf8(text, bytes, offset);
+};
+
+export const writeWtf8 = (text: string, bytes: Uint8Array, offset: number): void => {
+  let at = offset;
+  for (let index = 0; index < text.length; index++) {
+    const point = text.codePointAt(index)!;
+    if (point < 0x80) {
+      bytes[at++] = point;
+      continue;
+    }
+    if (point < 0x800) bytes[at++] = 0xc0 | (point >> 6);
+    else {
+      if (point < 0x10000) bytes[at++] = 0xe0 | (point >> 12);
+      else {
+        bytes[at++] = 0xf0 | (point >> 18);
+        bytes[at++] = 0x80 | ((point >> 12) & 0x3f);
+        index++;
+      }
+      bytes[at++] = 0x80 | ((point >> 6) & 0x3f);
+    }
+    bytes[at++] = 0x80 | (point & 0x3f);
+  }
+};
+
+export const isContinuation = (byte: number | undefined): boolean => ((byte ?? 0) & 0xc0) === 0x80;
+
+/** `undefined` if the bytes are not UTF-8. */
+export const readUtf8 = (bytes: Uint8Array, start: number, end: number): string | undefined => {
+  if (end - start <= READ_LOOP_MAX) {
+    let text = '';
+    let at = start;
+    while (at < end && bytes[at]! < 0x80) text += String.fromCharCode(bytes[at++]!);
+    if (at === end) return text;
+  }
+  try {
+    return decoder.decode(bytes.subarray(start, end));
+  } catch {
+    return undefined;
+  }
+};
+
+/** `undefined` if the bytes are not WTF-8, which forbids writing a pair as two lone surrogates. */
+export const readWtf8 = (bytes: Uint8Array): string | undefined => {
+  let text = '';
+  let start = 0;
+  let afterLead = false;
+  for (let at = 0; at + 2 < bytes.length; at++) {
+    if (bytes[at] !== 0xed || (bytes[at + 1]! & 0xe0) !== 0xa0 || !isContinuation(bytes[at + 2])) continue;
+    const unit = 0xd000 | ((bytes[at + 1]! & 0x3f) << 6) | (bytes[at + 2]! & 0x3f);
+    const before = readUtf8(bytes, start, at);
+    if (before === undefined || (afterLead && before === '' && unit >= 0xdc00)) return undefined;
+    text += before + String.fromCharCode(unit);
+    afterLead = unit < 0xdc00;
+    start = at + 3;
+  }
+  const rest = readUtf8(bytes, start, bytes.length);
+  return rest === undefined ? undefined : text + rest;
+};
