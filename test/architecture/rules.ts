@@ -97,8 +97,8 @@ const packageOf = (specifier: string): string =>
     .slice(0, specifier.startsWith('@') ? 2 : 1)
     .join('/');
 
-/** These files load sources from a folder that they create, so the path of the import is computed. */
-const COMPUTED_IMPORTS = new Set(['verify/src/planted/loader.ts']);
+/** These files load a user's module, or sources from a folder that they create, so the path of the import is computed. */
+const COMPUTED_IMPORTS = new Set(['packages/cli/src/machines-module.ts', 'verify/src/planted/loader.ts']);
 
 /** Tools of the workspace, by the file that may import them. These files are not published. */
 const TOOLS: Readonly<Record<string, string>> = { 'verify/src/planted/bundle.ts': 'esbuild' };

@@ -1,0 +1,124 @@
+/** Loads the module that `gaios serve` and other commands are given, and makes the state machines that it exports. */
+
+import { statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { printable, StateMachine, type Node, type NodeOptions } from 'gaios';
+import { CliError } from './failure.ts';
+
+type MakeMachines = NonNullable<NodeOptions['stateMachines']>;
+type MachineClass = new (options: { readonly directory: string }) => StateMachine;
+type Exports = Readonly<Record<string, unknown>>;
+
+export interface MachinesModule {
+  /** The names of the exported classes. Empty if the module exports `stateMachines`. */
+  readonly names: readonly string[];
+  /** The machines of one node. They keep their files under `directory`. */
+  open(directory: string): OpenMachines;
+  /** What the module wants to do once its node runs. */
+  readonly start: ((node: Node) => unknown) | undefined;
+}
+
+export interface OpenMachines {
+  /** For the option of that name: fresh machines at each call. */
+  readonly stateMachines: MakeMachines;
+  /** Closes the machines that have `close`, once no node uses them. Rejects with the first failure, after trying all. */
+  close(): Promise<void>;
+}
+
+/** Without a path: the machines that come with Gaios. Rejects with CliError `usage`. */
+export const loadMachines = async (path: string | undefined): Promise<MachinesModule> =>
+  path === undefined ? defaultMachines() : moduleOf(await importFile(path), printable(path));
+
+const defaultMachines = (): MachinesModule => {
+  throw usage('no module is named: name a file that exports your state machines');
+};
+
+const usage = (message: string, cause?: unknown): CliError => new CliError(message, { exit: 'usage', cause });
+
+const importFile = async (path: string): Promise<Exports> => {
+  const file = resolve(path);
+  try {
+    if (!statSync(file).isFile()) throw new Error('it is not a file');
+    return (await import(pathToFileURL(file).href)) as Exports;
+  } catch (error) {
+    throw usage(`the module ${printable(path)} cannot be loaded: ${whyNotLoaded(error)}`, error);
+  }
+};
+
+const whyNotLoaded = (error: unknown): string => {
+  if (!(error instanceof Error)) return printable(String(error));
+  const { code, message, stack = message } = error as NodeJS.ErrnoException;
+  if (code === 'ERR_UNKNOWN_FILE_EXTENSION')
+    return `${message}. Compile it to JavaScript, or set NODE_OPTIONS='--import tsx'`;
+  if (code === 'ERR_MODULE_NOT_FOUND' && message.includes("package 'gaios'"))
+    return `${message}. Install gaios in the project of the module`;
+  // The stack trace shows where the module's own code has failed.
+  return code === undefined ? stack : printable(message);
+};
+
+const moduleOf = (exports: Exports, name: string): MachinesModule => {
+  const [given, start] = ['stateMachines', 'start'].map((key) => {
+    if (exports[key] === undefined || typeof exports[key] === 'function') return exports[key];
+    throw usage(`${name}: the export \`${key}\` must be a function`);
+  }) as [MakeMachines | undefined, MachinesModule['start']];
+  if (given !== undefined) return { names: [], start, open: () => closable(given) };
+  const classes = classesOf(exports, name);
+  return {
+    names: classes.map((each) => each.name),
+    start,
+    open: (directory) =>
+      closable((groupIdx, _kind, life) => instancesOf(classes, join(directory, `${groupIdx}-${life}`))),
+  };
+};
+
+const classesOf = (exports: Exports, name: string): MachineClass[] => {
+  const classes = [...new Set(Object.values(exports))].filter(isMachineClass);
+  // Errors and machines of two copies do not recognise each other, which would show only in rare paths.
+  if (classes.some((each) => !(each.prototype instanceof StateMachine))) {
+    throw usage(
+      `${name} imports another copy of gaios than the one of this command: run \`npx gaios\` in the project of the module`,
+    );
+  }
+  if (classes.length === 0)
+    throw usage(`${name} exports neither a subclass of StateMachine nor a function \`stateMachines\``);
+  return classes;
+};
+
+/** Compares names, so that the classes of another copy of Gaios are found, too. */
+const isMachineClass = (value: unknown): value is MachineClass => {
+  if (typeof value !== 'function') return false;
+  const base = Object.getPrototypeOf(value) as { readonly name?: string } | null;
+  return base?.name === StateMachine.name || isMachineClass(base);
+};
+
+/** A class without an `smId` that other exported classes extend is their abstract base, and no machine. */
+const instancesOf = (classes: readonly MachineClass[], directory: string): StateMachine[] =>
+  classes.flatMap((Class) => {
+    const machine = new Class({ directory });
+    const isBase = classes.some((other) => other.prototype instanceof Class);
+    return isBase && (machine.smId as number | undefined) === undefined ? [] : [machine];
+  });
+
+interface Closable {
+  close(): unknown;
+}
+
+const isClosable = (machine: unknown): machine is Closable =>
+  typeof (machine as Partial<Closable> | undefined)?.close === 'function';
+
+const closable = (make: MakeMachines): OpenMachines => {
+  const open: Closable[] = [];
+  return {
+    stateMachines: (groupIdx, kind, life) => {
+      const machines = make(groupIdx, kind, life);
+      // The node explains a result that is no array.
+      if (Array.isArray(machines)) open.push(...(machines as unknown[]).filter(isClosable));
+      return machines;
+    },
+    close: async () => {
+      const results = await Promise.allSettled(open.splice(0).map(async (each) => await each.close()));
+      for (const result of results) if (result.status === 'rejected') throw result.reason;
+    },
+  };
+};
