@@ -27,6 +27,9 @@ catalogs:
     ws:
       specifier: ^8.23.0
       version: 8.23.0
+    yaml:
+      specifier: ^2.9.1
+      version: 2.9.1
 
 overrides:
   '@types/node': ^20.19.43
@@ -59,6 +62,9 @@ importers:
       ws:
         specifier: ^8.23.0
         version: 8.23.0
+      yaml:
+        specifier: ^2.9.1
+        version: 2.9.1
     devDependencies:
       '@fast-check/jest':
         specifier: 2.3.0
@@ -297,6 +303,9 @@ importers:
       eventemitter3:
         specifier: 'catalog:'
         version: 5.0.4
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
     devDependencies:
       pino:
         specifier: ^10.4.0
@@ -2616,6 +2625,11 @@ packages:
   yallist@3.1.1:
     resolution: {integrity: sha512-a4UGQaWPH59mOXUYnAG2ewncQS4i4F43Tv3JoAM+s2VDAmS9NsK8GpDMLrCHPksFT7h3K6TOoUNn2pb7RoXx4g==}
 
+  yaml@2.9.1:
+    resolution: {integrity: sha512-3NxN8+78OdzbT7C/WjGsyfPAtJaN3FNDsWxv7Y7mcDsT/oOmgW8BpyQQFFBnvZE3j9Y2Sdz1ULFLezL7Eb2yFw==}
+    engines: {node: '>= 14.6'}
+    hasBin: true
+
   yargs-parser@21.1.1:
     resolution: {integrity: sha512-tVpsJW7DdjecAiFpbIB1e3qxIQsE6NoPc5/eTdrbbIC4h0LVsWhnoa3g+m2HclBIujHzsxZ4VJVA+GUuc2/LBw==}
     engines: {node: '>=12'}
@@ -4851,6 +4865,8 @@ snapshots:
   y18n@5.0.8: {}
 
   yallist@3.1.1: {}
+
+  yaml@2.9.1: {}
 
   yargs-parser@21.1.1: {}
 

@@ -33,3 +33,4 @@ catalog:
   protobufjs: ^8.8.1
   protobufjs-cli: ^2.7.1
   ws: ^8.23.0
+  yaml: ^2.9.1
