@@ -631,6 +631,7 @@ export class Node extends GuardedEmitter implements NodeApi {
       boot,
       version: gaiosVersion,
       clusterName: options.clusterName,
+      ...(options.zone === undefined ? {} : { zone: options.zone }),
       state: this.#state,
       peers: ports.transport.peers(),
       groups: groups.all.map((group) => groupStatus(group, this.#runtime.checkpoints)),

@@ -63,6 +63,7 @@ const shapes: { readonly [K in keyof Required<NodeOptions>]: Shape } = {
     problem: 'must be rebuild, refuse or trust',
   },
   clusterName: text,
+  zone: text,
   groupCount: undefined,
   stateMachines: undefined,
   groupKinds: undefined,

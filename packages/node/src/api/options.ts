@@ -17,6 +17,7 @@ export interface CheckedOptions {
   readonly nodeId: number;
   readonly nodes: readonly (NodeAddress & { readonly role: 'voter' | 'learner' })[];
   readonly clusterName: string;
+  readonly zone: string | undefined;
   readonly groupCount: number;
   readonly groupKinds: readonly string[] | undefined;
   readonly changeValueBeforePropose: boolean;
@@ -33,6 +34,7 @@ export interface CheckedOptions {
 /** Each pair of nodes has its own connections and heartbeats, and Paxos groups are small. */
 const NODES_MAX = 128;
 const CLUSTER_NAME_MAX = 128;
+const ZONE_LENGTH_MAX = 128;
 const CHECKPOINT_SEND_BYTES_MIN = 32 * 1024;
 const SECRET_BYTES_MIN = 16;
 /** A change needs two. Each further one may cost a dial. */
@@ -63,6 +65,8 @@ export const checkOptions = (options: NodeOptions): CheckedOptions => {
     nodeId: options.nodeId,
     nodes: options.nodes.map((node) => ({ ...node, role: node.role ?? 'voter' })),
     clusterName: options.clusterName ?? 'gaios',
+    // A name that was read from a file must be the same zone as one that was typed.
+    zone: options.zone?.trim(),
     groupCount: options.groupCount ?? 1,
     groupKinds: options.groupKinds,
     changeValueBeforePropose: options.changeValueBeforePropose ?? false,
@@ -140,6 +144,10 @@ const checkIdentity = (options: NodeOptions, violations: Violation[]): void => {
   if (clusterName !== undefined && (clusterName.length < 1 || clusterName.length > CLUSTER_NAME_MAX)) {
     const problem = `must have 1 to ${CLUSTER_NAME_MAX} characters`;
     violations.push({ option: 'clusterName', value: clusterName, problem });
+  }
+  const zone = options.zone?.trim();
+  if (zone !== undefined && (zone.length < 1 || zone.length > ZONE_LENGTH_MAX)) {
+    violations.push({ option: 'zone', value: zone, problem: `must have 1 to ${ZONE_LENGTH_MAX} characters` });
   }
   if (ports?.storage === undefined && (typeof dataDir !== 'string' || dataDir === '')) {
     violations.push({ option: 'dataDir', value: dataDir, problem: 'is required: the folder of this node' });

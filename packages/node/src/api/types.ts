@@ -86,6 +86,11 @@ export interface NodeOptions {
   /** Names the cluster in handshakes, so that nodes of different clusters never talk to each other. Default `gaios`. */
   readonly clusterName?: string | undefined;
   /**
+   * The rack or availability zone of this node, 1 to 128 characters. `gaios rebalance` spreads the replicas of each
+   * group over the zones (docs/scaling.md). Default: the node is a zone of its own.
+   */
+  readonly zone?: string | undefined;
+  /**
    * How many groups the first start founds: groups 0 … groupCount-1. Default 1. With a lower number, a later start
    * still runs every group that the disk, the peers or the directory of groups name.
    */
@@ -406,6 +411,8 @@ export interface NodeStatus {
   readonly boot: number;
   readonly version: string;
   readonly clusterName: string;
+  /** Absent without the option `zone`. */
+  readonly zone?: string;
   /** `storage-failed`: the node acknowledges nothing any more, and an operator has to look at it. */
   readonly state: 'running' | 'storage-failed' | 'closing';
   readonly peers: readonly PeerStatus[];
