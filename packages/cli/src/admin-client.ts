@@ -85,6 +85,19 @@ export class AdminClient {
    * request, so only what may be repeated is sent this way.
    */
   async post<T>(path: string, fields: unknown, options: PostOptions): Promise<T> {
+    return (await this.#endOf(await this.#posted(path, fields, options), options)) as T;
+  }
+
+  /** Like `post`, for an answer that consists of bytes. The caller reads or destroys it. */
+  async download(path: string, fields: unknown, options: PostOptions): Promise<IncomingMessage> {
+    const response = await this.#posted(path, fields, options);
+    if (response.statusCode === 200) return response;
+    // A port that does not know the path takes the request for a query.
+    this.#answerOf(response, await text(response), [405]);
+    throw new CliError(`${this.address} runs a release without ${path}: upgrade it`);
+  }
+
+  async #posted(path: string, fields: unknown, options: PostOptions): Promise<IncomingMessage> {
     const { secrets = [], tls } = this.#credentials;
     const body = JSON.stringify(fields);
     const headers: Record<string, string | number> = {
@@ -99,8 +112,7 @@ export class AdminClient {
     const timeout = options.timeoutMs + GRACE_MS;
     const { signal } = options;
     const call = { options: { method: 'POST', path, headers, timeout }, body, signal };
-    const response = await (tls?.cert === undefined ? this.#sendProved(secrets, call) : this.#send(call));
-    return (await this.#endOf(response, options)) as T;
+    return tls?.cert === undefined ? this.#sendProved(secrets, call) : this.#send(call);
   }
 
   /** A request that was answered with 401 has had no effect, so it may be repeated with the next secret. */

@@ -1,6 +1,7 @@
 /** All sub-commands, in the order of the help. */
 
 import type { Register } from './command.ts';
+import { registerBackup } from './commands/backup.ts';
 import { registerCheckpoint } from './commands/checkpoint.ts';
 import { registerDisk } from './commands/disk.ts';
 import { registerMaster } from './commands/master.ts';
@@ -15,6 +16,7 @@ export const commands: readonly Register[] = [
   registerMember,
   registerMaster,
   registerDisk,
+  registerBackup,
   registerCheckpoint,
   registerRepair,
 ];

@@ -741,6 +741,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     });
     this.#admin = await openAdmin(this, options, options.tls && readTls(options.tls), {
       ...ports,
+      checkpoints,
       metrics: (which) => this.#metrics.text(which),
     });
     await this.#runtime.start();

@@ -14,6 +14,7 @@ import {
   readFile,
   withFile,
   writeFile,
+  type IdentifiedManifest,
   type ManifestFile,
 } from '@gaios/checkpoint';
 import { pathOf, problemOf, type FoundCheckpoint, type Problem } from './find.ts';
@@ -53,7 +54,7 @@ export const verify = async (
  */
 export async function* verifiedPieces(
   files: FileSystem,
-  { folder, id }: FoundCheckpoint,
+  { folder, id }: Pick<FoundCheckpoint, 'folder' | 'id'>,
   file: ManifestFile,
 ): AsyncGenerator<Uint8Array> {
   const facts = { id, smId: file.smId, path: file.path };
@@ -76,7 +77,10 @@ export async function* verifiedPieces(
 }
 
 /** Returns the framework's own state. @throws as `verifiedPieces` */
-export const readFramework = async (files: FileSystem, checkpoint: FoundCheckpoint): Promise<Uint8Array> => {
+export const readFramework = async (
+  files: FileSystem,
+  checkpoint: Pick<FoundCheckpoint, 'folder' | 'id' | 'manifest'>,
+): Promise<Uint8Array> => {
   const file = checkpoint.manifest.files.find(({ smId }) => smId === FRAMEWORK_SM_ID);
   if (file === undefined) throw new GaiosError('CHECKPOINT_DAMAGED');
   for await (const piece of verifiedPieces(files, checkpoint, file)) void piece;
@@ -84,9 +88,19 @@ export const readFramework = async (files: FileSystem, checkpoint: FoundCheckpoi
 };
 
 /** Copies to a new folder. The copy is durable when the call resolves. @throws as `verifiedPieces`, STORAGE_FULL */
-export const copyCheckpoint = async (
+export const copyCheckpoint = (
   files: FileSystem,
   checkpoint: FoundCheckpoint,
+  target: string,
+  options: { readonly onBytes: OnBytes; readonly signal: AbortSignal },
+): Promise<void> =>
+  storeCheckpoint(files, checkpoint, (file) => verifiedPieces(files, checkpoint, file), target, options);
+
+/** Writes the files into a new folder, durably, and the manifest last. `contentOf` has to verify what it yields. */
+export const storeCheckpoint = async (
+  files: FileSystem,
+  checkpoint: IdentifiedManifest,
+  contentOf: (file: ManifestFile) => AsyncIterable<Uint8Array>,
   target: string,
   { onBytes, signal }: { readonly onBytes: OnBytes; readonly signal: AbortSignal },
 ): Promise<void> => {
@@ -98,7 +112,7 @@ export const copyCheckpoint = async (
     folders.add(parentOf(path));
     await withFile(files.open(path, 'create'), async (open) => {
       let at = 0;
-      for await (const piece of verifiedPieces(files, checkpoint, file)) {
+      for await (const piece of contentOf(file)) {
         signal.throwIfAborted();
         await open.write(piece, at);
         at += piece.length;

@@ -56,7 +56,11 @@ const differing = ({ groupIdx, id }: FoundCheckpoint): GaiosError => {
   return new GaiosError('REPLICA_DIFFERS', detail, { facts: { groupIdx, id } });
 };
 
-const ahead = ({ groupIdx, id, manifest }: FoundCheckpoint): GaiosError => {
+export const ahead = ({
+  groupIdx,
+  id,
+  manifest,
+}: Pick<FoundCheckpoint, 'groupIdx' | 'id' | 'manifest'>): GaiosError => {
   const { instanceId } = manifest;
   const machines = manifest.machines.filter((machine) => machine.instanceId > instanceId);
   const held = machines.map((each) => `machine ${each.smId} at ${each.instanceId}`).join(', ');

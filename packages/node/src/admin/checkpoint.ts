@@ -1,12 +1,59 @@
-/** `/checkpoint`: lets all replicas of a group make a checkpoint at the same instance. */
+/** `/checkpoint`: lets all replicas of a group make a checkpoint at the same instance, and sends one for a backup. */
 
-import { integerField, invalid, onlyFields } from './body.ts';
+import { GaiosError } from '@gaios/sm-base';
+import { isCheckpointId, piecesOf, type CheckpointStore, type StoredCheckpoint } from '@gaios/checkpoint';
+import { integerField, invalid, onlyFields, type Fields } from './body.ts';
 import { GROUP_MAX } from '../api/limits.ts';
+import { Download } from './download.ts';
 import { timeoutOf, type Action } from './source.ts';
+
+const groupOf = (fields: Fields): number => {
+  const groupIdx = integerField(fields, 'group', 0, GROUP_MAX);
+  if (groupIdx === undefined) throw invalid('group is missing');
+  return groupIdx;
+};
 
 export const createCheckpoint: Action = async ({ source, fields, signal }) => {
   onlyFields(fields, ['group', 'timeoutMs'], 'a checkpoint');
-  const groupIdx = integerField(fields, 'group', 0, GROUP_MAX);
-  if (groupIdx === undefined) throw invalid('group is missing');
+  const groupIdx = groupOf(fields);
   return { groupIdx, ...(await source.checkpoint(groupIdx, { ...timeoutOf(fields), signal })) };
 };
+
+/**
+ * Sends the sealed manifest, and then the files in its order. It is one answer, so that the checkpoint is pinned for
+ * exactly as long as the connection lasts, and the client never names a file.
+ */
+export const fetchCheckpoint: Action = ({ checkpoints: store, fields }) => {
+  onlyFields(fields, ['group', 'id'], 'a download');
+  const groupIdx = groupOf(fields);
+  const { id } = fields;
+  if (typeof id !== 'string' || !isCheckpointId(id)) throw invalid('id is not the id of a checkpoint');
+  const facts = { groupIdx, id };
+  if (store === undefined)
+    throw new GaiosError('CHECKPOINT_NOT_OFFERED', 'this node keeps no checkpoints', { facts });
+  const pin = store.pin(groupIdx, id);
+  const { sealed, manifest } = pin.checkpoint;
+  if (manifest.instanceId < store.differsAt(groupIdx)) {
+    pin.release();
+    throw new GaiosError('REPLICA_DIFFERS', undefined, { facts });
+  }
+  return new Download({
+    bytes: sealed.length + manifest.bytesTotal,
+    headers: { 'gaios-manifest-bytes': sealed.length },
+    pieces: contentOf(store, pin.checkpoint),
+    release: () => pin.release(),
+  });
+};
+
+async function* contentOf(store: CheckpointStore, checkpoint: StoredCheckpoint): AsyncGenerator<Uint8Array> {
+  yield checkpoint.sealed;
+  for (const file of checkpoint.manifest.files) {
+    const open = await store.open(checkpoint, file);
+    try {
+      // Copied, because the socket may still hold a piece when the next one is read into the same buffer.
+      for await (const piece of piecesOf(open, file.size)) yield piece.slice();
+    } finally {
+      await open.close().catch(() => {});
+    }
+  }
+}

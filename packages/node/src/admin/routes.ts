@@ -1,7 +1,7 @@
 /** The endpoints of the admin port, by path. To add an endpoint, add a row here. */
 
 import { failure, type Answer } from './answer.ts';
-import { createCheckpoint } from './checkpoint.ts';
+import { createCheckpoint, fetchCheckpoint } from './checkpoint.ts';
 import { balanceMasters, dropMaster, showMasters, transferMaster } from './master.ts';
 import { changeMembership, planMembership, showMembership } from './membership.ts';
 import { showMetrics } from './metrics.ts';
@@ -43,6 +43,7 @@ export const actions: Readonly<Record<string, Action>> = {
   '/master/drop': dropMaster,
   '/master/balance': balanceMasters,
   '/checkpoint/create': createCheckpoint,
+  '/checkpoint/fetch': fetchCheckpoint,
 };
 
 export const notFound = (): Answer =>

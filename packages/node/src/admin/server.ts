@@ -17,6 +17,7 @@ import { answerPlainHttp } from '@gaios/transport-ws';
 import type { NodeOptions, TlsOptions } from '../api/types.ts';
 import { failure } from './answer.ts';
 import { parseBody, readBody } from './body.ts';
+import { Download } from './download.ts';
 import { Gate } from './gate.ts';
 import { Reply } from './reply.ts';
 import { actions, notFound, queries } from './routes.ts';
@@ -167,11 +168,13 @@ export class AdminServer {
     response.on('close', () => gone.abort(new Error('the client has disconnected')));
     const result = await action({
       source: this.#source,
+      checkpoints: this.#internals.checkpoints,
       fields: parseBody(body),
       signal: gone.signal,
       progress: (event) => reply.progress(event),
     });
-    reply.done(result);
+    if (result instanceof Download) await result.send(response);
+    else reply.done(result);
   }
 }
 

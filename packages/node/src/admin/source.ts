@@ -1,6 +1,7 @@
 /** What the admin port needs of its node, and the types of its endpoints. */
 
 import type { EventEmitter } from 'eventemitter3';
+import type { CheckpointStore } from '@gaios/checkpoint';
 import type { NodeApi, NodeEvents } from '../api/types.ts';
 import { GROUP_MAX, TIMEOUT_MAX_MS } from '../api/limits.ts';
 import type { Readiness } from '../api/readiness.ts';
@@ -15,6 +16,7 @@ export interface AdminSource
 
 /** What the admin port needs of its node beyond the node's public methods. */
 export interface AdminInternals {
+  readonly checkpoints?: CheckpointStore | undefined;
   readonly metrics?: MetricsPage;
 }
 
@@ -23,6 +25,7 @@ export type Query = (source: AdminSource, query: URLSearchParams, internals: Adm
 
 export interface ActionCall {
   readonly source: AdminSource;
+  readonly checkpoints: AdminInternals['checkpoints'];
   readonly fields: Fields;
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
