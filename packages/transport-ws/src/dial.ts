@@ -10,11 +10,11 @@ import type { TransportTls, TransportTuning } from './options.ts';
 import { asksForTls } from './plain-http.ts';
 import { slowLookup, type Resolved, type Resolver } from './resolver.ts';
 import { connectTcp } from './tcp.ts';
-import { clientTls, isTlsFailure } from './tls.ts';
+import { clientTls, isTlsFailure, type NodeOnRecord } from './tls.ts';
 import { socketOptions, upgradePath } from './socket-options.ts';
 
 export interface DialParts {
-  readonly nodeId: number;
+  readonly node: NodeOnRecord;
   readonly target: HostPort;
   readonly tls?: TransportTls | undefined;
   /** Without a secret and TLS, only this machine may answer. */
@@ -24,6 +24,8 @@ export interface DialParts {
   readonly resolver: Resolver;
   readonly onOpen: (ws: WebSocket, socket: Socket) => void;
   readonly onFailed: (reason: string, refused: boolean) => void;
+  /** Called in place of `onFailed` if the peer does not speak TLS. Not if it does, and a certificate is refused. */
+  readonly onNoTls?: (() => void) | undefined;
 }
 
 export class Dial {
@@ -32,6 +34,7 @@ export class Dial {
   #step: 'dns' | 'tcp' | 'upgrade' = 'dns';
   #abortStep: () => void;
   #dnsProblem: string | undefined;
+  #speaksTls = false;
   #over = false;
 
   constructor(parts: DialParts) {
@@ -69,11 +72,12 @@ export class Dial {
   }
 
   #upgrade(tcp: Socket): void {
-    const { target, tls, nodeId, tuning, loopbackOnly, onOpen } = this.#parts;
+    const { target, tls, node, tuning, loopbackOnly, onOpen } = this.#parts;
     const { host } = target;
     const { remoteAddress = '' } = tcp;
     const servername = isIP(host) === 0 ? host : '';
-    const socket = tls ? connectTls({ socket: tcp, host, servername, ...clientTls(tls, nodeId) }) : tcp;
+    const socket = tls ? connectTls({ socket: tcp, host, servername, ...clientTls(tls, node) }) : tcp;
+    socket.once('secureConnect', () => (this.#speaksTls = true));
     const options: ClientOptions = {
       ...socketOptions(tuning),
       // Masks protect careless proxies, which do not exist between peers. Both sides skip a mask of zeros.
@@ -101,7 +105,15 @@ export class Dial {
   }
 
   #failWith(error: NodeJS.ErrnoException): void {
-    this.#fail(describe(error, this.#parts), isTlsFailure(error.code ?? ''));
+    const { onNoTls } = this.#parts;
+    // The plain port of the first release hangs up without an answer.
+    const hungUp = this.#step === 'upgrade' && !this.#speaksTls && error.code === 'ECONNRESET';
+    if (!onNoTls || !(hungUp || isNoTlsRecord(error))) {
+      this.#fail(describe(error, this.#parts), isTlsFailure(error.code ?? ''));
+    } else if (this.#end()) {
+      this.#abortStep();
+      onNoTls();
+    }
   }
 
   #fail(reason: string, refused = false): void {
@@ -121,15 +133,18 @@ export class Dial {
   }
 }
 
+/** By the words of OpenSSL. */
+function isNoTlsRecord({ message }: Error): boolean {
+  return /wrong version number|packet length too long/.test(message);
+}
+
 function describe(error: NodeJS.ErrnoException, { target, tls }: DialParts): string {
   const address = formatAddress(target);
   if (error.code === 'ECONNREFUSED') return `nobody listens at ${address}`;
   // A TLS server in Node drops a client whose certificate it does not accept without telling it why.
   if (error.code === 'ECONNRESET')
     return `${address} hung up: does it ${tls ? "accept this node's certificate" : 'speak TLS'}?`;
-  // OpenSSL's words for an answer that is no TLS record.
-  if (/wrong version number|packet length too long/.test(error.message))
-    return `${address} does not speak TLS, and this node does`;
+  if (isNoTlsRecord(error)) return `${address} does not speak TLS, and this node does`;
   // The error has no message if a name has several addresses and each failed for its own reason.
   return error.message || error.code || `${address} cannot be reached`;
 }

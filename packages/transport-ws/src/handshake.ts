@@ -14,18 +14,23 @@
  * acceptor, which anybody can reach, reveals nothing that helps to guess the secret. The keys for the frames of both
  * directions are derived from the same secret and hellos. Without a secret, the same messages are exchanged with an
  * empty one and prove nothing. Then TLS authenticates the peers, or all of them are on loopback.
+ *
+ * The acceptor may know several secrets. It goes on with the one that the dialler's proof was made with.
  */
 
 import { createHash, createHmac, createSecretKey, timingSafeEqual, type KeyObject } from 'node:crypto';
 import { trimSecret } from '@gaios/sm-base';
 import { cleanReason, type Refusal } from './close-codes.ts';
 import { commonVersion, decodeHello, encodeHello, type Hello, type Role } from './hello.ts';
+import { secretBytesMin } from './options.ts';
 
 export interface HandshakeOptions {
   readonly own: Omit<Hello, 'channel' | 'to'>;
   /** What the dialler wants. The acceptor learns it from the dialler's hello. */
   readonly target?: Pick<Hello, 'channel' | 'to'>;
   readonly secret?: KeyObject | undefined;
+  /** Further secrets that the acceptor takes. */
+  readonly otherSecrets?: readonly KeyObject[];
   /** Derive keys for the frames. Set if there is a secret and no TLS. */
   readonly authenticateFrames: boolean;
   readonly messageBytesMax: number;
@@ -47,6 +52,8 @@ export type HandshakeStep =
   | { readonly kind: 'done'; readonly message?: Buffer; readonly result: HandshakeResult }
   | { readonly kind: 'refuse'; readonly refusal: Refusal };
 
+type Secret = KeyObject | Buffer | '';
+
 const messageTypes = { hello: 1, proof: 2 } as const;
 
 export class Handshake {
@@ -56,10 +63,12 @@ export class Handshake {
   #peer: Hello | undefined;
   #version = 0;
   #transcript: Buffer | undefined;
+  #secret: Secret;
 
   constructor(options: HandshakeOptions) {
     this.#options = options;
     this.role = options.own.role;
+    this.#secret = options.secret ?? '';
     if (options.target) this.#ownHello = encodeHello({ ...options.own, ...options.target });
   }
 
@@ -110,21 +119,23 @@ export class Handshake {
   }
 
   #proof(body: Buffer, peer: Hello): HandshakeStep {
-    const { secret } = this.#options;
-    const isMadeWith = (key: KeyObject | Buffer | undefined): boolean => {
-      const expected = this.#derive('proof', peer.role, key);
+    const secret = this.#acceptedSecrets().find((each) => {
+      const expected = this.#derive('proof', peer.role, each);
       return body.length === expected.length && timingSafeEqual(body, expected);
-    };
-    if (!isMadeWith(secret)) {
-      const isClose = secret !== undefined && savedOtherwise(secret).some(isMadeWith);
-      const how = isClose ? ' only by white space, such as a final newline, or by a byte order mark' : '';
-      return refuse('auth', `the shared secrets differ${how}`);
-    }
+    });
+    if (secret === undefined) return refuse('auth', 'the shared secrets differ');
+    this.#secret = secret;
     const refusal = this.#options.admit(peer);
     if (refusal) return { kind: 'refuse', refusal };
     const result = { peer, version: this.#version, ...this.#frameKeys(peer.role) };
     if (this.role === 'dialler') return { kind: 'done', result };
     return { kind: 'done', message: message(messageTypes.proof, this.#derive('proof', 'acceptor')), result };
+  }
+
+  #acceptedSecrets(): Secret[] {
+    const { secret, otherSecrets = [] } = this.#options;
+    if (this.role === 'dialler' || secret === undefined) return [this.#secret];
+    return [secret, ...otherSecrets].flatMap((each) => [each, ...savedOtherwise(each)]);
   }
 
   /** Refuses a hello that is meant for another node, or does not answer ours. */
@@ -148,12 +159,8 @@ export class Handshake {
     };
   }
 
-  #derive(
-    purpose: 'proof' | 'frames',
-    role: Role,
-    secret: KeyObject | Buffer | undefined = this.#options.secret,
-  ): Buffer {
-    return createHmac('sha256', secret ?? '')
+  #derive(purpose: 'proof' | 'frames', role: Role, secret = this.#secret): Buffer {
+    return createHmac('sha256', secret)
       .update(`gaios ${this.#version} ${purpose} ${role}\n`)
       .update(this.#transcript!)
       .digest();
@@ -161,11 +168,11 @@ export class Handshake {
 }
 
 /**
- * The secret as editors and shells save it. Only for the reason of a refusal: the secret is its exact bytes, as in
- * older releases, with which the keys of the frames must agree.
+ * The secret as editors and shells save it. The dialler does not trim its own: older releases use the exact bytes.
  */
 function savedOtherwise(secret: KeyObject): Buffer[] {
   const trimmed = trimSecret(secret.export());
+  if (trimmed.length < secretBytesMin) return [];
   return ['', '\uFEFF'].flatMap((start) =>
     ['', '\n', '\r\n', '\r', '\n\n', ' ', ' \n', ' \r\n'].map((end) =>
       Buffer.concat([Buffer.from(start), trimmed, Buffer.from(end)]),

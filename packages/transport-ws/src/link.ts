@@ -51,7 +51,7 @@ export interface LinkParts {
 /** After 20 doublings, any backoff exceeds every permitted maximum. */
 const doublingsMax = 20;
 
-export class Link implements ConnectionOwner {
+export class Link implements Pick<ConnectionOwner, 'onUp' | 'onClosed'> {
   readonly peerId: number;
   readonly channel: Channel;
   readonly #parts: LinkParts;
@@ -138,6 +138,11 @@ export class Link implements ConnectionOwner {
     if (!this.#dial) this.#startDial();
   }
 
+  /** Like `redial`, for a connection that works. */
+  renew(): void {
+    if (this.#active && !this.#dial && !this.#stopped) this.#startDial();
+  }
+
   /** Stops dialling. The connection stays until its owner closes it. */
   stop(): void {
     this.#stopped = true;
@@ -207,18 +212,6 @@ export class Link implements ConnectionOwner {
     this.#tellUp(connection);
     previous?.close('duplicate', 'replaced by another connection');
     this.#pump();
-  }
-
-  onPayload(connection: Connection, payload: Buffer): void {
-    this.#parts.observer.onPayload(connection, payload);
-  }
-
-  onFault(connection: Connection, fault: FrameFault): void {
-    this.#parts.observer.onFault(connection, fault);
-  }
-
-  onUnknownType(connection: Connection, type: number): void {
-    this.#parts.observer.onUnknownType(connection, type);
   }
 
   onClosed(connection: Connection, closed: Closed): void {

@@ -1,10 +1,11 @@
 /** The listening side: binds the port, upgrades connections, and limits what unauthenticated clients may hold open. */
 
 import { createServer as createHttpServer, type IncomingMessage, type Server } from 'node:http';
-import { createServer as createHttpsServer } from 'node:https';
+import { createServer as createHttpsServer, type Server as HttpsServer } from 'node:https';
 import { lookup } from 'node:dns/promises';
 import { isIP, type AddressInfo, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { TLSSocket } from 'node:tls';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { formatAddress, GaiosError, type HostPort, type Metrics } from '@gaios/sm-base';
 import { isLoopbackIp } from './loopback.ts';
@@ -15,10 +16,13 @@ import { serverTls } from './tls.ts';
 
 export interface ListenerParts {
   readonly tls?: TransportTls | undefined;
+  /** With `tls`: plain connections are accepted, too. */
+  readonly servesPlain: boolean;
   readonly loopbackOnly: boolean;
   readonly tuning: TransportTuning;
   readonly metrics?: Metrics | undefined;
-  readonly onSocket: (ws: WebSocket, socket: Socket) => void;
+  /** `tls`: what the connection was accepted with, or something earlier; undefined if it is plain. */
+  readonly onSocket: (ws: WebSocket, socket: Socket, tls: TransportTls | undefined) => void;
 }
 
 const requestHeaderBytesMax = 8 * 1024;
@@ -32,12 +36,14 @@ export class Listener {
   /**
    * Sockets that are not WebSockets yet, oldest first, by remote end: with TLS, the upgrade gets another socket object.
    */
-  readonly #strangers = new Map<string, Socket>();
+  readonly #strangers = new Map<string, { socket: Socket; tls: TransportTls | undefined }>();
+  #tls: TransportTls | undefined;
   #refusing = false;
 
   /** @throws GaiosError INVALID_OPTIONS if the certificate or key cannot be used */
   constructor(parts: ListenerParts) {
     this.#parts = parts;
+    this.#tls = parts.tls;
     const { tuning } = parts;
     this.#upgrader = new WebSocketServer({ ...socketOptions(tuning), noServer: true, clientTracking: false });
     this.#server = this.#createServer();
@@ -79,6 +85,16 @@ export class Listener {
     return { host: address.host, port: bound?.port ?? address.port };
   }
 
+  /** For new connections. @throws GaiosError INVALID_OPTIONS if the certificate or key cannot be used */
+  setTls(tls: TransportTls): void {
+    try {
+      (this.#server as HttpsServer).setSecureContext(serverTls(tls));
+    } catch (error) {
+      throw invalidTls(error);
+    }
+    this.#tls = tls;
+  }
+
   /** Refuses new connections and keeps existing ones. The port stays in use until everything is closed. */
   refuse(): void {
     this.#refusing = true;
@@ -91,7 +107,7 @@ export class Listener {
   }
 
   #createServer(): Server {
-    const { tls, tuning } = this.#parts;
+    const { tls, tuning, servesPlain } = this.#parts;
     const options = {
       maxHeaderSize: requestHeaderBytesMax,
       headersTimeout: tuning.handshakeTimeoutMs,
@@ -102,20 +118,19 @@ export class Listener {
     try {
       const timeoutMs = tuning.handshakeTimeoutMs;
       const server = createHttpsServer({ ...options, ...serverTls(tls), handshakeTimeout: timeoutMs });
-      return answerPlainHttp(server, { timeoutMs, onPlain: () => this.#turnAway('tls') });
+      return answerPlainHttp(server, { timeoutMs, servesPlain, onPlain: () => this.#turnAway('tls') });
     } catch (error) {
-      const violations = [`tls: ${(error as Error).message}`];
-      throw new GaiosError('INVALID_OPTIONS', violations[0], { facts: { violations }, cause: error });
+      throw invalidTls(error);
     }
   }
 
   #connected(socket: Socket): void {
     const end = endOf(socket);
     this.#sockets.add(socket);
-    this.#strangers.set(end, socket);
+    this.#strangers.set(end, { socket, tls: this.#tls });
     socket.on('close', () => {
       this.#sockets.delete(socket);
-      if (this.#strangers.get(end) === socket) this.#strangers.delete(end);
+      if (this.#strangers.get(end)?.socket === socket) this.#strangers.delete(end);
     });
     if (this.#sockets.size > this.#parts.tuning.connectionsMax) this.#makeRoom();
   }
@@ -124,7 +139,7 @@ export class Listener {
    * Drops the oldest. A peer needs only a moment, and clients that just hold on to connections must not keep it out.
    */
   #makeRoom(): void {
-    for (const [end, socket] of this.#strangers) {
+    for (const [end, { socket }] of this.#strangers) {
       this.#turnAway('too-many');
       this.#strangers.delete(end);
       this.#sockets.delete(socket);
@@ -141,9 +156,12 @@ export class Listener {
     if (loopbackOnly && !isLoopbackIp(socket.remoteAddress ?? ''))
       return this.#refuse(socket, 'not-loopback', 403);
     if (this.#refusing) return this.#refuse(socket, 'closing', 503);
+    const stranger = this.#strangers.get(endOf(socket));
+    if (!stranger) return void socket.destroy();
     this.#strangers.delete(endOf(socket));
+    const tls = socket instanceof TLSSocket ? stranger.tls : undefined;
     socket.setNoDelay(true);
-    this.#upgrader.handleUpgrade(request, socket, head, (ws) => this.#parts.onSocket(ws, socket));
+    this.#upgrader.handleUpgrade(request, socket, head, (ws) => this.#parts.onSocket(ws, socket, tls));
   }
 
   #refuse(socket: Socket, why: string, status: number): void {
@@ -155,6 +173,11 @@ export class Listener {
   #turnAway(why: string): void {
     this.#parts.metrics?.count('gaios_transport_turned_away_total', 1, { why });
   }
+}
+
+function invalidTls(cause: unknown): GaiosError {
+  const violations = [`tls: ${(cause as Error).message}`];
+  return new GaiosError('INVALID_OPTIONS', violations[0], { facts: { violations }, cause });
 }
 
 function endOf({ remoteAddress, remotePort }: Socket): string {

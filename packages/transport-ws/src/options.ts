@@ -223,7 +223,7 @@ export type TransportOptionName = keyof typeof transportOptionRows;
 export type TransportTuning = { readonly [name in TransportOptionName]: number };
 
 export interface TransportTls {
-  /** PEM. The peers' certificates must be signed by `ca` and have the SAN `URI:gaios://node/<nodeId>`. */
+  /** PEM. The peers' certificates must be signed by `ca` and name their nodes, as `namesNode` says. */
   readonly ca: string | Buffer;
   readonly cert: string | Buffer;
   readonly key: string | Buffer;
@@ -238,13 +238,18 @@ export interface TransportOptions {
   readonly whyUnknown?: (peer: { readonly nodeId: number; readonly storageId: string }) => string | undefined;
   /** The nodes that may connect. An entry for this node itself is ignored. */
   readonly peers: readonly PeerAddress[];
-  /** Shared by all nodes; at least 16 bytes. */
-  readonly secret?: string | Uint8Array;
+  /** Shared by all nodes; at least 16 bytes. Of a list, all are accepted, and a dial tries them in turn. */
+  readonly secret?: string | Uint8Array | readonly (string | Uint8Array)[];
   readonly tls?: TransportTls;
+  /**
+   * With both `secret` and `tls`: a peer needs only one of them, and not both. A dial uses the secret only if the peer
+   * does not speak TLS.
+   */
+  readonly acceptsEither?: boolean;
   readonly tuning?: Readonly<Partial<Record<TransportOptionName, number>>>;
 }
 
-const secretBytesMin = 16;
+export const secretBytesMin = 16;
 const clusterNameMax = 128;
 /** Node ids have 16 bits. */
 export const nodeIdMax = 65_535;
@@ -288,14 +293,17 @@ export function isSecured(options: TransportOptions): boolean {
 
 function basicViolations(options: TransportOptions): string[] {
   const violations: string[] = [];
-  const { clusterName, listenAddress, secret } = options;
+  const { clusterName, listenAddress, secret, tls, acceptsEither } = options;
   if (clusterName.length === 0 || clusterName.length > clusterNameMax) {
     violations.push(`clusterName has ${clusterName.length} characters, must have 1 to ${clusterNameMax}`);
   }
   if (!parseAddress(listenAddress)) violations.push(`listenAddress "${listenAddress}" is not host:port`);
-  if (secret !== undefined && Buffer.byteLength(secret) < secretBytesMin) {
-    violations.push(`secret has ${Buffer.byteLength(secret)} bytes, must have at least ${secretBytesMin}`);
-  }
+  const lengths = [secret ?? []].flat().map((each) => Buffer.byteLength(each));
+  if (secret !== undefined && lengths.length === 0) violations.push('secret is an empty list');
+  for (const length of lengths.filter((each) => each < secretBytesMin))
+    violations.push(`secret has ${length} bytes, must have at least ${secretBytesMin}`);
+  if (acceptsEither === true && (secret === undefined || tls === undefined))
+    violations.push('acceptsEither needs both secret and tls');
   return violations;
 }
 

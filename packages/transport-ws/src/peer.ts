@@ -46,6 +46,12 @@ export class Peer {
     this.bulk = new Link({ channel: 'bulk', ...parts });
   }
 
+  /** The addresses by whose hosts a certificate may name this peer. */
+  get addresses(): string[] {
+    const { otherAddress } = this.#parts;
+    return otherAddress === undefined ? [this.#address] : [this.#address, otherAddress];
+  }
+
   /** Where to dial for this link. */
   addressFor(link: Link): string {
     return link.triesOther ? (this.#parts.otherAddress ?? this.#address) : this.#address;

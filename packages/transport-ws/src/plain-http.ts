@@ -20,10 +20,13 @@ export interface PlainHttpOptions {
   /** A client that sends nothing for this long is disconnected, ms. */
   readonly timeoutMs: number;
   readonly onPlain?: () => void;
+  /** Serve plain HTTP like HTTPS. For the time in which a cluster moves to TLS. */
+  readonly servesPlain?: boolean;
 }
 
-/** Makes a TLS server answer plain HTTP with status 426. Call it before adding listeners for `connection`. */
-export function answerPlainHttp<S extends Server>(server: S, { timeoutMs, onPlain }: PlainHttpOptions): S {
+/** Makes an HTTPS server answer plain HTTP, by default with 426. Call it before adding listeners for `connection`. */
+export function answerPlainHttp<S extends Server>(server: S, options: PlainHttpOptions): S {
+  const { timeoutMs, onPlain, servesPlain = false } = options;
   const startTls = server.listeners('connection');
   server.removeAllListeners('connection');
   server.on('connection', (socket: Socket) => {
@@ -33,13 +36,16 @@ export function answerPlainHttp<S extends Server>(server: S, { timeoutMs, onPlai
       const bytes = socket.read() as Buffer | null;
       if (bytes === null) return destroy();
       // A request begins with its method, a TLS handshake with the byte 22.
-      if (/[A-Z]/.test(bytes.toString('latin1', 0, 1))) {
+      const isPlain = /[A-Z]/.test(bytes.toString('latin1', 0, 1));
+      if (isPlain && !servesPlain) {
         onPlain?.();
         socket.resume().end(answer, destroy);
         return;
       }
-      socket.setTimeout(0).unshift(bytes);
-      for (const listener of startTls) listener.call(server, socket);
+      socket.setTimeout(0, destroy).unshift(bytes);
+      // An HTTPS server begins to speak HTTP at this event.
+      if (isPlain) server.emit('secureConnection', socket);
+      else for (const listener of startTls) listener.call(server, socket);
     });
   });
   return server;

@@ -1,11 +1,15 @@
-/**
- * Mutual TLS. Certificates name nodes and not hosts, so that a node can move to another address and keep its
- * certificate. The check of the host name is therefore replaced by a check of the node id.
- */
+/** Mutual TLS, and which node a certificate stands for. That check replaces the usual one of the host name. */
 
+import { X509Certificate } from 'node:crypto';
 import { TLSSocket, type ConnectionOptions, type PeerCertificate, type TlsOptions } from 'node:tls';
-import type { Socket } from 'node:net';
+import { isIP, type Socket } from 'node:net';
+import { parseAddress } from '@gaios/sm-base';
 import type { TransportTls } from './options.ts';
+
+export interface NodeOnRecord {
+  readonly nodeId: number;
+  readonly addresses: readonly string[];
+}
 
 const nodeUri = /^URI:gaios:\/\/node\/([1-9]\d{0,4})$/;
 const versions = { minVersion: 'TLSv1.3', maxVersion: 'TLSv1.3' } as const;
@@ -14,23 +18,51 @@ export function serverTls({ ca, cert, key }: TransportTls): TlsOptions {
   return { ca, cert, key, ...versions, requestCert: true, rejectUnauthorized: true };
 }
 
-/** Options for dialling `nodeId`. */
-export function clientTls({ ca, cert, key }: TransportTls, nodeId: number): ConnectionOptions {
-  const checkServerIdentity = (_host: string, certificate: PeerCertificate): Error | undefined => {
-    if (nodesNamed(certificate.subjectaltname).includes(nodeId)) return undefined;
-    return Object.assign(new Error(notNamed(nodeId)), { code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
+/** Options for dialling `node`. */
+export function clientTls({ ca, cert, key }: TransportTls, node: NodeOnRecord): ConnectionOptions {
+  const checkServerIdentity = (_host: string, { raw }: PeerCertificate): Error | undefined => {
+    const certificate = new X509Certificate(raw);
+    if (namesNode(certificate, node)) return undefined;
+    return Object.assign(new Error(notNamed(certificate, node)), { code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
   };
   return { ca, cert, key, ...versions, rejectUnauthorized: true, checkServerIdentity };
 }
 
-export function notNamed(nodeId: number): string {
-  return `the certificate does not name node ${nodeId}`;
+/**
+ * A certificate with a `gaios://` URI stands for what its URIs say, wherever that node is. Any other stands for the
+ * nodes whose host it has as a DNS name or IP address. A wildcard does not count, since it cannot tell nodes apart.
+ */
+export function namesNode(certificate: X509Certificate, { nodeId, addresses }: NodeOnRecord): boolean {
+  if (hasOwnUri(certificate)) return nodesNamed(certificate.subjectAltName).includes(nodeId);
+  return addresses.map(hostOf).some((host) => {
+    if (isIP(host) !== 0) return certificate.checkIP(host) !== undefined;
+    return host !== '' && certificate.checkHost(host, { wildcards: false, subject: 'never' }) !== undefined;
+  });
 }
 
-/** The nodes named by the peer's verified certificate; undefined if the connection does not use TLS. */
-export function certificateNodes(socket: Socket): readonly number[] | undefined {
+/** Why the peer's certificate is not that of `node`; undefined if it is, or if the connection does not use TLS. */
+export function whyNotNode(socket: Socket, node: NodeOnRecord): string | undefined {
   if (!(socket instanceof TLSSocket)) return undefined;
-  return socket.authorized ? nodesNamed(socket.getPeerCertificate().subjectaltname) : [];
+  const raw = socket.authorized ? socket.getPeerCertificate()?.raw : undefined;
+  if (raw === undefined) return 'there is no valid certificate';
+  const certificate = new X509Certificate(raw);
+  // Host names say nothing about a node that has no address on record. The caller refuses it as unknown.
+  if (node.addresses.length === 0 && !hasOwnUri(certificate)) return undefined;
+  return namesNode(certificate, node) ? undefined : notNamed(certificate, node);
+}
+
+function notNamed(certificate: X509Certificate, { nodeId, addresses: [address = ''] }: NodeOnRecord): string {
+  const host = hasOwnUri(certificate) ? '' : `, nor its exact host ${hostOf(address)}`;
+  return `the certificate does not name node ${nodeId}${host}`;
+}
+
+function hasOwnUri({ subjectAltName = '' }: X509Certificate): boolean {
+  return /(^|, )URI:"?gaios:/i.test(subjectAltName);
+}
+
+/** Certificates have neither the final dot of an absolute name, nor the interface of a link-local address. */
+function hostOf(address: string): string {
+  return (parseAddress(address)?.host ?? '').replace(/\.$|%.*/, '');
 }
 
 /** When the peer's certificate expires, by the wall clock; undefined if the connection does not use TLS. */

@@ -6,7 +6,7 @@
  * Time and the randomness of backoffs come from the ports. Nonces must be unpredictable, so they come from node:crypto.
  */
 
-import { createSecretKey, randomBytes, type KeyObject } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import {
   formatAddress,
@@ -21,11 +21,12 @@ import {
 import type { PeerAddress, PeerStatus, Random, Timer, Transport, TransportHandlers } from '@gaios/sm-base';
 import type { WebSocket } from 'ws';
 import { duplicate, kindOf, type Refusal } from './close-codes.ts';
-import { Connection, type Closed } from './connection.ts';
+import { Connection, type Closed, type ConnectionOwner } from './connection.ts';
+import { authOf, Credentials, type Credential } from './credentials.ts';
 import { Dial } from './dial.ts';
 import type { FrameFault } from './frame.ts';
 import { Handshake, type HandshakeOptions } from './handshake.ts';
-import { protocolVersions, type Auth, type Hello } from './hello.ts';
+import { protocolVersions, type Hello } from './hello.ts';
 import type { DialAttempt, Link, LinkObserver } from './link.ts';
 import { Listener } from './listener.ts';
 import {
@@ -34,11 +35,13 @@ import {
   isSecured,
   peerViolations,
   type TransportOptions,
+  type TransportTls,
   type TransportTuning,
 } from './options.ts';
 import { Peer } from './peer.ts';
+import { Renewals } from './renewals.ts';
 import { Resolver } from './resolver.ts';
-import { certificateNodes, notNamed } from './tls.ts';
+import { whyNotNode, type NodeOnRecord } from './tls.ts';
 
 export interface TransportPorts {
   readonly clock: Clock;
@@ -50,7 +53,7 @@ export interface TransportPorts {
 interface Dialled {
   readonly link: Link;
   readonly address: string;
-  /** The silent connection that the dial is to replace, if any. */
+  /** The silent or outdated connection that the dial is to replace, if any. */
   readonly present: Connection | undefined;
 }
 
@@ -67,7 +70,8 @@ export class WebSocketTransport implements Transport {
   readonly #options: TransportOptions;
   readonly #ports: TransportPorts;
   readonly #tuning: TransportTuning;
-  readonly #secret: KeyObject | undefined;
+  readonly #credentials: Credentials;
+  readonly #renewals: Renewals;
   readonly #session = randomBytes(16).toString('hex');
   readonly #listener: Listener;
   readonly #resolver: Resolver;
@@ -92,15 +96,17 @@ export class WebSocketTransport implements Transport {
     this.#tuning = checkOptions(options);
     this.#options = options;
     this.#ports = ports;
-    this.#secret = options.secret === undefined ? undefined : createSecretKey(Buffer.from(options.secret));
+    this.#credentials = new Credentials(options);
+    this.#renewals = new Renewals(this.#tuning);
     this.#observer = this.#observe();
     this.#resolver = new Resolver(ports.clock, this.#tuning.lookupWaitMs);
     this.#listener = new Listener({
       tls: options.tls,
+      servesPlain: options.acceptsEither ?? false,
       loopbackOnly: !isSecured(options),
       tuning: this.#tuning,
       metrics: ports.metrics,
-      onSocket: (ws, socket) => this.#accept(ws, socket),
+      onSocket: (ws, socket, tls) => this.#accept(ws, socket, this.#credentials.forAccepting(tls)),
     });
   }
 
@@ -143,6 +149,16 @@ export class WebSocketTransport implements Transport {
     }
     for (const [nodeId, address] of addresses)
       if (nodeId !== this.#self.nodeId) this.#setPeer(nodeId, address);
+  }
+
+  /**
+   * Replaces the option `tls`. Open connections are then replaced by new ones, without going down.
+   * @throws GaiosError INVALID_OPTIONS if it cannot be used, or if the transport was made without `tls`
+   */
+  setTls(tls: TransportTls): void {
+    if (!this.#credentials.tls) throw new GaiosError('INVALID_OPTIONS', 'this transport does not use TLS');
+    this.#listener.setTls(tls);
+    this.#credentials.tls = tls;
   }
 
   /** The payload must not be changed afterwards, because large ones are not copied. */
@@ -225,13 +241,29 @@ export class WebSocketTransport implements Transport {
 
   // Connections
 
+  /** Tries the credentials in turn. The link learns only how the last try ended. */
   #dial(link: Link): DialAttempt {
-    const { tls } = this.#options;
     const address = this.#peers.get(link.peerId)?.addressFor(link) ?? '';
-    const present = link.active;
+    const dialled = { link, address, present: link.active };
+    let attempt: DialAttempt;
+    const dialWith = ([credential = {}, ...others]: readonly Credential[]): void => {
+      attempt = this.#dialOnce(dialled, credential, others.length > 0 ? () => dialWith(others) : undefined);
+    };
+    dialWith(this.#credentials.forDialling());
+    return { isConnected: () => attempt.isConnected(), giveUp: () => attempt.giveUp() };
+  }
+
+  /** @param tryNext called if the peer has another secret, or none of the TLS that was offered in place of one */
+  #dialOnce(dialled: Dialled, credential: Credential, tryNext: (() => void) | undefined): DialAttempt {
+    const { link, address } = dialled;
+    const { tls, secret } = credential;
     let connection: Connection | undefined;
+    const onClosed = (gone: Connection, closed: Closed): void => {
+      if (tryNext && secret && !gone.wasUp && closed.name === 'auth' && closed.byPeer) tryNext();
+      else link.onClosed(gone, closed);
+    };
     const dial = new Dial({
-      nodeId: link.peerId,
+      node: this.#onRecord(link.peerId),
       target: parseAddress(address)!,
       tls,
       loopbackOnly: !isSecured(this.#options),
@@ -239,9 +271,12 @@ export class WebSocketTransport implements Transport {
       clock: this.#ports.clock,
       resolver: this.#resolver,
       onOpen: (ws, socket) => {
-        connection = this.#connection(ws, socket, this.#handshake(socket, { link, address, present }), link);
+        const handshake = this.#handshake(socket, credential, dialled);
+        connection = this.#connection(ws, socket, handshake, { onUp: (up) => link.onUp(up), onClosed });
+        this.#renewals.add(connection, tls);
       },
       onFailed: (reason, refused) => link.dialFailed(reason, refused),
+      onNoTls: secret ? undefined : tryNext,
     });
     return {
       isConnected: () => dial.connected,
@@ -252,8 +287,8 @@ export class WebSocketTransport implements Transport {
     };
   }
 
-  #accept(ws: WebSocket, socket: Socket): void {
-    const handshake = this.#handshake(socket);
+  #accept(ws: WebSocket, socket: Socket, credential: Credential): void {
+    const handshake = this.#handshake(socket, credential);
     let link: Link | undefined;
     const connection = this.#connection(ws, socket, handshake, {
       onUp: (up) => {
@@ -263,15 +298,13 @@ export class WebSocketTransport implements Transport {
         if (link) link.onUp(up);
         else up.close('forgotten', 'no peer any more');
       },
-      onPayload: (from, payload) => this.#observer.onPayload(from, payload),
-      onFault: (from, fault) => this.#observer.onFault(from, fault),
-      onUnknownType: (from, type) => this.#observer.onUnknownType(from, type),
       onClosed: (gone, closed) => {
         this.#handshaking.delete(gone);
         if (link) link.onClosed(gone, closed);
         else this.#handshakeFailed(gone, closed);
       },
     });
+    this.#renewals.add(connection, credential.tls);
     this.#handshaking.add(connection);
     if (this.#handshaking.size > this.#tuning.handshakesMax) this.#endSlowest();
     if (this.#closed()) connection.close('goingAway', 'closing');
@@ -291,8 +324,14 @@ export class WebSocketTransport implements Transport {
     ws: WebSocket,
     socket: Socket,
     handshake: Handshake,
-    owner: ConstructorParameters<typeof Connection>[0]['owner'],
+    ends: Pick<ConnectionOwner, 'onUp' | 'onClosed'>,
   ): Connection {
+    const owner: ConnectionOwner = {
+      ...ends,
+      onPayload: (from, payload) => this.#observer.onPayload(from, payload),
+      onFault: (from, fault) => this.#observer.onFault(from, fault),
+      onUnknownType: (from, type) => this.#observer.onUnknownType(from, type),
+    };
     this.#open.add(ws);
     ws.on('close', () => this.#open.delete(ws));
     const { clock } = this.#ports;
@@ -300,8 +339,9 @@ export class WebSocketTransport implements Transport {
     return new Connection({ ws, socket, handshake, dialled, tuning: this.#tuning, clock, owner });
   }
 
-  #handshake(socket: Socket, dialled?: Dialled): Handshake {
-    const { clusterName, tls } = this.#options;
+  #handshake(socket: Socket, credential: Credential, dialled?: Dialled): Handshake {
+    const { clusterName } = this.#options;
+    const { tls, ...secrets } = credential;
     const role = dialled ? 'dialler' : 'acceptor';
     const own: HandshakeOptions['own'] = {
       versions: protocolVersions,
@@ -313,15 +353,15 @@ export class WebSocketTransport implements Transport {
       boot: this.#self!.boot,
       commits: this.#commits(),
       session: this.#session,
-      auth: this.#auth(),
+      auth: authOf(credential),
       nonce: randomBytes(32).toString('hex'),
       ...(dialled?.present && { replaces: dialled.present.id }),
     };
     return new Handshake({
       own,
       ...(dialled && { target: { to: dialled.link.peerId, channel: dialled.link.channel } }),
-      secret: this.#secret,
-      authenticateFrames: this.#secret !== undefined && !tls,
+      ...secrets,
+      authenticateFrames: secrets.secret !== undefined && !tls,
       messageBytesMax: this.#tuning.handshakeBytesMax,
       judge: (peer) => this.#judge(peer, socket) ?? (dialled && this.#judgeDialled(peer, dialled)),
       admit: (peer) => {
@@ -333,23 +373,21 @@ export class WebSocketTransport implements Transport {
 
   #judgeDialled(peer: Hello, { link, address, present }: Dialled): Refusal | undefined {
     // The last moment to keep a connection that has come back to life: the proof makes the peer replace it.
-    if (present && present === link.active && !link.silent) return duplicate;
+    const isBack = present && present === link.active && !link.silent;
+    if (isBack && !this.#renewals.isOutdated(present, this.#credentials.tls)) return duplicate;
     return this.#peers.get(link.peerId)?.judgeDialled(peer, address);
   }
 
-  #auth(): Auth {
-    const { secret, tls } = this.#options;
-    if (secret !== undefined) return tls ? 'secret+tls' : 'secret';
-    return tls ? 'tls' : 'none';
+  #onRecord(nodeId: number): NodeOnRecord {
+    return { nodeId, addresses: this.#peers.get(nodeId)?.addresses ?? [] };
   }
 
   #judge(peer: Hello, socket: Socket): Refusal | undefined {
     if (peer.nodeId === this.#self!.nodeId) {
       return { code: 'secondProcess', reason: `node ${peer.nodeId} runs here already, at ${this.#address}` };
     }
-    const named = certificateNodes(socket);
-    if (named && !named.includes(peer.nodeId)) return { code: 'auth', reason: notNamed(peer.nodeId) };
-    return this.#unknown(peer);
+    const reason = whyNotNode(socket, this.#onRecord(peer.nodeId));
+    return reason === undefined ? this.#unknown(peer) : { code: 'auth', reason };
   }
 
   #unknown(peer: Hello): Refusal | undefined {
@@ -381,6 +419,7 @@ export class WebSocketTransport implements Transport {
     const late = nowMs - this.#sweptMs > this.#tuning.pingIntervalMs * 2;
     const pings = nowMs - this.#pingedMs >= this.#tuning.pingIntervalMs;
     if (pings) this.#pingedMs = nowMs;
+    const { tls } = this.#credentials;
     for (const peer of this.#peers.values()) {
       for (const { active } of peer.links) {
         if (!active) continue;
@@ -389,6 +428,7 @@ export class WebSocketTransport implements Transport {
         else if (pings) active.ping();
       }
       peer.redialIfSilent(nowMs);
+      if (tls) for (const link of peer.links) this.#renewals.sweep(link, tls, nowMs);
     }
     this.#sweepLater();
   }

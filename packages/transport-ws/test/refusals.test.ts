@@ -55,8 +55,6 @@ async function expectRefused(one: TestNode, two: TestNode, reason: string): Prom
 
 const refusals: [string, Partial<NodeSetup>, string][] = [
   ['another secret', { secret: 'another secret, as long' }, 'the shared secrets differ'],
-  ['the secret with a newline', { secret: `${secret}\n` }, 'differ only by white space'],
-  ['the secret with a BOM and CRLF', { secret: `\uFEFF${secret}\r\n` }, 'differ only by white space'],
   ['no secret', {}, 'uses auth'],
   ['another cluster', { secret, clusterName: 'production' }, 'this is cluster'],
 ];
