@@ -13,7 +13,7 @@ import {
 import { request as httpsRequest } from 'node:https';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import type { PeerCertificate } from 'node:tls';
+import { checkServerIdentity as checkHost, type PeerCertificate } from 'node:tls';
 import { parseAddress, proveRequest, type NodeStatus } from 'gaios';
 import { parseJson, printable } from '@gaios/sm-base';
 import { CliError } from './failure.ts';
@@ -23,7 +23,12 @@ export interface Credentials {
   readonly secrets?: readonly Uint8Array[];
   /** `adminToken` of the nodes; allows only reading. */
   readonly token?: string;
-  readonly tls?: { readonly ca: Buffer; readonly cert?: Buffer; readonly key?: Buffer };
+  readonly tls?: {
+    readonly ca: string;
+    readonly cert?: string;
+    readonly key?: string;
+    readonly servername?: string;
+  };
 }
 
 export interface PostOptions {
@@ -231,8 +236,18 @@ export class AdminClient {
 
 const doneOf = (value: unknown): unknown => (value as { done?: unknown } | null)?.done;
 
-/** Certificates name nodes, not hosts. Any node is accepted: its answer says which one it is. */
-const checkServerIdentity = (_host: string, { subjectaltname = '' }: PeerCertificate): Error | undefined =>
-  subjectaltname.split(', ').some((name) => /^URI:gaios:\/\/node\/\d+$/.test(name))
-    ? undefined
-    : new Error('its certificate does not name a node');
+/**
+ * Any node is accepted: its answer says which one it is. An ordinary certificate must name the host that was asked,
+ * since its authority may sign those of other services, too.
+ */
+const checkServerIdentity = (host: string, certificate: PeerCertificate): Error | undefined => {
+  const names = (certificate.subjectaltname ?? '').split(', ');
+  if (names.some((name) => /^URI:gaios:\/\/node\/\d+$/.test(name))) return undefined;
+  const isOrdinary =
+    names.some((name) => /^(DNS|IP Address):/.test(name)) && !names.includes('URI:gaios://admin');
+  if (!isOrdinary) return new Error('its certificate does not name a node');
+  if (checkHost(host, certificate) === undefined) return undefined;
+  return new Error(
+    `its certificate does not name a node, nor ${host}: use --tls-server-name with one of ${printable(names.join(', '))}`,
+  );
+};

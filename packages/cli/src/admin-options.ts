@@ -1,7 +1,7 @@
 /** Options of all commands for live nodes: the admin ports to ask, and the credentials. */
 
 import { readFileSync } from 'node:fs';
-import { isSameAddress, trimSecret } from '@gaios/sm-base';
+import { cleanPem, isSameAddress, trimSecret } from '@gaios/sm-base';
 import type { Command } from 'commander';
 import { AdminClient, type Credentials } from './admin-client.ts';
 import { CliError } from './failure.ts';
@@ -20,6 +20,7 @@ export interface AdminFlags {
   readonly tlsCa?: string;
   readonly tlsCert?: string;
   readonly tlsKey?: string;
+  readonly tlsServerName?: string;
 }
 
 export const withAdmin = (command: Command): Command =>
@@ -39,7 +40,8 @@ export const withAdmin = (command: Command): Command =>
     )
     .option('--tls-ca <file>', 'certificate authority of the nodes (PEM)')
     .option('--tls-cert <file>', 'client certificate (PEM)')
-    .option('--tls-key <file>', 'private key of the client certificate (PEM)');
+    .option('--tls-key <file>', 'private key of the client certificate (PEM)')
+    .option('--tls-server-name <host>', 'DNS name in the certificate of the node, if --admin has another');
 
 /** One client for each named node, in the same order. @throws CliError usage */
 export const clientsOf = (flags: AdminFlags, io: CliIo): readonly AdminClient[] => {
@@ -100,17 +102,23 @@ const tokenOf = (file: Buffer): string => {
   return /[\u0100-\uFFFF]/.test(token) ? Buffer.from(token).toString('latin1') : token;
 };
 
-const tlsOf = ({ tlsCa, tlsCert, tlsKey }: AdminFlags): Pick<Credentials, 'tls'> => {
-  const ca = fileOf('--tls-ca', tlsCa);
-  const cert = fileOf('--tls-cert', tlsCert);
-  const key = fileOf('--tls-key', tlsKey);
-  if (ca === undefined && cert === undefined && key === undefined) return {};
+const tlsOf = ({ tlsCa, tlsCert, tlsKey, tlsServerName }: AdminFlags): Pick<Credentials, 'tls'> => {
+  const ca = pemOf('--tls-ca', tlsCa);
+  const cert = pemOf('--tls-cert', tlsCert);
+  const key = pemOf('--tls-key', tlsKey);
+  if ([ca, cert, key, tlsServerName].every((each) => each === undefined)) return {};
   if (ca === undefined || (cert === undefined) !== (key === undefined)) {
     throw new CliError('TLS needs --tls-ca, and --tls-cert and --tls-key must be given together', {
       exit: 'usage',
     });
   }
-  return { tls: { ca, ...(cert === undefined || key === undefined ? {} : { cert, key }) } };
+  const named = tlsServerName === undefined ? {} : { servername: tlsServerName };
+  return { tls: { ca, ...named, ...(cert === undefined || key === undefined ? {} : { cert, key }) } };
+};
+
+const pemOf = (what: string, path: string | undefined): string | undefined => {
+  const file = fileOf(what, path);
+  return file && cleanPem(file);
 };
 
 const fileOf = (what: string, path: string | undefined): Buffer | undefined => {

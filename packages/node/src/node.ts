@@ -50,7 +50,6 @@ import { OwnCertificate } from './runtime/certificates.ts';
 import { closePorts, openPorts } from './runtime/open-ports.ts';
 import { Runtime, type RuntimePorts } from './runtime/runtime.ts';
 import { groupStatus } from './runtime/status.ts';
-import { readTls } from './runtime/tls-files.ts';
 import { notExecuted } from './util/errors.ts';
 import { version as gaiosVersion } from './version.ts';
 
@@ -78,9 +77,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     this.#metrics = metrics;
     const clock = options.ports?.clock ?? systemClock;
     this.#telemetry = new Telemetry(this, clock, options.logger, options.metrics);
-    const { tls, nodeId, ports } = options;
-    const named = ports?.transport === undefined ? nodeId : undefined;
-    this.#certificate = tls && new OwnCertificate(readTls(tls), named, clock);
+    this.#certificate = options.tls && new OwnCertificate(options.tls, options, clock);
   }
 
   /**
@@ -99,7 +96,12 @@ export class Node extends GuardedEmitter implements NodeApi {
     const quiet = { ...options, logger, metrics: metrics.port };
     const node = new Node(quiet, metrics);
     node.#timeoutMs = checked.tuning.timeoutMs;
-    const ports = await openPorts(quiet, checked, (peer) => node.#runtime?.whyUnknown(peer));
+    const ports = await openPorts(
+      quiet,
+      checked,
+      (peer) => node.#runtime?.whyUnknown(peer),
+      node.#certificate?.tls,
+    );
     try {
       await node.#start(quiet, checked, ports);
     } catch (error) {
@@ -739,7 +741,8 @@ export class Node extends GuardedEmitter implements NodeApi {
       checkpoints,
       filesAreGiven: options.ports?.files !== undefined,
     });
-    this.#admin = await openAdmin(this, options, options.tls && readTls(options.tls), {
+    this.#admin = await openAdmin(this, options, this.#certificate?.tls, {
+      nodesOnRecord: () => [...checked.nodes, ...ports.transport.peers()],
       ...ports,
       checkpoints,
       metrics: (which) => this.#metrics.text(which),
@@ -751,7 +754,7 @@ export class Node extends GuardedEmitter implements NodeApi {
       version: gaiosVersion,
       groups: checked.groupCount,
     });
-    this.#certificate?.watch((notice) => this.#telemetry.log('warn', notice, {}));
+    this.#certificate?.watch((level, message) => this.#telemetry.log(level, message, {}));
   }
 
   async #close(): Promise<void> {

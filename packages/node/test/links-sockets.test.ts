@@ -74,8 +74,8 @@ test('a short-lived certificate is warned of in its last quarter, then daily, an
   const setTimer = (_ms: number, callback: () => void) => ((due = callback), { cancel() {} });
   const clock = { ...systemClock, wallMs: () => nowMs, monotonicMs: () => nowMs, setTimer };
   const warned: string[] = [];
-  new OwnCertificate(authority.node(1, undefined, validity), 1, clock).watch((notice) =>
-    warned.push(`${(nowMs - validity.fromMs) / day} ${/expire[sd]/.exec(notice)?.[0]}`),
+  new OwnCertificate(authority.node(1, undefined, validity), { nodeId: 1, nodes: [] }, clock).watch(
+    (_level, notice) => warned.push(`${(nowMs - validity.fromMs) / day} ${/expire[sd]/.exec(notice)?.[0]}`),
   );
   for (; nowMs <= validity.toMs; nowMs += day / 4) due?.();
   expect(warned).toEqual(['6 expires', '7 expires', '8 expired']);

@@ -32,6 +32,7 @@ export type {
   Transport,
   TransportHandlers,
 } from './ports.ts';
+export { cleanPem } from './pem.ts';
 export { trimSecret } from './secret.ts';
 export { isSnapshotMachine, SnapshotStateMachine, type Snapshot } from './snapshot-state-machine.ts';
 export {

@@ -1,5 +1,5 @@
 /**
- * Decides who may send which requests to the admin port (docs/operating.md, "The admin port").
+ * Decides who may send which requests to the admin port (docs/security.md, "The admin port").
  *
  * - `GET` requests: everybody on the machine, if the port is on loopback and has no `adminToken`. Otherwise the sender
  *   needs the token, or a proof as for `POST`.
@@ -9,10 +9,11 @@
  *   it is sent in the clear, and monitoring systems know it.
  */
 
-import { createHash, timingSafeEqual } from 'node:crypto';
+import { createHash, timingSafeEqual, X509Certificate } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { TLSSocket } from 'node:tls';
-import type { Clock, Random } from '@gaios/sm-base';
+import type { Clock, PeerAddress, Random } from '@gaios/sm-base';
+import { namesNode } from '@gaios/transport-ws';
 import type { NodeOptions } from '../api/types.ts';
 import { failure, type Answer } from './answer.ts';
 import { PROOF_SCHEME, ProofChecker, type ProofVerdict } from './proof.ts';
@@ -23,6 +24,8 @@ export interface GateOptions {
   readonly secret?: NodeOptions['secret'];
   /** Whether the port speaks TLS, with the authority of the nodes. */
   readonly tls: boolean;
+  /** The addresses by whose hosts a certificate may name a node. */
+  readonly nodesOnRecord?: (() => readonly PeerAddress[]) | undefined;
 }
 
 const NAMED = /^URI:gaios:\/\/(admin|node\/[1-9]\d{0,4})$/;
@@ -39,11 +42,17 @@ export class Gate {
   readonly #token: Buffer | undefined;
   readonly #checker: ProofChecker | undefined;
   readonly #tls: boolean;
+  readonly #nodesOnRecord: GateOptions['nodesOnRecord'];
 
-  constructor({ token, secret, tls }: GateOptions, clock: Pick<Clock, 'monotonicMs'>, random: Random) {
+  constructor(
+    { token, secret, tls, nodesOnRecord }: GateOptions,
+    clock: Pick<Clock, 'monotonicMs'>,
+    random: Random,
+  ) {
     this.#token = token === undefined ? undefined : digest(token);
     this.#checker = secret === undefined ? undefined : new ProofChecker(secret, clock, random);
     this.#tls = tls;
+    this.#nodesOnRecord = nodesOnRecord;
   }
 
   /** Returns undefined if this node accepts no proofs. */
@@ -53,7 +62,7 @@ export class Gate {
 
   /** Returns undefined if the request is allowed. */
   refusesQuery(request: IncomingMessage): Answer | undefined {
-    if (this.#token === undefined || hasCertificate(request)) return undefined;
+    if (this.#token === undefined || this.#hasCertificate(request)) return undefined;
     const { authorization } = request.headers;
     const [, token = ''] = /^Bearer (.+)$/i.exec(authorization ?? '') ?? [];
     // Node reads headers as Latin-1, which its own clients send. Most others send UTF-8.
@@ -65,10 +74,9 @@ export class Gate {
 
   /** Returns undefined if the request is allowed. */
   refusesChange(request: IncomingMessage, body: Uint8Array): Answer | undefined {
-    if (this.#tls) {
-      if (hasCertificate(request)) return undefined;
+    if (this.#hasCertificate(request)) return undefined;
+    if (this.#tls && this.#checker === undefined)
       return failure(403, 'a change needs a certificate that names a node or gaios://admin');
-    }
     if (this.#checker === undefined)
       return failure(
         403,
@@ -76,6 +84,17 @@ export class Gate {
       );
     const verdict = this.#verdict(request, body);
     return verdict === 'proved' ? undefined : failure(401, REFUSALS[verdict]);
+  }
+
+  #hasCertificate({ socket }: IncomingMessage): boolean {
+    if (!(socket instanceof TLSSocket) || !socket.authorized) return false;
+    const { raw, subjectaltname = '' } = socket.getPeerCertificate() ?? {};
+    if (raw === undefined) return false;
+    // Node quotes names that contain a comma. None of ours does.
+    if (subjectaltname.split(', ').some((name) => NAMED.test(name))) return true;
+    const certificate = new X509Certificate(raw);
+    const nodes = this.#nodesOnRecord?.() ?? [];
+    return nodes.some(({ nodeId, address }) => namesNode(certificate, { nodeId, addresses: [address] }));
   }
 
   #verdict({ method = '', url = '', headers }: IncomingMessage, body: Uint8Array): ProofVerdict {
@@ -88,10 +107,3 @@ export class Gate {
  * a token's file, so they do not count.
  */
 const digest = (token: string): Buffer => createHash('sha256').update(token.trim()).digest();
-
-const hasCertificate = ({ socket }: IncomingMessage): boolean => {
-  if (!(socket instanceof TLSSocket) || !socket.authorized) return false;
-  // Node quotes names that contain a comma. None of ours does.
-  const names = (socket.getPeerCertificate().subjectaltname ?? '').split(', ');
-  return names.some((name) => NAMED.test(name));
-};

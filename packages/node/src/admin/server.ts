@@ -14,11 +14,12 @@ import { createServer as createHttps } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { formatAddress, GaiosError, parseAddress, type Clock, type Random } from '@gaios/sm-base';
 import { answerPlainHttp } from '@gaios/transport-ws';
-import type { NodeOptions, TlsOptions } from '../api/types.ts';
+import type { TlsSource } from '../api/tls-source.ts';
+import type { NodeOptions } from '../api/types.ts';
 import { failure } from './answer.ts';
 import { parseBody, readBody } from './body.ts';
 import { Download } from './download.ts';
-import { Gate } from './gate.ts';
+import { Gate, type GateOptions } from './gate.ts';
 import { Reply } from './reply.ts';
 import { actions, notFound, queries } from './routes.ts';
 import type { Action, AdminInternals, AdminSource } from './source.ts';
@@ -30,13 +31,14 @@ export interface AdminOptions {
   readonly token?: string | undefined;
   /** The secret of the nodes. Without `secret` and `tls`, the port refuses all changes. */
   readonly secret?: NodeOptions['secret'];
-  /** The TLS options of the nodes. With them, the port speaks TLS, too. */
-  readonly tls?: TlsOptions | undefined;
+  /** With it, the port speaks TLS. With `secret` as well, it also serves plain HTTP. */
+  readonly tls?: TlsSource | undefined;
 }
 
 export interface AdminPorts extends AdminInternals {
   readonly clock: Pick<Clock, 'monotonicMs' | 'setTimer'>;
   readonly random: Random;
+  readonly nodesOnRecord?: GateOptions['nodesOnRecord'];
 }
 
 /** Time to receive a request. Requests are short. */
@@ -63,8 +65,13 @@ export class AdminServer {
     this.#source = source;
     this.#internals = ports;
     this.#clock = ports.clock;
-    this.#gate = new Gate({ token, secret, tls: tls !== undefined }, ports.clock, ports.random);
-    this.#server = makeServer(tls, (request, response) => void this.#respond(request, response));
+    const { nodesOnRecord } = ports;
+    this.#gate = new Gate(
+      { token, secret, tls: tls !== undefined, nodesOnRecord },
+      ports.clock,
+      ports.random,
+    );
+    this.#server = makeServer({ secret, tls }, (request, response) => void this.#respond(request, response));
     this.#server.maxConnections = CONNECTIONS_MAX;
     this.#server.maxHeadersCount = HEADERS_MAX;
     this.#server.on('clientError', (error, socket) => {
@@ -182,25 +189,25 @@ export class AdminServer {
 export const openAdmin = async (
   source: AdminSource,
   { adminAddress: address, adminToken: token, secret }: NodeOptions,
-  tls: TlsOptions | undefined,
+  tls: TlsSource | undefined,
   ports: AdminPorts,
 ): Promise<AdminServer | undefined> =>
   address === undefined ? undefined : AdminServer.listen(source, { address, token, secret, tls }, ports);
 
 type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 
-const makeServer = (tls: TlsOptions | undefined, handler: Handler): Server => {
+const makeServer = ({ secret, tls }: Pick<AdminOptions, 'secret' | 'tls'>, handler: Handler): Server => {
   const limits = {
     requestTimeout: REQUEST_MS,
     headersTimeout: REQUEST_MS,
     connectionsCheckingInterval: CHECK_MS,
   };
   if (tls === undefined) return createHttp(limits, handler);
-  const { ca, cert, key } = tls;
   // Probes have no certificate, and may read. gate.ts checks the certificate before a change.
   const shown = { requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.3' } as const;
-  const server = createHttps({ ...limits, handshakeTimeout: REQUEST_MS, ca, cert, key, ...shown }, handler);
-  return answerPlainHttp(server, { timeoutMs: REQUEST_MS });
+  const server = createHttps({ ...limits, handshakeTimeout: REQUEST_MS, ...tls.current, ...shown }, handler);
+  tls.onChange((next) => server.setSecureContext({ ...next, ...shown }));
+  return answerPlainHttp(server, { timeoutMs: REQUEST_MS, servesPlain: secret !== undefined });
 };
 
 /** Answers what is not HTTP, too large or too slow. */

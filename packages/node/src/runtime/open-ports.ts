@@ -6,23 +6,24 @@
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
 import { WebSocketTransport } from '@gaios/transport-ws';
 import { systemClock, systemRandom } from '../adapters/system-ports.ts';
+import type { TlsSource } from '../api/tls-source.ts';
 import type { NodeOptions } from '../api/types.ts';
 import type { CheckedOptions } from '../api/options.ts';
 import type { Runtime, RuntimePorts } from './runtime.ts';
-import { readTls } from './tls-files.ts';
 import { transportTuning } from '../api/transport-tuning.ts';
 
 export const openPorts = async (
   options: NodeOptions,
   checked: CheckedOptions,
   whyUnknown: Runtime['whyUnknown'],
+  tls: TlsSource | undefined,
 ): Promise<RuntimePorts> => {
   const { ports = {}, dataDir = '', synchronous = 'full', largeValueMode = false } = options;
   const { nodeId } = checked;
   const clock = ports.clock ?? systemClock;
   const random = ports.random ?? systemRandom();
   // Created before the storage opens the folder, since its options may be wrong.
-  const transport = ports.transport ?? makeTransport(options, checked, { clock, random, whyUnknown });
+  const transport = ports.transport ?? makeTransport(options, checked, { clock, random, whyUnknown }, tls);
   const thread = largeValueMode ? 'worker' : 'main';
   const ifMoved = options.ifMoved === 'rebuild' ? 'replace' : (options.ifMoved ?? 'replace');
   const storage =
@@ -31,21 +32,22 @@ export const openPorts = async (
 };
 
 const makeTransport = (
-  { listenAddress, secret, tls, logger, metrics }: NodeOptions,
+  { listenAddress, secret, logger, metrics }: NodeOptions,
   { nodeId, nodes, clusterName, tuning }: CheckedOptions,
   parts: Pick<RuntimePorts, 'clock' | 'random'> & Pick<Runtime, 'whyUnknown'>,
+  tls: TlsSource | undefined,
 ): WebSocketTransport => {
   const { clock, random, whyUnknown } = parts;
   const own = nodes.find((node) => node.nodeId === nodeId);
-  return new WebSocketTransport(
+  const transport = new WebSocketTransport(
     {
       clusterName,
       listenAddress: listenAddress ?? own?.address ?? '',
       peers: nodes,
       whyUnknown,
       tuning: transportTuning(tuning),
-      ...(secret === undefined ? {} : { secret: [secret].flat()[0]! }),
-      ...(tls === undefined ? {} : { tls: readTls(tls) }),
+      ...(secret === undefined ? {} : { secret }),
+      ...(tls === undefined ? {} : { tls: tls.current, acceptsEither: secret !== undefined }),
     },
     {
       clock,
@@ -54,6 +56,8 @@ const makeTransport = (
       ...(metrics === undefined ? {} : { metrics }),
     },
   );
+  tls?.onChange((next) => transport.setTls(next));
+  return transport;
 };
 
 export const closePorts = async ({ transport, storage }: RuntimePorts): Promise<void> => {
