@@ -24,6 +24,13 @@ interface Frame {
 const stepInto = ({ kind, items, index }: Frame): string =>
   stepOf(kind, index, items[kind === 'map' ? index - 1 : index]);
 
+/** The same as `Reflect.ownKeys`, which takes three times as long. */
+const keysOf = (object: object): readonly unknown[] => {
+  const names = Object.getOwnPropertyNames(object);
+  const symbols = Object.getOwnPropertySymbols(object);
+  return symbols.length === 0 ? names : [...names, ...symbols];
+};
+
 class Encoder {
   private readonly frames: Frame[] = [];
   private readonly name: string;
@@ -122,7 +129,7 @@ class Encoder {
         this.refuse('it is an array with named properties; copy it with [...array], or use an object');
       return array;
     }
-    const keys = Reflect.ownKeys(object);
+    const keys = keysOf(object);
     if (kind === 'object' || kind === 'dictionary') {
       if (kind === 'dictionary') this.writer.head(cbor.TAG, cbor.TAG_TEXT_KEYS);
       this.writeCount(cbor.MAP, keys.length);

@@ -9,7 +9,7 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Up to these lengths, a loop is faster than a call into the engine. */
 const WRITE_LOOP_MAX = 48;
-const READ_LOOP_MAX = 12;
+const READ_LOOP_MAX = 32;
 
 export const hasLoneSurrogate = (text: string): boolean => /\p{Cs}/u.test(text);
 
@@ -56,17 +56,34 @@ export const isContinuation = (byte: number | undefined): boolean => ((byte ?? 0
 
 /** `undefined` if the bytes are not UTF-8. */
 export const readUtf8 = (bytes: Uint8Array, start: number, end: number): string | undefined => {
-  if (end - start <= READ_LOOP_MAX) {
-    let text = '';
-    let at = start;
-    while (at < end && bytes[at]! < 0x80) text += String.fromCharCode(bytes[at++]!);
-    if (at === end) return text;
-  }
+  const short = end - start <= READ_LOOP_MAX ? readAscii(bytes, start, end) : undefined;
   try {
-    return decoder.decode(bytes.subarray(start, end));
+    return short ?? decoder.decode(bytes.subarray(start, end));
   } catch {
     return undefined;
   }
+};
+
+/** Only a cache. Keys and names repeat, and the engine finds a property much faster by a string that it has seen. */
+const recent: string[] = Array.from({ length: 1024 }, () => '');
+const unitsByLength = Array.from({ length: READ_LOOP_MAX + 1 }, (_, length) =>
+  Array.from({ length }, () => 0),
+);
+
+const readAscii = (bytes: Uint8Array, start: number, end: number): string | undefined => {
+  const units = unitsByLength[end - start]!;
+  let hash = 0;
+  for (let index = 0; index < units.length; index++) {
+    const byte = bytes[start + index]!;
+    if (byte >= 0x80) return undefined;
+    units[index] = byte;
+    hash = (31 * hash + byte) & (recent.length - 1);
+  }
+  const known = recent[hash]!;
+  let isSame = known.length === units.length;
+  for (let index = 0; isSame && index < units.length; index++)
+    isSame = known.charCodeAt(index) === units[index];
+  return isSame ? known : (recent[hash] = String.fromCharCode(...units));
 };
 
 /** `undefined` if the bytes are not WTF-8, which forbids writing a pair as two lone surrogates. */

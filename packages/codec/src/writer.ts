@@ -83,6 +83,7 @@ export class Writer {
   }
 
   string(text: string): void {
+    if (text.length < 24 && this.tryShortAscii(text)) return;
     // A string that cannot fit is refused before it is read.
     this.requireRoom(text.length);
     const length = byteLengthOf(text);
@@ -97,6 +98,18 @@ export class Writer {
 
   requireRoom(count: number): void {
     if (this.length + count > this.bytesMax) throw new LimitExceeded(this.bytesMax, 'bytes');
+  }
+
+  /** Most strings are short ASCII, whose head is one byte and is known without measuring them first. */
+  private tryShortAscii(text: string): boolean {
+    const { length } = text;
+    const at = this.reserve(1 + length);
+    const { bytes } = this;
+    bytes[at] = cbor.TEXT | length;
+    let bits = 0;
+    for (let index = 0; index < length; index++) bits |= bytes[at + 1 + index] = text.charCodeAt(index);
+    if (bits >= 0x80) this.length = at;
+    return bits < 0x80;
   }
 
   private fixed(initial: number, argument: number, size: number): void {
