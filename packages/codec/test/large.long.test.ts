@@ -1,0 +1,43 @@
+import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { expect, test } from '@jest/globals';
+import { decodeState, encodeState } from '../src/index.ts';
+
+test('a doubly linked list of a million comes back', () => {
+  type Link = { previous?: Link; next?: Link };
+  const head: Link = {};
+  for (let link = head, count = 1; count < 1e6; count++) link = link.next = { previous: link };
+  let count = 1;
+  for (let link = decodeState(encodeState(head)) as Link; link.next?.previous === link; link = link.next)
+    count++;
+  expect(count).toBe(1e6);
+}, 120_000);
+
+test('the costliest inputs of 1 MiB are decoded or refused within a heap of 384 MiB', async () => {
+  const script = `
+    import { decodeState, decodeValue } from './src/index.ts';
+    const filled = (item) => Buffer.from('9f' + item.repeat(Math.floor(2 ** 21 / item.length) - 2) + 'ff', 'hex');
+    // Empty bytes, empty objects, empty maps, { 1000: 0 }, and nested arrays that each claim 65535 elements.
+    for (const item of ['40', 'a0', 'd90103a0', 'a1643130303000', '99ffff'])
+      for (const decode of [decodeValue, decodeState])
+        try {
+          decode(filled(item));
+          console.log('read');
+        } catch (error) {
+          console.log(error.code);
+        }`;
+  const { stdout } = await promisify(execFile)(
+    process.execPath,
+    [
+      '--max-old-space-size=384',
+      '--conditions=@gaios/source',
+      '--import=tsx',
+      '--input-type=module',
+      '-e',
+      script,
+    ],
+    { cwd: fileURLToPath(new URL('..', import.meta.url)), timeout: 100_000 },
+  );
+  expect(stdout).toBe(`${'read\n'.repeat(8)}VALUE_TOO_LARGE\nNOT_DECODABLE\n`);
+}, 120_000);
