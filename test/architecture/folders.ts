@@ -7,6 +7,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     util: [],
     api: ['util'],
     adapters: ['api'],
+    config: ['api', 'adapters'],
     driver: ['util', 'api'],
     peers: ['util', 'api'],
     recovery: ['api'],
@@ -65,6 +66,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'directory',
       'metrics',
       'admin',
+      'config',
       'runtime',
     ],
   },
@@ -140,7 +142,8 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
   'packages/cli/src': {
     checkpoint: ['.'],
     repair: ['.'],
-    commands: ['.', 'checkpoint', 'repair'],
+    server: ['.'],
+    commands: ['.', 'server', 'checkpoint', 'repair'],
     '.': ['commands'],
   },
 };

@@ -135,3 +135,5 @@ export { systemClock, systemRandom } from './adapters/system-ports.ts';
 export { encodeResult } from './execution/result-bytes.ts';
 export { version } from './version.ts';
 export { PROOF_SCHEME, proveRequest, type AdminRequest } from './admin/proof.ts';
+export { readOptions, type OptionSources } from './config/read-options.ts';
+export { settingRows, type SettingRow } from './config/settings.ts';

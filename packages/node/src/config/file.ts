@@ -1,0 +1,147 @@
+/** The settings in a YAML or JSON file. JSON is a subset of YAML, so one parser reads both. */
+
+import { dirname, resolve } from 'node:path';
+import {
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseDocument,
+  type Document,
+  type YAMLMap,
+} from 'yaml';
+import { CONFIG, settingRows, Unreadable, type Complain, type Entry, type Written } from './settings.ts';
+import { readText } from './small-files.ts';
+import { whyUnknown } from './unknown.ts';
+
+/** The deepest value is a list of sections. */
+const VALUE_DEPTH_MAX = 2;
+/** Aliases could multiply the values of a small file. */
+const ALIASES_MAX = 100;
+
+/** Where the library's message would quote the file, which may hold a secret, or speaks of its own API. */
+const CAUSES: Readonly<Record<string, string>> = {
+  MULTIPLE_DOCS: 'a second document begins here, but there must be only one',
+  TAB_AS_INDENT: 'is indented with a tab, but YAML needs spaces',
+  BAD_DQ_ESCAPE: 'has an invalid escape: between double quotes, write \\\\ for a backslash',
+  BAD_DIRECTIVE: 'a line must not begin with %',
+  TAG_RESOLVE_FAILED: 'a value that begins with ! needs quotes',
+  RESOURCE_EXHAUSTION: 'is nested too deeply',
+};
+
+export const fileEntries = (path: string, complain: Complain): Entry[] => {
+  try {
+    return new SettingsFile(path, complain).entries();
+  } catch (error) {
+    if (!(error instanceof Unreadable)) throw error;
+    complain(path, error.message);
+    return [];
+  }
+};
+
+/** Editors allow the comments of JavaScript in JSON. Blanks take their place, so that lines keep their numbers. */
+const withoutComments = (json: string): string =>
+  json.replaceAll(/"(?:[^"\\\n]|\\.)*"?|(?<=^|[\s,{}[\]"\d])(?:\/\/.*|\/\*[^]*?(?:\*\/|$))/g, (found) =>
+    found.startsWith('"') ? found : found.replaceAll(/./g, ' '),
+  );
+
+class SettingsFile {
+  readonly #path: string;
+  readonly #complain: Complain;
+  readonly #lines = new LineCounter();
+  readonly #document: Document;
+  readonly #seen = new Set<string>();
+  #aliases = 0;
+
+  constructor(path: string, complain: Complain) {
+    this.#path = path;
+    this.#complain = complain;
+    const text = readText(path);
+    const isJson = /^\s*(\{\s*["/]|\/[/*])/.test(text);
+    // With the failsafe schema every scalar stays text, so `clusterName: 007` and `synchronous: off` keep their meaning.
+    this.#document = parseDocument(isJson ? withoutComments(text).replaceAll('\t', ' ') : text, {
+      schema: 'failsafe',
+      lineCounter: this.#lines,
+      prettyErrors: false,
+      uniqueKeys: false,
+    });
+  }
+
+  entries(): Entry[] {
+    const { errors, warnings, contents } = this.#document;
+    // Later errors mostly follow from the first.
+    const [error] = [...errors, ...warnings];
+    if (error !== undefined) {
+      const cause = CAUSES[error.code] ?? `is not valid YAML or JSON: ${error.message.replace(/: .*/s, '')}`;
+      this.#complain(this.#at(error.pos[0]), cause);
+      return [];
+    }
+    if (isNothing(contents)) return [];
+    if (!isMap(contents))
+      throw new Unreadable('must consist of lines such as `dataDir: ./data`, or be a JSON object');
+    return this.#section(contents, '');
+  }
+
+  #at(offset: number): string {
+    return `${this.#path}:${this.#lines.linePos(offset).line}`;
+  }
+
+  #section({ items }: YAMLMap, prefix: string): Entry[] {
+    return items.flatMap(({ key: name, value }) => {
+      if (!isScalar(name)) throw new Unreadable('has a key that is not a name');
+      const key = prefix + String(name.value);
+      // Without a space after its colon, a key runs on into its value.
+      const [shown = ''] = key.split(/[:=]/);
+      const where = `${this.#at(name.range?.[0] ?? 0)}: ${shown.slice(0, 80)}`;
+      try {
+        if (shown !== key) throw new Unreadable('needs a colon and a space before its value');
+        return this.#entry(key, this.#resolved(value), where);
+      } catch (error) {
+        if (!(error instanceof Unreadable)) throw error;
+        this.#complain(where, error.message);
+        return [];
+      }
+    });
+  }
+
+  #entry(key: string, value: unknown, where: string): Entry[] {
+    if (/[^\S ]/.test(key)) throw new Unreadable('has a no-break space or a tab: indent with plain spaces');
+    if (this.#seen.has(key)) throw new Unreadable('is given twice');
+    this.#seen.add(key);
+    const row = settingRows.find((each) => each.key === key && each !== CONFIG);
+    const first = settingRows.find((each) => each.key.startsWith(`${key}.`));
+    if (row === undefined && first === undefined) throw new Unreadable(whyUnknown(key, 'key'));
+    if (isNothing(value)) return [];
+    if (row !== undefined)
+      return [{ row, written: this.#written(value, 0), where, base: dirname(resolve(this.#path)) }];
+    if (isMap(value)) return this.#section(value, `${key}.`);
+    throw new Unreadable(`must be a section, with keys such as ${first?.key.slice(key.length + 1)}`);
+  }
+
+  #written(value: unknown, depth: number): Written {
+    if (!isSeq(value) && !isMap(value)) return isScalar(value) ? String(value.value) : '';
+    if (depth === VALUE_DEPTH_MAX) throw new Unreadable('is nested too deeply');
+    const inner = (each: unknown): Written => this.#written(this.#resolved(each), depth + 1);
+    if (isSeq(value)) return value.items.map(inner);
+    const fields = value.items.map(
+      (pair) => [isScalar(pair.key) ? String(pair.key.value) : '', inner(pair.value)] as const,
+    );
+    if (new Map(fields).size < fields.length) throw new Unreadable('has an item with the same key twice');
+    return Object.fromEntries(fields);
+  }
+
+  #resolved(value: unknown): unknown {
+    if (!isAlias(value)) return value;
+    if (++this.#aliases > ALIASES_MAX) throw new Unreadable(`the file has more than ${ALIASES_MAX} aliases`);
+    const target = value.resolve(this.#document);
+    if (target === undefined)
+      throw new Unreadable('is an alias without an anchor: a value that begins with * needs quotes');
+    return target;
+  }
+}
+
+/** A key without a value, or with `null`, is not set. */
+const isNothing = (value: unknown): boolean =>
+  value === null ||
+  (isScalar(value) && value.type === 'PLAIN' && /^(|~|null)$/i.test(String(value.value ?? '')));
