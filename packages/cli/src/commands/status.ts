@@ -1,14 +1,16 @@
 /** `gaios status`: shows the named nodes, and the groups as these nodes see them. */
 
 import { printable } from '@gaios/sm-base';
-import type { NodeStatus } from 'gaios';
+import type { GroupStatus, NodeStatus } from 'gaios';
 import type { AdminClient } from '../admin-client.ts';
 import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
 import { askAll, type Heard } from '../ask.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import { CliError } from '../failure.ts';
 import { ranges, table } from '../table.ts';
 
 interface Flags extends AdminFlags {
+  readonly check?: true;
   readonly json?: true;
 }
 
@@ -16,20 +18,55 @@ export const registerStatus: Register = (parent, io) => {
   const command = parent
     .command('status')
     .description('show nodes, their links and their groups')
+    .option('--check', 'exit code 0 only if the cluster is healthy, else 1')
     .action(async (flags: Flags) => {
       const heard = await askAll(clientsOf(flags, io), (client) => client.status());
-      io.out(flags.json ? jsonLine(toJson(heard)) : toText(heard));
+      if (flags.check === undefined) return io.out(flags.json ? jsonLine(toJson(heard)) : toText(heard));
+      const problems = problemsOf(heard);
+      const healthy = problems.length === 0;
+      io.out(
+        flags.json ? jsonLine({ ...toJson(heard), healthy, problems }) : toText(heard) + verdict(problems),
+      );
+      if (!healthy) throw new CliError('', { exit: 'told' });
     });
   withExamples(
     withJson(withAdmin(command)),
     'gaios status --admin 127.0.0.1:7201 --admin 127.0.0.1:7202',
+    'gaios status --check || echo unhealthy',
     'GAIOS_ADMIN=10.0.0.1:7201,10.0.0.2:7201 gaios status --token-file token --json',
   );
 };
 
 type HeardStatus = Heard<NodeStatus>;
 
-const toJson = (heard: readonly HeardStatus[]): unknown => ({
+/** A cluster that still serves, but has lost a member, is not healthy: the next failure may stop it. */
+const problemsOf = (heard: readonly HeardStatus[]): string[] =>
+  heard.flatMap((each) => ('answer' in each ? problemsOfNode(each.answer) : [each.error.message]));
+
+export const problemsOfNode = ({ nodeId, state, groups, peers }: NodeStatus): string[] => {
+  const about = (what: string, has: (group: GroupStatus) => boolean): string[] => {
+    const found = groups.filter(has).map(({ groupIdx }) => groupIdx);
+    return found.length === 0 ? [] : [`node ${nodeId} ${what} group ${ranges(found)}`];
+  };
+  const runs = (group: GroupStatus): boolean => group.state === 'running' || group.state === 'draining';
+  // A removed node stays among the peers for a while.
+  const members = new Set(groups.flatMap((group) => group.members.map((member) => member.nodeId)));
+  return [
+    ...(state === 'running' ? [] : [`node ${nodeId} is ${state}`]),
+    ...about('does not serve', (group) => !runs(group)),
+    ...about('knows no leader of', (group) => runs(group) && group.leader === 0),
+    ...peers
+      .filter((peer) => members.has(peer.nodeId) && peer.state !== 'up')
+      .map((peer) => `node ${nodeId} has no link to node ${peer.nodeId}`),
+  ];
+};
+
+const verdict = (problems: readonly string[]): string =>
+  problems.length === 0
+    ? '\nThe cluster is healthy.\n'
+    : `\nThe cluster is not healthy:\n${problems.map((problem) => `  ${printable(problem)}\n`).join('')}`;
+
+const toJson = (heard: readonly HeardStatus[]): object => ({
   nodes: heard.map((each) =>
     'answer' in each
       ? { admin: each.client.address, ...each.answer }
