@@ -3,14 +3,18 @@
 import type { Register } from './command.ts';
 import { registerBackup } from './commands/backup.ts';
 import { registerCheckpoint } from './commands/checkpoint.ts';
+import { registerDev } from './commands/dev.ts';
 import { registerDisk } from './commands/disk.ts';
 import { registerMaster } from './commands/master.ts';
 import { registerMember } from './commands/member.ts';
 import { registerReady } from './commands/ready.ts';
 import { registerRepair } from './commands/repair.ts';
+import { registerServe } from './commands/serve.ts';
 import { registerStatus } from './commands/status.ts';
 
 export const commands: readonly Register[] = [
+  registerServe,
+  registerDev,
   registerStatus,
   registerReady,
   registerMember,

@@ -74,18 +74,12 @@ const moduleOf = (exports: Exports, name: string): MachinesModule => {
 
 const classesOf = (exports: Exports, name: string): MachineClass[] => {
   const classes = [...new Set(Object.values(exports))].filter(isMachineClass);
-  // Errors and machines of two copies do not recognise each other, which would show only in rare paths.
-  if (classes.some((each) => !(each.prototype instanceof StateMachine))) {
-    throw usage(
-      `${name} imports another copy of gaios than the one of this command: run \`npx gaios\` in the project of the module`,
-    );
-  }
   if (classes.length === 0)
     throw usage(`${name} exports neither a subclass of StateMachine nor a function \`stateMachines\``);
   return classes;
 };
 
-/** Compares names, so that the classes of another copy of Gaios are found, too. */
+/** Compares names, since the module imports Gaios from its own project, which may have another copy than this command. */
 const isMachineClass = (value: unknown): value is MachineClass => {
   if (typeof value !== 'function') return false;
   const base = Object.getPrototypeOf(value) as { readonly name?: string } | null;

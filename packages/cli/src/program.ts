@@ -31,7 +31,7 @@ const runWith = async (argv: readonly string[], io: CliIo): Promise<number> => {
 
 const build = (io: CliIo, json: boolean): Command => {
   const program = new Command('gaios')
-    .description('Inspects and changes Gaios clusters.')
+    .description('Runs, inspects and changes Gaios clusters.')
     .version(version)
     .addHelpText('after', EXIT_CODES)
     .showSuggestionAfterError();

@@ -1,0 +1,57 @@
+/** `gaios serve`: runs one node in the foreground (docs/server.md). */
+
+import { printable } from 'gaios';
+import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import { CliError } from '../failure.ts';
+import { loadMachines } from '../machines-module.ts';
+import { checkMachines, summaryOf } from '../server/check.ts';
+import { runService, whenAborted } from '../server/service.ts';
+import { asUsage, optionsOf, withSettings } from '../server/setting-flags.ts';
+
+interface Flags {
+  readonly check?: true;
+  readonly json?: true;
+}
+
+const MORE_HELP = `
+Each row of \`tuning\` is a flag, too, such as --tuning-election-timeout-ms 2s.
+Each flag is a variable (GAIOS_DATA_DIR) and a key of the file (dataDir). Flags win, then variables.`;
+
+export const registerServe: Register = (parent, io) => {
+  const command = parent
+    .command('serve')
+    .description('run a node with the state machines that a module exports')
+    .argument('[module]', 'JavaScript file that exports the machines')
+    .option('--check', 'check the options and the module, and exit')
+    // `readOptions` refuses unknown flags. Commander would suggest none that the help hides.
+    .allowUnknownOption()
+    .allowExcessArguments()
+    .addHelpText('after', MORE_HELP);
+  const args = withSettings(command);
+  command.action(async (_module: unknown, flags: Flags) => {
+    const unknown = command.args.filter((each) => each.startsWith('-'));
+    const options = optionsOf({
+      args: [...args, ...unknown],
+      env: io.env,
+      defaults: { logLevel: 'info' },
+      writeLog: (line) => io.out(line),
+    });
+    if (command.args.length > 1) throw new CliError('too many arguments: name one module', { exit: 'usage' });
+    const module = await Promise.race([loadMachines(command.args[0]), whenAborted(io.signal)]);
+    if (module === undefined) return;
+    if (flags.check === undefined) {
+      return runService(options, module, { signal: io.signal }).catch((error: unknown) => {
+        throw asUsage(error);
+      });
+    }
+    await checkMachines(module);
+    const summary = summaryOf(options, module);
+    const lines = Object.entries(summary).map(([name, value]) => `  ${name}: ${printable(String(value))}\n`);
+    io.out(flags.json ? jsonLine(summary) : `The options are valid.\n${lines.join('')}`);
+  });
+  withExamples(
+    withJson(command),
+    'gaios serve machines.js --node-id 1 --nodes 1=127.0.0.1:7100 --data-dir data',
+    'gaios serve machines.js --config /etc/gaios/gaios.yaml --check',
+  );
+};

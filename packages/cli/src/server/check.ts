@@ -1,0 +1,44 @@
+/** What `gaios serve --check` tries beyond reading the options, and what it reports. */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { SMFac, type NodeOptions } from 'gaios';
+import type { MachinesModule } from '../machines-module.ts';
+
+/**
+ * Makes the machines of one group, away from the data folder, which a node may be using. A module's own `stateMachines`
+ * is not called, since it chooses its folders itself.
+ */
+export const checkMachines = async (module: MachinesModule): Promise<void> => {
+  if (module.names.length === 0) return;
+  const directory = mkdtempSync(join(tmpdir(), 'gaios-check-'));
+  const machines = module.open(directory);
+  try {
+    const group = new SMFac(0);
+    for (const machine of machines.stateMachines(0, '', 0)) group.add(machine);
+  } finally {
+    await machines.close();
+    rmSync(directory, { recursive: true, force: true });
+  }
+};
+
+/** Names each fact, so that no option with a secret can slip in. */
+export const summaryOf = (options: NodeOptions, module: MachinesModule): Record<string, string | number> => {
+  const { nodeId, nodes, dataDir = '', adminAddress = 'none', secret, tls } = options;
+  const secrets = [secret ?? []].flat().length;
+  const security = [
+    ...(tls === undefined ? [] : ['TLS']),
+    ...(secrets === 0 ? [] : [secrets === 1 ? 'a secret' : `${secrets} secrets`]),
+  ];
+  return {
+    nodeId,
+    nodes: nodes
+      .map((node) => `${node.nodeId}=${node.address}${node.role === 'learner' ? '/learner' : ''}`)
+      .join(','),
+    dataDir,
+    adminAddress,
+    security: security.join(' and ') || 'none',
+    machines: module.names.join(', ') || 'those of stateMachines',
+  };
+};

@@ -1,0 +1,68 @@
+/** The folder, the ports and the options of the three nodes of `gaios dev`. */
+
+import { randomBytes } from 'node:crypto';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo, type Server } from 'node:net';
+import { join } from 'node:path';
+import { CliError } from '../failure.ts';
+
+const HOST = '127.0.0.1';
+const NODE_IDS = [1, 2, 3];
+/** How far each kind of port is from `--port`, to which the node's id is added as well. */
+const OFFSETS = { peer: 0, admin: 100 };
+
+export const DEV_PORT = 7100;
+export const DEV_PORT_MAX = 65_000;
+
+export type DevNode = { readonly nodeId: number } & Readonly<Record<keyof typeof OFFSETS, string>>;
+
+/** Tries all ports before any node starts. With port 0, the system chooses them. Rejects with CliError. */
+export const devNodes = async (port: number): Promise<DevNode[]> => {
+  const held: Server[] = [];
+  const take = (wanted: number): Promise<string> =>
+    new Promise((resolve, reject) => {
+      const server = createServer();
+      held.push(server);
+      server.once('error', ({ message }) =>
+        reject(new CliError(`${message}: choose other ports with --port`)),
+      );
+      server.listen(wanted, HOST, () => resolve(`${HOST}:${(server.address() as AddressInfo).port}`));
+    });
+  try {
+    const nodes: DevNode[] = [];
+    for (const nodeId of NODE_IDS) {
+      const at = (offset: number): Promise<string> => take(port === 0 ? 0 : port + offset + nodeId);
+      nodes.push({ nodeId, peer: await at(OFFSETS.peer), admin: await at(OFFSETS.admin) });
+    }
+    return nodes;
+  } finally {
+    await Promise.all(held.map((server) => new Promise((resolve) => void server.close(resolve))));
+  }
+};
+
+/** The commands that change a cluster need a secret, also on loopback. Returns its file. */
+export const devSecret = (folder: string): string => {
+  const file = join(folder, 'secret');
+  try {
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+    if (!existsSync(file)) writeFileSync(file, `${randomBytes(32).toString('hex')}\n`, { mode: 0o600 });
+  } catch (error) {
+    throw new CliError(`--data-dir: ${(error as Error).message}`, { exit: 'usage', cause: error });
+  }
+  return file;
+};
+
+/** By key, as `readOptions` takes them. */
+export const devSettings = (
+  own: DevNode,
+  nodes: readonly DevNode[],
+  folder: string,
+): Record<string, string | number | boolean> => ({
+  nodeId: own.nodeId,
+  nodes: nodes.map(({ nodeId, peer }) => `${nodeId}=${peer}`).join(','),
+  dataDir: join(folder, `node-${own.nodeId}`),
+  secretFile: devSecret(folder),
+  adminAddress: own.admin,
+  adminShowsValues: true,
+  logLevel: 'warn',
+});

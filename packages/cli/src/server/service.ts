@@ -1,0 +1,85 @@
+/** One node with the machines of a module, from its start to its end. */
+
+import { join } from 'node:path';
+import { Node, type Logger, type NodeOptions } from 'gaios';
+import { CliError } from '../failure.ts';
+import type { MachinesModule } from '../machines-module.ts';
+
+export interface ServiceHooks {
+  /** Stops the node. */
+  readonly signal: AbortSignal;
+  /** Called when the node runs and the module's `start` has been called. */
+  readonly started?: (node: Node) => void;
+}
+
+/**
+ * A start cannot be interrupted, and replaying a long log takes its time. After this long, the process ends without
+ * closing the node, which is as safe as any crash.
+ */
+const START_GRACE_MS = 5_000;
+
+/** Resolves after a clean stop. Rejects if the node cannot start, or its storage or the module's `start` fails. */
+export const runService = async (
+  options: NodeOptions,
+  module: MachinesModule,
+  { signal, started }: ServiceHooks,
+): Promise<void> => {
+  if (signal.aborted) return;
+  const { logger, dataDir = '' } = options;
+  const stopped = whenAborted(signal).then(() => logger?.log('info', 'stopping', {}));
+  const machines = module.open(join(dataDir, 'machines'));
+  try {
+    const starting = Node.run({ ...options, stateMachines: machines.stateMachines });
+    const node = await Promise.race([starting, stopped.then(() => within(START_GRACE_MS, starting))]);
+    if (node === undefined) return logger?.log('warn', 'stopped before the start was complete', {});
+    try {
+      if (signal.aborted) return;
+      const failures = [storageFailure(node), startFailure(node, module)];
+      started?.(node);
+      await Promise.race([stopped, ...failures]);
+    } finally {
+      await node.close();
+      await machines.close();
+      logger?.log('info', 'stopped', {});
+    }
+  } catch (error) {
+    await failed(error, machines, logger);
+  }
+};
+
+const failed = async (
+  error: unknown,
+  machines: { close(): Promise<void> },
+  logger: Logger | undefined,
+): Promise<never> => {
+  logger?.log('error', 'the node has failed', { error });
+  // The first failure is the one to tell.
+  await machines.close().catch(() => {});
+  throw error;
+};
+
+export const whenAborted = (signal: AbortSignal): Promise<undefined> =>
+  new Promise((resolve) => {
+    if (signal.aborted) resolve(undefined);
+    signal.addEventListener('abort', () => resolve(undefined), { once: true });
+  });
+
+/** Resolves with undefined if the work takes longer. */
+const within = <T>(limitMs: number, work: Promise<T>): Promise<T | undefined> =>
+  new Promise((resolve, reject) => {
+    const timer = setTimeout(() => resolve(undefined), limitMs);
+    void work.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+
+/** A node does not recover from this by itself, so its supervisor must see it end. */
+const storageFailure = (node: Node): Promise<never> =>
+  new Promise((_, reject) => {
+    node.on('storageError', ({ error }) => reject(error as Error));
+    if (node.status().state === 'storage-failed') reject(new CliError('the storage failed during the start'));
+  });
+
+/** `start` may go on for as long as the node runs, so only its failure ends the service. */
+const startFailure = async (node: Node, { start }: MachinesModule): Promise<never> => {
+  await start?.(node);
+  return new Promise(() => {});
+};
