@@ -115,7 +115,7 @@ describe('over a real socket', () => {
 
   test('a node with a token answers only requests that carry it', async () => {
     const node = await runAlone({ adminToken: TOKEN });
-    expect(await get(node, '/ready')).toMatchObject([401, {}]);
+    expect(await get(node, '/status')).toMatchObject([401, {}]);
     const wrong = { headers: { authorization: 'Bearer something else' } };
     expect(await get(node, '/ready', wrong)).toMatchObject([401, {}]);
     const right = { headers: { authorization: `Bearer ${TOKEN}` } };

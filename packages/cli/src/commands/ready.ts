@@ -36,7 +36,8 @@ export const registerReady: Register = (parent, io) => {
     .addOption(waitOption('for the nodes to become ready'))
     .action(async (flags: Flags) => {
       const clients = clientsOf(flags, io);
-      const path = flags.forRestart ? '/ready?forRestart=1' : '/ready';
+      // A plain `/ready` would not ask for credentials, and so would give no reasons.
+      const path = `/ready?forRestart=${flags.forRestart ? 1 : 0}`;
       const untilMs = performance.now() + flags.wait;
       for (;;) {
         const timeout = Math.min(LOOK_MS_MAX, Math.max(LOOK_MS_MIN, untilMs - performance.now()));

@@ -5,6 +5,7 @@ import { createCheckpoint, fetchCheckpoint } from './checkpoint.ts';
 import { balanceMasters, dropMaster, showMasters, transferMaster } from './master.ts';
 import { changeMembership, planMembership, showMembership } from './membership.ts';
 import { showMetrics } from './metrics.ts';
+import { liveness } from './probes.ts';
 import type { Action, Query } from './source.ts';
 
 const withoutQuery = (query: URLSearchParams): Answer | undefined => {
@@ -28,6 +29,7 @@ const ready: Query = (source, query) => {
 /** `GET`: these change nothing. */
 export const queries: Readonly<Record<string, Query>> = {
   '/status': status,
+  '/live': (source, query) => withoutQuery(query) ?? liveness(source),
   '/ready': ready,
   '/membership': showMembership,
   '/master': showMasters,

@@ -20,6 +20,7 @@ import { failure } from './answer.ts';
 import { parseBody, readBody } from './body.ts';
 import { Download } from './download.ts';
 import { Gate, type GateOptions } from './gate.ts';
+import { answerStranger } from './probes.ts';
 import { Reply } from './reply.ts';
 import { actions, notFound, queries } from './routes.ts';
 import type { Action, AdminInternals, AdminSource } from './source.ts';
@@ -145,7 +146,7 @@ export class AdminServer {
     // A challenge is open to everybody, since it is worthless without the secret.
     if (path === '/challenge' && method === 'GET') return this.#challenge(reply);
     const refusal = this.#gate.refusesQuery(request);
-    if (refusal !== undefined) return reply.answer(refusal);
+    if (refusal !== undefined) return reply.answer(answerStranger(this.#source, request) ?? refusal);
     if (method !== 'GET' && method !== 'HEAD')
       return reply.answer(failure(405, 'only GET and HEAD are answered here'));
     const handler = Object.hasOwn(queries, path) ? queries[path] : undefined;

@@ -1,0 +1,30 @@
+/**
+ * `/live` and `/ready`, which orchestrators and load balancers ask without a token. Such a stranger learns the status
+ * code, and nothing else.
+ */
+
+import type { IncomingMessage } from 'node:http';
+import type { Answer } from './answer.ts';
+import type { AdminSource } from './source.ts';
+
+/** Fails only where a restart helps. A node that waits for its peers, replays its log or closes is alive. */
+export const liveness = (source: AdminSource): Answer => {
+  const live = source.status().state !== 'storage-failed';
+  return { code: live ? 200 : 503, body: { live } };
+};
+
+/**
+ * For a request that the gate has refused. Undefined if the refusal stands: wrong credentials must show as such, and
+ * `/ready?forRestart=1` would tell when the cluster is easy to stop.
+ */
+export const answerStranger = (
+  source: AdminSource,
+  { method, url, headers }: IncomingMessage,
+): Answer | undefined => {
+  if (headers.authorization !== undefined || (method !== 'GET' && method !== 'HEAD')) return undefined;
+  if (url === '/live') return liveness(source);
+  if (url !== '/ready') return undefined;
+  const { ready } = source.readiness({ forRestart: false });
+  // Earlier versions of `gaios ready` ask without credentials first, and need an answer of this shape.
+  return { code: ready ? 200 : 503, body: { ready, reasons: [] } };
+};
