@@ -31,7 +31,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'membership',
     ],
     directory: ['util', 'api', 'recovery', 'execution', 'group'],
-    metrics: ['util', 'api'],
+    metrics: ['api', 'peers', 'checkpoints', 'group'],
     admin: ['util', 'api', 'membership'],
     runtime: [
       'util',

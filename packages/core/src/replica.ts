@@ -210,6 +210,10 @@ export class Replica implements ReplicaInputs {
     return this.#session.add(requests);
   }
 
+  isQueued(seq: number): boolean {
+    return this.#session.isQueued(seq);
+  }
+
   giveUp(seq: number): 'never-sent' | 'sent' | 'settled' {
     const first = this.#session.firstSeqOf(seq);
     const fate = this.#session.giveUp(seq);

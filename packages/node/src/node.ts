@@ -41,6 +41,7 @@ import { checkLeaving } from './directory/leaving.ts';
 import type { Group } from './group/group.ts';
 import type { GroupMaster } from './leadership/master.ts';
 import { changeInStages, introduce } from './membership/rollout.ts';
+import { readGauges } from './metrics/gauges.ts';
 import { NodeMetrics } from './metrics/node-metrics.ts';
 import { readNodeRecord, readStored } from './recovery/stored-state.ts';
 import { readInstances } from './requests/log-reader.ts';
@@ -105,6 +106,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     try {
       await node.#start(quiet, checked, ports);
     } catch (error) {
+      metrics.stop();
       await node.#admin?.close();
       await (node.#runtime === undefined ? closePorts(ports) : node.#runtime.abandon());
       throw error;
@@ -748,6 +750,10 @@ export class Node extends GuardedEmitter implements NodeApi {
       metrics: (which) => this.#metrics.text(which),
     });
     await this.#runtime.start();
+    this.#metrics.start({
+      ...ports,
+      readGauges: () => readGauges(this.#runtime, this.#certificate?.expiresMs),
+    });
     await this.#runtime.replayed();
     this.#telemetry.log('info', 'node runs', {
       ...identity,
@@ -759,6 +765,7 @@ export class Node extends GuardedEmitter implements NodeApi {
 
   async #close(): Promise<void> {
     this.#certificate?.stop();
+    this.#metrics.stop();
     await this.#runtime.close();
     await this.#admin?.close();
   }

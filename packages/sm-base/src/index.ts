@@ -27,6 +27,7 @@ export type {
   Random,
   ReadRange,
   RefusalKind,
+  StorageUsage,
   StoredGroup,
   Timer,
   Transport,

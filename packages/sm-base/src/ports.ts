@@ -102,8 +102,16 @@ export interface LogStorage {
    * restored instances when they are durable.
    */
   repair(groupIdx: number, offered: readonly ChosenValue[]): Promise<readonly number[]>;
+  /** Measures the space that the store takes, for the metrics. Called about twice a minute. */
+  usage?(): Promise<StorageUsage>;
   /** Waits for the commits in progress, then closes the store and unlocks the folder. Idempotent. */
   close(): Promise<void>;
+}
+
+export interface StorageUsage {
+  readonly bytes: number;
+  /** What is left on the volume. */
+  readonly freeBytes: number;
 }
 
 /** An instance with its chosen value. */
@@ -226,7 +234,10 @@ export interface Logger {
   log(level: LogLevel, message: string, facts?: Readonly<Record<string, unknown>>): void;
 }
 
-/** Counters, gauges and histograms by name. Labels have few distinct values. Must not throw. */
+/**
+ * Counters, gauges and histograms by name. Labels have few distinct values. A gauge of NaN has no value any more, for
+ * example that of a removed peer. Must not throw.
+ */
 export interface Metrics {
   count(name: string, by?: number, labels?: Readonly<Record<string, string>>): void;
   gauge(name: string, value: number, labels?: Readonly<Record<string, string>>): void;

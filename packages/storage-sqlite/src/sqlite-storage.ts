@@ -16,6 +16,7 @@ import type {
   LogStorage,
   Random,
   ReadRange,
+  StorageUsage,
   StoredGroup,
 } from '@gaios/sm-base';
 import { MainThreadBackend } from './backend/backend.ts';
@@ -30,6 +31,7 @@ import type { ReplacedDisk } from './folder/identity.ts';
 import { groupMax, instanceMax } from './tables/schema.ts';
 import { isShortage, shortageRetryMs } from './base/shortage.ts';
 import { WorkerBackend } from './backend/worker-backend.ts';
+import { measureUsage } from './folder/usage.ts';
 
 export interface SqliteStorageOptions {
   /** The data folder, used by this node alone. Created if missing, with mode 0700. */
@@ -77,11 +79,13 @@ export class SqliteLogStorage implements LogStorage {
   readonly identity: Identity;
   readonly created: boolean;
   readonly replaced?: ReplacedDisk;
+  readonly #folder: string;
   readonly #backend: Backend;
   readonly #queue: CommitQueue;
   #closed: Promise<void> | undefined;
 
-  private constructor(backend: Backend, replaced: ReplacedDisk | undefined) {
+  private constructor(backend: Backend, folder: string, replaced: ReplacedDisk | undefined) {
+    this.#folder = folder;
     this.#backend = backend;
     this.#queue = new CommitQueue(backend);
     if (replaced !== undefined) this.replaced = replaced;
@@ -101,10 +105,8 @@ export class SqliteLogStorage implements LogStorage {
     const inWorker = (options.thread ?? threadDefault) === 'worker';
     const backend = inWorker ? await WorkerBackend.open(engineOptions) : new MainThreadBackend(engineOptions);
     try {
-      return new SqliteLogStorage(
-        backend,
-        readFolderIdentity(folderPaths(options.dataDir).identity)?.replaced,
-      );
+      const { folder, identity } = folderPaths(options.dataDir);
+      return new SqliteLogStorage(backend, folder, readFolderIdentity(identity)?.replaced);
     } catch (error) {
       // The caller gets no store to close, so the folder would stay locked.
       await backend.close().catch(() => {});
@@ -162,6 +164,10 @@ export class SqliteLogStorage implements LogStorage {
       if (records.length > 0) await this.#backend.commit([{ groupIdx, records }]);
     });
     return records.map(({ instanceId }) => instanceId);
+  }
+
+  usage(): Promise<StorageUsage> {
+    return measureUsage(this.#folder);
   }
 
   close(): Promise<void> {

@@ -39,6 +39,11 @@ export class CheckpointPolicy {
     this.#notBeforeMs = nowMs;
   }
 
+  /** The instance of the last checkpoint, and since when this policy has known it. */
+  get last(): { readonly instanceId: number; readonly sinceMs: number } {
+    return { instanceId: this.#instanceId, sinceMs: this.#sinceMs };
+  }
+
   /** Adds to the amount of log that was executed since the last checkpoint. */
   executed(bytes: number): void {
     this.#bytes += bytes;

@@ -202,6 +202,8 @@ export interface ReplicaInputs {
   receive(from: Speaker, message: Message, gid: number): boolean;
   /** Adds proposals that must share an instance. Returns the seq of the first; the others follow it. */
   propose(requests: readonly ProposalRequest[]): number;
+  /** Whether an own proposal still waits in this replica: it is neither in an instance nor on its way to the leader. */
+  isQueued(seq: number): boolean;
   /** The caller no longer waits for a proposal. Returns whether it has ever left the session. If not, it never will. */
   giveUp(seq: number): 'never-sent' | 'sent' | 'settled';
   /**

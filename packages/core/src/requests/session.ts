@@ -173,6 +173,10 @@ export class Session {
     if (unit !== undefined) unit.sent = true;
   }
 
+  isQueued(seq: number): boolean {
+    return this.#unitOf(seq)?.sent === false;
+  }
+
   has(firstSeq: number): boolean {
     return this.#unitOf(firstSeq) !== undefined;
   }

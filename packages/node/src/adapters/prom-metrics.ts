@@ -18,7 +18,10 @@ const NONE: Labels = {};
 /** The part of prom-client that is used. Pass the module itself. */
 export interface PromClientLike<Registry> {
   readonly Counter: new (options: Named<Registry>) => { inc(labels: Labels, by: number): void };
-  readonly Gauge: new (options: Named<Registry>) => { set(labels: Labels, value: number): void };
+  readonly Gauge: new (options: Named<Registry>) => {
+    set(labels: Labels, value: number): void;
+    remove?(labels: Labels): void;
+  };
   readonly Histogram: new (options: Named<Registry> & { buckets: number[] }) => {
     observe(labels: Labels, value: number): void;
     labels(labels: Labels): { observe(value: number): void };
@@ -50,7 +53,11 @@ export const promMetrics = <Registry>(client: PromClientLike<Registry>, registry
   }
   return {
     count: (name, by = 1, labels = NONE) => counters.get(name, labels).inc(labels, by),
-    gauge: (name, value, labels = NONE) => gauges.get(name, labels).set(labels, value),
+    gauge: (name, value, labels = NONE) => {
+      const gauge = gauges.get(name, labels);
+      if (Number.isNaN(value) && gauge.remove !== undefined) gauge.remove(labels);
+      else gauge.set(labels, value);
+    },
     observe: (name, value, labels = NONE) => {
       const { histogram, withoutLabels } = histograms.get(name, labels);
       if (labels === NONE) withoutLabels.observe(value);

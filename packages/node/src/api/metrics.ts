@@ -51,7 +51,7 @@ export const metricRows = {
     replacedBy: 'gaios_commit_seconds',
   },
   gaios_committed_bytes_total: { type: 'counter', help: 'Bytes of values written to the log' },
-  gaios_executed_total: { type: 'counter', help: 'Instances executed', labels: [] },
+  gaios_executed_total: { type: 'counter', help: 'Instances executed, over all groups', labels: [] },
   gaios_leader_changes_total: { type: 'counter', help: 'Changes of the leader seen, over all groups' },
   gaios_master_changes_total: { type: 'counter', help: 'Changes of the master seen, over all groups' },
   gaios_campaigns_total: { type: 'counter', help: 'Campaigns started here, over all groups' },
@@ -84,6 +84,66 @@ export const metricRows = {
   },
   gaios_groups: { type: 'gauge', help: 'Groups that run on this node' },
   gaios_groups_stopped: { type: 'gauge', help: 'Groups that have stopped on this node' },
+  gaios_groups_stalled: { type: 'gauge', help: 'Groups whose state machine cannot execute on this node' },
+  gaios_groups_led: { type: 'gauge', help: 'Groups that this node leads' },
+  gaios_groups_without_leader: {
+    type: 'gauge',
+    help: 'Groups for which this node knows no leader that is up, or which it leads without a quorum',
+  },
+  gaios_proposals_waiting: { type: 'gauge', help: 'Calls of propose and batchPropose that have not ended' },
+  gaios_reads_waiting: { type: 'gauge', help: 'Reads that have not ended' },
+  gaios_slow_proposals_total: {
+    type: 'counter',
+    help: 'Proposals that took slowProposalMs, by where they waited longest: queue, disk, quorum or execution',
+    labels: ['stage'],
+  },
+  gaios_execution_lag_instances: {
+    type: 'gauge',
+    help: 'Instances that are chosen and not executed, in the group that has most',
+  },
+  gaios_follower_lag_instances: {
+    type: 'gauge',
+    help: 'Chosen instances that a live peer lacks, in the group led here in which it lacks most',
+    labels: ['peer'],
+  },
+  gaios_peers_up: { type: 'gauge', help: 'Peers that are up' },
+  gaios_peer_up: { type: 'gauge', help: '1 if the peer is up, else 0', labels: ['peer'] },
+  gaios_peer_round_trip_seconds: {
+    type: 'histogram',
+    help: 'Time from a heartbeat to its answer',
+    labels: ['peer'],
+    buckets: secondsBuckets,
+  },
+  gaios_peer_clock_offset_seconds: {
+    type: 'gauge',
+    help: 'How far the wall clock of a live peer is ahead of that of this node',
+    labels: ['peer'],
+  },
+  gaios_log_instances: { type: 'gauge', help: 'Chosen instances in the log, over all groups' },
+  gaios_log_bytes: { type: 'gauge', help: 'Size of the files of the log' },
+  gaios_disk_free_bytes: {
+    type: 'gauge',
+    help: 'Free space on the volume of the data folder',
+    labels: ['folder'],
+  },
+  gaios_checkpoint_age_seconds: {
+    type: 'gauge',
+    help: 'Longest time since the last checkpoint, or since the start, of a group that has executed more',
+  },
+  gaios_checkpoint_lag_instances: {
+    type: 'gauge',
+    help: 'Instances executed since the last checkpoint, in the group that has most',
+  },
+  gaios_certificate_expiry_timestamp_seconds: {
+    type: 'gauge',
+    help: 'With TLS: when the certificate of this node or of a live peer expires, since 1970',
+    labels: ['node_id'],
+  },
+  gaios_event_loop_delay_seconds: {
+    type: 'histogram',
+    help: 'How late the timer of the heartbeats ran',
+    buckets: secondsBuckets,
+  },
 } as const satisfies Record<string, MetricRow>;
 
 export type MetricName = keyof typeof metricRows;

@@ -149,6 +149,10 @@ export class Telemetry {
     this.#logger?.log(level, message, facts);
   }
 
+  get logs(): boolean {
+    return this.#logger !== undefined;
+  }
+
   get measures(): boolean {
     return this.#metrics !== undefined;
   }
@@ -161,7 +165,7 @@ export class Telemetry {
     this.#metrics?.gauge(name, value);
   }
 
-  observe(name: MetricName, value: number): void {
-    this.#metrics?.observe(name, value);
+  observe(name: MetricName, value: number, labels?: Readonly<Record<string, string>>): void {
+    this.#metrics?.observe(name, value, labels);
   }
 }

@@ -30,6 +30,14 @@ export const optionRows = {
     max: 24 * hour,
     reason: 'default timeout of every call; long enough for one or two elections',
   },
+  slowProposalMs: {
+    unit: 'ms',
+    default: 1_000,
+    large: 10_000,
+    min: 1,
+    max: 24 * hour,
+    reason: 'a proposal that takes this long is logged, with where it waited',
+  },
   valueBytesMax: {
     unit: 'bytes',
     default: 10 * MiB,

@@ -63,6 +63,14 @@ export class CheckpointCreation {
     return this.#underWay !== undefined;
   }
 
+  /** How much was executed after the last checkpoint, and when that was made or loaded. Undefined: nothing was. */
+  get uncovered(): { readonly instances: number; readonly sinceMs: number } | undefined {
+    if (this.#policy === undefined) return undefined;
+    const { instanceId, sinceMs } = this.#policy.last;
+    const instances = this.#group.executor.executedUpTo - instanceId;
+    return instances > 0 ? { instances, sinceMs } : undefined;
+  }
+
   /** The machines that offer no checkpoints. If there are any, the group has none. */
   get without(): readonly number[] {
     return withoutCheckpoints(this.#group.machines.users());

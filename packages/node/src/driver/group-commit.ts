@@ -42,6 +42,8 @@ export interface GroupCommitParts {
   readonly telemetry: Telemetry;
   /** The record of the node that is worth writing if there is a commit anyway. */
   readonly alongside?: () => Uint8Array | undefined;
+  /** Is told when each commit began and ended. */
+  readonly timed?: ((fromMs: number, toMs: number) => void) | undefined;
   /** Writes have become durable, and what waited for them may go on. */
   readonly done: () => void;
   /** The storage has failed. Nothing becomes durable any more. */
@@ -198,7 +200,8 @@ export class GroupCommit {
   }
 
   #measure({ gathered, sinceMs }: UnderWay): void {
-    const { telemetry, clock } = this.#parts;
+    const { telemetry, clock, timed } = this.#parts;
+    timed?.(sinceMs, clock.monotonicMs());
     if (!telemetry.measures && !telemetry.wants('commit')) return;
     const durationMs = clock.monotonicMs() - sinceMs;
     let count = 0;

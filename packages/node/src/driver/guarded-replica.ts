@@ -118,6 +118,10 @@ export class GuardedReplica {
     }
   }
 
+  isQueued(seq: number): boolean {
+    return !this.#closed && this.#replica.isQueued(seq);
+  }
+
   giveUp(seq: number): 'never-sent' | 'sent' | 'settled' {
     if (!this.#closed) return this.#input(() => this.#replica.giveUp(seq)) ?? 'sent';
     // The replica sends nothing any more. It can still tell whether the proposal was sent before.

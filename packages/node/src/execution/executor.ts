@@ -46,6 +46,8 @@ export class Executor {
   #next = 0;
   #executedUpTo = 0;
   #checksum = 0;
+  /** Instances executed since the last report. Those that a checkpoint has replaced are not among them. */
+  #finished = 0;
   /** The instance after which execution last waited for queries. */
   #waitedAt = -1;
   /**
@@ -492,6 +494,7 @@ export class Executor {
     this.#open = withoutFirst(this.#open);
     this.#next = 0;
     this.#executedUpTo = instance.instanceId;
+    this.#finished++;
     this.#checksum = instance.checksum;
     for (const { seq, why } of instance.ownSkips) {
       if (why === 'early') this.#own.early(seq);
@@ -514,7 +517,9 @@ export class Executor {
   #report(): boolean {
     if (this.#executedUpTo === this.#reported && this.#own.isEmpty) return false;
     this.#reported = this.#executedUpTo;
-    this.#parts.host.progressed(this.#executedUpTo, this.#own.take());
+    const finished = this.#finished;
+    this.#finished = 0;
+    this.#parts.host.progressed(this.#executedUpTo, this.#own.take(), finished);
     return true;
   }
 

@@ -24,6 +24,8 @@ export interface ExecutorHost extends LogFeedHost, StallsHost {
   progressed(
     upTo: number,
     own: { readonly done: readonly number[]; readonly early: readonly number[] },
+    /** How many instances were executed since the last call. */
+    instances: number,
   ): void;
 }
 

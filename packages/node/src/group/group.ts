@@ -162,6 +162,8 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
       deadlines,
       telemetry,
       overload,
+      clock,
+      slowProposals: shared.slowProposals,
     });
     this.reads = new Reads({
       group: this,
@@ -431,6 +433,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
 
   #turned(): void {
     if (this.#stopped !== undefined) return;
+    this.proposals.turned();
     this.master.turned();
     if (this.waiters.needsTurns) this.waiters.check();
   }
@@ -451,6 +454,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     const { telemetry } = this.#shared;
     this.#mayExecute = true;
     for (const instance of instances) this.executor.add(instance);
+    this.proposals.chosen(instances);
     if (telemetry.wants('chosen')) {
       for (const { instanceId } of instances)
         telemetry.emit('chosen', { groupIdx: this.groupIdx, instanceId });
@@ -480,9 +484,11 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   progressed(
     upTo: number,
     own: { readonly done: readonly number[]; readonly early: readonly number[] },
+    instances: number,
   ): void {
     if (this.#stopped !== undefined) return;
     const { telemetry } = this.#shared;
+    telemetry.count('gaios_executed_total', instances);
     this.replica.executed(upTo, own);
     this.reads.executed(upTo);
     this.master.executed(upTo);

@@ -18,6 +18,7 @@ import type { PeerLiveness } from '../peers/liveness.ts';
 import type { LeaseClock } from '../peers/lease-clock.ts';
 import type { Tuning } from '../api/tuning.ts';
 import type { PeerSender } from '../peers/peer-sender.ts';
+import type { SlowProposals } from '../requests/slow-proposals.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
 /** A group as driver/ sees it: its turns, its deadline, the inputs of its replica, and its durable effects. */
@@ -61,6 +62,8 @@ export interface GroupShared {
   readonly coalescing: Coalescing;
   readonly deadlines: Deadlines;
   readonly telemetry: Telemetry;
+  /** Undefined: there is neither a logger nor metrics, and proposals are not timed. */
+  readonly slowProposals: SlowProposals | undefined;
   readonly changeValueBeforePropose: boolean;
   readonly liveness: Pick<
     PeerLiveness,

@@ -24,23 +24,23 @@ interface Family {
   readonly series: Map<string, Series>;
 }
 
-/** Ignores names and labels that `metricRows` does not declare. */
+/** Of the names that `metricRows` does not declare, takes only counters. The transport has such. */
 export class Registry implements Metrics {
   readonly #families = new Map<string, Family>();
 
   constructor() {
-    for (const [name, row] of Object.entries<MetricRow>(metricRows)) {
-      const buckets = row.type === 'histogram' ? row.buckets : [];
-      const family = { row, labelNames: row.labels ?? [], buckets, series: new Map<string, Series>() };
-      this.#families.set(name, family);
-      // Prometheus sees the first increase only of a series that it has seen at 0.
-      if (family.labelNames.length === 0) seriesOf(family, undefined);
-    }
+    for (const [name, row] of Object.entries<MetricRow>(metricRows)) this.#declare(name, row);
   }
 
   count(name: string, by = 1, labels?: Labels): void {
-    const family = this.#families.get(name);
-    if (family !== undefined) seriesOf(family, labels).value += by;
+    const family =
+      this.#families.get(name) ??
+      this.#declare(name, {
+        type: 'counter',
+        help: 'Counted by the transport',
+        labels: Object.keys(labels ?? {}),
+      });
+    seriesOf(family, labels).value += by;
   }
 
   /** NaN removes the series. */
@@ -73,6 +73,15 @@ export class Registry implements Metrics {
       }
     }
     return `${lines.join('\n')}\n`;
+  }
+
+  #declare(name: string, row: MetricRow): Family {
+    const buckets = row.type === 'histogram' ? row.buckets : [];
+    const family = { row, labelNames: row.labels ?? [], buckets, series: new Map<string, Series>() };
+    this.#families.set(name, family);
+    // Prometheus sees the first increase only of a series that it has seen at 0.
+    if (family.labelNames.length === 0) seriesOf(family, undefined);
+    return family;
   }
 }
 

@@ -25,6 +25,7 @@ import { encodePayload } from '@gaios/proto';
 import { SLEEP_SLACK_MS } from '../api/limits.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
 import { PeerClocks } from './peer-clocks.ts';
+import { RoundTrips } from './round-trips.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
 export interface LivenessLimits {
@@ -83,6 +84,8 @@ export class PeerLiveness implements Due {
   readonly clocks: PeerClocks;
   readonly #parts: PeerLivenessParts;
   readonly #peers = new Map<number, Peer>();
+  /** Undefined without metrics. */
+  readonly #roundTrips: RoundTrips | undefined;
   #lastSeenMs: number;
   #holdUntilMs = 0;
   #beatMs = 0;
@@ -94,6 +97,7 @@ export class PeerLiveness implements Due {
   constructor(parts: PeerLivenessParts) {
     const { clock, limits, self, record } = parts;
     this.#parts = parts;
+    this.#roundTrips = parts.telemetry.measures ? new RoundTrips(parts.telemetry) : undefined;
     // The order matters: a pause between the two readings looks like a sleep. In the other order, it would hide one.
     const uptimeMs = clock.uptimeMs?.() ?? 0;
     this.#lastSeenMs = clock.monotonicMs();
@@ -120,6 +124,7 @@ export class PeerLiveness implements Due {
     for (const peer of this.#peers.values()) {
       if (nodeIds.includes(peer.nodeId)) continue;
       this.#peers.delete(peer.nodeId);
+      this.#roundTrips?.forget(peer.nodeId);
       this.#down(peer, 'it is no longer a member');
     }
   }
@@ -137,6 +142,14 @@ export class PeerLiveness implements Due {
 
   isUp(nodeId: number): boolean {
     return this.#peers.get(nodeId)?.up ?? false;
+  }
+
+  /** For the metrics: how far the peer's wall clock is ahead, if its heartbeat took half a round trip to arrive. */
+  clockOffsetMs(nodeId: number): number | undefined {
+    const { clock } = this.#parts;
+    const aheadMs = this.clocks.aheadMs(nodeId, { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() });
+    const roundTripMs = this.#roundTrips?.lastMs(nodeId);
+    return aheadMs === undefined || roundTripMs === undefined ? undefined : aheadMs + roundTripMs / 2;
   }
 
   /** Whether the computer has slept since the last reaction to a sleep. */
@@ -221,6 +234,8 @@ export class PeerLiveness implements Due {
     peer.heard = true;
     const readingMs = this.#parts.clock.monotonicMs();
     this.support.receive(from, message, readingMs);
+    if (message.kind === 'HeartbeatAnswer' && message.boot === this.#parts.self.boot)
+      this.#roundTrips?.answered(from.nodeId, message.seq, readingMs);
     if (message.kind === 'Heartbeat') {
       this.clocks.heard(from.nodeId, { wallMs: message.wallMs, atMs: readingMs });
       this.#parts.heartbeat(from, message);
@@ -238,10 +253,12 @@ export class PeerLiveness implements Due {
 
   /** Sends heartbeats every interval, and handles what expires in between. */
   onDue(nowMs: number): void {
-    const { limits, clock, deadlines } = this.#parts;
+    const { limits, clock, deadlines, telemetry } = this.#parts;
     this.observe(nowMs);
     this.#noticeSleep();
     if (nowMs >= this.#beatMs) {
+      if (this.#beatMs > 0)
+        telemetry.observe('gaios_event_loop_delay_seconds', (nowMs - this.#beatMs) / 1000);
       this.#beatMs = nowMs + limits.heartbeatIntervalMs;
       this.#beat([...this.#peers.keys()]);
     }
@@ -302,6 +319,8 @@ export class PeerLiveness implements Due {
   }
 
   #send({ to, message }: PairSend): void {
+    if (message.kind === 'Heartbeat')
+      this.#roundTrips?.sent(to, message.seq, this.#parts.clock.monotonicMs());
     this.#parts.transport.sendUrgent(to, encodePayload({ kind: 'pair', message }));
   }
 

@@ -54,6 +54,13 @@ export class PeerClocks {
     return count === 0 ? -Infinity : sorted[(count - 1) >> 1]!;
   }
 
+  /** How far the peer's clock seems to be ahead of this node's. Undefined: it has not reported it lately. */
+  aheadMs(nodeId: number, own: ClockReading): number | undefined {
+    if (this.#reports.get(nodeId)?.wallMs === undefined) return undefined;
+    const wallMs = this.#wallMsOf(nodeId, own);
+    return wallMs === -Infinity ? undefined : wallMs - own.wallMs;
+  }
+
   /** A peer that sends no clock is taken to agree with this node. One that is silent has reached no time. */
   #wallMsOf(nodeId: number, own: ClockReading): number {
     if (nodeId === this.#nodeId) return own.wallMs;

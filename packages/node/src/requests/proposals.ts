@@ -8,11 +8,12 @@ import {
   GaiosError,
   PROPOSAL_OVERHEAD_BYTES,
   errorCodes,
+  type Clock,
   type ErrorCode,
   type Outcome,
   type SMCtx,
 } from '@gaios/sm-base';
-import { appended, NONE, indexOfSeq, type ProposalRequest } from '@gaios/core';
+import { appended, NONE, indexOfSeq, type ChosenInstance, type ProposalRequest } from '@gaios/core';
 import type { ProposeOptions, ProposeResult } from '../api/types.ts';
 import type { Confirmation } from './confirmation.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
@@ -23,6 +24,7 @@ import type { GuardedReplica } from '../driver/guarded-replica.ts';
 import type { GroupView } from './group-view.ts';
 import type { WhyNoLeader } from './no-leader.ts';
 import type { Overload } from './overload.ts';
+import { ChosenTimes, type SlowProposals } from './slow-proposals.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
 export interface ProposalLimits {
@@ -33,19 +35,24 @@ export interface ProposalLimits {
 }
 
 export interface ProposalsParts {
-  readonly group: Pick<GroupView, 'groupIdx' | 'leadership' | 'whyNoLeader' | 'stall'>;
-  readonly replica: Pick<GuardedReplica, 'propose' | 'giveUp'>;
+  readonly group: Pick<GroupView, 'groupIdx' | 'view' | 'executor' | 'leadership' | 'whyNoLeader' | 'stall'>;
+  readonly replica: Pick<GuardedReplica, 'propose' | 'giveUp' | 'isQueued'>;
   readonly driver: Pick<Driver, 'begin' | 'nowMs'>;
   readonly limits: ProposalLimits;
   readonly deadlines: Deadlines;
   readonly overload: Overload;
   readonly telemetry: Telemetry;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  /** Undefined: calls are not timed. */
+  readonly slowProposals: SlowProposals | undefined;
 }
 
 /** One call of `propose` or `batchPropose`. */
 export class PendingProposal {
   /** 0: the call waits for room and was not passed to the replica yet. */
   firstSeq = 0;
+  /** When it left the queue, if calls are timed. */
+  sentMs = Infinity;
   /** How many of its proposals have not ended; 0: the call has ended. */
   left: number;
   readonly requests: readonly ProposalRequest[];
@@ -120,6 +127,9 @@ export class Proposals implements Due, WaitingProposals {
   #aside = 0;
   #bytes = 0;
   #ended = false;
+  #chosenTimes: ChosenTimes | undefined;
+  /** The `firstSeq` of the last call that has left the queue. Calls leave it in order. */
+  #sentSeq = 0;
 
   constructor(parts: ProposalsParts) {
     this.#parts = parts;
@@ -184,6 +194,31 @@ export class Proposals implements Due, WaitingProposals {
     return this.#find(seq)?.confirmation;
   }
 
+  /** Called at the end of a turn. Notes which calls have left the queue. Without a leader, they wait for a quorum. */
+  turned(): void {
+    const { slowProposals, replica, group, driver } = this.#parts;
+    if (slowProposals === undefined || this.#count === 0) return;
+    const handed = this.#handed;
+    for (let at = indexAfter(handed, this.#sentSeq); at < handed.length; at++) {
+      const pending = handed[at]!;
+      if (replica.isQueued(pending.firstSeq) && group.leadership.isKnown) return;
+      pending.sentMs = driver.nowMs;
+      this.#sentSeq = pending.firstSeq;
+    }
+  }
+
+  /** These instances can be executed now. */
+  chosen(instances: readonly ChosenInstance[]): void {
+    const { slowProposals, group, clock } = this.#parts;
+    if (slowProposals === undefined || this.#count === 0) return;
+    this.#chosenTimes ??= new ChosenTimes();
+    this.#chosenTimes.chosen(
+      instances.at(-1)?.instanceId ?? 0,
+      clock.monotonicMs(),
+      group.executor.executedUpTo,
+    );
+  }
+
   /** This process's proposal `seq` was executed. */
   executed(seq: number, instanceId: number, batchIndex: number, result: unknown): void {
     const pending = this.#find(seq);
@@ -195,14 +230,10 @@ export class Proposals implements Due, WaitingProposals {
     if (pending.results !== undefined) pending.results[index] = own;
     this.#pending--;
     if (--pending.left > 0) return;
-    const { overload, telemetry } = this.#parts;
+    const { overload } = this.#parts;
     const nowMs = this.#turnMs();
     overload.sample(pending.waitedMs(nowMs), nowMs);
-    if (telemetry.measures) {
-      telemetry.observe('gaios_propose_seconds', pending.waitedMs(nowMs) / 1000);
-      telemetry.observe('gaios_propose_ms', pending.waitedMs(nowMs));
-      telemetry.count('gaios_proposals_total', 1, { end: 'ok' });
-    }
+    this.#measure(pending, 'ok');
     this.#end(pending);
     pending.resolve(pending.results ?? own);
     this.#admitWaiting();
@@ -324,9 +355,27 @@ export class Proposals implements Due, WaitingProposals {
 
   #fail(pending: PendingProposal, code: ErrorCode, outcome: Outcome, more: ErrorDetails = {}): void {
     this.#end(pending);
-    this.#parts.telemetry.count('gaios_proposals_total', 1, { end: code });
+    this.#measure(pending, code);
     pending.reject(this.#error(code, outcome, more));
     this.#admitWaiting();
+  }
+
+  #measure(pending: PendingProposal, end: 'ok' | ErrorCode): void {
+    const { slowProposals, telemetry, clock, group } = this.#parts;
+    if (slowProposals === undefined) return;
+    // The time of the turn would leave out the execution itself.
+    const endMs = clock.monotonicMs();
+    const waitedMs = pending.waitedMs(endMs);
+    telemetry.count('gaios_proposals_total', 1, { end });
+    if (end === 'ok') {
+      telemetry.observe('gaios_propose_seconds', waitedMs / 1000);
+      telemetry.observe('gaios_propose_ms', waitedMs);
+    }
+    if (!slowProposals.isSlow(waitedMs)) return;
+    const sentMs = Math.min(pending.sentMs, endMs);
+    const chosenMs = this.#chosenTimes?.since(sentMs, group.executor.executedUpTo) ?? endMs;
+    const facts = { groupIdx: group.groupIdx, leader: group.view.leader, end };
+    slowProposals.report({ startMs: endMs - waitedMs, sentMs, chosenMs, endMs }, facts);
   }
 
   #end(pending: PendingProposal): void {
@@ -376,6 +425,17 @@ const handBack = (context: SMCtx, result: unknown): void => {
 };
 
 const isLive = ({ left }: PendingProposal): boolean => left > 0;
+
+/** The index of the first call that begins after this seq. */
+const indexAfter = (calls: readonly PendingProposal[], seq: number): number => {
+  let low = 0;
+  for (let high = calls.length; low < high;) {
+    const at = (low + high) >> 1;
+    if (calls[at]!.firstSeq > seq) high = at;
+    else low = at + 1;
+  }
+  return low;
+};
 
 interface ErrorDetails {
   readonly detail?: string;

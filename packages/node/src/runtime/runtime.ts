@@ -44,6 +44,7 @@ import { AddressBook } from '../peers/address-book.ts';
 import { memberMismatch } from '../recovery/stored-state.ts';
 import { movedLines, replacedLine, Refusals, Strangers, whyRemoved } from '../peers/notices.ts';
 import { RollbackDetector } from '../peers/rollback-detector.ts';
+import { SlowProposals } from '../requests/slow-proposals.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
 export interface RuntimePorts {
@@ -95,6 +96,7 @@ export class Runtime implements GroupListener {
   readonly #rollbackDetector: RollbackDetector;
   readonly #strangers: Strangers;
   readonly #shutdown: Shutdown;
+  readonly #slowProposals: SlowProposals | undefined;
   #started = false;
   #storageError: { readonly error: unknown } | undefined;
 
@@ -121,10 +123,15 @@ export class Runtime implements GroupListener {
       refused: (peer, reason) => telemetry.emit('copyRefused', { peer, reason }),
     });
     this.#deadlines = new Deadlines(clock);
+    const writingSinceMs = (): number | undefined => this.#commits.underWaySinceMs;
+    const isWatched = telemetry.logs || telemetry.measures;
+    const slow = isWatched ? new SlowProposals({ telemetry, limits: tuning, writingSinceMs }) : undefined;
+    this.#slowProposals = slow;
     this.#commits = new GroupCommit({
       storage,
       clock,
       telemetry,
+      timed: slow && ((fromMs, toMs) => slow.wrote(fromMs, toMs)),
       alongside: () => this.#rollbackDetector.takeDue(),
       done: () => this.#driver.flush(),
       failed: (error) => this.storageFailed(error),
@@ -158,7 +165,7 @@ export class Runtime implements GroupListener {
       store: (record, done) => this.#rollbackDetector.store(record, done),
       commits: () => storage.commits,
       heartbeat: (peer, message) => this.#rollbackDetector.heard(peer, message),
-      writingSinceMs: () => this.#commits.underWaySinceMs,
+      writingSinceMs,
       up: (peer) => this.#peerUp(peer),
       down: (peer) => this.#peerDown(peer),
       supportChanged: (peer) => this.#supportChanged(peer),
@@ -289,6 +296,10 @@ export class Runtime implements GroupListener {
     });
     this.directory.reconciler.begin();
     this.#reportMismatches(stored, initial);
+  }
+
+  get liveness(): Pick<PeerLiveness, 'isUp' | 'clockOffsetMs'> {
+    return this.#liveness;
   }
 
   get storageError(): unknown {
@@ -495,6 +506,7 @@ export class Runtime implements GroupListener {
       coalescing: this.#coalescing,
       deadlines: this.#deadlines,
       telemetry: parts.telemetry,
+      slowProposals: this.#slowProposals,
       changeValueBeforePropose: parts.options.changeValueBeforePropose,
       liveness: this.#liveness,
       sender,
@@ -570,6 +582,7 @@ export class Runtime implements GroupListener {
   #turnEnded(nowMs: number): void {
     this.#leaseClock.arrived();
     this.#liveness.observe(nowMs);
+    this.#slowProposals?.turned(nowMs, this.ports.clock.monotonicMs());
     this.#shutdown.check();
   }
 
