@@ -7,7 +7,6 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     util: [],
     api: ['util'],
     adapters: ['api'],
-    config: ['api', 'adapters'],
     driver: ['util', 'api'],
     peers: ['util', 'api'],
     recovery: ['api'],
@@ -49,6 +48,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'group',
       'directory',
     ],
+    config: ['api', 'adapters', 'runtime'],
     '.': [
       'util',
       'api',

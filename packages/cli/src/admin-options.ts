@@ -1,6 +1,6 @@
 /** Options of all commands for live nodes: the admin ports to ask, and the credentials. */
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { cleanPem, isSameAddress, trimSecret } from '@gaios/sm-base';
 import type { Command } from 'commander';
 import { AdminClient, type Credentials } from './admin-client.ts';
@@ -74,14 +74,19 @@ const addressOfVariable = (text: string): string => {
 };
 
 const credentialsOf = (flags: AdminFlags, io: CliIo): Credentials => {
-  const secret = fileOf('secret file', flags.secretFile ?? io.env[SECRET_FILE_VARIABLE]);
+  const secrets = pathsOf(flags.secretFile ?? io.env[SECRET_FILE_VARIABLE] ?? '').flatMap((path) =>
+    secretsOf(fileOf('secret file', path)!),
+  );
   const token = fileOf('token file', flags.tokenFile ?? io.env[TOKEN_FILE_VARIABLE]);
   return {
     ...tlsOf(flags),
-    ...(secret === undefined ? {} : { secrets: secretsOf(secret) }),
+    ...(secrets.length === 0 ? {} : { secrets }),
     ...(token === undefined ? {} : { token: tokenOf(token) }),
   };
 };
+
+/** A server lists several files in the same variable while its secret is changed. A name may contain a comma, too. */
+const pathsOf = (text: string): string[] => (existsSync(text) ? [text] : listed(text));
 
 /** A service may pass the file to its node as bytes or as text, trimmed or not, and the node takes what it gets. */
 const secretsOf = (file: Buffer): Uint8Array[] => {

@@ -43,7 +43,7 @@ type HeardStatus = Heard<NodeStatus>;
 const problemsOf = (heard: readonly HeardStatus[]): string[] =>
   heard.flatMap((each) => ('answer' in each ? problemsOfNode(each.answer) : [each.error.message]));
 
-export const problemsOfNode = ({ nodeId, state, groups, peers }: NodeStatus): string[] => {
+const problemsOfNode = ({ nodeId, state, groups, peers }: NodeStatus): string[] => {
   const about = (what: string, has: (group: GroupStatus) => boolean): string[] => {
     const found = groups.filter(has).map(({ groupIdx }) => groupIdx);
     return found.length === 0 ? [] : [`node ${nodeId} ${what} group ${ranges(found)}`];

@@ -4,9 +4,11 @@ import { hostname as ownHostname } from 'node:os';
 import { GaiosError, parseAddress, printable, type LogLevel } from '@gaios/sm-base';
 import { isLoopbackHost } from '@gaios/transport-ws';
 import { jsonLogger } from '../adapters/json-logger.ts';
+import { systemClock } from '../adapters/system-ports.ts';
 import type { Violation } from '../api/option-shapes.ts';
 import { checkOptions } from '../api/options.ts';
 import type { NodeOptions } from '../api/types.ts';
+import { OwnCertificate } from '../runtime/certificates.ts';
 import { fileEntries } from './file.ts';
 import { flagEntries, variableEntries } from './flags-and-variables.ts';
 import { idOfHost, nodesOfPattern } from './identity.ts';
@@ -101,6 +103,7 @@ class Reading {
   check(options: NodeOptions): void {
     try {
       checkOptions(options);
+      if (options.tls !== undefined) void new OwnCertificate(options.tls, options, systemClock);
     } catch (error) {
       if (!(error instanceof GaiosError)) throw error;
       for (const violation of error.facts['violations'] as Violation[]) this.#blame(violation);
