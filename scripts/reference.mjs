@@ -115,7 +115,7 @@ ${tuning}
 
 ## Metrics
 
-What a node reports to the option \`metrics\`.
+What a node serves as \`/metrics\`, and reports to the option \`metrics\` ([Monitoring](monitoring.md)).
 
 ${metrics}
 

@@ -58,11 +58,11 @@ describe.each(['leader', 'follower'])('at the %s', (role) => {
   const expectLine = (stage: string, end = 'ok'): void => {
     expect(lines).toMatchObject([{ groupIdx: 0, stage, end }]);
     const line = lines[0] as Record<string, number>;
-    const parts = ['queue', 'disk', 'quorum', 'execution'].map((each) => line[`${each}Ms`]!);
+    const parts = ['queue', 'disk', 'quorum', 'execution'].map((each) => line[`${each}Ms`]);
     expect(line['durationMs']).toBeGreaterThanOrEqual(1_000);
-    expect(line[`${stage}Ms`]).toBeGreaterThan(0.8 * line['durationMs']!);
+    expect(line[`${stage}Ms`]).toBeGreaterThan(0.8 * line['durationMs']);
     expect(Math.min(...parts)).toBeGreaterThanOrEqual(0);
-    expect(Math.abs(parts.reduce((a, b) => a + b) - line['durationMs']!)).toBeLessThanOrEqual(2);
+    expect(Math.abs(parts.reduce((a, b) => a + b) - line['durationMs'])).toBeLessThanOrEqual(2);
   };
 
   test('queue: it waits for room behind many quick ones', async () => {

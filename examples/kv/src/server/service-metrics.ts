@@ -11,13 +11,14 @@ export const registerRespMetrics = (prom: typeof PromClient, resp: RespServer): 
     ['gaios_kv_commands_total', 'Commands started since start', (): number => resp.stats.commands],
   ] as const;
   for (const [name, help, read] of rows) {
-    const gauge = new prom.Gauge({
+    const Metric = name.endsWith('_total') ? prom.Counter : prom.Gauge;
+    const metric: PromClient.Counter | PromClient.Gauge = new Metric({
       name,
       help,
-      collect() {
-        this.set(read());
+      collect: (): void => {
+        metric.reset();
+        metric.inc(read());
       },
     });
-    gauge.set(0);
   }
 };

@@ -15,7 +15,7 @@ export interface GaugeSource {
   readonly ports: { readonly clock: Clock; readonly transport: Pick<Transport, 'peers'> };
   readonly groups: { readonly all: readonly Group[] };
   readonly checkpoints: Pick<CheckpointManager, 'all'>;
-  readonly liveness: Pick<PeerLiveness, 'isUp' | 'clockOffsetMs'>;
+  readonly liveness: Pick<PeerLiveness, 'nodeIds' | 'isUp' | 'clockOffsetMs'>;
 }
 
 export type Reading = readonly [name: MetricName, value: number, labels?: Readonly<Record<string, string>>];
@@ -61,10 +61,10 @@ const hasLeader = ({ leads, leadership, view }: Group, { options, liveness }: Ga
 };
 
 const peerGauges = ({ ports, groups, liveness }: GaugeSource): Reading[] => {
-  const peers = ports.transport.peers();
+  const expiries = new Map(ports.transport.peers().map((peer) => [peer.nodeId, peer.certificateExpiresMs]));
   const lags = followerLags(groups.all);
-  const readings: Reading[] = [['gaios_peers_up', sum(peers, ({ nodeId }) => liveness.isUp(nodeId))]];
-  for (const { nodeId, certificateExpiresMs } of peers) {
+  const readings: Reading[] = [['gaios_peers_up', sum(liveness.nodeIds, (nodeId) => liveness.isUp(nodeId))]];
+  for (const nodeId of liveness.nodeIds) {
     const labels = { peer: String(nodeId) };
     const isUp = liveness.isUp(nodeId);
     readings.push(['gaios_peer_up', Number(isUp), labels]);
@@ -72,7 +72,8 @@ const peerGauges = ({ ports, groups, liveness }: GaugeSource): Reading[] => {
     readings.push(['gaios_follower_lag_instances', lags.get(nodeId) ?? 0, labels]);
     const offsetMs = liveness.clockOffsetMs(nodeId);
     if (offsetMs !== undefined) readings.push(['gaios_peer_clock_offset_seconds', offsetMs / 1000, labels]);
-    if (certificateExpiresMs !== undefined) readings.push(certificateGauge(nodeId, certificateExpiresMs));
+    const expiresMs = expiries.get(nodeId);
+    if (expiresMs !== undefined) readings.push(certificateGauge(nodeId, expiresMs));
   }
   return readings;
 };

@@ -129,6 +129,10 @@ export class PeerLiveness implements Due {
     }
   }
 
+  get nodeIds(): number[] {
+    return [...this.#peers.keys()];
+  }
+
   /** After a pause, until this time, support is withdrawn from nobody and nobody campaigns. In the past: no pause. */
   get holdUntilMs(): number {
     return this.#holdUntilMs;

@@ -1,0 +1,438 @@
+# Run with `promtool test rules alerts.test.yml`. Each alert fires for the node `bad`, and not for the node `good`.
+rule_files: [alerts.yml]
+tests:
+  - name: GaiosNodeDown
+    interval: 1m
+    input_series:
+      - series: up{job="gaios",instance="bad"}
+        values: 0x90
+      - series: up{job="gaios",instance="good"}
+        values: 1x90
+    alert_rule_test:
+      - { eval_time: 90s, alertname: GaiosNodeDown, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosNodeDown
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad, job: gaios }
+            exp_annotations:
+              summary: 'bad does not answer.'
+              description: >-
+                Start the node, or read its log to see why it ended. If it runs, check the token and the
+                address that Prometheus uses. Stop no other node meanwhile.
+
+  - name: GaiosNoLeader
+    interval: 1m
+    input_series:
+      - series: gaios_groups_without_leader{instance="bad"}
+        values: 3x90
+      - series: gaios_groups_without_leader{instance="good"}
+        values: 0x19 3 0x70
+    alert_rule_test:
+      - { eval_time: 30s, alertname: GaiosNoLeader, exp_alerts: [] }
+      - eval_time: 20m
+        alertname: GaiosNoLeader
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: bad }
+            exp_annotations:
+              summary: 'bad has groups without a leader or a quorum.'
+              description: >-
+                Run `gaios status` against all nodes, and bring back the voters or the links that are down. If
+                a majority is lost for good, follow "A quorum is lost for good" in docs/recovery.md.
+
+  - name: GaiosGroupStopped
+    interval: 1m
+    input_series:
+      - series: gaios_groups_stopped{instance="bad"}
+        values: 1x90
+      - series: gaios_groups_stopped{instance="good"}
+        values: 0x90
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: GaiosGroupStopped
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: bad }
+            exp_annotations:
+              summary: 'Groups have stopped on bad.'
+              description: >-
+                `gaios status` gives the reason. After a failed write, repair the disk or free space, and
+                restart the node; see docs/recovery.md.
+
+  - name: GaiosGroupStalled
+    interval: 1m
+    input_series:
+      - series: gaios_groups_stalled{instance="bad"}
+        values: 1x90
+      - series: gaios_groups_stalled{instance="good"}
+        values: 0x90
+    alert_rule_test:
+      - { eval_time: 30s, alertname: GaiosGroupStalled, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosGroupStalled
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: bad }
+            exp_annotations:
+              summary: 'A state machine cannot execute on bad.'
+              description: >-
+                `gaios status` names the machine, the instance and the error. Remove the cause, or deploy
+                corrected code. The operation is never skipped.
+
+  - name: GaiosPeerDown
+    interval: 1m
+    input_series:
+      - series: gaios_peer_up{instance="bad",peer="2"}
+        values: 0x90
+      - series: gaios_peer_up{instance="good",peer="2"}
+        values: 1x10 0 0 1x80
+    alert_rule_test:
+      - { eval_time: 150s, alertname: GaiosPeerDown, exp_alerts: [] }
+      - eval_time: 12m
+        alertname: GaiosPeerDown
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad, peer: '2' }
+            exp_annotations:
+              summary: 'bad has lost node 2.'
+              description: >-
+                `gaios status` says why the link is down or refused. Start that node or repair the link.
+                Replace a node that will not return; see docs/membership.md.
+
+  - name: GaiosFrequentElections
+    interval: 1m
+    input_series:
+      - series: gaios_leader_changes_total{instance="bad"}
+        values: 0+100x90
+      - series: gaios_groups{instance="bad"}
+        values: 100x90
+      - series: gaios_leader_changes_total{instance="good"}
+        values: 0x9 600x80
+      - series: gaios_groups{instance="good"}
+        values: 100x90
+    alert_rule_test:
+      - { eval_time: 270s, alertname: GaiosFrequentElections, exp_alerts: [] }
+      - eval_time: 20m
+        alertname: GaiosFrequentElections
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad }
+            exp_annotations:
+              summary: 'The groups of bad keep changing their leaders.'
+              description: >-
+                Look at the round trips, the commits and the event loop of all nodes. If they cannot be made
+                faster, raise `electionTimeoutMs`.
+
+  - name: GaiosProposalsFail
+    interval: 1m
+    input_series:
+      - series: gaios_proposals_total{instance="bad",end="ok"}
+        values: 0+90x90
+      - series: gaios_proposals_total{instance="bad",end="TIMEOUT"}
+        values: 0+10x90
+      - series: gaios_proposals_total{instance="good",end="ok"}
+        values: 0+90x90
+      - series: gaios_proposals_total{instance="good",end="TIMEOUT"}
+        values: 0+1x90
+      - series: gaios_proposals_total{instance="good",end="ABORTED"}
+        values: 0+50x90
+    alert_rule_test:
+      - { eval_time: 270s, alertname: GaiosProposalsFail, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosProposalsFail
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: bad }
+            exp_annotations:
+              summary: 'More than 5% of the proposals of bad time out or are refused.'
+              description: >-
+                The lines "a proposal was slow" in the log of the node say where they wait. With OVERLOADED,
+                send less, or spread the load over more groups and nodes.
+
+  - name: GaiosSlowProposals
+    interval: 1m
+    input_series:
+      - series: gaios_propose_seconds_bucket{instance="bad",le="1"}
+        values: 0x90
+      - series: gaios_propose_seconds_bucket{instance="bad",le="2.5"}
+        values: 0+10x90
+      - series: gaios_propose_seconds_bucket{instance="bad",le="+Inf"}
+        values: 0+10x90
+      - series: gaios_propose_seconds_bucket{instance="good",le="1"}
+        values: 0+10x90
+      - series: gaios_propose_seconds_bucket{instance="good",le="2.5"}
+        values: 0+10x90
+      - series: gaios_propose_seconds_bucket{instance="good",le="+Inf"}
+        values: 0+10x90
+    alert_rule_test:
+      - { eval_time: 570s, alertname: GaiosSlowProposals, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosSlowProposals
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad }
+            exp_annotations:
+              summary: 'Proposals of bad take more than a second.'
+              description: >-
+                The lines "a proposal was slow" in the log of the node say where they wait; see "Slow
+                proposals" in docs/monitoring.md.
+
+  - name: GaiosSlowReads
+    interval: 1m
+    input_series:
+      - series: gaios_read_seconds_bucket{instance="bad",le="0.5"}
+        values: 0x90
+      - series: gaios_read_seconds_bucket{instance="bad",le="1"}
+        values: 0+10x90
+      - series: gaios_read_seconds_bucket{instance="bad",le="+Inf"}
+        values: 0+10x90
+      - series: gaios_read_seconds_bucket{instance="good",le="0.5"}
+        values: 0+10x90
+      - series: gaios_read_seconds_bucket{instance="good",le="1"}
+        values: 0+10x90
+      - series: gaios_read_seconds_bucket{instance="good",le="+Inf"}
+        values: 0+10x90
+    alert_rule_test:
+      - { eval_time: 570s, alertname: GaiosSlowReads, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosSlowReads
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad }
+            exp_annotations:
+              summary: 'Reads of bad take more than half a second.'
+              description: >-
+                A read waits for the leader and for execution. Look at the round trips, the lag of execution,
+                and the time that your queries take.
+
+  - name: GaiosSlowDisk
+    interval: 1m
+    input_series:
+      - series: gaios_commit_seconds_bucket{instance="bad",le="0.1"}
+        values: 0x90
+      - series: gaios_commit_seconds_bucket{instance="bad",le="0.25"}
+        values: 0+10x90
+      - series: gaios_commit_seconds_bucket{instance="bad",le="+Inf"}
+        values: 0+10x90
+      - series: gaios_commit_seconds_bucket{instance="good",le="0.1"}
+        values: 0+10x90
+      - series: gaios_commit_seconds_bucket{instance="good",le="0.25"}
+        values: 0+10x90
+      - series: gaios_commit_seconds_bucket{instance="good",le="+Inf"}
+        values: 0+10x90
+    alert_rule_test:
+      - { eval_time: 570s, alertname: GaiosSlowDisk, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosSlowDisk
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad }
+            exp_annotations:
+              summary: 'The disk of bad takes more than 100 ms for a sync.'
+              description: >-
+                Look for other writers on the volume and for its limit of operations, or give the data folder
+                a faster one. A node whose write takes half of `electionTimeoutMs` sends no heartbeats.
+
+  - name: GaiosSlowLink
+    interval: 1m
+    input_series:
+      - series: gaios_peer_round_trip_seconds_bucket{instance="bad",peer="2",le="0.25"}
+        values: 0x90
+      - series: gaios_peer_round_trip_seconds_bucket{instance="bad",peer="2",le="0.5"}
+        values: 0+10x90
+      - series: gaios_peer_round_trip_seconds_bucket{instance="bad",peer="2",le="+Inf"}
+        values: 0+10x90
+      - series: gaios_peer_round_trip_seconds_bucket{instance="good",peer="2",le="0.25"}
+        values: 0+10x90
+      - series: gaios_peer_round_trip_seconds_bucket{instance="good",peer="2",le="0.5"}
+        values: 0+10x90
+      - series: gaios_peer_round_trip_seconds_bucket{instance="good",peer="2",le="+Inf"}
+        values: 0+10x90
+    alert_rule_test:
+      - { eval_time: 570s, alertname: GaiosSlowLink, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosSlowLink
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad, peer: '2' }
+            exp_annotations:
+              summary: 'Round trips from bad to node 2 take more than 250 ms.'
+              description: >-
+                Check the network, and the event loops of both nodes. If the nodes are that far apart, raise
+                `electionTimeoutMs` and this threshold.
+
+  - name: GaiosEventLoopBlocked
+    interval: 1m
+    input_series:
+      - series: gaios_event_loop_delay_seconds_bucket{instance="bad",le="0.1"}
+        values: 0+10x90
+      - series: gaios_event_loop_delay_seconds_bucket{instance="bad",le="0.25"}
+        values: 0+10x90
+      - series: gaios_event_loop_delay_seconds_bucket{instance="bad",le="+Inf"}
+        values: 0+10x90
+      - series: gaios_event_loop_delay_seconds_sum{instance="bad"}
+        values: 0+10x90
+      - series: gaios_event_loop_delay_seconds_bucket{instance="good",le="0.1"}
+        values: 0+10x90
+      - series: gaios_event_loop_delay_seconds_bucket{instance="good",le="0.25"}
+        values: 0+10x90
+      - series: gaios_event_loop_delay_seconds_bucket{instance="good",le="+Inf"}
+        values: 0+10x90
+      - series: gaios_event_loop_delay_seconds_sum{instance="good"}
+        values: 0+1x90
+    alert_rule_test:
+      - { eval_time: 570s, alertname: GaiosEventLoopBlocked, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosEventLoopBlocked
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad }
+            exp_annotations:
+              summary: 'The event loop of bad runs late.'
+              description: >-
+                Profile the process for long synchronous work and garbage collection, and check that it gets a
+                core and is not throttled.
+
+  - name: GaiosClockOffset
+    interval: 1m
+    input_series:
+      - series: gaios_peer_clock_offset_seconds{instance="bad",peer="2"}
+        values: -0.8x90
+      - series: gaios_peer_clock_offset_seconds{instance="good",peer="2"}
+        values: 0.1x90
+    alert_rule_test:
+      - { eval_time: 270s, alertname: GaiosClockOffset, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosClockOffset
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad, peer: '2' }
+            exp_annotations:
+              summary: 'The clocks of bad and node 2 differ by more than half a second.'
+              description: >-
+                Repair the time synchronisation of the node that differs from all others. The log stays safe,
+                but its agreed time follows the clocks.
+
+  - name: GaiosExecutionLags
+    interval: 1m
+    input_series:
+      - series: gaios_execution_lag_instances{instance="bad"}
+        values: 5000x90
+      - series: gaios_execution_lag_instances{instance="good"}
+        values: 20x90
+    alert_rule_test:
+      - { eval_time: 270s, alertname: GaiosExecutionLags, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosExecutionLags
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad }
+            exp_annotations:
+              summary: 'The state machines of bad are behind the log.'
+              description: >-
+                After a start, wait for the replay. Otherwise `execute` is slower than the proposals come:
+                make it faster, offer `executeBatch`, or propose less.
+
+  - name: GaiosFollowerLags
+    interval: 1m
+    input_series:
+      - series: gaios_follower_lag_instances{instance="bad",peer="2"}
+        values: 5000x90
+      - series: gaios_follower_lag_instances{instance="good",peer="2"}
+        values: 20x90
+    alert_rule_test:
+      - { eval_time: 570s, alertname: GaiosFollowerLags, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosFollowerLags
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad, peer: '2' }
+            exp_annotations:
+              summary: 'Node 2 is behind its leader bad.'
+              description: >-
+                Look at the disk and the link of that node. If it is catching up, wait, and stop no other node
+                until it has.
+
+  - name: GaiosCheckpointsFail
+    interval: 1m
+    input_series:
+      - series: gaios_checkpoints_failed_total{instance="bad"}
+        values: 0+1x90
+      - series: gaios_checkpoints_failed_total{instance="good"}
+        values: 0x9 2x80
+    alert_rule_test:
+      - { eval_time: 1170s, alertname: GaiosCheckpointsFail, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosCheckpointsFail
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad }
+            exp_annotations:
+              summary: 'Checkpoints keep failing on bad.'
+              description: >-
+                The lines "checkpoint failed" in the log of the node give the reason. The log grows until a
+                checkpoint succeeds.
+
+  - name: GaiosCheckpointOverdue
+    interval: 1m
+    input_series:
+      - series: gaios_checkpoint_lag_instances{instance="bad"}
+        values: 600000x90
+      - series: gaios_checkpoint_age_seconds{instance="bad"}
+        values: 4000+60x90
+      - series: gaios_checkpoint_lag_instances{instance="good"}
+        values: 30x90
+      - series: gaios_checkpoint_age_seconds{instance="good"}
+        values: 90000+60x90
+    alert_rule_test:
+      - { eval_time: 570s, alertname: GaiosCheckpointOverdue, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosCheckpointOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad }
+            exp_annotations:
+              summary: 'A group of bad has much log and no recent checkpoint.'
+              description: >-
+                Run `gaios checkpoint create`, which says why if none can be made. Every machine of the group
+                must offer checkpoints; see docs/checkpoints.md.
+
+  - name: GaiosDiskFillsUp
+    interval: 1m
+    input_series:
+      - series: gaios_disk_free_bytes{instance="bad",folder="data"}
+        values: 20000000000-100000000x90
+      - series: gaios_disk_free_bytes{instance="good",folder="data"}
+        values: 20000000000-1000000x90
+    alert_rule_test:
+      - { eval_time: 870s, alertname: GaiosDiskFillsUp, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosDiskFillsUp
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: bad, folder: data }
+            exp_annotations:
+              summary: 'The volume of bad is nearly full, or will be within four hours.'
+              description: >-
+                Free space or grow the volume; never delete files of the data folder. If the log grows, check
+                the checkpoints and the lag of followers. A node with a full disk stops voting.
+
+  - name: GaiosLogRepaired
+    interval: 1m
+    input_series:
+      - series: gaios_log_repairs_total{instance="bad"}
+        values: 0 1x89
+      - series: gaios_log_repairs_total{instance="good"}
+        values: 0x90
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: GaiosLogRepaired
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad }
+            exp_annotations:
+              summary: 'bad has found damaged values in its log, and repaired them.'
+              description: >-
+                Check the health of the disk, and replace it if this happens again; see "A disk is damaged" in
+                docs/recovery.md.
+
+  - name: GaiosCertificateExpires
+    interval: 1m
+    input_series:
+      - series: gaios_certificate_expiry_timestamp_seconds{instance="bad",node_id="2"}
+        values: 400000x90
+      - series: gaios_certificate_expiry_timestamp_seconds{instance="good",node_id="2"}
+        values: 900000x90
+    alert_rule_test:
+      - { eval_time: 570s, alertname: GaiosCertificateExpires, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosCertificateExpires
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad, node_id: '2' }
+            exp_annotations:
+              summary: 'The certificate of node 2 expires within a week.'
+              description: >-
+                Renew it; see "Certificates" in docs/operating.md. No connection can be opened with an expired
+                one. If your certificates live for less than a month, lower this threshold.
