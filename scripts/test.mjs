@@ -18,6 +18,7 @@ const quickChecks = [
   ['API report', ['scripts/api.mjs', '--check']],
   ['reference', ['scripts/reference.mjs', '--check']],
   ['generated code', ['proto/scripts/generate.js', '--check']],
+  ['bundle of the console', ['packages/console/scripts/generate.js', '--check']],
 ];
 const longChecks = [['format', [tool.prettier, '--check', '.']]];
 const checks = long ? longChecks : quickChecks;

@@ -31,7 +31,6 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     ],
     directory: ['util', 'api', 'recovery', 'execution', 'group'],
     metrics: ['api', 'peers', 'checkpoints', 'group'],
-    admin: ['util', 'api', 'membership'],
     runtime: [
       'util',
       'api',
@@ -49,6 +48,9 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'directory',
     ],
     config: ['api', 'adapters', 'runtime'],
+    'console/gen': [],
+    console: ['util', 'api', 'group', 'runtime'],
+    admin: ['util', 'api', 'membership', 'console', 'console/gen'],
     '.': [
       'util',
       'api',
@@ -65,6 +67,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'group',
       'directory',
       'metrics',
+      'console',
       'admin',
       'config',
       'runtime',

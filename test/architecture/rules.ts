@@ -58,6 +58,8 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/sm-sqlite': impure('@gaios/sm-sqlite', '@gaios/sm-base'),
   'packages/transport-ws': impure('@gaios/transport-ws', '@gaios/sm-base'),
   'packages/node': impure('gaios', ...BELOW_RUNTIME, '@gaios/storage-sqlite', '@gaios/transport-ws'),
+  // The page runs in a browser. It takes only the types of the node's answers.
+  'packages/console': impure('@gaios/console', 'gaios/console-data'),
   // The simulator corrupts frames, so it frames payloads as production does.
   'packages/testkit': impure('@gaios/testkit', ...BELOW_RUNTIME, '@gaios/transport-ws', 'gaios'),
   'packages/cli': impure('@gaios/cli', ...BELOW_RUNTIME, '@gaios/storage-sqlite', 'gaios'),

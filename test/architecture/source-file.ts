@@ -33,7 +33,7 @@ interface Facts {
 
 export const parseSource = (path: string, text: string): SourceFile => {
   const facts: Facts = { imports: [], uses: new Set(), forms: new Set() };
-  visit(parseSync(text, { syntax: 'typescript', target: 'es2022' }), facts);
+  visit(parseSync(text, { syntax: 'typescript', tsx: path.endsWith('.tsx'), target: 'es2022' }), facts);
   return { path, ...facts };
 };
 

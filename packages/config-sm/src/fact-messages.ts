@@ -1,6 +1,6 @@
 /**
  * Messages by which nodes ask each other how far they are (`GroupFacts`). They are sent only while a change or a duty
- * is under way, so idle groups send none. The authenticated connection tells the sender and its disk.
+ * is under way or a console is open, so idle groups send none. The authenticated connection tells the sender and its disk.
  */
 
 export interface FactMessageMap {

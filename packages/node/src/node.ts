@@ -37,6 +37,7 @@ import type {
 } from './api/types.ts';
 import type { GroupCheckpoints } from './checkpoints/group-checkpoints.ts';
 import { openCheckpoints } from './checkpoints/manager.ts';
+import { NodeConsole, type OwnStatus } from './console/console.ts';
 import { checkLeaving } from './directory/leaving.ts';
 import type { Group } from './group/group.ts';
 import type { GroupMaster } from './leadership/master.ts';
@@ -639,7 +640,7 @@ export class Node extends GuardedEmitter implements NodeApi {
       state: this.#state,
       peers: ports.transport.peers(),
       groups: groups.all.map((group) => groupStatus(group, this.#runtime.checkpoints)),
-      notices: [...this.#runtime.notices, ...(this.#certificate?.notices ?? [])],
+      notices: this.#own.notices,
     };
   }
 
@@ -748,6 +749,8 @@ export class Node extends GuardedEmitter implements NodeApi {
       ...ports,
       checkpoints,
       metrics: (which) => this.#metrics.text(which),
+      console:
+        options.adminAddress === undefined ? undefined : new NodeConsole(this.#runtime, () => this.#own),
     });
     await this.#runtime.start();
     this.#metrics.start({
@@ -768,6 +771,12 @@ export class Node extends GuardedEmitter implements NodeApi {
     this.#metrics.stop();
     await this.#runtime.close();
     await this.#admin?.close();
+  }
+
+  /** The part of the status that concerns no single group. */
+  get #own(): OwnStatus {
+    const notices = [...this.#runtime.notices, ...(this.#certificate?.notices ?? [])];
+    return { state: this.#state, version: gaiosVersion, notices };
   }
 
   get #state(): NodeStatus['state'] {

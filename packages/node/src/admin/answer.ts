@@ -8,6 +8,7 @@ export interface Answer {
   readonly body: unknown;
   /** The content type of a body that is text already. Default: the body is encoded as JSON. */
   readonly type?: string;
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 export const failure = (code: number, error: string): Answer => ({ code, body: { error } });

@@ -8,7 +8,7 @@ import type { ServerResponse } from 'node:http';
 import { errorAnswer, toJson, type Answer } from './answer.ts';
 import { PROOF_SCHEME } from './proof.ts';
 
-const HEADERS = { 'cache-control': 'no-store', connection: 'close' };
+const HEADERS = { 'cache-control': 'no-store', connection: 'close', 'x-content-type-options': 'nosniff' };
 /** If the client does not read, further progress is dropped beyond this limit. Later lines tell the state again. */
 const UNREAD_BYTES_MAX = 1024 * 1024;
 
@@ -22,11 +22,11 @@ export class Reply {
     this.#bodyless = bodyless;
   }
 
-  answer({ code, body, type }: Answer): void {
+  answer({ code, body, type, headers }: Answer): void {
     const authenticate = code === 401 ? { 'www-authenticate': `Bearer, ${PROOF_SCHEME}` } : {};
     const content = { 'content-type': type ?? 'application/json; charset=utf-8' };
     const text = type === undefined ? `${toJson(body)}\n` : String(body);
-    this.#response.writeHead(code, { ...HEADERS, ...content, ...authenticate });
+    this.#response.writeHead(code, { ...HEADERS, ...content, ...authenticate, ...headers });
     this.#response.end(this.#bodyless ? undefined : text);
   }
 

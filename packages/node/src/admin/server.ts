@@ -1,6 +1,7 @@
 /**
  * The admin port: shows the state of this node and its groups, and changes members and masters, all in JSON
- * (docs/operating.md). gate.ts decides who may do what. routes.ts lists the endpoints.
+ * (docs/operating.md). gate.ts decides who may do what. routes.ts lists the endpoints, and console.ts serves
+ * the page for browsers.
  */
 
 import {
@@ -13,11 +14,12 @@ import { setMaxListeners } from 'node:events';
 import { createServer as createHttps } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
 import { formatAddress, GaiosError, parseAddress, type Clock, type Random } from '@gaios/sm-base';
-import { answerPlainHttp } from '@gaios/transport-ws';
+import { answerPlainHttp, isLoopbackIp } from '@gaios/transport-ws';
 import type { TlsSource } from '../api/tls-source.ts';
 import type { NodeOptions } from '../api/types.ts';
 import { failure } from './answer.ts';
 import { parseBody, readBody } from './body.ts';
+import { answerConsole, isForConsole, valuesNeedOf, type ConsoleRules } from './console.ts';
 import { Download } from './download.ts';
 import { Gate, type GateOptions } from './gate.ts';
 import { answerStranger } from './probes.ts';
@@ -34,6 +36,8 @@ export interface AdminOptions {
   readonly secret?: NodeOptions['secret'];
   /** With it, the port speaks TLS. With `secret` as well, it also serves plain HTTP. */
   readonly tls?: TlsSource | undefined;
+  /** Whether the console shows values without a proof. */
+  readonly showsValues?: boolean | undefined;
 }
 
 export interface AdminPorts extends AdminInternals {
@@ -61,8 +65,11 @@ export class AdminServer {
   readonly #gate: Gate;
   readonly #server: Server;
   readonly #clock: AdminPorts['clock'];
+  readonly #valuesNeed: ConsoleRules['valuesNeed'];
 
-  private constructor(source: AdminSource, { token, secret, tls }: AdminOptions, ports: AdminPorts) {
+  private constructor(source: AdminSource, options: AdminOptions, ports: AdminPorts) {
+    const { token, secret, tls } = options;
+    this.#valuesNeed = valuesNeedOf(options);
     this.#source = source;
     this.#internals = ports;
     this.#clock = ports.clock;
@@ -125,14 +132,22 @@ export class AdminServer {
     const query = new URLSearchParams(at < 0 ? '' : url.slice(at + 1));
     try {
       const action = Object.hasOwn(actions, path) ? actions[path] : undefined;
-      if (action === undefined) this.#query(request, reply, path, query);
-      else await this.#act(action, request, response, reply);
+      const { console: shown } = this.#internals;
+      if (action !== undefined) await this.#act(action, request, response, reply);
+      else if (shown !== undefined && isForConsole(request, path))
+        reply.answer(await answerConsole(shown, this.#consoleRules, { request, path, query }));
+      else this.#query(request, reply, path, query);
     } catch (error) {
       reply.failed(error);
     }
     // Discards a body that was not read.
     request.resume();
     this.#endWithin(request.socket, ANSWER_MS);
+  }
+
+  get #consoleRules(): ConsoleRules {
+    const { address } = this.#server.address() as AddressInfo;
+    return { gate: this.#gate, isOnLoopback: isLoopbackIp(address), valuesNeed: this.#valuesNeed };
   }
 
   /** A client that never disconnects would occupy one of the few connections for good. */
@@ -189,11 +204,13 @@ export class AdminServer {
 /** Opens the admin port if the options name an address. Rejects with TRANSPORT_ADDRESS. */
 export const openAdmin = async (
   source: AdminSource,
-  { adminAddress: address, adminToken: token, secret }: NodeOptions,
+  { adminAddress: address, adminToken: token, adminShowsValues: showsValues, secret }: NodeOptions,
   tls: TlsSource | undefined,
   ports: AdminPorts,
 ): Promise<AdminServer | undefined> =>
-  address === undefined ? undefined : AdminServer.listen(source, { address, token, secret, tls }, ports);
+  address === undefined
+    ? undefined
+    : AdminServer.listen(source, { address, token, secret, tls, showsValues }, ports);
 
 type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 

@@ -5,6 +5,7 @@ import type { CheckpointStore } from '@gaios/checkpoint';
 import type { NodeApi, NodeEvents } from '../api/types.ts';
 import { GROUP_MAX, TIMEOUT_MAX_MS } from '../api/limits.ts';
 import type { Readiness } from '../api/readiness.ts';
+import type { NodeConsole } from '../console/console.ts';
 import type { Answer } from './answer.ts';
 import { integerField, invalid, type Fields } from './body.ts';
 import type { MetricsPage } from './metrics.ts';
@@ -18,6 +19,7 @@ export interface AdminSource
 export interface AdminInternals {
   readonly checkpoints?: CheckpointStore | undefined;
   readonly metrics?: MetricsPage;
+  readonly console?: NodeConsole | undefined;
 }
 
 /** A `GET` endpoint, which changes nothing. */

@@ -89,6 +89,8 @@ const eventRows: { readonly [K in EventName]: EventRow } = {
 const REJECTED_EVERY_MS = 10_000;
 
 export class Telemetry {
+  /** Hears each event that is logged. It is no listener, since users may count and remove those. */
+  onLogged: ((name: EventName, event: object) => void) | undefined;
   readonly #emitter: EventEmitter<NodeEvents>;
   readonly #logger: Logger | undefined;
   readonly #metrics: Metrics | undefined;
@@ -116,8 +118,10 @@ export class Telemetry {
   emit<K extends EventName>(name: K, ...event: NodeEvents[K]): void {
     const { level, message, counter } = eventRows[name];
     const more = name === 'messageRejected' ? this.#rejectedOf(event[0] as RejectedMessage) : {};
-    if (level !== undefined && more !== undefined)
+    if (level !== undefined && more !== undefined) {
       this.#logger?.log(level, message, { ...event[0], ...more });
+      this.onLogged?.(name, event[0]);
+    }
     if (counter !== undefined) this.#metrics?.count(counter);
     this.emitUnlogged(name, ...event);
   }

@@ -92,6 +92,12 @@ export class MemberProbe {
     this.#roundEndsMs = Infinity;
   }
 
+  /** The last answer of a node, unless it has arrived before `sinceMs`. */
+  answerOf(nodeId: number, sinceMs: number): FactMessageOf<'Facts'> | undefined {
+    const answer = this.#answers.get(nodeId);
+    return answer !== undefined && answer.atMs >= sinceMs ? answer.facts : undefined;
+  }
+
   /** The nodes that have fortified the leader, according to its last answer. */
   fortifiersOf(leader: number): ReadonlySet<number> {
     return new Set(this.#answers.get(leader)?.facts.fortifiers);

@@ -246,6 +246,22 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   // ---------------------------------------------------------------- facts
 
+  /** Asks the other members that are up, outside of a round, and returns them. `answerOf` has what they say. */
+  askHowFar(): readonly number[] {
+    const { host } = this.#parts;
+    const { groupIdx, view } = host;
+    const { configuration } = this.machine;
+    if (this.#ended || view.gid === 0) return [];
+    const asked = membersOf(configuration).filter((nodeId) => this.speaker(nodeId) !== undefined);
+    for (const to of asked)
+      host.sendFacts(to, { kind: 'AskForFacts', groupIdx, gid: view.gid, version: configuration.version });
+    return asked;
+  }
+
+  answerOf(nodeId: number, sinceMs: number): FactMessageOf<'Facts'> | undefined {
+    return this.#probe.answerOf(nodeId, sinceMs);
+  }
+
   nowMs(): number {
     return this.#parts.host.nowMs();
   }

@@ -298,7 +298,7 @@ export class Runtime implements GroupListener {
     this.#reportMismatches(stored, initial);
   }
 
-  get liveness(): Pick<PeerLiveness, 'nodeIds' | 'isUp' | 'clockOffsetMs'> {
+  get liveness(): Pick<PeerLiveness, 'nodeIds' | 'isUp' | 'speaker' | 'support' | 'clockOffsetMs'> {
     return this.#liveness;
   }
 

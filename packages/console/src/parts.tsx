@@ -1,0 +1,46 @@
+/** Small parts that several cards use. */
+
+import type { NodeRow } from 'gaios/console-data';
+import type { VNode } from 'preact';
+
+const NODE_COLOURS = 8;
+
+/** The variable of the style sheet that holds the colour of a node. */
+export const colourOf = (nodes: readonly NodeRow[], nodeId: number): string => {
+  const at = nodes.findIndex((node) => node.nodeId === nodeId);
+  return at < 0 ? 'idle' : `node-${at % NODE_COLOURS}`;
+};
+
+export const Swatch = ({ colour }: { colour: string }): VNode => (
+  <span class="swatch" style={{ background: `var(--${colour})` }} />
+);
+
+export const GroupLink = ({ groupIdx }: { groupIdx: number }): VNode => (
+  <a href={`#group-${groupIdx}`}>group {groupIdx}</a>
+);
+
+/** The page changes nothing. It shows the command that does. */
+export const Command = ({ purpose, command }: { purpose: string; command: string }): VNode => (
+  <p class="command">
+    <span class="muted">{purpose}:</span> <code>{command}</code>
+  </p>
+);
+
+/** Asks for a token or a secret, and empties its field at once. */
+export const PasswordForm = (props: {
+  label: string;
+  action: string;
+  use: (text: string) => void;
+}): VNode => (
+  <form
+    onSubmit={(event) => {
+      event.preventDefault();
+      const text = event.currentTarget.querySelector('input')?.value ?? '';
+      event.currentTarget.reset();
+      if (text.trim() !== '') props.use(text);
+    }}
+  >
+    <input type="password" autocomplete="off" required aria-label={props.label} placeholder={props.label} />
+    <button>{props.action}</button>
+  </form>
+);

@@ -1,0 +1,141 @@
+/**
+ * What the node sends to the console's page (packages/console). Both ship together, so none of this is public. The file
+ * imports nothing, because the page is compiled for browsers.
+ */
+
+export interface Finding {
+  /** A clause, without a capital letter and a full stop. */
+  readonly text: string;
+  /** The first group that it concerns. */
+  readonly groupIdx?: number;
+  readonly remedy?: { readonly when: string; readonly command: string };
+}
+
+export interface Health {
+  /** `degraded`: all groups serve, but something needs attention. `unavailable`: some do not serve. */
+  readonly level: 'healthy' | 'degraded' | 'unavailable';
+  readonly sentence: string;
+  /** The gravest first. The sentence names the first one. */
+  readonly findings: readonly Finding[];
+}
+
+export interface NodeRow {
+  readonly nodeId: number;
+  readonly address: string;
+  readonly isLearner: boolean;
+  /** `cut off`: this node does not reach it, but another one does. */
+  readonly state: 'up' | 'cut off' | 'down';
+  readonly reason: string | undefined;
+  /** Of how many of this node's groups it is the master. */
+  readonly masterOf: number;
+}
+
+export interface Link {
+  readonly between: readonly [number, number];
+  /** `unknown`: this node hears from neither end. */
+  readonly state: 'up' | 'down' | 'unknown';
+}
+
+/** `+`: the group serves. `x`: it has no master or no quorum. `-`: this node's replica does not run. */
+export type Condition = '+' | 'x' | '-';
+
+/** The groups of this node in the order of their indexes, as columns: about five bytes for each group. */
+export interface Grid {
+  /** Stretches of consecutive indexes. */
+  readonly ranges: readonly (readonly [first: number, count: number])[];
+  /** One `Condition` for each group. */
+  readonly conditions: string;
+  /** 0: none. */
+  readonly masters: readonly number[];
+  /** By how many instances the slowest member is behind. */
+  readonly lags: readonly number[];
+}
+
+export interface EventRow {
+  readonly id: number;
+  /** By the node's wall clock, ms since 1970. */
+  readonly atMs: number;
+  readonly topic: 'election' | 'node' | 'membership' | 'checkpoint' | 'disk' | 'machine';
+  readonly level: 'info' | 'warn' | 'error';
+  readonly text: string;
+  /** The first group in which it happened. */
+  readonly groupIdx: number | undefined;
+  /** How often it happened in a short time, usually in as many groups. */
+  readonly count: number;
+}
+
+/** `GET /console/overview` */
+export interface Overview {
+  readonly nodeId: number;
+  readonly clusterName: string;
+  readonly version: string;
+  readonly health: Health;
+  readonly notices: readonly string[];
+  readonly nodes: readonly NodeRow[];
+  readonly links: readonly Link[];
+  readonly grid: Grid;
+  /** The newest first. */
+  readonly events: readonly EventRow[];
+}
+
+export interface Progress {
+  readonly chosenUpTo: number;
+  readonly executedUpTo: number;
+  /** How many instances it has yet to execute, if some of them were chosen a round ago; else 0. */
+  readonly lag: number;
+}
+
+export interface MemberRow {
+  readonly nodeId: number;
+  readonly role: 'voter' | 'learner';
+  /** `silent`: the node is up, but does not answer for this group. `rebuilding`: its disk is not the bound one. */
+  readonly state: 'up' | 'down' | 'silent' | 'rebuilding';
+  readonly progress: Progress | undefined;
+}
+
+/** `GET /console/group` */
+export interface GroupDetail {
+  readonly groupIdx: number;
+  readonly kind: string;
+  readonly state: string;
+  readonly reason: string | undefined;
+  readonly master: number;
+  readonly minChosen: number;
+  readonly chosenUpTo: number;
+  readonly members: readonly MemberRow[];
+  readonly membershipSteps: readonly string[];
+  /** The newest first. Undefined: the group makes no checkpoints. */
+  readonly checkpoints:
+    readonly { readonly id: string; readonly instanceId: number; readonly bytes: number }[] | undefined;
+}
+
+export interface ShownValue {
+  /** `json`: a decoded entry of a `Machine`. `text`: UTF-8, with escapes for what cannot be printed. */
+  readonly form: 'json' | 'text' | 'hex';
+  readonly text: string;
+  readonly isCut: boolean;
+}
+
+export interface Entry {
+  readonly instanceId: number;
+  readonly batchIndex: number;
+  /** The agreed time, ms since 1970; 0: the instance has none. */
+  readonly timeMs: number;
+  /** The node that proposed it; 0: none did. */
+  readonly origin: number;
+  /** The id of a user's machine, or the name of one of Gaios's own. */
+  readonly machine: number | string;
+  /** Whether Gaios wrote it for itself. */
+  readonly isOwn: boolean;
+  readonly bytes: number;
+  /** Only in the answer of `/console/values`, and only for users' entries. */
+  readonly value?: ShownValue;
+}
+
+/** `GET /console/log` and `GET /console/values` */
+export interface LogTail {
+  /** The newest first. */
+  readonly entries: readonly Entry[];
+  /** What `/console/values` demands. */
+  readonly valuesNeed: 'nothing' | 'secret' | 'certificate' | 'option';
+}

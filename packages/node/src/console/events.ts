@@ -1,0 +1,98 @@
+/** The newest events of a node, in words. What happens to many groups at once becomes one row. */
+
+import { printable, type Clock } from '@gaios/sm-base';
+import type { NodeEvents } from '../api/types.ts';
+import { reasonOf } from '../util/errors.ts';
+import type { EventRow } from './data.ts';
+
+const ROWS_MAX = 100;
+const TEXT_LENGTH_MAX = 500;
+/** Equal events within this time after the first share its row. */
+const MERGE_MS = 3_000;
+
+type Wording<E> = readonly [EventRow['topic'], EventRow['level'], (event: E) => string];
+
+/** A text names no group and no instance, unless the event is rare, so that it is the same for many groups. */
+const wordings: { readonly [K in keyof NodeEvents]?: Wording<NodeEvents[K][0]> } = {
+  leaderChange: [
+    'election',
+    'info',
+    ({ leader }) => (leader === 0 ? 'The master is gone' : `Node ${leader} became master`),
+  ],
+  peerUp: ['node', 'info', ({ peer }) => `Node ${peer.nodeId} is up`],
+  peerDown: ['node', 'warn', ({ nodeId, reason }) => `Node ${nodeId} is down: ${reason}`],
+  peerRefused: ['node', 'warn', ({ nodeId, reason }) => `Node ${nodeId} refuses this node: ${reason}`],
+  paused: ['node', 'warn', ({ durationMs }) => `This process did not run for ${durationMs} ms`],
+  membershipChange: [
+    'membership',
+    'info',
+    ({ members }) =>
+      `Members: ${members.map(({ nodeId, role }) => (role === 'learner' ? `${nodeId} (learner)` : nodeId)).join(', ')}`,
+  ],
+  membershipDuty: ['membership', 'info', ({ line }) => line],
+  groupChange: ['membership', 'info', ({ state }) => `Listed as ${state} in the directory`],
+  notVoting: ['membership', 'warn', ({ reason }) => `This node does not vote: ${reason}`],
+  checkpointMade: ['checkpoint', 'info', () => 'Checkpoint made'],
+  checkpointSent: ['checkpoint', 'info', ({ to }) => `Checkpoint sent to node ${to}`],
+  checkpointInstalled: ['checkpoint', 'info', () => 'Checkpoint installed'],
+  needsCheckpoint: ['checkpoint', 'warn', () => 'This node needs a checkpoint of another node'],
+  checkpointFailed: [
+    'checkpoint',
+    'warn',
+    ({ stage, reason }) => `Could not ${stage} a checkpoint: ${reason}`,
+  ],
+  checkpointRemoved: ['checkpoint', 'warn', ({ error }) => `Checkpoint removed: ${reasonOf(error)}`],
+  checkpointDivergence: [
+    'checkpoint',
+    'error',
+    ({ peer }) => `The checkpoint differs from that of node ${peer}`,
+  ],
+  diskReplaced: ['disk', 'error', ({ line }) => line],
+  diskStep: ['disk', 'warn', ({ line }) => line],
+  copyRefused: ['disk', 'error', ({ peer, reason }) => `Node ${peer.nodeId} is refused: ${reason}`],
+  logDamaged: ['disk', 'error', ({ line }) => line],
+  logRepaired: ['disk', 'warn', ({ peer }) => `Damaged log entries were repaired from node ${peer}`],
+  storageError: ['disk', 'error', ({ error }) => `The disk has failed: ${reasonOf(error)}`],
+  divergence: ['disk', 'error', ({ peer }) => `The log differs from that of node ${peer}`],
+  stalled: ['machine', 'error', ({ smId, error }) => `Machine ${smId} cannot execute: ${reasonOf(error)}`],
+  resumed: ['machine', 'info', () => 'Execution goes on'],
+  machineSetAside: ['machine', 'error', ({ smId }) => `The state of machine ${smId} was set aside`],
+  auditDivergence: [
+    'machine',
+    'error',
+    ({ nodeId }) => (nodeId === 0 ? 'The states of all nodes differ' : `The state of node ${nodeId} differs`),
+  ],
+  groupStopped: ['machine', 'error', ({ error }) => `Stopped on this node: ${reasonOf(error)}`],
+};
+
+export class RecentEvents {
+  readonly #clock: Pick<Clock, 'wallMs'>;
+  readonly #rows: EventRow[] = [];
+  #lastId = 0;
+
+  constructor(clock: Pick<Clock, 'wallMs'>) {
+    this.#clock = clock;
+  }
+
+  /** The newest first. */
+  get rows(): readonly EventRow[] {
+    return this.#rows.toReversed();
+  }
+
+  add(name: keyof NodeEvents, event: object): void {
+    const wording = wordings[name] as Wording<object> | undefined;
+    if (wording === undefined) return;
+    const [topic, level, say] = wording;
+    const text = printable(say(event).slice(0, TEXT_LENGTH_MAX));
+    const { groupIdx } = event as { readonly groupIdx?: number };
+    const atMs = this.#clock.wallMs();
+    const rows = this.#rows;
+    // Nodes that go and come must stay in their order, so only events of groups are merged.
+    const at = groupIdx === undefined ? -1 : rows.findLastIndex((row) => row.text === text);
+    const same = rows[at];
+    if (same !== undefined && Math.abs(atMs - same.atMs) < MERGE_MS)
+      rows[at] = { ...same, count: same.count + 1 };
+    else rows.push({ id: ++this.#lastId, atMs, topic, level, text, groupIdx, count: 1 });
+    if (rows.length > ROWS_MAX) rows.shift();
+  }
+}
