@@ -1,8 +1,9 @@
 /** `gaios backup` against real nodes with sockets and folders, in this process. */
 
 import { randomBytes } from 'node:crypto';
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request, type IncomingMessage } from 'node:http';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -35,7 +36,8 @@ class Blobs extends SqliteStateMachine<void> {
 
 let live: LiveNodes;
 const databases: Blobs[] = [];
-const at = (...names: string[]) => join(live.directory, ...names);
+const directory = mkdtempSync(join(tmpdir(), 'gaios-backup-'));
+const at = (...names: string[]) => join(directory, ...names);
 
 const machinesIn = (name: string) => () => {
   databases.push(new Blobs({ directory: at(name) }));
@@ -51,7 +53,7 @@ beforeAll(async () => {
   live = await LiveNodes.start({ options: (id) => ({ stateMachines: machinesIn(`machines-${id}`) }) });
   const node = live.node(3);
   await node.createGroup({ groupIdx: 5, members: [3], kind: '' }, CALL);
-  await until(() =>
+  await until('group 5', () =>
     node.status().groups.some(({ groupIdx, state }) => groupIdx === 5 && state === 'running'),
   );
   for (const group of GROUPS) {
@@ -64,6 +66,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await live.close();
   for (const each of databases) each.close();
+  rmSync(directory, { recursive: true });
 });
 
 const fetchFrom = async (id: number, fields: unknown, secret?: string): Promise<IncomingMessage> => {
@@ -120,7 +123,7 @@ test(
     const ran = await live.run(['backup', '--admin', live.adminOf(1), '--to', at('partial')]);
     expect(ran.code).toBe(1);
     expect(ran.err).toMatch(/CHECKPOINT_INCOMPLETE: none of the nodes that answered runs group 5/);
-    expect(readdirSync(live.directory).filter((name) => name.startsWith('partial'))).toEqual([]);
+    expect(readdirSync(directory).filter((name) => name.startsWith('partial'))).toEqual([]);
   },
   LONG_MS,
 );
@@ -156,7 +159,7 @@ test.each(['finishes', 'disconnects'])(
     expect(length).toBe(
       end === 'finishes' ? bytes + Number(response.headers['gaios-manifest-bytes']) : undefined,
     );
-    await until(() => !isKept());
+    await until('its removal', () => !isKept());
   },
   LONG_MS,
 );
@@ -167,7 +170,7 @@ test(
     const node = live.node(1);
     const damage = ({ groupIdx, id }: { groupIdx: number; id: string }) => {
       if (groupIdx !== 1) return;
-      const path = at('node-1', 'checkpoints', '1', id, 'sm-2', 'state.db');
+      const path = join(live.directory, 'node-1', 'checkpoints', '1', id, 'sm-2', 'state.db');
       writeFileSync(path, readFileSync(path).fill(0, 8192, 9000));
     };
     node.on('checkpointMade', damage);
@@ -193,7 +196,7 @@ test(
     const ran = await live.run(['backup', '--to', at('stopped')], { signal: stop.signal });
     clearInterval(watch);
     expect(ran.code).toBe(130);
-    expect(readdirSync(live.directory).filter((name) => name.startsWith('stopped'))).toEqual([]);
+    expect(readdirSync(directory).filter((name) => name.startsWith('stopped'))).toEqual([]);
     const imported = await gaios([
       'checkpoint',
       'import',
