@@ -146,7 +146,8 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     checkpoint: ['.'],
     repair: ['.'],
     server: ['.'],
-    commands: ['.', 'server', 'checkpoint', 'repair'],
+    log: ['.', 'checkpoint'],
+    commands: ['.', 'log', 'server', 'checkpoint', 'repair'],
     '.': ['commands'],
   },
 };

@@ -62,7 +62,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/console': impure('@gaios/console', 'gaios/console-data'),
   // The simulator corrupts frames, so it frames payloads as production does.
   'packages/testkit': impure('@gaios/testkit', ...BELOW_RUNTIME, '@gaios/transport-ws', 'gaios'),
-  'packages/cli': impure('@gaios/cli', ...BELOW_RUNTIME, '@gaios/storage-sqlite', 'gaios'),
+  'packages/cli': impure('@gaios/cli', ...BELOW_RUNTIME, '@gaios/storage-sqlite', 'gaios', 'gaios/internal'),
   'examples/echo': impure('echo', 'gaios'),
   'examples/election': impure('election', 'gaios'),
   'examples/kv': impure('kv', '@gaios/sm-sqlite', 'gaios'),

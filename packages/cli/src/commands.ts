@@ -5,6 +5,7 @@ import { registerBackup } from './commands/backup.ts';
 import { registerCheckpoint } from './commands/checkpoint.ts';
 import { registerDev } from './commands/dev.ts';
 import { registerDisk } from './commands/disk.ts';
+import { registerLog } from './commands/log.ts';
 import { registerMaster } from './commands/master.ts';
 import { registerMember } from './commands/member.ts';
 import { registerReady } from './commands/ready.ts';
@@ -22,5 +23,6 @@ export const commands: readonly Register[] = [
   registerDisk,
   registerBackup,
   registerCheckpoint,
+  registerLog,
   registerRepair,
 ];

@@ -5,6 +5,8 @@ import { printable } from '@gaios/sm-base';
 export interface CliIo {
   /** Results: tables or JSON. */
   out(text: string): void;
+  /** Whether the reader of `out` has left, so that a command which only prints may stop. */
+  isOutClosed?(): boolean;
   /** Progress and errors. */
   err(text: string): void;
   /** Whether `err` writes to a terminal. */
@@ -27,6 +29,7 @@ export const textOnly = (io: CliIo): CliIo => ({
     io.err(
       io.isTerminal && text.startsWith('\r') ? `\r${printableLines(text.slice(1))}` : printableLines(text),
     ),
+  isOutClosed: () => io.isOutClosed?.() === true,
   isTerminal: io.isTerminal,
   env: io.env,
   signal: io.signal,
@@ -37,14 +40,17 @@ export const processIo = (): CliIo => {
   // A second signal ends the process at once: the handler is gone by then.
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => stop.abort(name));
   // The reader of a pipe may close it early (`| head`, `| grep -q`). The command still finishes, and does not fail.
+  let isOutClosed = false;
   for (const stream of [process.stdout, process.stderr]) {
     stream.on('error', (error: NodeJS.ErrnoException) => {
       if (error.code !== 'EPIPE') throw error;
+      if (stream === process.stdout) isOutClosed = true;
     });
   }
   return {
     out: (text) => void process.stdout.write(text),
     err: (text) => void process.stderr.write(text),
+    isOutClosed: () => isOutClosed,
     isTerminal: process.stderr.isTTY,
     env: process.env,
     signal: stop.signal,

@@ -28,7 +28,7 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
   /** The steps that create the schema, in order. See `Migration`. */
   abstract readonly migrations: readonly Migration[];
 
-  readonly #settings: Settings;
+  #settings: Settings;
   readonly #groups = new Map<number, GroupState>();
   #closed = false;
 
@@ -141,6 +141,11 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
     this.#closed = true;
     for (const group of this.#groups.values()) group.close();
     this.#groups.clear();
+  }
+
+  /** For `gaios log replay`, which must not touch the databases of a node. Call it before the first one is opened. */
+  private [Symbol.for('gaios.keepFilesIn')](directory: string): void {
+    this.#settings = { ...this.#settings, directory };
   }
 
   #applyOne(database: MachineDatabase, value: Uint8Array, context: ExecuteContext): R {

@@ -5,4 +5,5 @@ export { adoptDisk, checkAdoptable, describeDisk } from './disk.ts';
 export type { AdoptOptions, DiskReport } from './disk.ts';
 export type { FileMark, ReplacedDisk } from './folder/identity.ts';
 export { OfflineFolder } from './offline.ts';
+export { ReadOnlyFolder } from './read-only.ts';
 export type { Synchronous } from './base/database-options.ts';

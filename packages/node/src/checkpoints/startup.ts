@@ -44,7 +44,7 @@ const newcomers = (
     .filter(({ smId }) => !manifest.machines.some((each) => each.smId === smId))
     .map(({ smId }) => ({ smId, instanceId: manifest.instanceId }));
 
-const baseOf = ({ id, manifest }: StoredCheckpoint): CheckpointBase => {
+export const baseOf = ({ id, manifest }: StoredCheckpoint): CheckpointBase => {
   const { instanceId, checksum, configuration: bytes } = manifest;
   const concluded = decodeConcluded(bytes);
   if (concluded !== undefined) return { instanceId, checksum, ...concluded };

@@ -75,7 +75,7 @@ export function makeFolder(folder: string): void {
   }
 }
 
-const hiddenName = (wal: string): string => `${wal}.kept`;
+export const hiddenName = (wal: string): string => `${wal}.kept`;
 
 /**
  * Closes the database but keeps SQLite's log, which SQLite would delete even if it could not make sense of it. The

@@ -72,6 +72,23 @@ export class FolderLock {
   }
 }
 
+/** Throws STORAGE_LOCKED as `acquire` does, but keeps no lock and writes nothing. */
+export function checkUnlocked(paths: FolderPaths): void {
+  if (!existsSync(paths.lock)) return;
+  let database: Database.Database | undefined;
+  try {
+    database = new Database(paths.lock, { readonly: true, timeout: 0 });
+    database.pragma('schema_version');
+  } catch (error) {
+    // Any other error says nothing about the holder. A read-only mount may have no locks at all.
+    if (codeOf(error).startsWith('SQLITE_BUSY')) throw lockedBy(paths);
+  } finally {
+    database?.close();
+  }
+  const pid = readPid(paths.pid);
+  if (pid !== undefined && pid !== process.pid && hasOpen(pid, paths.lock)) throw lockedBy(paths);
+}
+
 function lockedBy(paths: FolderPaths): GaiosError {
   const { folder } = paths;
   const pid = readPid(paths.pid);

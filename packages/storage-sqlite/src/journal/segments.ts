@@ -110,7 +110,7 @@ export class Segments {
   #open(segment: number): number {
     const known = this.#descriptors.get(segment);
     if (known !== undefined) return known;
-    const descriptor = openSync(segmentPath(this.#folder, segment), 'r+');
+    const descriptor = openSync(segmentPath(this.#folder, segment), 'r');
     this.#descriptors.set(segment, descriptor);
     const [oldest] = this.#descriptors.keys();
     if (oldest !== undefined && this.#descriptors.size > openMax) this.#close(oldest);

@@ -1,0 +1,68 @@
+/** Makes the values in the log readable: for Gaios's own machines, for `Machine`s, and for machines with a codec. */
+
+import { isUtf8 } from 'node:buffer';
+import { inspect } from 'node:util';
+import {
+  AUDIT_SM_ID,
+  CHECKPOINT_SM_ID,
+  DIRECTORY_SM_ID,
+  MASTER_SM_ID,
+  parseJson,
+  printable,
+  SYSTEM_SM_ID,
+  type StateMachine,
+  type TypedStateMachine,
+} from '@gaios/sm-base';
+import { decodeChange } from '@gaios/core';
+import { decodeCommand } from '@gaios/config-sm';
+import { decodeMasterRecord } from '@gaios/master';
+
+type Decode = (value: Uint8Array) => unknown;
+
+const textOf = ({ buffer, byteOffset, length }: Uint8Array): string =>
+  Buffer.from(buffer, byteOffset, length).toString();
+const fromJson: Decode = (value) => parseJson(textOf(value));
+
+const BUILT_IN: ReadonlyMap<number, { readonly name: string; readonly decode: Decode }> = new Map([
+  [SYSTEM_SM_ID, { name: 'membership', decode: decodeChange }],
+  [MASTER_SM_ID, { name: 'master', decode: decodeMasterRecord }],
+  [DIRECTORY_SM_ID, { name: 'directory', decode: decodeCommand }],
+  [CHECKPOINT_SM_ID, { name: 'checkpoint', decode: fromJson }],
+  [AUDIT_SM_ID, { name: 'audit', decode: fromJson }],
+]);
+
+export const machineName = (smId: number): string => BUILT_IN.get(smId)?.name ?? String(smId);
+
+/** What nothing decodes stays text if it is UTF-8, and bytes otherwise. */
+export const decodeValue = async (
+  smId: number,
+  value: Uint8Array,
+  machine?: StateMachine,
+): Promise<unknown> => {
+  const { codec } = (machine ?? {}) as Partial<TypedStateMachine<unknown>>;
+  try {
+    // The codec gets a copy, because it may change what it is given.
+    const decoded = await (BUILT_IN.get(smId)?.decode(value) ?? codec?.decode(Uint8Array.from(value)));
+    if (decoded !== undefined) return decoded;
+  } catch {
+    // A value that does not decode may be the very thing that the operator looks for.
+  }
+  return isUtf8(value) ? textOf(value) : value;
+};
+
+/** Longer commands are cut in tables and messages. JSON has them whole. */
+const LINE_LENGTH_MAX = 300;
+
+export const lineOf = (value: unknown): string => {
+  const limits = { depth: 6, maxStringLength: LINE_LENGTH_MAX, breakLength: Infinity, compact: true };
+  const shown = value instanceof Uint8Array ? Buffer.from(value.subarray(0, LINE_LENGTH_MAX)) : value;
+  const line = printable(inspect(shown, limits));
+  return line.length <= LINE_LENGTH_MAX ? line : `${line.slice(0, LINE_LENGTH_MAX)}…`;
+};
+
+/** In full, on as many lines as it takes. */
+export const linesOf = (value: unknown): string =>
+  inspect(value, { depth: Infinity, maxArrayLength: Infinity, maxStringLength: Infinity, breakLength: 110 });
+
+export const timeText = (ms: number): string =>
+  Number.isNaN(new Date(ms).getTime()) ? String(ms) : new Date(ms).toISOString();

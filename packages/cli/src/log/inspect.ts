@@ -1,0 +1,97 @@
+/** Looks into a machine during a replay: its state, and the operator's expressions over it. */
+
+import { compileFunction } from 'node:vm';
+import { InvalidArgumentError } from 'commander';
+import { printable, type QueryContext, type StateMachine } from '@gaios/sm-base';
+import { CliError } from '../failure.ts';
+
+/** What this file uses of `SqliteStateMachine`. */
+interface SqliteLike {
+  readonly migrations: readonly unknown[];
+  read<T>(groupIdx: number, body: (database: { all(sql: string, ...parameters: unknown[]): Row[] }) => T): T;
+}
+
+type Row = Readonly<Record<string, unknown>>;
+
+export const isSqlite = (machine: object): machine is SqliteLike =>
+  Array.isArray((machine as Partial<SqliteLike>).migrations) && 'read' in machine;
+
+const TABLES = `SELECT name FROM pragma_table_list WHERE schema = 'main' AND type IN ('table', 'virtual')
+  AND name NOT GLOB 'sqlite_*' AND name NOT GLOB 'gaios_*' ORDER BY name`;
+
+const select = (machine: object, groupIdx: number, sql: string, ...parameters: unknown[]): Row[] => {
+  if (isSqlite(machine)) return machine.read(groupIdx, (database) => database.all(sql, ...parameters));
+  throw new Error('this machine has no SQLite database');
+};
+
+/** A table is read only if an expression asks for it. */
+const tablesOf = (machine: object, groupIdx: number): object => {
+  const tables = {};
+  for (const name of select(machine, groupIdx, TABLES).map((row) => String(row['name']))) {
+    const get = (): Row[] => select(machine, groupIdx, `SELECT * FROM "${name.replaceAll('"', '""')}"`);
+    Object.defineProperty(tables, name, { get, enumerable: true });
+  }
+  return tables;
+};
+
+/** The rows of each table; or else the field `state`; or else the public fields. */
+export const stateOf = (machine: StateMachine, groupIdx: number): unknown => {
+  if (isSqlite(machine)) return { ...tablesOf(machine, groupIdx) };
+  if ('state' in machine) return machine.state;
+  return Object.fromEntries(Object.entries(machine).filter(([name]) => name !== 'smId' && name !== 'codec'));
+};
+
+/** Says something about a machine as of an instance. */
+export type Probe = (machine: StateMachine, at: QueryContext) => Promise<unknown>;
+
+const NAMES = ['state', 'machine', 'instanceId', 'sql', 'query', 'view'];
+
+/** Parses the argument of an option. It is the operator's own code, and runs with the rights of the command. */
+export const expression = (text: string): Probe => {
+  const compiled = compile(text);
+  return (machine, at) =>
+    explained(text, at, () =>
+      compiled(
+        isSqlite(machine) ? tablesOf(machine, at.groupIdx) : stateOf(machine, at.groupIdx),
+        machine,
+        at.instanceId,
+        (sql: string, ...parameters: unknown[]) => select(machine, at.groupIdx, sql, ...parameters),
+        (query: unknown) => queryOf(machine, query, at),
+        (name: string, argument: unknown) => runView(machine, name, argument, at),
+      ),
+    );
+};
+
+export const viewProbe =
+  (name: string, argument: unknown): Probe =>
+  (machine, at) =>
+    explained(`the view ${name}`, at, () => runView(machine, name, argument, at));
+
+const compile = (text: string): ((...values: unknown[]) => unknown) => {
+  try {
+    return compileFunction(`'use strict'; return (async () => (${text}\n))();`, NAMES) as () => unknown;
+  } catch (error) {
+    throw new InvalidArgumentError(`It must be a JavaScript expression: ${(error as Error).message}.`);
+  }
+};
+
+const explained = async (
+  what: string,
+  { instanceId }: QueryContext,
+  act: () => unknown,
+): Promise<unknown> => {
+  try {
+    return await act();
+  } catch (cause) {
+    throw new CliError(printable(`${what} throws at instance ${instanceId}: ${String(cause)}`), { cause });
+  }
+};
+
+const queryOf = (machine: StateMachine, query: unknown, at: QueryContext): unknown => {
+  if (machine.query === undefined) throw new Error('this machine has no query()');
+  return machine.query(query, at);
+};
+
+const runView = (_machine: StateMachine, _name: string, _argument: unknown, _at: QueryContext): unknown => {
+  throw new Error('only a Machine has views');
+};

@@ -1,0 +1,197 @@
+/**
+ * Executes a group's log on the user's machines, one command at a time. The node's own code decides which commands
+ * these are. There is no node, so nothing is proposed and no effect is performed.
+ */
+
+import { types } from 'node:util';
+import { GaiosError, printable, type SMFac, type StateMachine } from '@gaios/sm-base';
+import { CheckpointStore, join, loadMachine, nodeFiles as files } from '@gaios/checkpoint';
+import type { ReplayOperation } from '@gaios/checkpoint';
+import { manifestCodec } from '@gaios/proto';
+import { executeOne, OfflineState } from 'gaios/internal';
+import type { FoundCheckpoint } from '../checkpoint/find.ts';
+import { copyCheckpoint, readFramework } from '../checkpoint/read.ts';
+import { CliError } from '../failure.ts';
+import type { MachinesModule } from '../machines-module.ts';
+import { decodeValue, lineOf } from './decode.ts';
+import { isDamage, type GroupLog, type LogFolder } from './folder.ts';
+import { faithfulJson } from './json.ts';
+import { chooseMachine, makeMachines } from './machines.ts';
+
+export interface ReplayOptions {
+  readonly folder: LogFolder;
+  readonly log: GroupLog;
+  /** Begins with the nearest checkpoint up to this instance, or else as early as the folder allows. */
+  readonly from: number;
+  readonly to: number;
+  /** From `--machine`. With it, commands of machines that the module lacks are left out. */
+  readonly machine: string | undefined;
+  readonly warn: (text: string) => void;
+}
+
+export interface Command {
+  readonly instanceId: number;
+  readonly batchIndex: number;
+  readonly nowMs: number;
+  readonly smId: number;
+  readonly command: unknown;
+}
+
+export type Outcome = { readonly result: unknown } | { readonly thrown: unknown };
+
+export const commandText = ({ instanceId, batchIndex, smId, command }: Command): string =>
+  `instance ${instanceId}${batchIndex === 0 ? '' : `.${batchIndex}`}, machine ${smId}: ${lineOf(command)}`;
+
+export const withReplay = async <T>(
+  options: ReplayOptions,
+  module: MachinesModule,
+  act: (replay: Replay) => Promise<T>,
+): Promise<T> => {
+  const made = await makeMachines(options.folder, options.log, module);
+  try {
+    const replay = new Replay(options, made.machines);
+    await replay.begin();
+    return await act(replay);
+  } finally {
+    await made.close();
+  }
+};
+
+export class Replay {
+  readonly machines: SMFac;
+  /** Where the replay has begun: the instance of the checkpoint, or 0. */
+  startsAfter = 0;
+  readonly #options: ReplayOptions;
+  readonly #state: OfflineState;
+  /** A machine that copied its files while operations went on contains more than the rest of its checkpoint. */
+  readonly #heldUpTo = new Map<number, number>();
+
+  constructor(options: ReplayOptions, machines: SMFac) {
+    this.machines = machines;
+    this.#options = options;
+    this.#state = new OfflineState(options.log.groupIdx, options.log.life);
+    if (options.machine !== undefined) chooseMachine(machines, options.machine);
+  }
+
+  async begin(): Promise<void> {
+    const { log, warn } = this.#options;
+    for (const machine of this.machines.users()) checkEmpty(machine, log.groupIdx);
+    for (const checkpoint of startsOf(this.#options)) {
+      if (checkpoint === 'beginning') return;
+      const store = await this.#copy(checkpoint).catch((error: unknown) => {
+        if (!isDamage(error)) throw error;
+        warn(`checkpoint ${checkpoint.id} is left out: ${printable(error.message)}`);
+      });
+      if (store !== undefined) return this.#load(store, checkpoint);
+    }
+    throw noStart(this.#options);
+  }
+
+  /** The operations up to `to`. The caller executes each before it asks for the next. */
+  async *operations(): AsyncGenerator<ReplayOperation, void> {
+    const { log, to, folder } = this.#options;
+    for await (const { instanceId, value } of log.records(this.startsAfter + 1, to)) {
+      for (const operation of this.#state.open(instanceId, value)) {
+        folder.signal.throwIfAborted();
+        if (instanceId > (this.#heldUpTo.get(operation.smId) ?? 0)) yield operation;
+      }
+    }
+  }
+
+  /** Undefined: the machine is left out. The operation's value stays as it is. */
+  async execute({
+    smId,
+    value,
+    instanceId,
+    batchIndex,
+    nowMs,
+  }: ReplayOperation): Promise<Outcome | undefined> {
+    const machine = this.#machine(smId, instanceId);
+    if (machine === undefined) return undefined;
+    const context = { groupIdx: this.#options.log.groupIdx, instanceId, batchIndex, nowMs };
+    try {
+      return { result: await executeOne(machine, Uint8Array.from(value), context) };
+    } catch (thrown) {
+      return { thrown };
+    }
+  }
+
+  async describe({ smId, value, instanceId, batchIndex, nowMs }: ReplayOperation): Promise<Command> {
+    const command = await decodeValue(smId, value, this.machines.get(smId));
+    return { instanceId, batchIndex, nowMs, smId, command };
+  }
+
+  /** A node would stall here. */
+  async failure(operation: ReplayOperation, thrown: unknown): Promise<CliError> {
+    const command = await this.describe(operation);
+    const facts = { ...command, command: JSON.parse(faithfulJson(command.command)) as unknown };
+    return new CliError(`a command throws at ${commandText(command)}\n${thrownText(thrown)}`, {
+      facts,
+      cause: thrown,
+    });
+  }
+
+  #machine(smId: number, instanceId: number): StateMachine | undefined {
+    const machine = this.machines.get(smId);
+    if (machine !== undefined || this.#options.machine !== undefined) return machine;
+    const detail = `the module has no machine ${smId}, which had commands up to instance ${instanceId}: add it, or name another one with --machine`;
+    throw new GaiosError('UNKNOWN_STATE_MACHINE', detail, { facts: { smId, instanceId } });
+  }
+
+  /** Machines get a verified copy, so that whatever they do with their files, the data folder stays as it is. */
+  async #copy(checkpoint: FoundCheckpoint): Promise<CheckpointStore> {
+    const { folder } = this.#options;
+    const root = folder.scratch();
+    const target = join(root, String(checkpoint.groupIdx), checkpoint.id);
+    await copyCheckpoint(files, checkpoint, target, { onBytes: () => {}, signal: folder.signal });
+    return CheckpointStore.open({ files, codec: manifestCodec }, { root });
+  }
+
+  async #load(store: CheckpointStore, checkpoint: FoundCheckpoint): Promise<void> {
+    const { groupIdx, id, manifest, differs } = checkpoint;
+    if (differs) this.#options.warn(`the state in checkpoint ${id} may differ from that of the other nodes`);
+    this.#state.restore(checkpoint, await readFramework(files, checkpoint));
+    for (const { smId, instanceId } of manifest.machines) {
+      this.#heldUpTo.set(smId, instanceId);
+      const machine = this.#machine(smId, instanceId);
+      if (machine === undefined) continue;
+      await loadMachine(store, store.get(groupIdx, id)!, machine).catch((cause: unknown) => {
+        throw new CliError(`machine ${smId} cannot load checkpoint ${id}\n${thrownText(cause)}`, { cause });
+      });
+    }
+    await store.removeGroup(groupIdx);
+    this.startsAfter = manifest.instanceId;
+  }
+}
+
+/** The stack trace shows where the user's code has failed. SQLite machines wrap their errors. */
+export const thrownText = (thrown: unknown): string => {
+  const error = thrown instanceof GaiosError ? (thrown.cause ?? thrown) : thrown;
+  if (!types.isNativeError(error)) return lineOf(error);
+  const frames = (error.stack ?? '').split('\n').filter((line) => line.startsWith('    at '));
+  return [`${error.name}: ${error.message}`, ...frames].map(printable).join('\n');
+};
+
+const checkEmpty = (machine: StateMachine, groupIdx: number): void => {
+  const instanceId = machine.getCheckpointInstanceId(groupIdx);
+  if (!(instanceId > 0)) return;
+  const detail = `machine ${machine.smId} has a state of its own, up to instance ${instanceId}, which a replay would change: give it an empty folder`;
+  throw new CliError(detail, { exit: 'usage' });
+};
+
+const reachOf = ({ manifest }: FoundCheckpoint): number =>
+  Math.max(manifest.instanceId, ...manifest.machines.map(({ instanceId }) => instanceId));
+
+/** The best first. */
+const startsOf = ({ log, from, to }: ReplayOptions): readonly (FoundCheckpoint | 'beginning')[] => [
+  ...log.checkpoints.filter((each) => reachOf(each) <= from).toReversed(),
+  ...(log.isWhole ? (['beginning'] as const) : []),
+  ...log.checkpoints.filter((each) => reachOf(each) > from && reachOf(each) <= to),
+];
+
+const noStart = ({ log, to }: ReplayOptions): GaiosError => {
+  const later = log.checkpoints.find((each) => reachOf(each) > to);
+  const earliest = later === undefined ? '' : `; the earliest state is that of instance ${reachOf(later)}`;
+  const detail = `the log begins at instance ${log.meta.minChosen}, and no intact checkpoint leads to instance ${to}${earliest}`;
+  return new GaiosError('CHECKPOINT_NOT_FOUND', detail, { facts: { groupIdx: log.groupIdx } });
+};

@@ -1,0 +1,110 @@
+/** `gaios log` leaves a folder as it is: that of a running node, of a killed one, and a read-only copy. */
+
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readdirSync } from 'node:fs';
+import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { freePort } from '../../../node/test/sockets.ts';
+import { needs } from '../../../../test/support/needs.ts';
+import { gaios } from '../support.ts';
+import { fingerprint, logJson, moduleOf, newFolder } from './support.ts';
+
+const LONG_MS = 120_000;
+const NODE = ['--conditions=@gaios/source', '--import', 'tsx'];
+const MAIN = fileURLToPath(new URL('../../src/main.ts', import.meta.url));
+const folder = newFolder();
+let writer: ReturnType<typeof spawn>;
+
+beforeAll(async () => {
+  writer = spawn(process.execPath, [...NODE, moduleOf('writer'), folder, `127.0.0.1:${await freePort()}`]);
+  await once(writer.stdout!, 'data');
+}, LONG_MS);
+
+afterAll(() => void writer.kill('SIGKILL'));
+
+const kill = async () => {
+  if (writer.signalCode === null && writer.kill('SIGKILL')) await once(writer, 'exit');
+};
+
+const readsAll = async (data: string) => {
+  const before = fingerprint(data);
+  const { lines } = await logJson('dump', data);
+  expect(lines.filter(({ status }) => status === 'executed').length).toBeGreaterThanOrEqual(1000);
+  expect(await logJson('verify', data)).toMatchObject({ code: 0 });
+  const found = await logJson(
+    'replay',
+    moduleOf('ledger'),
+    data,
+    '--until',
+    'state.lines.length === 950',
+    '--print',
+    'state.lines.length',
+  );
+  expect(found.json).toMatchObject({ command: expect.stringMatching(/^949 /), machines: [{ state: 950 }] });
+  expect(fingerprint(data)).toEqual(before);
+};
+
+test('the folder of a running node is refused', async () => {
+  expect(await gaios(['log', 'dump', folder])).toMatchObject({
+    code: 1,
+    err: expect.stringContaining(`is in use by process ${writer.pid}`),
+  });
+});
+
+test(
+  'the folder of a killed node is read with its journal, and stays as it is',
+  async () => {
+    await kill();
+    expect(readdirSync(folder)).toEqual(expect.arrayContaining(['gaios.db-wal', 'gaios.pid']));
+    await readsAll(folder);
+  },
+  LONG_MS,
+);
+
+test(
+  'a read-only copy is read',
+  async () => {
+    await kill();
+    const copy = newFolder();
+    execFileSync('cp', ['-R', `${folder}/.`, copy]);
+    execFileSync('chmod', ['-R', 'a-w', copy]);
+    await readsAll(copy).finally(() => execFileSync('chmod', ['-R', 'u+w', copy]));
+  },
+  LONG_MS,
+);
+
+// Root may write to a read-only copy, so only the system calls show that nothing is even opened for writing.
+needs('strace')(
+  'no file of the folder is opened for writing',
+  async () => {
+    await kill();
+    const command = [process.execPath, ...NODE, MAIN, 'log', 'verify', folder];
+    const child = spawn('strace', ['-f', '--seccomp-bpf', '-e', 'trace=%file', '-s', '500', ...command], {
+      stdio: ['ignore', 'ignore', 'pipe'],
+    });
+    const calls = (await text(child.stderr)).split('\n').filter((line) => line.includes(`${folder}/`));
+    expect(calls.filter((line) => /gaios\.journal-0.*O_RDONLY/.test(line))).not.toEqual([]);
+    expect(
+      calls.filter((line) => /O_RDWR|O_WRONLY|O_CREAT|unlink|rename|mkdir|chown|chmod/.test(line)),
+    ).toEqual([]);
+  },
+  LONG_MS,
+);
+
+test(
+  'a reader that leaves early ends the dump without an error, and no temporary file stays',
+  async () => {
+    await kill();
+    const TMPDIR = newFolder();
+    const child = spawn(process.execPath, [...NODE, MAIN, 'log', 'dump', folder, '--json'], {
+      env: { ...process.env, TMPDIR, TSX_DISABLE_CACHE: '1' },
+    });
+    child.stdout.once('data', () => child.stdout.destroy());
+    const [err, [code]] = await Promise.all([text(child.stderr), once(child, 'exit')]);
+    expect({ code, err }).toEqual({ code: 0, err: '' });
+    expect(readdirSync(TMPDIR).filter((name) => name.startsWith('gaios'))).toEqual([]);
+  },
+  LONG_MS,
+);

@@ -1,0 +1,85 @@
+/**
+ * The rules of execution for a log that is read without a node (`gaios log`). They are the node's own, assembled
+ * without replica, transport and clock.
+ */
+
+import { DIRECTORY_SM_ID, type ExecuteContext, type StateMachine } from '@gaios/sm-base';
+import type { ReplicaView } from '@gaios/core';
+import { GroupDirectory } from '@gaios/config-sm';
+import type { ReplayOperation, StoredCheckpoint } from '@gaios/checkpoint';
+import { checkResults } from '../api/machine-results.ts';
+import { restoreFramework } from '../execution/framework-state.ts';
+import { ReplayState } from '../execution/replay-state.ts';
+import { SecondState } from './replay.ts';
+import { baseOf, candidates } from './startup.ts';
+
+/** No proposal is that of this process. The members come from the log's first configuration. */
+const emptyState = (life: number): ReplayState =>
+  new ReplayState({ nodeId: 0, storageId: '', boot: 0 }, { members: [], life });
+
+/** The checkpoints from which a node would continue this log, newest first. */
+export const usableCheckpoints = (
+  stored: readonly StoredCheckpoint[],
+  log: Pick<ReplicaView, 'configuration' | 'chosenUpTo' | 'minChosen'>,
+): readonly StoredCheckpoint[] => candidates(stored, log).usable;
+
+/** Decides which operations the users' machines execute, and at what time. */
+export class OfflineState {
+  readonly #state: ReplayState;
+  readonly #second: SecondState;
+
+  constructor(groupIdx: number, life: number) {
+    this.#state = emptyState(life);
+    this.#second = new SecondState(this.#state, groupIdx);
+  }
+
+  /** The agreed time of the last instance. */
+  get nowMs(): number {
+    return this.#state.nowMs;
+  }
+
+  /** @throws GaiosError CHECKPOINT_DAMAGED, STORAGE_DAMAGED, STORAGE_NEWER_FORMAT */
+  restore(checkpoint: StoredCheckpoint, framework: Uint8Array): void {
+    this.#second.restore(framework, baseOf(checkpoint));
+  }
+
+  /** Call once for each instance, in order. */
+  open(instanceId: number, value: Uint8Array): readonly ReplayOperation[] {
+    return this.#second.open(instanceId, value);
+  }
+}
+
+/** Follows the log of group 0, which alone records the kinds of the other groups. */
+export class OfflineDirectory {
+  readonly #state = emptyState(0);
+  readonly #directory = new GroupDirectory({ replayedUpTo: Infinity, onGroup: () => {} });
+
+  restore(checkpoint: StoredCheckpoint, framework: Uint8Array): void {
+    restoreFramework(framework, baseOf(checkpoint), this.#state, [this.#directory]);
+  }
+
+  open(instanceId: number, value: Uint8Array): void {
+    for (const { smId, value: command, batchIndex, nowMs } of this.#state.open(instanceId, value, 0)
+      .operations) {
+      if (smId === DIRECTORY_SM_ID)
+        this.#directory.execute(command, { groupIdx: 0, instanceId, batchIndex, nowMs });
+    }
+  }
+
+  /** Undefined: this incarnation of the group is not known here. */
+  kindOf(groupIdx: number, life: number): string | undefined {
+    const entry = this.#directory.get(groupIdx);
+    return entry?.life === life ? entry.kind : undefined;
+  }
+}
+
+/** Calls the method that a node would call, with a batch of one. */
+export const executeOne = async (
+  machine: StateMachine,
+  value: Uint8Array,
+  context: ExecuteContext,
+): Promise<unknown> => {
+  if (machine.executeBatch === undefined) return machine.execute(value, context);
+  const asked = { groupIdx: context.groupIdx, smId: machine.smId };
+  return checkResults(await machine.executeBatch([value], [context]), 1, asked)[0];
+};
