@@ -19,6 +19,8 @@ export interface Validity {
 
 const always: Validity = { fromMs: Date.UTC(2020, 0, 1), toMs: Date.UTC(2099, 11, 31) };
 
+const usageIds = { serverAuth: '2b06010505070301', clientAuth: '2b06010505070302' };
+
 export class Authority {
   readonly #keys = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
   readonly #name: string;
@@ -34,11 +36,23 @@ export class Authority {
     );
   }
 
-  /** A certificate for a node. `uris` overrides the names in it. */
-  node(nodeId: number, uris: readonly string[] = [`gaios://node/${nodeId}`], validity = always): Certificate {
+  /** A certificate for a node. `uris` overrides the names in it; those with `DNS:` or `IP:` are no URIs. */
+  node(
+    nodeId: number,
+    uris: readonly string[] = [`gaios://node/${nodeId}`],
+    validity = always,
+    usages: readonly (keyof typeof usageIds)[] = [],
+  ): Certificate {
     const keys = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
-    const names = sequence(...uris.map((uri) => der(0x86, Buffer.from(uri))));
-    const cert = this.#issue(`node ${nodeId}`, keys.publicKey, [extension('551d11', names)], validity);
+    const names = sequence(...uris.map(generalName));
+    const ids = usages.map((usage) => der(0x06, Buffer.from(usageIds[usage], 'hex')));
+    const limits = ids.length === 0 ? [] : [extension('551d25', sequence(...ids))];
+    const cert = this.#issue(
+      `node ${nodeId}`,
+      keys.publicKey,
+      [extension('551d11', names), ...limits],
+      validity,
+    );
     const key = keys.privateKey.export({ type: 'pkcs8', format: 'pem' }) as string;
     return { ca: this.pem, cert, key };
   }
@@ -64,6 +78,12 @@ export class Authority {
     const lines = certificate.toString('base64').match(/.{1,64}/g)!;
     return `-----BEGIN CERTIFICATE-----\n${lines.join('\n')}\n-----END CERTIFICATE-----\n`;
   }
+}
+
+function generalName(name: string): Buffer {
+  if (name.startsWith('DNS:')) return der(0x82, Buffer.from(name.slice(4)));
+  if (name.startsWith('IP:')) return der(0x87, Buffer.from(name.slice(3).split('.').map(Number)));
+  return der(0x86, Buffer.from(name));
 }
 
 function der(tag: number, content: Buffer): Buffer {
