@@ -19,7 +19,7 @@ import type {
 import type { GroupFacts } from './facts.ts';
 import { newAddresses, shapeOf, type Target } from './members.ts';
 import { executedAt, isExecutedByQuorum, planMembership, unmetOf } from './plan.ts';
-import { changeFor, stepsTo, takingBack, type Step, type StepKind } from './steps.ts';
+import { changeFor, readmissionOf, stepsTo, takingBack, type Step, type StepKind } from './steps.ts';
 
 /**
  * Errors after which the proposal is made again. A repeated change has no effect, since it names the version that it
@@ -216,6 +216,13 @@ export class MembershipChanger {
       return this.#tell({ kind: 'leaderToAct', step: step.kind });
     }
     if (this.#flight !== undefined) return;
+    if (this.#options.request.readmit === true) {
+      this.#propose = readmissionOf(configuration, step, facts);
+      if (this.#propose !== undefined) {
+        this.#flight = { fromVersion: configuration.version, retryAtMs: Infinity };
+        return;
+      }
+    }
     const unmet = unmetOf(configuration, step, facts, this.#options.request.force);
     if (unmet !== undefined) return this.#tell({ kind: 'waiting', step: step.kind, unmet });
     if (this.#options.request.force !== true) this.#options.checkMembers?.(step.members);

@@ -7,6 +7,7 @@
 
 import { InvariantViolation } from '@gaios/sm-base';
 import type { Configuration, ConfigurationChange, Member } from '@gaios/core';
+import type { GroupFacts } from './facts.ts';
 import { everybody, find, shapeOf, toTarget, voterIds, type Sides, type Target } from './members.ts';
 import { quorumsMeet } from './quorums.ts';
 
@@ -122,4 +123,21 @@ export const rebindingOf = (from: Configuration, nodeId: number, storageId: stri
     members: swap(members),
     ...(outgoing === undefined ? {} : { outgoing: swap(outgoing) }),
   };
+};
+
+/**
+ * Binds the former disk of a node that is to vote with this step; undefined: no such node is ready. The node must have
+ * executed the present configuration. Before that, old news of its removal could still make it delete its replica.
+ */
+export const readmissionOf = (
+  from: Configuration,
+  { ready }: Step,
+  { nodes }: GroupFacts,
+): ConfigurationChange | undefined => {
+  for (const nodeId of ready) {
+    const { storageId = '', answers = false, executedUpTo = 0 } = nodes.get(nodeId) ?? {};
+    if (answers && executedUpTo >= from.version && from.formerDisks?.includes(storageId) === true)
+      return { ...rebindingOf(from, nodeId, storageId), readmits: storageId };
+  }
+  return undefined;
 };

@@ -198,6 +198,7 @@ export const handlersOf = (parts: HandlerParts): Handlers => {
       if (refused && leader.nodeId === from.nodeId) followerRole.leave();
     },
     ConfirmLeader: (from, message) => {
+      if (voterStatus.isJoining) return;
       const { promised } = state.acceptor;
       const { ballot, round } = message;
       const answer = { ballot, proposer: from.storageId, round, promised };

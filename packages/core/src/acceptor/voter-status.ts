@@ -1,6 +1,6 @@
 /** Whether this replica's vote counts, and whether it answers requests for votes (rule 7). */
 
-import { boundStorage, isInitial, memberOf } from '../protocol/configuration.ts';
+import { boundStorage, isInitial, memberOf, hasReached } from '../protocol/configuration.ts';
 import type { Speaker } from '../protocol/messages.ts';
 import type { EffectBuffer } from '../state/effect-buffer.ts';
 import { mayVote } from '../protocol/quorum.ts';
@@ -17,12 +17,19 @@ export class VoterStatus {
     this.#self = self;
   }
 
+  /** Whether the configuration is from before this replica's time. What it says of this disk is meant for another one. */
+  get isJoining(): boolean {
+    return this.#state.joinsAt !== undefined;
+  }
+
   get mayVote(): boolean {
+    if (this.isJoining) return false;
     return mayVote(this.#state.configuration, this.#self);
   }
 
   /** Whether this disk is bound to this node, as a voter or as a learner that may become one. */
   get isBound(): boolean {
+    if (this.isJoining) return false;
     return boundStorage(this.#state.configuration, this.#self.nodeId) === this.#self.storageId;
   }
 
@@ -45,6 +52,7 @@ export class VoterStatus {
    * has shown that the group already has a log.
    */
   answersVotes(instanceId: number): boolean {
+    if (this.isJoining) return false;
     const { configuration } = this.#state;
     if (isInitial(configuration)) {
       if (instanceId === 1 && !this.isEmptyInGroup) return true;
@@ -60,6 +68,8 @@ export class VoterStatus {
 
   /** Call when the configuration has changed. */
   review(): void {
+    const { configuration, joinsAt } = this.#state;
+    if (joinsAt !== undefined && hasReached(configuration, joinsAt)) this.#state.joinsAt = undefined;
     const member = memberOf(this.#state.configuration, this.#self.nodeId);
     if (member?.role === 'voter' && member.storageId !== this.#self.storageId) {
       this.#say('another disk is bound to this node');

@@ -43,8 +43,8 @@ export interface Configuration {
   /** The members of the old side, while a joint change is under way. Quorums of both sides are needed. */
   readonly outgoing?: readonly Member[];
   /**
-   * Disks that have lost their binding, in the order in which they lost it. They are never bound again, so a value of
-   * an unbound disk can be skipped for good. Absent: none.
+   * Disks that have lost their binding, in the order in which they lost it. They are not bound again, unless a
+   * change readmits them, so a value of an unbound disk can be skipped for good. Absent: none.
    */
   readonly formerDisks?: readonly string[];
   /**
@@ -76,7 +76,18 @@ export type Repair = Pick<FormerEra, 'gid' | 'certainUpTo' | 'plan'>;
 export interface ConcludedConfiguration {
   readonly configuration: Configuration;
   readonly ballot: Ballot;
+  /** Only in a replica's own meta row, until it has got there (`StoredReplica.joinsAt`). */
+  readonly joinsAt?: Version;
 }
+
+/** Names one configuration of a group. */
+export type Version = Pick<Configuration, 'gid' | 'version'>;
+
+/** Whether the configuration is this one or a later one. A repair may continue from an earlier instance. */
+export const hasReached = (configuration: Configuration, { gid, version }: Version): boolean =>
+  configuration.gid === gid
+    ? configuration.version >= version
+    : formerGenerationsOf(configuration).some((generation) => generation.gid === gid);
 
 /** The content of a change: the whole next configuration, and the version that it was made from. */
 export interface ConfigurationChange {
@@ -86,6 +97,11 @@ export interface ConfigurationChange {
   readonly initialGroups?: number;
   readonly members: readonly Member[];
   readonly outgoing?: readonly Member[];
+  /**
+   * A former disk that this change may bind again (docs/internals/subsystems.md, "Returning to a group"). On nodes that
+   * do not know this field, the change has no effect.
+   */
+  readonly readmits?: string;
   /** Only the offline repair writes this into a log. No node proposes it. */
   readonly repair?: Repair;
 }
@@ -159,7 +175,7 @@ const isSound = ({ members, outgoing }: ConfigurationChange, former: readonly st
 /**
  * Applies a change at an instance. A change has no effect if it was made from another version or for another
  * incarnation of the group (phxpaxos: gid and version conflict). It has none either if its sides contradict each other
- * or have no voters, or if it binds a disk that has lost its binding before.
+ * or have no voters, or if it binds a disk that has lost its binding before and is not readmitted.
  */
 export const applyChange = (
   current: Configuration,
@@ -168,7 +184,7 @@ export const applyChange = (
 ): Configuration => {
   const sameIncarnation = isInitial(current) || change.gid === current.gid;
   const { members, outgoing } = change;
-  const former = current.formerDisks ?? [];
+  const former = (current.formerDisks ?? []).filter((disk) => disk !== change.readmits);
   if (!sameIncarnation || change.fromVersion !== current.version || !isSound(change, former)) return current;
   if (change.repair !== undefined && !startsGeneration(current, change.repair)) return current;
   const bound = disksOf(members, outgoing);
@@ -239,10 +255,14 @@ export const encodeConcluded = (concluded: ConcludedConfiguration): Uint8Array =
 export const decodeConcluded = (bytes: Uint8Array): ConcludedConfiguration | undefined => {
   const concluded = fromBytes(bytes) as Partial<ConcludedConfiguration> | undefined;
   if (concluded?.configuration === undefined || !isId(concluded.ballot)) return undefined;
-  const { configuration, ballot } = concluded;
+  const { configuration, ballot, joinsAt } = concluded;
   if (!areMembers(configuration.members)) return undefined;
   const members = shared(configuration.members);
-  return { configuration: { ...configuration, members, ...sharedSide(configuration.outgoing) }, ballot };
+  return {
+    configuration: { ...configuration, members, ...sharedSide(configuration.outgoing) },
+    ballot,
+    ...(isId(joinsAt?.gid) && isId(joinsAt.version) ? { joinsAt } : {}),
+  };
 };
 
 /** The lists of members in use, by their JSON text. */

@@ -7,7 +7,7 @@
 import type { Batch, LogRecord, StoredGroup } from '@gaios/sm-base';
 import type { Ballot } from './ballot.ts';
 import type { NextInstance, Vote } from './coalesced-messages.ts';
-import type { Configuration, Member } from './configuration.ts';
+import type { Configuration, Member, Version } from './configuration.ts';
 import type { Effects, Load } from './effects.ts';
 import type { Message, Speaker } from './messages.ts';
 import type { SupportTable } from './support-table.ts';
@@ -163,6 +163,11 @@ export interface StoredReplica {
   readonly tail: readonly LogRecord[];
   /** The group had a log on a disk that this one replaces, so this replica must not take part in founding the group. */
   readonly hadLog?: boolean;
+  /**
+   * For a replica that starts empty in a founded group: a configuration that has it as a member. Earlier ones may bind
+   * this same disk for a replica that was deleted, with its promises. So this one takes no part before it has got there.
+   */
+  readonly joinsAt?: Version;
   /** Where the last replica of the group in this process has ended; absent: there was none. */
   readonly numbers?: Numbers;
 }

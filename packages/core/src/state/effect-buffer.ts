@@ -179,10 +179,12 @@ export class EffectBuffer {
   }
 
   #configurationBytes(): Uint8Array {
-    const { configuration, configurationBallot: ballot } = this.#state;
-    if (isInitial(configuration) && configuration.life === undefined) return NO_BYTES;
+    const { configuration, configurationBallot: ballot, joinsAt } = this.#state;
+    if (isInitial(configuration) && configuration.life === undefined && joinsAt === undefined)
+      return NO_BYTES;
     if (this.#encoded?.of !== configuration) {
-      this.#encoded = { of: configuration, bytes: encodeConcluded({ configuration, ballot }) };
+      const bytes = encodeConcluded({ configuration, ballot, ...(joinsAt === undefined ? {} : { joinsAt }) });
+      this.#encoded = { of: configuration, bytes };
     }
     return this.#encoded.bytes;
   }

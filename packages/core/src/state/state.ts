@@ -9,6 +9,8 @@ import {
   initialConfiguration,
   type Configuration,
   type ConcludedConfiguration,
+  hasReached,
+  type Version,
 } from '../protocol/configuration.ts';
 import type { WriteSeq } from '../protocol/effects.ts';
 import { InstanceMap } from '../util/instance-map.ts';
@@ -329,6 +331,8 @@ export interface ReplicaState {
   notVoting: string;
   /** The gid that a peer last named; 0: none has named one. */
   heardGid: number;
+  /** Until `configuration` has reached it: `StoredReplica.joinsAt`. */
+  joinsAt: Version | undefined;
   executedUpTo: number;
   /** The configuration of instance `chosenUpTo + 1`. */
   configuration: Configuration;
@@ -422,7 +426,7 @@ const firstRequestId = (storageId: string): number =>
 /** The state of a replica that starts from what its disk holds. */
 export const restoreState = (options: ReplicaOptions, stored: StoredReplica): ReplicaState => {
   const meta = stored.stored?.meta;
-  const { configuration, ballot } = storedConfiguration(options, stored);
+  const { configuration, ballot, joinsAt = stored.joinsAt } = storedConfiguration(options, stored);
   const promised = meta?.promised ?? 0;
   const raised = ballot > promised;
   const accepted = new InstanceMap<Acceptance>();
@@ -442,6 +446,7 @@ export const restoreState = (options: ReplicaOptions, stored: StoredReplica): Re
     stopped: undefined,
     notVoting: '',
     heardGid: stored.hadLog === true ? SOME_GID : 0,
+    joinsAt: joinsAt === undefined || hasReached(configuration, joinsAt) ? undefined : joinsAt,
     executedUpTo: 0,
     configuration,
     configurationBallot: ballot,

@@ -175,10 +175,23 @@ export class GroupReconciler {
     const running = this.#parts.table.at(groupIdx);
     if (running === undefined) this.#reconcileDisk(entry);
     else if (running.bootstrap.life < entry.life || entry.state === 'destroyed') this.#end(running, entry);
-    else if (entry.version > 0 && hasLeft(entry, this.#parts.nodeId, running.view.configuration)) {
+    else if (
+      !this.#mayFound(entry, running) &&
+      hasLeft(entry, this.#parts.nodeId, running.view.configuration)
+    ) {
       // If this node was asked for the change, the caller has to be told first that it is done.
       if (!running.membership.isChanging(() => this.reconcile(groupIdx))) this.#end(running, entry);
     } else running.draining = entry.state === 'draining';
+  }
+
+  /**
+   * Whether this node may be among the founders of a group of which the directory has not heard yet. A node that joins
+   * the cluster starts all initial groups, too, but only to learn them.
+   */
+  #mayFound({ version }: GroupEntry, { bootstrap }: Group): boolean {
+    const { nodeId, hadLog } = this.#parts;
+    const own = bootstrap.members.find((member) => member.nodeId === nodeId);
+    return version === 0 && !hadLog && own?.role === 'voter';
   }
 
   /** Whether this node still has anything of this incarnation of a group, or of an older one. */
@@ -281,9 +294,12 @@ export class GroupReconciler {
   }
 
   #make(groupIdx: number, bootstrap: GroupBootstrap): Group {
-    const { hadLog, make } = this.#parts;
+    const { hadLog, make, directory } = this.#parts;
     const numbers = this.#numbers.get(groupIdx);
-    const onDisk = this.#onDisk.get(groupIdx) ?? NOTHING;
+    const { gid = 0, version = 0 } = (groupIdx === 0 ? undefined : directory.get(groupIdx)) ?? {};
+    // This disk may have had a replica of the group before, and nothing on it tells.
+    const empty = version === 0 ? NOTHING : { ...NOTHING, joinsAt: { gid, version } };
+    const onDisk = this.#onDisk.get(groupIdx) ?? empty;
     const stored = numbers === undefined ? onDisk : { ...onDisk, numbers };
     return make(groupIdx, bootstrap, hadLog && bootstrap.life === 0 ? { ...stored, hadLog } : stored);
   }

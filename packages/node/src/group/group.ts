@@ -126,7 +126,9 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
       replayTo,
       limits: tuning,
     });
-    this.disk = new DiskBinding(self, (step, line) => telemetry.emit('diskStep', { groupIdx, step, line }));
+    this.disk = new DiskBinding(self, (step, line) => telemetry.emit('diskStep', { groupIdx, step, line }), {
+      isPlaced: stored.joinsAt !== undefined,
+    });
     this.logRepair = new LogRepair(logRepairHost(this, shared, () => this.#repairDelayed()));
     this.audit = new GroupAudit({ group: this, self, telemetry, clock, replayTo });
     const builtIn = [
@@ -295,7 +297,13 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     const { stopReason, executor, draining } = this;
     const [replayTo, notVoting, { self }] = [this.#replayTo, this.#notVoting, this.#shared];
     const facts = { view: this.view, self, executor, draining, stopReason, replayTo, notVoting };
-    return describeState({ ...facts, silent: this.#others.silent, foundsNothing: this.#foundsNothing });
+    const { isPlaced } = this.disk;
+    return describeState({
+      ...facts,
+      isPlaced,
+      silent: this.#others.silent,
+      foundsNothing: this.#foundsNothing,
+    });
   }
 
   /** Why the group has stopped, here or in the replica. */

@@ -31,6 +31,8 @@ export interface StateFacts {
   readonly silent: readonly number[];
   /** This node does not take part in founding the group. */
   readonly foundsNothing: boolean;
+  /** The directory has made this node start the group. */
+  readonly isPlaced: boolean;
 }
 
 export const describeState = (facts: StateFacts): StateAndReason => {
@@ -63,6 +65,7 @@ export const describeState = (facts: StateFacts): StateAndReason => {
   if (bound && needsFrom > 0)
     return { state: 'joining', reason: `no peer has instance ${needsFrom} any more: it needs a checkpoint` };
   if (bound) return { state: draining ? 'draining' : 'running' };
+  if (facts.isPlaced) return { state: 'joining', reason: 'learning the group, to which this node was added' };
   return { state: 'joining', reason: unboundReason(configuration, self, notVoting) };
 };
 

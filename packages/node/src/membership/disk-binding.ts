@@ -7,6 +7,8 @@ import type { Identity } from '@gaios/sm-base';
 import { boundStorage, isInitial, memberOf, type Configuration } from '@gaios/core';
 import type { DiskStep } from '../api/types.ts';
 
+const HAS_LEFT = 'this disk has left the group, and only `gaios rebalance` or `gaios drain` binds it again';
+
 export interface DiskSight {
   readonly configuration: Configuration;
   readonly isBehind: boolean;
@@ -15,12 +17,15 @@ export interface DiskSight {
 }
 
 export class DiskBinding {
+  readonly isPlaced: boolean;
   readonly #self: Identity;
   readonly #tell: (step: DiskStep, line: string) => void;
   #step: DiskStep | undefined;
   #line: string | undefined;
 
-  constructor(self: Identity, tell: (step: DiskStep, line: string) => void) {
+  /** `isPlaced`: the directory has made this node start the group, so a former disk is on its way back. */
+  constructor(self: Identity, tell: (step: DiskStep, line: string) => void, { isPlaced = false } = {}) {
+    this.isPlaced = isPlaced;
     this.#self = self;
     this.#tell = tell;
   }
@@ -37,7 +42,8 @@ export class DiskBinding {
     // The disk may fall behind again for a moment. That is not worth an event.
     if (step === 'rebuilding' && this.#step === 'caughtUp') return;
     this.#step = step;
-    this.#line = lineOf(step, this.#self, sight.configuration);
+    this.#line =
+      step === 'former' && this.isPlaced ? HAS_LEFT : lineOf(step, this.#self, sight.configuration);
     this.#tell(step, this.#line);
   }
 
@@ -70,6 +76,6 @@ const lineOf = (step: DiskStep, { nodeId }: Identity, configuration: Configurati
     bound: `this disk is bound, since instance ${configuration.version}`,
     former: isMember
       ? 'this disk was bound once and never is again: start the node with an empty folder, if its other groups can do without this one'
-      : `node ${nodeId} was removed from the group: to bring it back, start it with an empty folder and add it again`,
+      : `node ${nodeId} was removed from the group: to bring it back, start it with an empty folder and add it again, or use \`gaios rebalance\` if it is still in group 0`,
   }[step];
 };

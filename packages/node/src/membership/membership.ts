@@ -118,7 +118,11 @@ export class GroupMembership implements Due, MemberProbeHost {
    * Rejects with CHANGE_UNDER_WAY if this node is already making a change to this group, and as `MembershipChanger`
    * does.
    */
-  change(operation: MembershipOperation, options: ChangeOptions): Promise<ChangeReport> {
+  change(
+    operation: MembershipOperation,
+    options: ChangeOptions,
+    { readmit = false } = {},
+  ): Promise<ChangeReport> {
     const { host, limits } = this.#parts;
     const { groupIdx } = host;
     const { signal, force = false, version, timeoutMs = limits.timeoutMs } = options;
@@ -131,7 +135,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     }
     const changer = new MembershipChanger({
       groupIdx,
-      request: { operation, force, ...(version === undefined ? {} : { fromVersion: version }) },
+      request: { operation, force, readmit, ...(version === undefined ? {} : { fromVersion: version }) },
       startMs: host.nowMs(),
       timeoutMs,
       factsIntervalMs: this.#intervalMs,
