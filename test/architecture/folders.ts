@@ -147,7 +147,8 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     repair: ['.'],
     server: ['.'],
     log: ['.', 'checkpoint'],
-    commands: ['.', 'log', 'server', 'checkpoint', 'repair'],
+    placement: ['.'],
+    commands: ['.', 'placement', 'log', 'server', 'checkpoint', 'repair'],
     '.': ['commands'],
   },
 };

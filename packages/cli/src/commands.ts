@@ -9,6 +9,7 @@ import { registerLog } from './commands/log.ts';
 import { registerMaster } from './commands/master.ts';
 import { registerMember } from './commands/member.ts';
 import { registerReady } from './commands/ready.ts';
+import { registerDrain, registerRebalance } from './commands/rebalance.ts';
 import { registerRepair } from './commands/repair.ts';
 import { registerServe } from './commands/serve.ts';
 import { registerStatus } from './commands/status.ts';
@@ -20,6 +21,8 @@ export const commands: readonly Register[] = [
   registerReady,
   registerMember,
   registerMaster,
+  registerRebalance,
+  registerDrain,
   registerDisk,
   registerBackup,
   registerCheckpoint,

@@ -50,6 +50,7 @@ import type { ProposeCall } from './requests/proposals.ts';
 import { contextsOf, noMachine, requestOf, requestsOf, targetsOf } from './requests/validate-proposal.ts';
 import { OwnCertificate } from './runtime/certificates.ts';
 import { closePorts, openPorts } from './runtime/open-ports.ts';
+import { Placement } from './runtime/placement.ts';
 import { Runtime, type RuntimePorts } from './runtime/runtime.ts';
 import { groupStatus } from './runtime/status.ts';
 import { notExecuted } from './util/errors.ts';
@@ -749,6 +750,13 @@ export class Node extends GuardedEmitter implements NodeApi {
       ...ports,
       checkpoints,
       metrics: (which) => this.#metrics.text(which),
+      placement: new Placement({
+        kinds: checked.groupKinds,
+        directory: this.#runtime.directory,
+        balancer: this.#runtime.balancer,
+        group: (groupIdx) => this.#group(groupIdx),
+        checkCall: (call) => this.#checkCall(call),
+      }),
       console:
         options.adminAddress === undefined ? undefined : new NodeConsole(this.#runtime, () => this.#own),
     });

@@ -59,9 +59,11 @@ export const restOf = (
       return restOfReplacement(members, operation);
     case 'takeBack':
       return undefined;
+    case 'changeAddress':
+      // Not every group has to run on every node.
+      return find(operation.nodeId) === undefined ? undefined : operation;
     case 'promote':
     case 'demote':
-    case 'changeAddress':
     case 'changeMembership':
       break;
   }

@@ -6,6 +6,7 @@ import { balanceMasters, dropMaster, showMasters, transferMaster } from './maste
 import { changeMembership, planMembership, showMembership } from './membership.ts';
 import { showMetrics } from './metrics.ts';
 import { liveness } from './probes.ts';
+import { foundDirectory, placeMaster, placeMembers, showPlacement } from './placement.ts';
 import type { Action, Query } from './source.ts';
 
 const withoutQuery = (query: URLSearchParams): Answer | undefined => {
@@ -33,6 +34,7 @@ export const queries: Readonly<Record<string, Query>> = {
   '/ready': ready,
   '/membership': showMembership,
   '/master': showMasters,
+  '/placement': showPlacement,
   '/metrics': (_source, query, { metrics }) =>
     metrics === undefined ? notFound() : showMetrics(metrics, query),
 };
@@ -44,6 +46,9 @@ export const actions: Readonly<Record<string, Action>> = {
   '/master/transfer': transferMaster,
   '/master/drop': dropMaster,
   '/master/balance': balanceMasters,
+  '/placement/directory': foundDirectory,
+  '/placement/members': placeMembers,
+  '/placement/master': placeMaster,
   '/checkpoint/create': createCheckpoint,
   '/checkpoint/fetch': fetchCheckpoint,
 };

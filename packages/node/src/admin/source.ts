@@ -2,7 +2,7 @@
 
 import type { EventEmitter } from 'eventemitter3';
 import type { CheckpointStore } from '@gaios/checkpoint';
-import type { NodeApi, NodeEvents } from '../api/types.ts';
+import type { CallOptions, NodeApi, NodeEvents, TargetMember } from '../api/types.ts';
 import { GROUP_MAX, TIMEOUT_MAX_MS } from '../api/limits.ts';
 import type { Readiness } from '../api/readiness.ts';
 import type { NodeConsole } from '../console/console.ts';
@@ -17,9 +17,19 @@ export interface AdminSource
 
 /** What the admin port needs of its node beyond the node's public methods. */
 export interface AdminInternals {
+  readonly placement?: PlacementSource;
   readonly checkpoints?: CheckpointStore | undefined;
   readonly metrics?: MetricsPage;
   readonly console?: NodeConsole | undefined;
+}
+
+/** See runtime/placement.ts. */
+export interface PlacementSource {
+  readonly kinds: readonly string[] | undefined;
+  foundDirectory(options: CallOptions): Promise<void>;
+  move(groupIdx: number, target: readonly TargetMember[], options: CallOptions): Promise<void>;
+  leaderOf(groupIdx: number): number;
+  keepMaster(groupIdx: number): void;
 }
 
 /** A `GET` endpoint, which changes nothing. */
@@ -28,6 +38,7 @@ export type Query = (source: AdminSource, query: URLSearchParams, internals: Adm
 export interface ActionCall {
   readonly source: AdminSource;
   readonly checkpoints: AdminInternals['checkpoints'];
+  readonly placement: AdminInternals['placement'];
   readonly fields: Fields;
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;

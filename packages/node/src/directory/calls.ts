@@ -139,6 +139,11 @@ export class DirectoryCalls {
     });
   }
 
+  /** Founds the directory, unless it exists. */
+  found(options: Allowance): Promise<void> {
+    return this.#prepare(this.#parts.nowMs() + options.timeoutMs, options);
+  }
+
   /** Makes sure that the directory exists, and that this node has executed all of it that any caller has seen. */
   async #prepare(untilMs: number, options: Allowance): Promise<void> {
     const { directory, barrier, propose, groupCount, nodes } = this.#parts;

@@ -114,6 +114,13 @@ export class Balancer {
     if (to !== 0) this.#parts.send(to, { kind: 'GivenByUser', groupIdx });
   }
 
+  /** The user wants this node to lead the group. It yields it to nobody who asks, until the next election. */
+  keep(group: Balanced): void {
+    if (!this.#parts.isOn) return;
+    this.#kept.add(group.groupIdx);
+    this.#promised.delete(group);
+  }
+
   /** The leader of the group may have changed. */
   consider(group: Balanced): void {
     if (this.#closed || !this.#parts.isOn) return;

@@ -1,0 +1,99 @@
+/** `gaios rebalance` and `gaios drain`: move replicas and masters between the nodes (docs/scaling.md). */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { setMaxListeners } from 'node:events';
+import { printable } from '@gaios/sm-base';
+import type { Command } from 'commander';
+import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
+import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import type { CliIo } from '../io.ts';
+import { integer, nodeId, timeoutOption } from '../parse.ts';
+import { execute } from '../placement/execute.ts';
+import { planDrain, planRebalance, type GroupPlan } from '../placement/plan.ts';
+import { survey, type Survey } from '../placement/survey.ts';
+import { isMove, movesText, sharesOf, sharesText, summaryText } from '../placement/text.ts';
+
+interface Flags extends AdminFlags {
+  readonly plan?: true;
+  readonly concurrency: number;
+  /** ms. */
+  readonly timeout: number;
+  readonly json?: true;
+}
+
+/** As many as a cluster can have nodes. */
+const REPLICAS_MAX = 128;
+const CONCURRENCY = 4;
+/** All requests may go to one node, whose admin port takes 64 connections and must still answer probes. */
+const CONCURRENCY_MAX = 32;
+/** Enough to copy a large checkpoint. */
+const GROUP_MS = 600_000;
+
+export const registerRebalance: Register = (parent, io) => {
+  const rebalance = parent
+    .command('rebalance')
+    .description('spread the replicas and masters of all groups evenly over the nodes and zones')
+    .requiredOption('--replicas <count>', 'voters of each group', integer(1, REPLICAS_MAX))
+    .action(async (flags: Flags & { readonly replicas: number }) => {
+      const before = await survey(clientsOf(flags, io), []);
+      await carryOut(before, planRebalance(before.layout, flags.replicas), flags, io);
+    });
+  withExamples(
+    withMoves(rebalance),
+    'gaios rebalance --replicas 3 --plan --admin a:7201,b:7201,c:7201,d:7201',
+    'gaios rebalance --replicas 3',
+  );
+};
+
+export const registerDrain: Register = (parent, io) => {
+  const drain = parent
+    .command('drain')
+    .description('move all replicas and masters of a node to the others')
+    .argument('<node...>', 'ids of the nodes to empty; they may be down', (text, before: number[] = []) => [
+      ...before,
+      nodeId(text),
+    ])
+    .action(async (nodeIds: readonly number[], flags: Flags) => {
+      const before = await survey(clientsOf(flags, io), nodeIds);
+      await carryOut(before, planDrain(before.layout, nodeIds), flags, io);
+    });
+  withExamples(withMoves(drain), 'gaios drain 4 --plan', 'gaios drain 4 5');
+};
+
+const withMoves = (command: Command): Command =>
+  withJson(withAdmin(command))
+    .option('--plan', 'show the moves, and make none')
+    .option('--concurrency <count>', 'groups to move at a time', integer(1, CONCURRENCY_MAX), CONCURRENCY)
+    .addOption(timeoutOption('time limit for each group; completed moves stay done', GROUP_MS));
+
+const carryOut = async (
+  before: Survey,
+  plan: readonly GroupPlan[],
+  flags: Flags,
+  io: CliIo,
+): Promise<void> => {
+  const moves = plan.filter(isMove);
+  const listed = moves.map(({ groupIdx, from, to }) => ({ groupIdx, from, to }));
+  if (flags.plan) {
+    const nodes = sharesOf(
+      before.layout.nodes,
+      plan.map(({ to }) => to),
+    );
+    const head = moves.length === 0 ? '' : `${movesText(moves)}\n`;
+    const text = `${head}${summaryText(moves)}\n${sharesText(nodes)}`;
+    return io.out(flags.json ? jsonLine({ moves: listed, nodes }) : text);
+  }
+  if (!flags.json) io.err(summaryText(moves));
+  // Each request under way listens to the signal.
+  setMaxListeners(0, io.signal);
+  const { layout } = await execute(before, plan, {
+    concurrency: flags.concurrency,
+    timeoutMs: flags.timeout,
+    signal: io.signal,
+    nowMs: () => performance.now(),
+    sleep: (ms) => sleep(ms),
+    progress: (line) => void (flags.json ?? io.err(`${printable(line)}\n`)),
+  });
+  const nodes = sharesOf(layout.nodes, layout.groups);
+  io.out(flags.json ? jsonLine({ moves: listed, nodes }) : sharesText(nodes));
+};

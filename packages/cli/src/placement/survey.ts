@@ -1,0 +1,115 @@
+/** Asks the nodes which groups they run, and puts the answers together. */
+
+import type { AdminClient } from '../admin-client.ts';
+import { CliError } from '../failure.ts';
+import { ranges } from '../table.ts';
+import type { GroupLayout, Layout } from './plan.ts';
+
+export type Admin = Pick<AdminClient, 'address' | 'get' | 'post'>;
+
+/** The answer to `GET /placement` (packages/node/src/admin/placement.ts). */
+export interface NodeReport {
+  readonly nodeId: number;
+  readonly zone?: string;
+  readonly kinds?: readonly string[];
+  /** The indexes of all live groups of the cluster. */
+  readonly live: readonly number[];
+  readonly groups: readonly GroupReport[];
+}
+
+interface GroupReport extends Omit<GroupLayout, 'master'> {
+  readonly gid: number;
+  readonly version: number;
+  readonly leader: number;
+}
+
+export interface Survey {
+  readonly layout: Layout;
+  /** The nodes that have answered. */
+  readonly admins: ReadonlyMap<number, Admin>;
+  /** Groups that run on a node that is no member of them, and has not noticed that yet. */
+  readonly leftovers: readonly { readonly nodeId: number; readonly groupIdx: number }[];
+}
+
+/**
+ * Every node of the cluster must answer, except those in `mayBeDown`. That also proves that none runs a release that
+ * would ignore the return of a replica to its former node.
+ * @throws CliError
+ */
+export const survey = async (clients: readonly Admin[], mayBeDown: readonly number[]): Promise<Survey> => {
+  const heard = await Promise.allSettled(clients.map(reportOf));
+  const answers = heard.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
+  const errors = heard.flatMap((each) => (each.status === 'rejected' ? [each.reason as unknown] : []));
+  const refusal = errors.find((error) => !(error instanceof CliError && error.exit === 'unreachable'));
+  if (refusal !== undefined || answers.length === 0) throw refusal ?? errors[0];
+  const reports = answers.map(({ report }) => report);
+  const newest = newestReports(reports);
+  const zero = newest.get(0);
+  if (zero === undefined) throw notFounded([0]);
+  const nodeIds = [...zero.group.voters, ...zero.group.learners].toSorted((a, b) => a - b);
+  for (const { admin, report } of answers) checkCluster(admin, report, zero.group);
+  const members = answers.filter(({ report }) => nodeIds.includes(report.nodeId));
+  const admins = new Map(members.map(({ admin, report }) => [report.nodeId, admin]));
+  const missing = nodeIds.filter((nodeId) => !admins.has(nodeId) && !mayBeDown.includes(nodeId));
+  if (missing.length > 0) throw silent(missing, errors as CliError[]);
+  const unfounded = zero.by.live.filter((groupIdx) => !newest.has(groupIdx));
+  if (unfounded.length > 0) throw notFounded(unfounded);
+  const nodes = nodeIds.map((nodeId) => {
+    const { zone, kinds } = reports.find((report) => report.nodeId === nodeId) ?? {};
+    return { nodeId, zone, kinds };
+  });
+  const groups = zero.by.live.map((groupIdx) => layoutOf(newest.get(groupIdx)!.group));
+  const leftovers = members.flatMap(({ report: { nodeId, groups: running } }) =>
+    running
+      .filter(({ groupIdx }) => isOutside(nodeId, newest.get(groupIdx)?.group))
+      .map(({ groupIdx }) => ({ nodeId, groupIdx })),
+  );
+  return { layout: { nodes, groups }, admins, leftovers };
+};
+
+const reportOf = async (admin: Admin): Promise<{ admin: Admin; report: NodeReport }> => {
+  const report = await admin.get<Partial<NodeReport> | null>('/placement', { also: [404] });
+  if (Array.isArray(report?.groups) && Array.isArray(report.live))
+    return { admin, report: report as NodeReport };
+  throw new CliError(`${admin.address} is no node that can move replicas: upgrade all nodes first`);
+};
+
+interface Newest {
+  readonly group: GroupReport;
+  readonly by: NodeReport;
+}
+
+/** For each founded group, the report with the latest membership, and among these that of the leader. */
+const newestReports = (reports: readonly NodeReport[]): Map<number, Newest> => {
+  const newest = new Map<number, Newest>();
+  for (const by of reports) {
+    for (const group of by.groups) {
+      const lead = group.version - (newest.get(group.groupIdx)?.group.version ?? 0);
+      if (lead > 0 || (lead === 0 && group.leader === by.nodeId && group.version > 0))
+        newest.set(group.groupIdx, { group, by });
+    }
+  }
+  return newest;
+};
+
+const layoutOf = (group: GroupReport): GroupLayout => {
+  const { groupIdx, kind, voters, learners, isJoint, usesMaster, leader } = group;
+  return { groupIdx, kind, voters, learners, isJoint, usesMaster, master: usesMaster ? leader : 0 };
+};
+
+const isOutside = (nodeId: number, group: GroupReport | undefined): boolean =>
+  group !== undefined && !group.voters.includes(nodeId) && !group.learners.includes(nodeId);
+
+const checkCluster = (admin: Admin, { nodeId, groups }: NodeReport, zero: GroupReport): void => {
+  const gid = groups.find(({ groupIdx }) => groupIdx === 0)?.gid ?? 0;
+  if (gid === 0 || gid === zero.gid) return;
+  throw new CliError(`node ${nodeId} at ${admin.address} is of another cluster than the others`);
+};
+
+const silent = (nodeIds: readonly number[], errors: readonly CliError[]): CliError => {
+  const problem = `no answer from node ${ranges(nodeIds)}: every node must be up, and named with --admin`;
+  return new CliError([problem, ...errors.map(({ message }) => message)].join('\n'));
+};
+
+const notFounded = (groupIdxs: readonly number[]): CliError =>
+  new CliError(`group ${ranges(groupIdxs)} is not founded yet, or none of its members answers`);

@@ -1,0 +1,46 @@
+/** The steps of `gaios rebalance` that are not in the public API. The admin port calls them (admin/placement.ts). */
+
+import type { CallOptions, TargetMember } from '../api/types.ts';
+import type { DirectoryManager } from '../directory/manager.ts';
+import type { Group } from '../group/group.ts';
+import type { Balancer } from '../leadership/balancer.ts';
+
+export interface PlacementParts {
+  readonly kinds: readonly string[] | undefined;
+  readonly directory: DirectoryManager;
+  readonly balancer: Balancer;
+  /** @throws GaiosError if the group does not run here */
+  readonly group: (groupIdx: number) => Group;
+  /** Fills in the default timeout. @throws GaiosError CLOSED */
+  readonly checkCall: (options: CallOptions) => CallOptions;
+}
+
+export class Placement {
+  readonly kinds: readonly string[] | undefined;
+  readonly #parts: PlacementParts;
+
+  constructor(parts: PlacementParts) {
+    this.#parts = parts;
+    this.kinds = parts.kinds;
+  }
+
+  foundDirectory(options: CallOptions): Promise<void> {
+    const { timeoutMs = 0, ...checked } = this.#parts.checkCall(options);
+    return this.#parts.directory.calls.found({ ...checked, timeoutMs });
+  }
+
+  /** Like `changeMembership`, but a node that has left the group may return. No node ever leaves group 0 this way. */
+  async move(groupIdx: number, target: readonly TargetMember[], options: CallOptions): Promise<void> {
+    const { group, checkCall } = this.#parts;
+    const operation = { kind: 'changeMembership', target } as const;
+    await group(groupIdx).membership.change(operation, checkCall(options), { readmit: groupIdx !== 0 });
+  }
+
+  leaderOf(groupIdx: number): number {
+    return this.#parts.group(groupIdx).view.leader;
+  }
+
+  keepMaster(groupIdx: number): void {
+    this.#parts.balancer.keep(this.#parts.group(groupIdx).leadership);
+  }
+}
