@@ -1,6 +1,7 @@
 /** What `gaios serve --check` tries beyond reading the options, and what it reports. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SMFac, type NodeOptions } from 'gaios';
@@ -12,7 +13,8 @@ import type { MachinesModule } from '../machines-module.ts';
  */
 export const checkMachines = async (module: MachinesModule): Promise<void> => {
   if (module.names.length === 0) return;
-  const directory = mkdtempSync(join(tmpdir(), 'gaios-check-'));
+  // Not created here: few machines need it yet, and the file system may be read-only.
+  const directory = join(tmpdir(), `gaios-check-${randomUUID()}`);
   const machines = module.open(directory);
   try {
     const group = new SMFac(0);

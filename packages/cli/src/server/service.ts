@@ -1,7 +1,7 @@
 /** One node with the machines of a module, from its start to its end. */
 
 import { join } from 'node:path';
-import { Node, type Logger, type NodeOptions } from 'gaios';
+import { Node, type NodeOptions } from 'gaios';
 import { CliError } from '../failure.ts';
 import type { MachinesModule } from '../machines-module.ts';
 
@@ -43,19 +43,11 @@ export const runService = async (
       logger?.log('info', 'stopped', {});
     }
   } catch (error) {
-    await failed(error, machines, logger);
+    logger?.log('error', 'the node has failed', { error });
+    // A start that failed may have opened machines. The first failure is the one to tell.
+    await machines.close().catch(() => {});
+    throw error;
   }
-};
-
-const failed = async (
-  error: unknown,
-  machines: { close(): Promise<void> },
-  logger: Logger | undefined,
-): Promise<never> => {
-  logger?.log('error', 'the node has failed', { error });
-  // The first failure is the one to tell.
-  await machines.close().catch(() => {});
-  throw error;
 };
 
 export const whenAborted = (signal: AbortSignal): Promise<undefined> =>

@@ -30,6 +30,12 @@ const CAUSES: Readonly<Record<string, string>> = {
   RESOURCE_EXHAUSTION: 'is nested too deeply',
 };
 
+/** What a copy from a web page brings along confuses the parser, whose message then misleads. */
+const pastingMistake = (line: string): string | undefined => {
+  if (line.startsWith('```')) return 'is the fence of a Markdown block: delete it';
+  return line.includes('\u00a0') ? 'has a no-break space: replace it by a plain one' : undefined;
+};
+
 export const fileEntries = (path: string, complain: Complain): Entry[] => {
   try {
     return new SettingsFile(path, complain).entries();
@@ -48,6 +54,7 @@ const withoutComments = (json: string): string =>
 
 class SettingsFile {
   readonly #path: string;
+  readonly #text: string;
   readonly #complain: Complain;
   readonly #lines = new LineCounter();
   readonly #document: Document;
@@ -58,6 +65,7 @@ class SettingsFile {
     this.#path = path;
     this.#complain = complain;
     const text = readText(path);
+    this.#text = text;
     const isJson = /^\s*(\{\s*["/]|\/[/*])/.test(text);
     // With the failsafe schema every scalar stays text, so `clusterName: 007` and `synchronous: off` keep their meaning.
     this.#document = parseDocument(isJson ? withoutComments(text).replaceAll('\t', ' ') : text, {
@@ -73,7 +81,11 @@ class SettingsFile {
     // Later errors mostly follow from the first.
     const [error] = [...errors, ...warnings];
     if (error !== undefined) {
-      const cause = CAUSES[error.code] ?? `is not valid YAML or JSON: ${error.message.replace(/: .*/s, '')}`;
+      const line = this.#text.split('\n')[this.#lines.linePos(error.pos[0]).line - 1] ?? '';
+      const cause =
+        pastingMistake(line) ??
+        CAUSES[error.code] ??
+        `is not valid YAML or JSON: ${error.message.replace(/: .*/s, '')}`;
       this.#complain(this.#at(error.pos[0]), cause);
       return [];
     }
@@ -143,5 +155,4 @@ class SettingsFile {
 
 /** A key without a value, or with `null`, is not set. */
 const isNothing = (value: unknown): boolean =>
-  value === null ||
-  (isScalar(value) && value.type === 'PLAIN' && /^(|~|null)$/i.test(String(value.value ?? '')));
+  value === null || (isScalar(value) && value.type === 'PLAIN' && /^(|~|null)$/i.test(value.source ?? ''));

@@ -36,7 +36,6 @@ const readSmall = (path: string): Buffer => {
 const fromUtf16 = (bytes: Buffer): string | undefined => {
   if (bytes.length < 4 || bytes.length % 2 === 1) return undefined;
   const head = bytes.subarray(0, 4).toString('latin1');
-  // oxlint-disable-next-line no-control-regex -- the zeros are what is looked for
   const [, little, big] = /^(?:((?:\xff\xfe|[^\0]\0)[^\0]\0)|((?:\xfe\xff|\0[^\0])\0[^\0]))/.exec(head) ?? [];
   if (little === undefined && big === undefined) return undefined;
   return (big === undefined ? bytes : Buffer.from(bytes).swap16()).toString('utf16le');

@@ -35,20 +35,25 @@ const path = (written: Written, base: string): string => {
   return resolve(base, text(written));
 };
 
+/** Says which part of a value is wrong. */
+const part = <T>(name: string, read: () => T): T => {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof Unreadable ? new Unreadable(`${name}: ${error.message}`) : error;
+  }
+};
+
 const secrets = (written: Written, base: string): unknown => {
-  const all = list(written).map((each, at, { length }) => {
-    try {
-      return readSecret(path(each, base));
-    } catch (error) {
-      if (length === 1 || !(error instanceof Unreadable)) throw error;
-      throw new Unreadable(`item ${at + 1}: ${error.message}`);
-    }
-  });
+  const read = (each: Written): unknown => readSecret(path(each, base));
+  const all = list(written).map((each, at, { length }) =>
+    length === 1 ? read(each) : part(`item ${at + 1}`, () => read(each)),
+  );
   if (all.length === 0) throw new Unreadable('names no file');
   return all.length === 1 ? all[0] : all;
 };
 
-const NODE_FORMS = 'must be a list of `id=host:port`, `id=host:port/learner` or `{ nodeId, address, role }`';
+const NODE_FORMS = 'must be `id=host:port`, `id=host:port/learner` or `{ nodeId, address, role }`';
 
 const node = (written: Written): unknown => {
   if (Array.isArray(written)) throw new Unreadable(NODE_FORMS);
@@ -58,8 +63,8 @@ const node = (written: Written): unknown => {
     return { nodeId: Number(id), address, ...(role === undefined ? {} : { role }) };
   }
   const fields = Object.entries(written as Readonly<Record<string, Written>>).map(([name, value]) => {
-    if (name === 'nodeId') return [name, quantity('count', text(value))];
-    if (name === 'address' || name === 'role') return [name, text(value)];
+    if (name === 'nodeId') return [name, part(name, () => quantity('count', text(value)))];
+    if (name === 'address' || name === 'role') return [name, part(name, () => text(value))];
     throw new Unreadable(`has the unknown key ${name}; a node has nodeId, address and role`);
   });
   return Object.fromEntries(fields);
@@ -72,7 +77,7 @@ const pattern = (written: Written): string => {
 
 const id = (written: Written): number | 'hostname' => {
   if (text(written) === 'hostname') return 'hostname';
-  if (/^\d+$/.test(text(written))) return Number(text(written));
+  if (/^\d+(\.0)?$/.test(text(written))) return Number(text(written));
   throw new Unreadable('must be a number, or the word hostname');
 };
 
@@ -95,7 +100,7 @@ const parsers: Readonly<Record<SettingType, (written: Written, base: string) => 
   secrets,
   token: (written, base) => readToken(path(written, base)),
   id,
-  nodes: (written) => list(written).map(node),
+  nodes: (written) => list(written).map((each, at) => part(`item ${at + 1}`, () => node(each))),
   pattern,
   level,
 };

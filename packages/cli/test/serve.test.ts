@@ -1,0 +1,93 @@
+/** What `gaios serve` and `gaios dev` check before they run, and `gaios status --check`. */
+
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, expect, test } from '@jest/globals';
+import { until } from '../../node/test/sockets.ts';
+import { LiveNodes, SECRET } from './nodes.ts';
+import { gaios } from './support.ts';
+
+const moduleAt = (name: string): string => fileURLToPath(new URL(`modules/${name}.mjs`, import.meta.url));
+const folder = mkdtempSync(join(tmpdir(), 'gaios-serve-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const saved = (name: string, contents: string): string => {
+  writeFileSync(join(folder, name), contents);
+  return join(folder, name);
+};
+const env = {
+  GAIOS_CONFIG: saved(
+    'gaios.yaml',
+    'nodeId: 1\nnodes: [1=a:7100, 2=b:7100]\ndataDir: data\nadminTokenFile: secret',
+  ),
+  GAIOS_SECRET_FILE: saved('secret', SECRET),
+};
+
+test('--check says what would run, shows no secret, and touches no data', async () => {
+  const { code, out } = await gaios(
+    ['serve', '--node-id', 2, moduleAt('counter'), '--lease-reads', '--check'],
+    { env },
+  );
+  expect(code).toBe(0);
+  expect(out).toContain('nodeId: 2\n');
+  expect(out).toContain('machines: Base, Counter, Rows\n');
+  expect(out).not.toContain(SECRET);
+  expect(existsSync(join(folder, 'data'))).toBe(false);
+});
+
+test.each([
+  [[moduleAt('counter'), '--tuning-batch-cuont', '5'], 'nearest known name is --tuning-batch-count'],
+  [[moduleAt('counter'), '--node-id', '3'], '--node-id: 3 is not among `nodes`'],
+  [[moduleAt('counter'), moduleAt('counter')], 'name one module'],
+  [[moduleAt('none')], 'cannot be loaded: ENOENT'],
+  [[saved('empty.mjs', 'export const a = 1;')], 'exports neither'],
+  [[saved('start.mjs', 'export const start = 1;')], '`start` must be a function'],
+])('mistake %# ends with exit code 2', async (args, message) => {
+  const ran = await gaios(['serve', ...args, '--check'], { env });
+  expect(ran).toEqual({ code: 2, out: '', err: expect.stringContaining(message) });
+});
+
+test('--check finds two machines with one id', async () => {
+  const ran = await gaios(['serve', moduleAt('twins'), '--check'], { env });
+  expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('DUPLICATE_STATE_MACHINE') });
+});
+
+test('dev names the flag that helps against a port in use', async () => {
+  const taken = createServer().listen(0, '127.0.0.1');
+  await once(taken, 'listening');
+  const ran = await gaios(['dev', moduleAt('counter'), '--port', (taken.address() as AddressInfo).port - 1]);
+  taken.close();
+  expect(ran).toMatchObject({ code: 1, err: expect.stringMatching(/EADDRINUSE.*--port/) });
+});
+
+test('status --check fails when a member is down, also if only another one is asked', async () => {
+  const live = await LiveNodes.start({ groupCount: 1, options: () => ({ adminToken: SECRET }) });
+  try {
+    const [first, third] = [live.adminOf(1), live.adminOf(3)];
+    const links = () => live.all.flatMap((node) => node.status().peers).filter(({ state }) => state === 'up');
+    await until('all links are up', () => links().length === 6);
+    // The variable may list several files, as it does for a server.
+    const GAIOS_SECRET_FILE = `${saved('next', `${SECRET} too`)},${live.secretFile}`;
+    expect(await live.run(['status', '--check'], { env: { GAIOS_SECRET_FILE } })).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('The cluster is healthy.'),
+    });
+
+    await live.stop(3);
+    await until('node 3 is missed', () => links().length === 2);
+    expect((await live.run(['status', '--admin', first])).code).toBe(0);
+    const { code, out } = await live.run(['status', '--check', '--json', '--admin', first]);
+    expect(code).toBe(1);
+    expect(JSON.parse(out)).toMatchObject({
+      healthy: false,
+      problems: expect.arrayContaining(['node 1 has no link to node 3']),
+    });
+    expect((await live.run(['status', '--check', '--admin', third])).code).toBe(3);
+  } finally {
+    await live.close();
+  }
+});
