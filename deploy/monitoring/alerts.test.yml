@@ -434,5 +434,5 @@ tests:
             exp_annotations:
               summary: 'The certificate of node 2 expires within a week.'
               description: >-
-                Renew it; see "Certificates" in docs/operating.md. No connection can be opened with an expired
-                one. If your certificates live for less than a month, lower this threshold.
+                Renew it; see "Renew a certificate" in docs/security.md. No connection can be opened with an
+                expired one. If your certificates live for less than a month, lower this threshold.

@@ -203,5 +203,5 @@ groups:
         annotations:
           summary: 'The certificate of node {{ $labels.node_id }} expires within a week.'
           description: >-
-            Renew it; see "Certificates" in docs/operating.md. No connection can be opened with an expired
-            one. If your certificates live for less than a month, lower this threshold.
+            Renew it; see "Renew a certificate" in docs/security.md. No connection can be opened with an
+            expired one. If your certificates live for less than a month, lower this threshold.
