@@ -4,7 +4,7 @@
  */
 
 import type { Clock, Transport } from '@gaios/sm-base';
-import { memberOf, quorumSystem, votersOf } from '@gaios/core';
+import { memberOf, quorumSystem } from '@gaios/core';
 import type { MetricName } from '../api/metrics.ts';
 import type { CheckpointManager } from '../checkpoints/manager.ts';
 import type { Group } from '../group/group.ts';
@@ -36,12 +36,12 @@ const sum = <T>(items: readonly T[], of: (item: T) => number | boolean): number 
 const max = <T>(items: readonly T[], of: (item: T) => number): number =>
   items.reduce((most, item) => Math.max(most, of(item)), 0);
 
-const groupGauges = (source: GaugeSource): Reading[] => {
-  const { all } = source.groups;
+const groupGauges = ({ groups: { all }, options, liveness }: GaugeSource): Reading[] => {
+  const up = new Set([options.nodeId, ...liveness.nodeIds.filter((nodeId) => liveness.isUp(nodeId))]);
   const running = all.filter((group) => !group.isStopped);
   return [
     ['gaios_groups_led', sum(running, (group) => group.leads)],
-    ['gaios_groups_without_leader', sum(running, (group) => !hasLeader(group, source))],
+    ['gaios_groups_without_leader', sum(running, (group) => !hasLeader(group, up))],
     ['gaios_groups_stalled', sum(running, ({ executor }) => executor.isStalled)],
     [
       'gaios_execution_lag_instances',
@@ -54,11 +54,8 @@ const groupGauges = (source: GaugeSource): Reading[] => {
 };
 
 /** A leader that has lost its quorum may still take itself for one. It is of no use to anybody. */
-const hasLeader = ({ leads, leadership, view }: Group, { options, liveness }: GaugeSource): boolean => {
-  if (!leads) return leadership.isKnown;
-  const up = votersOf(view.configuration).filter((id) => id === options.nodeId || liveness.isUp(id));
-  return quorumSystem(view.configuration).isQuorum(new Set(up));
-};
+const hasLeader = ({ leads, leadership, view }: Group, up: ReadonlySet<number>): boolean =>
+  leads ? quorumSystem(view.configuration).isQuorum(up) : leadership.isKnown;
 
 const peerGauges = ({ ports, groups, liveness }: GaugeSource): Reading[] => {
   const expiries = new Map(ports.transport.peers().map((peer) => [peer.nodeId, peer.certificateExpiresMs]));
