@@ -277,6 +277,15 @@ importers:
         specifier: workspace:*
         version: link:../sm-base
 
+  packages/machine:
+    dependencies:
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../codec
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
+
   packages/master:
     dependencies:
       '@gaios/core':
@@ -291,12 +300,18 @@ importers:
       '@gaios/checkpoint':
         specifier: workspace:*
         version: link:../checkpoint
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../codec
       '@gaios/config-sm':
         specifier: workspace:*
         version: link:../config-sm
       '@gaios/core':
         specifier: workspace:*
         version: link:../core
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
       '@gaios/master':
         specifier: workspace:*
         version: link:../master
@@ -325,6 +340,12 @@ importers:
       prom-client:
         specifier: ^15.1.3
         version: 15.1.3
+      valibot:
+        specifier: ^1.6.0
+        version: 1.6.0(typescript@7.0.2)
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
 
   packages/sm-base: {}
 
@@ -2606,6 +2627,14 @@ packages:
     resolution: {integrity: sha512-kiGUalWN+rgBJ/1OHZsBtU4rXZOfj/7rKQxULKlIzwzQSvMJUUNgPwJEEh7gU6xEVxC0ahoOBvN2YI8GH6FNgA==}
     engines: {node: '>=10.12.0'}
 
+  valibot@1.6.0:
+    resolution: {integrity: sha512-r8Cpu38zehdfONp8KbtWDDAFR3S3sklmSm0hAn61yC5WUKJvMr4LTds+c3kQqkjw4bKliHlo29doqZk0mbiTXQ==}
+    peerDependencies:
+      typescript: '>=5'
+    peerDependenciesMeta:
+      typescript:
+        optional: true
+
   which@2.0.2:
     resolution: {integrity: sha512-BLI3Tl1TW3Pvl70l3yq3Y64i+awpwXqsGBYWkkqMtnbXgrMD+yj7rhW0kuEDxzJaYXGjEW5ogapKNMEKNMjibA==}
     engines: {node: '>= 8'}
@@ -2664,6 +2693,9 @@ packages:
   yocto-queue@0.1.0:
     resolution: {integrity: sha512-rVksvsnNCdJ/ohGc6xgPwyN8eheCxsiLM8mxuE/t/mOVqJewPuO1miLpTHQiRgTKCLexL4MeAFVagts7HmNZ2Q==}
     engines: {node: '>=10'}
+
+  zod@4.6.7:
+    resolution: {integrity: sha512-g8W2D2kU6a8untc053fX1uVBKzM7yqAxW/3zwk83+6RyF2+SKOuV+c0wBDhUwzV1PaGapmZH+rmcUzPf+3CGwg==}
 
 snapshots:
 
@@ -4862,6 +4894,10 @@ snapshots:
       '@types/istanbul-lib-coverage': 2.0.6
       convert-source-map: 2.0.0
 
+  valibot@1.6.0(typescript@7.0.2):
+    optionalDependencies:
+      typescript: 7.0.2
+
   which@2.0.2:
     dependencies:
       isexe: 2.0.0
@@ -4908,3 +4944,5 @@ snapshots:
       yargs-parser: 21.1.1
 
   yocto-queue@0.1.0: {}
+
+  zod@4.6.7: {}

@@ -29,6 +29,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'audits',
       'membership',
     ],
+    machines: ['util', 'api', 'requests', 'group'],
     directory: ['util', 'api', 'recovery', 'execution', 'group'],
     metrics: ['api', 'peers', 'checkpoints', 'group'],
     runtime: [
@@ -45,6 +46,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'membership',
       'checkpoints',
       'group',
+      'machines',
       'directory',
     ],
     config: ['api', 'adapters', 'runtime'],
@@ -72,6 +74,13 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'config',
       'runtime',
     ],
+  },
+  'packages/machine/src': {
+    protocol: [],
+    replica: ['protocol'],
+    memory: ['protocol', 'replica'],
+    handle: ['protocol'],
+    '.': ['protocol', 'replica', 'memory', 'handle'],
   },
   'packages/core/src': {
     util: [],

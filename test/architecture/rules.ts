@@ -30,6 +30,9 @@ const pure = (name: string, ...mayImport: string[]): Layer => ({ name, mayImport
 
 const BELOW_RUNTIME = [
   '@gaios/sm-base',
+  '@gaios/codec',
+  '@gaios/machine',
+  '@gaios/machine/caller',
   '@gaios/core',
   '@gaios/master',
   '@gaios/config-sm',
@@ -41,6 +44,7 @@ const BELOW_RUNTIME = [
 export const layers: Readonly<Record<string, Layer>> = {
   'packages/sm-base': pure('@gaios/sm-base'),
   'packages/codec': pure('@gaios/codec', '@gaios/sm-base'),
+  'packages/machine': impure('@gaios/machine', '@gaios/codec', '@gaios/sm-base'),
   'packages/core': pure('@gaios/core', '@gaios/sm-base'),
   'packages/master': pure('@gaios/master', '@gaios/core', '@gaios/sm-base'),
   'packages/config-sm': pure('@gaios/config-sm', '@gaios/core', '@gaios/sm-base'),

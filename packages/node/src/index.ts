@@ -122,6 +122,35 @@ export type {
   TlsOptions,
   WaitTarget,
 } from './api/types.ts';
+export { Machine, unchecked, type MachineLimits, type MachineStatus } from '@gaios/machine';
+export {
+  CallError,
+  groupOfKey,
+  isRejection,
+  reject,
+  type AnyMachine,
+  type Callable,
+  type CommandContext,
+  type EffectsOf,
+  type Handle,
+  type HandleOptions,
+  type MachineCallOptions,
+  type MachineClass,
+  type MachineEffect,
+  type MachineTimer,
+  type Rejection,
+  type Schema,
+  type ViewContext,
+  type WatchedEvent,
+  type WatchOptions,
+} from '@gaios/machine/caller';
+export type {
+  EffectContext,
+  MasterTask,
+  MasterTaskContext,
+  Performer,
+  PerformOptions,
+} from './api/machine-types.ts';
 export { bounded, session } from './api/consistency.ts';
 export { Node } from './node.ts';
 export { optionRows, type OptionName, type OptionRow } from './api/tuning.ts';

@@ -3,6 +3,8 @@
 import { checkRequestId, GaiosError, type RequestId, type SMCtx, type StateMachine } from '@gaios/sm-base';
 import { requireOperation, type MembershipOperation, type Plan } from '@gaios/config-sm';
 import type { Configuration } from '@gaios/core';
+import { replicaOf, smIdOf } from '@gaios/machine';
+import type { AnyMachine, EffectsOf, Handle, HandleOptions, MachineClass } from '@gaios/machine/caller';
 import { systemClock } from './adapters/system-ports.ts';
 import { openAdmin, type AdminServer } from './admin/server.ts';
 import { checkCallOptions, checkTarget, NO_OPTIONS } from './api/call-options.ts';
@@ -10,6 +12,7 @@ import type { CheckpointInfo } from './api/checkpoint-types.ts';
 import { checkConsistency } from './api/consistency.ts';
 import { callHook, GuardedEmitter, guardLogger, guardMetrics } from './api/hooks.ts';
 import { checkpointInstanceOf } from './api/machine-results.ts';
+import type { MasterTask, Performer, PerformOptions } from './api/machine-types.ts';
 import { checkOptions, checkRow, type CheckedOptions } from './api/options.ts';
 import { whyNotRestart, whyNotServing, type Readiness } from './api/readiness.ts';
 import { Telemetry } from './api/telemetry.ts';
@@ -61,7 +64,7 @@ import { version as gaiosVersion } from './version.ts';
  *
  * ```ts
  * const node = await Node.run({ nodeId: 1, nodes, dataDir: './data', stateMachines: () => [new Counter()] });
- * const { result } = await node.propose(0, value, COUNTER_ID);
+ * const total = await node.machine(Counter).add(2);
  * await node.close();
  * ```
  */
@@ -123,6 +126,42 @@ export class Node extends GuardedEmitter implements NodeApi {
   /** The address of the admin port, `host:port`; undefined without the option `adminAddress`. */
   get adminAddress(): string | undefined {
     return this.#admin?.address;
+  }
+
+  // Machines
+
+  /**
+   * The handle by which you call a `Machine` or `SqliteMachine`: a method for each command and view, and `watch`.
+   * Commands through one handle are executed once and in call order. Handles are cheap, so make one wherever you need it.
+   * @throws GaiosError INVALID_ARGUMENT
+   */
+  machine<M extends AnyMachine>(machineClass: MachineClass<M>, options?: HandleOptions): Handle<M> {
+    return this.#runtime.machines.handles(() => this.#timeoutMs).handle(smIdOf(machineClass), options);
+  }
+
+  /**
+   * Has this node perform an effect in the groups whose master it is. Call it on every node. Each entry is performed at
+   * least once, in no order, and attempts may overlap. Returns a function that removes the performer.
+   * @throws GaiosError INVALID_ARGUMENT, UNKNOWN_NAME, MASTER_NOT_USED, CLOSED
+   */
+  perform<M extends AnyMachine, Name extends keyof EffectsOf<M> & string>(
+    machineClass: MachineClass<M>,
+    name: Name,
+    performer: Performer<EffectsOf<M>[Name]>,
+    options: PerformOptions = {},
+  ): () => void {
+    this.#checkCall(NO_OPTIONS);
+    return this.#runtime.machines.perform(machineClass, name, performer, options);
+  }
+
+  /**
+   * Starts `task` each time this node becomes the master of the group, but not before its last run has ended. If it
+   * throws, that is logged and it starts again after a second. Returns a function that ends it for good.
+   * @throws GaiosError INVALID_ARGUMENT, UNKNOWN_GROUP, MASTER_NOT_USED, CLOSED
+   */
+  whileMaster(groupIdx: number, task: MasterTask): () => void {
+    this.#checkCall(NO_OPTIONS);
+    return this.#runtime.machines.whileMaster(groupIdx, task);
   }
 
   // Proposals and reads
@@ -296,11 +335,13 @@ export class Node extends GuardedEmitter implements NodeApi {
    */
   addStateMachine(groupIdx: number, machine: StateMachine): void {
     const group = this.#group(groupIdx);
+    replicaOf(machine);
     // A value that is no machine at all is refused by `add`.
     if (typeof machine?.getCheckpointInstanceId === 'function') checkpointInstanceOf(machine, groupIdx);
     this.#runtime.checkpoints.checkAdded(group, machine);
     group.machines.add(machine);
     group.executor.machineAdded(machine);
+    this.#runtime.machines.added(group, machine);
     this.#runtime.checkpoints.at(groupIdx)?.machineAdded();
   }
 
@@ -640,7 +681,7 @@ export class Node extends GuardedEmitter implements NodeApi {
       ...(options.zone === undefined ? {} : { zone: options.zone }),
       state: this.#state,
       peers: ports.transport.peers(),
-      groups: groups.all.map((group) => groupStatus(group, this.#runtime.checkpoints)),
+      groups: groups.all.map((group) => groupStatus(group, this.#runtime)),
       notices: this.#own.notices,
     };
   }
@@ -707,6 +748,11 @@ export class Node extends GuardedEmitter implements NodeApi {
     // The admin port answers until everything else is closed, so that operators can see that this node is closing.
     this.#closing ??= this.#close();
     return this.#closing;
+  }
+
+  /** Closes the node at the end of `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   // Internals

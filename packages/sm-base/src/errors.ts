@@ -94,6 +94,21 @@ export const errorCodes = {
   /** The group was destroyed while the call was in progress, so there will be no result. */
   GROUP_DESTROYED: 'the group was destroyed',
   GROUP_DRAINING: 'the group is being destroyed',
+  // Machines, and calls through their handles
+  /** The class has no command, view or effect of this name. `facts.known` lists those that it has. */
+  UNKNOWN_NAME: 'the machine has no such member',
+  /** The handler did not run. The outbox shrinks when the master's performers succeed. */
+  BACKLOG_FULL: 'the outbox of the machine is full: its effects are not being performed',
+  /** A copy of the command may have been executed before, so it is not sent again. */
+  SESSION_EXPIRED: 'the session has ended',
+  /** Read the state anew with a view that also returns its cursor, and watch from there. */
+  COMPACTED: 'the events after this cursor are no longer kept',
+  /** `facts.registered` is the number that the machine's first handle with a key has named. */
+  GROUP_COUNT_DIFFERS: 'the keys of the machine are spread over another number of groups',
+  /** No node that runs the group could be reached, or the connection to it was lost. */
+  UNAVAILABLE: 'no node could be reached',
+  /** A log entry or a snapshot needs a newer Gaios, or a newer `version` of the class. */
+  MACHINE_VERSION_NEWER: 'the data was written by a newer version of the machine',
   // State machines with their own database
   /** The code of the state machine threw. The whole batch is rolled back and retried. */
   MACHINE_APPLY_FAILED: 'the state machine failed to execute an operation',

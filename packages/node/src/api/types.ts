@@ -13,6 +13,7 @@ import type {
   TargetMember,
 } from '@gaios/config-sm';
 import type { Member } from '@gaios/core';
+import type { MachineStatus } from '@gaios/machine';
 import type {
   Clock,
   FileSystem,
@@ -401,6 +402,8 @@ export interface GroupStatus {
   readonly checksum: string;
   /** Absent if this node keeps no checkpoints (`checkpoints: false`, or no folder). */
   readonly checkpoints?: CheckpointStatus;
+  /** The group's `Machine`s that can be read; absent if it has none. */
+  readonly machines?: readonly MachineStatus[];
 }
 
 export interface NodeStatus {

@@ -16,6 +16,7 @@ import {
 } from '@gaios/sm-base';
 import type { Configuration, Member, StoredReplica } from '@gaios/core';
 import type { CheckpointStore } from '@gaios/checkpoint';
+import { replicaOf } from '@gaios/machine';
 import type { NodeRecord } from '@gaios/master';
 import type { GroupInfo } from '../api/types.ts';
 import { Balancer, type Balanced } from '../leadership/balancer.ts';
@@ -37,6 +38,7 @@ import { Inbound } from './inbound.ts';
 import { whatIs } from '../api/option-shapes.ts';
 import { invalidOptions, type CheckedOptions } from '../api/options.ts';
 import { LeaseClock, type Moment } from '../peers/lease-clock.ts';
+import { MachineHost } from '../machines/host.ts';
 import { Outbox } from '../driver/outbox.ts';
 import { PeerLiveness } from '../peers/liveness.ts';
 import { PeerSender } from '../peers/peer-sender.ts';
@@ -77,6 +79,7 @@ export class Runtime implements GroupListener {
   readonly groups = new GroupTable();
   readonly directory: DirectoryManager;
   readonly checkpoints: CheckpointManager;
+  readonly machines: MachineHost;
   readonly masterChanged: GroupListener['masterChanged'];
   readonly membershipChanged: GroupListener['membershipChanged'];
   readonly #addressBook: AddressBook;
@@ -232,6 +235,16 @@ export class Runtime implements GroupListener {
       },
       telemetry,
     });
+    this.machines = new MachineHost({
+      clock,
+      random,
+      telemetry,
+      deadlines: this.#deadlines,
+      groups: this.groups,
+      absence: (groupIdx) => this.directory.reconciler.absence(groupIdx),
+      exists: (groupIdx) => this.#exists(groupIdx),
+      useMaster: options.useMaster,
+    });
     const shared = this.#shared(parts, sender);
     const initial = options.nodes.map((node) => ({ ...node, storageId: '' }));
     // A start that is repeated takes the same machines, since some of them may have locked their files already.
@@ -337,6 +350,13 @@ export class Runtime implements GroupListener {
     return this.groups.all.map(({ view }) => view.configuration);
   }
 
+  /** Whether the cluster has the group, as far as this node knows. */
+  #exists(groupIdx: number): boolean {
+    const entry = this.directory.machine.get(groupIdx);
+    if (entry !== undefined) return entry.state !== 'destroyed';
+    return this.groups.at(groupIdx) !== undefined || (groupIdx >= 0 && groupIdx < this.options.groupCount);
+  }
+
   #hasOtherDisk({ nodeId, storageId }: Identity): boolean {
     const bound = this.#configurations
       .flatMap(({ members }) => members)
@@ -378,6 +398,7 @@ export class Runtime implements GroupListener {
 
   #groupStarted(group: Group): void {
     this.#addressBook.set(group.groupIdx, group.peers);
+    this.machines.started(group);
     this.telemetry.gauge('gaios_groups', this.groups.size);
     if (!this.#started) return;
     for (const { nodeId } of this.#addressBook.peers) {
@@ -396,6 +417,7 @@ export class Runtime implements GroupListener {
 
   #groupEnded(group: Group): void {
     this.checkpoints.remove(group.groupIdx);
+    this.machines.ended(group.groupIdx);
     this.#elections.consider(group.leadership);
     this.balancer.forget(group.leadership);
     this.#addressBook.delete(group.groupIdx);
@@ -437,7 +459,10 @@ export class Runtime implements GroupListener {
   }
 
   /** Waits for calls under way, ends the rest, and closes everything. `Node` admits no new calls from then on. */
-  close(): Promise<void> {
+  async close(): Promise<void> {
+    const draining = this.machines.drain(this.options.tuning.closeDrainMs);
+    if (draining !== undefined) await draining;
+    this.machines.close();
     return this.#shutdown.close();
   }
 
@@ -453,6 +478,7 @@ export class Runtime implements GroupListener {
     this.#elections.consider(group);
     this.balancer.consider(group);
     this.directory.check(group);
+    this.machines.changed(group.groupIdx);
   }
 
   gaveUp(group: Balanced): void {
@@ -468,6 +494,7 @@ export class Runtime implements GroupListener {
   executed(groupIdx: number, upTo: number): void {
     this.directory.executed(groupIdx, upTo);
     this.checkpoints.executed(groupIdx);
+    this.machines.changed(groupIdx);
   }
 
   needsCheckpoint(groupIdx: number, from: number): void {
@@ -616,7 +643,11 @@ const machinesOf = (
   const known = options.groupKinds;
   if (kind === '' || known === undefined || known.includes(kind)) {
     const machines: unknown = stateMachines(groupIdx, kind, life);
-    if (Array.isArray(machines)) return machines;
+    if (Array.isArray(machines)) {
+      // A member with a reserved name must be refused before Gaios takes it for one of its own methods.
+      for (const machine of machines) replicaOf(machine);
+      return machines;
+    }
     abandon(machines);
     const problem = `must return an array of machines; it did not for group ${groupIdx}`;
     throw invalidOptions([{ option: 'stateMachines', value: whatIs(machines), problem }]);

@@ -3,8 +3,14 @@
 import type { Group } from '../group/group.ts';
 import type { GroupStatus } from '../api/types.ts';
 import type { CheckpointManager } from '../checkpoints/manager.ts';
+import type { MachineHost } from '../machines/host.ts';
 
-export const groupStatus = (group: Group, checkpoints: CheckpointManager): GroupStatus => {
+interface StatusParts {
+  readonly checkpoints: CheckpointManager;
+  readonly machines: MachineHost;
+}
+
+export const groupStatus = (group: Group, { checkpoints, machines }: StatusParts): GroupStatus => {
   const { view, state, executor, proposals } = group;
   const master = group.master.status;
   return {
@@ -26,6 +32,7 @@ export const groupStatus = (group: Group, checkpoints: CheckpointManager): Group
     membershipSteps: [...group.membership.steps.values(), ...group.disk.lines],
     pendingProposals: proposals.pending,
     ...checkpoints.status(group.groupIdx),
+    ...machines.status(group.groupIdx),
     checksum: executor.checksum.toString(16).padStart(8, '0'),
   };
 };

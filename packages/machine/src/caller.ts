@@ -1,0 +1,44 @@
+/** `@gaios/machine/caller`: what it takes to call a machine. Imports no module of Node, so it runs in a browser. */
+export { resultOf, type CallerClock } from './handle/call.ts';
+export { CallError } from './handle/errors.ts';
+export { Handles, type HandlesParts } from './handle/handles.ts';
+export { groupOfKey } from './handle/keys.ts';
+export type {
+  Handle,
+  HandleOptions,
+  MachineCallOptions,
+  WatchedEvent,
+  WatchOptions,
+} from './handle/types.ts';
+export { formatCursor, parseCursor, type Cursor } from './protocol/cursor.ts';
+export type {
+  AnyMachine,
+  Callable,
+  CommandContext,
+  DefineCallable,
+  EffectsOf,
+  MachineClass,
+  MachineEffect,
+  MachineTimer,
+  Schema,
+  SchemaIssue,
+  SchemaResult,
+  ViewContext,
+} from './protocol/members.ts';
+export { isRejection, reject, type Rejection } from './protocol/rejection.ts';
+export {
+  EVENTS_WAIT_MS,
+  SESSION_WINDOW,
+  type AttemptOptions,
+  type EventPage,
+  type MachineAnswer,
+  type MachineRequest,
+  type MachineService,
+  type MachineTarget,
+  type MemberDescription,
+  type Reply,
+  type ReplyStatus,
+  type RequestKind,
+  type Sequence,
+  type SessionId,
+} from './protocol/service.ts';

@@ -1,0 +1,128 @@
+/** One call of a command or view, from its start to its end, over all attempts. */
+
+import { decodeValue } from '@gaios/codec';
+import { errorCodes, GaiosError, type Clock, type Timer } from '@gaios/sm-base';
+import { Rejection } from '../protocol/rejection.ts';
+import type { AttemptOptions, Reply } from '../protocol/service.ts';
+import { CallError } from './errors.ts';
+
+export type CallerClock = Pick<Clock, 'monotonicMs' | 'setTimer'>;
+
+/** The wait before an attempt that follows `failures` failed ones, ms. */
+export const backoffMs = (failures: number): number => Math.min(250, 2 ** (failures + 1));
+
+export class Call {
+  isOver = false;
+  /** A copy was sent, and it is not known that it will never be executed. */
+  isUnaccounted = false;
+  /** Why the last attempt failed, to explain a timeout. */
+  failure: unknown;
+  timeoutMs: number;
+  signal: AbortSignal | undefined;
+  readonly name: string;
+  argument!: Uint8Array;
+  readonly promise: Promise<unknown>;
+  readonly #clock: CallerClock;
+  readonly #startMs: number;
+  readonly #ended: () => void;
+  #resolve!: (result: unknown) => void;
+  #reject!: (error: CallError) => void;
+  /** Set while the call waits. */
+  #timer: Timer | undefined;
+  #onGivenUp: (() => void) | undefined;
+
+  constructor(name: string, clock: CallerClock, timeoutMs: number, ended: () => void) {
+    this.name = name;
+    this.#clock = clock;
+    this.#startMs = clock.monotonicMs();
+    this.timeoutMs = timeoutMs;
+    this.#ended = ended;
+    this.promise = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+  }
+
+  get leftMs(): number {
+    return Math.ceil(this.#startMs + this.timeoutMs - this.#clock.monotonicMs());
+  }
+
+  /**
+   * Ends the call at its deadline or signal, and then calls `onGivenUp`. During an attempt the service does that
+   * instead, since only it knows the outcome.
+   */
+  wait(onGivenUp?: () => void): void {
+    this.#onGivenUp = onGivenUp;
+    if (this.isOver || this.#timer !== undefined) return;
+    if (this.signal?.aborted === true) return this.handleEvent();
+    this.#timer = this.#clock.setTimer(Math.max(0, this.leftMs), () => this.#giveUp(this.#timeout()));
+    this.signal?.addEventListener('abort', this);
+  }
+
+  stopWaiting(): void {
+    if (this.#timer === undefined) return;
+    this.#timer.cancel();
+    this.#timer = undefined;
+    this.signal?.removeEventListener('abort', this);
+  }
+
+  attempt(): AttemptOptions {
+    this.stopWaiting();
+    return { timeoutMs: Math.max(1, this.leftMs), signal: this.signal };
+  }
+
+  /** For AbortSignal. */
+  handleEvent(): void {
+    this.#giveUp(new GaiosError('ABORTED', undefined, { cause: this.signal?.reason }));
+  }
+
+  /** A reply that the machine has recorded is the truth about all copies. */
+  answer({ status, value }: Reply): void {
+    try {
+      const result = resultOf(this.name, status, value);
+      if (this.#end()) this.#resolve(result);
+    } catch (error) {
+      if (this.#end()) this.#reject(error instanceof CallError ? error : new CallError(error, 'unknown'));
+    }
+  }
+
+  fail(error: unknown): void {
+    if (this.#end()) this.#reject(new CallError(error, this.isUnaccounted ? 'unknown' : 'not-executed'));
+  }
+
+  #giveUp(error: GaiosError): void {
+    this.fail(error);
+    this.#onGivenUp?.();
+  }
+
+  #timeout(): GaiosError {
+    const { failure: cause, timeoutMs } = this;
+    if (!(cause instanceof GaiosError)) return new GaiosError('TIMEOUT', undefined, { facts: { timeoutMs } });
+    if (cause.code === 'NO_QUORUM' || cause.code === 'UNAVAILABLE') return cause;
+    const detail = cause.code === 'TIMEOUT' ? cause.message : `${errorCodes.TIMEOUT}: ${cause.message}`;
+    return new GaiosError('TIMEOUT', detail, { facts: { ...cause.facts, timeoutMs }, cause });
+  }
+
+  #end(): boolean {
+    if (this.isOver) return false;
+    this.isOver = true;
+    this.stopWaiting();
+    this.#ended();
+    return true;
+  }
+}
+
+/**
+ * What a call resolves with.
+ * @throws CallError RESULT_LOST, BACKLOG_FULL; GaiosError for a reply that is none of the recorded ones
+ */
+export const resultOf = (name: string, status: Reply['status'], value: Uint8Array): unknown => {
+  if (status === 'result') return decodeValue(value);
+  if (status === 'rejected') return new Rejection(...(decodeValue(value) as [string, unknown]));
+  if (status === 'backlog-full') throw new CallError(new GaiosError('BACKLOG_FULL'), 'not-executed');
+  if (status !== 'lost') throw new GaiosError('OUTCOME_UNKNOWN', `the machine called ${name} ${status}`);
+  const [reason, path] = decodeValue(value) as [string, string];
+  const why = reason === 'NOT_ENCODABLE' ? 'cannot be encoded' : 'is too large or too deep';
+  const detail = `${name} was executed, but ${path} ${why}`;
+  throw new CallError(new GaiosError('RESULT_LOST', detail, { facts: { name, reason, path } }), 'executed');
+};

@@ -1,0 +1,37 @@
+/** The errors of calls through a handle. */
+
+import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
+
+/** After these, another attempt may succeed, so a handle makes one until its deadline. */
+const TRANSIENT: ReadonlySet<ErrorCode> = new Set([
+  'TIMEOUT',
+  'NO_QUORUM',
+  'UNAVAILABLE',
+  'OVERLOADED',
+  'NOT_A_MEMBER',
+  'NOT_EXECUTED',
+  'OUTCOME_UNKNOWN',
+  'RESULT_LOST',
+] as const);
+
+/** These pass, too, but the caller should know at once. */
+const PASSING: ReadonlySet<ErrorCode> = new Set(['BACKLOG_FULL', 'GROUP_STALLED'] as const);
+
+export const isTransient = (error: unknown): boolean =>
+  error instanceof GaiosError && TRANSIENT.has(error.code);
+
+/** Every failure of a call through a handle. */
+export class CallError extends GaiosError {
+  /** Whether the command has changed the state. For views and watchers it is `not-executed`. */
+  declare readonly outcome: Outcome;
+  /** Whether calling again is safe, and may succeed. Never true if the command may have been executed. */
+  readonly retryable: boolean;
+
+  /** Takes code, message and facts of `error`. What is no `GaiosError` is a failure of the way to the node. */
+  constructor(error: unknown, outcome: Outcome) {
+    const { code, message, facts, cause } =
+      error instanceof GaiosError ? error : new GaiosError('UNAVAILABLE', undefined, { cause: error });
+    super(code, message, { facts, outcome, cause });
+    this.retryable = outcome === 'not-executed' && (TRANSIENT.has(code) || PASSING.has(code));
+  }
+}

@@ -1,0 +1,14 @@
+/** Maps keys to groups. Users' data is where this function put it, so it never changes. */
+
+const POLYNOMIAL = 0xedb8_8320;
+const utf8 = new TextEncoder();
+
+/** The CRC-32 (as in zlib) of the key's UTF-8, modulo `groups`. */
+export const groupOfKey = (key: string, groups: number): number => {
+  let crc = -1;
+  for (const byte of utf8.encode(key)) {
+    crc ^= byte;
+    for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? POLYNOMIAL : 0);
+  }
+  return (~crc >>> 0) % groups;
+};

@@ -1,0 +1,169 @@
+/**
+ * The caller's side of a session (docs/internals/machines.md, "Sessions"). It numbers commands in call order and keeps a
+ * window of them under way. After a failure it lets the attempts under way end, and then sends all that are unanswered
+ * again, in order and under the same numbers.
+ */
+
+import { GaiosError, type Timer } from '@gaios/sm-base';
+import { SESSION_WINDOW } from '../protocol/service.ts';
+import type { MachineService, MachineTarget, Reply, SessionId } from '../protocol/service.ts';
+import { CallQueue } from './call-queue.ts';
+import { backoffMs, type Call, type CallerClock } from './call.ts';
+import { isTransient } from './errors.ts';
+
+interface Slot {
+  readonly number: number;
+  readonly call: Call;
+  isUnderWay: boolean;
+}
+
+export class Session {
+  readonly #service: MachineService;
+  readonly #clock: CallerClock;
+  readonly #target: MachineTarget;
+  /** Calls without a number. */
+  readonly #queue: CallQueue;
+  /** Calls with a number, in its order. Some may be over. */
+  #slots: Slot[] = [];
+  #id: SessionId | undefined;
+  #nextNumber = 1;
+  #isOpening = false;
+  #underWay = 0;
+  /** A slot has to be sent again. Nothing is sent until no attempt is under way and the backoff is over. */
+  #mustRepeat = false;
+  #failures = 0;
+  #backoff: Timer | undefined;
+  /** Why the machine no longer knows this session. */
+  #ended: GaiosError | undefined;
+
+  constructor(service: MachineService, clock: CallerClock, target: MachineTarget) {
+    this.#service = service;
+    this.#clock = clock;
+    this.#target = target;
+    this.#queue = new CallQueue(clock);
+  }
+
+  add(call: Call): void {
+    if (this.#queue.first === undefined && this.#hasRoom()) return this.#begin(call);
+    this.#queue.push(call);
+    this.#advance();
+  }
+
+  /** Fails the calls that wait, and tells the machine, which otherwise keeps the session until it expires. */
+  async close(reason: GaiosError, timeoutMs: number): Promise<void> {
+    this.#backoff?.cancel();
+    this.#queue.failAll(reason);
+    for (const { call, isUnderWay } of this.#slots) {
+      call.isUnaccounted ||= isUnderWay;
+      call.fail(reason);
+    }
+    const session = this.#id;
+    if (session === undefined) return;
+    await this.#service.request({ kind: 'close', ...this.#target, session }, { timeoutMs }).catch(() => {});
+  }
+
+  /** The lowest number that is still awaited. */
+  #floor(): number {
+    while (this.#slots[0]?.call.isOver === true) this.#slots.shift();
+    return this.#slots[0]?.number ?? this.#nextNumber;
+  }
+
+  #hasRoom(): boolean {
+    return this.#id !== undefined && !this.#mustRepeat && this.#nextNumber - this.#floor() < SESSION_WINDOW;
+  }
+
+  readonly #advance = (): void => {
+    if (this.#mustRepeat) {
+      if (this.#underWay === 0)
+        this.#backoff ??= this.#clock.setTimer(backoffMs(this.#failures++), this.#repeat);
+      return;
+    }
+    for (let call = this.#queue.first; call !== undefined; call = this.#queue.first) {
+      if (this.#id === undefined) return void this.#open();
+      if (!this.#hasRoom()) return;
+      this.#queue.shift();
+      this.#begin(call);
+    }
+  };
+
+  async #open(): Promise<void> {
+    if (this.#isOpening) return;
+    this.#isOpening = true;
+    this.#id = await this.#queue.obtain((options) =>
+      this.#service.request({ kind: 'open', ...this.#target }, options),
+    );
+    this.#isOpening = false;
+    this.#nextNumber = 1;
+    this.#advance();
+  }
+
+  #begin(call: Call): void {
+    const slot = { number: this.#nextNumber++, call, isUnderWay: false };
+    this.#slots.push(slot);
+    this.#send(slot);
+  }
+
+  readonly #repeat = (): void => {
+    this.#backoff = undefined;
+    this.#mustRepeat = false;
+    this.#slots = this.#slots.filter(({ call }) => !call.isOver);
+    if (this.#ended !== undefined) this.#leave(this.#ended);
+    const floor = this.#floor();
+    for (const [index, slot] of this.#slots.entries()) {
+      // A command behind a number that was given up would be early, until the floor has passed that number.
+      if (slot.number === floor + index) this.#send(slot);
+      else this.#mustRepeat = true;
+    }
+    this.#advance();
+  };
+
+  /** A command that may have run in the old session must not run again in a new one. */
+  #leave(why: GaiosError): void {
+    const calls = this.#slots.map(({ call }) => call);
+    for (const call of calls) if (call.isUnaccounted) call.fail(why);
+    this.#queue.unshift(calls);
+    this.#slots = [];
+    this.#id = undefined;
+    this.#ended = undefined;
+  }
+
+  #send(slot: Slot): void {
+    const { call, number } = slot;
+    const { groupIdx, smId } = this.#target;
+    const { name, argument } = call;
+    const sequence = { session: this.#id as SessionId, number, floor: this.#floor() };
+    slot.isUnderWay = true;
+    this.#underWay++;
+    this.#service.request({ kind: 'command', groupIdx, smId, name, argument, sequence }, call.attempt()).then(
+      (reply) => this.#settle(slot, () => this.#replied(call, reply)),
+      (error: unknown) => this.#settle(slot, () => this.#failed(call, error)),
+    );
+  }
+
+  #settle(slot: Slot, conclude: () => void): void {
+    slot.isUnderWay = false;
+    this.#underWay--;
+    conclude();
+    if (!slot.call.isOver) {
+      this.#mustRepeat = true;
+      slot.call.wait(this.#advance);
+    }
+    this.#advance();
+  }
+
+  #replied(call: Call, reply: Reply): void {
+    if (reply.status === 'expired') this.#ended = new GaiosError('SESSION_EXPIRED');
+    else if (reply.status !== 'early') {
+      this.#failures = 0;
+      call.answer(reply);
+    }
+  }
+
+  #failed(call: Call, error: unknown): void {
+    const known = error instanceof GaiosError ? error : undefined;
+    if (known?.outcome !== 'not-executed') call.isUnaccounted = true;
+    call.failure = error;
+    if (known?.code === 'FOREIGN_SESSION') this.#ended = known;
+    else if (!isTransient(error)) call.fail(error);
+  }
+}

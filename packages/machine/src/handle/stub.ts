@@ -1,0 +1,185 @@
+/** Stands in for the machine of one group: learns its names, and passes each call to the session or to a view. */
+
+import { encodeValue } from '@gaios/codec';
+import { GaiosError, printable } from '@gaios/sm-base';
+import type { AttemptOptions, EventPage, MachineService, MachineTarget } from '../protocol/service.ts';
+import type { MemberDescription } from '../protocol/service.ts';
+import { CallQueue } from './call-queue.ts';
+import { backoffMs, Call, type CallerClock } from './call.ts';
+import { CallError, isTransient } from './errors.ts';
+import { checkWatchOptions, whyNoCallOptions } from './options.ts';
+import { Session } from './session.ts';
+import type { MachineCallOptions, WatchOptions } from './types.ts';
+import { Watcher } from './watcher.ts';
+
+export interface StubParts {
+  readonly service: MachineService;
+  readonly clock: CallerClock;
+  readonly target: MachineTarget;
+  readonly timeoutMs: () => number;
+  /** Must succeed before anything is asked of the machine. */
+  readonly prepare: (options: AttemptOptions) => Promise<void>;
+  /** Counts a call. @throws GaiosError CLOSED, OVERLOADED */
+  readonly began: () => void;
+  readonly ended: () => void;
+}
+
+/** A call whose member is not known yet. Until then, its first parameter may be the argument or the options. */
+class NamedCall extends Call {
+  parameters: readonly unknown[] = [];
+  /** Why the first parameter cannot be encoded. */
+  encodingError: unknown;
+  /** The names were asked for after this call began. */
+  hasFreshNames = false;
+}
+
+const ARGUMENT = { name: 'argument' };
+const NO_ARGUMENT = encodeValue(undefined);
+
+export class Stub {
+  readonly #parts: StubParts;
+  readonly #session: Session;
+  readonly #queue: CallQueue<NamedCall>;
+  #members: ReadonlyMap<string, MemberDescription> | undefined;
+  #isDescribing = false;
+  /** Watchers that are fetching the present cursor. Calls wait for them, so that they see the events of these calls. */
+  #placing = 0;
+  #closed: GaiosError | undefined;
+
+  constructor(parts: StubParts) {
+    this.#parts = parts;
+    this.#session = new Session(parts.service, parts.clock, parts.target);
+    this.#queue = new CallQueue(parts.clock);
+  }
+
+  call(name: string, parameters: readonly unknown[]): Promise<unknown> {
+    const { clock, timeoutMs, began, ended } = this.#parts;
+    try {
+      began();
+    } catch (error) {
+      return Promise.reject(new CallError(error, 'not-executed'));
+    }
+    const call = new NamedCall(name, clock, timeoutMs(), ended);
+    const member = this.#members?.get(name);
+    call.parameters = parameters;
+    try {
+      // At once, because the caller may change the object after the call.
+      call.argument = member?.takesArgument === false ? NO_ARGUMENT : encodeValue(parameters[0], ARGUMENT);
+    } catch (error) {
+      call.encodingError = error;
+    }
+    if (member !== undefined && this.#placing === 0 && this.#queue.first === undefined)
+      this.#start(call, member);
+    else {
+      const last = parameters.at(-1);
+      if (last !== undefined && whyNoCallOptions(last) === undefined) this.#apply(call, last);
+      call.hasFreshNames = this.#members === undefined;
+      this.#queue.push(call);
+      this.#advance();
+    }
+    return call.promise;
+  }
+
+  /** @throws GaiosError INVALID_ARGUMENT */
+  watch(options: WatchOptions = {}): Watcher {
+    checkWatchOptions(options);
+    const { after, signal } = options;
+    if (after === undefined) this.#placing++;
+    const placed = (): void => {
+      this.#placing--;
+      this.#advance();
+    };
+    return new Watcher({ clock: this.#parts.clock, page: this.#page, after, signal, placed });
+  }
+
+  close(error: GaiosError, timeoutMs: number): Promise<void> {
+    this.#closed = error;
+    this.#queue.failAll(error);
+    return this.#session.close(error, timeoutMs);
+  }
+
+  readonly #page = async (after: string | undefined, options: AttemptOptions): Promise<EventPage> => {
+    const { service, target, prepare } = this.#parts;
+    if (this.#closed !== undefined) throw this.#closed;
+    await prepare(options);
+    return service.request({ kind: 'events', ...target, after }, options);
+  };
+
+  #advance(): void {
+    for (let call = this.#queue.first; call !== undefined && this.#placing === 0; call = this.#queue.first) {
+      const member = this.#members?.get(call.name);
+      if (this.#members === undefined || (member === undefined && !call.hasFreshNames)) {
+        // The nodes may have been upgraded since they told their names.
+        call.hasFreshNames = true;
+        return void this.#describe();
+      }
+      this.#queue.shift();
+      call.stopWaiting();
+      if (member === undefined) call.fail(unknownName(call.name, [...this.#members.keys()]));
+      else this.#start(call, member);
+    }
+  }
+
+  async #describe(): Promise<void> {
+    if (this.#isDescribing) return;
+    const { service, target, prepare } = this.#parts;
+    this.#isDescribing = true;
+    this.#members = undefined;
+    const members = await this.#queue.obtain(async (options) => {
+      await prepare(options);
+      return service.request({ kind: 'describe', ...target }, options);
+    });
+    this.#isDescribing = false;
+    this.#members = members && new Map(members.map((member) => [member.name, member]));
+    this.#advance();
+  }
+
+  #start(call: NamedCall, { name, kind, takesArgument }: MemberDescription): void {
+    const at = takesArgument ? 1 : 0;
+    const options = call.parameters[at];
+    const tooMany = call.parameters.length > at + 1 ? 'there are too many parameters' : undefined;
+    const why = tooMany ?? (options === undefined ? undefined : whyNoCallOptions(options));
+    if (why !== undefined) {
+      const takes = takesArgument
+        ? 'takes one argument, and then options'
+        : 'has no schema, and takes only options';
+      return call.fail(new GaiosError('INVALID_ARGUMENT', `${name} ${takes}: ${why}`, { facts: { name } }));
+    }
+    if (!takesArgument) call.argument = NO_ARGUMENT;
+    else if (call.encodingError !== undefined) return call.fail(call.encodingError);
+    this.#apply(call, options);
+    if (call.signal?.aborted === true) call.handleEvent();
+    else if (kind === 'command') this.#session.add(call);
+    else this.#view(call, 0);
+  }
+
+  #apply(call: Call, options: unknown): void {
+    const { timeoutMs = this.#parts.timeoutMs(), signal } = (options ?? {}) as MachineCallOptions;
+    call.timeoutMs = timeoutMs;
+    call.signal = signal;
+  }
+
+  #view(call: Call, failures: number): void {
+    if (call.isOver) return;
+    if (this.#closed !== undefined) return call.fail(this.#closed);
+    const { service, clock, target } = this.#parts;
+    const { name, argument } = call;
+    service
+      .request({ kind: 'view', groupIdx: target.groupIdx, smId: target.smId, name, argument }, call.attempt())
+      .then(
+        (reply) => call.answer(reply),
+        (error: unknown) => {
+          if (!isTransient(error)) return call.fail(error);
+          call.failure = error;
+          call.wait();
+          return void clock.setTimer(backoffMs(failures), () => this.#view(call, failures + 1));
+        },
+      );
+  }
+}
+
+const unknownName = (name: string, known: readonly string[]): GaiosError => {
+  const shown = printable(name.slice(0, 80));
+  const detail = `the machine has no command or view "${shown}"; it has ${known.join(', ') || 'none'}`;
+  return new GaiosError('UNKNOWN_NAME', detail, { facts: { name: shown, known } });
+};

@@ -1,0 +1,50 @@
+/** The type of a handle, inferred from the class of its machine. */
+
+import type { AnyMachine, Callable } from '../protocol/members.ts';
+
+export interface MachineCallOptions {
+  /** Covers the whole call with all its repeats, ms. Default: that of the node or client. */
+  readonly timeoutMs?: number | undefined;
+  /** Ends the call with ABORTED. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Which group's machine is meant. Default: that of group 0. */
+export type HandleOptions =
+  | { readonly groupIdx?: number | undefined; readonly key?: undefined; readonly groups?: undefined }
+  | {
+      /** Is mapped to one of the groups 0 to `groups` - 1. */
+      readonly key: string;
+      /** The same in all handles of the machine, for ever. Another number fails with GROUP_COUNT_DIFFERS. */
+      readonly groups: number;
+      readonly groupIdx?: undefined;
+    };
+
+export interface WatchOptions {
+  /** The cursor of the last event that you have seen, or one that a view has returned. Default: the present one. */
+  readonly after?: string | undefined;
+  /** Ends the iteration, without an error. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface WatchedEvent<Event> {
+  readonly event: Event;
+  /** Pass it as `after` to go on behind this event. */
+  readonly cursor: string;
+}
+
+/** A method for each command and view of the machine. They reject with `CallError`. */
+export type Handle<M extends AnyMachine> = {
+  readonly [
+    K in keyof M as K extends '~event' ? never : M[K] extends Callable ? K : never
+  ]: M[K] extends Callable<infer Arguments, infer Result>
+    ? (...parameters: [...Arguments, options?: MachineCallOptions]) => Promise<Result>
+    : never;
+} & {
+  /**
+   * The machine's events in order, without gaps or repeats. It waits through outages. Without `after`, it gets the
+   * events of all commands that are called later through this handle. Throws COMPACTED if the feed has dropped the next
+   * event, and FOREIGN_SESSION for a cursor of another machine, or from before a repair or restore.
+   */
+  watch(options?: WatchOptions): AsyncIterableIterator<WatchedEvent<M['~event']>>;
+};

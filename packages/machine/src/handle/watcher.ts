@@ -1,0 +1,101 @@
+/** Reads a machine's feed. It asks for the next page only when the last is used up, so a slow reader costs nothing. */
+
+import { decodeState } from '@gaios/codec';
+import { formatCursor, parseCursor } from '../protocol/cursor.ts';
+import type { AttemptOptions, EventPage } from '../protocol/service.ts';
+import { backoffMs, type CallerClock } from './call.ts';
+import { CallError, isTransient } from './errors.ts';
+import type { WatchedEvent } from './types.ts';
+
+/** How long a node may take to make sure that it is not cut off. It doubles with each failure, for slow networks. */
+const BARRIER_MS = 1_000;
+const BARRIER_MAX_MS = 8_000;
+
+export interface WatcherParts {
+  readonly clock: CallerClock;
+  readonly page: (after: string | undefined, options: AttemptOptions) => Promise<EventPage>;
+  readonly after: string | undefined;
+  readonly signal: AbortSignal | undefined;
+  /** Called once, when a watcher without a cursor has got one, or has ended. */
+  readonly placed: () => void;
+}
+
+export class Watcher implements AsyncIterableIterator<WatchedEvent<unknown>> {
+  readonly #parts: WatcherParts;
+  /** A generator alone would end only after the `next` that is under way, which may wait for ever. */
+  readonly #stop = new AbortController();
+  readonly #events: AsyncGenerator<WatchedEvent<unknown>, undefined>;
+
+  constructor(parts: WatcherParts) {
+    this.#parts = parts;
+    const { signal, after } = parts;
+    if (signal?.aborted === true) this.#stop.abort();
+    else signal?.addEventListener('abort', this);
+    // Now and not at the first `next`, which may come after commands whose events the user expects.
+    const start = after === undefined ? this.#present() : Promise.resolve(after);
+    start.catch(() => {});
+    this.#events = this.#read(start);
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  next(): Promise<IteratorResult<WatchedEvent<unknown>, undefined>> {
+    return this.#events.next();
+  }
+
+  return(): Promise<IteratorResult<WatchedEvent<unknown>, undefined>> {
+    this.handleEvent();
+    return this.#events.return(undefined);
+  }
+
+  /** For AbortSignal. */
+  handleEvent(): void {
+    this.#parts.signal?.removeEventListener('abort', this);
+    this.#stop.abort();
+  }
+
+  async #present(): Promise<string | undefined> {
+    try {
+      return (await this.#page(undefined))?.cursor;
+    } finally {
+      this.#parts.placed();
+    }
+  }
+
+  async *#read(start: Promise<string | undefined>): AsyncGenerator<WatchedEvent<unknown>, undefined> {
+    try {
+      let cursor = await start;
+      while (cursor !== undefined) {
+        const page = await this.#page(cursor);
+        if (page === undefined) break;
+        const position = parseCursor(cursor);
+        for (const [index, bytes] of page.events.entries()) {
+          if (this.#stop.signal.aborted) break;
+          cursor = formatCursor({ ...position, number: position.number + index + 1 });
+          yield { event: decodeState(bytes), cursor };
+        }
+      }
+      return undefined;
+    } finally {
+      this.handleEvent();
+    }
+  }
+
+  /** Undefined if the watcher has ended. */
+  async #page(after: string | undefined): Promise<EventPage | undefined> {
+    const { clock, page } = this.#parts;
+    const { signal } = this.#stop;
+    for (let failures = 0; !signal.aborted; failures++) {
+      try {
+        return await page(after, { timeoutMs: Math.min(BARRIER_MAX_MS, BARRIER_MS * 2 ** failures), signal });
+      } catch (error) {
+        if (signal.aborted) break;
+        if (!isTransient(error)) throw new CallError(error, 'not-executed');
+      }
+      await new Promise<void>((resolve) => void clock.setTimer(backoffMs(failures), resolve));
+    }
+    return undefined;
+  }
+}

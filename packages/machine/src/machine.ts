@@ -1,0 +1,144 @@
+/** `Machine`, the class that users extend for a state that fits into memory (docs/machines.md). */
+
+import { createHash } from 'node:crypto';
+import { GaiosError, SnapshotStateMachine, type ExecuteContext, type QueryContext } from '@gaios/sm-base';
+import type { Snapshot } from '@gaios/sm-base';
+import { MemoryStore } from './memory/memory-store.ts';
+import { decodeSnapshot, encodeSnapshot, versionOf } from './memory/snapshot.ts';
+import type { AnyMachine, CommandContext, DefineCallable, ViewContext } from './protocol/members.ts';
+import type { MachineEffect, MachineTimer } from './protocol/members.ts';
+import type { MachineLimits } from './replica/limits.ts';
+import { defineCommand, defineView } from './replica/members.ts';
+import { MachineReplica, REPLICA } from './replica/replica.ts';
+
+/**
+ * ```ts
+ * class Counter extends Machine<{ total: number }> {
+ *   static readonly smId = 1;
+ *   state = { total: 0 };
+ *   add = this.command(z.int(), (amount) => {
+ *     this.state.total += amount;
+ *     this.emit({ total: this.state.total });
+ *     return this.state.total;
+ *   });
+ *   total = this.view(() => this.state.total);
+ * }
+ * ```
+ *
+ * The names of the public fields are stored in the log: never remove or change a command or timer that was released.
+ * When the shape of `state` changes, raise `static version` (default 1) and write `static migrate(state, fromVersion)`.
+ */
+export abstract class Machine<Event = never> extends SnapshotStateMachine implements AnyMachine<Event> {
+  /** All that is saved. Plain data, which shares no object with anything outside. */
+  abstract state: unknown;
+  /** That of the class. */
+  readonly smId: number;
+  declare readonly '~event': Event;
+
+  /**
+   * Defines a change of the state. The handler runs on every replica, so it must depend only on the state, its argument
+   * and `at`. If it throws, the group stalls; to refuse a call, return `reject(code)`.
+   */
+  protected readonly command: DefineCallable<CommandContext> = defineCommand;
+  /** Defines a linearizable read. The handler must change nothing. If it throws, only its caller fails. */
+  protected readonly view: DefineCallable<ViewContext> = defineView;
+
+  readonly #replica: MachineReplica;
+  #store = new MemoryStore();
+  /** An operation threw after it may have changed the state, which no retry can undo. */
+  #failure: { readonly error: unknown } | undefined;
+
+  /** @throws GaiosError INVALID_ARGUMENT if the static members are missing or invalid */
+  constructor() {
+    super();
+    versionOf(this.constructor);
+    this.#replica = new MachineReplica({
+      machine: this,
+      base: Machine.prototype,
+      read: (_, body) => body(this.#soundStore()),
+    });
+    this.smId = this.#replica.smId;
+  }
+
+  /** Defines a kind of timer. The handler runs as that of a command does, with the payload that was given to `set`. */
+  protected timer<Payload = undefined>(
+    handler: (payload: Payload, at: CommandContext) => void,
+  ): MachineTimer<Payload> {
+    return this.#replica.timer(handler);
+  }
+
+  /** Defines a kind of work outside the machine, which `node.perform` does. */
+  protected effect<Payload = undefined>(): MachineEffect<Payload> {
+    return this.#replica.effect();
+  }
+
+  /** Appends an event to the feed that `watch` reads. Use it in commands and timers only. */
+  protected emit(event: Event): void {
+    this.#replica.emit(event);
+  }
+
+  /** Changes limits of sessions, feed and outbox. Use it in commands and timers only. */
+  protected setLimits(limits: Partial<MachineLimits>): void {
+    this.#replica.setLimits(limits);
+  }
+
+  // What Gaios calls
+
+  [REPLICA](): MachineReplica {
+    return this.#replica;
+  }
+
+  override execute(value: Uint8Array, { groupIdx, nowMs }: ExecuteContext): unknown {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    this.#replica.serve(groupIdx);
+    try {
+      return this.#replica.execute(this.#store, value, nowMs);
+    } catch (error) {
+      this.#failure = { error };
+      throw error;
+    }
+  }
+
+  override query(query: unknown, { groupIdx }: QueryContext): unknown {
+    return this.#replica.view(groupIdx, query);
+  }
+
+  override getCheckpointInstanceId(groupIdx: number): number {
+    this.#replica.serve(groupIdx);
+    return super.getCheckpointInstanceId(groupIdx);
+  }
+
+  override beginSnapshot(): Snapshot {
+    const bytes = this.#replica.blocking('snapshot', () => this.#encode());
+    return { bytes: once(bytes), abort: () => {} };
+  }
+
+  override async loadSnapshot(_groupIdx: number, pieces: AsyncIterable<Uint8Array>): Promise<void> {
+    const all: Uint8Array[] = [];
+    for await (const piece of pieces) all.push(piece);
+    const { state, store } = decodeSnapshot(this.constructor, Buffer.concat(all));
+    this.state = state;
+    this.#store = store;
+    this.#failure = undefined;
+  }
+
+  override stateHash(): Uint8Array {
+    return this.#replica.blocking('hash', () => createHash('sha256').update(this.#encode()).digest());
+  }
+
+  #encode(): Uint8Array {
+    return encodeSnapshot(this.constructor, { state: this.state, store: this.#soundStore() });
+  }
+
+  #soundStore(): MemoryStore {
+    if (this.#failure === undefined) return this.#store;
+    const { error } = this.#failure;
+    const detail = `the machine serves nothing until it is restarted: ${(error as Error).message}`;
+    throw new GaiosError('GROUP_STALLED', detail, { facts: { smId: this.smId }, cause: error });
+  }
+}
+
+// oxlint-disable-next-line typescript/require-await -- the contract of snapshots is asynchronous
+async function* once(bytes: Uint8Array): AsyncIterable<Uint8Array> {
+  yield bytes;
+}

@@ -1,0 +1,29 @@
+/** A position in a machine's feed of events, as text, so that it can be stored, and sent in a URL or a header. */
+
+import { GaiosError, printable } from '@gaios/sm-base';
+
+export interface Cursor {
+  readonly gid: number;
+  readonly groupIdx: number;
+  readonly smId: number;
+  /** The last event that was seen; the first event has the number 1. */
+  readonly number: number;
+}
+
+export const formatCursor = ({ gid, groupIdx, smId, number }: Cursor): string =>
+  `${gid}.${groupIdx}.${smId}.${number}`;
+
+/** @throws GaiosError INVALID_ARGUMENT */
+export const parseCursor = (text: unknown): Cursor => {
+  const parts = typeof text === 'string' ? /^(\d{1,16})\.(\d{1,5})\.(\d{1,8})\.(\d{1,15})$/.exec(text) : null;
+  if (parts === null) {
+    const found =
+      typeof text === 'string' ? `"${printable(text.slice(0, 80))}"` : `a value of type ${typeof text}`;
+    throw new GaiosError(
+      'INVALID_ARGUMENT',
+      `${found} is no cursor: pass one that an event or a view gave you`,
+    );
+  }
+  const [gid, groupIdx, smId, number] = parts.slice(1).map(Number) as [number, number, number, number];
+  return { gid, groupIdx, smId, number };
+};

@@ -1,0 +1,98 @@
+/** The types of a machine's members, from which the type of its handle is inferred. */
+
+/** The part of Standard Schema, version 1, that Gaios uses. zod, valibot and ArkType implement it. */
+export interface Schema<Input = unknown, Output = Input> {
+  readonly '~standard': {
+    readonly version: 1;
+    readonly vendor: string;
+    readonly validate: (value: unknown) => SchemaResult<Output> | Promise<SchemaResult<Output>>;
+    readonly types?: { readonly input: Input; readonly output: Output } | undefined;
+  };
+}
+
+export type SchemaResult<Output> =
+  { readonly value: Output; readonly issues?: undefined } | { readonly issues: readonly SchemaIssue[] };
+
+export interface SchemaIssue {
+  readonly message: string;
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+}
+
+/** Given to the handlers of commands and timers. The same on all replicas. */
+export interface CommandContext {
+  /** The agreed time of the operation, in ms since 1970. It never decreases. */
+  readonly nowMs: number;
+}
+
+export interface ViewContext {
+  /** The agreed time of the machine's last operation, however long ago that was. */
+  readonly nowMs: number;
+  /** A `watch` after this cursor gets exactly the events that the view has not seen. */
+  readonly cursor: string;
+}
+
+/** A command or a view. `Arguments` is empty if it has no schema. */
+export interface Callable<Arguments extends readonly unknown[] = readonly unknown[], Result = unknown> {
+  readonly kind: 'command' | 'view';
+  /** For inference only. */
+  readonly '~types'?: { readonly arguments: Arguments; readonly result: Result };
+}
+
+/** Refuses an `async` handler at compile time. */
+type Synchronous<Result> = [Extract<Result, PromiseLike<unknown>>] extends [never]
+  ? unknown
+  : 0 extends 1 & Result
+    ? unknown
+    : 'a handler must be synchronous';
+
+/** `this.command` and `this.view`. */
+export interface DefineCallable<Context> {
+  <Input, Output, Result>(
+    schema: Schema<Input, Output>,
+    handler: ((argument: Output, at: Context) => Result) & Synchronous<Result>,
+  ): Callable<[argument: Input], Result>;
+  <Result>(handler: ((at: Context) => Result) & Synchronous<Result>): Callable<[], Result>;
+}
+
+/** A payload may be left out if it may be undefined. */
+type Optional<Payload> = undefined extends Payload ? [payload?: Payload] : [payload: Payload];
+
+/** Timers of one kind, each under a key. Use it in commands and timers only. */
+export interface MachineTimer<Payload = undefined> {
+  readonly kind: 'timer';
+  /** Sets the timer with this key, or replaces it. A time that has passed, or NaN, means now. */
+  set(key: string, atMs: number, ...payload: Optional<Payload>): void;
+  /** Returns whether the timer was set and had not fired. */
+  cancel(key: string): boolean;
+}
+
+/** Work outside the machine, which the master does with `node.perform`. Use it in commands and timers only. */
+export interface MachineEffect<Payload = undefined> {
+  readonly kind: 'effect';
+  /** Adds an entry to the outbox, and returns its id. */
+  add(...payload: Optional<Payload>): string;
+  /** For inference only. */
+  readonly '~payload'?: Payload;
+}
+
+/** What handles need to know of `Machine` and `SqliteMachine`. */
+export interface AnyMachine<Event = unknown> {
+  readonly smId: number;
+  /** For inference only. */
+  readonly '~event': Event;
+}
+
+export interface MachineClass<M extends AnyMachine = AnyMachine> {
+  readonly smId: number;
+  readonly prototype: M;
+  readonly name: string;
+}
+
+/** The names of a machine's effects, each with the type of its payload. */
+export type EffectsOf<M> = {
+  [K in keyof M as M[K] extends { readonly kind: 'effect' } ? K : never]: M[K] extends {
+    readonly '~payload'?: infer Payload;
+  }
+    ? Payload
+    : never;
+};

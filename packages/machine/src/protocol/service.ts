@@ -1,0 +1,109 @@
+/**
+ * What a handle asks of a node, and what it gets back. Both are plain data with users' values already encoded, so the
+ * same handle works in the node's own process and over a network.
+ */
+
+export interface MachineTarget {
+  readonly groupIdx: number;
+  readonly smId: number;
+}
+
+export interface SessionId {
+  /** The history of the group in which the session was opened. */
+  readonly gid: number;
+  /** The nonce of the entry that opened it, as 32 hex digits. */
+  readonly id: string;
+}
+
+/** The place of a command in its session. */
+export interface Sequence {
+  readonly session: SessionId;
+  /** From 1. */
+  readonly number: number;
+  /** The lowest number whose reply the caller still awaits; less than `SESSION_WINDOW` below `number`. */
+  readonly floor: number;
+}
+
+/** The most commands that a session has under way, and so the most replies that a machine keeps for it. */
+export const SESSION_WINDOW = 64;
+
+/**
+ * These four are recorded in the session, and a repeat gets them again:
+ * - `result`: `value` is what the handler returned.
+ * - `rejected`: `value` is `[code, details]`.
+ * - `lost`: the handler ran, but what it returned cannot be encoded. `value` is `[error code, path]`.
+ * - `backlog-full`: the handler did not run.
+ *
+ * With the others, this copy of the command changed nothing:
+ * - `early`: an earlier command of the session is missing.
+ * - `stale`: the number is below the session's floor.
+ * - `expired`: the session has ended.
+ * - `undecodable`: the bytes are no entry.
+ */
+export type ReplyStatus =
+  'result' | 'rejected' | 'lost' | 'backlog-full' | 'early' | 'stale' | 'expired' | 'undecodable';
+
+export interface Reply {
+  readonly status: ReplyStatus;
+  readonly value: Uint8Array;
+}
+
+export interface MemberDescription {
+  readonly name: string;
+  readonly kind: 'command' | 'view';
+  readonly takesArgument: boolean;
+}
+
+export interface EventPage {
+  /** Consecutive events; none if nothing has happened for `EVENTS_WAIT_MS`. */
+  readonly events: readonly Uint8Array[];
+  /** The cursor of the last of them, or else the present one. */
+  readonly cursor: string;
+}
+
+/** How long a node waits for an event before it makes sure that it is not cut off, and answers with none. */
+export const EVENTS_WAIT_MS = 1_500;
+
+interface Exchanges {
+  describe: [request: unknown, answer: readonly MemberDescription[]];
+  open: [request: unknown, answer: SessionId];
+  close: [request: { readonly session: SessionId }, answer: undefined];
+  /** Without `sequence`, each copy is executed. */
+  command: [
+    request: {
+      readonly name: string;
+      readonly argument: Uint8Array;
+      readonly sequence: Sequence | undefined;
+    },
+    answer: Reply,
+  ];
+  view: [request: { readonly name: string; readonly argument: Uint8Array }, answer: Reply];
+  /** Without `after`, the answer is the present cursor, and comes without a wait. */
+  events: [request: { readonly after: string | undefined }, answer: EventPage];
+  /** Registers over how many groups the machine's keys are spread. The answer is the number that was first. */
+  groups: [request: { readonly groups: number }, answer: number];
+}
+
+export type RequestKind = keyof Exchanges;
+export type MachineRequest<K extends RequestKind = RequestKind> = {
+  [Kind in K]: { readonly kind: Kind } & MachineTarget & Exchanges[Kind][0];
+}[K];
+export type MachineAnswer<K extends RequestKind = RequestKind> = Exchanges[K][1];
+
+export interface AttemptOptions {
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface MachineService {
+  /**
+   * Makes one attempt, and settles when `signal` aborts or `timeoutMs` have passed, at the latest. For `events`, the
+   * wait for an event comes on top. Requests that are made one after the other should reach the log in that order.
+   *
+   * Never throws. Rejects with a `GaiosError` whose `outcome` is `not-executed` only if this copy never will be.
+   */
+  request<K extends RequestKind>(
+    request: MachineRequest<K> & { readonly kind: K },
+    options: AttemptOptions,
+  ): Promise<MachineAnswer<K>>;
+}

@@ -1,0 +1,37 @@
+/** The rules of the feed of events (docs/events.md). */
+
+import type { Header, Store } from './store.ts';
+
+/** The most events in one answer to a watcher, and the bytes after which no further one is added. */
+const PAGE_EVENTS_MAX = 256;
+const PAGE_BYTES_MAX = 256 * 1024;
+
+/** The newest event always stays, however large it is. */
+export const appendEvent = (store: Store, header: Header, event: Uint8Array): void => {
+  store.putEvent(++header.eventsEmitted, event);
+  header.events++;
+  header.eventBytes += event.length;
+  const { eventsMax, eventBytesMax } = header.limits;
+  while (header.events > 1 && (header.events > eventsMax || header.eventBytes > eventBytesMax)) {
+    header.eventBytes -= store.deleteEvent(header.eventsEmitted - header.events + 1);
+    header.events--;
+  }
+};
+
+/** The next events after the one with this number. `compacted`: the feed has dropped the first of them. */
+export const eventsAfter = (
+  store: Store,
+  header: Header,
+  number: number,
+): readonly Uint8Array[] | 'compacted' | 'ahead' => {
+  if (number > header.eventsEmitted) return 'ahead';
+  if (number < header.eventsEmitted - header.events) return 'compacted';
+  const last = Math.min(header.eventsEmitted, number + PAGE_EVENTS_MAX);
+  const events: Uint8Array[] = [];
+  for (let next = number + 1, bytes = 0; next <= last && bytes < PAGE_BYTES_MAX; next++) {
+    const event = store.event(next);
+    events.push(event);
+    bytes += event.length;
+  }
+  return events;
+};

@@ -1,0 +1,56 @@
+/**
+ * The limits that affect execution. They are in the state and change only through the log, since replicas with different
+ * limits would diverge. For the same reason the defaults are a stored format, and never change.
+ */
+
+import { GaiosError, printable } from '@gaios/sm-base';
+
+export interface MachineLimits {
+  /** A session ends when it was silent for this long. Default: one hour. */
+  readonly sessionTtlMs: number;
+  /** Beyond this many sessions, the longest silent one ends. Default 100,000. */
+  readonly sessionsMax: number;
+  /** The same for the bytes of all results that sessions keep for repeats. Default 64 MiB. */
+  readonly sessionBytesMax: number;
+  /** Beyond this many events, the feed drops the oldest. Default 10,000. */
+  readonly eventsMax: number;
+  /** The same for their bytes. Default 16 MiB. */
+  readonly eventBytesMax: number;
+  /** With this many entries in the outbox, timers wait and commands fail with BACKLOG_FULL. Default 10,000. */
+  readonly effectsMax: number;
+  /** The same for the bytes of their payloads. Default 64 MiB. */
+  readonly effectBytesMax: number;
+}
+
+const MIB = 1024 * 1024;
+
+export const DEFAULT_LIMITS: MachineLimits = Object.freeze({
+  sessionTtlMs: 3_600_000,
+  sessionsMax: 100_000,
+  sessionBytesMax: 64 * MIB,
+  eventsMax: 10_000,
+  eventBytesMax: 16 * MIB,
+  effectsMax: 10_000,
+  effectBytesMax: 64 * MIB,
+});
+
+/** The most timers that one command or tick fires, which bounds the time that it takes. */
+export const TIMERS_PER_OPERATION = 100;
+/** The most sessions that an `open` ends for their age. More than one, so that they go faster than they come. */
+export const EXPIRIES_PER_OPEN = 8;
+
+/** @throws GaiosError INVALID_ARGUMENT */
+export const changedLimits = (limits: MachineLimits, changes: Partial<MachineLimits>): MachineLimits => {
+  const changed = { ...limits };
+  for (const [name, value] of Object.entries(changes)) {
+    if (!Object.hasOwn(DEFAULT_LIMITS, name)) {
+      const known = Object.keys(DEFAULT_LIMITS).join(', ');
+      throw new GaiosError('INVALID_ARGUMENT', `${printable(name)} is no limit; there are ${known}`);
+    }
+    if (value === undefined) continue;
+    if (!Number.isSafeInteger(value) || value < 1)
+      throw new GaiosError('INVALID_ARGUMENT', `the limit ${name} must be a positive integer`);
+    changed[name as keyof MachineLimits] = value;
+  }
+  return changed;
+};

@@ -1,0 +1,97 @@
+/** Defines the members of a machine, and finds their names. */
+
+import { GaiosError, printable, RESERVED_SM_ID } from '@gaios/sm-base';
+import type { CommandContext, DefineCallable, Schema, ViewContext } from '../protocol/members.ts';
+
+type Handler = (...parameters: unknown[]) => unknown;
+
+export interface CallableMember {
+  readonly kind: 'command' | 'view';
+  readonly schema: Schema | undefined;
+  readonly handler: (argument: unknown, at: CommandContext | ViewContext) => unknown;
+}
+
+export interface TimerMember {
+  readonly kind: 'timer';
+  readonly handler: (payload: unknown, at: CommandContext) => unknown;
+}
+
+export type Member = CallableMember | TimerMember | { readonly kind: 'effect' };
+
+/** Tells members from the other fields of a machine. */
+const BRAND = Symbol('member');
+
+export const asMember = <M extends Member>(member: M): M => Object.assign(member, { [BRAND]: true });
+
+const isMember = (value: unknown): value is Member =>
+  typeof value === 'object' && value !== null && BRAND in value;
+
+const define =
+  (kind: CallableMember['kind']) =>
+  (first: unknown, second?: unknown): CallableMember => {
+    if (second === undefined && !isSchema(first)) {
+      const handler = checkHandler(kind, first);
+      return asMember({ kind, schema: undefined, handler: (_: unknown, at: unknown) => handler(at) });
+    }
+    if (!isSchema(first))
+      throw invalid(
+        `a ${kind} with an argument needs a Standard Schema first, such as one of zod or valibot`,
+      );
+    return asMember({ kind, schema: first, handler: checkHandler(kind, second) });
+  };
+
+export const defineCommand = define('command') as DefineCallable<CommandContext>;
+export const defineView = define('view') as DefineCallable<ViewContext>;
+
+/** Some libraries' schemas are functions. */
+const isSchema = (value: unknown): value is Schema =>
+  typeof (value as Partial<Schema> | null | undefined)?.['~standard']?.validate === 'function';
+
+/** @throws GaiosError INVALID_ARGUMENT */
+export const checkHandler = (kind: Member['kind'], handler: unknown): Handler => {
+  if (typeof handler !== 'function') throw invalid(`a ${kind} needs a function as its handler`);
+  if (Object.prototype.toString.call(handler) !== '[object Function]')
+    throw invalid(
+      `the handler of a ${kind} must be a synchronous function; for work that waits, use an effect`,
+    );
+  return handler as Handler;
+};
+
+/** @throws GaiosError INVALID_ARGUMENT */
+export const smIdOf = (machineClass: unknown): number => {
+  const { smId, name } = (machineClass ?? {}) as { smId?: unknown; name?: unknown };
+  if (typeof machineClass !== 'function')
+    throw invalid('a machine is named by its class, and not by an object, a number or a name');
+  if (Number.isInteger(smId) && (smId as number) >= 1 && (smId as number) < RESERVED_SM_ID)
+    return smId as number;
+  throw invalid(
+    `the class ${String(name)} needs \`static smId\`, an integer from 1 to ${RESERVED_SM_ID - 1}`,
+  );
+};
+
+/** Those of a handle, and the fields of the base classes. */
+const RESERVED = ['then', 'watch', 'toJSON', 'smId', 'command', 'view', 'state', 'migrations'];
+
+/**
+ * The members in the public fields of a constructed machine. `base` is the prototype of the class that it extends.
+ * @throws GaiosError INVALID_ARGUMENT
+ */
+export const collectMembers = (machine: object, base: object): ReadonlyMap<string, Member> => {
+  const members = new Map<string, Member>();
+  for (const [name, member] of Object.entries(machine)) {
+    if (!isMember(member)) continue;
+    const where = `${machine.constructor.name}.${printable(name)}`;
+    if (RESERVED.includes(name) || name in base || ENGINE_HOOKS.test(name))
+      throw invalid(`${where} cannot be a ${member.kind}: Gaios uses this name itself`);
+    if ([...members.values()].includes(member))
+      throw invalid(`${where} is a second name of one ${member.kind}`);
+    members.set(name, member);
+  }
+  return members;
+};
+
+/** The optional methods of `StateMachine`, which no prototype has. */
+const ENGINE_HOOKS =
+  /^(executeBatch|execute(Batch)?ForCheckpoint|beforePropose|(pin|lock|unlock|get|load)CheckpointState|(remove|setAside)Group|stateHash|beginSnapshot|loadCheckpoint)$/;
+
+const invalid = (detail: string): GaiosError => new GaiosError('INVALID_ARGUMENT', detail);

@@ -1,0 +1,115 @@
+/**
+ * Where a machine keeps what it has besides the user's state: sessions, timers, events and effects. A store only stores.
+ * The rules are in the other files of this folder, so that they are the same in memory and in SQLite.
+ */
+
+import type { Reply } from '../protocol/service.ts';
+import { DEFAULT_LIMITS, type MachineLimits } from './limits.ts';
+
+/** Counters and settings. Each operation reads them once, changes them in place, and writes them back. */
+export interface Header {
+  /** The agreed time of the last operation. */
+  nowMs: number;
+  /** Over how many groups keys are spread; 0: not registered. */
+  groups: number;
+  limits: MachineLimits;
+  sessions: number;
+  sessionBytes: number;
+  timers: number;
+  /** How many timers, events and effects there ever were. */
+  timersSet: number;
+  eventsEmitted: number;
+  effectsAdded: number;
+  events: number;
+  eventBytes: number;
+  effects: number;
+  effectBytes: number;
+}
+
+export const emptyHeader = (): Header => ({
+  nowMs: 0,
+  groups: 0,
+  limits: DEFAULT_LIMITS,
+  sessions: 0,
+  sessionBytes: 0,
+  timers: 0,
+  timersSet: 0,
+  eventsEmitted: 0,
+  effectsAdded: 0,
+  events: 0,
+  eventBytes: 0,
+  effects: 0,
+  effectBytes: 0,
+});
+
+export interface StoredSession {
+  readonly id: string;
+  /** The highest floor that a command has carried. */
+  floor: number;
+  /** The number of the last command that was executed. */
+  last: number;
+  usedMs: number;
+  /** The size of its replies' values. */
+  bytes: number;
+}
+
+export interface StoredTimer {
+  /** The name of its member. */
+  readonly name: string;
+  readonly key: string;
+  /** May have a fraction, or be Infinity. */
+  readonly dueMs: number;
+  /** The order of setting, from 1. */
+  readonly order: number;
+  readonly payload: Uint8Array;
+}
+
+export interface StoredEffect {
+  /** The order of adding, from 1. */
+  readonly position: number;
+  readonly id: string;
+  /** The name of its member. */
+  readonly name: string;
+  readonly addedMs: number;
+  readonly payload: Uint8Array;
+}
+
+/** No method may take longer because the store has more entries, apart from a logarithm and from what it returns. */
+export interface Store {
+  readHeader(): Header;
+  writeHeader(header: Header): void;
+
+  session(id: string): StoredSession | undefined;
+  /** The session for which `putSession` was called longest ago. */
+  oldestSession(): StoredSession | undefined;
+  /** Adds a session, or saves the changes to one that this store has returned. */
+  putSession(session: StoredSession): void;
+  /** Also deletes its replies. */
+  deleteSession(id: string): void;
+  reply(id: string, number: number): Reply | undefined;
+  /** The number is higher than those of the session's other replies. */
+  putReply(id: string, number: number, reply: Reply): void;
+  /** Returns the size of their values. */
+  deleteRepliesBelow(id: string, number: number): number;
+
+  /** No timer with this name and key exists. */
+  putTimer(timer: StoredTimer): void;
+  /** Returns whether it existed. */
+  deleteTimer(name: string, key: string): boolean;
+  /** By `dueMs`, then by `order`. */
+  firstTimer(): StoredTimer | undefined;
+  /** Stops counting at `countMax`. */
+  countTimersDue(nowMs: number, countMax: number): number;
+
+  /** The number is one more than that of the last event. */
+  putEvent(number: number, event: Uint8Array): void;
+  event(number: number): Uint8Array;
+  /** The number is that of the oldest event. Returns its size. */
+  deleteEvent(number: number): number;
+
+  putEffect(effect: StoredEffect): void;
+  effect(position: number): StoredEffect | undefined;
+  deleteEffect(position: number): void;
+  /** In order of position. */
+  effectsAfter(position: number): readonly Pick<StoredEffect, 'position' | 'name'>[];
+}

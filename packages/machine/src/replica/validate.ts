@@ -1,0 +1,63 @@
+/** Checks an argument where the call enters. The log holds the schema's output, so no schema runs at execution. */
+
+import { decodeValue, encodeValue } from '@gaios/codec';
+import { GaiosError, printable } from '@gaios/sm-base';
+import type { Schema, SchemaIssue, SchemaResult } from '../protocol/members.ts';
+
+/** A long array may have an issue for each element. */
+const ISSUES_MAX = 10;
+const TEXT_MAX = 200;
+const ARGUMENT = { name: 'argument' };
+
+/** A schema that accepts everything, for callers that are all typed and trusted. A wrong argument reaches the handler. */
+export const unchecked = <T>(): Schema<T> => ({
+  '~standard': { version: 1, vendor: 'gaios', validate: (value) => ({ value: value as T }) },
+});
+
+/**
+ * The schema's output, encoded; a promise of it if the schema is asynchronous.
+ * @throws GaiosError INVALID_ARGUMENT (`facts.issues`), NOT_DECODABLE, NOT_ENCODABLE, VALUE_TOO_LARGE
+ */
+export const validate = (
+  name: string,
+  schema: Schema | undefined,
+  argument: Uint8Array,
+): Uint8Array | Promise<Uint8Array> => {
+  const value = decodeValue(argument);
+  if (schema === undefined) {
+    if (value === undefined) return argument;
+    throw new GaiosError('INVALID_ARGUMENT', `${name} has no schema, and so takes no argument`, {
+      facts: { name },
+    });
+  }
+  const conclude = (result: SchemaResult<unknown>): Uint8Array => {
+    if (!result.issues) return encodeValue(result.value, ARGUMENT);
+    throw refusal(name, result.issues);
+  };
+  const failed = (cause: unknown): never => {
+    throw refusal(name, [{ message: cause instanceof Error ? cause.message : 'the schema threw' }], cause);
+  };
+  let result: SchemaResult<unknown> | Promise<SchemaResult<unknown>>;
+  try {
+    result = schema['~standard'].validate(value);
+  } catch (cause) {
+    return failed(cause);
+  }
+  return 'then' in result ? result.then(conclude, failed) : conclude(result);
+};
+
+const refusal = (name: string, all: readonly SchemaIssue[], cause?: unknown): GaiosError => {
+  const issues = all.slice(0, ISSUES_MAX).map(({ message, path = [] }) => ({
+    path: short(
+      ['argument', ...path.map((each) => String(typeof each === 'object' ? each.key : each))].join('.'),
+    ),
+    message: short(message),
+  }));
+  const lines = issues.map(({ path, message }) => `${path}: ${message}`);
+  return new GaiosError('INVALID_ARGUMENT', `${name}: ${lines.join('; ')}`, {
+    facts: { name, issues },
+    cause,
+  });
+};
+
+const short = (text: string): string => printable(text.slice(0, TEXT_MAX));

@@ -1,0 +1,185 @@
+/**
+ * At the master: performs the entries of one machine's outbox, and removes them through the log (docs/effects.md). It
+ * works from the committed state, and forgets everything when the mastership ends.
+ */
+
+import { decodeState } from '@gaios/codec';
+import type { EffectRef, StoredEffect } from '@gaios/machine';
+import { GaiosError } from '@gaios/sm-base';
+import type { Performer } from '../api/machine-types.ts';
+import type { HostedMachine } from './hosted-machine.ts';
+import { Mastership } from './mastership.ts';
+
+/** A call of `perform`. */
+export interface Registration {
+  readonly performer: Performer<never>;
+  readonly timeoutMs: number;
+  readonly concurrency: number;
+}
+
+/** The entries of one effect. */
+interface Line {
+  /** Those that may be attempted now, by position, each with the number of its failed attempts. */
+  readonly ready: Map<number, number>;
+  running: number;
+}
+
+/** What belongs to one mastership. */
+interface Term {
+  readonly signal: AbortSignal;
+  readonly lines: Map<string, Line>;
+  readonly attempts: Set<AbortController>;
+  /** The position of the last entry that is in a line. */
+  seen: number;
+}
+
+const BACKOFF_MIN_MS = 100;
+const BACKOFF_MAX_MS = 30_000;
+/** The most entries that one proposal removes. */
+const REMOVALS_MAX = 1_000;
+/** An outage of what the performer calls fails every entry, so there is one line in the log for this long, ms. */
+const LOG_EVERY_MS = 10_000;
+
+export class EffectRunner {
+  readonly #machine: HostedMachine;
+  readonly #registrationOf: (name: string) => Registration | undefined;
+  readonly #mastership: Mastership;
+  #term: Term | undefined;
+  /** Performed, and not yet removed. */
+  readonly #performed: EffectRef[] = [];
+  #isRemoving = false;
+  #isStopped = false;
+  #loggedMs = -Infinity;
+
+  constructor(machine: HostedMachine, registrationOf: (name: string) => Registration | undefined) {
+    this.#machine = machine;
+    this.#registrationOf = registrationOf;
+    this.#mastership = new Mastership(machine.group, machine.shared, () => this.review());
+  }
+
+  /** Called when the state, the leader or the performers may have changed. */
+  review(): void {
+    const machine = this.#machine;
+    if (this.#term === undefined && !machine.group.leads) return;
+    const backlog = machine.peek((replica, groupIdx) => replica.header(groupIdx).effects);
+    if (backlog === 0 && (this.#term?.attempts.size ?? 0) === 0) return void (this.#term = undefined);
+    const term = this.#currentTerm();
+    if (term === undefined) return;
+    for (const { position, name } of machine.peek((replica, at) => replica.effectsAfter(at, term.seen)) ??
+      []) {
+      const line = term.lines.get(name) ?? { ready: new Map<number, number>(), running: 0 };
+      term.lines.set(name, line);
+      line.ready.set(position, 0);
+      term.seen = position;
+    }
+    for (const [name, line] of term.lines) this.#start(term, name, line);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#mastership.stop();
+    this.#currentTerm();
+  }
+
+  #currentTerm(): Term | undefined {
+    const signal = this.#mastership.check();
+    const earlier = this.#term;
+    if (earlier?.signal === signal) return earlier;
+    this.#term = signal && { signal, lines: new Map(), attempts: new Set(), seen: 0 };
+    for (const attempt of earlier?.attempts ?? []) attempt.abort(earlier?.signal.reason);
+    return this.#term;
+  }
+
+  #start(term: Term, name: string, line: Line): void {
+    const registration = this.#registrationOf(name);
+    if (registration === undefined) return;
+    for (const [position, failures] of line.ready) {
+      if (line.running >= registration.concurrency) return;
+      // In a list, to tell an entry that is gone from a state that cannot be read now.
+      const found = this.#machine.peek((replica, groupIdx) => [replica.effectAt(groupIdx, position)]);
+      if (found === undefined) return;
+      line.ready.delete(position);
+      if (found[0] !== undefined)
+        void this.#attempt(term, line, { effect: found[0], registration, failures });
+    }
+  }
+
+  async #attempt(term: Term, line: Line, attempt: Attempt): Promise<void> {
+    const controller = new AbortController();
+    line.running++;
+    term.attempts.add(controller);
+    try {
+      await this.#perform(attempt, controller);
+      this.#performed.push([attempt.effect.position, attempt.effect.id]);
+      void this.#remove();
+    } catch (error) {
+      if (!term.signal.aborted) this.#retry(line, attempt, error);
+    }
+    line.running--;
+    term.attempts.delete(controller);
+    this.review();
+  }
+
+  /** Fails as soon as the signal aborts. A performer that returns after that may have left its work undone. */
+  async #perform({ effect, registration, failures }: Attempt, controller: AbortController): Promise<void> {
+    const { clock } = this.#machine.shared;
+    const { performer, timeoutMs } = registration;
+    const { signal } = controller;
+    // Not within the turn of the group.
+    await Promise.resolve();
+    signal.throwIfAborted();
+    const timer = clock.setTimer(timeoutMs, () =>
+      controller.abort(new GaiosError('TIMEOUT', `the performer has not returned within ${timeoutMs} ms`)),
+    );
+    const aborted = new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
+    const { groupIdx } = this.#machine.group;
+    const ageMs = Math.max(0, clock.wallMs() - effect.addedMs);
+    const context = { id: effect.id, signal, ageMs, attempt: failures + 1, groupIdx };
+    try {
+      await Promise.race([aborted, performer(decodeState(effect.payload) as never, context)]);
+      signal.throwIfAborted();
+    } finally {
+      timer.cancel();
+      aborted.catch(() => {});
+    }
+  }
+
+  #retry(line: Line, { effect, failures }: Attempt, error: unknown): void {
+    const { clock, random, telemetry } = this.#machine.shared;
+    const { name, id, position } = effect;
+    if (clock.monotonicMs() - this.#loggedMs >= LOG_EVERY_MS) {
+      this.#loggedMs = clock.monotonicMs();
+      const facts = { ...this.#machine.facts, name, id, attempt: failures + 1, error };
+      telemetry.log('warn', 'an effect failed, and is tried again', facts);
+    }
+    const backoffMs = Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** failures) * (0.5 + random.next() / 2);
+    clock.setTimer(backoffMs, () => {
+      line.ready.set(position, failures + 1);
+      this.review();
+    });
+  }
+
+  /** Goes on after the mastership, which spares the next master the repeats. */
+  async #remove(): Promise<void> {
+    if (this.#isRemoving) return;
+    const machine = this.#machine;
+    this.#isRemoving = true;
+    while (this.#performed.length > 0 && !machine.group.isStopped) {
+      const effects = this.#performed.slice(0, REMOVALS_MAX);
+      try {
+        await machine.propose(machine.encode({ kind: 'performed', effects }), {});
+        this.#performed.splice(0, effects.length);
+      } catch {
+        if (this.#isStopped) break;
+        await new Promise<void>((resolve) => void machine.shared.clock.setTimer(BACKOFF_MIN_MS, resolve));
+      }
+    }
+    this.#isRemoving = false;
+  }
+}
+
+interface Attempt {
+  readonly effect: StoredEffect;
+  readonly registration: Registration;
+  readonly failures: number;
+}

@@ -1,0 +1,201 @@
+/** What a node does for its `Machine`s and master tasks. The runtime tells it what becomes of the groups. */
+
+import { replicaOf, smIdOf, type MachineStatus } from '@gaios/machine';
+import { Handles, type MachineService, type MachineTarget } from '@gaios/machine/caller';
+import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import { TIMEOUT_MAX_MS } from '../api/limits.ts';
+import type { MasterTask, Performer, PerformOptions } from '../api/machine-types.ts';
+import type { Group } from '../group/group.ts';
+import { noMachine } from '../requests/validate-proposal.ts';
+import { EffectRunner, type Registration } from './effect-runner.ts';
+import { HostedMachine, type MachinesShared } from './hosted-machine.ts';
+import { LocalService } from './local-service.ts';
+import { MasterTaskRunner } from './master-task.ts';
+import { Ticker } from './ticker.ts';
+
+export interface MachineHostParts extends MachinesShared {
+  readonly groups: { at(groupIdx: number): Group | undefined };
+  /** Why a group does not run here. */
+  readonly absence: (groupIdx: number) => GaiosError;
+  /** Whether the cluster has this group, here or elsewhere. */
+  readonly exists: (groupIdx: number) => boolean;
+  readonly useMaster: (groupIdx: number) => boolean;
+}
+
+interface Running {
+  readonly machine: HostedMachine;
+  readonly ticker: Ticker;
+  readonly effects: EffectRunner;
+}
+
+/** A call of `whileMaster`. It outlasts its group, which may leave this node and come back. */
+interface Task {
+  readonly task: MasterTask;
+  runner: MasterTaskRunner | undefined;
+}
+
+const PERFORM_DEFAULTS = { timeoutMs: 30_000, concurrency: 64 };
+
+export class MachineHost {
+  readonly service: MachineService;
+  readonly #parts: MachineHostParts;
+  /** By group. Groups without `Machine`s have no entry, and cost nothing. */
+  readonly #running = new Map<number, readonly Running[]>();
+  readonly #tasks = new Map<number, Set<Task>>();
+  /** By `smId/name`. */
+  readonly #registrations = new Map<string, Registration>();
+  #handles: Handles | undefined;
+  #isClosed = false;
+
+  constructor(parts: MachineHostParts) {
+    this.#parts = parts;
+    this.service = new LocalService({ machineAt: (target) => this.#machineAt(target), exists: parts.exists });
+  }
+
+  // What users ask for
+
+  handles(timeoutMs: () => number): Handles {
+    return (this.#handles ??= new Handles({ service: this.service, clock: this.#parts.clock, timeoutMs }));
+  }
+
+  /** @throws GaiosError INVALID_ARGUMENT, UNKNOWN_NAME, MASTER_NOT_USED */
+  perform(
+    machineClass: unknown,
+    name: string,
+    performer: Performer<never>,
+    options: PerformOptions,
+  ): () => void {
+    const smId = smIdOf(machineClass);
+    if (typeof name !== 'string') throw new GaiosError('INVALID_ARGUMENT', 'name the effect by a string');
+    const key = `${smId}/${name}`;
+    const registration = registrationOf(performer, options);
+    if (this.#registrations.has(key))
+      throw new GaiosError(
+        'INVALID_ARGUMENT',
+        `the effect ${name} of machine ${smId} has a performer already`,
+      );
+    const concerned = [...this.#running.values()]
+      .flat()
+      .filter(({ machine }) => machine.replica.smId === smId);
+    for (const { machine } of concerned) {
+      machine.replica.checkEffect(name);
+      machine.group.master.check();
+    }
+    this.#registrations.set(key, registration);
+    for (const { effects } of concerned) effects.review();
+    return () => {
+      if (this.#registrations.get(key) === registration) this.#registrations.delete(key);
+    };
+  }
+
+  /** @throws GaiosError INVALID_ARGUMENT, UNKNOWN_GROUP, MASTER_NOT_USED */
+  whileMaster(groupIdx: number, task: MasterTask): () => void {
+    const { groups, exists, absence, useMaster } = this.#parts;
+    if (typeof task !== 'function') throw new GaiosError('INVALID_ARGUMENT', 'the task must be a function');
+    if (!Number.isInteger(groupIdx) || !exists(groupIdx)) throw absence(groupIdx);
+    if (!useMaster(groupIdx)) throw new GaiosError('MASTER_NOT_USED', undefined, { facts: { groupIdx } });
+    const group = groups.at(groupIdx);
+    const added: Task = { task, runner: group && new MasterTaskRunner(group, this.#parts, task) };
+    const tasks = this.#tasks.get(groupIdx) ?? new Set();
+    this.#tasks.set(groupIdx, tasks.add(added));
+    added.runner?.review();
+    return () => {
+      tasks.delete(added);
+      added.runner?.stop();
+    };
+  }
+
+  status(groupIdx: number): { readonly machines?: readonly MachineStatus[] } {
+    const wallMs = this.#parts.clock.wallMs();
+    const machines = this.#running
+      .get(groupIdx)
+      ?.flatMap(({ machine }) => machine.peek((replica) => replica.status(groupIdx, wallMs)) ?? []);
+    return machines === undefined ? {} : { machines };
+  }
+
+  // What becomes of the groups
+
+  started(group: Group): void {
+    if (this.#isClosed) return;
+    for (const machine of group.machines.users()) this.added(group, machine);
+    for (const each of this.#tasks.get(group.groupIdx) ?? [])
+      each.runner = new MasterTaskRunner(group, this.#parts, each.task);
+  }
+
+  added(group: Group, stateMachine: StateMachine): void {
+    const replica = replicaOf(stateMachine);
+    if (replica === undefined) return;
+    const machine = new HostedMachine(group, replica, this.#parts);
+    const effects = new EffectRunner(machine, (name) => this.#registrations.get(`${replica.smId}/${name}`));
+    const others = this.#running.get(group.groupIdx) ?? [];
+    this.#running.set(group.groupIdx, [...others, { machine, ticker: new Ticker(machine), effects }]);
+  }
+
+  /** The group has executed something, or its leader may have changed. */
+  changed(groupIdx: number): void {
+    const running = this.#running.get(groupIdx);
+    const tasks = this.#tasks.get(groupIdx);
+    if (running !== undefined) for (const each of running) review(each);
+    if (tasks !== undefined) for (const { runner } of tasks) runner?.review();
+  }
+
+  ended(groupIdx: number): void {
+    this.#stopWork(groupIdx);
+    for (const { machine } of this.#running.get(groupIdx) ?? []) machine.wakeWatchers();
+    this.#running.delete(groupIdx);
+  }
+
+  /** Ends the master's work, and lets the calls of handles finish. Undefined if there is nothing to wait for. */
+  drain(drainMs: number): Promise<void> | undefined {
+    for (const groupIdx of [...this.#running.keys(), ...this.#tasks.keys()]) this.#stopWork(groupIdx);
+    this.#tasks.clear();
+    return this.#handles?.close(new GaiosError('CLOSED'), drainMs);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const groupIdx of this.#running.keys()) this.ended(groupIdx);
+  }
+
+  #stopWork(groupIdx: number): void {
+    for (const { runner } of this.#tasks.get(groupIdx) ?? []) runner?.stop();
+    for (const { ticker, effects } of this.#running.get(groupIdx) ?? []) {
+      ticker.stop();
+      effects.stop();
+    }
+  }
+
+  #machineAt({ groupIdx, smId }: MachineTarget): HostedMachine {
+    if (this.#isClosed) throw new GaiosError('CLOSED');
+    const found = this.#running.get(groupIdx)?.find(({ machine }) => machine.replica.smId === smId);
+    if (found !== undefined) return found.machine;
+    const group = this.#parts.groups.at(groupIdx);
+    if (group === undefined) throw this.#parts.absence(groupIdx);
+    if (group.machines.get(smId) === undefined) throw noMachine(groupIdx, smId);
+    const detail = `state machine ${smId} is no Machine: call it with propose and read`;
+    throw new GaiosError('UNKNOWN_STATE_MACHINE', detail, { facts: { groupIdx, smId } });
+  }
+}
+
+const review = ({ machine, ticker, effects }: Running): void => {
+  machine.executed();
+  ticker.review();
+  effects.review();
+};
+
+/** @throws GaiosError INVALID_ARGUMENT */
+const registrationOf = (performer: Performer<never>, options: PerformOptions): Registration => {
+  if (typeof performer !== 'function')
+    throw new GaiosError('INVALID_ARGUMENT', 'the performer must be a function');
+  const given = Object.entries(options ?? {}).filter(([, value]) => value !== undefined);
+  for (const [name, value] of given) {
+    if (!Object.hasOwn(PERFORM_DEFAULTS, name))
+      throw new GaiosError(
+        'INVALID_ARGUMENT',
+        `${name} is no option of perform; there are timeoutMs and concurrency`,
+      );
+    if (!Number.isInteger(value) || value < 1 || value > TIMEOUT_MAX_MS)
+      throw new GaiosError('INVALID_ARGUMENT', `${name} must be an integer from 1 to ${TIMEOUT_MAX_MS}`);
+  }
+  return { performer, ...PERFORM_DEFAULTS, ...Object.fromEntries(given) };
+};
