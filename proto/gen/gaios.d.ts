@@ -95,6 +95,12 @@ export namespace gaios {
             /** Payload coalescedAcceptReply. */
             coalescedAcceptReply: gaios.v1.CoalescedAcceptReply;
 
+            /** Payload forwardedRequest. */
+            forwardedRequest: gaios.v1.ForwardedRequest;
+
+            /** Payload forwardedAnswer. */
+            forwardedAnswer: gaios.v1.ForwardedAnswer;
+
             /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @param message Payload message or plain object to encode
@@ -188,12 +194,162 @@ export namespace gaios {
                 /** Payload coalescedAcceptReply */
                 coalescedAcceptReply?: gaios.v1.CoalescedAcceptReply.$Properties;
 
+                /** Payload forwardedRequest */
+                forwardedRequest?: gaios.v1.ForwardedRequest.$Properties;
+
+                /** Payload forwardedAnswer */
+                forwardedAnswer?: gaios.v1.ForwardedAnswer.$Properties;
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Payload. */
             type $Shape = gaios.v1.Payload.$Properties;
+        }
+
+        /**
+         * Properties of a ForwardedRequest.
+         * @deprecated Use gaios.v1.ForwardedRequest.$Properties instead.
+         */
+        interface IForwardedRequest extends gaios.v1.ForwardedRequest.$Properties {
+        }
+
+        /** Represents a ForwardedRequest. */
+        class ForwardedRequest {
+
+            /**
+             * Constructs a new ForwardedRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.ForwardedRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ForwardedRequest id. */
+            id: number;
+
+            /** ForwardedRequest timeoutMs. */
+            timeoutMs: number;
+
+            /** ForwardedRequest body. */
+            body: Uint8Array;
+
+            /**
+             * Encodes the specified ForwardedRequest message. Does not implicitly {@link gaios.v1.ForwardedRequest.verify|verify} messages.
+             * @param message ForwardedRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.ForwardedRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForwardedRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.ForwardedRequest & gaios.v1.ForwardedRequest.$Shape} ForwardedRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.ForwardedRequest & gaios.v1.ForwardedRequest.$Shape;
+        }
+
+        namespace ForwardedRequest {
+
+            /** Properties of a ForwardedRequest. */
+            interface $Properties {
+
+                /** ForwardedRequest id */
+                id?: number;
+
+                /** ForwardedRequest timeoutMs */
+                timeoutMs?: number;
+
+                /** ForwardedRequest body */
+                body?: Uint8Array;
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ForwardedRequest. */
+            type $Shape = gaios.v1.ForwardedRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ForwardedAnswer.
+         * @deprecated Use gaios.v1.ForwardedAnswer.$Properties instead.
+         */
+        interface IForwardedAnswer extends gaios.v1.ForwardedAnswer.$Properties {
+        }
+
+        /** Represents a ForwardedAnswer. */
+        class ForwardedAnswer {
+
+            /**
+             * Constructs a new ForwardedAnswer.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.ForwardedAnswer.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ForwardedAnswer id. */
+            id: number;
+
+            /** ForwardedAnswer leader. */
+            leader: number;
+
+            /** ForwardedAnswer isError. */
+            isError: boolean;
+
+            /** ForwardedAnswer body. */
+            body: Uint8Array;
+
+            /**
+             * Encodes the specified ForwardedAnswer message. Does not implicitly {@link gaios.v1.ForwardedAnswer.verify|verify} messages.
+             * @param message ForwardedAnswer message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.ForwardedAnswer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForwardedAnswer message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.ForwardedAnswer & gaios.v1.ForwardedAnswer.$Shape} ForwardedAnswer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.ForwardedAnswer & gaios.v1.ForwardedAnswer.$Shape;
+        }
+
+        namespace ForwardedAnswer {
+
+            /** Properties of a ForwardedAnswer. */
+            interface $Properties {
+
+                /** ForwardedAnswer id */
+                id?: number;
+
+                /** ForwardedAnswer leader */
+                leader?: number;
+
+                /** ForwardedAnswer isError */
+                isError?: boolean;
+
+                /** ForwardedAnswer body */
+                body?: Uint8Array;
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ForwardedAnswer. */
+            type $Shape = gaios.v1.ForwardedAnswer.$Properties;
         }
 
         /**

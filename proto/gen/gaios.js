@@ -54,6 +54,8 @@ export const gaios = $root.gaios = (() => {
              * @property {gaios.v1.Rows.$Properties} [rows] Payload rows
              * @property {gaios.v1.CoalescedAccept.$Properties} [coalescedAccept] Payload coalescedAccept
              * @property {gaios.v1.CoalescedAcceptReply.$Properties} [coalescedAcceptReply] Payload coalescedAcceptReply
+             * @property {gaios.v1.ForwardedRequest.$Properties} [forwardedRequest] Payload forwardedRequest
+             * @property {gaios.v1.ForwardedAnswer.$Properties} [forwardedAnswer] Payload forwardedAnswer
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -271,6 +273,22 @@ export const gaios = $root.gaios = (() => {
             Payload.prototype.coalescedAcceptReply = null;
 
             /**
+             * Payload forwardedRequest.
+             * @member {gaios.v1.ForwardedRequest} forwardedRequest
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.forwardedRequest = null;
+
+            /**
+             * Payload forwardedAnswer.
+             * @member {gaios.v1.ForwardedAnswer} forwardedAnswer
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.forwardedAnswer = null;
+
+            /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Payload
@@ -333,6 +351,10 @@ export const gaios = $root.gaios = (() => {
                     $root.gaios.v1.CoalescedAccept.encode(message.coalescedAccept, writer.uint32(/* id 22, wireType 2 =*/178).fork(), _depth + 1).ldelim();
                 if (message.coalescedAcceptReply != null && $Object.hasOwnProperty.call(message, "coalescedAcceptReply"))
                     $root.gaios.v1.CoalescedAcceptReply.encode(message.coalescedAcceptReply, writer.uint32(/* id 23, wireType 2 =*/186).fork(), _depth + 1).ldelim();
+                if (message.forwardedRequest != null && $Object.hasOwnProperty.call(message, "forwardedRequest"))
+                    $root.gaios.v1.ForwardedRequest.encode(message.forwardedRequest, writer.uint32(/* id 24, wireType 2 =*/194).fork(), _depth + 1).ldelim();
+                if (message.forwardedAnswer != null && $Object.hasOwnProperty.call(message, "forwardedAnswer"))
+                    $root.gaios.v1.ForwardedAnswer.encode(message.forwardedAnswer, writer.uint32(/* id 25, wireType 2 =*/202).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -517,6 +539,18 @@ export const gaios = $root.gaios = (() => {
                             message.coalescedAcceptReply = $root.gaios.v1.CoalescedAcceptReply.decode(reader, reader.size(), $undefined, _depth + 1, message.coalescedAcceptReply);
                             continue;
                         }
+                    case 24: {
+                            if (wireType !== 2)
+                                break;
+                            message.forwardedRequest = $root.gaios.v1.ForwardedRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.forwardedRequest);
+                            continue;
+                        }
+                    case 25: {
+                            if (wireType !== 2)
+                                break;
+                            message.forwardedAnswer = $root.gaios.v1.ForwardedAnswer.decode(reader, reader.size(), $undefined, _depth + 1, message.forwardedAnswer);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -535,6 +569,378 @@ export const gaios = $root.gaios = (() => {
             };
 
             return Payload;
+        })();
+
+        v1.ForwardedRequest = (function() {
+
+            /**
+             * Properties of a ForwardedRequest.
+             * @typedef {Object} gaios.v1.ForwardedRequest.$Properties
+             * @property {number} [id] ForwardedRequest id
+             * @property {number} [timeoutMs] ForwardedRequest timeoutMs
+             * @property {Uint8Array} [body] ForwardedRequest body
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ForwardedRequest.
+             * @memberof gaios.v1
+             * @interface IForwardedRequest
+             * @augments gaios.v1.ForwardedRequest.$Properties
+             * @deprecated Use gaios.v1.ForwardedRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ForwardedRequest.
+             * @typedef {gaios.v1.ForwardedRequest.$Properties} gaios.v1.ForwardedRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ForwardedRequest.
+             * @memberof gaios.v1
+             * @classdesc Represents a ForwardedRequest.
+             * @constructor
+             * @param {gaios.v1.ForwardedRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ForwardedRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ForwardedRequest id.
+             * @member {number} id
+             * @memberof gaios.v1.ForwardedRequest
+             * @instance
+             */
+            ForwardedRequest.prototype.id = 0;
+
+            /**
+             * ForwardedRequest timeoutMs.
+             * @member {number} timeoutMs
+             * @memberof gaios.v1.ForwardedRequest
+             * @instance
+             */
+            ForwardedRequest.prototype.timeoutMs = 0;
+
+            /**
+             * ForwardedRequest body.
+             * @member {Uint8Array} body
+             * @memberof gaios.v1.ForwardedRequest
+             * @instance
+             */
+            ForwardedRequest.prototype.body = $util.newBuffer([]);
+
+            /**
+             * Encodes the specified ForwardedRequest message. Does not implicitly {@link gaios.v1.ForwardedRequest.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.ForwardedRequest
+             * @static
+             * @param {gaios.v1.ForwardedRequest.$Properties} message ForwardedRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ForwardedRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && !$Object.is(message.id, 0))
+                    writer.uint32(/* id 1, wireType 1 =*/9).double(message.id);
+                if (message.timeoutMs != null && $Object.hasOwnProperty.call(message, "timeoutMs") && !$Object.is(message.timeoutMs, 0))
+                    writer.uint32(/* id 2, wireType 1 =*/17).double(message.timeoutMs);
+                if (message.body != null && $Object.hasOwnProperty.call(message, "body") && message.body.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.body);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ForwardedRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.ForwardedRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.ForwardedRequest & gaios.v1.ForwardedRequest.$Shape} ForwardedRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ForwardedRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.ForwardedRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.timeoutMs = value;
+                            else
+                                delete message.timeoutMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.body = value;
+                            else
+                                delete message.body;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ForwardedRequest;
+        })();
+
+        v1.ForwardedAnswer = (function() {
+
+            /**
+             * Properties of a ForwardedAnswer.
+             * @typedef {Object} gaios.v1.ForwardedAnswer.$Properties
+             * @property {number} [id] ForwardedAnswer id
+             * @property {number} [leader] ForwardedAnswer leader
+             * @property {boolean} [isError] ForwardedAnswer isError
+             * @property {Uint8Array} [body] ForwardedAnswer body
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ForwardedAnswer.
+             * @memberof gaios.v1
+             * @interface IForwardedAnswer
+             * @augments gaios.v1.ForwardedAnswer.$Properties
+             * @deprecated Use gaios.v1.ForwardedAnswer.$Properties instead.
+             */
+
+            /**
+             * Shape of a ForwardedAnswer.
+             * @typedef {gaios.v1.ForwardedAnswer.$Properties} gaios.v1.ForwardedAnswer.$Shape
+             */
+
+            /**
+             * Constructs a new ForwardedAnswer.
+             * @memberof gaios.v1
+             * @classdesc Represents a ForwardedAnswer.
+             * @constructor
+             * @param {gaios.v1.ForwardedAnswer.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ForwardedAnswer = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ForwardedAnswer id.
+             * @member {number} id
+             * @memberof gaios.v1.ForwardedAnswer
+             * @instance
+             */
+            ForwardedAnswer.prototype.id = 0;
+
+            /**
+             * ForwardedAnswer leader.
+             * @member {number} leader
+             * @memberof gaios.v1.ForwardedAnswer
+             * @instance
+             */
+            ForwardedAnswer.prototype.leader = 0;
+
+            /**
+             * ForwardedAnswer isError.
+             * @member {boolean} isError
+             * @memberof gaios.v1.ForwardedAnswer
+             * @instance
+             */
+            ForwardedAnswer.prototype.isError = false;
+
+            /**
+             * ForwardedAnswer body.
+             * @member {Uint8Array} body
+             * @memberof gaios.v1.ForwardedAnswer
+             * @instance
+             */
+            ForwardedAnswer.prototype.body = $util.newBuffer([]);
+
+            /**
+             * Encodes the specified ForwardedAnswer message. Does not implicitly {@link gaios.v1.ForwardedAnswer.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.ForwardedAnswer
+             * @static
+             * @param {gaios.v1.ForwardedAnswer.$Properties} message ForwardedAnswer message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ForwardedAnswer.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && !$Object.is(message.id, 0))
+                    writer.uint32(/* id 1, wireType 1 =*/9).double(message.id);
+                if (message.leader != null && $Object.hasOwnProperty.call(message, "leader") && message.leader !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.leader);
+                if (message.isError != null && $Object.hasOwnProperty.call(message, "isError") && message.isError !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isError);
+                if (message.body != null && $Object.hasOwnProperty.call(message, "body") && message.body.length)
+                    writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.body);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ForwardedAnswer message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.ForwardedAnswer
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.ForwardedAnswer & gaios.v1.ForwardedAnswer.$Shape} ForwardedAnswer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ForwardedAnswer.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.ForwardedAnswer();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.leader = value;
+                            else
+                                delete message.leader;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isError = value;
+                            else
+                                delete message.isError;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.body = value;
+                            else
+                                delete message.body;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ForwardedAnswer;
         })();
 
         v1.Heartbeat = (function() {

@@ -1,5 +1,12 @@
 /** `@gaios/proto`: encodes and decodes the messages between nodes, and the contents of checkpoints. */
-export { PAYLOAD_BYTES_MAX, PAYLOAD_FIELDS_MAX, VALUE_BYTES_MAX } from './limits.ts';
+export type { ForwardMessage, ForwardMessageOf } from './forward-messages.ts';
+export {
+  FORWARDED_ANSWER_BYTES_MAX,
+  FORWARDED_REQUEST_BYTES_MAX,
+  PAYLOAD_BYTES_MAX,
+  PAYLOAD_FIELDS_MAX,
+  VALUE_BYTES_MAX,
+} from './limits.ts';
 export { type DecodedPayload, decodePayload, encodePayload, type PeerPayload } from './payload.ts';
 export { manifestCodec } from './manifest.ts';
 export { nodeMessageKinds } from './node-rows.ts';

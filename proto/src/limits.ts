@@ -32,3 +32,8 @@ export const FRAMEWORK_FIELDS_MAX = 2 ** 23;
 export const CHUNK_BYTES_MAX = 1024 * 1024;
 export const MANIFEST_BYTES_MAX = 4 * 1024 * 1024;
 export const HASH_PAGE_BYTES = 128 * 1024;
+
+/** A forwarded call has an argument of at most 1 MiB. */
+export const FORWARDED_REQUEST_BYTES_MAX = 2 * 1024 * 1024;
+/** Its answer may be a page of events, whose size a machine does not limit. */
+export const FORWARDED_ANSWER_BYTES_MAX = 32 * 1024 * 1024;

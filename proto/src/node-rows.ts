@@ -36,12 +36,25 @@ import {
   formed,
   unsigned32,
 } from './fields.ts';
-import { CHUNK_BYTES_MAX, HASH_PAGE_BYTES, MANIFEST_BYTES_MAX } from './limits.ts';
+import type { ForwardMessage, ForwardMessageMap } from './forward-messages.ts';
+import {
+  CHUNK_BYTES_MAX,
+  FORWARDED_ANSWER_BYTES_MAX,
+  FORWARDED_REQUEST_BYTES_MAX,
+  HASH_PAGE_BYTES,
+  MANIFEST_BYTES_MAX,
+} from './limits.ts';
 import { instanceValue } from './rows.ts';
 
 type Schema = typeof gaios.v1;
 export type NodeMessage =
-  PairMessage | LeadMessage | FactMessage | CheckpointMessage | RowMessage | CoalescedMessage;
+  | PairMessage
+  | LeadMessage
+  | FactMessage
+  | CheckpointMessage
+  | RowMessage
+  | CoalescedMessage
+  | ForwardMessage;
 export type NodeMessageKind = NodeMessage['kind'];
 type Specs<M extends object> = {
   readonly [K in keyof M]: Spec<
@@ -182,9 +195,20 @@ const rowSpecs: Specs<RowMessageMap> = {
   },
 };
 
+/** Calls of machines whose group runs on another node. */
+const forwardSpecs: Specs<ForwardMessageMap> = {
+  ForwardedRequest: { id: counter, timeoutMs: duration, body: bytesUpTo(FORWARDED_REQUEST_BYTES_MAX) },
+  ForwardedAnswer: {
+    id: counter,
+    leader: nodeOrNone,
+    isError: flag,
+    body: bytesUpTo(FORWARDED_ANSWER_BYTES_MAX),
+  },
+};
+
 export interface NodeRow extends Body<NodeMessageKind> {
   /** The `kind` of the `PeerPayload`. */
-  readonly kind: 'pair' | 'lead' | 'facts' | 'checkpoint' | 'rows' | 'coalesced';
+  readonly kind: 'pair' | 'lead' | 'facts' | 'checkpoint' | 'rows' | 'coalesced' | 'forward';
   readonly codec: Field<NodeMessage, object>;
 }
 
@@ -204,6 +228,7 @@ export const nodeRows = Object.fromEntries([
   ...rowsOf('facts', factSpecs),
   ...rowsOf('checkpoint', checkpointSpecs),
   ...rowsOf('rows', rowSpecs),
+  ...rowsOf('forward', forwardSpecs),
   ...Object.entries(coalescedCodecs).map(([name, codec]) => rowOf('coalesced', name, codec)),
 ]) as Readonly<Record<NodeMessageKind, NodeRow>>;
 

@@ -15,6 +15,8 @@ import {
   checkpointMessageOf,
   coalescedMessageOf,
   factMessageOf,
+  anyForwardKind,
+  forwardMessageOf,
   leadMessageOf,
   messageOf,
   pairMessageOf,
@@ -119,6 +121,16 @@ describe('round trip', () => {
     );
   });
 
+  test.each(anyForwardKind)('%s', (kind) => {
+    fc.assert(
+      fc.property(forwardMessageOf(kind), (message) => {
+        const payload = { kind: 'forward', message } as const;
+        const bytes = new Uint8Array(encodePayload(payload));
+        expect(decodePayload(bytes)).toStrictEqual({ ...payload, skipped: 0 });
+      }),
+    );
+  });
+
   test.each(anyRowKind)('%s', (kind) => {
     fc.assert(
       fc.property(rowMessageOf(kind), (message) => {
@@ -157,6 +169,7 @@ describe('round trip', () => {
       ...anyFactKind,
       ...anyCheckpointKind,
       ...anyRowKind,
+      ...anyForwardKind,
       ...anyCoalescedKind,
     ];
     expect(ofNodes.toSorted()).toEqual(nodeMessageKinds.toSorted());

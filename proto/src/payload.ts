@@ -16,6 +16,7 @@ import { gaios } from '#proto';
 import { firstTag } from './bodies.ts';
 import { encodeChunk } from './chunk.ts';
 import { gid, group, unsigned32 } from './fields.ts';
+import type { ForwardMessage } from './forward-messages.ts';
 import { PAYLOAD_BYTES_MAX } from './limits.ts';
 import { type NodeMessageKind, nodeMessageKinds, nodeRows } from './node-rows.ts';
 import { parse } from './reader.ts';
@@ -33,6 +34,8 @@ export type PeerPayload =
   | { readonly kind: 'checkpoint'; readonly message: CheckpointMessage }
   /** Restoring damaged values. */
   | { readonly kind: 'rows'; readonly message: RowMessage }
+  /** Calls of machines whose group runs on another node. */
+  | { readonly kind: 'forward'; readonly message: ForwardMessage }
   /** The steady-state step of many groups. */
   | { readonly kind: 'coalesced'; readonly message: CoalescedMessage }
   | { readonly kind: 'messages'; readonly messages: readonly GroupMessage[] };

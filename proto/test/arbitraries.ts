@@ -26,6 +26,7 @@ import type {
   PairMessageMap,
 } from '@gaios/master';
 import fc, { type Arbitrary } from 'fast-check';
+import type { ForwardMessage, ForwardMessageKind, ForwardMessageMap } from '../src/forward-messages.ts';
 import type { PeerPayload } from '../src/index.ts';
 
 const INSTANCE_MAX = 2 ** 47 - 1;
@@ -303,6 +304,16 @@ export const rowMessageOf = (kind: RowMessageKind): Arbitrary<RowMessage> =>
 
 const rowPayload = (message: RowMessage): PeerPayload => ({ kind: 'rows', message });
 
+const byForwardKind: { readonly [K in ForwardMessageKind]: Arbitrary<ForwardMessageMap[K]> } = {
+  ForwardedRequest: record({ id: instanceId, timeoutMs: fc.nat(60_000), body: value }),
+  ForwardedAnswer: record({ id: instanceId, leader, isError: fc.boolean(), body: value }),
+};
+
+export const anyForwardKind = Object.keys(byForwardKind) as ForwardMessageKind[];
+
+export const forwardMessageOf = (kind: ForwardMessageKind): Arbitrary<ForwardMessage> =>
+  (byForwardKind[kind] as Arbitrary<object>).map((fields) => ({ kind, ...fields }) as ForwardMessage);
+
 const groupVote = { groupIdx, gid: counter };
 const vote = { instanceId, ballot, checksum };
 /** Built from whole steps, since all lists have the same length. */
@@ -366,6 +377,13 @@ export const anyPayload: Arbitrary<PeerPayload> = fc.oneof(
       .constantFrom(...anyRowKind)
       .chain(rowMessageOf)
       .map(rowPayload),
+  },
+  {
+    weight: 1,
+    arbitrary: fc
+      .constantFrom(...anyForwardKind)
+      .chain(forwardMessageOf)
+      .map((message) => ({ kind: 'forward', message }) as const),
   },
   { weight: 9, arbitrary: few(groupMessage).map((messages) => ({ kind: 'messages', messages }) as const) },
 );

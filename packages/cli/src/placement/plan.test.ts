@@ -11,7 +11,7 @@ const group = (groupIdx: number, voters: number[], more: Partial<GroupLayout> = 
   kind: '',
   voters,
   learners: [],
-  master: voters[0]!,
+  master: voters[0],
   usesMaster: true,
   isJoint: false,
   ...more,
@@ -19,7 +19,7 @@ const group = (groupIdx: number, voters: number[], more: Partial<GroupLayout> = 
 
 const after = (layout: Layout, plan: readonly GroupPlan[]): Layout => ({
   nodes: layout.nodes,
-  groups: layout.groups.map((each, at) => ({ ...each, ...plan[at]!.to })),
+  groups: layout.groups.map((each, at) => ({ ...each, ...plan[at].to })),
 });
 
 const layouts = fc.integer({ min: 2, max: 5 }).chain((count) => {
@@ -42,7 +42,7 @@ const layouts = fc.integer({ min: 2, max: 5 }).chain((count) => {
         group(at + 1, voters, {
           kind,
           learners: learners.filter((id) => !voters.includes(id)),
-          master: voters[lead % voters.length]!,
+          master: voters[lead % voters.length],
         }),
       ),
     }));
@@ -63,17 +63,17 @@ const squares = (keys: readonly unknown[]): number =>
 const least = (scores: readonly number[][]): number[] =>
   scores.reduce((best, each) => {
     const at = each.findIndex((value, index) => value !== best[index]);
-    return at >= 0 && each[at]! < best[at]! ? each : best;
+    return at >= 0 && each[at] < best[at] ? each : best;
   });
 
 const voterScore = ({ nodes, groups }: Layout, voters: readonly (readonly number[])[]): number[] => {
-  const added = groups.map((each, at) => voters[at]!.filter((id) => !each.voters.includes(id)));
+  const added = groups.map((each, at) => voters[at].filter((id) => !each.voters.includes(id)));
   return [
-    sum(voters.map((ids) => squares(ids.map((id) => nodes[id - 1]!.zone ?? id)))),
+    sum(voters.map((ids) => squares(ids.map((id) => nodes[id - 1].zone ?? id)))),
     squares(voters.flat()),
     added.flat().length,
-    sum(added.map((ids, at) => ids.filter((id) => !groups[at]!.learners.includes(id)).length)),
-    groups.filter(({ master }, at) => !voters[at]!.includes(master)).length,
+    sum(added.map((ids, at) => ids.filter((id) => !groups[at].learners.includes(id)).length)),
+    groups.filter(({ master }, at) => !voters[at].includes(master)).length,
   ];
 };
 
@@ -97,7 +97,7 @@ const expectBest = (
   const voters = plan.map(({ to }) => [...to.voters]);
   for (const [at, ids] of voters.entries()) expect(allowed[at]).toContainEqual(ids);
   expect(voterScore(layout, voters)).toEqual(least(product(allowed).map((each) => voterScore(layout, each))));
-  const leaders = layout.groups.map((each, at) => (keepsMaster(each) ? [each.master] : voters[at]!));
+  const leaders = layout.groups.map((each, at) => (keepsMaster(each) ? [each.master] : voters[at]));
   const masters = plan.map(({ to }) => to.master);
   for (const [at, master] of masters.entries()) expect(leaders[at]).toContain(master);
   expect(masterScore(layout, masters)).toEqual(

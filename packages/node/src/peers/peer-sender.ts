@@ -5,7 +5,7 @@ import type { CoalescedMessage, RowMessage } from '@gaios/core';
 import type { CheckpointMessage } from '@gaios/checkpoint';
 import type { FactMessage } from '@gaios/config-sm';
 import type { LeadMessage } from '@gaios/master';
-import { encodePayload } from '@gaios/proto';
+import { encodePayload, type ForwardMessage } from '@gaios/proto';
 
 export class PeerSender {
   readonly #transport: Pick<Transport, 'send'>;
@@ -30,6 +30,11 @@ export class PeerSender {
   rows(to: number, message: RowMessage): void {
     const channel = message.kind === 'Rows' ? 'bulk' : 'consensus';
     this.#transport.send(to, channel, encodePayload({ kind: 'rows', message }));
+  }
+
+  /** One channel for all sizes keeps the order of calls, and on this one they cannot crowd out votes. */
+  forward(to: number, message: ForwardMessage): void {
+    this.#transport.send(to, 'bulk', encodePayload({ kind: 'forward', message }));
   }
 
   checkpoint(to: number, message: CheckpointMessage): void {

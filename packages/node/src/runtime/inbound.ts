@@ -5,7 +5,7 @@
 
 import type { Channel, Identity } from '@gaios/sm-base';
 import type { GroupMessage } from '@gaios/core';
-import { decodePayload, WireError } from '@gaios/proto';
+import { decodePayload, WireError, type ForwardMessage } from '@gaios/proto';
 import type { Balancer } from '../leadership/balancer.ts';
 import type { Coalescing } from '../driver/coalescing.ts';
 import type { CheckpointManager } from '../checkpoints/manager.ts';
@@ -23,6 +23,7 @@ export interface InboundParts {
   readonly coalescing: Coalescing;
   readonly checkpoints: CheckpointManager;
   readonly groups: GroupTable;
+  readonly forwarded?: (from: number, message: ForwardMessage) => void;
   /**
    * Whether the directory has an entry for the group. If it does, a message for a group that does not run here is only
    * late.
@@ -62,6 +63,7 @@ export class Inbound {
     if (decoded.kind === 'coalesced') return coalescing.receive(from, decoded.message);
     if (decoded.kind === 'lead') return balancer.received(from.nodeId, decoded.message);
     if (decoded.kind === 'checkpoint') return checkpoints.receive(from.nodeId, decoded.message);
+    if (decoded.kind === 'forward') return this.#parts.forwarded?.(from.nodeId, decoded.message);
     if (decoded.kind === 'facts') {
       const { message } = decoded;
       const group = groups.at(message.groupIdx);
