@@ -211,12 +211,18 @@ importers:
       '@gaios/checkpoint':
         specifier: workspace:*
         version: link:../checkpoint
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../codec
       '@gaios/config-sm':
         specifier: workspace:*
         version: link:../config-sm
       '@gaios/core':
         specifier: workspace:*
         version: link:../core
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
       '@gaios/master':
         specifier: workspace:*
         version: link:../master

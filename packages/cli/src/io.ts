@@ -1,12 +1,13 @@
 /** Everything that a command uses of its process: output, environment, signals. Tests pass their own. */
 
+import { once } from 'node:events';
 import { printable } from '@gaios/sm-base';
 
 export interface CliIo {
   /** Results: tables or JSON. */
   out(text: string): void;
-  /** Whether the reader of `out` has left, so that a command which only prints may stop. */
-  isOutClosed?(): boolean;
+  /** For long output: waits until the reader of `out` has caught up. Resolves with false if it has left. */
+  drained?(): Promise<boolean>;
   /** Progress and errors. */
   err(text: string): void;
   /** Whether `err` writes to a terminal. */
@@ -29,7 +30,7 @@ export const textOnly = (io: CliIo): CliIo => ({
     io.err(
       io.isTerminal && text.startsWith('\r') ? `\r${printableLines(text.slice(1))}` : printableLines(text),
     ),
-  isOutClosed: () => io.isOutClosed?.() === true,
+  drained: () => io.drained?.() ?? Promise.resolve(true),
   isTerminal: io.isTerminal,
   env: io.env,
   signal: io.signal,
@@ -50,7 +51,13 @@ export const processIo = (): CliIo => {
   return {
     out: (text) => void process.stdout.write(text),
     err: (text) => void process.stderr.write(text),
-    isOutClosed: () => isOutClosed,
+    drained: async () => {
+      if (!isOutClosed && process.stdout.writableNeedDrain)
+        await once(process.stdout, 'drain', { signal: stop.signal }).catch(() =>
+          stop.signal.throwIfAborted(),
+        );
+      return !isOutClosed;
+    },
     isTerminal: process.stderr.isTTY,
     env: process.env,
     signal: stop.signal,

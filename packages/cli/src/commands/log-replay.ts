@@ -148,7 +148,7 @@ const executeUntil = async (
   until: { readonly machine: StateMachine; readonly condition: Probe } | undefined,
 ): Promise<Stop> => {
   const holdsAt = async (id: number): Promise<boolean> =>
-    Boolean(await until?.condition(until.machine, { groupIdx: log.groupIdx, instanceId: id }));
+    Boolean(await until?.condition(until.machine, { groupIdx: log.groupIdx, gid: log.gid, instanceId: id }));
   if (await holdsAt(replay.startsAfter)) return { instanceId: replay.startsAfter, holds: true };
   for await (const operation of replay.operations()) {
     const outcome = await replay.execute(operation);
@@ -169,7 +169,7 @@ const showState = async (
   const isOne = (options.machine ?? condition ?? probe) !== undefined;
   const shown = isOne ? [chooseMachine(machines, options.machine)] : machines.users();
   const stop = await executeUntil(replay, options, condition && { machine: shown[0]!, condition });
-  const at = { groupIdx: options.log.groupIdx, instanceId: stop.instanceId };
+  const at = { groupIdx: options.log.groupIdx, gid: options.log.gid, instanceId: stop.instanceId };
   const isMissed = condition !== undefined && !stop.holds;
   const states: { readonly smId: number; readonly state: unknown }[] = [];
   for (const machine of isMissed ? [] : shown)

@@ -80,7 +80,7 @@ const dumpEntries = async (
   const line = lineWith(Math.max('instance'.length, String(chosenUpTo).length + 4));
   let count = 0;
   for await (const entry of entriesOf(log, from, to)) {
-    if (io.isOutClosed?.() === true) return;
+    if ((await io.drained?.()) === false) return;
     if (count++ === 0 && !json) io.out(line(['instance', 'time', 'origin', 'machine', 'status', 'command']));
     const { proposal } = entry;
     const command =

@@ -13,6 +13,7 @@ import { stateOf, type Probe } from './inspect.ts';
 import { faithfulJson } from './json.ts';
 import { chooseMachine } from './machines.ts';
 import { withReplay, type Command, type Outcome, type Replay, type ReplayOptions } from './replay.ts';
+import { resultOf } from './typed-machines.ts';
 
 type Pair<T> = readonly [T, T];
 
@@ -56,7 +57,8 @@ export const compareVersions = async (options: CompareOptions): Promise<Compared
       (at) => at >= equalAfter && (at >= last - 1 || (at - equalAfter) % step === 0),
     );
     // Machines that are not deterministic may differ elsewhere this time.
-    if (again.difference === undefined || again.commands - again.equalAfter >= last - equalAfter) break;
+    const isNarrower = again.commands > equalAfter && again.commands - again.equalAfter < last - equalAfter;
+    if (again.difference === undefined || !isNarrower) break;
     found = again;
   }
   return found;
@@ -66,10 +68,17 @@ type IsDue = (commands: number, spentMs: number) => boolean;
 
 const replayBoth = (options: CompareOptions, isDue: IsDue): Promise<Compared> =>
   withReplay(options, options.modules[0], (first) =>
-    withReplay({ ...options, warn: () => {} }, options.modules[1], (second) =>
+    withReplay(secondOptions(options, first), options.modules[1], (second) =>
       new Comparison(options, [first, second]).run(isDue),
     ),
   );
+
+/** The other version may have renamed the class that `--machine` names. */
+const secondOptions = (options: ReplayOptions, { machines }: Replay): ReplayOptions => ({
+  ...options,
+  machine: options.machine && String(chooseMachine(machines, options.machine).smId),
+  warn: () => {},
+});
 
 class Comparison {
   readonly #options: CompareOptions;
@@ -87,6 +96,7 @@ class Comparison {
     const [{ machines }, other] = replays;
     const isOne = options.machine !== undefined || options.probe !== undefined;
     const chosen = isOne ? [chooseMachine(machines, options.machine)] : machines.users();
+    if (isOne) chooseMachine(other.machines, String(chosen[0]?.smId));
     // A machine that only one version has is refused at its first command.
     this.#compared = chosen.map(({ smId }) => smId).filter((smId) => other.machines.get(smId) !== undefined);
     this.#changed = new Set(this.#compared);
@@ -127,12 +137,14 @@ class Comparison {
     if (!isCompared) return undefined;
     this.#changed.add(operation.smId);
     const isSame = 'result' in a && 'result' in b && faithfulJson(a.result) === faithfulJson(b.result);
-    return isSame ? undefined : { kind: 'result', outcomes: [a, b] };
+    const shown = (outcome: Outcome, { machines }: Replay): Outcome =>
+      'result' in outcome ? { result: resultOf(machines.get(operation.smId)!, outcome.result) } : outcome;
+    return isSame ? undefined : { kind: 'result', outcomes: [shown(a, first), shown(b, second)] };
   }
 
   async #compareStates(instanceId: number): Promise<Difference | undefined> {
     const { log, probe } = this.#options;
-    const at = { groupIdx: log.groupIdx, instanceId };
+    const at = { groupIdx: log.groupIdx, gid: log.gid, instanceId };
     const show = async (machine: StateMachine): Promise<string> =>
       faithfulJson(probe === undefined ? stateOf(machine, at.groupIdx) : await probe(machine, at));
     const beganMs = performance.now();

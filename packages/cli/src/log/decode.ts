@@ -16,6 +16,7 @@ import {
 import { decodeChange } from '@gaios/core';
 import { decodeCommand } from '@gaios/config-sm';
 import { decodeMasterRecord } from '@gaios/master';
+import { MachineEntry } from './typed-machines.ts';
 
 type Decode = (value: Uint8Array) => unknown;
 
@@ -42,7 +43,9 @@ export const decodeValue = async (
   const { codec } = (machine ?? {}) as Partial<TypedStateMachine<unknown>>;
   try {
     // The codec gets a copy, because it may change what it is given.
-    const decoded = await (BUILT_IN.get(smId)?.decode(value) ?? codec?.decode(Uint8Array.from(value)));
+    const decoded = await (BUILT_IN.get(smId)?.decode(value) ??
+      MachineEntry.from(value) ??
+      codec?.decode(Uint8Array.from(value)));
     if (decoded !== undefined) return decoded;
   } catch {
     // A value that does not decode may be the very thing that the operator looks for.
@@ -54,6 +57,11 @@ export const decodeValue = async (
 const LINE_LENGTH_MAX = 300;
 
 export const lineOf = (value: unknown): string => {
+  if (value instanceof MachineEntry) {
+    const { name, argument } = value;
+    if (name === undefined) return lineOf(Object.fromEntries(Object.entries(value)));
+    return `${printable(name.slice(0, LINE_LENGTH_MAX))}(${argument === undefined ? '' : lineOf(argument)})`;
+  }
   const limits = { depth: 6, maxStringLength: LINE_LENGTH_MAX, breakLength: Infinity, compact: true };
   const shown = value instanceof Uint8Array ? Buffer.from(value.subarray(0, LINE_LENGTH_MAX)) : value;
   const line = printable(inspect(shown, limits));

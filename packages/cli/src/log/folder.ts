@@ -76,6 +76,7 @@ export class GroupLog {
   readonly groupIdx: number;
   readonly meta: GroupMeta;
   readonly life: number;
+  readonly gid: number;
   /** Those from which the log continues, oldest first. */
   readonly checkpoints: readonly FoundCheckpoint[];
   readonly #storage: ReadOnlyFolder;
@@ -88,6 +89,7 @@ export class GroupLog {
     this.#signal = signal;
     const { configuration } = (meta.configuration.length > 0 && decodeConcluded(meta.configuration)) || {};
     this.life = configuration?.life ?? 0;
+    this.gid = configuration?.gid ?? 0;
     const own = found.checkpoints.filter((each) => each.groupIdx === groupIdx);
     const usable = configuration === undefined ? [] : usableCheckpoints(own, { ...meta, configuration });
     this.checkpoints = own.filter((each) => usable.includes(each));

@@ -4,6 +4,7 @@ import { compileFunction } from 'node:vm';
 import { InvalidArgumentError } from 'commander';
 import { printable, type QueryContext, type StateMachine } from '@gaios/sm-base';
 import { CliError } from '../failure.ts';
+import { runView } from './typed-machines.ts';
 
 /** What this file uses of `SqliteStateMachine`. */
 interface SqliteLike {
@@ -42,7 +43,7 @@ export const stateOf = (machine: StateMachine, groupIdx: number): unknown => {
 };
 
 /** Says something about a machine as of an instance. */
-export type Probe = (machine: StateMachine, at: QueryContext) => Promise<unknown>;
+export type Probe = (machine: StateMachine, at: QueryContext & { readonly gid: number }) => Promise<unknown>;
 
 const NAMES = ['state', 'machine', 'instanceId', 'sql', 'query', 'view'];
 
@@ -87,11 +88,7 @@ const explained = async (
   }
 };
 
-const queryOf = (machine: StateMachine, query: unknown, at: QueryContext): unknown => {
+const queryOf = (machine: StateMachine, query: unknown, { groupIdx, instanceId }: QueryContext): unknown => {
   if (machine.query === undefined) throw new Error('this machine has no query()');
-  return machine.query(query, at);
-};
-
-const runView = (_machine: StateMachine, _name: string, _argument: unknown, _at: QueryContext): unknown => {
-  throw new Error('only a Machine has views');
+  return machine.query(query, { groupIdx, instanceId });
 };

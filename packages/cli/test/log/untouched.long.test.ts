@@ -2,7 +2,7 @@
 
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -70,6 +70,7 @@ test(
     const copy = newFolder();
     execFileSync('cp', ['-R', `${folder}/.`, copy]);
     execFileSync('chmod', ['-R', 'a-w', copy]);
+    expect(statSync(`${copy}/gaios.db`).mode & 0o222).toBe(0);
     await readsAll(copy).finally(() => execFileSync('chmod', ['-R', 'u+w', copy]));
   },
   LONG_MS,

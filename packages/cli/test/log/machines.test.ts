@@ -1,0 +1,79 @@
+/** `gaios log` with a `Machine`. */
+
+import { beforeAll, expect, test } from '@jest/globals';
+import { until } from '../../../node/test/sockets.ts';
+import { gaios } from '../support.ts';
+import { Jobs } from './jobs.ts';
+import { CALL, logJson, moduleOf, newFolder, withNode } from './support.ts';
+
+const [JOBS, CHANGED] = ['jobs', 'changed-jobs'].map(moduleOf);
+const folder = newFolder();
+const checkpoints: number[] = [];
+let live: Jobs;
+
+beforeAll(
+  () =>
+    withNode(
+      folder,
+      async (node) => {
+        const jobs = node.machine(Jobs);
+        const checkpoint = async () => checkpoints.push((await node.checkpoint(0, CALL)).instanceId);
+        await jobs.add({ name: 'first\u001b', cost: 2n ** 64n });
+        await jobs.add({ name: 'brief', cost: 1n });
+        await until('the timer', () => !live.state.jobs.has('brief'));
+        await jobs.add({ name: 'first\u001b', cost: 1n }).catch(() => {});
+        await checkpoint();
+        await jobs.add({ name: 'later', cost: 3n });
+        await checkpoint();
+        await jobs.add({ name: 'free', cost: 0n });
+      },
+      { stateMachines: () => [(live = new Jobs())] },
+    ),
+  60_000,
+);
+
+test('commands are decoded without the module', async () => {
+  const { out } = await gaios(['log', 'dump', folder]);
+  expect(out).toContain(String.raw`executed  add({ name: 'first\x1B', cost: 18446744073709551616n })`);
+  expect(out).toContain("executed  { kind: 'tick' }");
+  const { lines } = await logJson('dump', folder);
+  expect(lines.find(({ command }) => command?.name === 'add').command).toMatchObject({
+    number: 1,
+    argument: { name: 'first\u001b', cost: { $bigint: '18446744073709551616' } },
+  });
+});
+
+test('a replay reaches the state that the node had, and runs views', async () => {
+  const hash = 'Buffer.from(machine.stateHash()).toString("hex")';
+  for (const from of [0, checkpoints[1]]) {
+    const { json } = await logJson('replay', JOBS, folder, '--from', from, '--print', hash);
+    expect(json).toMatchObject({
+      startsAfter: from,
+      machines: [{ state: Buffer.from(live.stateHash()).toString('hex') }],
+    });
+  }
+  const replay = (...args: string[]) => gaios(['log', 'replay', JOBS, folder, ...args]);
+  expect((await replay()).out).toContain("'later' => 3n");
+  expect((await replay('--view', 'cost', '--argument', '"later"')).out).toMatch(/:\n3n\n$/);
+  expect((await replay('--view', 'price')).err).toMatch(/has no view "price"; it has cost/);
+  expect((await replay('--until', 'await view("cost", "brief")')).out).toMatch(
+    /first holds after .* add\(\{ name: 'brief'/,
+  );
+});
+
+test('a comparison sees rejections and timers', async () => {
+  const against = async (from: number) =>
+    (await gaios(['log', 'replay', JOBS, folder, '--against', CHANGED, '--from', from])).out;
+  expect(await against(0)).toMatch(
+    /^The result differs first .*\n.* \{ rejected: 'EXISTS' \}\n.* \{ rejected: 'DUPLICATE' \}\n$/,
+  );
+  expect(await against(checkpoints[0])).toMatch(/^The state differs first .*'later'.*\n.*timers/);
+});
+
+test('a command that throws is shown decoded, with the cause', async () => {
+  const { code, err } = await gaios(['log', 'replay', CHANGED, folder]);
+  expect(code).toBe(1);
+  expect(err).toMatch(
+    /throws at instance [\d.]+, machine 1: add\(\{ name: 'free', cost: 0n \}\)\nRangeError: Division by zero\n +at .*checked/,
+  );
+});
