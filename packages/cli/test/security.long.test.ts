@@ -123,20 +123,13 @@ class Cluster {
     return code === 0 ? 'allowed' : err;
   }
 
-  async expectService(flags) {
-    await this.settle();
-    const goal = this.acknowledged + 20;
-    await until('calls succeed', () => this.acknowledged >= goal);
-    for (const id of IDS) expect(await this.ask(id, flags)).toBe('allowed');
-  }
-
   async roll(optionsOf, flags) {
     for (const id of IDS) {
       await (await this.drain(id)).close();
       await this.run(id, optionsOf(id));
       await this.settle();
       this.load(id);
-      await this.expectService(flags);
+      await expectService(flags);
     }
   }
 
@@ -148,15 +141,22 @@ class Cluster {
     );
   }
 
-  async expectNoLoss() {
-    const [node] = await Promise.all(IDS.map((id) => this.drain(id)));
-    expect(this.failures).toEqual([]);
-    expect((await node.read(0, 1, null)).result).toBe(this.acknowledged);
-  }
-
   async close() {
     await Promise.all([...this.running.keys()].map(async (id) => (await this.drain(id)).close()));
   }
+}
+
+async function expectService(flags) {
+  await cluster.settle();
+  const goal = cluster.acknowledged + 20;
+  await until('calls succeed', () => cluster.acknowledged >= goal);
+  for (const id of IDS) expect(await cluster.ask(id, flags)).toBe('allowed');
+}
+
+async function expectNoLoss() {
+  const [node] = await Promise.all(IDS.map((id) => cluster.drain(id)));
+  expect(cluster.failures).toEqual([]);
+  expect((await node.read(0, 1, null)).result).toBe(cluster.acknowledged);
 }
 
 needs('openssl')(
@@ -170,7 +170,7 @@ needs('openssl')(
     await cluster.roll((id) => ({ secret: readFileSync(path(id === 2 ? 'windows' : 'secret')) }), asSecret());
     expect(await cluster.ask(1, asSecret('windows'))).toBe('allowed');
     expect(await cluster.ask(1, asSecret('old'))).toContain('the proof is wrong');
-    await cluster.expectNoLoss();
+    await expectNoLoss();
   },
   180_000,
 );
@@ -187,7 +187,7 @@ needs('openssl')(
     await cluster.roll((id) => ({ tls: tlsOf(id) }), asHolder());
     expect(cluster.all.flatMap((node) => node.status().notices)).toEqual([]);
     expect(await cluster.ask(1, asSecret())).toContain('the port speaks TLS');
-    await cluster.expectNoLoss();
+    await expectNoLoss();
   },
   180_000,
 );
@@ -203,14 +203,14 @@ needs('openssl')(
     await cluster.reload(`sleep 1; ${renew}`, [1]);
     await until('a peer sees the new expiry', () => expiry() > before);
     await cluster.reload(trustBoth);
-    await cluster.expectService(asHolder());
+    await expectService(asHolder());
     await cluster.reload(issueAnew);
-    await cluster.expectService(asHolder('former'));
+    await expectService(asHolder('former'));
     await cluster.reload(dropOld);
-    await cluster.expectService(asHolder());
+    await expectService(asHolder());
     expect(await cluster.ask(1, asHolder('former'))).toContain('needs a certificate');
     expect(cluster.logged.filter((line) => line.includes('link down'))).toEqual([]);
-    await cluster.expectNoLoss();
+    await expectNoLoss();
   },
   180_000,
 );
@@ -228,7 +228,7 @@ needs('openssl')(
     expect(await cluster.ask(1, [...asHolder(), '--tls-server-name', 'localhost'])).toBe('allowed');
     expect(await cluster.ask(2, asHolder('node-1'))).toBe('allowed');
     expect(await cluster.ask(2, asHolder('stranger'))).toContain('needs a certificate');
-    await cluster.expectNoLoss();
+    await expectNoLoss();
   },
   180_000,
 );

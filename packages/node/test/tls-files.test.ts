@@ -108,7 +108,7 @@ test.each([
   ['no final newline', (text) => Buffer.from(text.trim())],
   ['UTF-16', (text) => Buffer.from(`\uFEFF${text}`, 'utf16le')],
   ['a comment and indentation', (text) => Buffer.from(`# für Gaios\n${text.replaceAll(/^/gm, ' \t')}\n`)],
-])('files, and bundles of them, may have %s', async (_name, saved) => {
+])('files, and bundles of them, may have %s', (_name, saved) => {
   const { cert, key } = authority.node(1, ['DNS:a.gaios.test'], undefined, ['serverAuth', 'clientAuth']);
   write({ ca: Buffer.concat([saved(other.pem), saved(authority.pem)]), cert: saved(cert), key: saved(key) });
   const { own } = watched();
