@@ -4,7 +4,6 @@
  * were sent.
  */
 
-import { isChannel } from './channels.ts';
 import { nodeIdMax } from './options.ts';
 import { parseJson, type Channel } from '@gaios/sm-base';
 
@@ -95,6 +94,10 @@ function versionsOf(value: unknown): [number, number] | undefined {
   if (!Array.isArray(value) || value.length !== 2) return undefined;
   const [min, max] = value as unknown[];
   return integer(min, 1, versionMax) && integer(max, min, versionMax) ? [min, max] : undefined;
+}
+
+function isChannel(value: unknown): value is Channel {
+  return value === 'consensus' || value === 'bulk';
 }
 
 function text(value: unknown): value is string {
