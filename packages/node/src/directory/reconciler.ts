@@ -190,8 +190,8 @@ export class GroupReconciler {
    */
   #mayFound({ version }: GroupEntry, { bootstrap }: Group): boolean {
     const { nodeId, hadLog } = this.#parts;
-    const own = bootstrap.members.find((member) => member.nodeId === nodeId);
-    return version === 0 && !hadLog && own?.role === 'voter';
+    if (version > 0 || hadLog) return false;
+    return bootstrap.members.some((member) => member.nodeId === nodeId && member.role === 'voter');
   }
 
   /** Whether this node still has anything of this incarnation of a group, or of an older one. */

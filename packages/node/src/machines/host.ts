@@ -2,19 +2,23 @@
 
 import { replicaOf, smIdOf, type MachineStatus } from '@gaios/machine';
 import { Handles, type MachineService, type MachineTarget } from '@gaios/machine/caller';
+import type { ForwardMessage } from '@gaios/proto';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import { TIMEOUT_MAX_MS } from '../api/limits.ts';
 import type { MasterTask, Performer, PerformOptions } from '../api/machine-types.ts';
 import type { Group } from '../group/group.ts';
 import { noMachine } from '../requests/validate-proposal.ts';
 import { EffectRunner, type Registration } from './effect-runner.ts';
+import { ForwardedRequests } from './forwarded.ts';
+import { Forwarder } from './forwarder.ts';
 import { HostedMachine, type MachinesShared } from './hosted-machine.ts';
 import { LocalService } from './local-service.ts';
+import { Locator, type Location, type LocatorParts } from './locator.ts';
 import { MasterTaskRunner } from './master-task.ts';
 import { Ticker } from './ticker.ts';
 
-export interface MachineHostParts extends MachinesShared {
-  readonly groups: { at(groupIdx: number): Group | undefined };
+export interface MachineHostParts extends MachinesShared, LocatorParts {
+  readonly send: (to: number, message: ForwardMessage) => void;
   /** Why a group does not run here. */
   readonly absence: (groupIdx: number) => GaiosError;
   /** Whether the cluster has this group, here or elsewhere. */
@@ -37,8 +41,12 @@ interface Task {
 const PERFORM_DEFAULTS = { timeoutMs: 30_000, concurrency: 64 };
 
 export class MachineHost {
+  /** Serves all groups of the cluster, wherever they run. */
   readonly service: MachineService;
   readonly #parts: MachineHostParts;
+  readonly #locator: Locator;
+  readonly #forwarder: Forwarder;
+  readonly #forwarded: ForwardedRequests;
   /** By group. Groups without `Machine`s have no entry, and cost nothing. */
   readonly #running = new Map<number, readonly Running[]>();
   readonly #tasks = new Map<number, Set<Task>>();
@@ -49,7 +57,28 @@ export class MachineHost {
 
   constructor(parts: MachineHostParts) {
     this.#parts = parts;
-    this.service = new LocalService({ machineAt: (target) => this.#machineAt(target), exists: parts.exists });
+    const local = new LocalService({ machineAt: (target) => this.#machineAt(target), exists: parts.exists });
+    const locator = new Locator(parts);
+    this.#locator = locator;
+    this.#forwarder = new Forwarder({ local, locator, ...parts });
+    this.#forwarded = new ForwardedRequests({ local, locator, send: parts.send });
+    this.service = this.#forwarder;
+  }
+
+  // Groups of other nodes
+
+  /** Which nodes run a group, and which leads it, as far as this node knows. */
+  locate(groupIdx: number): Location {
+    return this.#locator.locate(groupIdx);
+  }
+
+  received(from: number, message: ForwardMessage): void {
+    if (message.kind === 'ForwardedAnswer') this.#forwarder.received(from, message);
+    else void this.#forwarded.received(from, message);
+  }
+
+  peerDown(nodeId: number): void {
+    this.#forwarder.peerDown(nodeId);
   }
 
   // What users ask for
@@ -154,6 +183,7 @@ export class MachineHost {
 
   close(): void {
     this.#isClosed = true;
+    this.#forwarder.close();
     for (const groupIdx of this.#running.keys()) this.ended(groupIdx);
   }
 

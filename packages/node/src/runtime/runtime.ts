@@ -225,6 +225,7 @@ export class Runtime implements GroupListener {
       coalescing: this.#coalescing,
       checkpoints: this.checkpoints,
       groups: this.groups,
+      forwarded: (from, message) => this.machines.received(from, message),
       isKnown: (groupIdx) => this.directory.machine.get(groupIdx) !== undefined,
       isOver: (groupIdx, life) => this.directory.reconciler.isOver(groupIdx, life),
       self: storage.identity,
@@ -243,6 +244,10 @@ export class Runtime implements GroupListener {
       groups: this.groups,
       absence: (groupIdx) => this.directory.reconciler.absence(groupIdx),
       exists: (groupIdx) => this.#exists(groupIdx),
+      nodeId,
+      entryOf: (groupIdx) => this.directory.machine.get(groupIdx),
+      isUp: (peer) => this.#liveness.isUp(peer),
+      send: (to, message) => sender.forward(to, message),
       useMaster: options.useMaster,
     });
     const shared = this.#shared(parts, sender);
@@ -582,6 +587,7 @@ export class Runtime implements GroupListener {
 
   #peerDown(nodeId: number): void {
     this.balancer.peerDown(nodeId);
+    this.machines.peerDown(nodeId);
     this.#rollbackDetector.gone(nodeId);
     for (const group of this.groups.all) group.peerDown(nodeId);
   }

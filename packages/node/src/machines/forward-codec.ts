@@ -1,0 +1,90 @@
+/** Requests of handles, their answers and their errors as the bodies of messages between nodes. */
+
+import { decodeValue, encodeValue } from '@gaios/codec';
+import type { MachineRequest, RequestKind } from '@gaios/machine/caller';
+import { FORWARDED_ANSWER_BYTES_MAX, FORWARDED_REQUEST_BYTES_MAX } from '@gaios/proto';
+import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
+import { reasonOf } from '../util/errors.ts';
+
+/** @throws GaiosError VALUE_TOO_LARGE */
+export const encodeRequest = (request: MachineRequest): Uint8Array =>
+  encodeValue(request, { name: 'request', bytesMax: FORWARDED_REQUEST_BYTES_MAX });
+
+/** @throws GaiosError VALUE_TOO_LARGE */
+export const encodeAnswer = (answer: unknown): Uint8Array =>
+  encodeValue(answer, { name: 'answer', bytesMax: FORWARDED_ANSWER_BYTES_MAX });
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const fieldsOf = (value: unknown): Fields =>
+  typeof value === 'object' && value !== null ? (value as Fields) : {};
+
+const isSession = (value: unknown): boolean => {
+  const { gid, id } = fieldsOf(value);
+  return typeof gid === 'number' && typeof id === 'string';
+};
+
+const isCall = ({ name, argument }: Fields): boolean =>
+  typeof name === 'string' && argument instanceof Uint8Array;
+
+/** Only the types. The service checks the values, as it does for every caller. */
+const shapes: { readonly [K in RequestKind]: (fields: Fields) => boolean } = {
+  describe: () => true,
+  open: () => true,
+  close: ({ session }) => isSession(session),
+  command: (fields) =>
+    isCall(fields) &&
+    (fields['sequence'] === undefined || isSession(fieldsOf(fields['sequence'])['session'])),
+  view: isCall,
+  events: ({ after }) => after === undefined || typeof after === 'string',
+  groups: ({ groups }) => typeof groups === 'number',
+};
+
+/** @throws GaiosError NOT_DECODABLE, INVALID_ARGUMENT */
+export const decodeRequest = (bytes: Uint8Array): MachineRequest => {
+  const fields = fieldsOf(decodeValue(bytes));
+  const { kind, groupIdx, smId } = fields;
+  const isKnown = typeof kind === 'string' && Object.hasOwn(shapes, kind);
+  if (isKnown && Number.isInteger(groupIdx) && Number.isInteger(smId) && shapes[kind as RequestKind](fields))
+    return fields as unknown as MachineRequest;
+  throw new GaiosError('INVALID_ARGUMENT', 'the node that runs the group does not understand the request');
+};
+
+interface SentError {
+  /** Absent: it was no `GaiosError`. */
+  readonly code?: ErrorCode;
+  readonly message: string;
+  readonly outcome?: Outcome | undefined;
+  readonly facts?: Fields;
+  /** The message of the cause. */
+  readonly cause?: string | undefined;
+}
+
+/** A machine may throw anything. */
+const MESSAGE_LENGTH_MAX = 4_096;
+
+const messageOf = (error: unknown): string => reasonOf(error).slice(0, MESSAGE_LENGTH_MAX);
+
+export const encodeError = (error: unknown): Uint8Array => {
+  const message = messageOf(error);
+  if (!(error instanceof GaiosError)) return encodeValue({ message });
+  const { code, outcome, facts } = error;
+  const cause = error.cause === undefined ? undefined : messageOf(error.cause);
+  const sent: SentError = { code, message, outcome, cause };
+  try {
+    return encodeValue({ ...sent, facts });
+  } catch {
+    return encodeValue(sent);
+  }
+};
+
+/** @throws GaiosError NOT_DECODABLE */
+export const decodeError = (bytes: Uint8Array): Error => {
+  const { code, message, outcome, facts = {}, cause } = fieldsOf(decodeValue(bytes)) as unknown as SentError;
+  if (code === undefined) return new Error(message);
+  return new GaiosError(code, message, {
+    facts,
+    ...(outcome === undefined ? {} : { outcome }),
+    ...(cause === undefined ? {} : { cause: new Error(cause) }),
+  });
+};

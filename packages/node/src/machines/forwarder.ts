@@ -1,0 +1,171 @@
+/**
+ * Passes the requests for groups that this node does not serve to a node that does (docs/scaling.md). It makes one
+ * attempt for each, and keeps nothing but the calls that wait: handles repeat what fails, and sessions make that safe.
+ */
+
+import { decodeValue } from '@gaios/codec';
+import { EVENTS_WAIT_MS } from '@gaios/machine/caller';
+import type { AttemptOptions, MachineAnswer, MachineRequest } from '@gaios/machine/caller';
+import type { MachineService, RequestKind } from '@gaios/machine/caller';
+import type { ForwardMessage, ForwardMessageOf } from '@gaios/proto';
+import { GaiosError, type Clock, type ErrorCode, type Outcome, type Random } from '@gaios/sm-base';
+import { TIMEOUT_MAX_MS } from '../api/limits.ts';
+import type { Deadlines, Due } from '../util/deadlines.ts';
+import { notExecuted } from '../util/errors.ts';
+import { decodeError, encodeRequest } from './forward-codec.ts';
+import type { Locator } from './locator.ts';
+
+export interface ForwarderParts {
+  readonly local: MachineService;
+  readonly locator: Locator;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly random: Random;
+  readonly deadlines: Deadlines;
+  readonly send: (to: number, message: ForwardMessage) => void;
+}
+
+/** The most calls that wait for other nodes, and their bytes. More fail with OVERLOADED, and handles try again. */
+export const FORWARDED_CALLS_MAX = 10_000;
+export const FORWARDED_BYTES_MAX = 32 * 1024 * 1024;
+
+/** A message may be lost. So an attempt that may be repeated gets only half of the time, but at least this, ms. */
+const ATTEMPT_MIN_MS = 2_000;
+/** The share of an attempt's time that the other node gets, so that its reason for a failure arrives in time. */
+const PEER_SHARE = 0.9;
+
+/** These describe the other node and not the group, which the next node may serve. */
+const OF_THE_PEER: ReadonlySet<ErrorCode> = new Set(['CLOSED', 'GROUP_STOPPED']);
+/** After these, too, the next node gets its turn. */
+const TRY_ANOTHER: ReadonlySet<ErrorCode> = new Set([
+  'UNAVAILABLE',
+  'NOT_A_MEMBER',
+  'NO_QUORUM',
+  'TIMEOUT',
+  'GROUP_STALLED',
+]);
+const READS: ReadonlySet<RequestKind> = new Set(['describe', 'view', 'events']);
+
+interface Waiting extends Due {
+  readonly to: number;
+  readonly groupIdx: number;
+  /** The outcome of a failure that does not say its own. */
+  readonly outcome: Outcome;
+  readonly resolve: (answer: unknown) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+export class Forwarder implements MachineService {
+  readonly #parts: ForwarderParts;
+  readonly #waiting = new Map<number, Waiting>();
+  #bytes = 0;
+  #lastId: number | undefined;
+  #isClosed = false;
+
+  constructor(parts: ForwarderParts) {
+    this.#parts = parts;
+  }
+
+  request<K extends RequestKind>(
+    request: MachineRequest<K> & { readonly kind: K },
+    options: AttemptOptions,
+  ): Promise<MachineAnswer<K>> {
+    const { local, locator } = this.#parts;
+    const { groupIdx } = request;
+    const to = this.#isClosed || locator.serves(groupIdx) ? undefined : locator.peerFor(groupIdx);
+    if (to === undefined) return local.request(request, options);
+    try {
+      return this.#forward(to, request as MachineRequest, options) as Promise<MachineAnswer<K>>;
+    } catch (error) {
+      return Promise.reject(notExecuted(error));
+    }
+  }
+
+  received(from: number, { id, leader, isError, body }: ForwardMessageOf<'ForwardedAnswer'>): void {
+    const call = this.#waiting.get(id);
+    if (call?.to !== from) return;
+    if (isError) return this.#fail(call, decodeError(body));
+    this.#parts.locator.answered(call.groupIdx, leader);
+    call.resolve(decodeValue(body));
+  }
+
+  peerDown(nodeId: number): void {
+    for (const call of this.#waiting.values())
+      if (call.to === nodeId) this.#fail(call, new GaiosError('UNAVAILABLE', `node ${nodeId} has gone down`));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const { reject, outcome } of this.#waiting.values())
+      reject(new GaiosError('CLOSED', undefined, { outcome }));
+  }
+
+  #forward(to: number, request: MachineRequest, { timeoutMs, signal }: AttemptOptions): Promise<unknown> {
+    const { clock, deadlines, send } = this.#parts;
+    const { groupIdx, kind } = request;
+    if (signal?.aborted === true) throw new GaiosError('ABORTED', undefined, { cause: signal.reason });
+    if (to === 0)
+      throw new GaiosError('UNAVAILABLE', `no node that runs group ${groupIdx} is up`, {
+        facts: { groupIdx },
+      });
+    const body = encodeRequest(request);
+    if (this.#waiting.size >= FORWARDED_CALLS_MAX || this.#bytes + body.length > FORWARDED_BYTES_MAX)
+      throw new GaiosError('OVERLOADED', 'too many calls wait for other nodes', { facts: { groupIdx } });
+    const id = this.#nextId();
+    const attemptMs = attemptMsOf(request, timeoutMs);
+    const outcome = READS.has(kind) ? 'not-executed' : 'unknown';
+    return new Promise((resolve, reject) => {
+      const abort = (): void =>
+        call.reject(new GaiosError('ABORTED', undefined, { outcome, cause: signal?.reason }));
+      const end = (): void => {
+        this.#waiting.delete(id);
+        this.#bytes -= body.length;
+        deadlines.remove(call);
+        signal?.removeEventListener('abort', abort);
+      };
+      const call: Waiting = {
+        dueMs: Infinity,
+        heapIndex: -1,
+        to,
+        groupIdx,
+        outcome,
+        onDue: () => this.#fail(call, new GaiosError('TIMEOUT', `node ${to} has not answered in time`)),
+        resolve: (answer) => {
+          end();
+          resolve(answer);
+        },
+        reject: (error) => {
+          end();
+          reject(error);
+        },
+      };
+      this.#waiting.set(id, call);
+      this.#bytes += body.length;
+      deadlines.set(call, clock.monotonicMs() + attemptMs + (kind === 'events' ? EVENTS_WAIT_MS : 0));
+      signal?.addEventListener('abort', abort);
+      send(to, { kind: 'ForwardedRequest', id, timeoutMs: attemptMs * PEER_SHARE, body });
+    });
+  }
+
+  #fail(call: Waiting, error: Error): void {
+    if (!(error instanceof GaiosError)) return call.reject(error);
+    const { groupIdx, to } = call;
+    const { outcome = call.outcome, cause } = error;
+    const isOfPeer = OF_THE_PEER.has(error.code);
+    const code = isOfPeer ? 'UNAVAILABLE' : error.code;
+    if (TRY_ANOTHER.has(code)) this.#parts.locator.failed(groupIdx, to);
+    const detail = isOfPeer ? `node ${to}: ${error.message}` : error.message;
+    call.reject(new GaiosError(code, detail, { facts: { groupIdx, ...error.facts }, outcome, cause }));
+  }
+
+  /** Begins at a random number, so that a late answer to an earlier process of this node fits no call. */
+  #nextId(): number {
+    this.#lastId = (this.#lastId ?? this.#parts.random.nextInteger() % 2 ** 52) + 1;
+    return this.#lastId;
+  }
+}
+
+const attemptMsOf = (request: MachineRequest, timeoutMs: number): number => {
+  const isRepeatable = request.kind !== 'command' || request.sequence !== undefined;
+  const shareMs = isRepeatable ? Math.max(ATTEMPT_MIN_MS, timeoutMs / 2) : timeoutMs;
+  return Math.min(timeoutMs, shareMs, TIMEOUT_MAX_MS);
+};
