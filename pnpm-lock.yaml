@@ -357,6 +357,12 @@ importers:
 
   packages/sm-sqlite:
     dependencies:
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../codec
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base

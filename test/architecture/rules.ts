@@ -59,7 +59,13 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/sm-base',
   ),
   'packages/storage-sqlite': impure('@gaios/storage-sqlite', '@gaios/sm-base'),
-  'packages/sm-sqlite': impure('@gaios/sm-sqlite', '@gaios/sm-base'),
+  'packages/sm-sqlite': impure(
+    '@gaios/sm-sqlite',
+    '@gaios/sm-base',
+    '@gaios/codec',
+    '@gaios/machine',
+    '@gaios/machine/caller',
+  ),
   'packages/transport-ws': impure('@gaios/transport-ws', '@gaios/sm-base'),
   'packages/node': impure('gaios', ...BELOW_RUNTIME, '@gaios/storage-sqlite', '@gaios/transport-ws'),
   // The page runs in a browser. It takes only the types of the node's answers.

@@ -10,6 +10,7 @@ export type {
   WatchedEvent,
   WatchOptions,
 } from './handle/types.ts';
+export type { Timing } from './handle/timing.ts';
 export { formatCursor, parseCursor, type Cursor } from './protocol/cursor.ts';
 export type {
   AnyMachine,

@@ -140,6 +140,7 @@ export {
   type MachineTimer,
   type Rejection,
   type Schema,
+  type Timing,
   type ViewContext,
   type WatchedEvent,
   type WatchOptions,

@@ -4,7 +4,14 @@ import { checkRequestId, GaiosError, type RequestId, type SMCtx, type StateMachi
 import { requireOperation, type MembershipOperation, type Plan } from '@gaios/config-sm';
 import type { Configuration } from '@gaios/core';
 import { replicaOf, smIdOf } from '@gaios/machine';
-import type { AnyMachine, EffectsOf, Handle, HandleOptions, MachineClass } from '@gaios/machine/caller';
+import type {
+  AnyMachine,
+  EffectsOf,
+  Handle,
+  HandleOptions,
+  MachineClass,
+  Timing,
+} from '@gaios/machine/caller';
 import { systemClock } from './adapters/system-ports.ts';
 import { openAdmin, type AdminServer } from './admin/server.ts';
 import { checkCallOptions, checkTarget, NO_OPTIONS } from './api/call-options.ts';
@@ -137,6 +144,13 @@ export class Node extends GuardedEmitter implements NodeApi {
    */
   machine<M extends AnyMachine>(machineClass: MachineClass<M>, options?: HandleOptions): Handle<M> {
     return this.#runtime.machines.handles(() => this.#timeoutMs).handle(smIdOf(machineClass), options);
+  }
+
+  /** The clock of this node, and the bounds that the cluster assumes of clocks. Locks count their time to live with it. */
+  get timing(): Timing {
+    const { clock, random } = this.#runtime.ports;
+    const { maxClockSkewMs, maxClockDriftPpm } = this.#runtime.options.tuning;
+    return { clock, random, maxClockSkewMs, maxClockDriftPpm };
   }
 
   /**

@@ -8,4 +8,5 @@ export {
   type SqlValue,
 } from './machine-database.ts';
 export { settingRows, type SettingName, type SqliteMachineOptions } from './settings.ts';
+export { SqliteMachine } from './sqlite-machine.ts';
 export { SqliteStateMachine } from './sqlite-state-machine.ts';

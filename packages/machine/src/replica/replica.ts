@@ -50,6 +50,8 @@ export interface ReplicaParts {
   readonly base: object;
   /** Lends the committed state. Throws if the machine serves nothing. */
   readonly read: <T>(groupIdx: number, body: (store: Store) => T) => T;
+  /** Closes the machine's files. */
+  readonly release?: () => void;
 }
 
 /** The operation that is being executed. */
@@ -108,6 +110,11 @@ export class MachineReplica {
     if (this.#groupIdx === groupIdx) return;
     const detail = `this ${this.name} serves group ${this.#groupIdx}: make a new one for group ${groupIdx}`;
     throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { groupIdx, smId: this.smId } });
+  }
+
+  /** Called when the node has closed. */
+  release(): void {
+    this.#parts.release?.();
   }
 
   // What handlers use

@@ -181,10 +181,14 @@ export class MachineHost {
     return this.#handles?.close(new GaiosError('CLOSED'), drainMs);
   }
 
-  close(): void {
+  /** Refuses further requests. The machines' files stay open until `shutdown` has ended, since the groups still execute. */
+  async close(shutdown: () => Promise<void>): Promise<void> {
+    const replicas = [...this.#running.values()].flat().map(({ machine }) => machine.replica);
     this.#isClosed = true;
     this.#forwarder.close();
     for (const groupIdx of this.#running.keys()) this.ended(groupIdx);
+    await shutdown();
+    for (const replica of replicas) replica.release();
   }
 
   #stopWork(groupIdx: number): void {

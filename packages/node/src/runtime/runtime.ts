@@ -467,13 +467,12 @@ export class Runtime implements GroupListener {
   async close(): Promise<void> {
     const draining = this.machines.drain(this.options.tuning.closeDrainMs);
     if (draining !== undefined) await draining;
-    this.machines.close();
-    return this.#shutdown.close();
+    await this.machines.close(() => this.#shutdown.close());
   }
 
   /** Closes everything at once, after a failed start. */
   abandon(): Promise<void> {
-    return this.#shutdown.abandon();
+    return this.machines.close(() => this.#shutdown.abandon());
   }
 
   // ---------------------------------------------------------------- what groups report

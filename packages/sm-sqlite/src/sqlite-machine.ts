@@ -1,0 +1,130 @@
+/** `SqliteMachine`, the class that users extend for a state that is a database (docs/machines.md). */
+
+import { defineCommand, defineView, MachineReplica, REPLICA, type MachineLimits } from '@gaios/machine';
+import type { AnyMachine, CommandContext, DefineCallable, ViewContext } from '@gaios/machine/caller';
+import type { MachineEffect, MachineTimer } from '@gaios/machine/caller';
+import { GaiosError, type ExecuteContext, type QueryContext } from '@gaios/sm-base';
+
+import type { MachineDatabase, ReadDatabase } from './machine-database.ts';
+import type { SqliteMachineOptions } from './settings.ts';
+import { SqliteStateMachine } from './sqlite-state-machine.ts';
+import { SqliteStore } from './sqlite-store.ts';
+
+/**
+ * A `Machine` with `migrations` and `this.database` in place of `state`. Its sessions, timers, events and effects change
+ * in the same transaction as its rows. Names of tables that begin with `gaios_` are taken. The node closes the database.
+ *
+ * ```ts
+ * class Notes extends SqliteMachine {
+ *   static readonly smId = 1;
+ *   migrations = ['CREATE TABLE notes (text TEXT NOT NULL)'];
+ *   add = this.command(z.string(), (text) => this.database.run('INSERT INTO notes VALUES (?)', text).lastInsertRowid);
+ *   count = this.view(() => Number(this.database.value('SELECT count(*) FROM notes')));
+ * }
+ * ```
+ */
+export abstract class SqliteMachine<Event = never> extends SqliteStateMachine implements AnyMachine<Event> {
+  /** That of the class. */
+  readonly smId: number;
+  declare readonly '~event': Event;
+
+  /**
+   * Defines a change of the database, which must be all that the handler changes. If it throws, the transaction is rolled
+   * back and tried again, which stalls the group; to refuse a call, return `reject(code)`.
+   */
+  protected readonly command: DefineCallable<CommandContext> = defineCommand;
+  /** Defines a linearizable read. SQL that could write is refused. If the handler throws, only its caller fails. */
+  protected readonly view: DefineCallable<ViewContext> = defineView;
+
+  readonly #replica: MachineReplica;
+  /** Set while a handler may run. */
+  #database: MachineDatabase | undefined;
+
+  /** @throws GaiosError INVALID_ARGUMENT without `static smId`, and as `SqliteStateMachine` does */
+  constructor(options: SqliteMachineOptions) {
+    super(options);
+    this.#replica = new MachineReplica({
+      machine: this,
+      base: SqliteMachine.prototype,
+      read: (groupIdx, body) => this.read(groupIdx, (database) => this.#with(withoutWrites(database), body)),
+      release: () => this.close(),
+    });
+    this.smId = this.#replica.smId;
+  }
+
+  /** Available in the handlers of commands, timers and views. */
+  protected get database(): MachineDatabase {
+    if (this.#database !== undefined) return this.#database;
+    throw new GaiosError('INVALID_ARGUMENT', 'the database is available only in a command, timer or view');
+  }
+
+  /** Defines a kind of timer. The handler runs as that of a command does, with the payload that was given to `set`. */
+  protected timer<Payload = undefined>(
+    handler: (payload: Payload, at: CommandContext) => void,
+  ): MachineTimer<Payload> {
+    return this.#replica.timer(handler);
+  }
+
+  /** Defines a kind of work outside the machine, which `node.perform` does. */
+  protected effect<Payload = undefined>(): MachineEffect<Payload> {
+    return this.#replica.effect();
+  }
+
+  /** Appends an event to the feed that `watch` reads. Use it in commands and timers only. */
+  protected emit(event: Event): void {
+    this.#replica.emit(event);
+  }
+
+  /** Changes limits of sessions, feed and outbox. Use it in commands and timers only. */
+  protected setLimits(limits: Partial<MachineLimits>): void {
+    this.#replica.setLimits(limits);
+  }
+
+  // What Gaios calls
+
+  [REPLICA](): MachineReplica {
+    return this.#replica;
+  }
+
+  protected override apply(database: MachineDatabase, value: Uint8Array, { nowMs }: ExecuteContext): unknown {
+    return this.#with(database, (store) => {
+      store.createTables();
+      return this.#replica.execute(store, value, nowMs);
+    });
+  }
+
+  override query(query: unknown, { groupIdx }: QueryContext): unknown {
+    return this.#replica.view(groupIdx, query);
+  }
+
+  override getCheckpointInstanceId(groupIdx: number): number {
+    this.#replica.serve(groupIdx);
+    return super.getCheckpointInstanceId(groupIdx);
+  }
+
+  override stateHash(groupIdx: number): Uint8Array {
+    return this.#replica.blocking('hash', () => this.digest(groupIdx));
+  }
+
+  #with<T>(database: MachineDatabase, body: (store: SqliteStore) => T): T {
+    const outer = this.#database;
+    this.#database = database;
+    try {
+      return body(new SqliteStore(database));
+    } finally {
+      this.#database = outer;
+    }
+  }
+}
+
+const withoutWrites = (database: ReadDatabase): MachineDatabase => ({
+  get: (sql, ...parameters) => database.get(sql, ...parameters),
+  all: (sql, ...parameters) => database.all(sql, ...parameters),
+  value: (sql, ...parameters) => database.value(sql, ...parameters),
+  run: refuseWrite,
+  exec: refuseWrite,
+});
+
+const refuseWrite = (): never => {
+  throw new GaiosError('INVALID_ARGUMENT', 'a view must not change the database');
+};

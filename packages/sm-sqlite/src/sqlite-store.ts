@@ -1,0 +1,192 @@
+/**
+ * The sessions, timers, events and effects of a `SqliteMachine`, in tables beside the user's. The first operation creates
+ * them, so the steps of the user's schema keep their numbers. They have no row ids, which would show in the user's
+ * `last_insert_rowid()`.
+ */
+
+import { decodeState, decodeValue, encodeState, encodeValue } from '@gaios/codec';
+import { emptyHeader, type Header, type Store } from '@gaios/machine';
+import type { StoredEffect, StoredSession, StoredTimer } from '@gaios/machine';
+import type { Reply, ReplyStatus } from '@gaios/machine/caller';
+import { GaiosError } from '@gaios/sm-base';
+
+import type { MachineDatabase, Row } from './machine-database.ts';
+
+const FORMAT = 1;
+
+const TABLES = `
+CREATE TABLE gaios_header (id INTEGER PRIMARY KEY, format INTEGER NOT NULL, header BLOB NOT NULL) STRICT, WITHOUT ROWID;
+CREATE TABLE gaios_sessions (
+  id TEXT PRIMARY KEY, used INTEGER NOT NULL UNIQUE,
+  floor INTEGER NOT NULL, last INTEGER NOT NULL, used_ms REAL NOT NULL, bytes INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+CREATE TABLE gaios_replies (
+  session TEXT, number INTEGER, status TEXT NOT NULL, value BLOB NOT NULL, PRIMARY KEY (session, number)
+) STRICT, WITHOUT ROWID;
+CREATE TABLE gaios_timers (
+  due_ms REAL, position INTEGER, name TEXT NOT NULL, key BLOB NOT NULL, payload BLOB NOT NULL,
+  PRIMARY KEY (due_ms, position), UNIQUE (name, key)
+) STRICT, WITHOUT ROWID;
+CREATE TABLE gaios_events (number INTEGER PRIMARY KEY, event BLOB NOT NULL) STRICT, WITHOUT ROWID;
+CREATE TABLE gaios_effects (
+  position INTEGER PRIMARY KEY, id TEXT NOT NULL, name TEXT NOT NULL, added_ms REAL NOT NULL, payload BLOB NOT NULL
+) STRICT, WITHOUT ROWID`;
+
+/** Keeps nothing between operations, so a rollback or a loaded checkpoint leaves nothing stale. */
+export class SqliteStore implements Store {
+  readonly #database: MachineDatabase;
+
+  constructor(database: MachineDatabase) {
+    this.#database = database;
+  }
+
+  createTables(): void {
+    if (!this.#hasTables()) this.#database.exec(TABLES);
+  }
+
+  #hasTables(): boolean {
+    return this.#database.value("SELECT 1 FROM sqlite_schema WHERE name = 'gaios_header'") !== undefined;
+  }
+
+  readHeader(): Header {
+    const row = this.#hasTables() ? this.#database.get('SELECT format, header FROM gaios_header') : undefined;
+    if (row === undefined) return emptyHeader();
+    const format = Number(row['format']);
+    if (format === FORMAT) return decodeValue(row['header'] as Uint8Array) as Header;
+    const detail = `the machine's tables have format ${format}, and this version of Gaios reads ${FORMAT}`;
+    throw new GaiosError('MACHINE_VERSION_NEWER', detail, { facts: { format } });
+  }
+
+  writeHeader(header: Header): void {
+    this.#database.run('REPLACE INTO gaios_header VALUES (0, ?, ?)', FORMAT, encodeValue(header));
+  }
+
+  session(id: string): StoredSession | undefined {
+    return sessionOf(this.#database.get('SELECT * FROM gaios_sessions WHERE id = ?', id));
+  }
+
+  oldestSession(): StoredSession | undefined {
+    return sessionOf(this.#database.get('SELECT * FROM gaios_sessions ORDER BY used LIMIT 1'));
+  }
+
+  putSession({ id, floor, last, usedMs, bytes }: StoredSession): void {
+    const sql =
+      'REPLACE INTO gaios_sessions VALUES (?, coalesce((SELECT max(used) FROM gaios_sessions), 0) + 1, ?, ?, ?, ?)';
+    this.#database.run(sql, id, floor, last, usedMs, bytes);
+  }
+
+  deleteSession(id: string): void {
+    this.#database.run('DELETE FROM gaios_sessions WHERE id = ?', id);
+    this.#database.run('DELETE FROM gaios_replies WHERE session = ?', id);
+  }
+
+  reply(id: string, number: number): Reply | undefined {
+    const row = this.#database.get(
+      'SELECT * FROM gaios_replies WHERE session = ? AND number = ?',
+      id,
+      number,
+    );
+    return row && { status: row['status'] as ReplyStatus, value: row['value'] as Uint8Array };
+  }
+
+  putReply(id: string, number: number, { status, value }: Reply): void {
+    this.#database.run('INSERT INTO gaios_replies VALUES (?, ?, ?, ?)', id, number, status, value);
+  }
+
+  deleteRepliesBelow(id: string, number: number): number {
+    const below = 'FROM gaios_replies WHERE session = ? AND number < ?';
+    const bytes = Number(this.#database.value(`SELECT total(length(value)) ${below}`, id, number));
+    this.#database.run(`DELETE ${below}`, id, number);
+    return bytes;
+  }
+
+  /** A key is stored encoded, since SQLite's text does not keep lone surrogates. */
+  putTimer({ name, key, dueMs, order, payload }: StoredTimer): void {
+    const sql = 'INSERT INTO gaios_timers VALUES (?, ?, ?, ?, ?)';
+    this.#database.run(sql, dueMs, order, name, encodeState(key), payload);
+  }
+
+  deleteTimer(name: string, key: string): boolean {
+    const sql = 'DELETE FROM gaios_timers WHERE name = ? AND key = ?';
+    return this.#database.run(sql, name, encodeState(key)).changes > 0;
+  }
+
+  firstTimer(): StoredTimer | undefined {
+    const row = this.#database.get('SELECT * FROM gaios_timers ORDER BY due_ms, position LIMIT 1');
+    return (
+      row && {
+        name: row['name'] as string,
+        key: decodeState(row['key'] as Uint8Array) as string,
+        dueMs: row['due_ms'] as number,
+        order: Number(row['position']),
+        payload: row['payload'] as Uint8Array,
+      }
+    );
+  }
+
+  countTimersDue(nowMs: number, countMax: number): number {
+    const sql = 'SELECT count(*) FROM (SELECT 1 FROM gaios_timers WHERE due_ms <= ? LIMIT ?)';
+    return Number(this.#database.value(sql, nowMs, countMax));
+  }
+
+  putEvent(number: number, event: Uint8Array): void {
+    this.#database.run('INSERT INTO gaios_events VALUES (?, ?)', number, event);
+  }
+
+  event(number: number): Uint8Array {
+    return this.#database.value('SELECT event FROM gaios_events WHERE number = ?', number) as Uint8Array;
+  }
+
+  deleteEvent(number: number): number {
+    const bytes = Number(
+      this.#database.value('SELECT length(event) FROM gaios_events WHERE number = ?', number),
+    );
+    this.#database.run('DELETE FROM gaios_events WHERE number = ?', number);
+    return bytes;
+  }
+
+  putEffect({ position, id, name, addedMs, payload }: StoredEffect): void {
+    this.#database.run(
+      'INSERT INTO gaios_effects VALUES (?, ?, ?, ?, ?)',
+      position,
+      id,
+      name,
+      addedMs,
+      payload,
+    );
+  }
+
+  effect(position: number): StoredEffect | undefined {
+    const row = this.#database.get('SELECT * FROM gaios_effects WHERE position = ?', position);
+    return (
+      row && {
+        position,
+        id: row['id'] as string,
+        name: row['name'] as string,
+        addedMs: row['added_ms'] as number,
+        payload: row['payload'] as Uint8Array,
+      }
+    );
+  }
+
+  deleteEffect(position: number): void {
+    this.#database.run('DELETE FROM gaios_effects WHERE position = ?', position);
+  }
+
+  effectsAfter(position: number): readonly Pick<StoredEffect, 'position' | 'name'>[] {
+    if (!this.#hasTables()) return [];
+    return this.#database
+      .all('SELECT position, name FROM gaios_effects WHERE position > ? ORDER BY position', position)
+      .map((row) => ({ position: Number(row['position']), name: row['name'] as string }));
+  }
+}
+
+/** With the option `safeIntegers`, integers come as bigints. */
+const sessionOf = (row: Row | undefined): StoredSession | undefined =>
+  row && {
+    id: row['id'] as string,
+    floor: Number(row['floor']),
+    last: Number(row['last']),
+    usedMs: row['used_ms'] as number,
+    bytes: Number(row['bytes']),
+  };
