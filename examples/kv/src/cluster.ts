@@ -17,6 +17,7 @@ import { printable } from 'gaios';
 
 import { HOST, listen, StartupError } from './server/listen.ts';
 import type { MachineKind } from './machine/machine-kind.ts';
+import { checkExposure, PASSWORD_VARIABLE, readPassword } from './server/password.ts';
 import { textOfLevel, type ReadLevel } from './store/read-level.ts';
 
 export interface ClusterOptions {
@@ -24,6 +25,9 @@ export interface ClusterOptions {
   readonly respPort: number;
   readonly adminPort: number;
   readonly peerPort: number;
+  /** The address of the RESP ports. All other ports stay on loopback. */
+  readonly bind: string;
+  readonly passwordFile?: string;
   /** If set, a shared secret is created at the first start. */
   readonly controlPort?: number;
   /** Each node gets its own folder in this one. */
@@ -53,6 +57,8 @@ const folderOf = (options: ClusterOptions, nodeId: number): string => join(optio
 
 /** Resolves with the exit code when all three nodes have stopped. @throws StartupError */
 export const cluster = async (options: ClusterOptions): Promise<number> => {
+  // The nodes inherit the variable.
+  checkExposure(options.bind, readPassword(options.passwordFile, process.env[PASSWORD_VARIABLE]));
   const stop = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => stop.abort());
   // Check the ports before deleting data: they are busy if a cluster is running on it.
@@ -99,7 +105,7 @@ const refuseBusyPorts = async (options: ClusterOptions): Promise<void> => {
   for (const { port, purpose } of ports) {
     const probe = createServer();
     // One port after the other, so that the error names the first busy one.
-    await listen(probe, port, purpose);
+    await listen(probe, port, purpose, purpose === 'RESP' ? options.bind : HOST);
     await new Promise<void>((resolve) => {
       probe.close(() => resolve());
     });
@@ -122,6 +128,7 @@ class Child {
     const flags = {
       'node-id': nodeId,
       nodes,
+      bind: options.bind,
       'resp-port': options.respPort + nodeId - 1,
       'admin-port': options.adminPort + nodeId - 1,
       'data-dir': folderOf(options, nodeId),
@@ -131,6 +138,7 @@ class Child {
       'read-level': textOfLevel(options.readLevel).replace(' ', ':'),
     };
     const args = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, String(value)]);
+    if (options.passwordFile !== undefined) args.push('--password-file', options.passwordFile);
     if (!options.leaseReads) args.push('--no-lease-reads');
     if (options.controlPort !== undefined) {
       const control = ['--control-port', String(options.controlPort + nodeId - 1)];
@@ -225,7 +233,7 @@ const howToTalk = (options: ClusterOptions): string => {
   return [
     '',
     `Three nodes are serving ${groups} groups; their data is under ${dataDir}.`,
-    `  redis-cli -p ${respPort}                     RESP on ${HOST}, ports ${ports(respPort)}; any node accepts any command`,
+    `  redis-cli -p ${respPort}                     RESP on ${options.bind}, ports ${ports(respPort)}; any node accepts any command`,
     `  curl http://${HOST}:${adminPort}/status      admin ports ${ports(adminPort)}: /status, /healthz, /metrics`,
     ...(controlPort === undefined
       ? []

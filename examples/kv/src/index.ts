@@ -1,5 +1,6 @@
 /** The parts of the example that other programs use. */
 
+export { FormatMachine } from './machine/format-machine.ts';
 export { KV_SM_ID, type KvQuery } from './machine/kv-logic.ts';
 export { KvMachine } from './machine/kv-machine.ts';
 export { encodeOperation, OPERATIONS } from './machine/operations.ts';

@@ -1,12 +1,14 @@
 /** The command line: `serve` runs one node, `cluster` runs three. */
 
 import { existsSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { printable, type NodeAddress } from 'gaios';
 
 import { cluster, type ClusterOptions } from './cluster.ts';
-import { StartupError } from './server/listen.ts';
+import { HOST, StartupError } from './server/listen.ts';
 import { MACHINE_KINDS } from './machine/machine-kind.ts';
+import { PASSWORD_VARIABLE } from './server/password.ts';
 import { LEVELS_TEXT, LINEARIZABLE, parseLevel, type ReadLevel } from './store/read-level.ts';
 import { serve, type ServeOptions } from './serve.ts';
 
@@ -21,6 +23,13 @@ const integer =
 const folder = (text: string): string => {
   if (!text.startsWith('~') || existsSync(text)) return text;
   throw new InvalidArgumentError('The shell has not expanded the ~: give the full path.');
+};
+
+/** An IPv6 address may be in brackets, as in a URL. */
+const host = (text: string): string => {
+  const bare = text.trim().replace(/^\[(.*)\]$/, '$1');
+  if (isIP(bare) !== 0 || /^[\w.-]+$/.test(bare)) return bare;
+  throw new InvalidArgumentError('It must be one address or host name, without a port.');
 };
 
 const port = integer(1, 65_535);
@@ -50,6 +59,13 @@ const readLevelOption = (): Option =>
   new Option('--read-level <level>', 'linearizable, lease, bounded:<ms>, session or local')
     .argParser(readLevel)
     .default(LINEARIZABLE, 'linearizable');
+
+const bindOption = (): Option =>
+  new Option('--bind <address>', 'address of the port for Redis clients; beyond loopback it needs a password')
+    .argParser(host)
+    .default(HOST);
+
+const PASSWORD_FILE_TEXT = `file with the password of Redis clients; or set ${PASSWORD_VARIABLE}`;
 
 const machineOption = (): Option =>
   new Option('--machine <kind>', 'where the keys are stored; the same on every node')
@@ -81,7 +97,7 @@ const run = async (work: () => Promise<number>): Promise<never> => {
 };
 
 const program = new Command('gaios-kv').description(
-  'A replicated key-value store on Gaios, for Redis clients (RESP2).',
+  'A replicated key-value store on Gaios, for Redis clients.',
 );
 
 program
@@ -89,7 +105,7 @@ program
   .description('run one node in the foreground until SIGTERM or SIGINT')
   .requiredOption('--node-id <id>', 'id of this node', integer(1, 65_535))
   .requiredOption('--nodes <list>', 'all nodes, this one included: 1=host:port,2=host:port,…', nodes)
-  .requiredOption('--resp-port <port>', 'port for Redis clients, on 127.0.0.1', port)
+  .requiredOption('--resp-port <port>', 'port for Redis clients', port)
   .requiredOption('--admin-port <port>', 'port for /healthz, /metrics and /status, on 127.0.0.1', port)
   .requiredOption('--data-dir <folder>', 'folder for the data of this node; created if missing', folder)
   .option(
@@ -98,6 +114,8 @@ program
     groups,
     16,
   )
+  .addOption(bindOption())
+  .option('--password-file <file>', PASSWORD_FILE_TEXT)
   .option('--join', 'join the cluster of the other nodes, as a learner until it is added', false)
   .option('--secret-file <file>', 'file with the shared secret of the nodes; needed beyond loopback')
   .option('--control-port <port>', 'port for the gaios command, on 127.0.0.1; needs --secret-file', port)
@@ -127,6 +145,8 @@ program
   )
   .option('--control-port <port>', 'port of node 1 for the gaios command; the others use the next two', port)
   .option('--groups <count>', 'number of groups that the keys are spread over', groups, 16)
+  .addOption(bindOption())
+  .option('--password-file <file>', PASSWORD_FILE_TEXT)
   .addOption(machineOption())
   .option('--timeout-ms <ms>', 'time limit for a command, ms', timeout, 5000)
   .addOption(readLevelOption())

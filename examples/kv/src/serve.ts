@@ -15,11 +15,14 @@ import {
 import { pino } from 'pino';
 import * as promClient from 'prom-client';
 
-import { KV_SM_ID, type KvQuery } from './machine/kv-logic.ts';
+import { FormatMachine } from './machine/format-machine.ts';
+import { KV_SM_ID } from './machine/kv-logic.ts';
 import { KvMachine } from './machine/kv-machine.ts';
 import type { MachineKind } from './machine/machine-kind.ts';
 import { LOAD_MS_MAX, OPERATION_BYTES_MAX, STOP_MS_MAX } from './resp/limits.ts';
-import { HOST, StartupError } from './server/listen.ts';
+import { HOST, hostAndPort, StartupError } from './server/listen.ts';
+import { checkExposure, PASSWORD_VARIABLE, readPassword } from './server/password.ts';
+import { replyIn, type Answer, type KvQuery } from './machine/queries.ts';
 import type { ReadLevel } from './store/read-level.ts';
 import { registerRespMetrics } from './server/service-metrics.ts';
 import { startService, type Service } from './server/service.ts';
@@ -31,6 +34,9 @@ export interface ServeOptions {
   readonly nodes: readonly NodeAddress[];
   readonly respPort: number;
   readonly adminPort: number;
+  /** The address of the RESP port. The admin port and the control port stay on loopback. */
+  readonly bind: string;
+  readonly passwordFile?: string;
   readonly dataDir: string;
   readonly groups: number;
   /** The node founds nothing, and joins the cluster of the other nodes. */
@@ -49,6 +55,8 @@ export interface ServeOptions {
  * Resolves with the exit code, when the node has stopped. @throws StartupError
  */
 export const serve = async (options: ServeOptions): Promise<number> => {
+  const password = readPassword(options.passwordFile, process.env[PASSWORD_VARIABLE]);
+  checkExposure(options.bind, password);
   const stopRequested = untilStopRequested();
   const known = knownGroups(options.dataDir);
   if (known !== undefined) checkGroups(options, known);
@@ -64,6 +72,8 @@ export const serve = async (options: ServeOptions): Promise<number> => {
     service = await startService({
       node,
       groupCount: options.groups,
+      respHost: options.bind,
+      password,
       respPort: options.respPort,
       adminPort: options.adminPort,
       timeoutMs: options.timeoutMs,
@@ -128,8 +138,8 @@ const noteGroups = async (options: ServeOptions, node: Node): Promise<void> => {
 const hasForeignKey = async (node: Node, groupIdx: number, groups: number): Promise<boolean> => {
   const all: KvQuery = { kind: 'keys', pattern: Buffer.from('*') };
   const options = { consistency: 'local', timeoutMs: LOAD_MS_MAX } as const;
-  const { result } = await node.read<Buffer[][]>(groupIdx, KV_SM_ID, [all], options);
-  return result.flat().some((key) => groupOf(key, groups) !== groupIdx);
+  const { result } = await node.read<Answer[]>(groupIdx, KV_SM_ID, [all], options);
+  return (replyIn(result[0] ?? []) as Buffer[]).some((key) => groupOf(key, groups) !== groupIdx);
 };
 
 const say = (line: string): void => {
@@ -137,10 +147,10 @@ const say = (line: string): void => {
 };
 
 const servingLine = (
-  { nodeId, dataDir, groups, controlPort }: ServeOptions,
+  { nodeId, dataDir, groups, controlPort, bind }: ServeOptions,
   { respPort, adminPort }: Service,
 ): string =>
-  `gaios-kv node ${nodeId} is serving: RESP on ${HOST}:${respPort}, admin on http://${HOST}:${adminPort}, ` +
+  `gaios-kv node ${nodeId} is serving: RESP on ${hostAndPort(bind, respPort)}, admin on http://${HOST}:${adminPort}, ` +
   `${controlPort === undefined ? '' : `control on ${HOST}:${controlPort}, `}${groups} groups, data in ${dataDir}`;
 
 /**
@@ -187,7 +197,7 @@ const runNode = async (options: ServeOptions, machine: () => StateMachine): Prom
       // So nodes with different numbers of groups refuse each other.
       clusterName: `gaios-kv, ${options.groups} groups`,
       groupCount: options.groups,
-      stateMachines: () => [machine()],
+      stateMachines: () => [machine(), new FormatMachine()],
       timeoutMs: options.timeoutMs,
       leaseReads: options.leaseReads,
       logger: pinoLogger(logger),

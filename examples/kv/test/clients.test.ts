@@ -1,4 +1,4 @@
-/** redis-cli, redis-benchmark and ioredis against the front end on a fake node. */
+/** redis-cli, redis-benchmark and client libraries against the front end on a fake node. */
 
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 

@@ -23,6 +23,8 @@ afterAll(async () => {
   await service.stop();
 });
 
+const CROSSSLOT = "-CROSSSLOT Keys in request don't hash to the same slot";
+
 type Script = readonly (readonly [command: string, reply: string])[];
 
 /** Sends inline commands one after the other, and expects exactly each raw reply. */
@@ -114,6 +116,141 @@ test('several keys, over several groups', async () => {
   tagged.close();
 });
 
+test('parts of values, decimal numbers, and names', async () => {
+  const script: Script = [
+    ['SETRANGE k 2 ""', ':0'],
+    ['TYPE k', '+none'],
+    ['SETRANGE k 2 abc', ':5'],
+    ['GETRANGE k 1 -2', '$3\r\n\0ab'],
+    ['GETRANGE k -1 -2', '$0\r\n'],
+    ['SETRANGE k -1 a', '-ERR offset is out of range'],
+    [`SETRANGE k ${BULK_BYTES_MAX} a`, '-ERR string exceeds maximum allowed size (proto-max-bulk-len)'],
+    ['TYPE k', '+string'],
+    ['INCRBYFLOAT k 1', '-ERR value is not a valid float'],
+    ['INCRBYFLOAT f 0.1', '$3\r\n0.1'],
+    ['INCRBYFLOAT f .2', '$3\r\n0.3'],
+    ['INCRBYFLOAT f -5.03e1', '$3\r\n-50'],
+    ['INCRBYFLOAT f inf', '-ERR increment would produce NaN or Infinity'],
+    ['INCRBYFLOAT f 1e999999999', '-ERR value is not a valid float'],
+    ['MSETNX {t}a 1 {t}b 2', ':1'],
+    ['MSETNX {t}c 1 {t}b 2', ':0'],
+    ['RENAME {t}c {t}d', '-ERR no such key'],
+    ['RENAMENX {t}a {t}b', ':0'],
+    ['RENAME {t}a {t}b', '+OK'],
+    ['MGET {t}a {t}b', '*2\r\n$-1\r\n$1\r\n1'],
+    ['RENAME k f', CROSSSLOT],
+    ['MSETNX a 1 b 2', CROSSSLOT],
+    ['UNLINK k f a b', ':2'],
+    ['FLUSHDB', '+OK'],
+    ['DBSIZE', ':0'],
+  ];
+  expect(await talk(script)).toBe(true);
+});
+
+test('deadlines', async () => {
+  const script: Script = [
+    ['TTL {t}k', ':-2'],
+    ['SET {t}k 1 NX EXAT 4000000000', '+OK'],
+    ['SET {t}k 2 NX PX 30000', '$-1'],
+    ['INCR {t}k', ':2'],
+    ['SET {t}k 3 KEEPTTL GET', '$1\r\n2'],
+    ['GAIOS.CAS {t}k 3 4', ':1'],
+    ['RENAME {t}k t', '+OK'],
+    ['PEXPIRETIME t', ':4000000000000'],
+    ['EXPIRE t 100 NX', ':0'],
+    ['EXPIRE t 100 GT', ':0'],
+    ['PEXPIREAT t 3999999999600 XX LT', ':1'],
+    ['EXPIRETIME t', ':4000000000'],
+    ['GETEX t PERSIST', '$1\r\n4'],
+    ['PERSIST t', ':0'],
+    ['EXPIRE t 100 XX', ':0'],
+    ['GETEX t EX 100', '$1\r\n4'],
+    ['PERSIST t', ':1'],
+    ['SETEX t 100 5', '+OK'],
+    ['SET t 6', '+OK'],
+    ['PTTL t', ':-1'],
+    ['EXPIRE t -1', ':1'],
+    ['SET t 7 PXAT 1', '+OK'],
+    ['EXISTS t', ':0'],
+    ['PSETEX t 0 v', "-ERR invalid expire time in 'psetex' command"],
+    ['SET t v EX 9223372036854775', "-ERR invalid expire time in 'set' command"],
+    ['SET t v EX 1.5', '-ERR value is not an integer or out of range'],
+    ['SET t v EX 1 PX 1', '-ERR syntax error'],
+    ['GETEX t EX', '-ERR syntax error'],
+    ['EXPIRE t 1 NX GT', '-ERR NX and XX, GT or LT options at the same time are not compatible'],
+    ['EXPIRE t 1 GT LT', '-ERR GT and LT options at the same time are not compatible'],
+    ['EXPIRE t 1 AB', '-ERR Unsupported option AB'],
+  ];
+  expect(await talk(script)).toBe(true);
+});
+
+test('transactions', async () => {
+  const queued = (...commands: string[]): Script => [
+    ['MULTI', '+OK'],
+    ...commands.map((each) => [each, '+QUEUED'] as const),
+  ];
+  const script: Script = [
+    ['EXEC', '-ERR EXEC without MULTI'],
+    ['DISCARD', '-ERR DISCARD without MULTI'],
+    ...queued('SET {t}a x EX 100', 'INCR {t}a', 'PTTL {t}a', 'PING'),
+    ['MULTI', '-ERR MULTI calls can not be nested'],
+    ['MGET {t}a {t}b', '+QUEUED'],
+    [
+      'EXEC',
+      '*5\r\n+OK\r\n-ERR value is not an integer or out of range\r\n:100000\r\n+PONG\r\n*2\r\n$1\r\nx\r\n$-1',
+    ],
+    ...queued('SET a 1', 'SET b 1'),
+    ['EXEC', CROSSSLOT],
+    ...queued('SET a 1', 'FLUSHDB'),
+    ['EXEC', CROSSSLOT],
+    ...queued('SET a 1'),
+    ['GET', "-ERR wrong number of arguments for 'get' command"],
+    ['EXEC', '-EXECABORT Transaction discarded because of previous errors.'],
+    ...queued('SET a 1'),
+    ['DISCARD', '+OK'],
+    ...queued(),
+    ['EXEC', '*0'],
+    ['DBSIZE', ':1'],
+    ['WATCH a', '-ERR WATCH is not supported; use GAIOS.CAS or SET with NX'],
+  ];
+  expect(await talk(script)).toBe(true);
+});
+
+test('a transaction that is too large executes nothing', async () => {
+  const value = Buffer.alloc(BULK_BYTES_MAX * 0.6);
+  client.send(Buffer.concat([request('MULTI'), request('SET', 'a', value), request('SET', 'a', value)]));
+  await client.expect('+OK\r\n+QUEUED\r\n');
+  expect(await client.line('EXEC')).toMatch(/^-ERR the transaction is larger/);
+  expect(await client.line('EXISTS a')).toMatch(/^-EXECABORT/);
+  await client.expect(':0\r\n');
+  client.close();
+});
+
+test('RESP3 applies from HELLO on, also in a pipeline', async () => {
+  client.send(
+    'GET k\r\nHELLO 3\r\nMGET k\r\nCONFIG GET databases\r\nINFO persistence\r\nHELLO 2\r\nGET k\r\nQUIT\r\n',
+  );
+  await client.end();
+  const [before, hello3, hello2] = client.received.split('$6\r\nserver\r\n');
+  expect(before).toBe('$-1\r\n%7\r\n');
+  expect(hello3).toContain('proto\r\n:3\r\n');
+  expect(hello3).toContain('*1\r\n_\r\n%1\r\n$9\r\ndatabases\r\n$1\r\n1\r\n=45\r\ntxt:# Persistence');
+  expect(hello2).toMatch(/\$-1\r\n\+OK\r\n$/);
+  client.close();
+});
+
+test('only operations that the first release lacks are proposed behind a mark', async () => {
+  const before = service.node.proposed.length;
+  await talk([
+    ['SET k v', '+OK'],
+    ['GET k', '$1\r\nv'],
+    ['UNLINK k', ':1'],
+    ['PERSIST k', ':0'],
+  ]);
+  const proposed = service.node.proposed.slice(before).map(({ value }) => Buffer.from(value).toString('hex'));
+  expect(proposed).toEqual(['0100016b0176', '0200016b', '02', '0b00016b']);
+});
+
 test('KEYS lists the keys of all groups', async () => {
   const keys = Array.from({ length: 30 }, (_, index) => `user:${index}`);
   client.send(`MSET ${keys.map((key) => `${key} x`).join(' ')} other x\r\nKEYS user:*\r\n`);
@@ -144,7 +281,7 @@ test('errors are those of Redis', async () => {
     ['PING a b', "-ERR wrong number of arguments for 'ping' command"],
     ['GAIOS.CAS a b', "-ERR wrong number of arguments for 'gaios.cas' command"],
     ['SET a b NX XX', '-ERR syntax error'],
-    ['SET a b EX 10', '-ERR syntax error'],
+    ['SET a b EX 10 KEEPTTL', '-ERR syntax error'],
     ['SET a b constructor', '-ERR syntax error'],
     ['FLUSHALL x', '-ERR syntax error'],
     ['SELECT 0', '+OK'],
@@ -174,7 +311,7 @@ test('the connection', async () => {
     ['ECHO hello', '$5\r\nhello'],
     ['HELLO', hello(id)],
     ['HELLO 2', hello(id)],
-    ['HELLO 3', '-NOPROTO unsupported protocol version'],
+    ['HELLO 4', '-NOPROTO unsupported protocol version'],
     ['HELLO 1', '-NOPROTO unsupported protocol version'],
     ['HELLO x', '-ERR Protocol version is not an integer or out of range'],
     ['HELLO 2 foo', "-ERR Syntax error in HELLO option 'foo'"],
@@ -258,7 +395,7 @@ describe('server commands', () => {
       ['COMMAND GETKEYS mset a b c d', '*2\r\n$1\r\na\r\n$1\r\nc'],
       ['COMMAND GETKEYS get', '-ERR Invalid number of arguments specified for command'],
       ['COMMAND GETKEYS ping', '-ERR The command has no key arguments'],
-      ['COMMAND LIST FILTERBY PATTERN incr*', '*2\r\n$4\r\nincr\r\n$6\r\nincrby'],
+      ['COMMAND LIST FILTERBY PATTERN incr*', '*3\r\n$4\r\nincr\r\n$6\r\nincrby\r\n$11\r\nincrbyfloat'],
       ['COMMAND INFO nosuch', '*1\r\n$-1'],
       [
         'COMMAND INFO get',

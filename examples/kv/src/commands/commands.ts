@@ -2,13 +2,24 @@
 
 import type { Command } from './command.ts';
 import { connectionCommands } from './connection-commands.ts';
-import { dataCommands } from './data-commands.ts';
+import { expiryCommands } from './expiry-commands.ts';
+import { keyCommands } from './key-commands.ts';
 import { readCommands } from './read-commands.ts';
 import { serverCommands } from './server-commands.ts';
+import { stringCommands } from './string-commands.ts';
+import { transactionCommands } from './transaction-commands.ts';
 
 export const commandTable = (): ReadonlyMap<string, Command> => {
   const table = new Map<string, Command>();
-  const all = [...dataCommands, ...connectionCommands, ...readCommands, ...serverCommands(table)];
+  const all = [
+    ...stringCommands,
+    ...keyCommands,
+    ...expiryCommands,
+    ...transactionCommands,
+    ...connectionCommands,
+    ...readCommands,
+    ...serverCommands(table),
+  ];
   for (const command of all.toSorted((a, b) => (a.name < b.name ? -1 : 1))) table.set(command.name, command);
   return table;
 };

@@ -1,5 +1,7 @@
 /** Commands about the connection itself, which clients send when they connect. */
 
+import { createHash, timingSafeEqual } from 'node:crypto';
+
 import {
   lower,
   NOT_AN_INTEGER,
@@ -11,7 +13,7 @@ import {
   type Handler,
 } from './command.ts';
 import { parseInt64 } from '../resp/integer.ts';
-import { bulk, ErrorReply, OK, type Reply } from '../resp/reply.ts';
+import { bulk, ErrorReply, MapReply, OK, VerbatimText, type Reply } from '../resp/reply.ts';
 
 /** The version of Redis whose behaviour this server follows. Clients choose their features by it. */
 export const REDIS_VERSION = '7.0.15';
@@ -38,24 +40,50 @@ const select: Handler = ({ args }) => {
   return index === 0n ? OK : new ErrorReply('ERR DB index is out of range');
 };
 
+const WRONG_PASSWORD = new ErrorReply('WRONGPASS invalid username-password pair or user is disabled.');
+const NO_PASSWORD = new ErrorReply(
+  'ERR AUTH <password> called without any password configured for the default user. ' +
+    'Are you sure your configuration is correct?',
+);
+const HELLO_NEEDS_AUTH = new ErrorReply(
+  'NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> ' +
+    'option can be used to authenticate the client and select the RESP protocol version at the same time',
+);
+
+const digest = (secret: Buffer | string): Buffer => createHash('sha256').update(secret).digest();
+
 /**
- * HELLO [2 [AUTH name password] [SETNAME name]]. Any password is accepted for the user `default`, as in a fresh Redis.
+ * The only user is `default`. If the server has no password, any is accepted, as in Redis. Digests are compared, so
+ * that the time tells nothing about the password, not even its length.
  */
+const logIn = ({ client, server }: Call, user: string, given: Buffer | undefined): boolean => {
+  const { password } = server;
+  const fits = password === undefined || timingSafeEqual(digest(given ?? ''), digest(password));
+  if (!fits || user !== 'default') return false;
+  client.isAuthenticated = true;
+  return true;
+};
+
+/** AUTH [user] password */
+const auth: Handler = (call) => {
+  const { args, server } = call;
+  if (args.length > 3) return SYNTAX_ERROR;
+  if (args.length === 2 && server.password === undefined) return NO_PASSWORD;
+  return logIn(call, args.length === 3 ? text(args[1]) : 'default', args.at(-1)) ? OK : WRONG_PASSWORD;
+};
+
+/** HELLO [2|3 [AUTH user password] [SETNAME name]] */
 const hello: Handler = (call) => {
   const { args, client } = call;
-  if (args.length > 1) {
-    const version = parseInt64(text(args[1]));
-    if (version === undefined)
-      return new ErrorReply('ERR Protocol version is not an integer or out of range');
-    if (version !== 2n) return new ErrorReply('NOPROTO unsupported protocol version');
-  }
+  const version = args.length > 1 ? parseInt64(text(args[1])) : BigInt(client.protocol);
+  if (version === undefined) return new ErrorReply('ERR Protocol version is not an integer or out of range');
+  if (version !== 2n && version !== 3n) return new ErrorReply('NOPROTO unsupported protocol version');
   let name: string | undefined;
+  let userAt: number | undefined;
   for (let at = 2; at < args.length;) {
     const option = lower(args[at]);
     if (option === 'auth' && at + 2 < args.length) {
-      if (text(args[at + 1]) !== 'default') {
-        return new ErrorReply('WRONGPASS invalid username-password pair or user is disabled.');
-      }
+      userAt = at + 1;
       at += 3;
     } else if (option === 'setname' && at + 1 < args.length) {
       name = text(args[at + 1]);
@@ -63,18 +91,20 @@ const hello: Handler = (call) => {
       at += 2;
     } else return new ErrorReply(`ERR Syntax error in HELLO option '${text(args[at])}'`);
   }
+  if (userAt !== undefined && !logIn(call, text(args[userAt]), args[userAt + 1])) return WRONG_PASSWORD;
+  if (!client.isAuthenticated) return HELLO_NEEDS_AUTH;
   if (name !== undefined) client.name = name;
-  // RESP2 has no maps, so they are sent as flat lists.
+  client.protocol = version === 3n ? 3 : 2;
   const facts: Record<string, Reply> = {
     server: bulk('redis'),
     version: bulk(REDIS_VERSION),
-    proto: 2,
+    proto: client.protocol,
     id: client.id,
     mode: bulk('standalone'),
     role: bulk('master'),
     modules: [],
   };
-  return Object.entries(facts).flatMap(([fact, value]) => [bulk(fact), value]);
+  return new MapReply(Object.entries(facts).flatMap(([fact, value]) => [bulk(fact), value]));
 };
 
 const describe = (client: Client, now: number): string => {
@@ -82,7 +112,8 @@ const describe = (client: Client, now: number): string => {
   return [
     `id=${client.id} addr=${client.address} laddr=${client.localAddress} fd=0 name=${client.name}`,
     `age=${seconds(client.connectedAtMs)} idle=${seconds(client.lastCommandAtMs)} flags=N db=0 sub=0 psub=0 ssub=0`,
-    `multi=-1 cmd=${client.lastCommand} user=default lib-name=${client.libName} lib-ver=${client.libVersion} resp=2`,
+    `multi=${client.multi?.queued.length ?? -1} cmd=${client.lastCommand} user=default`,
+    `lib-name=${client.libName} lib-ver=${client.libVersion} resp=${client.protocol}`,
   ].join(' ');
 };
 
@@ -97,7 +128,7 @@ const clientList: Handler = ({ args, server }) => {
       listed = listed.filter(({ id }) => ids.includes(BigInt(id)));
     } else return SYNTAX_ERROR;
   }
-  return bulk(listed.map((client) => `${describe(client, server.now())}\n`).join(''));
+  return new VerbatimText(listed.map((client) => `${describe(client, server.now())}\n`).join(''));
 };
 
 const setInfo: Handler = ({ args, client }) => {
@@ -175,7 +206,7 @@ export const connectionCommands: readonly Command[] = [
   {
     name: 'quit',
     arity: -1,
-    flags: ['fast'],
+    flags: ['fast', 'no_auth'],
     ...CONNECTION,
     summary: 'Close the connection',
     run: ({ client }: Call): Reply => {
@@ -186,10 +217,18 @@ export const connectionCommands: readonly Command[] = [
   {
     name: 'hello',
     arity: -1,
-    flags: ['fast'],
+    flags: ['fast', 'no_auth'],
     ...CONNECTION,
     run: hello,
-    summary: 'Handshake; supports only protocol 2',
+    summary: 'Choose the protocol, RESP2 or RESP3',
+  },
+  {
+    name: 'auth',
+    arity: -2,
+    flags: ['fast', 'no_auth'],
+    ...CONNECTION,
+    run: auth,
+    summary: 'Give the password',
   },
   {
     name: 'client',
@@ -202,7 +241,10 @@ export const connectionCommands: readonly Command[] = [
       getname: { arity: 2, run: ({ client }) => (client.name === '' ? null : bulk(client.name)) },
       help: { arity: 2, run: clientHelp },
       id: { arity: 2, run: ({ client }) => client.id },
-      info: { arity: 2, run: ({ client, server }) => bulk(`${describe(client, server.now())}\n`) },
+      info: {
+        arity: 2,
+        run: ({ client, server }) => new VerbatimText(`${describe(client, server.now())}\n`),
+      },
       list: { arity: -2, run: clientList },
       'no-evict': { arity: 3, run: onOrOff },
       'no-touch': { arity: 3, run: onOrOff },

@@ -28,7 +28,7 @@ const readLevel = ({ args, client, server }: Call): Reply => {
   return OK;
 };
 
-const CONNECTION = { keys: [0, 0, 0], group: 'connection', flags: ['fast'] } as const;
+const CONNECTION = { keys: [0, 0, 0], group: 'connection', flags: ['fast', 'no_multi'] } as const;
 
 export const readCommands: readonly Command[] = [
   {

@@ -1,6 +1,7 @@
-/** INFO, CONFIG GET and COMMAND, which tools use to find out about a server. */
+/** INFO, TIME, CONFIG GET and COMMAND, which tools use to find out about a server. */
 
 import {
+  keysOf,
   lower,
   SYNTAX_ERROR,
   text,
@@ -12,14 +13,14 @@ import {
 import { help, REDIS_VERSION } from './connection-commands.ts';
 import { globMatches } from '../resp/glob.ts';
 import { BULK_BYTES_MAX, CLIENTS_MAX } from '../resp/limits.ts';
-import { bulk, ErrorReply, type Reply } from '../resp/reply.ts';
+import { bulk, ErrorReply, MapReply, VerbatimText, type Reply } from '../resp/reply.ts';
 
 /** The settings that tools ask for. redis-benchmark prints `save` and `appendonly`. */
 const configOf = (server: ServerContext): ReadonlyMap<string, string> =>
   new Map([
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
-    ['bind', '127.0.0.1'],
+    ['bind', server.respHost],
     ['databases', '1'],
     ['maxclients', String(CLIENTS_MAX)],
     ['maxmemory', '0'],
@@ -35,7 +36,7 @@ const configGet: Handler = ({ args, server }) => {
   const found = [...configOf(server)].filter(([name]) =>
     patterns.some((pattern) => globMatches(pattern, name)),
   );
-  return found.flatMap(([name, value]) => [bulk(name), bulk(value)]);
+  return new MapReply(found.flatMap(([name, value]) => [bulk(name), bulk(value)]));
 };
 
 type Section = readonly (readonly [string, string | number])[];
@@ -87,14 +88,12 @@ const replicationSection = ({ node }: ServerContext): Section => {
 /** Counts the keys on this node, because INFO must work without a quorum. */
 const keyspaceSection = async ({ store }: ServerContext): Promise<Section> => {
   const groups = Array.from({ length: store.groupCount }, (_, groupIdx) => groupIdx);
-  const counts = await Promise.allSettled(
-    groups.map((groupIdx) => store.readLocal(groupIdx, { kind: 'dbsize' })),
-  );
-  const keys = counts.reduce(
-    (sum, count) => sum + (count.status === 'fulfilled' ? Number(count.value) : 0),
-    0,
-  );
-  return keys === 0 ? [] : [['db0', `keys=${keys},expires=0,avg_ttl=0`]];
+  const count = async (kind: 'dbsize' | 'expires'): Promise<number> => {
+    const counts = await Promise.allSettled(groups.map((groupIdx) => store.readLocal(groupIdx, { kind })));
+    return counts.reduce((sum, each) => sum + (each.status === 'fulfilled' ? Number(each.value) : 0), 0);
+  };
+  const [keys, expires] = await Promise.all([count('dbsize'), count('expires')]);
+  return keys === 0 ? [] : [['db0', `keys=${keys},expires=${expires},avg_ttl=0`]];
 };
 
 const SECTIONS: Readonly<Record<string, (server: ServerContext) => Section | Promise<Section>>> = {
@@ -127,7 +126,13 @@ const info: Handler = async ({ args, server }) => {
     const lines = (await section(server)).map(([name, value]) => `${name}:${value}\r\n`);
     parts.push(`# ${title}\r\n${lines.join('')}`);
   }
-  return bulk(parts.join('\r\n'));
+  return new VerbatimText(parts.join('\r\n'));
+};
+
+/** Seconds and microseconds. */
+const time: Handler = ({ server }) => {
+  const nowMs = server.store.clock.nowMs(0);
+  return [bulk(String(Math.floor(nowMs / 1000))), bulk(String((nowMs % 1000) * 1000))];
 };
 
 const categories = ({ flags, group }: Command): Reply => {
@@ -151,14 +156,8 @@ const describe = (command: Command): Reply => [
 
 const documentation = (command: Command): Reply[] => [
   bulk(command.name),
-  [bulk('summary'), bulk(command.summary), bulk('since'), bulk('1.0.0'), bulk('group'), bulk(command.group)],
+  new MapReply(['summary', command.summary, 'since', '1.0.0', 'group', command.group].map(bulk)),
 ];
-
-const keysOf = (command: Command, words: readonly Buffer[]): Buffer[] => {
-  const [first, last, step] = command.keys;
-  const end = last < 0 ? words.length + last : last;
-  return first === 0 ? [] : words.filter((_, at) => at >= first && at <= end && (at - first) % step === 0);
-};
 
 const commandsOf = (table: ReadonlyMap<string, Command>): Record<string, { arity: number; run: Handler }> => {
   const named = ({ args }: Call): readonly (Command | undefined)[] =>
@@ -167,7 +166,8 @@ const commandsOf = (table: ReadonlyMap<string, Command>): Record<string, { arity
     count: { arity: 2, run: () => table.size },
     docs: {
       arity: -2,
-      run: (call) => named(call).flatMap((command) => (command === undefined ? [] : documentation(command))),
+      run: (call) =>
+        new MapReply(named(call).flatMap((command) => (command === undefined ? [] : documentation(command)))),
     },
     getkeys: {
       arity: -3,
@@ -216,6 +216,7 @@ export const serverCommands = (table: ReadonlyMap<string, Command>): readonly Co
     run: info,
     summary: 'Get information about the server',
   },
+  { name: 'time', arity: 1, flags: ['loading', 'fast'], ...SERVER, run: time, summary: 'Get the time' },
   {
     name: 'config',
     arity: -2,

@@ -3,10 +3,11 @@
  * checkpoint and replays the log from there. `sqlite-kv-machine.ts` does the same on a database, which needs neither.
  */
 
-import { SnapshotStateMachine, type Snapshot } from 'gaios';
+import { SnapshotStateMachine, type ExecuteContext, type Snapshot } from 'gaios';
 
-import { MemoryEntries } from './kv-entries.ts';
-import { answerQueries, applyOperation, hashEntries, KV_SM_ID } from './kv-logic.ts';
+import { MemoryEntries } from './memory-entries.ts';
+import { applyOperation, hashEntries, KV_SM_ID } from './kv-logic.ts';
+import { answerQueries, type Answer } from './queries.ts';
 import { decodeEntries, encodeEntries } from './kv-snapshot.ts';
 import type { Reply } from '../resp/reply.ts';
 
@@ -15,11 +16,11 @@ export class KvMachine extends SnapshotStateMachine<Reply> {
   /** Values are never changed in place, so replies and snapshots can use them without copies. */
   readonly #entries = new MemoryEntries();
 
-  override execute(value: Uint8Array): Reply {
-    return applyOperation(this.#entries, value);
+  override execute(value: Uint8Array, context?: Pick<ExecuteContext, 'nowMs'>): Reply {
+    return applyOperation(this.#entries, value, context?.nowMs ?? 0);
   }
 
-  override query(query: unknown): Reply[] {
+  override query(query: unknown): Answer[] {
     return answerQueries(this.#entries, query);
   }
 
@@ -34,6 +35,10 @@ export class KvMachine extends SnapshotStateMachine<Reply> {
 
   override async loadSnapshot(_groupIdx: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
     this.#entries.clear();
-    for await (const [key, value] of decodeEntries(bytes)) this.#entries.set(key, value);
+    for await (const record of decodeEntries(bytes)) {
+      if (record.kind === 'value') this.#entries.set(record.key, record.value, false);
+      else if (record.kind === 'deadline') this.#entries.setDeadline(record.key, record.atMs);
+      else this.#entries.setClock(record.atMs);
+    }
   }
 }

@@ -13,16 +13,47 @@ export const OPERATIONS = {
   setMany: 6,
   flush: 7,
   compareAndSet: 8,
+  setExpiring: 9,
+  expire: 10,
+  persist: 11,
+  getExpiring: 12,
+  setManyIfAbsent: 13,
+  rename: 14,
+  setRange: 15,
+  incrementFloat: 16,
+  /** Its fields are operations. */
+  transaction: 17,
+  /** A read that goes through the log (queries.ts). */
+  query: 18,
+  /** Deletes some expired keys, and returns the agreed time. */
+  sweep: 19,
 } as const;
+
+const LAST_CODE = Math.max(...Object.values(OPERATIONS));
+
+/** Whether an encoded operation was added after the first release (format-machine.ts). */
+export const needsFormatMark = (operation: Uint8Array): boolean => {
+  const code = operation[0] ?? 0;
+  return code > OPERATIONS.compareAndSet && code <= LAST_CODE;
+};
 
 export type OperationCode = (typeof OPERATIONS)[keyof typeof OPERATIONS];
 
-/** Flags of `set`. */
+/** Flags of `set` and `setExpiring`. The first one is also a flag of `rename`. */
 export const SET_IF_ABSENT = 1;
 export const SET_IF_PRESENT = 2;
 export const SET_RETURNS_OLD = 4;
 /** Returns 1 or 0, like SETNX. */
 export const SET_RETURNS_COUNT = 8;
+
+/** Flags of `expire`: conditions on the present deadline. */
+export const EXPIRE_IF_NONE = 1;
+export const EXPIRE_IF_ANY = 2;
+export const EXPIRE_IF_LATER = 4;
+export const EXPIRE_IF_EARLIER = 8;
+
+/** The field for a deadline. `in` counts from the agreed time of the operation. Numbers are milliseconds. */
+export type Expiry = `in ${bigint}` | `at ${bigint}` | 'keep' | 'never';
 
 export interface Operation {
   readonly code: number;

@@ -52,3 +52,23 @@ export const SHARED_WRITES_MAX = 1_000;
  * Largest difference between the deadlines of writes that are proposed together, ms. The first deadline counts for all.
  */
 export const SHARED_WRITES_SPREAD_MS = 50;
+/** Most arguments of a command before AUTH, and the longest one, as in Redis. */
+export const UNAUTHENTICATED_MULTIBULK_MAX = 10;
+export const UNAUTHENTICATED_BULK_BYTES_MAX = 16 * KIB;
+/** Memory of a connection's requests before AUTH. So `CLIENTS_MAX` strangers cannot use up `REQUESTS_BYTES_MAX`. */
+export const UNAUTHENTICATED_BYTES_MAX = 32 * KIB;
+/** Time for a connection to give the password, ms. Otherwise strangers could keep all connections for ever. */
+export const AUTH_MS_MAX = 30_000;
+/** Memory of the commands between MULTI and EXEC. They become one operation, which is smaller. */
+export const TRANSACTION_BYTES_MAX = OPERATION_BYTES_MAX;
+/** Keys that one SCAN examines, whatever its COUNT, and groups that it visits. */
+export const SCAN_KEYS_MAX = 1_000;
+export const SCAN_GROUPS_MAX = 16;
+/** A read goes through the log if it finds a deadline this near, ms. The default of `tuning.maxClockSkewMs`. */
+export const DEADLINE_NEAR_MS = 1_000;
+/** Time between two looks for expired keys, ms. Commands do not depend on it; only the use of memory does. */
+export const SWEEP_INTERVAL_MS = 500;
+/** Time for the leader to delete an expired key, before the other nodes propose that, ms. */
+export const SWEEP_GRACE_MS = 2_000;
+/** Keys that one sweep deletes, so that it holds up no command for long. Never change it: logs are replayed with it. */
+export const SWEEP_KEYS_MAX = 256;

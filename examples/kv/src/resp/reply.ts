@@ -1,5 +1,5 @@
 /**
- * Replies as values, and their RESP2 encoding. The state machine returns such replies, too, and the client gets them as
+ * Replies as values, and their encoding in RESP2 and RESP3. The state machine returns such replies, too, and the client gets them as
  * is.
  */
 
@@ -38,8 +38,29 @@ export type Bulk = Buffer | BulkText;
 export const bytesOf = (bulk: Bulk): Buffer =>
   bulk instanceof BulkText ? Buffer.from(bulk.text, 'latin1') : bulk;
 
+/** Keys and values in turn. RESP2 has no maps, and gets this list. */
+export class MapReply {
+  readonly items: readonly Reply[];
+
+  constructor(items: readonly Reply[]) {
+    this.items = items;
+  }
+}
+
+/** Text that RESP3 marks as meant for people, so that redis-cli prints it without quotes. */
+export class VerbatimText {
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+}
+
+export type Protocol = 2 | 3;
+
 /** A string is a simple string, a number or bigint is an integer, and null is the null bulk string. */
-export type Reply = string | number | bigint | Bulk | null | ErrorReply | readonly Reply[];
+export type Reply =
+  string | number | bigint | Bulk | null | ErrorReply | MapReply | VerbatimText | readonly Reply[];
 
 export const OK = 'OK';
 
@@ -47,15 +68,15 @@ export const REPLY_TOO_LARGE = new ErrorReply(
   `ERR the reply is larger than ${REPLY_BYTES_MAX} bytes; request fewer values at once`,
 );
 
-/** Limits the size of a list that a request could make arbitrarily long. */
-export const withinBounds = (list: readonly Reply[]): Reply => {
-  let bytes = 0;
-  for (const each of list) {
-    if (Buffer.isBuffer(each) || each instanceof BulkText) bytes += each.length;
-    if (bytes > REPLY_BYTES_MAX) return REPLY_TOO_LARGE;
-  }
-  return list;
+/** The size of the bulk strings in a reply. */
+export const bytesIn = (reply: Reply): number => {
+  if (Buffer.isBuffer(reply) || reply instanceof BulkText) return reply.length;
+  return Array.isArray(reply) ? (reply as Reply[]).reduce<number>((sum, each) => sum + bytesIn(each), 0) : 0;
 };
+
+/** Limits the size of a list that a request could make arbitrarily long. */
+export const withinBounds = (list: readonly Reply[]): Reply =>
+  bytesIn(list) > REPLY_BYTES_MAX ? REPLY_TOO_LARGE : list;
 
 export const bulk = (text: string): Buffer => Buffer.from(text, 'utf8');
 
@@ -74,16 +95,23 @@ export class ReplyWriter {
     return this.#partBytes + this.#text.length > REPLIES_BYTES_MAX;
   }
 
-  add(reply: Reply): void {
+  add(reply: Reply, protocol: Protocol = 2): void {
     if (typeof reply === 'string') this.#text += `+${reply}\r\n`;
-    else if (reply === null) this.#text += '$-1\r\n';
+    else if (reply === null) this.#text += protocol === 2 ? '$-1\r\n' : '_\r\n';
     else if (typeof reply === 'number' || typeof reply === 'bigint') this.#text += `:${reply}\r\n`;
     else if (reply instanceof BulkText) this.#text += `$${reply.length}\r\n${reply.text}\r\n`;
     else if (Buffer.isBuffer(reply)) this.#addBulk(reply);
     else if (reply instanceof ErrorReply) this.#text += `-${reply.text}\r\n`;
-    else {
+    else if (reply instanceof VerbatimText) {
+      if (protocol === 2) this.#addBulk(bulk(reply.text));
+      else this.#addBulk(bulk(`txt:${reply.text}`), '=');
+    } else if (reply instanceof MapReply) {
+      const { items } = reply;
+      this.#text += protocol === 2 ? `*${items.length}\r\n` : `%${items.length / 2}\r\n`;
+      for (const item of items) this.add(item, protocol);
+    } else {
       this.#text += `*${reply.length}\r\n`;
-      for (const element of reply) this.add(element);
+      for (const element of reply) this.add(element, protocol);
     }
   }
 
@@ -107,8 +135,8 @@ export class ReplyWriter {
     stream.uncork();
   }
 
-  #addBulk(bytes: Buffer): void {
-    this.#text += `$${bytes.length}\r\n`;
+  #addBulk(bytes: Buffer, type = '$'): void {
+    this.#text += `${type}${bytes.length}\r\n`;
     if (bytes.length <= REPLY_JOIN_BYTES_MAX) {
       this.#text += bytes.toString('latin1');
       this.#text += '\r\n';

@@ -20,6 +20,8 @@ import {
   INLINE_BYTES_MAX,
   MULTIBULK_MAX,
   REQUEST_BYTES_MAX,
+  UNAUTHENTICATED_BULK_BYTES_MAX,
+  UNAUTHENTICATED_MULTIBULK_MAX,
 } from './limits.ts';
 
 export interface RequestHandlers {
@@ -42,6 +44,8 @@ type Place =
   'start' | 'inline' | 'count' | 'count-lf' | 'dollar' | 'length' | 'length-lf' | 'body' | 'failed';
 
 export class RequestReader {
+  /** While false, only small requests are accepted. */
+  isAuthenticated = true;
   readonly #handlers: RequestHandlers;
   readonly #parser: RedisParser;
   #place: Place = 'start';
@@ -195,6 +199,9 @@ export class RequestReader {
   #countDone(): string | undefined {
     const count = this.#length.value;
     if (count === undefined || count > MULTIBULK_MAX) return 'ERR Protocol error: invalid multibulk length';
+    if (!this.isAuthenticated && count > UNAUTHENTICATED_MULTIBULK_MAX) {
+      return 'ERR Protocol error: unauthenticated multibulk length';
+    }
     this.#bulksLeft = Math.max(0, count);
     this.#bytes += this.#bulksLeft * ARGUMENT_SLOT_BYTES;
     return undefined;
@@ -204,6 +211,9 @@ export class RequestReader {
     const length = this.#length.value;
     if (length === undefined || length < 0 || length > BULK_BYTES_MAX) {
       return 'ERR Protocol error: invalid bulk length';
+    }
+    if (!this.isAuthenticated && length > UNAUTHENTICATED_BULK_BYTES_MAX) {
+      return 'ERR Protocol error: unauthenticated bulk length';
     }
     this.#bodyLeft = length + 2;
     this.#bytes += ARGUMENT_OVERHEAD_BYTES;

@@ -47,7 +47,7 @@ export class RespServer {
 
   /** Resolves with the port. Rejects with StartupError. */
   async listen(): Promise<number> {
-    const respPort = await listen(this.#server, this.#options.port, 'RESP');
+    const respPort = await listen(this.#server, this.#options.port, 'RESP', this.#options.context.respHost);
     this.#context = { ...this.#options.context, respPort, clients: this.#sessions, stats: this.#stats };
     return respPort;
   }

@@ -4,17 +4,24 @@ import type { NodeApi } from 'gaios';
 
 import { AdminServer, type AdminOptions } from './admin.ts';
 import { commandTable } from '../commands/commands.ts';
-import { DRAIN_MS_MAX, OPERATION_BYTES_MAX, REQUESTS_BYTES_MAX } from '../resp/limits.ts';
+import { DRAIN_MS_MAX, OPERATION_BYTES_MAX, REQUESTS_BYTES_MAX, SWEEP_INTERVAL_MS } from '../resp/limits.ts';
+import { HOST } from './listen.ts';
+import { checkExposure } from './password.ts';
 import { LINEARIZABLE, type ReadLevel } from '../store/read-level.ts';
 import { RespServer } from './resp-server.ts';
 import { Store } from '../store/store.ts';
+import { Sweeper } from '../store/sweeper.ts';
 
 export interface ServiceOptions {
+  /** Each of its groups has a machine with the keys, and a `FormatMachine`. */
   readonly node: NodeApi;
   readonly groupCount: number;
   /** 0: any free port. */
   readonly respPort: number;
   readonly adminPort: number;
+  /** The address of the RESP port. Default: 127.0.0.1. Beyond loopback it needs `password`. */
+  readonly respHost?: string;
+  readonly password?: string | undefined;
   readonly timeoutMs: number;
   /** The default read level of connections. Default: linearizable. */
   readonly readLevel?: ReadLevel;
@@ -35,13 +42,14 @@ export interface Service {
   stop(): Promise<void>;
 }
 
-/** @throws StartupError that names a busy port. Then neither port is open. */
+/** @throws StartupError for a busy port or a missing password. Then neither port is open. */
 export const startService = async (options: ServiceOptions): Promise<Service> => {
   const { node, groupCount, now, timeoutMs, requestsBytesMax = REQUESTS_BYTES_MAX } = options;
-  const { readLevel = LINEARIZABLE, leaseReads = true } = options;
-  const store = new Store({ node, groupCount, timeoutMs, now });
+  const { readLevel = LINEARIZABLE, leaseReads = true, respHost = HOST, password } = options;
+  checkExposure(respHost, password);
+  const store = new Store({ node, groupCount, timeoutMs, now, wallMs: () => Date.now() });
   const bounds = { startedAtMs: now(), operationBytesMax: OPERATION_BYTES_MAX };
-  const context = { node, store, now, readLevel, leaseReads, ...bounds };
+  const context = { node, store, now, readLevel, leaseReads, respHost, password, ...bounds };
   const resp = new RespServer({
     port: options.respPort,
     commands: commandTable(),
@@ -57,7 +65,11 @@ export const startService = async (options: ServiceOptions): Promise<Service> =>
     await admin.close();
     throw error;
   }
+  const sweeper = new Sweeper(node, store);
+  const sweeps = setInterval(() => sweeper.tick(), SWEEP_INTERVAL_MS).unref();
   const stop = async (): Promise<void> => {
+    clearInterval(sweeps);
+    sweeper.stop();
     await resp.close(DRAIN_MS_MAX);
     await admin.close();
   };

@@ -1,7 +1,7 @@
 /** One request of a connection, from its arrival until its reply is written. */
 
 import { replyOf, type Call, type Client, type ServerContext } from '../commands/command.ts';
-import type { Reply } from '../resp/reply.ts';
+import type { Protocol, Reply } from '../resp/reply.ts';
 
 /** The connection that sent the request. */
 export interface Caller extends Client {
@@ -17,6 +17,8 @@ export class SessionCall implements Call {
   arrivedAtMs: number;
   /** Undefined until the request is answered. */
   reply: Reply | undefined = undefined;
+  /** That of the connection after this command. A later HELLO may change it before the reply is written. */
+  protocol: Protocol = 2;
   /** The next call in the queue. */
   next: SessionCall | undefined = undefined;
 

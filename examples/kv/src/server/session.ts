@@ -9,11 +9,17 @@
 import type { Socket } from 'node:net';
 
 import { CallQueue } from './call-queue.ts';
-import { runCommand, type Command, type ServerContext } from '../commands/command.ts';
+import { runCommand, type Command, type Multi, type ServerContext } from '../commands/command.ts';
 import { Lanes } from '../store/lanes.ts';
-import { KEEP_ALIVE_MS, LINGER_MS, PIPELINE_MAX } from '../resp/limits.ts';
+import {
+  AUTH_MS_MAX,
+  KEEP_ALIVE_MS,
+  LINGER_MS,
+  PIPELINE_MAX,
+  UNAUTHENTICATED_BYTES_MAX,
+} from '../resp/limits.ts';
 import { ReadMode } from '../store/read-level.ts';
-import { ErrorReply, ReplyWriter } from '../resp/reply.ts';
+import { ErrorReply, ReplyWriter, type Protocol } from '../resp/reply.ts';
 import { RequestReader } from '../resp/resp.ts';
 import { SessionCall, type Caller } from './session-call.ts';
 
@@ -41,6 +47,8 @@ export class Session implements Caller {
   readonly connectedAtMs: number;
   readonly lanes: Lanes;
   readonly reads: ReadMode;
+  protocol: Protocol = 2;
+  multi: Multi | undefined = undefined;
   name = '';
   libName = '';
   libVersion = '';
@@ -65,6 +73,7 @@ export class Session implements Caller {
   /** No more input is accepted. The connection ends when all commands are answered. */
   #closing = false;
   #protocolError: string | undefined;
+  readonly #authTimer: NodeJS.Timeout | undefined;
 
   constructor(options: SessionOptions) {
     const { socket, server } = options;
@@ -82,6 +91,8 @@ export class Session implements Caller {
       onRequest: (args, bytes) => this.#onRequest(args, bytes),
       onProtocolError: (text) => this.#onProtocolError(text),
     });
+    this.isAuthenticated = server.password === undefined;
+    if (!this.isAuthenticated) this.#authTimer = setTimeout(() => this.destroy(), AUTH_MS_MAX);
     socket.setNoDelay(true);
     socket.setKeepAlive(true, KEEP_ALIVE_MS);
     socket.on('data', (chunk: Buffer) => this.#onData(chunk));
@@ -98,6 +109,15 @@ export class Session implements Caller {
 
   get server(): ServerContext {
     return this.#options.server;
+  }
+
+  get isAuthenticated(): boolean {
+    return this.#reader.isAuthenticated;
+  }
+
+  set isAuthenticated(isIt: boolean) {
+    this.#reader.isAuthenticated = isIt;
+    if (isIt) clearTimeout(this.#authTimer);
   }
 
   /** For QUIT: drops all later commands. */
@@ -120,6 +140,9 @@ export class Session implements Caller {
     if (this.#closing || this.#protocolError !== undefined) return;
     this.#arrivedAtMs = this.server.now();
     this.#reader.push(chunk);
+    if (!this.isAuthenticated && this.#reader.partialBytes > UNAUTHENTICATED_BYTES_MAX) {
+      this.#onProtocolError('ERR Protocol error: too big unauthenticated request');
+    }
     this.#charge();
     const { budget } = this.#options;
     if (budget.used > budget.max && this.#protocolError === undefined) {
@@ -129,8 +152,16 @@ export class Session implements Caller {
   }
 
   #onRequest(args: readonly Buffer[], bytes: number): void {
+    if (this.#closing) return;
     this.#requestBytes += bytes;
     this.#waiting.push(new SessionCall(this, args, bytes, this.#arrivedAtMs));
+    if (this.isAuthenticated) return;
+    // If this is AUTH, it must lift the limits before the next request of the pipeline is read.
+    this.#advance();
+    if (this.isAuthenticated) return;
+    // Only a client that sends requests faster than it reads the refusals gets here with many.
+    if (this.#requestBytes > UNAUTHENTICATED_BYTES_MAX)
+      this.#onProtocolError('NOAUTH Authentication required.');
   }
 
   /** The error is sent after the replies to all earlier commands. */
@@ -166,6 +197,7 @@ export class Session implements Caller {
     // The time limit begins anew with each success of earlier commands (store/lanes.ts).
     call.arrivedAtMs = Math.max(call.arrivedAtMs, this.lanes.succeededAtMs);
     runCommand(this.#options.commands, call);
+    call.protocol = this.protocol;
   }
 
   /** @internal */
@@ -185,7 +217,7 @@ export class Session implements Caller {
     if (this.#socket.destroyed || this.#socket.writableNeedDrain) return;
     let answered = 0;
     for (let call = this.#pending.first; call?.reply !== undefined; call = this.#pending.first) {
-      this.#writer.add(call.reply);
+      this.#writer.add(call.reply, call.protocol);
       this.#requestBytes -= call.bytes;
       this.#pending.shift();
       answered++;
@@ -209,13 +241,15 @@ export class Session implements Caller {
 
   /** Updates the budget with the memory that this session holds now. */
   #charge(): void {
-    const held = this.#socket.destroyed ? 0 : this.#requestBytes + this.#reader.partialBytes;
+    const bytes = this.#requestBytes + this.#reader.partialBytes + (this.multi?.bytes ?? 0);
+    const held = this.#socket.destroyed ? 0 : bytes;
     this.#options.budget.used += held - this.#charged;
     this.#charged = held;
   }
 
   /** Drops the waiting commands. Those that are running cannot be cancelled. */
   #onSocketClose(): void {
+    clearTimeout(this.#authTimer);
     this.#closing = true;
     this.#waiting.clear();
     this.#charge();

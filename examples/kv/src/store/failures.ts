@@ -31,6 +31,7 @@ const definiteText = (error: GaiosError): string => {
 const WORDS: Partial<Record<ErrorCode, string>> = {
   VALUE_TOO_LARGE: 'ERR',
   INVALID_ARGUMENT: 'ERR',
+  UNKNOWN_STATE_MACHINE: 'ERR',
   FOREIGN_SESSION: 'ERR',
   NO_LEASE: 'NOLEASE',
 };

@@ -20,6 +20,11 @@ export interface LaneTask {
 
 /** The commands of one connection in one group. */
 export class Lane {
+  /**
+   * One of the running reads takes the detour through the log. Those that run beside it have to follow, and further ones
+   * wait, so that none of them shows an earlier state.
+   */
+  isDetoured = false;
   readonly #lanes: Lanes;
   #active = 0;
   #mode: LaneMode = 'read';
@@ -57,7 +62,7 @@ export class Lane {
   }
 
   #leave(): void {
-    this.#active--;
+    if (--this.#active === 0) this.isDetoured = false;
     for (let next = this.#waiting[0]; next !== undefined; next = this.#waiting[0]) {
       if (!this.#mayJoin(next.mode)) return;
       this.#waiting.shift();
@@ -66,7 +71,7 @@ export class Lane {
   }
 
   #mayJoin(mode: LaneMode): boolean {
-    return this.#active === 0 || this.#mode === mode;
+    return this.#active === 0 || (this.#mode === mode && !this.isDetoured);
   }
 }
 

@@ -8,14 +8,14 @@ import { GaiosError } from 'gaios';
 
 import { EndOfTurn } from './end-of-turn.ts';
 import { timeoutUntil } from './failures.ts';
-import { KV_SM_ID, type KvQuery } from '../machine/kv-logic.ts';
-import type { Reply } from '../resp/reply.ts';
+import { KV_SM_ID } from '../machine/kv-logic.ts';
+import type { Answer, KvQuery } from '../machine/queries.ts';
 
 export interface SharedRead {
   readonly query: KvQuery;
   /** On the clock of `SharedReadsOptions.now`. */
   readonly deadlineMs: number;
-  answered(reply: Reply, instanceId: number, nowMs: number): void;
+  answered(answer: Answer, instanceId: number, nowMs: number): void;
   failed(error: unknown): void;
 }
 
@@ -70,7 +70,7 @@ export class SharedReads {
   }
 
   async #read(batch: Batch): Promise<void> {
-    let found: ReadResult<Reply[]>;
+    let found: ReadResult<Answer[]>;
     try {
       found = await this.#ask(batch);
     } catch (error) {
@@ -84,12 +84,12 @@ export class SharedReads {
   }
 
   /** The earliest deadline counts, because all reads fail together. May also throw a GaiosError synchronously. */
-  #ask({ groupIdx, consistency, reads }: Batch): Promise<ReadResult<Reply[]>> {
+  #ask({ groupIdx, consistency, reads }: Batch): Promise<ReadResult<Answer[]>> {
     let deadlineMs = Number.POSITIVE_INFINITY;
     for (const read of reads) deadlineMs = Math.min(deadlineMs, read.deadlineMs);
     const options = { timeoutMs: timeoutUntil(deadlineMs, this.#now()), consistency };
     const queries = reads.map(({ query }) => query);
-    return this.#node.read<Reply[]>(groupIdx, KV_SM_ID, queries, options);
+    return this.#node.read<Answer[]>(groupIdx, KV_SM_ID, queries, options);
   }
 
   /** Repeats the reads that have time left. */

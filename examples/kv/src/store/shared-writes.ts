@@ -7,8 +7,10 @@ import type { NodeApi, ProposeResult } from 'gaios';
 
 import { EndOfTurn } from './end-of-turn.ts';
 import { timeoutUntil } from './failures.ts';
+import { FORMAT_MARK, FORMAT_SM_ID } from '../machine/format-machine.ts';
 import { KV_SM_ID } from '../machine/kv-logic.ts';
 import { SHARED_WRITES_BYTES_MAX, SHARED_WRITES_MAX, SHARED_WRITES_SPREAD_MS } from '../resp/limits.ts';
+import { needsFormatMark } from '../machine/operations.ts';
 import type { Reply } from '../resp/reply.ts';
 
 export interface SharedWrite {
@@ -70,7 +72,17 @@ export class SharedWrites {
     try {
       const options = { timeoutMs: timeoutUntil(deadlineMs, this.#now()) };
       const operations = writes.map(({ operation }) => operation);
-      results = await this.#node.batchPropose<Reply>(groupIdx, operations, KV_SM_ID, options);
+      if (!operations.some(needsFormatMark)) {
+        results = await this.#node.batchPropose<Reply>(groupIdx, operations, KV_SM_ID, options);
+      } else {
+        const smIds = [FORMAT_SM_ID, ...operations.map(() => KV_SM_ID)];
+        [, ...results] = await this.#node.batchPropose<Reply>(
+          groupIdx,
+          [FORMAT_MARK, ...operations],
+          smIds,
+          options,
+        );
+      }
     } catch (error) {
       for (const write of writes) write.failed(error);
       return;

@@ -6,9 +6,12 @@
 import type { NodeApi } from 'gaios';
 import { GaiosError } from 'gaios';
 
+import { AgreedClock } from './agreed-clock.ts';
 import { failureOf } from './failures.ts';
-import { KV_SM_ID, type KvQuery } from '../machine/kv-logic.ts';
+import { KV_SM_ID } from '../machine/kv-logic.ts';
 import type { Lane, LaneMode, Lanes, LaneTask } from './lanes.ts';
+import { DEADLINE_NEAR_MS } from '../resp/limits.ts';
+import { encodeQuery, Expiring, replyIn, type Answer, type KvQuery } from '../machine/queries.ts';
 import type { ReadLevel, ReadMode } from './read-level.ts';
 import type { Reply } from '../resp/reply.ts';
 import { SharedReads, type SharedRead } from './shared-reads.ts';
@@ -22,6 +25,8 @@ export interface StoreOptions {
   readonly timeoutMs: number;
   /** A monotonic clock, ms. */
   readonly now: () => number;
+  /** This node's wall clock, whole ms since 1970. */
+  readonly wallMs: () => number;
 }
 
 /** The origin of a command. Either `answer` or `fail` is called, once. */
@@ -33,8 +38,12 @@ export interface Asker {
   fail(error: unknown): void;
 }
 
+/** The store as commands see it. Within EXEC, it is a `Transaction`. */
+export type CommandStore = Omit<Store, 'propose'>;
+
 export class Store {
   readonly groupCount: number;
+  readonly clock: AgreedClock;
   readonly #options: StoreOptions;
   readonly #shared: Shared;
   /** The gids of the groups, as far as known. */
@@ -44,7 +53,15 @@ export class Store {
     this.#options = options;
     this.groupCount = options.groupCount;
     const { timeoutMs, now } = options;
-    this.#shared = { reads: new SharedReads(options), writes: new SharedWrites(options), timeoutMs, now };
+    const clock = new AgreedClock(options.wallMs);
+    this.clock = clock;
+    this.#shared = {
+      reads: new SharedReads(options),
+      writes: new SharedWrites(options),
+      timeoutMs,
+      now,
+      clock,
+    };
   }
 
   groupOf(key: Buffer): number {
@@ -57,6 +74,14 @@ export class Store {
    */
   write(asker: Asker, groupIdx: number, operation: Buffer, certain?: Reply): void {
     asker.client.lanes.run(groupIdx, new Write(this.#shared, asker, groupIdx, operation, certain));
+  }
+
+  /** Proposes an operation that belongs to no connection. */
+  propose(groupIdx: number, operation: Buffer): Promise<Reply> {
+    const { writes, now, timeoutMs } = this.#shared;
+    return new Promise((answered, failed) => {
+      writes.add(groupIdx, { operation, deadlineMs: now() + timeoutMs, answered, failed });
+    });
   }
 
   /** The gid of a group, for sessions. 0 if it is not known yet. */
@@ -75,14 +100,15 @@ export class Store {
   /** Reads the present state of this node, without asking other nodes. */
   async readLocal(groupIdx: number, query: KvQuery): Promise<Reply> {
     const options = { consistency: 'local' } as const;
-    const { result } = await this.#options.node.read<Reply[]>(groupIdx, KV_SM_ID, [query], options);
-    return result[0] ?? null;
+    const { result } = await this.#options.node.read<Answer[]>(groupIdx, KV_SM_ID, [query], options);
+    return replyIn(result[0] ?? null);
   }
 }
 
 interface Shared {
   readonly reads: SharedReads;
   readonly writes: SharedWrites;
+  readonly clock: AgreedClock;
   readonly timeoutMs: number;
   readonly now: () => number;
 }
@@ -94,7 +120,7 @@ abstract class SharingTask implements LaneTask {
   protected readonly shared: Shared;
   protected readonly asker: Asker;
   protected readonly groupIdx: number;
-  #lane: Lane | undefined;
+  protected lane: Lane | undefined;
 
   constructor(shared: Shared, asker: Asker, groupIdx: number) {
     this.shared = shared;
@@ -103,7 +129,7 @@ abstract class SharingTask implements LaneTask {
   }
 
   start(lane: Lane): void {
-    this.#lane = lane;
+    this.lane = lane;
     this.deadlineMs = Math.max(this.asker.arrivedAtMs, lane.succeededAtMs) + this.shared.timeoutMs;
     this.join();
   }
@@ -116,12 +142,12 @@ abstract class SharingTask implements LaneTask {
   }
 
   failed(error: unknown): void {
-    this.#lane?.failed();
+    this.lane?.failed();
     this.asker.fail(failureOf(error, this.mode));
   }
 
   protected succeeded(reply: Reply, nowMs: number): void {
-    this.#lane?.succeeded(nowMs);
+    this.lane?.succeeded(nowMs);
     this.asker.answer(reply);
   }
 }
@@ -158,6 +184,24 @@ class Read extends SharingTask implements SharedRead {
     super(shared, asker, groupIdx);
     this.query = query;
     this.#level = asker.client.reads.level;
+  }
+
+  /**
+   * The state shows a key until an operation has found it expired (machine/keyspace.ts). So if a deadline may have
+   * passed, the query is repeated as an operation, which has the agreed time.
+   */
+  override answered(answer: Answer, instanceId: number, nowMs: number): void {
+    const { shared, groupIdx, lane } = this;
+    const isInDoubt =
+      answer instanceof Expiring && answer.validUntilMs <= shared.clock.nowMs(groupIdx) + DEADLINE_NEAR_MS;
+    if (!isInDoubt && lane?.isDetoured !== true) return super.answered(replyIn(answer), instanceId, nowMs);
+    if (lane !== undefined) lane.isDetoured = true;
+    shared.writes.add(groupIdx, {
+      operation: encodeQuery(this.query),
+      deadlineMs: this.deadlineMs,
+      answered: (...result) => super.answered(...result),
+      failed: (error) => this.failed(error),
+    });
   }
 
   protected join(): void {

@@ -1,9 +1,12 @@
 /** Tests with real Redis clients, for a fake node and for real clusters. */
 
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { RedisStore } from 'connect-redis';
 import { Redis } from 'ioredis';
+import { createClient } from 'redis';
 
 import { needs } from '../../../../test/support/needs.ts';
+import { until } from './cluster.ts';
 import { runTool } from './tools.ts';
 
 /** `port` is called when the tests run. */
@@ -34,9 +37,8 @@ export const clientSuite = (name: string, port: () => number): void => {
       expect(await cli(['GET', 'bytes'])).toBe(`${value.toString('latin1')}\n`);
     });
 
-    needs('redis-cli')('the connection works after RESP3 was refused', async () => {
-      const { stdout } = await runTool('redis-cli', ['-p', String(port()), '-3', 'PING']);
-      expect(stdout).toContain('PONG');
+    needs('redis-cli')('RESP3', async () => {
+      expect(await cli(['-3', '--no-raw', 'CONFIG', 'GET', 'databases'])).toBe('1# "databases" => "1"\n');
     });
 
     needs('redis-cli')('--pipe loads a protocol stream', async () => {
@@ -76,6 +78,56 @@ export const clientSuite = (name: string, port: () => number): void => {
       expect(await benchmark(small)).toHaveLength(4);
       const large = ['-n', '100', '-c', '4', '-d', '200000', '-t', 'set,get'];
       expect(await benchmark(large)).toHaveLength(3);
+    });
+  });
+
+  describe(`node-redis on ${name}`, () => {
+    let redis: ReturnType<typeof createClient>;
+
+    beforeAll(async () => {
+      redis = createClient({ url: `redis://127.0.0.1:${port()}` });
+      await redis.connect();
+      await redis.flushDb();
+    });
+
+    afterAll(async () => {
+      await redis.close();
+    });
+
+    test('speaks RESP3, takes a lock, and runs a transaction', async () => {
+      expect(await redis.clientInfo()).toMatchObject({ resp: 3 });
+      expect(await redis.configGet('databases')).toEqual({ databases: '1' });
+      const lock = { condition: 'NX', expiration: { type: 'PX', value: 300_000 } } as const;
+      expect([await redis.set('lock', 'me', lock), await redis.set('lock', 'you', lock)]).toEqual([
+        'OK',
+        null,
+      ]);
+      expect(await redis.multi().incr('n').pExpire('n', 9_000).get('n').exec()).toEqual([1, 1, '1']);
+      await expect(redis.multi().incr('a').incr('b').exec()).rejects.toThrow('CROSSSLOT');
+      expect(await redis.time()).toEqual([
+        expect.stringMatching(/^\d{10}$/),
+        expect.stringMatching(/^\d{1,6}$/),
+      ]);
+    });
+
+    test('a key expires', async () => {
+      await redis.pSetEx('brief', 20, 'x');
+      expect(await until('the key is gone', async () => (await redis.get('brief')) === null)).toBe(true);
+    });
+
+    test('connect-redis keeps sessions in all groups', async () => {
+      const store = new RedisStore({ client: redis });
+      const ids = Array.from({ length: 250 }, (_, index) => `id${index}`);
+      await Promise.all(ids.map((id) => store.set(id, { cookie: { originalMaxAge: null }, user: id })));
+      expect(await store.get('id7')).toMatchObject({ user: 'id7' });
+      await store.touch('id7', { cookie: { originalMaxAge: null, expires: new Date(Date.now() + 600_000) } });
+      expect(await redis.ttl('sess:id7')).toBeLessThanOrEqual(600);
+      await store.destroy('id0');
+      expect(await store.length()).toBe(249);
+      const all = (await store.all()) as { user: string }[];
+      expect(all.map(({ user }) => user).toSorted()).toEqual(ids.slice(1).toSorted());
+      await store.clear();
+      expect([await store.length(), await redis.get('lock')]).toEqual([0, 'me']);
     });
   });
 
@@ -122,6 +174,17 @@ export const clientSuite = (name: string, port: () => number): void => {
         expect(error).toBeNull();
         expect(reply).toBe(index % 2 === 0 ? 'OK' : String((index - 1) / 2));
       }
+    });
+
+    test('a lock, a rate limit and a scan', async () => {
+      expect(await redis.set('lock', 'me', 'PX', 300_000, 'NX')).toBe('OK');
+      expect(await redis.set('lock', 'you', 'PX', 300_000, 'NX')).toBeNull();
+      expect(await redis.multi().incr('rate').expire('rate', 300).ttl('rate').exec()).toEqual([
+        [null, 1],
+        [null, 1],
+        [null, 300],
+      ]);
+      expect((await redis.scanStream({ match: 'lock' }).toArray()).flat()).toEqual(['lock']);
     });
 
     test('error replies reject', async () => {

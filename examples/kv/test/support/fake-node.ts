@@ -21,6 +21,7 @@ import {
   type StateMachine,
 } from 'gaios';
 
+import { FORMAT_SM_ID } from '../../src/machine/format-machine.ts';
 import { KvMachine } from '../../src/machine/kv-machine.ts';
 
 interface Group {
@@ -41,6 +42,8 @@ export class FakeNode implements NodeApi {
   /** Duration of each proposal, ms. */
   delayMs = 0;
   readDelayMs = 0;
+  /** How far the agreed time is ahead of the wall clock. */
+  aheadMs = 0;
   /** Returns the error with which a proposal fails. `executes`: the failed proposal is executed all the same. */
   proposalFault: (groupIdx: number) => { error: Error; executes: boolean } | undefined = () => undefined;
   readFault: (groupIdx: number) => Error | undefined = () => undefined;
@@ -70,7 +73,7 @@ export class FakeNode implements NodeApi {
   async batchPropose<R = unknown>(
     groupIdx: number,
     values: readonly Uint8Array[],
-    _smIds?: number | readonly (number | SMCtx)[],
+    smIds?: number | readonly (number | SMCtx)[],
     options: CallOptions = {},
   ): Promise<ProposeResult<R>[]> {
     for (const value of values) this.proposed.push({ groupIdx, value, timeoutMs: options.timeoutMs });
@@ -88,8 +91,9 @@ export class FakeNode implements NodeApi {
       const instanceId = ++group.executedUpTo;
       const results: ProposeResult<R>[] = [];
       for (const [batchIndex, value] of values.entries()) {
-        const context = { groupIdx, instanceId, batchIndex, nowMs: 0 };
-        const result = (await group.machine.execute(value, context)) as R;
+        const context = { groupIdx, instanceId, batchIndex, nowMs: Date.now() + this.aheadMs };
+        const isMark = typeof smIds === 'object' && smIds[batchIndex] === FORMAT_SM_ID;
+        const result = (isMark ? null : await group.machine.execute(value, context)) as R;
         results.push({ instanceId, batchIndex, result });
       }
       return results;
@@ -175,7 +179,6 @@ export class FakeNode implements NodeApi {
   outcome = unused;
   readLog = unused;
   getInstanceValue = unused;
-  holdsLease = unused;
   getNowInstanceId = unused;
   getMinChosenInstanceId = unused;
   addStateMachine = unused;
@@ -184,6 +187,10 @@ export class FakeNode implements NodeApi {
   setProposeWaitTimeThresholdMs = unused;
   setBatchCount = unused;
   setBatchDelayMs = unused;
+
+  holdsLease(): boolean {
+    return this.leader === this.nodeId;
+  }
 
   getMyNodeId(): number {
     return this.nodeId;

@@ -17,6 +17,7 @@ export const startFake = async ({
   requestsBytesMax = REQUESTS_BYTES_MAX,
   readLevel = LINEARIZABLE,
   leaseReads = true,
+  password = undefined as string | undefined,
 } = {}): Promise<FakeService> => {
   const node = new FakeNode(groupCount);
   const service = await startService({
@@ -26,6 +27,7 @@ export const startFake = async ({
     requestsBytesMax,
     readLevel,
     leaseReads,
+    password,
     respPort: 0,
     adminPort: 0,
     metrics: new Registry(),

@@ -16,6 +16,8 @@ export interface ProcessLimits {
   readonly fileBytesMax?: number;
   /** A command that runs ours, such as strace. It must keep its pid for the node itself. */
   readonly wrapper?: readonly string[];
+  /** The `main.js` of another build. */
+  readonly main?: string;
 }
 
 export class TestProcess {
@@ -26,9 +28,12 @@ export class TestProcess {
   readonly #child: ChildProcess;
 
   /** Runs the built `main.js` with these arguments. */
-  constructor(args: readonly (string | number)[], { fileBytesMax, wrapper = [] }: ProcessLimits = {}) {
+  constructor(
+    args: readonly (string | number)[],
+    { fileBytesMax, wrapper = [], main = MAIN }: ProcessLimits = {},
+  ) {
     if (!existsSync(MAIN)) throw new Error(`${MAIN} is missing: these tests need the build (pnpm build)`);
-    const command = [...wrapper, process.execPath, MAIN, ...args.map(String)];
+    const command = [...wrapper, process.execPath, main, ...args.map(String)];
     const limited = fileBytesMax === undefined ? command : [...limitedBy(fileBytesMax), ...command];
     this.#child = spawn(limited[0] ?? '', limited.slice(1), { stdio: ['ignore', 'pipe', 'pipe'] });
     this.#child.stdout?.on('data', (chunk: Buffer) => (this.stdout += chunk.toString()));
