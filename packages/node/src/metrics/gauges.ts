@@ -21,46 +21,55 @@ export interface GaugeSource {
 export type Reading = readonly [name: MetricName, value: number, labels?: Readonly<Record<string, string>>];
 
 /** `certificateExpiresMs`: of this node; undefined without TLS. */
-export const readGauges = (source: GaugeSource, certificateExpiresMs: number | undefined): Reading[] => [
-  ...groupGauges(source),
-  ...peerGauges(source),
-  ...checkpointGauges(source),
-  ...(certificateExpiresMs === undefined
-    ? []
-    : [certificateGauge(source.options.nodeId, certificateExpiresMs)]),
-];
-
-const sum = <T>(items: readonly T[], of: (item: T) => number | boolean): number =>
-  items.reduce((total, item) => total + Number(of(item)), 0);
-
-const max = <T>(items: readonly T[], of: (item: T) => number): number =>
-  items.reduce((most, item) => Math.max(most, of(item)), 0);
-
-const groupGauges = ({ groups: { all }, options, liveness }: GaugeSource): Reading[] => {
+export const readGauges = (source: GaugeSource, certificateExpiresMs: number | undefined): Reading[] => {
+  const { options, liveness, groups } = source;
   const up = new Set([options.nodeId, ...liveness.nodeIds.filter((nodeId) => liveness.isUp(nodeId))]);
-  const running = all.filter((group) => !group.isStopped);
+  const lags = new Map<number, number>();
+  const totals = { ...NO_GROUPS };
+  for (const group of groups.all) {
+    addGroup(totals, group, up);
+    if (group.leads) addFollowers(lags, group);
+  }
   return [
-    ['gaios_groups_led', sum(running, (group) => group.leads)],
-    ['gaios_groups_without_leader', sum(running, (group) => !hasLeader(group, up))],
-    ['gaios_groups_stalled', sum(running, ({ executor }) => executor.isStalled)],
-    [
-      'gaios_execution_lag_instances',
-      max(running, (each) => each.view.chosenUpTo - each.executor.executedUpTo),
-    ],
-    ['gaios_proposals_waiting', sum(running, ({ proposals }) => proposals.calls)],
-    ['gaios_reads_waiting', sum(running, ({ reads }) => reads.pending)],
-    ['gaios_log_instances', sum(all, ({ view }) => Math.max(0, view.chosenUpTo + 1 - view.minChosen))],
+    ...(Object.entries(totals) as [MetricName, number][]),
+    ['gaios_peers_up', up.size - 1],
+    ...peerGauges(source, lags),
+    ...checkpointGauges(source),
+    ...(certificateExpiresMs === undefined ? [] : [certificateGauge(options.nodeId, certificateExpiresMs)]),
   ];
+};
+
+const NO_GROUPS = {
+  gaios_groups_led: 0,
+  gaios_groups_without_leader: 0,
+  gaios_groups_stalled: 0,
+  gaios_execution_lag_instances: 0,
+  gaios_proposals_waiting: 0,
+  gaios_reads_waiting: 0,
+  gaios_log_instances: 0,
+} satisfies Partial<Record<MetricName, number>>;
+
+const addGroup = (totals: typeof NO_GROUPS, group: Group, up: ReadonlySet<number>): void => {
+  const { chosenUpTo, minChosen } = group.view;
+  totals.gaios_log_instances += Math.max(0, chosenUpTo + 1 - minChosen);
+  if (group.isStopped) return;
+  const { executor, proposals, reads } = group;
+  if (group.leads) totals.gaios_groups_led++;
+  if (!hasLeader(group, up)) totals.gaios_groups_without_leader++;
+  if (executor.isStalled) totals.gaios_groups_stalled++;
+  const lag = chosenUpTo - executor.executedUpTo;
+  if (lag > totals.gaios_execution_lag_instances) totals.gaios_execution_lag_instances = lag;
+  totals.gaios_proposals_waiting += proposals.calls;
+  totals.gaios_reads_waiting += reads.pending;
 };
 
 /** A leader that has lost its quorum may still take itself for one. It is of no use to anybody. */
 const hasLeader = ({ leads, leadership, view }: Group, up: ReadonlySet<number>): boolean =>
   leads ? quorumSystem(view.configuration).isQuorum(up) : leadership.isKnown;
 
-const peerGauges = ({ ports, groups, liveness }: GaugeSource): Reading[] => {
+const peerGauges = ({ ports, liveness }: GaugeSource, lags: ReadonlyMap<number, number>): Reading[] => {
   const expiries = new Map(ports.transport.peers().map((peer) => [peer.nodeId, peer.certificateExpiresMs]));
-  const lags = followerLags(groups.all);
-  const readings: Reading[] = [['gaios_peers_up', sum(liveness.nodeIds, (nodeId) => liveness.isUp(nodeId))]];
+  const readings: Reading[] = [];
   for (const nodeId of liveness.nodeIds) {
     const labels = { peer: String(nodeId) };
     const isUp = liveness.isUp(nodeId);
@@ -75,17 +84,13 @@ const peerGauges = ({ ports, groups, liveness }: GaugeSource): Reading[] => {
   return readings;
 };
 
-/** For each peer, its largest lag in the groups that this node leads. */
-const followerLags = (groups: readonly Group[]): Map<number, number> => {
-  const lags = new Map<number, number>();
-  for (const { leads, replica, view } of groups) {
-    if (!leads) continue;
-    for (const [nodeId, upTo] of replica.peersAt()) {
-      if (memberOf(view.configuration, nodeId) === undefined) continue;
-      lags.set(nodeId, Math.max(lags.get(nodeId) ?? 0, view.chosenUpTo - upTo));
-    }
+/** Keeps the largest lag of each peer. */
+const addFollowers = (lags: Map<number, number>, { replica, view }: Group): void => {
+  for (const [nodeId, upTo] of replica.peersAt()) {
+    const lag = view.chosenUpTo - upTo;
+    if (lag > (lags.get(nodeId) ?? 0) && memberOf(view.configuration, nodeId) !== undefined)
+      lags.set(nodeId, lag);
   }
-  return lags;
 };
 
 const certificateGauge = (nodeId: number, expiresMs: number): Reading => [
@@ -96,10 +101,16 @@ const certificateGauge = (nodeId: number, expiresMs: number): Reading => [
 
 const checkpointGauges = ({ checkpoints, ports }: GaugeSource): Reading[] => {
   const nowMs = ports.clock.monotonicMs();
-  // A group that has executed nothing since its checkpoint needs no new one, however old that is.
-  const behind = checkpoints.all.flatMap(({ creation }) => creation.uncovered ?? []);
+  let [ageMs, lag] = [0, 0];
+  for (const { creation } of checkpoints.all) {
+    const { uncovered } = creation;
+    // A group that has executed nothing since its checkpoint needs no new one, however old that is.
+    if (uncovered === undefined) continue;
+    ageMs = Math.max(ageMs, nowMs - uncovered.sinceMs);
+    lag = Math.max(lag, uncovered.instances);
+  }
   return [
-    ['gaios_checkpoint_age_seconds', max(behind, ({ sinceMs }) => nowMs - sinceMs) / 1000],
-    ['gaios_checkpoint_lag_instances', max(behind, ({ instances }) => instances)],
+    ['gaios_checkpoint_age_seconds', ageMs / 1000],
+    ['gaios_checkpoint_lag_instances', lag],
   ];
 };
