@@ -19,7 +19,7 @@ let writer: ReturnType<typeof spawn>;
 
 beforeAll(async () => {
   writer = spawn(process.execPath, [...NODE, moduleOf('writer'), folder, `127.0.0.1:${await freePort()}`]);
-  await once(writer.stdout!, 'data');
+  await once(writer.stdout, 'data');
 }, LONG_MS);
 
 afterAll(() => void writer.kill('SIGKILL'));
