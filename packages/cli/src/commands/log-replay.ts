@@ -217,14 +217,16 @@ const comparedText = (compared: Compared, to: number, names: readonly string[]):
     const partly = `The states were compared after only ${comparisons} of them; --exact compares after all.\n`;
     return `No difference in ${commands} commands, ${startText(startsAfter)} up to instance ${to}.\n${comparisons < commands ? partly : ''}`;
   }
+  const advice =
+    command === undefined ? 'If its shape has changed, say with --view or --print what to compare.\n' : '';
   const where =
     command === undefined ? `already ${startText(startsAfter)}` : `first at ${commandText(command)}`;
-  return `The ${difference.kind} differs ${where}\n${sidesText(difference, names)}`;
+  return `The ${difference.kind} differs ${where}\n${sidesText(difference, names)}${advice}`;
 };
 
 const sidesText = (difference: Difference, names: readonly string[]): string => {
   if (difference.kind === 'state' && difference.states[0] === difference.states[1])
-    return `Machine ${difference.smId} differs in what \`state\` does not show: timers, events, effects, its version or private fields.\n`;
+    return `Machine ${difference.smId} differs in what \`state\` does not show: timers, events, effects or private fields.\n`;
   const sides =
     difference.kind === 'state'
       ? excerptsOf(difference.states)

@@ -88,6 +88,8 @@ class Comparison {
   readonly #compared: readonly number[];
   /** Those that had commands since they were last compared. */
   readonly #changed: Set<number>;
+  /** Those whose own digests differ from the start, as after a new index or a new `static version`. */
+  readonly #byState = new Set<number>();
   #spentMs = 0;
 
   constructor(options: CompareOptions, replays: Pair<Replay>) {
@@ -143,16 +145,20 @@ class Comparison {
   }
 
   async #compareStates(instanceId: number): Promise<Difference | undefined> {
-    const { log, probe } = this.#options;
+    const { log, probe, warn } = this.#options;
     const at = { groupIdx: log.groupIdx, gid: log.gid, instanceId };
     const show = async (machine: StateMachine): Promise<string> =>
       faithfulJson(probe === undefined ? stateOf(machine, at.groupIdx) : await probe(machine, at));
     const beganMs = performance.now();
     for (const smId of this.#changed) {
       const [a, b] = [this.#replays[0].machines.get(smId)!, this.#replays[1].machines.get(smId)!];
-      const digest = (probe === undefined && ownDigest(a, b, at)) || show;
-      if ((await digest(a)) !== (await digest(b)))
-        return { kind: 'state', smId, states: [await show(a), await show(b)] };
+      const isByState = probe !== undefined || this.#byState.has(smId);
+      const digest = (!isByState && ownDigest(a, b, at)) || show;
+      if ((await digest(a)) === (await digest(b))) continue;
+      const states = [await show(a), await show(b)] as const;
+      if (this.#counts.commands > 0 || states[0] !== states[1]) return { kind: 'state', smId, states };
+      this.#byState.add(smId);
+      warn(`the versions store machine ${smId} differently, so only its results and \`state\` are compared`);
     }
     this.#spentMs += performance.now() - beganMs;
     this.#changed.clear();

@@ -1,10 +1,11 @@
-/** `gaios log` with a `Machine`. */
+/** `gaios log` with a `Machine` and a `SqliteMachine`. */
 
 import { beforeAll, expect, test } from '@jest/globals';
 import { until } from '../../../node/test/sockets.ts';
 import { gaios } from '../support.ts';
+import { Bank } from './bank.ts';
 import { Jobs } from './jobs.ts';
-import { CALL, logJson, moduleOf, newFolder, withNode } from './support.ts';
+import { CALL, fingerprint, logJson, moduleOf, newFolder, withNode } from './support.ts';
 
 const [JOBS, CHANGED] = ['jobs', 'changed-jobs'].map(moduleOf);
 const folder = newFolder();
@@ -77,3 +78,39 @@ test('a command that throws is shown decoded, with the cause', async () => {
     /throws at instance [\d.]+, machine 1: add\(\{ name: 'free', cost: 0n \}\)\nRangeError: Division by zero\n +at .*checked/,
   );
 });
+
+test('a SqliteMachine is searched with SQL, and compared with a version that has a new index', async () => {
+  const data = newFolder();
+  await withNode(
+    data,
+    async (node) => {
+      const bank = node.machine(Bank);
+      await bank.book(10);
+      await node.checkpoint(0, CALL);
+      for (const amount of [-30, 500, 1]) await bank.book(amount);
+    },
+    { stateMachines: () => [new Bank({ directory: `${data}/machines` })] },
+  );
+  const before = fingerprint(data);
+  const replay = (...args: string[]) => logJson('replay', moduleOf('bank'), data, ...args);
+
+  expect((await replay()).json.machines).toEqual([
+    { smId: 1, state: { bookings: [10, -30, 500, 1].map((amount) => ({ amount })) } },
+  ]);
+  const overdrawn = await replay(
+    '--until',
+    'sql("SELECT sum(amount) AS sum FROM bookings")[0].sum < 0',
+    '--view',
+    'balance',
+  );
+  expect(overdrawn.json).toMatchObject({
+    command: { name: 'book', argument: -30 },
+    machines: [{ state: -20 }],
+  });
+  expect(await replay('--against', moduleOf('bank'))).toMatchObject({ code: 0, err: '' });
+  expect(await replay('--against', moduleOf('changed-bank'))).toMatchObject({
+    json: { differs: 'state', command: { argument: 500 } },
+    err: expect.stringContaining('only its results and `state`'),
+  });
+  expect(fingerprint(data)).toEqual(before);
+}, 60_000);

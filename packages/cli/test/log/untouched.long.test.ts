@@ -3,6 +3,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -13,7 +14,7 @@ import { fingerprint, logJson, moduleOf, newFolder } from './support.ts';
 
 const LONG_MS = 120_000;
 const NODE = ['--conditions=@gaios/source', '--import', 'tsx'];
-const MAIN = fileURLToPath(new URL('../../src/main.ts', import.meta.url));
+const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 const folder = newFolder();
 let writer: ReturnType<typeof spawn>;
 
@@ -81,7 +82,7 @@ needs('strace')(
   'no file of the folder is opened for writing',
   async () => {
     await kill();
-    const command = [process.execPath, ...NODE, MAIN, 'log', 'verify', folder];
+    const command = [process.execPath, MAIN, 'log', 'verify', folder];
     const child = spawn('strace', ['-f', '--seccomp-bpf', '-e', 'trace=%file', '-s', '500', ...command], {
       stdio: ['ignore', 'ignore', 'pipe'],
     });
@@ -99,13 +100,33 @@ test(
   async () => {
     await kill();
     const TMPDIR = newFolder();
-    const child = spawn(process.execPath, [...NODE, MAIN, 'log', 'dump', folder, '--json'], {
-      env: { ...process.env, TMPDIR, TSX_DISABLE_CACHE: '1' },
+    const child = spawn(process.execPath, [MAIN, 'log', 'dump', folder, '--json'], {
+      env: { ...process.env, TMPDIR },
     });
     child.stdout.once('data', () => child.stdout.destroy());
     const [err, [code]] = await Promise.all([text(child.stderr), once(child, 'exit')]);
     expect({ code, err }).toEqual({ code: 0, err: '' });
     expect(readdirSync(TMPDIR).filter((name) => name.startsWith('gaios'))).toEqual([]);
+  },
+  LONG_MS,
+);
+
+test.each(['log-killed', 'checkpoints-killed'])(
+  'the folders that a release has left in %s are read',
+  async (name) => {
+    const root = newFolder();
+    const archive = new URL(`../../../../test/compatibility/data/d9f09a4/${name}.tar.gz`, import.meta.url);
+    execFileSync('tar', ['-xzf', fileURLToPath(archive), '-C', root]);
+    const before = fingerprint(root);
+    const markers = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((each) =>
+      each.endsWith('gaios.marker'),
+    );
+    expect(markers).not.toEqual([]);
+    for (const data of markers.map((marker) => dirname(`${root}/${marker}`))) {
+      expect(await logJson('verify', data)).toMatchObject({ code: 0, json: { damaged: false } });
+      expect(await logJson('dump', data)).toMatchObject({ code: 0, err: '' });
+    }
+    expect(fingerprint(root)).toEqual(before);
   },
   LONG_MS,
 );
