@@ -436,3 +436,41 @@ tests:
               description: >-
                 Renew it; see "Renew a certificate" in docs/security.md. No connection can be opened with an
                 expired one. If your certificates live for less than a month, lower this threshold.
+
+  - name: GaiosTimersOverdue
+    interval: 1m
+    input_series:
+      - series: gaios_machine_timers_overdue{instance="bad",sm_id="1"}
+        values: 4x90
+      - series: gaios_machine_timers_overdue{instance="good",sm_id="1"}
+        values: 0x10 4 4 0x80
+    alert_rule_test:
+      - { eval_time: 270s, alertname: GaiosTimersOverdue, exp_alerts: [] }
+      - eval_time: 12m
+        alertname: GaiosTimersOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad, sm_id: '1' }
+            exp_annotations:
+              summary: 'Timers of machine 1 are overdue on bad.'
+              description: >-
+                Timers wait while the group has no leader, and while its backlog of effects is full. Otherwise
+                more of them become due than the group can fire: spread their times.
+
+  - name: GaiosEffectBacklog
+    interval: 1m
+    input_series:
+      - series: gaios_machine_effects_waiting{instance="bad",sm_id="1"}
+        values: 500x90
+      - series: gaios_machine_effects_waiting{instance="good",sm_id="1"}
+        values: 5x90
+    alert_rule_test:
+      - { eval_time: 870s, alertname: GaiosEffectBacklog, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosEffectBacklog
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad, sm_id: '1' }
+            exp_annotations:
+              summary: 'Effects of machine 1 pile up on bad.'
+              description: >-
+                Read the log of the master, which performs them, and repair what they call. When the backlog
+                is full, commands are rejected with BACKLOG_FULL.

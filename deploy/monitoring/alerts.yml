@@ -205,3 +205,23 @@ groups:
           description: >-
             Renew it; see "Renew a certificate" in docs/security.md. No connection can be opened with an
             expired one. If your certificates live for less than a month, lower this threshold.
+
+      - alert: GaiosTimersOverdue
+        expr: gaios_machine_timers_overdue > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Timers of machine {{ $labels.sm_id }} are overdue on {{ $labels.instance }}.'
+          description: >-
+            Timers wait while the group has no leader, and while its backlog of effects is full. Otherwise
+            more of them become due than the group can fire: spread their times.
+
+      - alert: GaiosEffectBacklog
+        expr: gaios_machine_effects_waiting > 100
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Effects of machine {{ $labels.sm_id }} pile up on {{ $labels.instance }}.'
+          description: >-
+            Read the log of the master, which performs them, and repair what they call. When the backlog is
+            full, commands are rejected with BACKLOG_FULL.

@@ -10,6 +10,7 @@ import { Authority } from '../../transport-ws/test/certificates.ts';
 import { closeAll, closesLater, runAlone } from './alone.ts';
 import { LOG, LogMachine, tuning as checkpointTuning } from './checkpoint-cluster.ts';
 import { COUNTER, Counter, text } from './machines.ts';
+import { Queue } from './machines/queue.ts';
 import { sampleOf } from './scrape.ts';
 
 /** The interval at which the option `metrics` gets the gauges. */
@@ -60,6 +61,7 @@ const metricsOf = {
   repair: ['gaios_log_repairs_total'],
   lives: ['gaios_group_changes_total', 'gaios_foreign_lives_total', 'gaios_rejected_messages_total'],
   stop: ['gaios_groups_stopped'],
+  machines: ['gaios_machine_commands_total', 'gaios_machine_timers_overdue', 'gaios_machine_effects_waiting'],
   real: ['gaios_log_bytes', 'gaios_disk_free_bytes', 'gaios_certificate_expiry_timestamp_seconds'],
 } satisfies Record<string, MetricName[]>;
 
@@ -278,6 +280,36 @@ test('a group stops', async () => {
   await propose(1).catch(() => {});
   expect(at(1, 'gaios_groups_stopped')).toBe(1);
   expect(unmoved(metricsOf.stop)).toEqual([]);
+});
+
+test('commands, timers and effects of a Machine', async () => {
+  await start({ groupCount: 2, stateMachines: () => [new Queue()], node: { useMaster: true } });
+  const queues = [0, 1].map((groupIdx) => cluster.node(1).machine(Queue, { groupIdx }));
+  const gauges = () =>
+    ['timers_overdue', 'effects_waiting'].map((name) => at(1, `gaios_machine_${name}{sm_id="1"}`));
+  for (const queue of queues) {
+    for (let i = 0; i < 3; i++)
+      await cluster.complete(queue.finish(await cluster.complete(queue.add('job'))));
+    await cluster.complete(queue.add('job'));
+    await cluster.complete(queue.take(2_000));
+  }
+  // What a caller names becomes no label.
+  const unknown = (queues[0] as unknown as { invented(): Promise<unknown> }).invented();
+  await expect(cluster.complete(unknown)).rejects.toMatchObject({ code: 'UNKNOWN_NAME' });
+  const page = registries.get(1)!.text({ deprecated: false });
+  expect(page.match(/^gaios_machine_commands_total.*/gm)).toEqual([
+    'gaios_machine_commands_total{sm_id="1",command="add"} 8',
+    'gaios_machine_commands_total{sm_id="1",command="finish"} 6',
+    'gaios_machine_commands_total{sm_id="1",command="take"} 2',
+  ]);
+  cluster.partition([[1], [2], [3]]);
+  await cluster.advance(2 * GAUGES_MS);
+  expect(gauges()).toEqual([2, 3]);
+  cluster.heal();
+  for (const node of cluster.nodes) node.perform(Queue, 'notify', () => {});
+  await cluster.advance(2 * GAUGES_MS);
+  expect(gauges()).toEqual([0, 0]);
+  expect(unmoved(metricsOf.machines)).toEqual([]);
 });
 
 test('a real folder and a certificate', async () => {

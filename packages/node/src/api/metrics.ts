@@ -144,6 +144,21 @@ export const metricRows = {
     help: 'How late the timer of the heartbeats ran',
     buckets: secondsBuckets,
   },
+  gaios_machine_commands_total: {
+    type: 'counter',
+    help: 'Commands of a Machine that this node has proposed, including repeats',
+    labels: ['sm_id', 'command'],
+  },
+  gaios_machine_timers_overdue: {
+    type: 'gauge',
+    help: 'Timers of a Machine that should have fired more than a second ago, over all groups',
+    labels: ['sm_id'],
+  },
+  gaios_machine_effects_waiting: {
+    type: 'gauge',
+    help: 'Effects of a Machine that are not performed yet, in the group that has most',
+    labels: ['sm_id'],
+  },
 } as const satisfies Record<string, MetricRow>;
 
 export type MetricName = keyof typeof metricRows;

@@ -79,7 +79,15 @@ const handlers: { readonly [K in RequestKind]: Handler<K> } = {
         number,
         floor,
       } as const;
-      return machine.propose(machine.encode(entry), left).then(replyOf);
+      const proposed = machine.propose(machine.encode(entry), left);
+      // `check` has found the name in the class, so callers cannot invent labels.
+      const { telemetry } = machine.shared;
+      if (telemetry.measures)
+        telemetry.count('gaios_machine_commands_total', 1, {
+          sm_id: String(machine.replica.smId),
+          command: name,
+        });
+      return proposed.then(replyOf);
     };
     const output = machine.replica.check('command', name, argument);
     if (!isPromise(output) && (session === undefined || session.gid === machine.group.gid))

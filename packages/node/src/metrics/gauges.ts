@@ -1,10 +1,8 @@
-/**
- * Reads the gauges from the state of a node, in one pass over its groups. Nothing keeps them up to date in between, so
- * they cost a proposal nothing.
- */
+/** Reads the gauges from the state of a node. Nothing keeps them up to date in between, so they cost a proposal nothing. */
 
 import type { Clock, Transport } from '@gaios/sm-base';
 import { memberOf, quorumSystem } from '@gaios/core';
+import type { MachineStatus } from '@gaios/machine';
 import type { MetricName } from '../api/metrics.ts';
 import type { CheckpointManager } from '../checkpoints/manager.ts';
 import type { Group } from '../group/group.ts';
@@ -15,6 +13,7 @@ export interface GaugeSource {
   readonly ports: { readonly clock: Clock; readonly transport: Pick<Transport, 'peers'> };
   readonly groups: { readonly all: readonly Group[] };
   readonly checkpoints: Pick<CheckpointManager, 'all'>;
+  readonly machines: { status(groupIdx: number): { readonly machines?: readonly MachineStatus[] } };
   readonly liveness: Pick<PeerLiveness, 'nodeIds' | 'isUp' | 'clockOffsetMs'>;
 }
 
@@ -35,6 +34,7 @@ export const readGauges = (source: GaugeSource, certificateExpiresMs: number | u
     ['gaios_peers_up', up.size - 1],
     ...peerGauges(source, lags),
     ...checkpointGauges(source),
+    ...machineGauges(source),
     ...(certificateExpiresMs === undefined ? [] : [certificateGauge(options.nodeId, certificateExpiresMs)]),
   ];
 };
@@ -113,4 +113,27 @@ const checkpointGauges = ({ checkpoints, ports }: GaugeSource): Reading[] => {
     ['gaios_checkpoint_age_seconds', ageMs / 1000],
     ['gaios_checkpoint_lag_instances', lag],
   ];
+};
+
+const machineGauges = (source: GaugeSource): Reading[] => {
+  const bySmId = new Map<number, { readonly overdue: number; readonly backlog: number }>();
+  for (const { groupIdx } of source.groups.all) {
+    for (const { smId, timersOverdue, effects } of machinesOf(source, groupIdx)) {
+      const { overdue = 0, backlog = 0 } = bySmId.get(smId) ?? {};
+      bySmId.set(smId, { overdue: overdue + timersOverdue, backlog: Math.max(backlog, effects) });
+    }
+  }
+  return [...bySmId].flatMap(([smId, { overdue, backlog }]): Reading[] => [
+    ['gaios_machine_timers_overdue', overdue, { sm_id: String(smId) }],
+    ['gaios_machine_effects_waiting', backlog, { sm_id: String(smId) }],
+  ]);
+};
+
+/** A database that cannot be read stalls its group, which reports it. Here it must not throw out of a timer. */
+const machinesOf = ({ machines }: GaugeSource, groupIdx: number): readonly MachineStatus[] => {
+  try {
+    return machines.status(groupIdx).machines ?? [];
+  } catch {
+    return [];
+  }
 };
