@@ -9,6 +9,7 @@ const OFFLINE = [
   '--disable-background-networking',
   '--disable-component-update',
   '--disable-domain-reliability',
+  '--disable-quic',
   '--disable-sync',
   '--no-pings',
   '--no-proxy-server',

@@ -17,6 +17,8 @@ const GAP_MS = 5_000;
 interface Line {
   readonly label: string;
   readonly colour: string;
+  /** A red line along the axis would look like trouble. */
+  readonly hidesZero?: true;
   readonly of: (before: Reading, now: Reading) => number | null;
 }
 
@@ -42,6 +44,7 @@ const CHARTS: readonly ChartRow[] = [
       {
         label: 'failed',
         colour: 'bad',
+        hidesZero: true,
         of: (a, b) => {
           const proposals = rate(a, b, 'gaios_proposals_total', hasFailed);
           return proposals === null ? null : proposals + (rate(a, b, 'gaios_reads_total', hasFailed) ?? 0);
@@ -110,7 +113,11 @@ const Chart = ({ chart, points }: { chart: ChartRow; points: readonly Point[] })
   }, [chart, theme, width]);
 
   useLayoutEffect(() => {
-    const columns = chart.lines.map((line) => points.map(({ values }) => values.get(line) ?? null));
+    const columns = chart.lines.map((line) =>
+      points
+        .map(({ values }) => values.get(line) ?? null)
+        .map((value) => (line.hidesZero && value === 0 ? null : value)),
+    );
     plot?.setData([points.map(({ atMs }) => atMs), ...columns]);
   }, [plot, points]);
 
@@ -141,7 +148,7 @@ const optionsOf = (chart: ChartRow, theme: Theme, size: { width: number; height:
   return {
     ...size,
     ms: 1,
-    padding: [8, 4, 0, 0],
+    padding: [8, 24, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false } },
     scales: {

@@ -53,7 +53,7 @@ export interface Grid {
 
 export interface EventRow {
   readonly id: number;
-  /** By the node's wall clock, ms since 1970. */
+  /** When it last happened, by the node's wall clock, ms since 1970. */
   readonly atMs: number;
   readonly topic: 'election' | 'node' | 'membership' | 'checkpoint' | 'disk' | 'machine';
   readonly level: 'info' | 'warn' | 'error';

@@ -7,7 +7,7 @@ import type { EventRow } from './data.ts';
 
 const ROWS_MAX = 100;
 const TEXT_LENGTH_MAX = 500;
-/** Equal events within this time after the first share its row. */
+/** Equal events that follow each other within this time share a row. */
 const MERGE_MS = 3_000;
 
 type Wording<E> = readonly [EventRow['topic'], EventRow['level'], (event: E) => string];
@@ -88,11 +88,12 @@ export class RecentEvents {
     const atMs = this.#clock.wallMs();
     const rows = this.#rows;
     // Nodes that go and come must stay in their order, so only events of groups are merged.
-    const at = groupIdx === undefined ? -1 : rows.findLastIndex((row) => row.text === text);
-    const same = rows[at];
-    if (same !== undefined && Math.abs(atMs - same.atMs) < MERGE_MS)
-      rows[at] = { ...same, count: same.count + 1 };
-    else rows.push({ id: ++this.#lastId, atMs, topic, level, text, groupIdx, count: 1 });
+    const at = groupIdx === undefined ? -1 : rows.findLastIndex((each) => each.text === text);
+    const isRepeat = Math.abs(atMs - (rows[at]?.atMs ?? Infinity)) < MERGE_MS;
+    // The row moves up, so that the newest row always tells what happened last.
+    const [same] = isRepeat ? rows.splice(at, 1) : [];
+    const row = same ?? { id: ++this.#lastId, topic, level, text, groupIdx, count: 0 };
+    rows.push({ ...row, atMs, count: row.count + 1 });
     if (rows.length > ROWS_MAX) rows.shift();
   }
 }

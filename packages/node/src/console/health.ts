@@ -56,7 +56,12 @@ export const isOut = ({ state, master, hasQuorum }: GroupHealth): boolean =>
 const outagesOf = (facts: ClusterFacts): Finding[] => {
   const out = facts.groups.filter(isOut);
   const lacking = (what: string, some: readonly GroupHealth[], why = ''): Finding[] =>
-    about(some, facts, (name) => `${name} ${some.length === 1 ? 'has' : 'have'} no ${what}${why}`);
+    about(some, facts, (name) => {
+      if (some.length === 1) return `${name} has no ${what}${why}`;
+      return some.length === facts.groups.length
+        ? `no group has a ${what}${why}`
+        : `${name} have no ${what}${why}`;
+    });
   const withoutQuorum = out.filter(({ hasQuorum }) => !hasQuorum);
   const withoutMaster = out.filter(({ hasQuorum }) => hasQuorum);
   return [...lacking('quorum', withoutQuorum, whyNoQuorum(facts)), ...lacking('master', withoutMaster)];
@@ -87,10 +92,9 @@ const nodeFaults = ({ nodes, links, groups }: ClusterFacts): Finding[] => {
   const cuts = links
     .filter(({ between, state }) => state === 'down' && !between.some((end) => down.includes(end)))
     .map(({ between: [one, other] }) => ({ text: `nodes ${one} and ${other} do not reach each other` }));
-  if (down.length === 0) return cuts;
+  // The finding about a lost quorum names these nodes already, and without one no membership can change.
+  if (down.length === 0 || groups.some(({ hasQuorum }) => !hasQuorum)) return cuts;
   const text = `${nodesAre(down)} down`;
-  // Without a quorum no membership can change.
-  if (groups.some(isOut)) return [{ text }, ...cuts];
   const remedy = { when: `If node ${down[0]} is gone for good`, command: `gaios member remove ${down[0]}` };
   return [{ text, remedy }, ...cuts];
 };
