@@ -1,0 +1,121 @@
+/** The page in Chromium, against one real node. */
+
+import { expect } from '@jest/globals';
+import { needs } from '../../../test/support/needs.ts';
+import { runAlone } from '../../node/test/alone.ts';
+import { Counter, COUNTER, text } from '../../node/test/machines.ts';
+import { card, expectText, openConsole, TEST_MS } from './pages.ts';
+
+const SECRET = 'the secret of the nödes';
+const TOKEN = 'a tøken of sixteen bytes €';
+const MARKUP = '<img src=x onerror=alert(1)><i>x</i>';
+const stateMachines = () => [new Counter()];
+
+needs('chromium')(
+  'asks for the token, and shows values for the secret, which it neither sends nor stores',
+  async () => {
+    const node = await runAlone({ secret: SECRET, adminToken: TOKEN, stateMachines });
+    await node.propose(0, text('a private value'), COUNTER);
+    const page = await openConsole(node.adminAddress);
+    const sent: string[] = [];
+    page.on('request', (request) => sent.push(JSON.stringify([request.url(), request.headers()])));
+    const enter = async (label: string, value: string) => {
+      await page.getByLabel(label).fill(value);
+      await page.keyboard.press('Enter');
+    };
+    await enter('Admin token', 'a wrong token');
+    await expectText(page.getByRole('alert'), 'refused that token');
+    await enter('Admin token', ` ${TOKEN} `);
+    const log = page.getByRole('table', { name: 'Log' });
+    await expectText(log, 'hidden');
+
+    await enter('Secret of the nodes', 'a wrong secret');
+    await expectText(page.getByRole('alert'), 'refused that secret');
+    await enter('Secret of the nodes', `${SECRET} `);
+    await expectText(log, 'a private value');
+    await node.propose(0, text('a later value'), COUNTER);
+    await expectText(log, /a later value.*a private value/);
+    expect(sent.filter((request) => request.includes('secret of'))).toEqual([]);
+    expect(await page.evaluate('localStorage.length + sessionStorage.length + document.cookie.length')).toBe(
+      0,
+    );
+
+    await page.getByRole('button', { name: 'Hide values' }).click();
+    await expectText(log, 'hidden');
+    expect(await page.content()).not.toContain('private value');
+  },
+  TEST_MS,
+);
+
+needs('chromium')(
+  'markup in names, values and errors stays text, and fits a phone',
+  async () => {
+    const machine = new Counter();
+    const node = await runAlone({
+      clusterName: MARKUP,
+      adminShowsValues: true,
+      stateMachines: (groupIdx) => [groupIdx === 0 ? new Counter() : machine],
+    });
+    await node.createGroup({ groupIdx: 7, members: [1], kind: MARKUP });
+    await node.propose(7, text(MARKUP + 'w'.repeat(300)), COUNTER);
+    const page = await openConsole(node.adminAddress, 360);
+    await expectText(page.getByRole('banner'), MARKUP);
+    await page.getByLabel('Go to group').fill('7');
+    await page.keyboard.press('Enter');
+    await expectText(card(page, 'Group 7').getByRole('heading'), MARKUP);
+    await expectText(page.getByRole('table', { name: 'Log' }), MARKUP);
+
+    machine.broken = () => {
+      throw new Error(MARKUP);
+    };
+    node.propose(7, text('stalls'), COUNTER).catch(() => {});
+    await expectText(page.getByRole('status'), new RegExp(`group 7 is stalled on node 1 .*<img src=x`));
+    await expectText(card(page, 'Events'), MARKUP);
+    expect(await page.locator('main img, header img[src=x], i').count()).toBe(0);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+    machine.broken = () => false;
+  },
+  TEST_MS,
+);
+
+needs('chromium')(
+  'charts the calls, in the colours of the scheme',
+  async () => {
+    const node = await runAlone({ stateMachines });
+    const page = await openConsole(node.adminAddress);
+    const load = setInterval(() => void node.propose(0, text('a'), COUNTER).catch(() => {}), 50);
+    try {
+      await expectText(card(page, 'Calls per second'), /proposals: [1-9]/);
+      await expectText(card(page, 'Latency'), /p50: [\d.]+ m?s/);
+    } finally {
+      clearInterval(load);
+    }
+    const colour = `document.querySelector('.grid').getContext('2d').getImageData(10, 10, 1, 1).data.join()`;
+    expect(await page.evaluate(colour)).toBe('47,107,224,255');
+    await page.emulateMedia({ colorScheme: 'dark' });
+    while ((await page.evaluate(colour)) !== '102,153,255,255') await page.waitForTimeout(50);
+  },
+  TEST_MS,
+);
+
+needs('chromium')(
+  'shows 10,000 groups with few elements and a small answer, and walks them by keyboard',
+  async () => {
+    const node = await runAlone({ groupCount: 10_000, checkpoints: false });
+    const page = await openConsole(node.adminAddress);
+    await expectText(page.getByRole('status'), 'all 10,000 groups have a master');
+    expect(await page.locator('*').count()).toBeLessThan(1000);
+    const answer = await (await fetch(`http://${node.adminAddress}/console/overview`)).text();
+    expect(answer.length).toBeLessThan(80_000);
+
+    await page.getByLabel('Go to group').focus();
+    for (const key of ['Tab', 'End', 'ArrowLeft']) await page.keyboard.press(key);
+    await expectText(card(page, 'Groups'), 'Group 9998: master is node 1');
+    await page.keyboard.press('Enter');
+    await expectText(card(page, 'Group 9998'), /1master/);
+    await page.getByLabel('Go to group').fill('10000');
+    await page.keyboard.press('Enter');
+    await expectText(card(page, 'Group 10000').locator('.error'), /group/i);
+  },
+  TEST_MS,
+);

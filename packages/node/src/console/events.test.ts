@@ -1,0 +1,30 @@
+import { expect, test } from '@jest/globals';
+import { RecentEvents } from './events.ts';
+
+const recent = () => {
+  const clock = { nowMs: 0, wallMs: () => clock.nowMs };
+  const events = new RecentEvents(clock);
+  return { clock, events, rows: () => events.rows.map(({ text, count }) => [text, count]) };
+};
+
+test('an election in 10,000 groups is two rows, and the newest tells what happened last', () => {
+  const { clock, events, rows } = recent();
+  events.add('leaderChange', { groupIdx: 0, leader: 2 });
+  for (const leader of [0, 2])
+    for (let groupIdx = 0; groupIdx < 10_000; groupIdx++) events.add('leaderChange', { groupIdx, leader });
+  clock.nowMs += 60_000;
+  events.add('leaderChange', { groupIdx: 7, leader: 0 });
+  expect(rows()).toEqual([
+    ['The master is gone', 1],
+    ['Node 2 became master', 10_001],
+    ['The master is gone', 10_000],
+  ]);
+});
+
+test('keeps a bounded number of bounded, printable rows', () => {
+  const { events } = recent();
+  for (let nodeId = 1; nodeId <= 500; nodeId++)
+    events.add('peerDown', { nodeId, reason: `a\nb${'c'.repeat(9999)}` });
+  expect(events.rows).toHaveLength(100);
+  expect(events.rows[0]?.text).toMatch(/^Node 500 is down: a\\nbc{1,500}$/);
+});

@@ -1,0 +1,103 @@
+import { expect, test } from '@jest/globals';
+import { healthOf, type ClusterFacts, type GroupHealth } from './health.ts';
+import { linksOf, nodeStateOf, type Reaches } from './reach.ts';
+
+interface Scene {
+  readonly nodeIds?: number[];
+  readonly dead?: number[];
+  readonly cut?: [number, number];
+  readonly state?: ClusterFacts['state'];
+  readonly groups?: Partial<GroupHealth>[];
+}
+
+/** The health as node 1 sees it. */
+const health = ({ nodeIds = [1, 2, 3], dead = [], cut, state = 'running', groups = [{}, {}, {}] }: Scene) => {
+  const works = (a: number, b: number) =>
+    a === b || !(dead.includes(a) || dead.includes(b) || (cut?.includes(a) && cut.includes(b)));
+  const reaches: Reaches = (from, to) => (works(1, from) ? works(from, to) : undefined);
+  const sound = {
+    state: 'running',
+    master: 1,
+    hasQuorum: true,
+    rebuilding: [],
+    silent: [],
+    behind: [],
+  } as const;
+  return healthOf({
+    nodeId: 1,
+    state,
+    nodes: nodeIds.map((nodeId) => ({
+      nodeId,
+      state: nodeStateOf({ nodeId, seenFrom: 1 }, nodeIds, reaches),
+    })),
+    links: linksOf(nodeIds, reaches),
+    groups: groups.map((group, groupIdx) => ({ groupIdx, ...sound, ...group })),
+  });
+};
+
+const LOST = { hasQuorum: false };
+const lagging = (lag: number) => ({ behind: [{ nodeId: 2, lag }] });
+
+test.each<[Scene, string]>([
+  [{}, 'all 3 nodes are up, and all 3 groups have a master'],
+  [{ nodeIds: [1], groups: [{}] }, 'its only node is up, and its only group has a master'],
+  [{ groups: [{}, { state: 'draining' }] }, 'all 3 nodes are up, and all 2 groups have a master'],
+  [{ groups: [{}, { state: 'elsewhere', master: 0 }] }, 'all 3 nodes are up, and all 2 groups have a quorum'],
+])('healthy: %j', (scene, why) => {
+  expect(health(scene)).toEqual({
+    level: 'healthy',
+    sentence: `The cluster is healthy: ${why}.`,
+    findings: [],
+  });
+});
+
+test.each<[Scene, string]>([
+  [{ dead: [3] }, 'node 3 is down'],
+  [{ nodeIds: [1, 2, 3, 4, 5], dead: [2, 5] }, 'nodes 2 and 5 are down'],
+  [{ cut: [2, 3] }, 'nodes 2 and 3 do not reach each other'],
+  [{ cut: [1, 3] }, 'nodes 1 and 3 do not reach each other'],
+  [{ groups: [{}, lagging(1)] }, 'node 2 is 1 instance behind in group 1'],
+  [{ groups: [lagging(7), {}, lagging(1200)] }, 'node 2 is up to 1,200 instances behind in 2 of 3 groups'],
+  [{ groups: [{ silent: [3] }, { silent: [3] }] }, 'node 3 does not answer for all 2 groups'],
+  [{ groups: [{ rebuilding: [2] }] }, 'node 2 has a new disk, and does not vote in group 0 yet'],
+  [{ groups: [{}, { state: 'stalled', reason: 'it threw' }] }, 'group 1 is stalled on node 1 (it threw)'],
+  [{ groups: [{ state: 'stopped', master: 0 }] }, 'group 0 is stopped on node 1'],
+])('degraded: %j', (scene, why) => {
+  expect(health(scene)).toMatchObject({ level: 'degraded', sentence: `The cluster is degraded: ${why}.` });
+});
+
+test.each<[Scene, string]>([
+  [{ groups: [{}, { master: 0 }] }, 'Group 1 has no master.'],
+  [{ groups: [{}, { master: 0 }, { master: 0 }] }, '2 of 3 groups have no master.'],
+  [
+    { dead: [2, 3], groups: [LOST, LOST] },
+    'No group has a quorum: nodes 2 and 3 are down, or node 1 is cut off.',
+  ],
+  [
+    { dead: [3], groups: [{ ...LOST, rebuilding: [2] }] },
+    'Group 0 has no quorum: node 3 is out of reach, and node 2 is rebuilding.',
+  ],
+  [
+    { dead: [3], groups: [{}, { ...LOST, state: 'elsewhere', master: 0 }] },
+    'Group 1 has no quorum: node 3 is out of reach.',
+  ],
+  [{ state: 'closing' }, 'Node 1 is stopping, so ask another node about the cluster.'],
+  [{ state: 'storage-failed' }, 'The disk of node 1 has failed, so ask another node about the cluster.'],
+])('unavailable: %j', (scene, sentence) => {
+  expect(health(scene)).toMatchObject({ level: 'unavailable', sentence });
+});
+
+test('lists every finding, the gravest first', () => {
+  expect(health({ dead: [3], groups: [lagging(5), { master: 0 }] }).findings).toEqual([
+    { text: 'group 1 has no master', groupIdx: 1 },
+    {
+      text: 'node 3 is down',
+      remedy: { when: 'If node 3 is gone for good', command: 'gaios member remove 3' },
+    },
+    { text: 'node 2 is 5 instances behind in group 0', groupIdx: 0 },
+  ]);
+});
+
+test('suggests no change of members where there is no quorum to make it', () => {
+  expect(health({ dead: [2, 3], groups: [LOST] }).findings.filter(({ remedy }) => remedy)).toEqual([]);
+});
