@@ -1,6 +1,7 @@
 /** The page in Chromium, against one real node. */
 
 import { expect } from '@jest/globals';
+import { Machine, unchecked } from 'gaios';
 import { needs } from '../../../test/support/needs.ts';
 import { runAlone } from '../../node/test/alone.ts';
 import { Counter, COUNTER, text } from '../../node/test/machines.ts';
@@ -69,11 +70,35 @@ needs('chromium')(
       throw new Error(MARKUP);
     };
     node.propose(7, text('stalls'), COUNTER).catch(() => {});
-    await expectText(page.getByRole('status'), new RegExp(`group 7 is stalled on node 1 .*<img src=x`));
+    await expectText(page.getByRole('status'), /is stalled on node 1 .*<img src=x/);
     await expectText(card(page, 'Events'), MARKUP);
     expect(await page.locator('main img, header img[src=x], i').count()).toBe(0);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
     machine.broken = () => false;
+  },
+  TEST_MS,
+);
+
+class Shop extends Machine {
+  static readonly smId = 1;
+  state = { orders: 0 };
+  order = this.command(unchecked(), () => ++this.state.orders);
+}
+
+needs('chromium')(
+  'shows the commands of a Machine as calls, and the checkpoints',
+  async () => {
+    const node = await runAlone({ adminShowsValues: true, stateMachines: () => [new Shop()] });
+    await node.machine(Shop).order({ items: new Map([[MARKUP, 2n]]) });
+    const { id } = await node.checkpoint(0);
+    const page = await openConsole(node.adminAddress);
+    await expectText(
+      page.getByRole('table', { name: 'Log' }),
+      `order({ items: Map(1) { '${MARKUP}' => 2n } })`,
+    );
+    await expectText(page.getByRole('table', { name: 'Checkpoints' }), id);
+    await expectText(card(page, 'Group 0'), 'gaios checkpoint create 0');
+    await expectText(card(page, 'Events'), 'Checkpoint made');
   },
   TEST_MS,
 );
@@ -101,7 +126,7 @@ needs('chromium')(
 needs('chromium')(
   'shows 10,000 groups with few elements and a small answer, and walks them by keyboard',
   async () => {
-    const node = await runAlone({ groupCount: 10_000, checkpoints: false });
+    const node = await runAlone({ groupCount: 10_000, checkpoints: false, timeoutMs: TEST_MS });
     const page = await openConsole(node.adminAddress);
     await expectText(page.getByRole('status'), 'all 10,000 groups have a master');
     expect(await page.locator('*').count()).toBeLessThan(1000);

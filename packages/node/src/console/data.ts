@@ -110,8 +110,8 @@ export interface GroupDetail {
 }
 
 export interface ShownValue {
-  /** `json`: a decoded entry of a `Machine`. `text`: UTF-8, with escapes for what cannot be printed. */
-  readonly form: 'json' | 'text' | 'hex';
+  /** `decoded`: an entry of a `Machine`. `text`: UTF-8, with escapes for what cannot be printed. */
+  readonly form: 'decoded' | 'text' | 'hex';
   readonly text: string;
   readonly isCut: boolean;
 }

@@ -1,25 +1,23 @@
-/** Reads the newest entries of a group's log, and turns their values into short texts. */
+/** Reads the newest entries of a group's log. */
 
-import { isUtf8 } from 'node:buffer';
 import {
   AUDIT_SM_ID,
   CHECKPOINT_SM_ID,
   decodeBatch,
   DIRECTORY_SM_ID,
   MASTER_SM_ID,
-  printable,
   RESERVED_SM_ID,
   SYSTEM_SM_ID,
   unwrapRequest,
   type LogRecord,
 } from '@gaios/sm-base';
 import type { Group } from '../group/group.ts';
-import type { Entry, ShownValue } from './data.ts';
+import type { Entry } from './data.ts';
+import { showValue } from './values.ts';
 
 const ENTRIES_MAX = 25;
 /** No further instance is read once this much has been. */
 const READ_BYTES_MAX = 1024 * 1024;
-const SHOWN_BYTES_MAX = 1024;
 
 const BUILT_IN: Readonly<Record<number, string>> = {
   0: 'none',
@@ -66,15 +64,8 @@ const entriesOf = ({ instanceId, value }: LogRecord, count: number, shown: Group
         isOwn: smId >= RESERVED_SM_ID,
         bytes: payload.length,
       };
-      return shown === undefined || entry.isOwn ? entry : { ...entry, value: showBytes(payload) };
+      return shown === undefined || entry.isOwn
+        ? entry
+        : { ...entry, value: showValue(shown.machines.get(smId), payload) };
     });
-};
-
-/** As text, unless the bytes are no UTF-8 or begin with a control character, as binary formats do. */
-export const showBytes = (payload: Uint8Array): ShownValue => {
-  const start = Buffer.from(payload.subarray(0, SHOWN_BYTES_MAX));
-  const isCut = payload.length > start.length;
-  if (isUtf8(payload) && (start[0] ?? 0x20) >= 0x20)
-    return { form: 'text', text: printable(start.toString()), isCut };
-  return { form: 'hex', text: start.toString('hex').replace(/..(?!$)/g, '$& '), isCut };
 };

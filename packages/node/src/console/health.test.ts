@@ -68,6 +68,10 @@ test.each<[Scene, string]>([
 
 test.each<[Scene, string]>([
   [{ groups: [{}, { master: 0 }] }, 'Group 1 has no master.'],
+  [
+    { groups: [{ master: 0, state: 'stalled', reason: 'it threw' }] },
+    'Group 0 has no master: it is stalled on node 1 (it threw).',
+  ],
   [{ groups: [{}, { master: 0 }, { master: 0 }] }, '2 of 3 groups have no master.'],
   [
     { dead: [2, 3], groups: [LOST, LOST] },

@@ -64,7 +64,10 @@ const outagesOf = (facts: ClusterFacts): Finding[] => {
     });
   const withoutQuorum = out.filter(({ hasQuorum }) => !hasQuorum);
   const withoutMaster = out.filter(({ hasQuorum }) => hasQuorum);
-  return [...lacking('quorum', withoutQuorum, whyNoQuorum(facts)), ...lacking('master', withoutMaster)];
+  return [
+    ...lacking('quorum', withoutQuorum, whyNoQuorum(facts)),
+    ...lacking('master', withoutMaster, whyNoMaster(withoutMaster, facts)),
+  ];
 };
 
 const whyNoQuorum = ({ nodeId, nodes, groups }: ClusterFacts): string => {
@@ -79,10 +82,20 @@ const whyNoQuorum = ({ nodeId, nodes, groups }: ClusterFacts): string => {
   return causes.length === 0 ? '' : `: ${causes.join(', and ')}`;
 };
 
+/** What keeps this node's replica from leading, such as a machine that throws, often keeps the others, too. */
+const whyNoMaster = (some: readonly GroupHealth[], { nodeId }: ClusterFacts): string => {
+  const ill = some.find(({ state }) => state === 'stalled' || state === 'joining');
+  if (ill === undefined) return '';
+  const name = some.length === 1 ? 'it' : `group ${ill.groupIdx}`;
+  return `: ${name} is ${ill.state} on node ${nodeId}${inBrackets(ill.reason)}`;
+};
+
+const inBrackets = (reason: string | undefined): string => (reason === undefined ? '' : ` (${reason})`);
+
 const replicaFaults = (facts: ClusterFacts): Finding[] =>
   (['stopped', 'stalled', 'joining'] as const).flatMap((state) => {
-    const some = facts.groups.filter((group) => group.state === state);
-    const why = some[0]?.reason === undefined ? '' : ` (${some[0].reason})`;
+    const some = facts.groups.filter((group) => group.state === state && !(isOut(group) && group.hasQuorum));
+    const why = inBrackets(some[0]?.reason);
     const verb = some.length === 1 ? 'is' : 'are';
     return about(some, facts, (name) => `${name} ${verb} ${state} on node ${facts.nodeId}${why}`);
   });
@@ -105,7 +118,10 @@ const memberFaults = (facts: ClusterFacts): Finding[] =>
       behind.find((each) => each.nodeId === nodeId)?.lag ?? 0;
     const silent = facts.groups.filter((group) => group.silent.includes(nodeId));
     const rebuilding = facts.groups.filter((group) => group.rebuilding.includes(nodeId));
-    const behind = facts.groups.filter((group) => lagOf(group) > 0);
+    // That a replica of this node does not run is a finding already, and says more than its lag.
+    const behind = facts.groups.filter(
+      (group) => lagOf(group) > 0 && (nodeId !== facts.nodeId || group.state === 'running'),
+    );
     const most = behind.reduce((max, group) => Math.max(max, lagOf(group)), 0);
     const by = `${behind.length > 1 ? 'up to ' : ''}${counted(most, 'instance')}`;
     return [

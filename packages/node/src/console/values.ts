@@ -1,0 +1,42 @@
+/** Turns a value of the log into one short line. */
+
+import { isUtf8 } from 'node:buffer';
+import { inspect } from 'node:util';
+import { describeEntry, replicaOf } from '@gaios/machine';
+import { printable, type StateMachine } from '@gaios/sm-base';
+import type { ShownValue } from './data.ts';
+
+/** In bytes, or in characters of a decoded entry. */
+const SHOWN_MAX = 1024;
+/** Decoding stops the event loop, and nearly all of a larger entry would be cut off anyway. */
+const DECODED_BYTES_MAX = 64 * 1024;
+
+/** `machine` is undefined if this node does not have it. */
+export const showValue = (machine: StateMachine | undefined, payload: Uint8Array): ShownValue => {
+  const isTyped = payload.length <= DECODED_BYTES_MAX && replicaOf(machine) !== undefined;
+  return (isTyped ? showEntry(payload) : undefined) ?? showBytes(payload);
+};
+
+/** A command looks like its call. Sessions are left out, since their ids would let a reader act in them. */
+const showEntry = (payload: Uint8Array): ShownValue | undefined => {
+  const { kind, name, argument, session: _session, ...fields } = describeEntry(payload);
+  if (kind === 'undecodable') return undefined;
+  const text =
+    kind === 'command'
+      ? `${String(name)}(${argument === undefined ? '' : oneLine(argument)})`
+      : `${String(kind)}${Object.keys(fields).length === 0 ? '' : ` ${oneLine(fields)}`}`;
+  return { form: 'decoded', text: printable(text.slice(0, SHOWN_MAX)), isCut: text.length > SHOWN_MAX };
+};
+
+/** JSON has no maps, sets, bytes and bigints, which commands may carry. */
+const oneLine = (value: unknown): string =>
+  inspect(value, { depth: 6, compact: true, breakLength: Infinity, customInspect: false });
+
+/** As text, unless the bytes are no UTF-8 or begin with a control character, as binary formats do. */
+const showBytes = (payload: Uint8Array): ShownValue => {
+  const start = Buffer.from(payload.subarray(0, SHOWN_MAX));
+  const isCut = payload.length > start.length;
+  if (isUtf8(payload) && (start[0] ?? 0x20) >= 0x20)
+    return { form: 'text', text: printable(start.toString()), isCut };
+  return { form: 'hex', text: start.toString('hex').replace(/..(?!$)/g, '$& '), isCut };
+};
