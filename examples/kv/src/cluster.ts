@@ -41,6 +41,9 @@ export interface ClusterOptions {
   readonly fresh: boolean;
 }
 
+/** The default of `adminPort`, and the port of node 1's console that goes with it. */
+export const ADMIN_PORT = 8081;
+const CONSOLE_PORT = 7201;
 const NODE_IDS = [1, 2, 3] as const;
 /** Time between two health checks during the start. */
 const HEALTH_INTERVAL_MS = 100;
@@ -67,12 +70,13 @@ export const cluster = async (options: ClusterOptions): Promise<number> => {
     for (const nodeId of NODE_IDS) rmSync(folderOf(options, nodeId), { recursive: true, force: true });
   }
   ensureSecret(options);
-  const children = NODE_IDS.map((nodeId) => new Child(options, nodeId));
+  const consolePorts = await Promise.all(NODE_IDS.map((nodeId) => consolePortOf(options, nodeId)));
+  const children = NODE_IDS.map((nodeId) => new Child(options, nodeId, consolePorts[nodeId - 1] ?? 0));
   const ended = Promise.all(children.map(({ exited }) => exited));
   try {
     const serving = await untilServing(options, children, stop.signal);
     if (serving) {
-      say(howToTalk(options));
+      say(howToTalk(options, children[0]?.consoleUrl));
       for (const child of children) child.announceEnd(stop.signal);
       await Promise.race([ended, aborted(stop.signal)]);
     }
@@ -102,14 +106,34 @@ const refuseBusyPorts = async (options: ClusterOptions): Promise<void> => {
       ? []
       : [{ port: options.controlPort + nodeId - 1, purpose: 'control' }]),
   ]);
-  for (const { port, purpose } of ports) {
-    const probe = createServer();
-    // One port after the other, so that the error names the first busy one.
-    await listen(probe, port, purpose, purpose === 'RESP' ? options.bind : HOST);
-    await new Promise<void>((resolve) => {
-      probe.close(() => resolve());
-    });
-  }
+  // One port after the other, so that the error names the first busy one.
+  for (const { port, purpose } of ports)
+    await tryPort(port, purpose, purpose === 'RESP' ? options.bind : HOST);
+};
+
+/** @throws StartupError */
+const tryPort = async (port: number, purpose: string, host: string): Promise<void> => {
+  const probe = createServer();
+  await listen(probe, port, purpose, host);
+  await new Promise<void>((resolve) => {
+    probe.close(() => resolve());
+  });
+};
+
+/**
+ * Nobody has asked for this port, so it must never keep a cluster from starting. A cluster on other ports, and a node
+ * whose usual one is busy, get 0, which is any.
+ */
+const consolePortOf = async (options: ClusterOptions, nodeId: number): Promise<number> => {
+  const usual = CONSOLE_PORT + nodeId - 1;
+  const isAskedFor = [options.respPort, options.peerPort].some(
+    (first) => usual >= first && usual < first + NODE_IDS.length,
+  );
+  if (options.adminPort !== ADMIN_PORT || isAskedFor) return 0;
+  return tryPort(usual, 'console', HOST).then(
+    () => usual,
+    () => 0,
+  );
 };
 
 class Child {
@@ -120,8 +144,10 @@ class Child {
   running = true;
   /** The last line on stderr. If the node did not start, it is the reason. */
   lastError = '';
+  /** Known once the node has printed it. */
+  consoleUrl: string | undefined;
 
-  constructor(options: ClusterOptions, nodeId: number) {
+  constructor(options: ClusterOptions, nodeId: number, consolePort: number) {
     this.nodeId = nodeId;
     const nodes = NODE_IDS.map((id) => `${id}=${HOST}:${options.peerPort + id - 1}`).join(',');
     const main = fileURLToPath(new URL('main.js', import.meta.url));
@@ -143,7 +169,7 @@ class Child {
     if (options.controlPort !== undefined) {
       const control = ['--control-port', String(options.controlPort + nodeId - 1)];
       args.push(...control, '--secret-file', secretFileOf(options));
-    }
+    } else args.push('--console-port', String(consolePort));
     // The IPC channel carries no messages. It closes when this process dies, even by SIGKILL, and then the node stops,
     // too.
     this.process = spawn(process.execPath, [main, 'serve', ...args], {
@@ -159,7 +185,10 @@ class Child {
         resolve(`could not be started: ${error.message}`);
       });
     });
-    this.#passOn(this.process.stdout, (line) => say(`[${nodeId}] ${line}`));
+    this.#passOn(this.process.stdout, (line) => {
+      this.consoleUrl ??= /console on (\S+)$/.exec(line)?.[1];
+      say(`[${nodeId}] ${line}`);
+    });
     this.#passOn(this.process.stderr, (line) => {
       this.lastError = line;
       process.stderr.write(`[${nodeId}] ${printable(line)}\n`);
@@ -189,7 +218,7 @@ const untilServing = async (
     if (gone !== undefined)
       throw new StartupError(`node ${gone.nodeId} ${await gone.exited}: ${gone.lastError}`);
     const missing = (await Promise.all(children.map(({ nodeId }) => healthProblem(options, nodeId)))).flat();
-    if (missing.length === 0) return true;
+    if (missing.length === 0 && children.every(({ consoleUrl }) => consoleUrl !== undefined)) return true;
     if (performance.now() - said > WAITING_LINE_MS) {
       said = performance.now();
       say(`still waiting after ${Math.round((said - started) / 1000)} s: ${missing.join('; ')}`);
@@ -227,12 +256,13 @@ const stopAll = async (children: readonly Child[]): Promise<void> => {
   clearTimeout(timer);
 };
 
-const howToTalk = (options: ClusterOptions): string => {
+const howToTalk = (options: ClusterOptions, consoleUrl = ''): string => {
   const { respPort, adminPort, controlPort, dataDir, groups } = options;
   const ports = (first: number): string => NODE_IDS.map((nodeId) => first + nodeId - 1).join(', ');
   return [
     '',
     `Three nodes are serving ${groups} groups; their data is under ${dataDir}.`,
+    `  ${consoleUrl.padEnd(38)}the console, for a browser`,
     `  redis-cli -p ${respPort}                     RESP on ${options.bind}, ports ${ports(respPort)}; any node accepts any command`,
     `  curl http://${HOST}:${adminPort}/status      admin ports ${ports(adminPort)}: /status, /healthz, /metrics`,
     ...(controlPort === undefined

@@ -5,7 +5,7 @@ import { isIP } from 'node:net';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { printable, type NodeAddress } from 'gaios';
 
-import { cluster, type ClusterOptions } from './cluster.ts';
+import { ADMIN_PORT, cluster, type ClusterOptions } from './cluster.ts';
 import { HOST, StartupError } from './server/listen.ts';
 import { MACHINE_KINDS } from './machine/machine-kind.ts';
 import { PASSWORD_VARIABLE } from './server/password.ts';
@@ -119,6 +119,14 @@ program
   .option('--join', 'join the cluster of the other nodes, as a learner until it is added', false)
   .option('--secret-file <file>', 'file with the shared secret of the nodes; needed beyond loopback')
   .option('--control-port <port>', 'port for the gaios command, on 127.0.0.1; needs --secret-file', port)
+  .addOption(
+    new Option(
+      '--console-port <port>',
+      'port for the console, on 127.0.0.1, if there is no control port; 0: any',
+    )
+      .argParser(integer(0, 65_535))
+      .conflicts('controlPort'),
+  )
   .addOption(machineOption())
   .option('--timeout-ms <ms>', 'time limit for a command, ms', timeout, 5000)
   .addOption(readLevelOption())
@@ -136,7 +144,7 @@ program
   .option('--fresh', 'delete the data of the three nodes first', false)
   .option('--data-dir <folder>', 'folder for the data of all three nodes', folder, './data')
   .option('--resp-port <port>', 'port of node 1 for Redis clients; the others use the next two', port, 6381)
-  .option('--admin-port <port>', 'admin port of node 1; the others use the next two', port, 8081)
+  .option('--admin-port <port>', 'admin port of node 1; the others use the next two', port, ADMIN_PORT)
   .option(
     '--peer-port <port>',
     'port of node 1 for links between nodes; the others use the next two',

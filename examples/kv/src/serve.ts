@@ -45,6 +45,8 @@ export interface ServeOptions {
   readonly secretFile?: string;
   /** Port of the node's own `adminAddress`, for the `gaios` command. */
   readonly controlPort?: number;
+  /** The same port for a node that may have no secret. */
+  readonly consolePort?: number;
   readonly timeoutMs: number;
   readonly readLevel: ReadLevel;
   readonly leaseReads: boolean;
@@ -88,6 +90,8 @@ export const serve = async (options: ServeOptions): Promise<number> => {
   }
   registerRespMetrics(promClient, service.resp);
   say(servingLine(options, service));
+  if (node.adminAddress !== undefined)
+    say(`gaios-kv node ${options.nodeId}: console on http://${node.adminAddress}/console`);
   await stopRequested;
   say(`gaios-kv node ${options.nodeId}: stopping`);
   await service.stop();
@@ -176,7 +180,7 @@ const untilStopRequested = (): Promise<void> =>
   });
 
 const runNode = async (options: ServeOptions, machine: () => StateMachine): Promise<Node> => {
-  const { controlPort } = options;
+  const controlPort = options.controlPort ?? options.consolePort;
   const secret = options.secretFile === undefined ? {} : { secret: readSecret(options.secretFile) };
   const control = controlPort === undefined ? {} : { adminAddress: `${HOST}:${controlPort}` };
   const logger = pino(
@@ -220,7 +224,7 @@ const asTheyStart = ({ nodes, nodeId, join: joins }: ServeOptions): readonly Nod
 
 /** The error text for the operator. A busy port reads the same for all ports. */
 const startupText = (options: ServeOptions, error: GaiosError): string => {
-  const { nodeId, nodes, dataDir, controlPort } = options;
+  const { nodeId, nodes, dataDir, controlPort, consolePort } = options;
   if (/^(?:STORAGE|MACHINE)_/.test(error.code))
     return `${error.code}: ${error.message}${placeOf(dataDir, error)}`;
   if (error.code !== 'TRANSPORT_ADDRESS') return `${error.code}: ${error.message}`;
@@ -228,7 +232,7 @@ const startupText = (options: ServeOptions, error: GaiosError): string => {
     const why = error.message.includes('EADDRINUSE')
       ? 'is already in use'
       : `cannot be used (${error.message})`;
-    return `control port ${controlPort ?? '?'} on ${HOST} ${why}`;
+    return `${controlPort === undefined ? 'console' : 'control'} port ${controlPort ?? consolePort} on ${HOST} ${why}`;
   }
   const address = nodes.find((each) => each.nodeId === nodeId)?.address ?? '?';
   const busy = `${error.message} ${String(error.cause)}`.includes('EADDRINUSE');

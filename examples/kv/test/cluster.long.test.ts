@@ -67,6 +67,8 @@ test(
   async () => {
     const first = await start();
     expect(first.stdout).toContain(`redis-cli -p ${firstPort}`);
+    const [, consoleUrl = ''] = /^ {2}(\S+) +the console/m.exec(first.stdout) ?? [];
+    expect(await (await fetch(consoleUrl)).text()).toContain('<title>Gaios</title>');
     expect(await ask(1, 'INCR starts')).toBe(':1');
     expect(await ask(3, 'INCR starts')).toBe(':2');
     expect(await stop(first, 'SIGINT')).toEqual({ code: 0, signal: null });
