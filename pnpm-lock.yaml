@@ -238,6 +238,9 @@ importers:
       '@gaios/proto':
         specifier: workspace:*
         version: link:../../proto
+      '@gaios/recipes':
+        specifier: workspace:*
+        version: link:../recipes
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -361,6 +364,15 @@ importers:
       zod:
         specifier: ^4.6.7
         version: 4.6.7
+
+  packages/recipes:
+    dependencies:
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      gaios:
+        specifier: workspace:*
+        version: link:../node
 
   packages/sm-base: {}
 

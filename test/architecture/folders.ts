@@ -82,6 +82,12 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     handle: ['protocol'],
     '.': ['protocol', 'replica', 'memory', 'handle'],
   },
+  'packages/recipes/src': {
+    shared: [],
+    machines: ['shared'],
+    callers: ['shared', 'machines'],
+    '.': ['machines', 'callers'],
+  },
   'packages/core/src': {
     util: [],
     protocol: ['util'],

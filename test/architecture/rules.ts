@@ -70,9 +70,17 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/node': impure('gaios', ...BELOW_RUNTIME, '@gaios/storage-sqlite', '@gaios/transport-ws'),
   // The page runs in a browser. It takes only the types of the node's answers.
   'packages/console': impure('@gaios/console', 'gaios/console-data'),
+  'packages/recipes': impure('@gaios/recipes', 'gaios', '@gaios/machine/caller'),
   // The simulator corrupts frames, so it frames payloads as production does.
   'packages/testkit': impure('@gaios/testkit', ...BELOW_RUNTIME, '@gaios/transport-ws', 'gaios'),
-  'packages/cli': impure('@gaios/cli', ...BELOW_RUNTIME, '@gaios/storage-sqlite', 'gaios', 'gaios/internal'),
+  'packages/cli': impure(
+    '@gaios/cli',
+    '@gaios/recipes',
+    ...BELOW_RUNTIME,
+    '@gaios/storage-sqlite',
+    'gaios',
+    'gaios/internal',
+  ),
   'examples/echo': impure('echo', 'gaios'),
   'examples/election': impure('election', 'gaios'),
   'examples/kv': impure('kv', '@gaios/sm-sqlite', 'gaios'),

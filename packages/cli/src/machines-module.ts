@@ -3,6 +3,8 @@
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { REPLICA } from '@gaios/machine';
+import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { printable, StateMachine, type Node, type NodeOptions } from 'gaios';
 import { CliError } from './failure.ts';
 
@@ -30,9 +32,8 @@ export interface OpenMachines {
 export const loadMachines = async (path: string | undefined): Promise<MachinesModule> =>
   path === undefined ? defaultMachines() : moduleOf(await importFile(path), printable(path));
 
-const defaultMachines = (): MachinesModule => {
-  throw usage('no module is named: name a file that exports your state machines');
-};
+const defaultMachines = (): MachinesModule =>
+  moduleOf({ LockMachine, QueueMachine, MapMachine }, 'the recipes');
 
 const usage = (message: string, cause?: unknown): CliError => new CliError(message, { exit: 'usage', cause });
 
@@ -89,8 +90,10 @@ const isMachineClass = (value: unknown): value is MachineClass => {
 /** A class without an `smId` that other exported classes extend is their abstract base, and no machine. */
 const instancesOf = (classes: readonly MachineClass[], directory: string): StateMachine[] =>
   classes.flatMap((Class) => {
-    const machine = new Class({ directory });
     const isBase = classes.some((other) => other.prototype instanceof Class);
+    // A `Machine` cannot be constructed without an id.
+    if (isBase && REPLICA in Class.prototype && !('smId' in Class)) return [];
+    const machine = new Class({ directory });
     return isBase && (machine.smId as number | undefined) === undefined ? [] : [machine];
   });
 

@@ -1,4 +1,5 @@
 /** `@gaios/machine/caller`: what it takes to call a machine. Imports no module of Node, so it runs in a browser. */
+export { GaiosError } from '@gaios/sm-base';
 export { resultOf, type CallerClock } from './handle/call.ts';
 export { CallError } from './handle/errors.ts';
 export { Handles, type HandlesParts } from './handle/handles.ts';

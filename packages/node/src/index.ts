@@ -122,6 +122,7 @@ export type {
   TlsOptions,
   WaitTarget,
 } from './api/types.ts';
+export { decodeValue, encodeValue } from '@gaios/codec';
 export { Machine, unchecked, type MachineLimits, type MachineStatus } from '@gaios/machine';
 export {
   CallError,

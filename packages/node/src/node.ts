@@ -142,8 +142,9 @@ export class Node extends GuardedEmitter implements NodeApi {
    * Commands through one handle are executed once and in call order. Handles are cheap, so make one wherever you need it.
    * @throws GaiosError INVALID_ARGUMENT
    */
-  machine<M extends AnyMachine>(machineClass: MachineClass<M>, options?: HandleOptions): Handle<M> {
-    return this.#runtime.machines.handles(() => this.#timeoutMs).handle(smIdOf(machineClass), options);
+  machine<M extends AnyMachine>(classOrSmId: MachineClass<M> | number, options?: HandleOptions): Handle<M> {
+    const smId = typeof classOrSmId === 'number' ? classOrSmId : smIdOf(classOrSmId);
+    return this.#runtime.machines.handles(() => this.#timeoutMs).handle(smId, options);
   }
 
   /** The clock of this node, and the bounds that the cluster assumes of clocks. Locks count their time to live with it. */

@@ -109,6 +109,10 @@ export const errorCodes = {
   UNAVAILABLE: 'no node could be reached',
   /** A log entry or a snapshot needs a newer Gaios, or a newer `version` of the class. */
   MACHINE_VERSION_NEWER: 'the data was written by a newer version of the machine',
+  /** The machine of a recipe holds 200,000 locks, jobs or keys, or 128 MiB. Spread them over more groups. */
+  MACHINE_FULL: 'the machine is full',
+  /** The reason of a lock's signal `lost`. */
+  LOCK_LOST: 'the lock is no longer held',
   // State machines with their own database
   /** The code of the state machine threw. The whole batch is rolled back and retried. */
   MACHINE_APPLY_FAILED: 'the state machine failed to execute an operation',

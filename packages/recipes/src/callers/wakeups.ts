@@ -1,0 +1,115 @@
+/** Lets any number of callers wait for events of a machine, with one watcher that runs only while somebody waits. */
+
+import { CallError, type Timing, type WatchedEvent, type WatchOptions } from '@gaios/machine/caller';
+import { isOutage } from './caller.ts';
+
+/** The wait before an attempt is made again after an outage, ms. */
+const RETRY_MS = 100;
+
+interface Waiter {
+  /** An event came after its last attempt began. */
+  isWoken: boolean;
+  wake?: () => void;
+  failure?: Error;
+}
+
+export class Wakeups<Event> {
+  readonly #source: { watch(options: WatchOptions): AsyncIterable<WatchedEvent<Event>> };
+  readonly #clock: Timing['clock'];
+  readonly #keyOf: (event: Event) => string | undefined;
+  readonly #waiters = new Map<string, Set<Waiter>>();
+  #watching: AbortController | undefined;
+
+  /** Each event wakes one of those that wait for its key. */
+  constructor(
+    source: { watch(options: WatchOptions): AsyncIterable<WatchedEvent<Event>> },
+    clock: Timing['clock'],
+    keyOf: (event: Event) => string | undefined,
+  ) {
+    this.#source = source;
+    this.#clock = clock;
+    this.#keyOf = keyOf;
+  }
+
+  /**
+   * Repeats `attempt` after each event, and after `everyMs` at the latest, until it returns something. It must call the
+   * same handle: only then is the watcher sure to begin before it.
+   */
+  async until<T>(
+    key: string,
+    signal: AbortSignal,
+    everyMs: number,
+    attempt: () => Promise<T | undefined>,
+  ): Promise<T> {
+    const waiter: Waiter = { isWoken: false };
+    const waiters = this.#waiters.get(key) ?? new Set();
+    this.#waiters.set(key, waiters.add(waiter));
+    let result: T | undefined;
+    try {
+      for (;;) {
+        signal.throwIfAborted();
+        if (waiter.failure !== undefined) throw waiter.failure;
+        if (this.#watching === undefined) void this.#watch();
+        waiter.isWoken = false;
+        let waitMs = everyMs;
+        try {
+          result = await attempt();
+        } catch (error) {
+          if (!isOutage(error)) throw error;
+          waitMs = RETRY_MS;
+        }
+        if (result !== undefined) return result;
+        if (!waiter.isWoken && !signal.aborted) await this.#sleep(waiter, waitMs, signal);
+      }
+    } finally {
+      waiters.delete(waiter);
+      // It may have been woken for something that it has not taken.
+      if (waiter.isWoken || result === undefined) this.#wakeOne(key);
+      if (waiters.size === 0) this.#waiters.delete(key);
+      if (this.#waiters.size === 0) this.#stop();
+    }
+  }
+
+  #sleep(waiter: Waiter, waitMs: number, signal: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        timer?.cancel();
+        signal.removeEventListener('abort', wake);
+        resolve();
+      };
+      const timer = waitMs === Infinity ? undefined : this.#clock.setTimer(waitMs, wake);
+      signal.addEventListener('abort', wake);
+      waiter.wake = wake;
+    });
+  }
+
+  async #watch(): Promise<void> {
+    const { signal } = (this.#watching = new AbortController());
+    try {
+      for await (const { event } of this.#source.watch({ signal })) this.#wakeOne(this.#keyOf(event));
+    } catch (error) {
+      if (signal.aborted) return;
+      // After a gap in the events, everybody looks again, with a new watcher.
+      const isGap = error instanceof CallError && ['COMPACTED', 'FOREIGN_SESSION'].includes(error.code);
+      this.#stop();
+      for (const waiter of [...this.#waiters.values()].flatMap((each) => [...each])) {
+        if (!isGap && !isOutage(error)) waiter.failure = error as Error;
+        waiter.isWoken = true;
+        this.#clock.setTimer(RETRY_MS, () => waiter.wake?.());
+      }
+    }
+  }
+
+  #wakeOne(key: string | undefined): void {
+    for (const waiter of (key === undefined ? undefined : this.#waiters.get(key)) ?? []) {
+      if (waiter.isWoken) continue;
+      waiter.isWoken = true;
+      return waiter.wake?.();
+    }
+  }
+
+  #stop(): void {
+    this.#watching?.abort();
+    this.#watching = undefined;
+  }
+}

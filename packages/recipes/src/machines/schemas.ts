@@ -1,0 +1,75 @@
+/**
+ * The few Standard Schemas that the recipes need, so that Gaios depends on no library of them. In a machine of your own,
+ * use zod or valibot.
+ */
+
+import { encodeValue, type Schema } from 'gaios';
+
+/** Returns what is wrong with a value. */
+interface Field<T> {
+  (value: unknown): string | undefined;
+  readonly type?: T;
+}
+
+type TypeOf<F> = F extends Field<infer T> ? T : never;
+type Shape<Fields> = {
+  [K in keyof Fields as undefined extends TypeOf<Fields[K]> ? never : K]: TypeOf<Fields[K]>;
+} & { [K in keyof Fields as undefined extends TypeOf<Fields[K]> ? K : never]?: TypeOf<Fields[K]> };
+
+const TEXT_MAX = 1_024;
+/** With this, a result of several values fits into the limit of results. */
+export const DATA_BYTES_MAX = 256 * 1024;
+const YEAR_MS = 365 * 24 * 3_600_000;
+
+export const text: Field<string> = (value) =>
+  typeof value === 'string' && value.length <= TEXT_MAX
+    ? undefined
+    : `must be a string of at most ${TEXT_MAX} characters`;
+
+export const token: Field<bigint> = (value) => (typeof value === 'bigint' ? undefined : 'must be a bigint');
+
+export const integer =
+  (least: number, most = Number.MAX_SAFE_INTEGER): Field<number> =>
+  (value) =>
+    Number.isInteger(value) && (value as number) >= least && (value as number) <= most
+      ? undefined
+      : `must be an integer from ${least} to ${most}`;
+
+export const duration = (leastMs: number): Field<number> => integer(leastMs, 100 * YEAR_MS);
+
+export const optional =
+  <T>(field: Field<T>): Field<T | undefined> =>
+  (value) =>
+    value === undefined ? undefined : field(value);
+
+/** Any value of the user's. It is checked within three arrays, since results nest it that deep. */
+export const data: Field<unknown> = (value) => {
+  try {
+    encodeValue([[[value]]], { bytesMax: DATA_BYTES_MAX });
+    return undefined;
+  } catch {
+    return `is larger than ${DATA_BYTES_MAX} bytes, or too deep`;
+  }
+};
+
+export const sizeOf = (value: unknown): number => encodeValue(value).length;
+
+/** An object with these fields and no others, since a misspelt `ifVersion` must not be ignored. */
+export const object = <Fields extends Record<string, Field<unknown>>>(
+  fields: Fields,
+): Schema<Shape<Fields>> => ({
+  '~standard': {
+    version: 1,
+    vendor: 'gaios',
+    validate: (value) => {
+      if (typeof value !== 'object' || value === null) return { issues: [{ message: 'must be an object' }] };
+      for (const name in value)
+        if (!Object.hasOwn(fields, name)) return { issues: [{ message: 'is unknown', path: [name] }] };
+      for (const name in fields) {
+        const message = fields[name]?.(Reflect.get(value, name));
+        if (message !== undefined) return { issues: [{ message, path: [name] }] };
+      }
+      return { value: value as Shape<Fields> };
+    },
+  },
+});
