@@ -35,7 +35,16 @@ export class PlacementCluster {
       return Promise.resolve({ close: () => Promise.resolve() } as AdminServer);
     });
     const node = { ...options.node, adminAddress: '127.0.0.1:0' };
-    world.cluster = await TestCluster.start({ stateMachines: () => [new LogMachine()], ...options, node });
+    const cluster = new TestCluster({ stateMachines: () => [new LogMachine()], ...options, node });
+    world.cluster = cluster;
+    await cluster.startAll();
+    // `TestCluster.start` looks at all groups after every event, which takes too long with many.
+    const led = cluster.nodes.flatMap((each) =>
+      world
+        .groupsAt(each.nodeId)
+        .map((groupIdx) => each.waitFor({ groupIdx, master: true }, { timeoutMs: LIMIT_MS })),
+    );
+    await world.complete(Promise.all(led));
     return world;
   }
 
@@ -132,7 +141,7 @@ export class PlacementCluster {
     options: Partial<ExecuteOptions>,
   ): Promise<NodeShare[]> {
     const before = await survey(this.admins, mayBeDown);
-    const { layout } = await execute(before, plan(before.layout), {
+    const { layout } = await execute(before, plan, {
       concurrency: 4,
       timeoutMs: 60_000,
       signal: new AbortController().signal,

@@ -9,7 +9,7 @@ import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import type { CliIo } from '../io.ts';
 import { integer, nodeId, timeoutOption } from '../parse.ts';
 import { execute } from '../placement/execute.ts';
-import { planDrain, planRebalance, type GroupPlan } from '../placement/plan.ts';
+import { planDrain, planRebalance, type GroupPlan, type Layout } from '../placement/plan.ts';
 import { survey, type Survey } from '../placement/survey.ts';
 import { isMove, movesText, sharesOf, sharesText, summaryText } from '../placement/text.ts';
 
@@ -36,7 +36,7 @@ export const registerRebalance: Register = (parent, io) => {
     .requiredOption('--replicas <count>', 'voters of each group', integer(1, REPLICAS_MAX))
     .action(async (flags: Flags & { readonly replicas: number }) => {
       const before = await survey(clientsOf(flags, io), []);
-      await carryOut(before, planRebalance(before.layout, flags.replicas), flags, io);
+      await carryOut(before, (layout) => planRebalance(layout, flags.replicas), flags, io);
     });
   withExamples(
     withMoves(rebalance),
@@ -55,7 +55,7 @@ export const registerDrain: Register = (parent, io) => {
     ])
     .action(async (nodeIds: readonly number[], flags: Flags) => {
       const before = await survey(clientsOf(flags, io), nodeIds);
-      await carryOut(before, planDrain(before.layout, nodeIds), flags, io);
+      await carryOut(before, (layout) => planDrain(layout, nodeIds), flags, io);
     });
   withExamples(withMoves(drain), 'gaios drain 4 --plan', 'gaios drain 4 5');
 };
@@ -68,10 +68,11 @@ const withMoves = (command: Command): Command =>
 
 const carryOut = async (
   before: Survey,
-  plan: readonly GroupPlan[],
+  planOf: (layout: Layout) => readonly GroupPlan[],
   flags: Flags,
   io: CliIo,
 ): Promise<void> => {
+  const plan = planOf(before.layout);
   const moves = plan.filter(isMove);
   const listed = moves.map(({ groupIdx, from, to }) => ({ groupIdx, from, to }));
   if (flags.plan) {
@@ -86,7 +87,7 @@ const carryOut = async (
   if (!flags.json) io.err(summaryText(moves));
   // Each request under way listens to the signal.
   setMaxListeners(0, io.signal);
-  const { layout } = await execute(before, plan, {
+  const { layout } = await execute(before, planOf, {
     concurrency: flags.concurrency,
     timeoutMs: flags.timeout,
     signal: io.signal,

@@ -6,7 +6,7 @@
 import { CliError } from '../failure.ts';
 import type { WireProgress } from '../wire.ts';
 import { progressWords } from '../words.ts';
-import type { GroupPlan } from './plan.ts';
+import type { GroupPlan, Layout } from './plan.ts';
 import { survey, type Admin, type Survey } from './survey.ts';
 
 export interface ExecuteOptions {
@@ -27,12 +27,24 @@ const RETRY_MS = 100;
 const LEFTOVERS_MS = 30_000;
 const LOOK_EVERY_MS = 250;
 
+/** A step of an interrupted command may take effect after the survey, so the result is checked this often. */
+const ROUNDS_MAX = 3;
+
 /** Resolves with the cluster as it is afterwards. Rejects with CliError; what was done by then stays done. */
-export const execute = (
+export const execute = async (
   before: Survey,
-  plan: readonly GroupPlan[],
+  planOf: (layout: Layout) => readonly GroupPlan[],
   options: ExecuteOptions,
-): Promise<Survey> => new Execution(before, options).run(plan);
+): Promise<Survey> => {
+  const execution = new Execution(before, options);
+  let plan = planOf(before.layout);
+  for (let round = 1; round <= ROUNDS_MAX; round++) {
+    const after = await execution.run(plan);
+    plan = planOf(after.layout);
+    if (!plan.some(({ changesMembers }) => changesMembers)) return after;
+  }
+  throw new CliError(`somebody else keeps changing the members; ${REPEAT}`, { code: 'VERSION_CONFLICT' });
+};
 
 class Execution {
   readonly #admins: Survey['admins'];
