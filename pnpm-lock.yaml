@@ -197,8 +197,8 @@ importers:
         specifier: 3.0.3
         version: 3.0.3
       connect-redis:
-        specifier: 11.0.0
-        version: 11.0.0(express-session@1.19.0(supports-color@8.1.1))(redis@6.4.0(@opentelemetry/api@1.10.0))
+        specifier: 9.0.0
+        version: 9.0.0(express-session@1.19.0(supports-color@8.1.1))(redis@6.4.0(@opentelemetry/api@1.10.0))
       express-session:
         specifier: 1.19.0
         version: 1.19.0(supports-color@8.1.1)
@@ -1712,9 +1712,9 @@ packages:
     resolution: {integrity: sha512-H+y0Jo/T1RZ9qPP4Eh1pkcQcLRglraJaSLoyOtHxu6AapkjWVCy2Sit1QQ4x3Dng8qDlSsZEet7g5Pq06MvTgw==}
     engines: {node: '>=20'}
 
-  connect-redis@11.0.0:
-    resolution: {integrity: sha512-lVO16GY2/iNmddbOkjU7nZJtCS4ArDA+BHK+3mLVOEjcs6LyIzuDqa0EaTA7iP9eg2meLZ8uSis7byiwv+beWA==}
-    engines: {node: '>=22'}
+  connect-redis@9.0.0:
+    resolution: {integrity: sha512-QwzyvUePTMvEzG1hy45gZYw3X3YHrjmEdSkayURlcZft7hqadQ3X39wYkmCqblK2rGlw+XItELYt6GnyG6DEIQ==}
+    engines: {node: '>=18'}
     peerDependencies:
       express-session: '>=1'
       redis: '>=5'
@@ -3876,7 +3876,7 @@ snapshots:
 
   commander@14.0.3: {}
 
-  connect-redis@11.0.0(express-session@1.19.0(supports-color@8.1.1))(redis@6.4.0(@opentelemetry/api@1.10.0)):
+  connect-redis@9.0.0(express-session@1.19.0(supports-color@8.1.1))(redis@6.4.0(@opentelemetry/api@1.10.0)):
     dependencies:
       express-session: 1.19.0(supports-color@8.1.1)
       redis: 6.4.0(@opentelemetry/api@1.10.0)
