@@ -116,6 +116,9 @@ const expectByKind = {
     const found = await Promise.all(keys.map(async (key) => [key, await kv.send('GET', key)]));
     expect(Object.fromEntries(found)).toEqual(written.entries);
     expect(await kv.send('DBSIZE')).toBe(keys.length);
+    for (const [key, seconds] of Object.entries(written.deadlines ?? {})) {
+      expect(await kv.send('EXPIRETIME', key)).toBe(seconds);
+    }
   },
 };
 

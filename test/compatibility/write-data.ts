@@ -102,12 +102,16 @@ const writeBackup = async (folder: string) => {
   return { kind: 'backup', operations: operations.slice(0, checkpointed) };
 };
 
+/** A deadline in the year 2096. */
+const FAR_SECONDS = 4_000_000_000;
+
 /** Every kind of change, before a checkpoint and after it. */
-const writeKv = async (dataDir: string, machine: string) => {
+const writeKv = async (dataDir: string, machine: string, { expiry = false } = {}) => {
   const secretFile = `${dataDir}-secret`;
   writeFileSync(secretFile, 'not a secret at all', { mode: 0o600 });
   const kv = await startKv(checkout, { dataDir, machine, secretFile });
   const entries: Record<string, string> = {};
+  const deadlines: Record<string, number> = {};
   for (const round of ['before', 'after']) {
     const key = (name: string) => `${round}:${name}`;
     if (round === 'before') {
@@ -140,6 +144,22 @@ const writeKv = async (dataDir: string, machine: string) => {
       number: '42',
     };
     for (const [name, value] of Object.entries(left)) entries[key(name)] = value;
+    if (expiry) {
+      const tagged = (name: string) => `{${round}}${name}`;
+      await kv.send('SET', tagged('brief'), 'x', 'PX', '1');
+      await kv.send('MSETNX', tagged('moved'), '1.5', tagged('kept'), 'abc');
+      await kv.send('EXPIREAT', tagged('moved'), String(FAR_SECONDS), 'NX');
+      await kv.send('MULTI');
+      await kv.send('INCRBYFLOAT', tagged('moved'), '0.1');
+      await kv.send('RENAME', tagged('moved'), tagged('expiring'));
+      await kv.send('GETEX', tagged('kept'), 'EX', '1');
+      await kv.send('SETRANGE', tagged('kept'), '1', 'B');
+      await kv.send('PERSIST', tagged('kept'));
+      await kv.send('TTL', tagged('kept'));
+      await kv.send('EXEC');
+      Object.assign(entries, { [tagged('expiring')]: '1.6', [tagged('kept')]: 'aBc' });
+      Object.assign(deadlines, { [tagged('expiring')]: FAR_SECONDS, [tagged('kept')]: -1 });
+    }
     if (round === 'before') {
       await gaios(
         checkout,
@@ -153,7 +173,7 @@ const writeKv = async (dataDir: string, machine: string) => {
     }
   }
   await kv.close();
-  return { kind: 'kv', machine, entries };
+  return { kind: 'kv', machine, entries, deadlines };
 };
 
 const writers: Record<string, (folder: string) => Promise<object>> = {
@@ -164,6 +184,8 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   backup: writeBackup,
   'kv-memory': (folder) => writeKv(folder, 'memory'),
   'kv-sqlite': (folder) => writeKv(folder, 'sqlite'),
+  'kv-memory-expiry': (folder) => writeKv(folder, 'memory', { expiry: true }),
+  'kv-sqlite-expiry': (folder) => writeKv(folder, 'sqlite', { expiry: true }),
 };
 
 const scratch = mkdtempSync(join(tmpdir(), 'gaios-data-'));
