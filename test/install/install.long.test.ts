@@ -13,8 +13,8 @@ import { codeBlocks, freePorts, offerCompiledSqlite, Project, root } from './pro
 
 const LONG_MS = 900_000;
 const GUIDE = 'docs/getting-started.md';
-/** The pages whose code continues that of the guide. */
-const SEQUELS = ['docs/state-machines.md', 'docs/requests.md'];
+/** The code of the second page continues that of the first. */
+const ON_BYTES = ['docs/state-machines.md', 'docs/requests.md'];
 
 let scratch: string;
 let env: NodeJS.ProcessEnv;
@@ -63,7 +63,9 @@ const install = async (name: string, installing: string): Promise<Project> => {
   return project;
 };
 
-const fromArchive = lazy(async () => install('from-archive', `npm install ${await archive()}`));
+const fromArchive = lazy(async () =>
+  install('from-archive', `npm install ${await archive()} && ${command('README.md', 'npm install zod')}`),
+);
 
 /** A folder of its own for the data of one test, in which `gaios` resolves to the project's. */
 const folderIn = (project: Project, name: string): Project => new Project(join(project.folder, name), env);
@@ -165,31 +167,47 @@ needs('git')(
   LONG_MS,
 );
 
+/** A block is a file if its first line names one. The others are options of serve.js, or continue it. */
+const writePages = async (name: string, pages: readonly string[]) => {
+  const folder = folderIn(await fromArchive(), name);
+  const movePorts = await freePorts();
+  const files = new Map<string, string>();
+  for (const block of pages.flatMap((page) => codeBlocks(page, 'js')).map(movePorts)) {
+    const file = /^\/\/ (\w+\.js)\b/.exec(block)?.[1];
+    const serve = files.get('serve.js')!;
+    if (file !== undefined) files.set(file, block);
+    else if (/^\w+: /.test(block)) files.set('serve.js', serve.replace('Node.run({\n', `$&${block}`));
+    else files.set('serve.js', serve + block);
+  }
+  files.set('serve.js', `${files.get('serve.js')}console.log('end');`);
+  for (const [file, text] of files) folder.write(file, text);
+  return { folder, movePorts };
+};
+
 needs('git')(
   'the code of the guide runs on three nodes',
   async () => {
-    const folder = folderIn(await fromArchive(), 'guide');
-    const movePorts = await freePorts();
-    // A block is a file if its first line names one. The others are options of serve.js, or continue it.
-    const files = new Map<string, string>();
-    for (const block of [GUIDE, ...SEQUELS].flatMap((page) => codeBlocks(page, 'js')).map(movePorts)) {
-      const name = /^\/\/ (\w+\.js)\b/.exec(block)?.[1];
-      const serve = files.get('serve.js')!;
-      if (name !== undefined) files.set(name, block);
-      else if (/^\w+: /.test(block)) files.set('serve.js', serve.replace('Node.run({\n', `$&${block}`));
-      else files.set('serve.js', serve + block);
-    }
-    files.set('serve.js', `${files.get('serve.js')}console.log('end');`);
-    for (const [name, text] of files) folder.write(name, text);
+    const { folder, movePorts } = await writePages('guide', [GUIDE]);
+    const nodes = [1, 2, 3].map((id) => folder.start(`node serve.js ${id}`));
+    const printed = await Promise.all(nodes.map((node) => node.prints(/type: 'done'/)));
+    expect(new Set(printed.map((text) => /finished job (\d)/.exec(text)![1]))).toEqual(new Set('123'));
+    await Promise.any(nodes.map((node) => node.prints(/mail about job 3/)));
+    const status = /`(npx gaios status [^`]+)`/.exec(readFileSync(join(root, GUIDE), 'utf8'))![1];
+    expect(await folder.run(movePorts(status))).toMatch(/^ +1 .* running /m);
+  },
+  LONG_MS,
+);
 
+needs('git')(
+  'the code of the pages on the byte-level API runs on three nodes',
+  async () => {
+    const { folder } = await writePages('bytes', ON_BYTES);
     const printed = await Promise.all(
       [1, 2, 3].map((id) => folder.start(`node serve.js ${id}`).prints(/end\n/)),
     );
     const results = printed.map((text) => /^\{ cents: (\d+) \} (\d+)\n/.exec(text)!.slice(1).map(Number));
     expect(new Set(results.map(([paid]) => paid)).size).toBe(3);
     for (const [paid, read] of results) expect(read).toBeGreaterThanOrEqual(paid);
-    const status = /`(npx gaios status [^`]+)`/.exec(readFileSync(join(root, GUIDE), 'utf8'))![1];
-    expect(await folder.run(movePorts(status))).toMatch(/^ +1 .* running /m);
   },
   LONG_MS,
 );
