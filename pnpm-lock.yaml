@@ -258,6 +258,21 @@ importers:
         specifier: workspace:*
         version: link:../sm-sqlite
 
+  packages/client:
+    dependencies:
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@gaios/proto':
+        specifier: workspace:*
+        version: link:../../proto
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
+
   packages/codec:
     dependencies:
       '@gaios/sm-base':
@@ -348,6 +363,9 @@ importers:
       eventemitter3:
         specifier: 'catalog:'
         version: 5.0.4
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
@@ -409,6 +427,9 @@ importers:
 
   packages/testkit:
     dependencies:
+      '@gaios/client':
+        specifier: workspace:*
+        version: link:../client
       '@gaios/config-sm':
         specifier: workspace:*
         version: link:../config-sm
@@ -451,6 +472,9 @@ importers:
       '@gaios/core':
         specifier: workspace:*
         version: link:../packages/core
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../packages/machine
       '@gaios/master':
         specifier: workspace:*
         version: link:../packages/master

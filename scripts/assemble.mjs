@@ -8,6 +8,7 @@ import { manifestOf, publishedExports, publishedFolders } from './workspace.mjs'
 
 /** `gaios/sqlite` is `@gaios/sm-sqlite`. A package's own subpaths come along, as in `gaios/testkit/cluster`. */
 const subpaths = {
+  client: '@gaios/client',
   recipes: '@gaios/recipes',
   sqlite: '@gaios/sm-sqlite',
   testkit: '@gaios/testkit',

@@ -101,6 +101,9 @@ export namespace gaios {
             /** Payload forwardedAnswer. */
             forwardedAnswer: gaios.v1.ForwardedAnswer;
 
+            /** Payload clientUrl. */
+            clientUrl: gaios.v1.ClientUrl;
+
             /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @param message Payload message or plain object to encode
@@ -200,12 +203,72 @@ export namespace gaios {
                 /** Payload forwardedAnswer */
                 forwardedAnswer?: gaios.v1.ForwardedAnswer.$Properties;
 
+                /** Payload clientUrl */
+                clientUrl?: gaios.v1.ClientUrl.$Properties;
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Payload. */
             type $Shape = gaios.v1.Payload.$Properties;
+        }
+
+        /**
+         * Properties of a ClientUrl.
+         * @deprecated Use gaios.v1.ClientUrl.$Properties instead.
+         */
+        interface IClientUrl extends gaios.v1.ClientUrl.$Properties {
+        }
+
+        /** Represents a ClientUrl. */
+        class ClientUrl {
+
+            /**
+             * Constructs a new ClientUrl.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.ClientUrl.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ClientUrl url. */
+            url: string;
+
+            /**
+             * Encodes the specified ClientUrl message. Does not implicitly {@link gaios.v1.ClientUrl.verify|verify} messages.
+             * @param message ClientUrl message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.ClientUrl.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ClientUrl message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.ClientUrl & gaios.v1.ClientUrl.$Shape} ClientUrl
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.ClientUrl & gaios.v1.ClientUrl.$Shape;
+        }
+
+        namespace ClientUrl {
+
+            /** Properties of a ClientUrl. */
+            interface $Properties {
+
+                /** ClientUrl url */
+                url?: string;
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ClientUrl. */
+            type $Shape = gaios.v1.ClientUrl.$Properties;
         }
 
         /**

@@ -56,6 +56,7 @@ export const gaios = $root.gaios = (() => {
              * @property {gaios.v1.CoalescedAcceptReply.$Properties} [coalescedAcceptReply] Payload coalescedAcceptReply
              * @property {gaios.v1.ForwardedRequest.$Properties} [forwardedRequest] Payload forwardedRequest
              * @property {gaios.v1.ForwardedAnswer.$Properties} [forwardedAnswer] Payload forwardedAnswer
+             * @property {gaios.v1.ClientUrl.$Properties} [clientUrl] Payload clientUrl
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -289,6 +290,14 @@ export const gaios = $root.gaios = (() => {
             Payload.prototype.forwardedAnswer = null;
 
             /**
+             * Payload clientUrl.
+             * @member {gaios.v1.ClientUrl} clientUrl
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.clientUrl = null;
+
+            /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Payload
@@ -355,6 +364,8 @@ export const gaios = $root.gaios = (() => {
                     $root.gaios.v1.ForwardedRequest.encode(message.forwardedRequest, writer.uint32(/* id 24, wireType 2 =*/194).fork(), _depth + 1).ldelim();
                 if (message.forwardedAnswer != null && $Object.hasOwnProperty.call(message, "forwardedAnswer"))
                     $root.gaios.v1.ForwardedAnswer.encode(message.forwardedAnswer, writer.uint32(/* id 25, wireType 2 =*/202).fork(), _depth + 1).ldelim();
+                if (message.clientUrl != null && $Object.hasOwnProperty.call(message, "clientUrl"))
+                    $root.gaios.v1.ClientUrl.encode(message.clientUrl, writer.uint32(/* id 26, wireType 2 =*/210).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -551,6 +562,12 @@ export const gaios = $root.gaios = (() => {
                             message.forwardedAnswer = $root.gaios.v1.ForwardedAnswer.decode(reader, reader.size(), $undefined, _depth + 1, message.forwardedAnswer);
                             continue;
                         }
+                    case 26: {
+                            if (wireType !== 2)
+                                break;
+                            message.clientUrl = $root.gaios.v1.ClientUrl.decode(reader, reader.size(), $undefined, _depth + 1, message.clientUrl);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -569,6 +586,142 @@ export const gaios = $root.gaios = (() => {
             };
 
             return Payload;
+        })();
+
+        v1.ClientUrl = (function() {
+
+            /**
+             * Properties of a ClientUrl.
+             * @typedef {Object} gaios.v1.ClientUrl.$Properties
+             * @property {string} [url] ClientUrl url
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ClientUrl.
+             * @memberof gaios.v1
+             * @interface IClientUrl
+             * @augments gaios.v1.ClientUrl.$Properties
+             * @deprecated Use gaios.v1.ClientUrl.$Properties instead.
+             */
+
+            /**
+             * Shape of a ClientUrl.
+             * @typedef {gaios.v1.ClientUrl.$Properties} gaios.v1.ClientUrl.$Shape
+             */
+
+            /**
+             * Constructs a new ClientUrl.
+             * @memberof gaios.v1
+             * @classdesc Represents a ClientUrl.
+             * @constructor
+             * @param {gaios.v1.ClientUrl.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ClientUrl = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ClientUrl url.
+             * @member {string} url
+             * @memberof gaios.v1.ClientUrl
+             * @instance
+             */
+            ClientUrl.prototype.url = "";
+
+            /**
+             * Encodes the specified ClientUrl message. Does not implicitly {@link gaios.v1.ClientUrl.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.ClientUrl
+             * @static
+             * @param {gaios.v1.ClientUrl.$Properties} message ClientUrl message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ClientUrl.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.url != null && $Object.hasOwnProperty.call(message, "url") && message.url !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.url);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ClientUrl message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.ClientUrl
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.ClientUrl & gaios.v1.ClientUrl.$Shape} ClientUrl
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ClientUrl.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.ClientUrl();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.url = value;
+                            else
+                                delete message.url;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ClientUrl;
         })();
 
         v1.ForwardedRequest = (function() {

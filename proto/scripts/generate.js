@@ -10,21 +10,25 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const FILES = ['gaios.js', 'gaios.d.ts'];
+/** Each schema has a root of its own, which avoids conflicts with the other and with generated code of users. */
+const ROOTS = { gaios: 'gaios', client: 'gaios_client' };
+const FILES = Object.keys(ROOTS).flatMap((name) => [`${name}.js`, `${name}.d.ts`]);
 
-// Comments are needed to generate the .d.ts. The separate root avoids conflicts with generated code of users.
+// Comments are needed to generate the .d.ts.
 const FLAGS =
-  '--target static-module --wrap esm --root gaios --null-semantics --dts ' +
+  '--target static-module --wrap esm --null-semantics --dts ' +
   '--no-create --no-verify --no-convert --no-delimited --no-typeurl --no-service';
 
 const generate = (directory) => {
   const manifest = createRequire(import.meta.url).resolve('protobufjs-cli/package.json');
   const pbjs = join(dirname(manifest), 'bin', 'pbjs');
-  const out = join(directory, 'gaios.js');
-  execFileSync(process.execPath, [pbjs, ...FLAGS.split(' '), '--out', out, 'schema/gaios.proto'], {
-    cwd: root,
-    stdio: 'inherit',
-  });
+  for (const [name, namespace] of Object.entries(ROOTS)) {
+    const files = ['--root', namespace, '--out', join(directory, `${name}.js`), `schema/${name}.proto`];
+    execFileSync(process.execPath, [pbjs, ...FLAGS.split(' '), ...files], {
+      cwd: root,
+      stdio: 'inherit',
+    });
+  }
 };
 
 const check = () => {

@@ -10,6 +10,7 @@ import type { CoalescedMessage, RowMessage, RowMessageMap } from '@gaios/core';
 import type { LeadMessage, LeadMessageMap, PairMessage, PairMessageMap } from '@gaios/master';
 import { gaios } from '#proto';
 import { type Body, bodyOf } from './bodies.ts';
+import type { ClientUrlMessage } from './client-url.ts';
 import { coalescedCodecs } from './coalesced-codecs.ts';
 import {
   ballotOrNone,
@@ -54,7 +55,8 @@ export type NodeMessage =
   | CheckpointMessage
   | RowMessage
   | CoalescedMessage
-  | ForwardMessage;
+  | ForwardMessage
+  | ClientUrlMessage;
 export type NodeMessageKind = NodeMessage['kind'];
 type Specs<M extends object> = {
   readonly [K in keyof M]: Spec<
@@ -208,7 +210,7 @@ const forwardSpecs: Specs<ForwardMessageMap> = {
 
 export interface NodeRow extends Body<NodeMessageKind> {
   /** The `kind` of the `PeerPayload`. */
-  readonly kind: 'pair' | 'lead' | 'facts' | 'checkpoint' | 'rows' | 'coalesced' | 'forward';
+  readonly kind: 'pair' | 'lead' | 'facts' | 'checkpoint' | 'rows' | 'coalesced' | 'forward' | 'clients';
   readonly codec: Field<NodeMessage, object>;
 }
 
@@ -229,6 +231,7 @@ export const nodeRows = Object.fromEntries([
   ...rowsOf('checkpoint', checkpointSpecs),
   ...rowsOf('rows', rowSpecs),
   ...rowsOf('forward', forwardSpecs),
+  ...rowsOf('clients', { ClientUrl: { url: formed(/^wss?:\/\/\S+$/, 2_048) } }),
   ...Object.entries(coalescedCodecs).map(([name, codec]) => rowOf('coalesced', name, codec)),
 ]) as Readonly<Record<NodeMessageKind, NodeRow>>;
 

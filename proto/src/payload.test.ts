@@ -170,6 +170,7 @@ describe('round trip', () => {
       ...anyCheckpointKind,
       ...anyRowKind,
       ...anyForwardKind,
+      'ClientUrl',
       ...anyCoalescedKind,
     ];
     expect(ofNodes.toSorted()).toEqual(nodeMessageKinds.toSorted());

@@ -15,6 +15,7 @@ import type protobuf from 'protobufjs/minimal.js';
 import { gaios } from '#proto';
 import { firstTag } from './bodies.ts';
 import { encodeChunk } from './chunk.ts';
+import type { ClientUrlMessage } from './client-url.ts';
 import { gid, group, unsigned32 } from './fields.ts';
 import type { ForwardMessage } from './forward-messages.ts';
 import { PAYLOAD_BYTES_MAX } from './limits.ts';
@@ -36,6 +37,7 @@ export type PeerPayload =
   | { readonly kind: 'rows'; readonly message: RowMessage }
   /** Calls of machines whose group runs on another node. */
   | { readonly kind: 'forward'; readonly message: ForwardMessage }
+  | { readonly kind: 'clients'; readonly message: ClientUrlMessage }
   /** The steady-state step of many groups. */
   | { readonly kind: 'coalesced'; readonly message: CoalescedMessage }
   | { readonly kind: 'messages'; readonly messages: readonly GroupMessage[] };

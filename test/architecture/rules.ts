@@ -38,6 +38,7 @@ const BELOW_RUNTIME = [
   '@gaios/config-sm',
   '@gaios/checkpoint',
   '@gaios/proto',
+  '@gaios/proto/client',
 ];
 
 /** Every folder with a package, and the packages that it may import. Imports only point downwards. */
@@ -52,10 +53,17 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/checkpoint': impure('@gaios/checkpoint', '@gaios/core', '@gaios/sm-base'),
   proto: impure(
     '@gaios/proto',
+    '@gaios/machine/caller',
     '@gaios/core',
     '@gaios/master',
     '@gaios/config-sm',
     '@gaios/checkpoint',
+    '@gaios/sm-base',
+  ),
+  'packages/client': impure(
+    '@gaios/client',
+    '@gaios/machine/caller',
+    '@gaios/proto/client',
     '@gaios/sm-base',
   ),
   'packages/storage-sqlite': impure('@gaios/storage-sqlite', '@gaios/sm-base'),
@@ -72,7 +80,13 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/console': impure('@gaios/console', 'gaios/console-data'),
   'packages/recipes': impure('@gaios/recipes', 'gaios', '@gaios/machine/caller'),
   // The simulator corrupts frames, so it frames payloads as production does.
-  'packages/testkit': impure('@gaios/testkit', ...BELOW_RUNTIME, '@gaios/transport-ws', 'gaios'),
+  'packages/testkit': impure(
+    '@gaios/testkit',
+    ...BELOW_RUNTIME,
+    '@gaios/client',
+    '@gaios/transport-ws',
+    'gaios',
+  ),
   'packages/cli': impure(
     '@gaios/cli',
     '@gaios/recipes',

@@ -168,3 +168,10 @@ export { version } from './version.ts';
 export { PROOF_SCHEME, proveRequest, type AdminRequest } from './admin/proof.ts';
 export { readOptions, type OptionSources } from './config/read-options.ts';
 export { settingRows, type SettingRow } from './config/settings.ts';
+export type {
+  ClientCall,
+  ClientIdentity,
+  ClientListener,
+  ClientsOptions,
+  ClientsTls,
+} from './api/client-types.ts';

@@ -61,6 +61,7 @@ import { contextsOf, noMachine, requestOf, requestsOf, targetsOf } from './reque
 import { OwnCertificate } from './runtime/certificates.ts';
 import { closePorts, openPorts } from './runtime/open-ports.ts';
 import { Placement } from './runtime/placement.ts';
+import { ClientPort } from './clients/port.ts';
 import { Runtime, type RuntimePorts } from './runtime/runtime.ts';
 import { groupStatus } from './runtime/status.ts';
 import { notExecuted } from './util/errors.ts';
@@ -80,6 +81,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   readonly #metrics: NodeMetrics;
   #runtime!: Runtime;
   #admin: AdminServer | undefined;
+  #clients: ClientPort | undefined;
   readonly #certificate: OwnCertificate | undefined;
   #timeoutMs = 0;
   #defaults: CallOptions = {};
@@ -119,6 +121,7 @@ export class Node extends GuardedEmitter implements NodeApi {
       await node.#start(quiet, checked, ports);
     } catch (error) {
       metrics.stop();
+      await node.#clients?.close();
       await node.#admin?.close();
       await (node.#runtime === undefined ? closePorts(ports) : node.#runtime.abandon());
       throw error;
@@ -133,6 +136,11 @@ export class Node extends GuardedEmitter implements NodeApi {
   /** The address of the admin port, `host:port`; undefined without the option `adminAddress`. */
   get adminAddress(): string | undefined {
     return this.#admin?.address;
+  }
+
+  /** The URL at which clients reach this node; undefined without the option `clients`, or until its server listens. */
+  get clientUrl(): string | undefined {
+    return this.#clients?.url;
   }
 
   // Machines
@@ -827,6 +835,8 @@ export class Node extends GuardedEmitter implements NodeApi {
       readGauges: () => readGauges(this.#runtime, this.#certificate?.expiresMs),
     });
     await this.#runtime.replayed();
+    this.#clients = options.clients && new ClientPort(this.#runtime, options.clients);
+    if (this.#clients !== undefined) await this.#clients.open(options.ports?.clients);
     this.#telemetry.log('info', 'node runs', {
       ...identity,
       version: gaiosVersion,
@@ -838,13 +848,19 @@ export class Node extends GuardedEmitter implements NodeApi {
   async #close(): Promise<void> {
     this.#certificate?.stop();
     this.#metrics.stop();
+    this.#clients?.drain();
     await this.#runtime.close();
+    if (this.#clients !== undefined) await this.#clients.close();
     await this.#admin?.close();
   }
 
   /** The part of the status that concerns no single group. */
   get #own(): OwnStatus {
-    const notices = [...this.#runtime.notices, ...(this.#certificate?.notices ?? [])];
+    const notices = [
+      ...this.#runtime.notices,
+      ...(this.#certificate?.notices ?? []),
+      ...(this.#clients?.notices ?? []),
+    ];
     return { state: this.#state, version: gaiosVersion, notices };
   }
 

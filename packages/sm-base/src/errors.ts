@@ -113,6 +113,12 @@ export const errorCodes = {
   MACHINE_FULL: 'the machine is full',
   /** The reason of a lock's signal `lost`. */
   LOCK_LOST: 'the lock is no longer held',
+  // Clients
+  UNAUTHENTICATED: 'the token is missing or wrong',
+  /** The hook `clients.authorize` has not allowed the call, or a request comes from a foreign origin. */
+  FORBIDDEN: 'this client may not make the call',
+  /** The address answers, but trying again will not help: another version or cluster, a certificate, or no client port. */
+  CONNECTION_REFUSED: 'the node and the client do not accept each other',
   // State machines with their own database
   /** The code of the state machine threw. The whole batch is rolled back and retried. */
   MACHINE_APPLY_FAILED: 'the state machine failed to execute an operation',

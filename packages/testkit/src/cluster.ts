@@ -9,8 +9,10 @@
  * ```
  */
 
+import { connect, type Client, type ConnectOptions } from '@gaios/client';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
-import { Node, type NodeAddress, type NodeOptions } from 'gaios';
+import { Node, type ClientsOptions, type NodeAddress, type NodeOptions } from 'gaios';
+import { MemoryClientNetwork } from './ports/memory-clients.ts';
 import { MemoryVolume, type MemoryFiles } from './ports/memory-files.ts';
 import { MemoryDisk, type UnderWay } from './ports/memory-disk.ts';
 import { MemoryLogStorage } from './ports/memory-storage.ts';
@@ -39,6 +41,8 @@ export interface TestClusterOptions {
   ) => void;
   /** Range of the time that a commit takes, ms. Default: 0.2 to 1. */
   readonly diskMs?: readonly [number, number];
+  /** Opens the client port of every node, in memory, for `connect`. `{}` is enough. */
+  readonly clients?: Pick<ClientsOptions, 'token' | 'authorize'>;
   /** Further options for every node. */
   readonly node?: Partial<
     Pick<
@@ -74,6 +78,8 @@ export class TestCluster {
   readonly clock = new VirtualClock();
   readonly random: SeededRandom;
   readonly network: MemoryNetwork;
+  /** The connections of clients. */
+  readonly clientNetwork: MemoryClientNetwork;
   /** All nodes, running or not. */
   readonly nodeIds: number[];
   readonly #options: TestClusterOptions;
@@ -83,12 +89,16 @@ export class TestCluster {
   readonly #disks = new Map<number, MemoryDisk>();
   readonly #volumes = new Map<number, MemoryVolume>();
   readonly #lives = new Map<number, Life>();
+  readonly #clientRandom: SeededRandom;
 
   constructor(options: TestClusterOptions = {}) {
     const { seed = 1, voters = 3, learners = 0 } = options;
     this.#options = options;
     this.random = new SeededRandom(seed);
     this.network = new MemoryNetwork(this.clock, this.random.fork());
+    // With numbers of its own, so that a seed gives the same cluster with and without clients.
+    this.#clientRandom = new SeededRandom(seed + 1);
+    this.clientNetwork = new MemoryClientNetwork(this.clock, this.#clientRandom.fork());
     this.nodeIds = Array.from({ length: voters + learners }, (_, i) => i + 1);
     this.#addresses = this.nodeIds.map((nodeId) => ({
       nodeId,
@@ -119,6 +129,28 @@ export class TestCluster {
   /** The running nodes, by id. */
   get nodes(): Node[] {
     return this.nodeIds.flatMap((nodeId) => this.#lives.get(nodeId)?.node ?? []);
+  }
+
+  /**
+   * Connects a client, and lets time pass until it is welcomed. Needs the option `clients`. `via` are the nodes whose
+   * addresses it is given, by default all. `name` is its address in `clientNetwork`, and for `authorize`.
+   */
+  connect({
+    via = this.nodeIds,
+    name = 'client',
+    ...options
+  }: Pick<ConnectOptions, 'token' | 'timeoutMs'> & {
+    readonly via?: readonly number[];
+    readonly name?: string;
+  } = {}): Promise<Client> {
+    const { clock, clientNetwork } = this;
+    const ports = { clock, random: this.#clientRandom.fork(), openSocket: clientNetwork.opener(name) };
+    return this.complete(
+      connect(
+        via.map((nodeId) => clientNetwork.urlOf(nodeId)),
+        { ...options, ports },
+      ),
+    );
   }
 
   isRunning(nodeId: number): boolean {
@@ -179,7 +211,7 @@ export class TestCluster {
   /** Starts a node on its disk. Time has to pass until it is up: `await cluster.complete(cluster.boot(1))`. */
   async boot(nodeId: number, more: Partial<NodeOptions> = {}): Promise<Node> {
     const { groupCount = 1, stateMachines = () => [], node: common } = this.#options;
-    const { onMasterChange, onMembershipChange } = this.#options;
+    const { onMasterChange, onMembershipChange, clients } = this.#options;
     const files = this.volume(nodeId).open();
     const life: Life = { clock: this.clock.view(), files, node: undefined };
     this.#lives.set(nodeId, life);
@@ -196,7 +228,15 @@ export class TestCluster {
       stateMachines: (groupIdx, kind, nth) => stateMachines(groupIdx, nodeId, kind, nth),
       onMasterChange: (...change) => onMasterChange?.(nodeId, ...change),
       onMembershipChange: (...change) => onMembershipChange?.(nodeId, ...change),
-      ports: { storage, transport, clock: life.clock, random: this.random.fork(), files },
+      ports: {
+        storage,
+        transport,
+        clock: life.clock,
+        random: this.random.fork(),
+        files,
+        clients: this.clientNetwork.listener(nodeId),
+      },
+      clients,
       ...common,
       ...more,
     });
@@ -215,6 +255,7 @@ export class TestCluster {
     life.files.stop();
     this.volume(nodeId).crash();
     this.network.crash(nodeId);
+    this.clientNetwork.crash(nodeId);
     this.disk(nodeId).crash(underWay);
   }
 

@@ -79,6 +79,7 @@ const shapes: { readonly [K in keyof Required<NodeOptions>]: Shape } = {
   adminAddress: undefined,
   adminToken: text,
   adminShowsValues: bool,
+  clients: object,
   timeoutMs: undefined,
   largeValueMode: bool,
   synchronous: undefined,

@@ -6,6 +6,7 @@ import { countedMs } from '@gaios/master';
 import { reasonOf } from '../util/errors.ts';
 import { GROUP_COUNT_MAX, NODE_ID_MAX, PRIORITY_MAX, SLEEP_SLACK_MS } from './limits.ts';
 import type { NodeAddress, NodeOptions } from './types.ts';
+import { clientsViolations } from './client-options.ts';
 import { abandon, callHook, guardLogger } from './hooks.ts';
 import { isLoopbackIp } from '@gaios/transport-ws';
 import { shapeViolations, whatIs, type Violation } from './option-shapes.ts';
@@ -92,6 +93,8 @@ const checkValues = (options: NodeOptions, violations: Violation[]): ValueChecks
   checkNodes(options, violations);
   checkSecurity(options, violations);
   checkAdmin(options, violations);
+  if (options.clients !== undefined)
+    violations.push(...clientsViolations(options.clients, options.ports?.clients !== undefined));
   const priorities = checkPriorities(options, violations);
   checkMaster(options, violations);
   checkMembership(options, violations);

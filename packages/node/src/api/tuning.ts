@@ -107,6 +107,14 @@ export const optionRows = {
     max: 60_000,
     reason: 'how long close() waits for calls under way; the whole close stays well below 20 s',
   },
+  clientConnectionsMax: {
+    unit: 'count',
+    default: 4_096,
+    min: 1,
+    max: 1_000_000,
+    reason:
+      'connections of the client port; on Linux they also never get more than half of the file descriptors',
+  },
   readLogBytesMax: {
     unit: 'bytes',
     default: 64 * MiB,

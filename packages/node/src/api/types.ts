@@ -3,6 +3,7 @@
  * its base classes. The bounds and defaults of all numeric options are in `tuning.ts`.
  */
 
+import type { ClientListener, ClientsOptions } from './client-types.ts';
 import type {
   DutyEvent,
   GroupEntry,
@@ -67,6 +68,8 @@ export interface NodePorts {
   readonly random?: Random | undefined;
   /** Where checkpoints are stored. */
   readonly files?: FileSystem | undefined;
+  /** Takes the place of `clients.address`. */
+  readonly clients?: ClientListener | undefined;
 }
 
 export interface NodeOptions {
@@ -134,6 +137,11 @@ export interface NodeOptions {
    * Token for reading from the admin port, at least 16 bytes. Requests send it as `authorization: Bearer <adminToken>`.
    */
   readonly adminToken?: string | undefined;
+  /**
+   * The port for clients outside the cluster (docs/clients.md): `address` or your own `server` and `path`, and
+   * `advertise`, `token`, `tls`, `origins` and `authorize`. Default: no client port.
+   */
+  readonly clients?: ClientsOptions | undefined;
   /**
    * Whether the console shows the values in the log to everybody who may read from the admin port. Default false: only
    * to those who prove that they may change the cluster.

@@ -37,6 +37,14 @@ export class PeerSender {
     this.#transport.send(to, 'bulk', encodePayload({ kind: 'forward', message }));
   }
 
+  clientUrl(to: number, url: string): void {
+    this.#transport.send(
+      to,
+      'consensus',
+      encodePayload({ kind: 'clients', message: { kind: 'ClientUrl', url } }),
+    );
+  }
+
   checkpoint(to: number, message: CheckpointMessage): void {
     this.#transport.send(to, 'bulk', encodePayload({ kind: 'checkpoint', message }));
   }

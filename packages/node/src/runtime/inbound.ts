@@ -23,6 +23,7 @@ export interface InboundParts {
   readonly coalescing: Coalescing;
   readonly checkpoints: CheckpointManager;
   readonly groups: GroupTable;
+  readonly clientUrl?: (from: number, url: string) => void;
   readonly forwarded: (from: number, message: ForwardMessage) => void;
   /**
    * Whether the directory has an entry for the group. If it does, a message for a group that does not run here is only
@@ -64,6 +65,7 @@ export class Inbound {
     if (decoded.kind === 'lead') return balancer.received(from.nodeId, decoded.message);
     if (decoded.kind === 'checkpoint') return checkpoints.receive(from.nodeId, decoded.message);
     if (decoded.kind === 'forward') return this.#parts.forwarded(from.nodeId, decoded.message);
+    if (decoded.kind === 'clients') return this.#parts.clientUrl?.(from.nodeId, decoded.message.url);
     if (decoded.kind === 'facts') {
       const { message } = decoded;
       const group = groups.at(message.groupIdx);

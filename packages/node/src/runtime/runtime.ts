@@ -21,6 +21,7 @@ import type { NodeRecord } from '@gaios/master';
 import type { GroupInfo } from '../api/types.ts';
 import { Balancer, type Balanced } from '../leadership/balancer.ts';
 import { CheckpointManager } from '../checkpoints/manager.ts';
+import { ClientUrls } from '../peers/client-urls.ts';
 import { ClockWarnings, skewLines } from '../peers/clock-warnings.ts';
 import { Shutdown, LAST_WORK_MS } from './shutdown.ts';
 import { Coalescing } from '../driver/coalescing.ts';
@@ -80,6 +81,7 @@ export class Runtime implements GroupListener {
   readonly directory: DirectoryManager;
   readonly checkpoints: CheckpointManager;
   readonly machines: MachineHost;
+  readonly clientUrls: ClientUrls;
   readonly masterChanged: GroupListener['masterChanged'];
   readonly membershipChanged: GroupListener['membershipChanged'];
   readonly #addressBook: AddressBook;
@@ -218,7 +220,16 @@ export class Runtime implements GroupListener {
       speaker: (peer) => this.#liveness.speaker(peer),
       sendFacts: (to, message) => sender.facts(to, message),
     });
+    this.clientUrls = new ClientUrls({
+      nodeId,
+      clock,
+      deadlines: this.#deadlines,
+      peersUp: () =>
+        this.#addressBook.peers.map((peer) => peer.nodeId).filter((peer) => this.#liveness.isUp(peer)),
+      send: (to, url) => sender.clientUrl(to, url),
+    });
     this.#inbound = new Inbound({
+      clientUrl: (from, url) => this.clientUrls.heard(from, url),
       isPeer: (peer) => this.#addressBook.has(peer),
       liveness: this.#liveness,
       balancer: this.balancer,
@@ -565,6 +576,7 @@ export class Runtime implements GroupListener {
     const nodeIds = peers.map(({ nodeId }) => nodeId);
     this.#liveness.setPeers(nodeIds);
     this.#refusals.setPeers(nodeIds);
+    this.clientUrls.setPeers(nodeIds);
     this.#rollbackDetector.setPeers(nodeIds);
     try {
       this.ports.transport.setPeers(peers);
@@ -578,6 +590,7 @@ export class Runtime implements GroupListener {
   #peerUp(peer: Identity): void {
     this.balancer.peerUp(peer.nodeId);
     this.checkpoints.peerUp(peer.nodeId);
+    this.clientUrls.peerUp(peer.nodeId);
     for (const group of this.groups.all) {
       group.peerUp(peer);
       this.#elections.hurry(group.leadership);

@@ -1,0 +1,66 @@
+/** One attempt of a request, from the handle to its answer. */
+
+import { EVENTS_WAIT_MS, type AttemptOptions, type MachineRequest } from '@gaios/machine/caller';
+import { GaiosError, type ErrorCode } from '@gaios/sm-base';
+
+export class Attempt {
+  isOver = false;
+  /** It was handed to a socket, so the node may have it. */
+  isSent = false;
+  readonly request: MachineRequest;
+  /** When the node must have answered. For events, their wait is not counted. */
+  readonly endMs: number;
+  readonly dueMs: number;
+  readonly timeoutMs: number;
+  readonly promise: Promise<unknown>;
+  readonly #signal: AbortSignal | undefined;
+  readonly #open: Set<Attempt>;
+  #resolve!: (answer: unknown) => void;
+  #reject!: (error: GaiosError) => void;
+
+  /** It is in `open` until it is over. */
+  constructor(request: MachineRequest, options: AttemptOptions, nowMs: number, open: Set<Attempt>) {
+    this.request = request;
+    this.timeoutMs = options.timeoutMs;
+    this.endMs = nowMs + options.timeoutMs;
+    this.dueMs = this.endMs + (request.kind === 'events' && request.after !== undefined ? EVENTS_WAIT_MS : 0);
+    this.#signal = options.signal;
+    this.#open = open.add(this);
+    this.promise = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+    if (this.#signal?.aborted === true) this.handleEvent();
+    else this.#signal?.addEventListener('abort', this);
+  }
+
+  answer(answer: unknown): void {
+    if (this.#end()) this.#resolve(answer);
+  }
+
+  /** With an error of the node, which knows the outcome. */
+  fail(error: GaiosError): void {
+    if (this.#end()) this.#reject(error);
+  }
+
+  /** Ends it without a word from the node. */
+  giveUp(code: ErrorCode, detail?: string, cause?: unknown): void {
+    if (this.isOver) return;
+    const outcome = this.isSent && this.request.kind === 'command' ? 'unknown' : 'not-executed';
+    const { groupIdx, smId } = this.request;
+    this.fail(new GaiosError(code, detail, { outcome, cause, facts: { groupIdx, smId } }));
+  }
+
+  /** For AbortSignal. */
+  handleEvent(): void {
+    this.giveUp('ABORTED', undefined, this.#signal?.reason);
+  }
+
+  #end(): boolean {
+    if (this.isOver) return false;
+    this.isOver = true;
+    this.#open.delete(this);
+    this.#signal?.removeEventListener('abort', this);
+    return true;
+  }
+}

@@ -1,0 +1,25 @@
+/** `@gaios/client` as bundlers resolve it for a browser: the same exports, without `ws` or a module of Node. */
+
+import { browserPorts } from './browser-ports.ts';
+import { connectOn, type Addresses, type Client } from './client.ts';
+import type { ConnectOptions } from './types.ts';
+
+export { CallError, isRejection } from '@gaios/machine/caller';
+export type {
+  Handle,
+  HandleOptions,
+  MachineCallOptions,
+  Rejection,
+  Timing,
+  WatchedEvent,
+  WatchOptions,
+} from '@gaios/machine/caller';
+export { GaiosError } from '@gaios/sm-base';
+export type { Addresses, Client } from './client.ts';
+export type { ClientPorts, ClientTls, ConnectOptions } from './types.ts';
+
+/** As in Node.js. An address may also be a path on the server of the page. */
+export const connect = (addresses: Addresses, options: ConnectOptions = {}): Promise<Client> => {
+  const { location } = globalThis as { readonly location?: { readonly href: string } };
+  return connectOn({ ports: browserPorts, page: location?.href }, addresses, options);
+};

@@ -1,0 +1,67 @@
+/** The client as users see it: handles over a remote service. */
+
+import { Handles } from '@gaios/machine/caller';
+import type { AnyMachine, Handle, HandleOptions, MachineClass, Timing } from '@gaios/machine/caller';
+import { GaiosError } from '@gaios/sm-base';
+import { checkOptions, urlsOf } from './options.ts';
+import { RemoteService } from './remote-service.ts';
+import type { ClientPorts, ClientTls, ConnectOptions } from './types.ts';
+
+const TIMEOUT_MS = 10_000;
+/** How long `close` waits for the calls under way, ms. */
+const DRAIN_MS = 5_000;
+
+/** `host:port` or a URL of the client port of any node, or several of them. */
+export type Addresses = string | URL | readonly (string | URL)[];
+
+export interface Client {
+  /** Clock and randomness of this client, and the cluster's bounds on clocks, for code that counts a time to live. */
+  readonly timing: Timing;
+  /**
+   * The handle by which you call a machine: a method for each command and view, and `watch`. Pass the class, or its
+   * `smId` and its type. Commands through one handle are executed once and in call order. Handles are cheap.
+   * @throws GaiosError INVALID_ARGUMENT
+   */
+  machine<M extends AnyMachine>(machine: number | MachineClass<M>, options?: HandleOptions): Handle<M>;
+  /** Gives the calls under way five seconds, ends the rest and all watchers with CLOSED, and disconnects. Never rejects. */
+  close(): Promise<void>;
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+/** What differs between Node.js and a browser. */
+export interface Platform {
+  readonly ports: (tls: ClientTls | undefined) => ClientPorts;
+  readonly page?: string | undefined;
+}
+
+export const connectOn = async (
+  platform: Platform,
+  addresses: Addresses,
+  options: ConnectOptions,
+): Promise<Client> => {
+  checkOptions(options);
+  const { token = '', tls, timeoutMs = TIMEOUT_MS } = options;
+  const urls = urlsOf(addresses, tls !== undefined, platform.page);
+  const ports = options.ports ?? platform.ports(tls);
+  const { clock, random } = ports;
+  const service = new RemoteService(urls, token, ports);
+  const closed = new GaiosError('CLOSED', 'the client is closed');
+  const disconnect = (): void => {
+    service.close(closed);
+    ports.release?.();
+  };
+  const { maxClockSkewMs, maxClockDriftPpm } = await service.connect(timeoutMs).catch((error: unknown) => {
+    disconnect();
+    throw error;
+  });
+  const handles = new Handles({ service, clock, timeoutMs: () => timeoutMs });
+  let closing: Promise<void> | undefined;
+  const close = (): Promise<void> => (closing ??= handles.close(closed, DRAIN_MS).then(disconnect));
+  return {
+    timing: { clock, random, maxClockSkewMs, maxClockDriftPpm },
+    machine: (machine, where) => handles.handle(typeof machine === 'number' ? machine : machine?.smId, where),
+    close,
+    // Compilers use this symbol for `await using` in browsers that have none.
+    [(Symbol.asyncDispose ?? Symbol.for('Symbol.asyncDispose')) as typeof Symbol.asyncDispose]: close,
+  } as Client;
+};

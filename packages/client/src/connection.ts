@@ -1,0 +1,210 @@
+/** The connection to one address: hello, frames of requests, and pings. It can be dialled again after it has ended. */
+
+import { answerFromWire, decodeNodeFrame, encodeClientFrame, failureFromWire } from '@gaios/proto/client';
+import { CLIENT_CALLS_MAX, CLIENT_FRAME_BYTES_MAX, CLIENT_VERSION, requestToWire } from '@gaios/proto/client';
+import type { FrameSocket, NodeUrl, RequestFields, Route, Welcome, WireAnswer } from '@gaios/proto/client';
+import { GaiosError, printable } from '@gaios/sm-base';
+import type { Attempt } from './attempt.ts';
+import type { ClientPorts } from './types.ts';
+
+export interface ConnectionListener {
+  /** @throws GaiosError to refuse the node */
+  welcomed(connection: Connection, welcome: Welcome): void;
+  opened(connection: Connection): void;
+  closed(connection: Connection, wasOpen: boolean): void;
+  learned(connection: Connection, nodes: readonly NodeUrl[]): void;
+  routed(connection: Connection, route: Route): void;
+  /** Called before the attempt ends. */
+  answered(connection: Connection, attempt: Attempt, error: GaiosError | undefined): void;
+}
+
+/** The wait before an address is dialled again doubles from the first to the second, ms. */
+const REDIAL_MS = [50, 1_000] as const;
+/** More than a request takes besides its texts and its argument. */
+const REQUEST_BYTES = 128;
+/** The node ends an attempt a little sooner than the client, since only the node can say that it was not executed. */
+const ANSWER_SHARE = 0.1;
+const ANSWER_MS = 100;
+
+export class Connection {
+  readonly url: string;
+  state: 'closed' | 'dialling' | 'open' = 'closed';
+  /** The node that answered here last, or is said to be here; 0: not known. */
+  nodeId = 0;
+  /** Why it ended last, until it is open again. Its code is UNAVAILABLE unless dialling again would not help. */
+  failure: GaiosError | undefined;
+  redialMs = -Infinity;
+  heardMs = -Infinity;
+  /** For how many ticks the node has owed a frame. Ticks and not time, so that a pause of this process counts as one. */
+  silentTicks = 0;
+  readonly #ports: ClientPorts;
+  readonly #token: string;
+  readonly #listener: ConnectionListener;
+  #socket: FrameSocket | undefined;
+  #unsent: Attempt[] = [];
+  /** Includes those that were given up, which still count against the node's limit. */
+  readonly #sent = new Map<number, Attempt>();
+  #nextId = 0;
+  #failures = 0;
+  #isFlushDue = false;
+  #isFrameOwed = false;
+  #wasUsed = false;
+
+  constructor(url: string, token: string, ports: ClientPorts, listener: ConnectionListener) {
+    this.url = url;
+    this.#token = token;
+    this.#ports = ports;
+    this.#listener = listener;
+  }
+
+  /** Whether a request is unanswered. */
+  get isAwaited(): boolean {
+    return this.#sent.size > 0;
+  }
+
+  dial(): void {
+    if (this.state !== 'closed' || this.#ports.clock.monotonicMs() < this.redialMs) return;
+    this.state = 'dialling';
+    this.silentTicks = 0;
+    this.#isFrameOwed = true;
+    const socket: FrameSocket = this.#ports.openSocket(this.url, {
+      received: (frame) => void (this.#socket === socket && this.#receive(frame)),
+      closed: (reason, isFinal = false) =>
+        void (this.#socket === socket && this.end(isFinal ? 'CONNECTION_REFUSED' : 'UNAVAILABLE', reason)),
+    });
+    this.#socket = socket;
+    const hello = { versionMin: CLIENT_VERSION, versionMax: CLIENT_VERSION, token: this.#token };
+    socket.send(encodeClientFrame({ hello }));
+  }
+
+  /** Only while it is open. */
+  send(attempt: Attempt): void {
+    this.#unsent.push(attempt);
+    this.#wasUsed = true;
+    this.#flushSoon();
+  }
+
+  /** Counts silence, and pings if the connection is in use. */
+  tick(): void {
+    if (this.#isFrameOwed) this.silentTicks++;
+    else if (this.#wasUsed || this.#sent.size > 0) this.ping();
+    this.#wasUsed = false;
+  }
+
+  ping(): void {
+    if (this.state !== 'open' || this.#isFrameOwed) return;
+    this.#isFrameOwed = true;
+    this.#socket?.send(encodeClientFrame({ ping: true }));
+  }
+
+  /** Stops waiting for the answers of a group, or of all. */
+  abandon(detail: string, groupIdx?: number): void {
+    for (const attempt of [...this.#sent.values(), ...this.#unsent])
+      if (groupIdx === undefined || attempt.request.groupIdx === groupIdx)
+        attempt.giveUp('UNAVAILABLE', detail);
+  }
+
+  end(code: GaiosError['code'], reason: string, facts: GaiosError['facts'] = {}): void {
+    if (this.state === 'closed') return;
+    const { clock, random } = this.#ports;
+    const wasOpen = this.state === 'open';
+    const detail = `${this.url}: ${printable(reason)}`;
+    this.failure = new GaiosError(code, detail, { facts: { ...facts, url: this.url } });
+    this.state = 'closed';
+    this.#socket?.close();
+    this.#socket = undefined;
+    this.#isFrameOwed = false;
+    this.silentTicks = 0;
+    const waitMs = Math.min(REDIAL_MS[1], REDIAL_MS[0] * 2 ** this.#failures++) * (0.5 + random.next() / 2);
+    this.redialMs = clock.monotonicMs() + waitMs;
+    this.abandon(detail);
+    this.#sent.clear();
+    this.#unsent = [];
+    this.#listener.closed(this, wasOpen);
+  }
+
+  #flushSoon(): void {
+    if (this.#isFlushDue) return;
+    this.#isFlushDue = true;
+    this.#ports.clock.defer(this.#flush);
+  }
+
+  readonly #flush = (): void => {
+    this.#isFlushDue = false;
+    const nowMs = this.#ports.clock.monotonicMs();
+    let requests: RequestFields[] = [];
+    let bytes = 0;
+    let taken = 0;
+    for (; taken < this.#unsent.length && this.#sent.size < CLIENT_CALLS_MAX; taken++) {
+      const attempt = this.#unsent[taken] as Attempt;
+      if (attempt.isOver) continue;
+      const request = this.#number(attempt, nowMs);
+      const size = sizeOf(request);
+      if (bytes + size > CLIENT_FRAME_BYTES_MAX && requests.length > 0) {
+        this.#socket?.send(encodeClientFrame({ requests }));
+        [requests, bytes] = [[], 0];
+      }
+      requests.push(request);
+      bytes += size;
+    }
+    this.#unsent = this.#unsent.slice(taken);
+    if (requests.length > 0) this.#socket?.send(encodeClientFrame({ requests }));
+  };
+
+  #number(attempt: Attempt, nowMs: number): RequestFields {
+    const id = (this.#nextId = (this.#nextId % 2 ** 30) + 1);
+    const leftMs = attempt.endMs - nowMs;
+    attempt.isSent = true;
+    this.#sent.set(id, attempt);
+    const timeoutMs = Math.max(1, Math.floor(leftMs - Math.min(ANSWER_MS, leftMs * ANSWER_SHARE)));
+    return requestToWire(id, attempt.request, timeoutMs);
+  }
+
+  #receive(bytes: Uint8Array): void {
+    this.#isFrameOwed = false;
+    this.silentTicks = 0;
+    this.heardMs = this.#ports.clock.monotonicMs();
+    try {
+      const { welcome, refusal, answers, routes, nodes } = decodeNodeFrame(bytes);
+      if (refusal) throw failureFromWire(refusal);
+      const isFirst = this.state === 'dialling';
+      if (isFirst) this.#welcome(welcome as Welcome | null);
+      if (nodes.length > 0) this.#listener.learned(this, nodes as NodeUrl[]);
+      if (isFirst) this.#listener.opened(this);
+      for (const answer of answers) this.#answer(answer as WireAnswer);
+      for (const route of routes) this.#listener.routed(this, route as Route);
+    } catch (error) {
+      if (!(error instanceof GaiosError))
+        return this.end('CONNECTION_REFUSED', `this is no client port of Gaios: ${(error as Error).message}`);
+      return this.end(error.code === 'OVERLOADED' ? 'UNAVAILABLE' : error.code, error.message, error.facts);
+    }
+    if (this.#unsent.length > 0) this.#flushSoon();
+  }
+
+  #welcome(welcome: Welcome | null): void {
+    if (!welcome) throw new Error('it has not answered the hello');
+    if (welcome.version !== CLIENT_VERSION) {
+      const detail = `the node speaks version ${welcome.version} of the client protocol, and this client ${CLIENT_VERSION}`;
+      throw new GaiosError('CONNECTION_REFUSED', detail);
+    }
+    this.#listener.welcomed(this, welcome);
+    this.nodeId = welcome.nodeId;
+    this.state = 'open';
+    this.failure = undefined;
+  }
+
+  #answer(answer: WireAnswer): void {
+    const attempt = this.#sent.get(answer.id);
+    if (attempt === undefined) return;
+    this.#sent.delete(answer.id);
+    this.#failures = 0;
+    const error = answer.failure ? failureFromWire(answer.failure) : undefined;
+    this.#listener.answered(this, attempt, error);
+    if (error === undefined) attempt.answer(answerFromWire(attempt.request.kind, answer));
+    else attempt.fail(error);
+  }
+}
+
+/** A character takes at most three bytes. */
+const sizeOf = ({ name, after, argument }: RequestFields): number =>
+  REQUEST_BYTES + 3 * ((name?.length ?? 0) + (after?.length ?? 0)) + (argument?.length ?? 0);

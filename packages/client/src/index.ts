@@ -1,0 +1,26 @@
+/** `@gaios/client` in Node.js: calls the machines of a cluster from outside (docs/clients.md). */
+
+import { connectOn, type Addresses, type Client } from './client.ts';
+import { nodePorts } from './node-ports.ts';
+import type { ConnectOptions } from './types.ts';
+
+export { CallError, isRejection } from '@gaios/machine/caller';
+export type {
+  Handle,
+  HandleOptions,
+  MachineCallOptions,
+  Rejection,
+  Timing,
+  WatchedEvent,
+  WatchOptions,
+} from '@gaios/machine/caller';
+export { GaiosError } from '@gaios/sm-base';
+export type { Addresses, Client } from './client.ts';
+export type { ClientPorts, ClientTls, ConnectOptions } from './types.ts';
+
+/**
+ * Resolves when one node has accepted this client, which learns the others from it. Rejects with UNAUTHENTICATED or
+ * CONNECTION_REFUSED, with UNAVAILABLE if no node answers within `timeoutMs`, or with INVALID_ADDRESS or INVALID_OPTIONS.
+ */
+export const connect = (addresses: Addresses, options: ConnectOptions = {}): Promise<Client> =>
+  connectOn({ ports: nodePorts }, addresses, options);

@@ -1,0 +1,92 @@
+/** The ports of a client in Node.js. Its timers keep the process alive and its sockets do not, so an idle client lets it end. */
+
+import { createSecureContext, type SecureContext } from 'node:tls';
+import type { FrameHandlers, FrameSocket } from '@gaios/proto/client';
+import { cleanPem, GaiosError } from '@gaios/sm-base';
+import { WebSocket, type ClientOptions } from 'ws';
+import { systemRandom } from './system-random.ts';
+import type { ClientPorts, ClientTls } from './types.ts';
+
+/** Shorter timers still hold the process after `close`, since a call may need them to learn that it has ended, ms. */
+const BRIEF_MS = 250;
+/** What Node.js and OpenSSL call the failures of a handshake. */
+const TLS_FAILURE = /CERT|SSL|TLS|EPROTO|SIGNATURE/;
+
+/** @throws GaiosError INVALID_OPTIONS */
+export const nodePorts = (tls: ClientTls | undefined): ClientPorts => {
+  const secureContext = tls && contextOf(tls);
+  const timers = new Set<NodeJS.Timeout>();
+  let isReleased = false;
+  return {
+    random: systemRandom,
+    openSocket: (url, handlers) => openSocket(url, handlers, secureContext),
+    clock: {
+      monotonicMs: () => performance.now(),
+      defer: (callback) => void setImmediate(callback),
+      setTimer: (delayMs, callback) => {
+        const timer = setTimeout(() => {
+          timers.delete(timer);
+          callback();
+        }, delayMs);
+        if (delayMs > BRIEF_MS) timers.add(isReleased ? timer.unref() : timer);
+        return {
+          cancel: () => {
+            timers.delete(timer);
+            clearTimeout(timer);
+          },
+        };
+      },
+    },
+    release: () => {
+      isReleased = true;
+      for (const timer of timers) timer.unref();
+    },
+  };
+};
+
+const contextOf = (tls: ClientTls): SecureContext => {
+  try {
+    const texts = Object.entries(tls).flatMap(([name, pem]: [string, ClientTls['ca']]) => {
+      if (pem === undefined) return [];
+      const text = cleanPem(pem);
+      if (!text.includes('-----BEGIN '))
+        throw new Error(`${name} must be a PEM text, and not the name of a file`);
+      return [[name, text] as const];
+    });
+    if ((tls.cert === undefined) !== (tls.key === undefined)) throw new Error('cert and key belong together');
+    return createSecureContext(Object.fromEntries(texts));
+  } catch (cause) {
+    throw new GaiosError('INVALID_OPTIONS', `connect: tls cannot be used: ${(cause as Error).message}`, {
+      cause,
+    });
+  }
+};
+
+const openSocket = (
+  url: string,
+  handlers: FrameHandlers,
+  secureContext: SecureContext | undefined,
+): FrameSocket => {
+  const socket = new WebSocket(url, { perMessageDeflate: false, secureContext } as ClientOptions);
+  const early: Uint8Array[] = [];
+  socket.on('upgrade', (response) => response.socket.unref());
+  socket.on('open', () => early.splice(0).forEach((frame) => socket.send(frame)));
+  socket.on('message', (frame: Buffer) => handlers.received(frame));
+  socket.on('close', (code) => handlers.closed(`the connection was closed (${code})`));
+  socket.on('error', ({ code = '', message }: NodeJS.ErrnoException) =>
+    handlers.closed(message.trim() || code, TLS_FAILURE.test(code)),
+  );
+  socket.on('unexpected-response', (_, response) => {
+    const { statusCode = 0, statusMessage = '' } = response;
+    // A proxy answers 5xx while the node behind it is away.
+    handlers.closed(`HTTP ${statusCode} ${statusMessage}`, statusCode < 500 && statusCode !== 429);
+  });
+  return {
+    send: (frame) =>
+      socket.readyState === WebSocket.CONNECTING ? void early.push(frame) : socket.send(frame),
+    close: () => socket.terminate(),
+    get bufferedBytes() {
+      return socket.bufferedAmount;
+    },
+  };
+};

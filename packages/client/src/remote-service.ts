@@ -1,0 +1,253 @@
+/**
+ * Sends the requests of handles to the cluster. Each group has one connection at a time, to its leader if that can be
+ * reached. An attempt is sent once: when it fails the handle repeats it, and by then the group has another connection.
+ * Commands that overtake each other at such a change are put in order by their session.
+ */
+
+import type { AttemptOptions, MachineAnswer, MachineRequest } from '@gaios/machine/caller';
+import type { MachineService, RequestKind } from '@gaios/machine/caller';
+import type { NodeUrl, Route, Welcome } from '@gaios/proto/client';
+import { GaiosError, printable, type Timer } from '@gaios/sm-base';
+import { Attempt } from './attempt.ts';
+import { Connection, type ConnectionListener } from './connection.ts';
+import { Pool } from './pool.ts';
+import type { ClientPorts } from './types.ts';
+
+const TICK_MS = 250;
+/** After this many silent ticks, other connections are made ready; after the second number, the node is given up. */
+const DOUBT_TICKS = 2;
+const SILENCE_TICKS = 5;
+/** A large frame on a slow network looks like silence, so the patience doubles this often while nothing succeeds. */
+const DOUBLINGS_MAX = 4;
+const DIAL_TICKS = 20;
+/** A node that has failed a group does not get it back for this long, even if others call it the leader, ms. */
+const SHUN_MS = 200;
+/** A shorter attempt may time out at a healthy node, ms. */
+const TELLING_TIMEOUT_MS = 900;
+
+interface GroupRoute {
+  connection: Connection | undefined;
+  /** The nodes that are best asked: the leader, or else those that run the group. */
+  preferred: readonly number[];
+  /** When each connection last failed the group. */
+  readonly failedMs: WeakMap<Connection, number>;
+}
+
+interface Waiter {
+  readonly dueMs: number;
+  readonly resolve: (welcome: Welcome) => void;
+  readonly reject: (error: GaiosError) => void;
+}
+
+export class RemoteService implements MachineService, ConnectionListener {
+  readonly #clock: ClientPorts['clock'];
+  readonly #pool: Pool;
+  readonly #routes = new Map<number, GroupRoute>();
+  readonly #attempts = new Set<Attempt>();
+  /** Attempts for which no connection is open. */
+  #waiting: Attempt[] = [];
+  #connecting: Waiter | undefined;
+  /** That of the first node. */
+  #welcome: Welcome | undefined;
+  /** Set while there are attempts, and so keeps the process alive. */
+  #timer: Timer | undefined;
+  #timerMs = Infinity;
+  #tickMs = -Infinity;
+  #silences = 0;
+  #closed: GaiosError | undefined;
+
+  constructor(urls: readonly string[], token: string, ports: ClientPorts) {
+    this.#clock = ports.clock;
+    this.#pool = new Pool(urls, (url) => new Connection(url, token, ports, this));
+  }
+
+  /** Resolves when one node has accepted the hello. */
+  connect(timeoutMs: number): Promise<Welcome> {
+    return new Promise((resolve, reject) => {
+      const nowMs = this.#clock.monotonicMs();
+      this.#connecting = { dueMs: nowMs + timeoutMs, resolve, reject };
+      this.#wakeBy(nowMs + timeoutMs, nowMs);
+      this.#pool.dialSome();
+    });
+  }
+
+  request<K extends RequestKind>(
+    request: MachineRequest<K> & { readonly kind: K },
+    options: AttemptOptions,
+  ): Promise<MachineAnswer<K>> {
+    const nowMs = this.#clock.monotonicMs();
+    const attempt = new Attempt(request as MachineRequest, options, nowMs, this.#attempts);
+    if (this.#closed !== undefined) attempt.giveUp('CLOSED', this.#closed.message);
+    if (!attempt.isOver) {
+      this.#wakeBy(attempt.dueMs, nowMs);
+      this.#dispatch(attempt);
+    }
+    return attempt.promise as Promise<MachineAnswer<K>>;
+  }
+
+  close(reason: GaiosError): void {
+    this.#closed = reason;
+    this.#timer?.cancel();
+    for (const attempt of this.#attempts) attempt.giveUp('CLOSED', reason.message);
+    for (const connection of this.#pool.all) connection.end('CLOSED', reason.message);
+  }
+
+  // What connections report
+
+  welcomed(_: Connection, welcome: Welcome): void {
+    const { clusterName } = (this.#welcome ??= welcome);
+    if (welcome.clusterName === clusterName) return;
+    const detail = `the node is of the cluster "${welcome.clusterName}", and not of "${clusterName}"`;
+    throw new GaiosError('CONNECTION_REFUSED', detail);
+  }
+
+  opened(connection: Connection): void {
+    for (const route of this.#routes.values())
+      if (route.preferred.includes(connection.nodeId)) this.#follow(route);
+    for (const attempt of this.#waiting.splice(0)) if (!attempt.isOver) this.#dispatch(attempt);
+    this.#connecting?.resolve(this.#welcome as Welcome);
+    this.#connecting = undefined;
+  }
+
+  closed(connection: Connection, wasOpen: boolean): void {
+    if (this.#closed !== undefined) return;
+    for (const route of this.#routes.values())
+      if (route.connection === connection) route.connection = undefined;
+    if (wasOpen || (this.#connecting === undefined && this.#waiting.length === 0)) return;
+    const { refusal } = this.#pool;
+    if (refusal === undefined) return this.#pool.dialSome();
+    for (const attempt of this.#waiting.splice(0)) attempt.giveUp(refusal.code, refusal.message);
+    this.#connecting?.reject(refusal);
+    this.#connecting = undefined;
+  }
+
+  learned(connection: Connection, nodes: readonly NodeUrl[]): void {
+    this.#pool.learn(connection, nodes);
+  }
+
+  routed(connection: Connection, { groupIdx, leader, members, obstacle }: Route): void {
+    const route = this.#routes.get(groupIdx);
+    if (route === undefined) return;
+    if (obstacle !== '') {
+      this.#failed(route, connection);
+      connection.abandon(`${connection.url}: ${printable(obstacle)}`, groupIdx);
+    } else if (route.connection === connection) {
+      route.preferred = leader === 0 ? members : [leader];
+      this.#follow(route);
+    }
+  }
+
+  answered(connection: Connection, { request, timeoutMs }: Attempt, error: GaiosError | undefined): void {
+    if (error === undefined) return void (this.#silences = 0);
+    const isSlow = error.code === 'TIMEOUT' && timeoutMs >= TELLING_TIMEOUT_MS;
+    if (isSlow || error.code === 'UNAVAILABLE' || error.code === 'NO_QUORUM')
+      this.#failed(this.#routeOf(request.groupIdx), connection);
+  }
+
+  // Choosing a connection
+
+  #dispatch(attempt: Attempt): void {
+    const route = this.#routeOf(attempt.request.groupIdx);
+    route.connection ??= this.#choose(route);
+    if (route.connection !== undefined) return route.connection.send(attempt);
+    if (this.#waiting.push(attempt) === 1) this.#pool.dialSome();
+  }
+
+  #routeOf(groupIdx: number): GroupRoute {
+    let route = this.#routes.get(groupIdx);
+    if (route === undefined) {
+      route = { connection: undefined, preferred: [], failedMs: new WeakMap() };
+      this.#routes.set(groupIdx, route);
+    }
+    return route;
+  }
+
+  /** One that is not in doubt, and has failed the group longest ago, so that all get their turn. */
+  #choose({ failedMs }: GroupRoute): Connection | undefined {
+    const doubt = (each: Connection): number => Number(each.silentTicks >= DOUBT_TICKS);
+    const failed = (each: Connection): number => failedMs.get(each) ?? Number.MIN_SAFE_INTEGER;
+    return this.#pool.open.toSorted(
+      (a, b) => doubt(a) - doubt(b) || failed(a) - failed(b) || b.heardMs - a.heardMs,
+    )[0];
+  }
+
+  #follow(route: GroupRoute): void {
+    if (route.connection !== undefined && route.preferred.includes(route.connection.nodeId)) return;
+    const shunnedMs = this.#clock.monotonicMs() - SHUN_MS;
+    for (const nodeId of route.preferred) {
+      const better = this.#pool.reach(nodeId);
+      if (better === undefined || better.silentTicks >= DOUBT_TICKS) continue;
+      if ((route.failedMs.get(better) ?? -Infinity) <= shunnedMs) return void (route.connection = better);
+    }
+  }
+
+  #failed(route: GroupRoute, connection: Connection): void {
+    route.failedMs.set(connection, this.#clock.monotonicMs());
+    if (route.connection !== connection) return;
+    route.connection = undefined;
+    route.preferred = [];
+    this.#pool.dialSome();
+  }
+
+  // Time. One timer serves all deadlines, since one for each call would cost more than the call.
+
+  #wakeBy(dueMs: number, nowMs: number): void {
+    if (this.#tickMs === -Infinity) this.#tickMs = nowMs + TICK_MS;
+    const wakeMs = Math.min(dueMs, this.#tickMs);
+    if (wakeMs >= this.#timerMs) return;
+    this.#timer?.cancel();
+    this.#timerMs = wakeMs;
+    // Deferred, so that the frames that arrived during a pause of this process are read first.
+    this.#timer = this.#clock.setTimer(Math.max(0, Math.ceil(wakeMs - nowMs)), () =>
+      this.#clock.defer(this.#wake),
+    );
+  }
+
+  readonly #wake = (): void => {
+    if (this.#closed !== undefined) return;
+    const nowMs = this.#clock.monotonicMs();
+    this.#timer?.cancel();
+    this.#timerMs = Infinity;
+    const nextMs = this.#expire(nowMs);
+    if (nowMs >= this.#tickMs) {
+      this.#tickMs = -Infinity;
+      this.#tick();
+    }
+    if (nextMs === Infinity) this.#tickMs = -Infinity;
+    else this.#wakeBy(nextMs, nowMs);
+  };
+
+  /** Returns the next deadline. */
+  #expire(nowMs: number): number {
+    let nextMs = Infinity;
+    let unreached: GaiosError | undefined;
+    for (const attempt of this.#attempts) {
+      if (attempt.dueMs > nowMs) nextMs = Math.min(nextMs, attempt.dueMs);
+      else if (attempt.isSent || this.#waiting.length === 0) attempt.giveUp('TIMEOUT');
+      else attempt.giveUp('UNAVAILABLE', (unreached ??= this.#pool.failure).message);
+    }
+    this.#waiting = this.#waiting.filter(({ isOver }) => !isOver);
+    if (this.#connecting !== undefined && this.#connecting.dueMs <= nowMs) {
+      this.#connecting.reject(this.#pool.failure);
+      this.#connecting = undefined;
+    }
+    return Math.min(nextMs, this.#connecting?.dueMs ?? Infinity);
+  }
+
+  #tick(): void {
+    const pool = this.#pool;
+    const patience = SILENCE_TICKS * 2 ** Math.min(DOUBLINGS_MAX, this.#silences);
+    let isInDoubt = this.#connecting !== undefined || this.#waiting.length > 0;
+    for (const connection of pool.all) {
+      connection.tick();
+      const { state, silentTicks } = connection;
+      isInDoubt ||= state === 'open' && silentTicks >= DOUBT_TICKS;
+      if (silentTicks < (state === 'open' ? patience : DIAL_TICKS)) continue;
+      if (connection.isAwaited) this.#silences++;
+      connection.end('UNAVAILABLE', `no answer for ${silentTicks * TICK_MS} ms`);
+    }
+    if (!isInDoubt) return;
+    for (const connection of pool.all) connection.ping();
+    pool.dialSome();
+  }
+}

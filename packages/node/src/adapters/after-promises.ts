@@ -1,0 +1,2 @@
+/** Runs `callback` when the pending promise callbacks, and all that they lead to, have run. */
+export const afterPromises = (callback: () => void): void => queueMicrotask(() => process.nextTick(callback));

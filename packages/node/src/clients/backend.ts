@@ -1,0 +1,110 @@
+/** The node as clients see it: the machines' service, who leads a group, and which failures another node could mend. */
+
+import type { MachineAnswer, MachineRequest } from '@gaios/machine/caller';
+import type { NodeUrl, Welcome } from '@gaios/proto/client';
+import { GaiosError, type ErrorCode } from '@gaios/sm-base';
+import type { Runtime } from '../runtime/runtime.ts';
+import { reasonOf } from '../util/errors.ts';
+import { ALL_CALL_BYTES_MAX, ATTEMPT_MS_MAX, CALL_BYTES } from './limits.ts';
+
+export interface GroupRoute {
+  readonly groupIdx: number;
+  readonly leader: number;
+  readonly members: number[];
+  /** Why this node cannot serve the group now; empty if it can. */
+  readonly obstacle: string;
+}
+
+/** These describe this node, and not the group. */
+const OF_THIS_NODE: ReadonlySet<ErrorCode> = new Set([
+  'CLOSED',
+  'GROUP_STALLED',
+  'GROUP_STOPPED',
+  'NOT_A_MEMBER',
+  'UNKNOWN_KIND',
+]);
+
+export const bytesOf = (request: MachineRequest): number =>
+  CALL_BYTES + ('argument' in request ? request.argument.length : 0);
+
+export const overloaded = (detail: string): GaiosError =>
+  new GaiosError('OVERLOADED', detail, { outcome: 'not-executed' });
+
+export class Backend {
+  /** The node is closing, and takes no new calls. */
+  isClosing = false;
+  readonly #runtime: Runtime;
+  #callBytes = 0;
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime;
+  }
+
+  get welcome(): Pick<Welcome, 'nodeId' | 'clusterName' | 'maxClockSkewMs' | 'maxClockDriftPpm'> {
+    const { nodeId, clusterName, tuning } = this.#runtime.options;
+    return {
+      nodeId,
+      clusterName,
+      maxClockSkewMs: tuning.maxClockSkewMs,
+      maxClockDriftPpm: tuning.maxClockDriftPpm,
+    };
+  }
+
+  get urls(): readonly NodeUrl[] {
+    return this.#runtime.clientUrls.all;
+  }
+
+  /** Counts a call until `release`, unless the node has too many. */
+  admit(bytes: number): GaiosError | undefined {
+    if (this.#callBytes + bytes > ALL_CALL_BYTES_MAX)
+      return overloaded('too many calls of clients wait on this node');
+    this.#callBytes += bytes;
+    return undefined;
+  }
+
+  release(bytes: number): void {
+    this.#callBytes -= bytes;
+  }
+
+  /** Pass what it rejects with to `explain`. */
+  request(request: MachineRequest, timeoutMs: number, signal?: AbortSignal): Promise<MachineAnswer> {
+    if (this.isClosing)
+      return Promise.reject(new GaiosError('CLOSED', undefined, { outcome: 'not-executed' }));
+    const options = { timeoutMs: Math.min(Math.max(1, timeoutMs), ATTEMPT_MS_MAX), signal };
+    return this.#runtime.machines.service.request(request, options);
+  }
+
+  /** Why a call would only wait here, while another node might serve it. */
+  withoutLeader(groupIdx: number): GaiosError | undefined {
+    const group = this.#runtime.groups.at(groupIdx);
+    if (group === undefined || group.leadership.isKnown || group.refusal(false) !== undefined)
+      return undefined;
+    const { detail, facts } = group.whyNoLeader;
+    return new GaiosError('NO_QUORUM', detail, { facts: { groupIdx, ...facts }, outcome: 'not-executed' });
+  }
+
+  route(groupIdx: number): GroupRoute {
+    const { machines, options } = this.#runtime;
+    const { leader, nodeIds: members } = machines.locate(groupIdx);
+    const obstacle = this.withoutLeader(groupIdx)?.message ?? '';
+    return { groupIdx, leader, members: members.includes(options.nodeId) ? [] : [...members], obstacle };
+  }
+
+  /** The error for the client. It always has an outcome. */
+  explain(error: unknown, { kind, groupIdx }: MachineRequest): GaiosError {
+    const known = error instanceof GaiosError ? error : undefined;
+    const outcome = kind === 'command' ? (known?.outcome ?? 'unknown') : 'not-executed';
+    if (known !== undefined && !this.#isOfThisNode(known))
+      return new GaiosError(known.code, known.message, { facts: known.facts, outcome });
+    const { nodeId } = this.#runtime.options;
+    const facts = { groupIdx, nodeId, reason: known?.code };
+    return new GaiosError('UNAVAILABLE', `node ${nodeId}: ${reasonOf(error)}`, { facts, outcome });
+  }
+
+  #isOfThisNode({ code, facts }: GaiosError): boolean {
+    if (code !== 'UNKNOWN_GROUP') return OF_THIS_NODE.has(code) || code.startsWith('STORAGE_');
+    if (facts['state'] !== undefined) return facts['state'] !== 'destroyed';
+    // A node that is cut off may not have heard of the group.
+    return this.withoutLeader(0) !== undefined;
+  }
+}

@@ -1,0 +1,27 @@
+/** The fixed bounds of the client port. docs/clients.md lists them; those of a frame are in `@gaios/proto/client`. */
+
+const MiB = 1024 * 1024;
+
+/** From the first packet to the hello, or to the end of an HTTP request, ms. */
+export const HELLO_MS = 5_000;
+/** What a WebSocket may send before it is welcomed. */
+export const HELLO_BYTES_MAX = 32 * 1024;
+/** A connection that sends nothing for this long is closed, ms. Clients dial again when they need it. */
+export const IDLE_MS = 60_000;
+/** For one connection. */
+export const WATCHERS_MAX = 1_024;
+/** The longest attempt, ms. A client with more time makes another. */
+export const ATTEMPT_MS_MAX = 60_000;
+/** With more than this unread, a connection gets OVERLOADED in place of answers. With twice as much it is closed. */
+export const UNREAD_BYTES_MAX = 8 * MiB;
+/** What all sockets may hold. Beyond it, those that hold most are closed. */
+export const BUFFERED_BYTES_MAX = 128 * MiB;
+/** The arguments of the unanswered calls of one connection, and of all. */
+export const CALL_BYTES_MAX = 16 * MiB;
+export const ALL_CALL_BYTES_MAX = 128 * MiB;
+/** What a call counts besides its argument. */
+export const CALL_BYTES = 1_024;
+/** The body of an HTTP request. JSON is longer than the argument that it stands for. */
+export const BODY_BYTES_MAX = 2 * MiB;
+/** For an asynchronous `authorize`, ms. */
+export const AUTHORIZE_MS = 5_000;

@@ -1,0 +1,130 @@
+/** Assembles the client port (docs/clients.md), and tells the other nodes where it is. */
+
+import type { Server } from 'node:http';
+import { Server as TlsServer } from 'node:tls';
+import type { FrameSocket } from '@gaios/proto/client';
+import { formatAddress, parseAddress } from '@gaios/sm-base';
+import { afterPromises } from '../adapters/after-promises.ts';
+import { systemClock } from '../adapters/system-ports.ts';
+import { advertisedUrl, isWildcard } from '../api/client-options.ts';
+import type { ClientListener, ClientsOptions } from '../api/client-types.ts';
+import type { Runtime } from '../runtime/runtime.ts';
+import type { TlsReloader } from '../runtime/tls-files.ts';
+import { Access, type Peer } from './access.ts';
+import { Backend } from './backend.ts';
+import { Buffers } from './buffers.ts';
+import { ClientConnection, type ConnectionParts } from './connection.ts';
+import { attach, listen, makeServer, pathOf, tlsOf } from './server.ts';
+import { Sockets } from './sockets.ts';
+import { WebSockets } from './websockets.ts';
+
+/** A hook that is broken fails every call, so there is one line in the log for this long, ms. */
+const LOG_EVERY_MS = 10_000;
+
+export class ClientPort {
+  /** Where clients reach this node. Undefined while the user's server does not listen. */
+  url: string | undefined;
+  readonly #runtime: Runtime;
+  readonly #options: ClientsOptions;
+  readonly #parts: ConnectionParts;
+  readonly #connections = new Set<ClientConnection>();
+  #tls: TlsReloader | undefined;
+  #stop: (() => Promise<void>) | undefined;
+  #loggedMs = -Infinity;
+
+  constructor(runtime: Runtime, options: ClientsOptions) {
+    const { clock } = runtime.ports;
+    this.#runtime = runtime;
+    this.#options = options;
+    this.#parts = {
+      clock,
+      backend: new Backend(runtime),
+      access: new Access(options, clock, (error) => this.#hookFailed(error)),
+      // The end of the turn may lie behind the next fsync.
+      gather: clock === systemClock ? afterPromises : (callback) => clock.defer(callback),
+      ended: (connection) => this.#connections.delete(connection),
+    };
+  }
+
+  get notices(): readonly string[] {
+    return this.#tls?.notice === undefined ? [] : [`clients: ${this.#tls.notice}`];
+  }
+
+  /** Rejects with TRANSPORT_ADDRESS or INVALID_OPTIONS. */
+  async open(listener: ClientListener | undefined): Promise<void> {
+    if (listener === undefined) return this.#serve();
+    listener.listen((socket, address) =>
+      this.#accept(socket, { address, certificate: undefined, origin: undefined }),
+    );
+    this.#stop = () => listener.close();
+    this.#announce(advertisedUrl(this.#options.advertise, 'ws', '') ?? listener.url);
+  }
+
+  /** New calls are sent to other nodes, and those under way go on. */
+  drain(): void {
+    this.#parts.backend.isClosing = true;
+  }
+
+  async close(): Promise<void> {
+    this.#tls?.stop();
+    for (const connection of this.#connections) connection.close();
+    await this.#stop?.();
+  }
+
+  readonly #accept = (socket: FrameSocket, peer: Peer): ClientConnection => {
+    const connection = new ClientConnection(socket, peer, this.#parts);
+    this.#connections.add(connection);
+    return connection;
+  };
+
+  async #serve(): Promise<void> {
+    const options = this.#options;
+    const { ports, telemetry } = this.#runtime;
+    const sockets = new Sockets(this.#runtime.options.tuning.clientConnectionsMax);
+    const parts = { ...this.#parts, sockets, buffers: new Buffers(), accept: this.#accept };
+    const webSockets = new WebSockets(parts);
+    this.#tls = options.tls && tlsOf(options.tls, ports.clock);
+    const server = options.server ?? makeServer(options, this.#tls, sockets);
+    const detach = attach(server, pathOf(options), sockets, {
+      request: (_request, response) => void response.writeHead(426).end(),
+      upgrade: (request, socket, head) => webSockets.upgrade(request, socket, head),
+    });
+    const listening = (): void => this.#announce(this.#urlOf(server));
+    server.on('listening', listening);
+    this.#stop = async () => {
+      detach();
+      server.off('listening', listening);
+      sockets.destroyAll();
+      if (options.server === undefined) await new Promise((resolve) => server.close(resolve));
+    };
+    if (options.server === undefined) await listen(server, options.address ?? '');
+    else listening();
+    this.#tls?.watch((level, message) => telemetry.log(level, `clients: ${message}`, {}));
+  }
+
+  #urlOf(server: Server): string | undefined {
+    const { advertise, address: given = '' } = this.#options;
+    const { nodeId, nodes } = this.#runtime.options;
+    const [scheme, path] = [server instanceof TlsServer ? 'wss' : 'ws', pathOf(this.#options)];
+    const bound = server.address();
+    if (advertise !== undefined) return advertisedUrl(advertise, scheme, path);
+    if (bound === null || typeof bound === 'string') return undefined;
+    // The name that was given, since a certificate may know only that.
+    const host = parseAddress(given)?.host ?? bound.address;
+    const onRecord =
+      parseAddress(nodes.find((node) => node.nodeId === nodeId)?.address ?? '')?.host ?? 'localhost';
+    return `${scheme}://${formatAddress({ host: isWildcard(host) ? onRecord : host, port: bound.port })}${path}`;
+  }
+
+  #announce(url: string | undefined): void {
+    this.url = url;
+    if (url !== undefined) this.#runtime.clientUrls.announce(url);
+  }
+
+  #hookFailed(error: unknown): void {
+    const { ports, telemetry } = this.#runtime;
+    if (ports.clock.monotonicMs() - this.#loggedMs < LOG_EVERY_MS) return;
+    this.#loggedMs = ports.clock.monotonicMs();
+    telemetry.log('error', 'clients.authorize failed, and the call is refused', { error });
+  }
+}

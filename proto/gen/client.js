@@ -1,0 +1,2301 @@
+/*eslint-disable block-scoped-var, id-length, no-control-regex, no-magic-numbers, no-mixed-operators, no-prototype-builtins, no-redeclare, no-shadow, no-var, sort-vars, default-case, jsdoc/require-param*/
+import $protobuf from "protobufjs/minimal.js";
+
+// Common aliases
+const $Reader = $protobuf.Reader, $Writer = $protobuf.Writer, $util = $protobuf.util;
+const $Object = $util.global.Object, $undefined = $util.global.undefined, $Error = $util.global.Error, $RangeError = $util.global.RangeError;
+
+// Exported root namespace
+const $root = $protobuf.roots["gaios_client"] || ($protobuf.roots["gaios_client"] = {});
+
+export const gaios = $root.gaios = (() => {
+
+    /**
+     * Namespace gaios.
+     * @exports gaios
+     * @namespace
+     */
+    const gaios = {};
+
+    gaios.client = (function() {
+
+        /**
+         * Namespace client.
+         * @memberof gaios
+         * @namespace
+         */
+        const client = {};
+
+        client.v1 = (function() {
+
+            /**
+             * Namespace v1.
+             * @memberof gaios.client
+             * @namespace
+             */
+            const v1 = {};
+
+            v1.ClientFrame = (function() {
+
+                /**
+                 * Properties of a ClientFrame.
+                 * @typedef {Object} gaios.client.v1.ClientFrame.$Properties
+                 * @property {gaios.client.v1.Hello.$Properties} [hello] ClientFrame hello
+                 * @property {Array.<gaios.client.v1.Request.$Properties>} [requests] ClientFrame requests
+                 * @property {boolean} [ping] ClientFrame ping
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a ClientFrame.
+                 * @memberof gaios.client.v1
+                 * @interface IClientFrame
+                 * @augments gaios.client.v1.ClientFrame.$Properties
+                 * @deprecated Use gaios.client.v1.ClientFrame.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a ClientFrame.
+                 * @typedef {gaios.client.v1.ClientFrame.$Properties} gaios.client.v1.ClientFrame.$Shape
+                 */
+
+                /**
+                 * Constructs a new ClientFrame.
+                 * @memberof gaios.client.v1
+                 * @classdesc Represents a ClientFrame.
+                 * @constructor
+                 * @param {gaios.client.v1.ClientFrame.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const ClientFrame = function (properties) {
+                    this.requests = [];
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * ClientFrame hello.
+                 * @member {gaios.client.v1.Hello} hello
+                 * @memberof gaios.client.v1.ClientFrame
+                 * @instance
+                 */
+                ClientFrame.prototype.hello = null;
+
+                /**
+                 * ClientFrame requests.
+                 * @member {Array.<gaios.client.v1.Request>} requests
+                 * @memberof gaios.client.v1.ClientFrame
+                 * @instance
+                 */
+                ClientFrame.prototype.requests = $util.emptyArray;
+
+                /**
+                 * ClientFrame ping.
+                 * @member {boolean} ping
+                 * @memberof gaios.client.v1.ClientFrame
+                 * @instance
+                 */
+                ClientFrame.prototype.ping = false;
+
+                /**
+                 * Encodes the specified ClientFrame message. Does not implicitly {@link gaios.client.v1.ClientFrame.verify|verify} messages.
+                 * @function encode
+                 * @memberof gaios.client.v1.ClientFrame
+                 * @static
+                 * @param {gaios.client.v1.ClientFrame.$Properties} message ClientFrame message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ClientFrame.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.hello != null && $Object.hasOwnProperty.call(message, "hello"))
+                        $root.gaios.client.v1.Hello.encode(message.hello, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                    if (message.requests != null && message.requests.length)
+                        for (let i = 0; i < message.requests.length; ++i)
+                            $root.gaios.client.v1.Request.encode(message.requests[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                    if (message.ping != null && $Object.hasOwnProperty.call(message, "ping") && message.ping !== false)
+                        writer.uint32(/* id 3, wireType 0 =*/24).bool(message.ping);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ClientFrame message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof gaios.client.v1.ClientFrame
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {gaios.client.v1.ClientFrame & gaios.client.v1.ClientFrame.$Shape} ClientFrame
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ClientFrame.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.gaios.client.v1.ClientFrame();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                message.hello = $root.gaios.client.v1.Hello.decode(reader, reader.size(), $undefined, _depth + 1, message.hello);
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.requests && message.requests.length))
+                                    message.requests = [];
+                                message.requests.push($root.gaios.client.v1.Request.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.ping = value;
+                                else
+                                    delete message.ping;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return ClientFrame;
+            })();
+
+            v1.NodeFrame = (function() {
+
+                /**
+                 * Properties of a NodeFrame.
+                 * @typedef {Object} gaios.client.v1.NodeFrame.$Properties
+                 * @property {gaios.client.v1.Welcome.$Properties} [welcome] NodeFrame welcome
+                 * @property {gaios.client.v1.Failure.$Properties} [refusal] NodeFrame refusal
+                 * @property {Array.<gaios.client.v1.Answer.$Properties>} [answers] NodeFrame answers
+                 * @property {Array.<gaios.client.v1.Route.$Properties>} [routes] NodeFrame routes
+                 * @property {Array.<gaios.client.v1.NodeUrl.$Properties>} [nodes] NodeFrame nodes
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a NodeFrame.
+                 * @memberof gaios.client.v1
+                 * @interface INodeFrame
+                 * @augments gaios.client.v1.NodeFrame.$Properties
+                 * @deprecated Use gaios.client.v1.NodeFrame.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a NodeFrame.
+                 * @typedef {gaios.client.v1.NodeFrame.$Properties} gaios.client.v1.NodeFrame.$Shape
+                 */
+
+                /**
+                 * Constructs a new NodeFrame.
+                 * @memberof gaios.client.v1
+                 * @classdesc Represents a NodeFrame.
+                 * @constructor
+                 * @param {gaios.client.v1.NodeFrame.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const NodeFrame = function (properties) {
+                    this.answers = [];
+                    this.routes = [];
+                    this.nodes = [];
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * NodeFrame welcome.
+                 * @member {gaios.client.v1.Welcome} welcome
+                 * @memberof gaios.client.v1.NodeFrame
+                 * @instance
+                 */
+                NodeFrame.prototype.welcome = null;
+
+                /**
+                 * NodeFrame refusal.
+                 * @member {gaios.client.v1.Failure} refusal
+                 * @memberof gaios.client.v1.NodeFrame
+                 * @instance
+                 */
+                NodeFrame.prototype.refusal = null;
+
+                /**
+                 * NodeFrame answers.
+                 * @member {Array.<gaios.client.v1.Answer>} answers
+                 * @memberof gaios.client.v1.NodeFrame
+                 * @instance
+                 */
+                NodeFrame.prototype.answers = $util.emptyArray;
+
+                /**
+                 * NodeFrame routes.
+                 * @member {Array.<gaios.client.v1.Route>} routes
+                 * @memberof gaios.client.v1.NodeFrame
+                 * @instance
+                 */
+                NodeFrame.prototype.routes = $util.emptyArray;
+
+                /**
+                 * NodeFrame nodes.
+                 * @member {Array.<gaios.client.v1.NodeUrl>} nodes
+                 * @memberof gaios.client.v1.NodeFrame
+                 * @instance
+                 */
+                NodeFrame.prototype.nodes = $util.emptyArray;
+
+                /**
+                 * Encodes the specified NodeFrame message. Does not implicitly {@link gaios.client.v1.NodeFrame.verify|verify} messages.
+                 * @function encode
+                 * @memberof gaios.client.v1.NodeFrame
+                 * @static
+                 * @param {gaios.client.v1.NodeFrame.$Properties} message NodeFrame message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                NodeFrame.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.welcome != null && $Object.hasOwnProperty.call(message, "welcome"))
+                        $root.gaios.client.v1.Welcome.encode(message.welcome, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                    if (message.refusal != null && $Object.hasOwnProperty.call(message, "refusal"))
+                        $root.gaios.client.v1.Failure.encode(message.refusal, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                    if (message.answers != null && message.answers.length)
+                        for (let i = 0; i < message.answers.length; ++i)
+                            $root.gaios.client.v1.Answer.encode(message.answers[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                    if (message.routes != null && message.routes.length)
+                        for (let i = 0; i < message.routes.length; ++i)
+                            $root.gaios.client.v1.Route.encode(message.routes[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                    if (message.nodes != null && message.nodes.length)
+                        for (let i = 0; i < message.nodes.length; ++i)
+                            $root.gaios.client.v1.NodeUrl.encode(message.nodes[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a NodeFrame message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof gaios.client.v1.NodeFrame
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {gaios.client.v1.NodeFrame & gaios.client.v1.NodeFrame.$Shape} NodeFrame
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                NodeFrame.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.gaios.client.v1.NodeFrame();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                message.welcome = $root.gaios.client.v1.Welcome.decode(reader, reader.size(), $undefined, _depth + 1, message.welcome);
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                message.refusal = $root.gaios.client.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.refusal);
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.answers && message.answers.length))
+                                    message.answers = [];
+                                message.answers.push($root.gaios.client.v1.Answer.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.routes && message.routes.length))
+                                    message.routes = [];
+                                message.routes.push($root.gaios.client.v1.Route.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.nodes && message.nodes.length))
+                                    message.nodes = [];
+                                message.nodes.push($root.gaios.client.v1.NodeUrl.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return NodeFrame;
+            })();
+
+            v1.Hello = (function() {
+
+                /**
+                 * Properties of a Hello.
+                 * @typedef {Object} gaios.client.v1.Hello.$Properties
+                 * @property {number} [versionMin] Hello versionMin
+                 * @property {number} [versionMax] Hello versionMax
+                 * @property {string} [token] Hello token
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a Hello.
+                 * @memberof gaios.client.v1
+                 * @interface IHello
+                 * @augments gaios.client.v1.Hello.$Properties
+                 * @deprecated Use gaios.client.v1.Hello.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a Hello.
+                 * @typedef {gaios.client.v1.Hello.$Properties} gaios.client.v1.Hello.$Shape
+                 */
+
+                /**
+                 * Constructs a new Hello.
+                 * @memberof gaios.client.v1
+                 * @classdesc Represents a Hello.
+                 * @constructor
+                 * @param {gaios.client.v1.Hello.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const Hello = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * Hello versionMin.
+                 * @member {number} versionMin
+                 * @memberof gaios.client.v1.Hello
+                 * @instance
+                 */
+                Hello.prototype.versionMin = 0;
+
+                /**
+                 * Hello versionMax.
+                 * @member {number} versionMax
+                 * @memberof gaios.client.v1.Hello
+                 * @instance
+                 */
+                Hello.prototype.versionMax = 0;
+
+                /**
+                 * Hello token.
+                 * @member {string} token
+                 * @memberof gaios.client.v1.Hello
+                 * @instance
+                 */
+                Hello.prototype.token = "";
+
+                /**
+                 * Encodes the specified Hello message. Does not implicitly {@link gaios.client.v1.Hello.verify|verify} messages.
+                 * @function encode
+                 * @memberof gaios.client.v1.Hello
+                 * @static
+                 * @param {gaios.client.v1.Hello.$Properties} message Hello message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Hello.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.versionMin != null && $Object.hasOwnProperty.call(message, "versionMin") && message.versionMin !== 0)
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.versionMin);
+                    if (message.versionMax != null && $Object.hasOwnProperty.call(message, "versionMax") && message.versionMax !== 0)
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.versionMax);
+                    if (message.token != null && $Object.hasOwnProperty.call(message, "token") && message.token !== "")
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.token);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Hello message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof gaios.client.v1.Hello
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {gaios.client.v1.Hello & gaios.client.v1.Hello.$Shape} Hello
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Hello.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.gaios.client.v1.Hello();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.versionMin = value;
+                                else
+                                    delete message.versionMin;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.versionMax = value;
+                                else
+                                    delete message.versionMax;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.token = value;
+                                else
+                                    delete message.token;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Hello;
+            })();
+
+            v1.Welcome = (function() {
+
+                /**
+                 * Properties of a Welcome.
+                 * @typedef {Object} gaios.client.v1.Welcome.$Properties
+                 * @property {number} [version] Welcome version
+                 * @property {number} [nodeId] Welcome nodeId
+                 * @property {string} [clusterName] Welcome clusterName
+                 * @property {number} [maxClockSkewMs] Welcome maxClockSkewMs
+                 * @property {number} [maxClockDriftPpm] Welcome maxClockDriftPpm
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a Welcome.
+                 * @memberof gaios.client.v1
+                 * @interface IWelcome
+                 * @augments gaios.client.v1.Welcome.$Properties
+                 * @deprecated Use gaios.client.v1.Welcome.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a Welcome.
+                 * @typedef {gaios.client.v1.Welcome.$Properties} gaios.client.v1.Welcome.$Shape
+                 */
+
+                /**
+                 * Constructs a new Welcome.
+                 * @memberof gaios.client.v1
+                 * @classdesc Represents a Welcome.
+                 * @constructor
+                 * @param {gaios.client.v1.Welcome.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const Welcome = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * Welcome version.
+                 * @member {number} version
+                 * @memberof gaios.client.v1.Welcome
+                 * @instance
+                 */
+                Welcome.prototype.version = 0;
+
+                /**
+                 * Welcome nodeId.
+                 * @member {number} nodeId
+                 * @memberof gaios.client.v1.Welcome
+                 * @instance
+                 */
+                Welcome.prototype.nodeId = 0;
+
+                /**
+                 * Welcome clusterName.
+                 * @member {string} clusterName
+                 * @memberof gaios.client.v1.Welcome
+                 * @instance
+                 */
+                Welcome.prototype.clusterName = "";
+
+                /**
+                 * Welcome maxClockSkewMs.
+                 * @member {number} maxClockSkewMs
+                 * @memberof gaios.client.v1.Welcome
+                 * @instance
+                 */
+                Welcome.prototype.maxClockSkewMs = 0;
+
+                /**
+                 * Welcome maxClockDriftPpm.
+                 * @member {number} maxClockDriftPpm
+                 * @memberof gaios.client.v1.Welcome
+                 * @instance
+                 */
+                Welcome.prototype.maxClockDriftPpm = 0;
+
+                /**
+                 * Encodes the specified Welcome message. Does not implicitly {@link gaios.client.v1.Welcome.verify|verify} messages.
+                 * @function encode
+                 * @memberof gaios.client.v1.Welcome
+                 * @static
+                 * @param {gaios.client.v1.Welcome.$Properties} message Welcome message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Welcome.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== 0)
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.version);
+                    if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== 0)
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.nodeId);
+                    if (message.clusterName != null && $Object.hasOwnProperty.call(message, "clusterName") && message.clusterName !== "")
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.clusterName);
+                    if (message.maxClockSkewMs != null && $Object.hasOwnProperty.call(message, "maxClockSkewMs") && !$Object.is(message.maxClockSkewMs, 0))
+                        writer.uint32(/* id 4, wireType 1 =*/33).double(message.maxClockSkewMs);
+                    if (message.maxClockDriftPpm != null && $Object.hasOwnProperty.call(message, "maxClockDriftPpm") && !$Object.is(message.maxClockDriftPpm, 0))
+                        writer.uint32(/* id 5, wireType 1 =*/41).double(message.maxClockDriftPpm);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Welcome message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof gaios.client.v1.Welcome
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {gaios.client.v1.Welcome & gaios.client.v1.Welcome.$Shape} Welcome
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Welcome.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.gaios.client.v1.Welcome();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.version = value;
+                                else
+                                    delete message.version;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.nodeId = value;
+                                else
+                                    delete message.nodeId;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.clusterName = value;
+                                else
+                                    delete message.clusterName;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.maxClockSkewMs = value;
+                                else
+                                    delete message.maxClockSkewMs;
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.maxClockDriftPpm = value;
+                                else
+                                    delete message.maxClockDriftPpm;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Welcome;
+            })();
+
+            v1.NodeUrl = (function() {
+
+                /**
+                 * Properties of a NodeUrl.
+                 * @typedef {Object} gaios.client.v1.NodeUrl.$Properties
+                 * @property {number} [nodeId] NodeUrl nodeId
+                 * @property {string} [url] NodeUrl url
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a NodeUrl.
+                 * @memberof gaios.client.v1
+                 * @interface INodeUrl
+                 * @augments gaios.client.v1.NodeUrl.$Properties
+                 * @deprecated Use gaios.client.v1.NodeUrl.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a NodeUrl.
+                 * @typedef {gaios.client.v1.NodeUrl.$Properties} gaios.client.v1.NodeUrl.$Shape
+                 */
+
+                /**
+                 * Constructs a new NodeUrl.
+                 * @memberof gaios.client.v1
+                 * @classdesc Represents a NodeUrl.
+                 * @constructor
+                 * @param {gaios.client.v1.NodeUrl.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const NodeUrl = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * NodeUrl nodeId.
+                 * @member {number} nodeId
+                 * @memberof gaios.client.v1.NodeUrl
+                 * @instance
+                 */
+                NodeUrl.prototype.nodeId = 0;
+
+                /**
+                 * NodeUrl url.
+                 * @member {string} url
+                 * @memberof gaios.client.v1.NodeUrl
+                 * @instance
+                 */
+                NodeUrl.prototype.url = "";
+
+                /**
+                 * Encodes the specified NodeUrl message. Does not implicitly {@link gaios.client.v1.NodeUrl.verify|verify} messages.
+                 * @function encode
+                 * @memberof gaios.client.v1.NodeUrl
+                 * @static
+                 * @param {gaios.client.v1.NodeUrl.$Properties} message NodeUrl message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                NodeUrl.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== 0)
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.nodeId);
+                    if (message.url != null && $Object.hasOwnProperty.call(message, "url") && message.url !== "")
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.url);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a NodeUrl message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof gaios.client.v1.NodeUrl
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {gaios.client.v1.NodeUrl & gaios.client.v1.NodeUrl.$Shape} NodeUrl
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                NodeUrl.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.gaios.client.v1.NodeUrl();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.nodeId = value;
+                                else
+                                    delete message.nodeId;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.url = value;
+                                else
+                                    delete message.url;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return NodeUrl;
+            })();
+
+            v1.Route = (function() {
+
+                /**
+                 * Properties of a Route.
+                 * @typedef {Object} gaios.client.v1.Route.$Properties
+                 * @property {number} [groupIdx] Route groupIdx
+                 * @property {number} [leader] Route leader
+                 * @property {Array.<number>} [members] Route members
+                 * @property {string} [obstacle] Route obstacle
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a Route.
+                 * @memberof gaios.client.v1
+                 * @interface IRoute
+                 * @augments gaios.client.v1.Route.$Properties
+                 * @deprecated Use gaios.client.v1.Route.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a Route.
+                 * @typedef {gaios.client.v1.Route.$Properties} gaios.client.v1.Route.$Shape
+                 */
+
+                /**
+                 * Constructs a new Route.
+                 * @memberof gaios.client.v1
+                 * @classdesc Represents a Route.
+                 * @constructor
+                 * @param {gaios.client.v1.Route.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const Route = function (properties) {
+                    this.members = [];
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * Route groupIdx.
+                 * @member {number} groupIdx
+                 * @memberof gaios.client.v1.Route
+                 * @instance
+                 */
+                Route.prototype.groupIdx = 0;
+
+                /**
+                 * Route leader.
+                 * @member {number} leader
+                 * @memberof gaios.client.v1.Route
+                 * @instance
+                 */
+                Route.prototype.leader = 0;
+
+                /**
+                 * Route members.
+                 * @member {Array.<number>} members
+                 * @memberof gaios.client.v1.Route
+                 * @instance
+                 */
+                Route.prototype.members = $util.emptyArray;
+
+                /**
+                 * Route obstacle.
+                 * @member {string} obstacle
+                 * @memberof gaios.client.v1.Route
+                 * @instance
+                 */
+                Route.prototype.obstacle = "";
+
+                /**
+                 * Encodes the specified Route message. Does not implicitly {@link gaios.client.v1.Route.verify|verify} messages.
+                 * @function encode
+                 * @memberof gaios.client.v1.Route
+                 * @static
+                 * @param {gaios.client.v1.Route.$Properties} message Route message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Route.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.groupIdx != null && $Object.hasOwnProperty.call(message, "groupIdx") && message.groupIdx !== 0)
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.groupIdx);
+                    if (message.leader != null && $Object.hasOwnProperty.call(message, "leader") && message.leader !== 0)
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.leader);
+                    if (message.members != null && message.members.length)
+                        writer.uint32(/* id 3, wireType 2 =*/26).uint32s(message.members);
+                    if (message.obstacle != null && $Object.hasOwnProperty.call(message, "obstacle") && message.obstacle !== "")
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.obstacle);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Route message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof gaios.client.v1.Route
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {gaios.client.v1.Route & gaios.client.v1.Route.$Shape} Route
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Route.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.gaios.client.v1.Route();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.groupIdx = value;
+                                else
+                                    delete message.groupIdx;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.leader = value;
+                                else
+                                    delete message.leader;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType === 2) {
+                                    if (!(message.members && message.members.length))
+                                        message.members = [];
+                                    reader.uint32s(message.members);
+                                    continue;
+                                }
+                                if (wireType !== 0)
+                                    break;
+                                if (!(message.members && message.members.length))
+                                    message.members = [];
+                                message.members.push(reader.uint32());
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.obstacle = value;
+                                else
+                                    delete message.obstacle;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Route;
+            })();
+
+            v1.Request = (function() {
+
+                /**
+                 * Properties of a Request.
+                 * @typedef {Object} gaios.client.v1.Request.$Properties
+                 * @property {number} [id] Request id
+                 * @property {gaios.client.v1.Request.Kind} [kind] Request kind
+                 * @property {number} [groupIdx] Request groupIdx
+                 * @property {number} [smId] Request smId
+                 * @property {number} [timeoutMs] Request timeoutMs
+                 * @property {string} [name] Request name
+                 * @property {Uint8Array} [argument] Request argument
+                 * @property {string} [session] Request session
+                 * @property {number} [gid] Request gid
+                 * @property {number} [number] Request number
+                 * @property {number} [floor] Request floor
+                 * @property {string} [after] Request after
+                 * @property {number} [groups] Request groups
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a Request.
+                 * @memberof gaios.client.v1
+                 * @interface IRequest
+                 * @augments gaios.client.v1.Request.$Properties
+                 * @deprecated Use gaios.client.v1.Request.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a Request.
+                 * @typedef {gaios.client.v1.Request.$Properties} gaios.client.v1.Request.$Shape
+                 */
+
+                /**
+                 * Constructs a new Request.
+                 * @memberof gaios.client.v1
+                 * @classdesc Represents a Request.
+                 * @constructor
+                 * @param {gaios.client.v1.Request.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const Request = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * Request id.
+                 * @member {number} id
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.id = 0;
+
+                /**
+                 * Request kind.
+                 * @member {gaios.client.v1.Request.Kind} kind
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.kind = 0;
+
+                /**
+                 * Request groupIdx.
+                 * @member {number} groupIdx
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.groupIdx = 0;
+
+                /**
+                 * Request smId.
+                 * @member {number} smId
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.smId = 0;
+
+                /**
+                 * Request timeoutMs.
+                 * @member {number} timeoutMs
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.timeoutMs = 0;
+
+                /**
+                 * Request name.
+                 * @member {string} name
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.name = "";
+
+                /**
+                 * Request argument.
+                 * @member {Uint8Array} argument
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.argument = $util.newBuffer([]);
+
+                /**
+                 * Request session.
+                 * @member {string} session
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.session = "";
+
+                /**
+                 * Request gid.
+                 * @member {number} gid
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.gid = 0;
+
+                /**
+                 * Request number.
+                 * @member {number} number
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.number = 0;
+
+                /**
+                 * Request floor.
+                 * @member {number} floor
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.floor = 0;
+
+                /**
+                 * Request after.
+                 * @member {string} after
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.after = "";
+
+                /**
+                 * Request groups.
+                 * @member {number} groups
+                 * @memberof gaios.client.v1.Request
+                 * @instance
+                 */
+                Request.prototype.groups = 0;
+
+                /**
+                 * Encodes the specified Request message. Does not implicitly {@link gaios.client.v1.Request.verify|verify} messages.
+                 * @function encode
+                 * @memberof gaios.client.v1.Request
+                 * @static
+                 * @param {gaios.client.v1.Request.$Properties} message Request message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Request.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== 0)
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.id);
+                    if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== 0)
+                        writer.uint32(/* id 2, wireType 0 =*/16).int32(message.kind);
+                    if (message.groupIdx != null && $Object.hasOwnProperty.call(message, "groupIdx") && message.groupIdx !== 0)
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.groupIdx);
+                    if (message.smId != null && $Object.hasOwnProperty.call(message, "smId") && message.smId !== 0)
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.smId);
+                    if (message.timeoutMs != null && $Object.hasOwnProperty.call(message, "timeoutMs") && message.timeoutMs !== 0)
+                        writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.timeoutMs);
+                    if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.name);
+                    if (message.argument != null && $Object.hasOwnProperty.call(message, "argument") && message.argument.length)
+                        writer.uint32(/* id 7, wireType 2 =*/58).bytes(message.argument);
+                    if (message.session != null && $Object.hasOwnProperty.call(message, "session") && message.session !== "")
+                        writer.uint32(/* id 8, wireType 2 =*/66).string(message.session);
+                    if (message.gid != null && $Object.hasOwnProperty.call(message, "gid") && !$Object.is(message.gid, 0))
+                        writer.uint32(/* id 9, wireType 1 =*/73).double(message.gid);
+                    if (message.number != null && $Object.hasOwnProperty.call(message, "number") && !$Object.is(message.number, 0))
+                        writer.uint32(/* id 10, wireType 1 =*/81).double(message.number);
+                    if (message.floor != null && $Object.hasOwnProperty.call(message, "floor") && !$Object.is(message.floor, 0))
+                        writer.uint32(/* id 11, wireType 1 =*/89).double(message.floor);
+                    if (message.after != null && $Object.hasOwnProperty.call(message, "after") && message.after !== "")
+                        writer.uint32(/* id 12, wireType 2 =*/98).string(message.after);
+                    if (message.groups != null && $Object.hasOwnProperty.call(message, "groups") && message.groups !== 0)
+                        writer.uint32(/* id 13, wireType 0 =*/104).uint32(message.groups);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Request message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof gaios.client.v1.Request
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {gaios.client.v1.Request & gaios.client.v1.Request.$Shape} Request
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Request.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.gaios.client.v1.Request();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.id = value;
+                                else
+                                    delete message.id;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.int32())
+                                    message.kind = value;
+                                else
+                                    delete message.kind;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.groupIdx = value;
+                                else
+                                    delete message.groupIdx;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.smId = value;
+                                else
+                                    delete message.smId;
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.timeoutMs = value;
+                                else
+                                    delete message.timeoutMs;
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.name = value;
+                                else
+                                    delete message.name;
+                                continue;
+                            }
+                        case 7: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.bytes()).length)
+                                    message.argument = value;
+                                else
+                                    delete message.argument;
+                                continue;
+                            }
+                        case 8: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.session = value;
+                                else
+                                    delete message.session;
+                                continue;
+                            }
+                        case 9: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.gid = value;
+                                else
+                                    delete message.gid;
+                                continue;
+                            }
+                        case 10: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.number = value;
+                                else
+                                    delete message.number;
+                                continue;
+                            }
+                        case 11: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.floor = value;
+                                else
+                                    delete message.floor;
+                                continue;
+                            }
+                        case 12: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.after = value;
+                                else
+                                    delete message.after;
+                                continue;
+                            }
+                        case 13: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.groups = value;
+                                else
+                                    delete message.groups;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                /**
+                 * Kind enum.
+                 * @name gaios.client.v1.Request.Kind
+                 * @enum {number}
+                 * @property {number} KIND_UNSPECIFIED=0 KIND_UNSPECIFIED value
+                 * @property {number} DESCRIBE=1 DESCRIBE value
+                 * @property {number} OPEN=2 OPEN value
+                 * @property {number} CLOSE=3 CLOSE value
+                 * @property {number} COMMAND=4 COMMAND value
+                 * @property {number} VIEW=5 VIEW value
+                 * @property {number} EVENTS=6 EVENTS value
+                 * @property {number} GROUPS=7 GROUPS value
+                 */
+                Request.Kind = (function() {
+                    const valuesById = $Object.create(null), values = $Object.create(valuesById);
+                    values[valuesById[0] = "KIND_UNSPECIFIED"] = 0;
+                    values[valuesById[1] = "DESCRIBE"] = 1;
+                    values[valuesById[2] = "OPEN"] = 2;
+                    values[valuesById[3] = "CLOSE"] = 3;
+                    values[valuesById[4] = "COMMAND"] = 4;
+                    values[valuesById[5] = "VIEW"] = 5;
+                    values[valuesById[6] = "EVENTS"] = 6;
+                    values[valuesById[7] = "GROUPS"] = 7;
+                    return values;
+                })();
+
+                return Request;
+            })();
+
+            v1.Answer = (function() {
+
+                /**
+                 * Properties of an Answer.
+                 * @typedef {Object} gaios.client.v1.Answer.$Properties
+                 * @property {number} [id] Answer id
+                 * @property {gaios.client.v1.Failure.$Properties} [failure] Answer failure
+                 * @property {gaios.client.v1.Answer.Status} [status] Answer status
+                 * @property {Uint8Array} [value] Answer value
+                 * @property {Array.<gaios.client.v1.Member.$Properties>} [members] Answer members
+                 * @property {string} [session] Answer session
+                 * @property {number} [gid] Answer gid
+                 * @property {Array.<Uint8Array>} [events] Answer events
+                 * @property {string} [cursor] Answer cursor
+                 * @property {number} [groups] Answer groups
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of an Answer.
+                 * @memberof gaios.client.v1
+                 * @interface IAnswer
+                 * @augments gaios.client.v1.Answer.$Properties
+                 * @deprecated Use gaios.client.v1.Answer.$Properties instead.
+                 */
+
+                /**
+                 * Shape of an Answer.
+                 * @typedef {gaios.client.v1.Answer.$Properties} gaios.client.v1.Answer.$Shape
+                 */
+
+                /**
+                 * Constructs a new Answer.
+                 * @memberof gaios.client.v1
+                 * @classdesc Represents an Answer.
+                 * @constructor
+                 * @param {gaios.client.v1.Answer.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const Answer = function (properties) {
+                    this.members = [];
+                    this.events = [];
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * Answer id.
+                 * @member {number} id
+                 * @memberof gaios.client.v1.Answer
+                 * @instance
+                 */
+                Answer.prototype.id = 0;
+
+                /**
+                 * Answer failure.
+                 * @member {gaios.client.v1.Failure} failure
+                 * @memberof gaios.client.v1.Answer
+                 * @instance
+                 */
+                Answer.prototype.failure = null;
+
+                /**
+                 * Answer status.
+                 * @member {gaios.client.v1.Answer.Status} status
+                 * @memberof gaios.client.v1.Answer
+                 * @instance
+                 */
+                Answer.prototype.status = 0;
+
+                /**
+                 * Answer value.
+                 * @member {Uint8Array} value
+                 * @memberof gaios.client.v1.Answer
+                 * @instance
+                 */
+                Answer.prototype.value = $util.newBuffer([]);
+
+                /**
+                 * Answer members.
+                 * @member {Array.<gaios.client.v1.Member>} members
+                 * @memberof gaios.client.v1.Answer
+                 * @instance
+                 */
+                Answer.prototype.members = $util.emptyArray;
+
+                /**
+                 * Answer session.
+                 * @member {string} session
+                 * @memberof gaios.client.v1.Answer
+                 * @instance
+                 */
+                Answer.prototype.session = "";
+
+                /**
+                 * Answer gid.
+                 * @member {number} gid
+                 * @memberof gaios.client.v1.Answer
+                 * @instance
+                 */
+                Answer.prototype.gid = 0;
+
+                /**
+                 * Answer events.
+                 * @member {Array.<Uint8Array>} events
+                 * @memberof gaios.client.v1.Answer
+                 * @instance
+                 */
+                Answer.prototype.events = $util.emptyArray;
+
+                /**
+                 * Answer cursor.
+                 * @member {string} cursor
+                 * @memberof gaios.client.v1.Answer
+                 * @instance
+                 */
+                Answer.prototype.cursor = "";
+
+                /**
+                 * Answer groups.
+                 * @member {number} groups
+                 * @memberof gaios.client.v1.Answer
+                 * @instance
+                 */
+                Answer.prototype.groups = 0;
+
+                /**
+                 * Encodes the specified Answer message. Does not implicitly {@link gaios.client.v1.Answer.verify|verify} messages.
+                 * @function encode
+                 * @memberof gaios.client.v1.Answer
+                 * @static
+                 * @param {gaios.client.v1.Answer.$Properties} message Answer message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Answer.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== 0)
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.id);
+                    if (message.failure != null && $Object.hasOwnProperty.call(message, "failure"))
+                        $root.gaios.client.v1.Failure.encode(message.failure, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                    if (message.status != null && $Object.hasOwnProperty.call(message, "status") && message.status !== 0)
+                        writer.uint32(/* id 3, wireType 0 =*/24).int32(message.status);
+                    if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
+                        writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.value);
+                    if (message.members != null && message.members.length)
+                        for (let i = 0; i < message.members.length; ++i)
+                            $root.gaios.client.v1.Member.encode(message.members[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                    if (message.session != null && $Object.hasOwnProperty.call(message, "session") && message.session !== "")
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.session);
+                    if (message.gid != null && $Object.hasOwnProperty.call(message, "gid") && !$Object.is(message.gid, 0))
+                        writer.uint32(/* id 7, wireType 1 =*/57).double(message.gid);
+                    if (message.events != null && message.events.length)
+                        for (let i = 0; i < message.events.length; ++i)
+                            writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.events[i]);
+                    if (message.cursor != null && $Object.hasOwnProperty.call(message, "cursor") && message.cursor !== "")
+                        writer.uint32(/* id 9, wireType 2 =*/74).string(message.cursor);
+                    if (message.groups != null && $Object.hasOwnProperty.call(message, "groups") && message.groups !== 0)
+                        writer.uint32(/* id 10, wireType 0 =*/80).uint32(message.groups);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an Answer message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof gaios.client.v1.Answer
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {gaios.client.v1.Answer & gaios.client.v1.Answer.$Shape} Answer
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Answer.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.gaios.client.v1.Answer();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.id = value;
+                                else
+                                    delete message.id;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                message.failure = $root.gaios.client.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.int32())
+                                    message.status = value;
+                                else
+                                    delete message.status;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.bytes()).length)
+                                    message.value = value;
+                                else
+                                    delete message.value;
+                                continue;
+                            }
+                        case 5: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.members && message.members.length))
+                                    message.members = [];
+                                message.members.push($root.gaios.client.v1.Member.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 6: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.session = value;
+                                else
+                                    delete message.session;
+                                continue;
+                            }
+                        case 7: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.gid = value;
+                                else
+                                    delete message.gid;
+                                continue;
+                            }
+                        case 8: {
+                                if (wireType !== 2)
+                                    break;
+                                if (!(message.events && message.events.length))
+                                    message.events = [];
+                                message.events.push(reader.bytes());
+                                continue;
+                            }
+                        case 9: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.cursor = value;
+                                else
+                                    delete message.cursor;
+                                continue;
+                            }
+                        case 10: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.uint32())
+                                    message.groups = value;
+                                else
+                                    delete message.groups;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                /**
+                 * Status enum.
+                 * @name gaios.client.v1.Answer.Status
+                 * @enum {number}
+                 * @property {number} RESULT=0 RESULT value
+                 * @property {number} REJECTED=1 REJECTED value
+                 * @property {number} LOST=2 LOST value
+                 * @property {number} BACKLOG_FULL=3 BACKLOG_FULL value
+                 * @property {number} EARLY=4 EARLY value
+                 * @property {number} STALE=5 STALE value
+                 * @property {number} EXPIRED=6 EXPIRED value
+                 * @property {number} UNDECODABLE=7 UNDECODABLE value
+                 */
+                Answer.Status = (function() {
+                    const valuesById = $Object.create(null), values = $Object.create(valuesById);
+                    values[valuesById[0] = "RESULT"] = 0;
+                    values[valuesById[1] = "REJECTED"] = 1;
+                    values[valuesById[2] = "LOST"] = 2;
+                    values[valuesById[3] = "BACKLOG_FULL"] = 3;
+                    values[valuesById[4] = "EARLY"] = 4;
+                    values[valuesById[5] = "STALE"] = 5;
+                    values[valuesById[6] = "EXPIRED"] = 6;
+                    values[valuesById[7] = "UNDECODABLE"] = 7;
+                    return values;
+                })();
+
+                return Answer;
+            })();
+
+            v1.Member = (function() {
+
+                /**
+                 * Properties of a Member.
+                 * @typedef {Object} gaios.client.v1.Member.$Properties
+                 * @property {string} [name] Member name
+                 * @property {boolean} [isView] Member isView
+                 * @property {boolean} [takesArgument] Member takesArgument
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a Member.
+                 * @memberof gaios.client.v1
+                 * @interface IMember
+                 * @augments gaios.client.v1.Member.$Properties
+                 * @deprecated Use gaios.client.v1.Member.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a Member.
+                 * @typedef {gaios.client.v1.Member.$Properties} gaios.client.v1.Member.$Shape
+                 */
+
+                /**
+                 * Constructs a new Member.
+                 * @memberof gaios.client.v1
+                 * @classdesc Represents a Member.
+                 * @constructor
+                 * @param {gaios.client.v1.Member.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const Member = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * Member name.
+                 * @member {string} name
+                 * @memberof gaios.client.v1.Member
+                 * @instance
+                 */
+                Member.prototype.name = "";
+
+                /**
+                 * Member isView.
+                 * @member {boolean} isView
+                 * @memberof gaios.client.v1.Member
+                 * @instance
+                 */
+                Member.prototype.isView = false;
+
+                /**
+                 * Member takesArgument.
+                 * @member {boolean} takesArgument
+                 * @memberof gaios.client.v1.Member
+                 * @instance
+                 */
+                Member.prototype.takesArgument = false;
+
+                /**
+                 * Encodes the specified Member message. Does not implicitly {@link gaios.client.v1.Member.verify|verify} messages.
+                 * @function encode
+                 * @memberof gaios.client.v1.Member
+                 * @static
+                 * @param {gaios.client.v1.Member.$Properties} message Member message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Member.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                    if (message.isView != null && $Object.hasOwnProperty.call(message, "isView") && message.isView !== false)
+                        writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isView);
+                    if (message.takesArgument != null && $Object.hasOwnProperty.call(message, "takesArgument") && message.takesArgument !== false)
+                        writer.uint32(/* id 3, wireType 0 =*/24).bool(message.takesArgument);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Member message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof gaios.client.v1.Member
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {gaios.client.v1.Member & gaios.client.v1.Member.$Shape} Member
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Member.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.gaios.client.v1.Member();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.name = value;
+                                else
+                                    delete message.name;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.isView = value;
+                                else
+                                    delete message.isView;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.takesArgument = value;
+                                else
+                                    delete message.takesArgument;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Member;
+            })();
+
+            v1.Failure = (function() {
+
+                /**
+                 * Properties of a Failure.
+                 * @typedef {Object} gaios.client.v1.Failure.$Properties
+                 * @property {string} [code] Failure code
+                 * @property {string} [message] Failure message
+                 * @property {string} [outcome] Failure outcome
+                 * @property {string} [facts] Failure facts
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a Failure.
+                 * @memberof gaios.client.v1
+                 * @interface IFailure
+                 * @augments gaios.client.v1.Failure.$Properties
+                 * @deprecated Use gaios.client.v1.Failure.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a Failure.
+                 * @typedef {gaios.client.v1.Failure.$Properties} gaios.client.v1.Failure.$Shape
+                 */
+
+                /**
+                 * Constructs a new Failure.
+                 * @memberof gaios.client.v1
+                 * @classdesc Represents a Failure.
+                 * @constructor
+                 * @param {gaios.client.v1.Failure.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const Failure = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * Failure code.
+                 * @member {string} code
+                 * @memberof gaios.client.v1.Failure
+                 * @instance
+                 */
+                Failure.prototype.code = "";
+
+                /**
+                 * Failure message.
+                 * @member {string} message
+                 * @memberof gaios.client.v1.Failure
+                 * @instance
+                 */
+                Failure.prototype.message = "";
+
+                /**
+                 * Failure outcome.
+                 * @member {string} outcome
+                 * @memberof gaios.client.v1.Failure
+                 * @instance
+                 */
+                Failure.prototype.outcome = "";
+
+                /**
+                 * Failure facts.
+                 * @member {string} facts
+                 * @memberof gaios.client.v1.Failure
+                 * @instance
+                 */
+                Failure.prototype.facts = "";
+
+                /**
+                 * Encodes the specified Failure message. Does not implicitly {@link gaios.client.v1.Failure.verify|verify} messages.
+                 * @function encode
+                 * @memberof gaios.client.v1.Failure
+                 * @static
+                 * @param {gaios.client.v1.Failure.$Properties} message Failure message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Failure.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.code != null && $Object.hasOwnProperty.call(message, "code") && message.code !== "")
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.code);
+                    if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.message);
+                    if (message.outcome != null && $Object.hasOwnProperty.call(message, "outcome") && message.outcome !== "")
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.outcome);
+                    if (message.facts != null && $Object.hasOwnProperty.call(message, "facts") && message.facts !== "")
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.facts);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Failure message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof gaios.client.v1.Failure
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {gaios.client.v1.Failure & gaios.client.v1.Failure.$Shape} Failure
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Failure.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.gaios.client.v1.Failure();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.code = value;
+                                else
+                                    delete message.code;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.message = value;
+                                else
+                                    delete message.message;
+                                continue;
+                            }
+                        case 3: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.outcome = value;
+                                else
+                                    delete message.outcome;
+                                continue;
+                            }
+                        case 4: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.facts = value;
+                                else
+                                    delete message.facts;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Failure;
+            })();
+
+            return v1;
+        })();
+
+        return client;
+    })();
+
+    return gaios;
+})();
+
+export {
+  $root as default
+};

@@ -1,0 +1,158 @@
+/** Converts the requests of handles, their answers and their errors to the messages of schema/client.proto, and back. */
+
+import type { EventPage, MachineAnswer, MachineRequest, MemberDescription } from '@gaios/machine/caller';
+import type { Reply, ReplyStatus, RequestKind, SessionId } from '@gaios/machine/caller';
+import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
+import type { gaios } from '#client';
+
+export type WireRequest = gaios.client.v1.Request;
+export type WireAnswer = gaios.client.v1.Answer;
+export type RequestFields = gaios.client.v1.IRequest;
+export type AnswerFields = gaios.client.v1.IAnswer;
+
+// In the order of the schema's enums.
+const KINDS = [undefined, 'describe', 'open', 'close', 'command', 'view', 'events', 'groups'] as const;
+const STATUSES: readonly ReplyStatus[] = [
+  'result',
+  'rejected',
+  'lost',
+  'backlog-full',
+  'early',
+  'stale',
+  'expired',
+  'undecodable',
+];
+
+/** Longer than any name, session or cursor. */
+const TEXT_LENGTH_MAX = 1_024;
+/** Errors may quote an argument, and must stay small. */
+const FAILURE_TEXT_LENGTH_MAX = 8_192;
+const NO_BYTES = new Uint8Array(0);
+
+export const requestToWire = (id: number, request: MachineRequest, timeoutMs: number): RequestFields => {
+  const { groupIdx, smId } = request;
+  const kind = KINDS.indexOf(request.kind);
+  if (request.kind === 'command' && request.sequence !== undefined) {
+    const { name, argument, sequence } = request;
+    const { number, floor } = sequence;
+    const { id: session, gid } = sequence.session;
+    return { id, kind, groupIdx, smId, timeoutMs, name, argument, session, gid, number, floor };
+  }
+  if (request.kind === 'command' || request.kind === 'view')
+    return { id, kind, groupIdx, smId, timeoutMs, name: request.name, argument: request.argument };
+  const head = { id, kind, groupIdx, smId, timeoutMs };
+  if (request.kind === 'close') return { ...head, session: request.session.id, gid: request.session.gid };
+  if (request.kind === 'events') return { ...head, after: request.after ?? '' };
+  return request.kind === 'groups' ? { ...head, groups: request.groups } : head;
+};
+
+/** The service checks the values. @throws GaiosError INVALID_ARGUMENT */
+export const requestFromWire = (wire: WireRequest): MachineRequest => {
+  const { groupIdx, smId, name, session: id, gid, after } = wire;
+  const kind = KINDS[wire.kind];
+  if (kind === undefined) throw invalid(`this node knows no request of the kind ${wire.kind}`);
+  if (Math.max(name.length, id.length, after.length) > TEXT_LENGTH_MAX)
+    throw invalid(`a name, session or cursor may have ${TEXT_LENGTH_MAX} characters`);
+  if (!Number.isSafeInteger(gid)) throw invalid('the gid of a session must be an integer');
+  const argument = bytesOf(wire.argument);
+  if (kind === 'view') return { kind, groupIdx, smId, name, argument };
+  if (kind === 'command') {
+    const sequence = id === '' ? undefined : { session: { gid, id }, number: wire.number, floor: wire.floor };
+    return { kind, groupIdx, smId, name, argument, sequence };
+  }
+  if (kind === 'close') return { kind, groupIdx, smId, session: { gid, id } };
+  if (kind === 'events') return { kind, groupIdx, smId, after: after === '' ? undefined : after };
+  return kind === 'groups' ? { kind, groupIdx, smId, groups: wire.groups } : { kind, groupIdx, smId };
+};
+
+interface AnswerCodec<K extends RequestKind> {
+  toWire(id: number, answer: MachineAnswer<K>): AnswerFields;
+  fromWire(wire: WireAnswer): MachineAnswer<K>;
+}
+
+const reply = {
+  toWire: (id: number, { status, value }: Reply) => ({ id, status: STATUSES.indexOf(status), value }),
+  fromWire: ({ status, value }: WireAnswer): Reply => ({
+    status: STATUSES[status] ?? 'undecodable',
+    value: bytesOf(value),
+  }),
+};
+
+const answers: { readonly [K in RequestKind]: AnswerCodec<K> } = {
+  command: reply,
+  view: reply,
+  describe: {
+    toWire: (id, members) => ({
+      id,
+      members: members.map(({ name, kind, takesArgument }) => ({
+        name,
+        isView: kind === 'view',
+        takesArgument,
+      })),
+    }),
+    fromWire: ({ members }): MemberDescription[] =>
+      members.map(({ name, isView, takesArgument }) => ({
+        name: name ?? '',
+        kind: isView === true ? 'view' : 'command',
+        takesArgument: takesArgument === true,
+      })),
+  },
+  open: {
+    toWire: (id, session) => ({ id, session: session.id, gid: session.gid }),
+    fromWire: ({ session, gid }): SessionId => ({ gid, id: session }),
+  },
+  close: { toWire: (id) => ({ id }), fromWire: () => undefined },
+  events: {
+    toWire: (id, { events, cursor }) => ({ id, events: [...events], cursor }),
+    fromWire: ({ events, cursor }): EventPage => ({ events, cursor }),
+  },
+  groups: { toWire: (id, groups) => ({ id, groups }), fromWire: ({ groups }) => groups },
+};
+
+export const answerToWire = <K extends RequestKind>(
+  id: number,
+  kind: K,
+  answer: MachineAnswer<K>,
+): AnswerFields => answers[kind].toWire(id, answer);
+
+export const answerFromWire = <K extends RequestKind>(kind: K, wire: WireAnswer): MachineAnswer<K> =>
+  answers[kind].fromWire(wire);
+
+export const failureToWire = ({ code, message, outcome, facts }: GaiosError): gaios.client.v1.IFailure => ({
+  code,
+  message: message.slice(0, FAILURE_TEXT_LENGTH_MAX),
+  outcome: outcome ?? 'unknown',
+  facts: factsToJson(facts),
+});
+
+/** A code of a later release is passed on as it is. */
+export const failureFromWire = ({ code, message, outcome, facts }: gaios.client.v1.IFailure): GaiosError =>
+  new GaiosError(code as ErrorCode, message ?? '', {
+    outcome: outcome === 'not-executed' || outcome === 'executed' ? (outcome as Outcome) : 'unknown',
+    facts: factsFromJson(facts ?? ''),
+  });
+
+const factsToJson = (facts: object): string => {
+  try {
+    const text = JSON.stringify(facts, (_, value: unknown) =>
+      typeof value === 'bigint' ? `${value}` : value,
+    );
+    return text.length > FAILURE_TEXT_LENGTH_MAX ? '{}' : text;
+  } catch {
+    return '{}';
+  }
+};
+
+const factsFromJson = (text: string): Record<string, unknown> => {
+  try {
+    return { ...(JSON.parse(text) as object) };
+  } catch {
+    return {};
+  }
+};
+
+/** The generated code has an empty array for absent bytes. */
+const bytesOf = (bytes: Uint8Array): Uint8Array => (bytes.length === 0 ? NO_BYTES : bytes);
+
+const invalid = (detail: string): GaiosError =>
+  new GaiosError('INVALID_ARGUMENT', detail, { outcome: 'not-executed' });
