@@ -3,7 +3,7 @@
 import type { Grid, NodeRow } from 'gaios/console-data';
 import type { VNode } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { cellsOf, describe, layoutOf, moved, type Cell, type Layout } from './cells.ts';
+import { cellsOf, describe, hasTrouble, layoutOf, moved, type Cell, type Layout } from './cells.ts';
 import { whole } from './format.ts';
 import { useTheme, useWidth, type Theme } from './hooks.ts';
 import { colourOf, Swatch } from './parts.tsx';
@@ -149,7 +149,11 @@ const draw = (canvas: HTMLCanvasElement, { cells, nodes, layout, width, theme, m
     context.roundRect(x, y + side - part, side, part, share === 1 ? 6 : [0, 0, 6, 6]);
     context.fill();
   };
-  for (const [at, { groupIdx, condition, master, lag }] of cells.entries()) {
+  // Among thousands of small cells, one in trouble stands out only if the others are pale.
+  const paleness = !isLarge && cells.some(hasTrouble) ? 0.35 : 1;
+  for (const [at, cell] of cells.entries()) {
+    const { groupIdx, condition, master, lag } = cell;
+    context.globalAlpha = hasTrouble(cell) ? 1 : paleness;
     const corner = cornerOf(at);
     fill({ '+': colourOf(nodes, master), x: 'bad', '-': 'idle' }[condition], corner);
     // The bar grows with the digits of the lag. In a large cell it leaves the index readable.
@@ -158,6 +162,7 @@ const draw = (canvas: HTMLCanvasElement, { cells, nodes, layout, width, theme, m
     context.fillStyle = theme('on-node');
     context.fillText(String(groupIdx), corner[0] + side / 2, corner[1] + side / 2 + 1, side - 2);
   }
+  context.globalAlpha = 1;
   context.strokeStyle = theme('text');
   context.lineWidth = 2;
   const margin = isLarge ? 2 : 1;

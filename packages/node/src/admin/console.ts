@@ -105,7 +105,7 @@ const dataOf = async (
   path: string,
   query: URLSearchParams,
 ): Promise<Answer> => {
-  if (path === '/console/overview') return { code: 200, body: source.overview() };
+  if (path === '/console/overview') return { code: 200, body: await source.overview() };
   if (path === '/console/group') return { code: 200, body: source.group(groupOf(query)) };
   if (path !== '/console/log' && path !== '/console/values') return failure(404, 'not found');
   const entries = await source.entries(groupOf(query), path === '/console/values');

@@ -12,8 +12,10 @@ import { healthOf, isOut, type GroupHealth } from './health.ts';
 import { linksOf, nodeStateOf, type Reaches } from './reach.ts';
 import { Survey } from './survey.ts';
 
-/** An overview looks at every group, so all pages that ask within this time share one. */
-const SHARED_MS = 400;
+/** An overview looks at every group. It lets the node work after this many, or heartbeats would be late. */
+const SLICE_GROUPS = 250;
+/** All pages share an overview for this many times as long as it took to make, within these bounds. */
+const SHARED = { factor: 20, minMs: 400, maxMs: 4_000 };
 
 export type OwnStatus = Pick<NodeStatus, 'state' | 'version' | 'notices'>;
 
@@ -23,7 +25,8 @@ export class NodeConsole {
   readonly #nodeId: number;
   readonly #survey: Survey;
   readonly #events: RecentEvents;
-  #last: { readonly atMs: number; readonly overview: Overview } | undefined;
+  #shared: Promise<Overview> | undefined;
+  #sharedUntilMs = Infinity;
 
   constructor(runtime: Runtime, own: () => OwnStatus) {
     this.#runtime = runtime;
@@ -34,11 +37,18 @@ export class NodeConsole {
     runtime.telemetry.onLogged = (name, event) => this.#events.add(name, event);
   }
 
-  overview(): Overview {
-    const atMs = this.#runtime.ports.clock.monotonicMs();
-    if (this.#last === undefined || atMs - this.#last.atMs >= SHARED_MS)
-      this.#last = { atMs, overview: this.#overview(atMs) };
-    return this.#last.overview;
+  overview(): Promise<Overview> {
+    const { ports, groups } = this.#runtime;
+    const startMs = ports.clock.monotonicMs();
+    this.#survey.advance(groups.all, startMs);
+    if (this.#shared !== undefined && startMs < this.#sharedUntilMs) return this.#shared;
+    this.#sharedUntilMs = Infinity;
+    this.#shared = this.#overview().finally(() => {
+      const endMs = ports.clock.monotonicMs();
+      const { factor, minMs, maxMs } = SHARED;
+      this.#sharedUntilMs = endMs + Math.min(maxMs, Math.max(minMs, factor * (endMs - startMs)));
+    });
+    return this.#shared;
   }
 
   /** @throws GaiosError UNKNOWN_GROUP */
@@ -73,13 +83,19 @@ export class NodeConsole {
     return group;
   }
 
-  #overview(nowMs: number): Overview {
-    const { groups, options } = this.#runtime;
+  async #overview(): Promise<Overview> {
+    const { options, ports } = this.#runtime;
+    const { all } = this.#runtime.groups;
+    const here: GroupHealth[] = [];
+    let reaches = this.#reaches();
+    for (let at = 0; at < all.length; at += SLICE_GROUPS) {
+      for (const group of all.slice(at, at + SLICE_GROUPS)) here.push(this.#healthOf(group, reaches));
+      if (all.length <= SLICE_GROUPS) break;
+      await new Promise<void>((resolve) => ports.clock.defer(resolve));
+      reaches = this.#reaches();
+    }
     const { state, version, notices } = this.#own();
     const nodeId = this.#nodeId;
-    if (state === 'running') this.#survey.advance(groups.all, nowMs);
-    const reaches = this.#reaches(nowMs);
-    const here = groups.all.map((group) => this.#healthOf(group, reaches));
     const nodes = this.#nodes(here, reaches);
     const links = linksOf(
       nodes.map((node) => node.nodeId),
@@ -98,8 +114,9 @@ export class NodeConsole {
     };
   }
 
-  #reaches(nowMs: number): Reaches {
-    const { liveness } = this.#runtime;
+  #reaches(): Reaches {
+    const { liveness, ports } = this.#runtime;
+    const nowMs = ports.clock.monotonicMs();
     return (from, to) => {
       if (from === to) return true;
       if (from === this.#nodeId) return liveness.isUp(to);
@@ -133,7 +150,6 @@ export class NodeConsole {
 
   #healthOf(group: Group, reaches: Reaches): GroupHealth {
     const { state, reason } = group.state;
-    const { configuration } = group.view;
     const master = masterOf(group);
     const rows = group.members.map((member) => this.#memberRow(group, member));
     const those = (wanted: MemberRow['state']): number[] =>
@@ -149,7 +165,8 @@ export class NodeConsole {
       state,
       reason: reason && printable(reason),
       master,
-      hasQuorum: live.length === rows.length || quorumSystem(configuration).isQuorum(new Set(live)),
+      hasQuorum:
+        live.length === rows.length || quorumSystem(group.view.configuration).isQuorum(new Set(live)),
       rebuilding: those('rebuilding'),
       silent: those('silent'),
       behind: rows.flatMap(({ nodeId, progress }) => (progress?.lag ? { nodeId, lag: progress.lag } : [])),
@@ -182,8 +199,8 @@ export class NodeConsole {
   }
 }
 
-const masterOf = ({ leadership, view, isStopped }: Group): number =>
-  leadership.isKnown && !isStopped ? view.leader : 0;
+const masterOf = (group: Group): number =>
+  group.leadership.isKnown && !group.isStopped ? group.view.leader : 0;
 
 const conditionOf = (group: GroupHealth): Condition => {
   if (isOut(group)) return 'x';

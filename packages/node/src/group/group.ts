@@ -296,10 +296,15 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   get state(): StateAndReason {
     const { stopReason, executor, draining } = this;
     const [replayTo, notVoting, { self }] = [this.#replayTo, this.#notVoting, this.#shared];
-    const facts = { view: this.view, self, executor, draining, stopReason, replayTo, notVoting };
     const { isPlaced } = this.disk;
     return describeState({
-      ...facts,
+      view: this.view,
+      self,
+      executor,
+      draining,
+      stopReason,
+      replayTo,
+      notVoting,
       isPlaced,
       silent: this.#others.silent,
       foundsNothing: this.#foundsNothing,
