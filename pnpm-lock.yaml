@@ -436,6 +436,9 @@ importers:
       '@gaios/core':
         specifier: workspace:*
         version: link:../core
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
       '@gaios/master':
         specifier: workspace:*
         version: link:../master
@@ -451,6 +454,10 @@ importers:
       gaios:
         specifier: workspace:*
         version: link:../node
+    devDependencies:
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
 
   packages/transport-ws:
     dependencies:
@@ -497,21 +504,33 @@ importers:
 
   verify:
     dependencies:
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../packages/codec
       '@gaios/core':
         specifier: workspace:*
         version: link:../packages/core
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../packages/machine
       '@gaios/master':
         specifier: workspace:*
         version: link:../packages/master
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../packages/sm-base
+      '@gaios/sm-sqlite':
+        specifier: workspace:*
+        version: link:../packages/sm-sqlite
       '@gaios/testkit':
         specifier: workspace:*
         version: link:../packages/testkit
       gaios:
         specifier: workspace:*
         version: link:../packages/node
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
 
 packages:
 

@@ -102,6 +102,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/verify',
     ...BELOW_RUNTIME,
     'gaios',
+    '@gaios/sm-sqlite',
     '@gaios/testkit',
     '@gaios/testkit/cluster',
     '@gaios/testkit/sim',

@@ -14,6 +14,21 @@ type OnCall = (called: string) => void;
 
 const watched = new AsyncLocalStorage<OnCall>();
 
+/** Set during `watchSynchronously`. */
+let synchronous: OnCall | undefined;
+
+const report: OnCall = (called) => (synchronous ?? watched.getStore())?.(called);
+
+/** Within `withTraps`: as `watch`, for code that does not wait. It does not slow down every promise of the process. */
+export const watchSynchronously = <R>(onCall: OnCall, act: () => R): R => {
+  synchronous = onCall;
+  try {
+    return act();
+  } finally {
+    synchronous = undefined;
+  }
+};
+
 /** Replaces a method. Returns a function that restores the original. */
 const trapMethod = (owner: object, name: string, as: string): (() => void) => {
   const before = Object.getOwnPropertyDescriptor(owner, name);
@@ -21,7 +36,7 @@ const trapMethod = (owner: object, name: string, as: string): (() => void) => {
   if (typeof target !== 'function') return () => undefined;
   const original = target as AnyFunction & Record<string, AnyFunction>;
   const trapped = function trapped(this: unknown, ...args: never[]): unknown {
-    watched.getStore()?.(as);
+    report(as);
     return original.apply(this, args);
   };
   for (const key of Object.keys(original)) Object.assign(trapped, { [key]: original[key] });
@@ -37,17 +52,17 @@ const trapDate = (): (() => void) => {
   const Original = Date;
   const trapped = new Proxy(Original, {
     apply(target): string {
-      watched.getStore()?.('Date()');
+      report('Date()');
       return target();
     },
     construct(target, args: [], newTarget): object {
-      if (args.length === 0) watched.getStore()?.('new Date()');
+      if (args.length === 0) report('new Date()');
       return Reflect.construct(target, args, newTarget === trapped ? target : newTarget) as object;
     },
     get(target, property): unknown {
       if (property !== 'now') return Reflect.get(target, property);
       return (): number => {
-        watched.getStore()?.('Date.now');
+        report('Date.now');
         return target.now();
       };
     },

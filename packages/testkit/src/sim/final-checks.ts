@@ -8,6 +8,7 @@
 import { FinalCheckpointChecks } from './final-checkpoint-checks.ts';
 import { violated } from './checkers/violation.ts';
 import type { Clients } from './cluster/clients.ts';
+import type { Phase } from './cluster/phase.ts';
 import type { CheckpointPlan } from './workload/kv-checkpoints.ts';
 import type { SimNode } from './cluster/sim-node.ts';
 import type { World } from './world.ts';
@@ -43,14 +44,13 @@ export class FinalChecks {
     this.#groups = Array.from({ length: world.groupCount }, (_, groupIdx) => groupIdx);
   }
 
-  get phases(): readonly (readonly [string, () => void])[] {
-    return [
-      ['everything must come right', () => this.#begin()],
-      ['the power fails once more', () => this.#powerLoss()],
-      ...(this.#checkpoints === undefined
-        ? []
-        : ([['all take a checkpoint', () => this.#takeCheckpoints()]] as const)),
-    ];
+  /** `recovered` gives the steps that come between the recovery and the last power failure. */
+  *phases(recovered: () => readonly Phase[]): Iterable<Phase> {
+    yield { name: 'everything must come right', begin: () => this.#begin() };
+    yield* recovered();
+    yield { name: 'the power fails once more', begin: () => this.#powerLoss() };
+    if (this.#checkpoints !== undefined)
+      yield { name: 'all take a checkpoint', begin: () => this.#takeCheckpoints() };
   }
 
   isDone(): boolean {

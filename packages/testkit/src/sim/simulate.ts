@@ -3,20 +3,32 @@
  * second phase has no faults, and the cluster must recover completely.
  *
  * ```ts
- * const report = await simulate({ seed: 7, nodes: 3, simulatedMs: 10_000, stateMachine: () => new Bank() , workload });
- * if (report.failure) throw new Error(report.failure.message);
+ * await simulate({
+ *   seed: 7,
+ *   machines: [Counter],
+ *   clients: [({ machine, random }) => machine(Counter).add(random.below(10))],
+ *   invariant: (state) => state.total >= 0,
+ * });
  * ```
  */
 
-import type { StateMachine } from '@gaios/sm-base';
+import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import { withTraps } from '../conformance/determinism-traps.ts';
 import { Leadership, leaderlessLimitMs } from './checkers/leadership.ts';
 import { Leases } from './checkers/leases.ts';
 import type { ReadLevel } from './checkers/reads.ts';
 import { SimViolation } from './checkers/violation.ts';
 import type { CheckpointCounts } from './cluster/checkpoint-watcher.ts';
 import { clockFaultsBeyond } from './faults/clock.ts';
-import { Clients, type ClientCounts } from './cluster/clients.ts';
+import { Clients, type ClientCounts, type PlannedOperation } from './cluster/clients.ts';
+import { enoughPhases, type Minimum } from './enough.ts';
+import { errorOf } from './failure.ts';
+import type { Phase } from './cluster/phase.ts';
 import { FinalChecks } from './final-checks.ts';
+import { trueClock } from './machine/clock.ts';
+import { RealFiles } from './machine/real-files.ts';
+import type { MachineOptions, SimulatedClass } from './typed/options.ts';
+import { TypedRun } from './typed/typed-run.ts';
 import { faultRow, type Fault, type FaultKind, type FaultOptions } from './faults/faults.ts';
 import { checkpointMachines, type CheckpointPlan } from './workload/kv-checkpoints.ts';
 import { KvFile, KvMachine } from './workload/kv-machine.ts';
@@ -28,7 +40,7 @@ import type { Failure } from './cluster/watcher.ts';
 import { KvWorkload, type Workload } from './workload/workload.ts';
 import { World } from './world.ts';
 
-export interface RunOptions {
+export interface RunOptions<Class extends SimulatedClass = SimulatedClass> extends MachineOptions<Class> {
   /** Called again for each life of a node. Default: a key-value machine. */
   readonly stateMachine?: (groupIdx: number, nodeId: number, disk: number) => StateMachine | StateMachine[];
   /** Default: sets, compare-and-sets and reads of the key-value machine, checked for linearizability. */
@@ -41,9 +53,14 @@ export interface RunOptions {
   readonly forgetSupport?: boolean;
   /** Ends the first phase after this many callbacks, if its time is not over before. */
   readonly steps?: number;
+  /**
+   * The run goes on until this much has happened, and fails if it does not. For your own machines, `simulate` asks for 20
+   * operations, and with `mix: 'checkpoints'` for one checkpoint.
+   */
+  readonly atLeast?: Minimum;
 }
 
-export interface SimulateOptions extends RunOptions {
+export interface SimulateOptions<Class extends SimulatedClass = SimulatedClass> extends RunOptions<Class> {
   /** Determines every random choice. */
   readonly seed: number;
   /** Number of voters. Default: drawn from the seed, as for every option that is not given. */
@@ -58,7 +75,10 @@ export interface SimulateOptions extends RunOptions {
   readonly faults?: FaultOptions | false;
   readonly operationsPerSecond?: number;
   readonly tuning?: Scenario['tuning'];
+  /** Default: `checkpoints` with `machines`. */
   readonly mix?: Mix;
+  /** With false, a failed run of `machines` is not repeated to find a smaller one. */
+  readonly shrink?: boolean;
 }
 
 export interface SimulationReport {
@@ -88,9 +108,15 @@ export interface SimulationReport {
   readonly faults: Readonly<Partial<Record<FaultKind, number>>>;
 }
 
-export const simulate = (options: SimulateOptions): Promise<SimulationReport> => {
-  const { seed, nodes, learners, spares, groups, simulatedMs, faults, operationsPerSecond, tuning, mix } =
+const OPERATIONS_MIN = 20;
+
+/** With `machines`, rejects if a check fails. Otherwise the report has the `failure`. */
+export const simulate = async <Class extends SimulatedClass>(
+  options: SimulateOptions<Class>,
+): Promise<SimulationReport> => {
+  const { seed, nodes, learners, spares, simulatedMs, faults, operationsPerSecond, tuning, machines } =
     options;
+  const { groups = machines && 1, mix = machines && 'checkpoints' } = options;
   const given = {
     voters: nodes,
     learners,
@@ -103,7 +129,14 @@ export const simulate = (options: SimulateOptions): Promise<SimulationReport> =>
     mix,
   };
   const scenario = drawScenario({ seed, ...withoutUndefined(given) });
-  return runScenario(scenario, options);
+  const isOwn = machines !== undefined || options.stateMachine !== undefined;
+  const usual = isOwn ? { operations: OPERATIONS_MIN, checkpoints: mix === 'checkpoints' ? 1 : 0 } : {};
+  const report = await runScenario(scenario, { ...options, atLeast: { ...usual, ...options.atLeast } });
+  if (machines === undefined || report.failure === undefined) return report;
+  const { print: _, ...quiet } = options;
+  const trial = async (each: Scenario): Promise<string | undefined> =>
+    (await runScenario(each, quiet)).failure?.check;
+  throw await errorOf(scenario, report.failure, options.shrink === false ? undefined : trial);
 };
 
 /** Removes undefined options, so that they are drawn. */
@@ -112,8 +145,14 @@ const withoutUndefined = <T extends object>(given: T): { [K in keyof T]?: Exclud
     [K in keyof T]?: Exclude<T[K], undefined>;
   };
 
-export const runScenario = (scenario: Scenario, options: RunOptions = {}): Promise<SimulationReport> =>
-  new Simulation(scenario, options).run();
+export const runScenario = <Class extends SimulatedClass>(
+  scenario: Scenario,
+  options: RunOptions<Class> = {},
+): Promise<SimulationReport> => {
+  // A check gets only the states of the classes that came with it.
+  const simulation = new Simulation(scenario, options as unknown as RunOptions);
+  return options.machines === undefined ? simulation.run() : withTraps(() => simulation.run());
+};
 
 class Simulation {
   readonly #scenario: Scenario;
@@ -123,6 +162,10 @@ class Simulation {
   readonly #stepsMax: number;
   readonly #world: World;
   readonly #clients: Clients;
+  /** Set in runs of `machines`. */
+  readonly #typed: TypedRun | undefined;
+  readonly #files = new RealFiles();
+  readonly #minimum: Minimum;
   readonly #leadership = new Leadership();
   readonly #leases = new Leases();
   readonly #faults: Partial<Record<FaultKind, number>> = {};
@@ -135,9 +178,11 @@ class Simulation {
     const { seed, voters, learners, spares = 0, groups, simulatedMs, tuning } = scenario;
     this.#scenario = scenario;
     const { checkpoints } = scenario;
-    const machines = checkpoints?.machines[0]?.length ?? 1;
-    this.#plan = options.stateMachine === undefined ? checkpoints : undefined;
-    this.#workload = options.workload ?? new KvWorkload({ machines });
+    checkOptions(options);
+    const isOwn = options.stateMachine !== undefined || options.machines !== undefined;
+    this.#plan = isOwn ? undefined : checkpoints;
+    this.#minimum = options.atLeast ?? {};
+    this.#workload = options.workload ?? new KvWorkload({ machines: this.#plan?.machines[0]?.length ?? 1 });
     this.#stepsMax = options.steps ?? Infinity;
     const isBeyond = kindsOf(scenario).some((kind) => clockFaultsBeyond.includes(kind));
     this.#world = new World({
@@ -151,9 +196,12 @@ class Simulation {
       leaseReads: !isBeyond || options.trustClocks === true,
       balanceMasters: seed % 2 === 0,
       forgetsSupport: options.forgetSupport === true,
-      stateMachine:
-        options.stateMachine ??
-        (checkpoints === undefined ? kvMachines(scenario.durable ?? 0) : machinesOf(checkpoints)),
+      stateMachine: isOwn
+        ? (groupIdx, _nodeId, _disk, node) => this.#ownMachines(options, groupIdx, node)
+        : checkpoints === undefined
+          ? kvMachines(scenario.durable ?? 0)
+          : machinesOf(checkpoints),
+      started: (node, process) => this.#typed?.clients.started(node, process),
       hasFiles: checkpoints !== undefined,
       clocksGoOn: !isBeyond,
       print: options.print,
@@ -165,6 +213,8 @@ class Simulation {
       watcher,
       setTimer: (delayMs, callback) => clock.setTimer(delayMs, callback),
     });
+    const parts = { seed, options, world: this.#world, files: this.#files, counts: this.#clients.counts };
+    this.#typed = options.machines && new TypedRun(parts);
   }
 
   async run(): Promise<SimulationReport> {
@@ -176,14 +226,14 @@ class Simulation {
     } catch (error) {
       watcher.fail(error);
     }
-    this.#stop();
+    await this.#stop();
     return {
       seed: this.#scenario.seed,
       failure: watcher.failure,
       traceHash: this.#world.trace.hash,
       steps: this.#steps,
       simulatedMs: this.#world.nowMs - startMs,
-      executed: this.#world.watcher.logs.reduce((sum, _, group) => sum + watcher.operations.count(group), 0),
+      executed: this.#executed,
       clients: this.#clients.counts,
       changes: this.#world.operator.counts,
       configurations: watcher.logs.reduce((sum, { applied }) => sum + applied.length, 0),
@@ -195,12 +245,31 @@ class Simulation {
     };
   }
 
+  get #executed(): number {
+    const { logs, operations } = this.#world.watcher;
+    return logs.reduce((sum, _, groupIdx) => sum + operations.count(groupIdx), 0);
+  }
+
+  #ownMachines({ stateMachine }: RunOptions, groupIdx: number, node: SimNode): StateMachine[] {
+    const { process, checkpoints, nodeId, disks } = node;
+    const machines = [
+      this.#typed?.replicas.make(node, groupIdx) ?? stateMachine?.(groupIdx, nodeId, disks) ?? [],
+    ].flat();
+    if (process === undefined) return machines;
+    const host = { files: checkpoints.files, clock: trueClock(this.#world.clock, process) };
+    return machines.map((machine) => this.#files.adapt(machine, host));
+  }
+
+  #call(planned: PlannedOperation, at: SimNode): void {
+    (this.#typed?.clients ?? this.#clients).call(planned, at);
+  }
+
   async #underFaults(): Promise<void> {
     const { clock, watcher, nodes } = this.#world;
     const { operations, faults, simulatedMs } = this.#scenario;
     for (const node of nodes) node.boot();
     for (const planned of operations) {
-      clock.setTimer(planned.atMs, () => this.#clients.call(planned, this.#world.node(planned.nodeId)));
+      clock.setTimer(planned.atMs, () => this.#call(planned, this.#world.node(planned.nodeId)));
     }
     for (const fault of faults) clock.setTimer(fault.atMs, () => this.#begin(fault));
     this.#lookNow();
@@ -215,13 +284,20 @@ class Simulation {
     const world = this.#world;
     const { watcher } = world;
     const checks = new FinalChecks(world, this.#clients, this.#plan);
-    for (const [phase, begin] of checks.phases) {
+    for (const { name, check = 'liveness', begin, lacks, goOn } of checks.phases(() => this.#lastWork())) {
       if (watcher.failure !== undefined) return;
-      watcher.tell(0, phase);
+      watcher.tell(0, name);
       begin();
       const limitMs = world.nowMs + FinalChecks.limitMs;
-      while (watcher.failure === undefined && !checks.isDone()) {
-        if (world.nowMs >= limitMs) throw new SimViolation('liveness', checks.complaint());
+      while (watcher.failure === undefined) {
+        const isRecovered = checks.isDone();
+        const lack = lacks?.();
+        if (isRecovered && lack === undefined) break;
+        if (world.nowMs >= limitMs)
+          throw lack === undefined
+            ? new SimViolation('liveness', checks.complaint())
+            : new SimViolation(check, lack);
+        if (lack !== undefined) goOn?.();
         await this.#advance(world.nowMs + FinalChecks.pollMs, () => false);
       }
     }
@@ -232,6 +308,20 @@ class Simulation {
     watcher.check(() =>
       this.#workload.check?.(this.#clients.history, (groupIdx) => watcher.operations.history(groupIdx)),
     );
+    if (watcher.failure === undefined) await this.#typed?.check();
+  }
+
+  #lastWork(): Phase[] {
+    const { counts } = this.#clients;
+    const enough = enoughPhases({
+      world: this.#world,
+      minimum: this.#minimum,
+      lastIndex: this.#scenario.operations.reduce((last, { index }) => Math.max(last, index), 0),
+      // A workload that only reads executes nothing.
+      operations: () => this.#typed?.commands ?? (counts.proposals === 0 ? counts.reads : this.#executed),
+      call: (planned, at) => this.#call(planned, at),
+    });
+    return [...enough, ...(this.#typed?.phases ?? [])];
   }
 
   /** Runs until a point in time, a failure or a condition. */
@@ -240,9 +330,13 @@ class Simulation {
     const isOver = (): boolean => {
       this.#steps++;
       this.#lookAtLeases();
-      return watcher.failure !== undefined || ended();
+      return watcher.failure !== undefined || ended() || this.#files.isBusy;
     };
     await clock.runUntil(isOver, untilMs - clock.monotonicMs());
+    while (this.#files.isBusy) {
+      await this.#files.idle();
+      await clock.runUntil(isOver, untilMs - clock.monotonicMs());
+    }
   }
 
   #begin(fault: Fault): void {
@@ -285,10 +379,30 @@ class Simulation {
   }
 
   /** Stops all nodes, so that nothing of this run happens any more. */
-  #stop(): void {
+  async #stop(): Promise<void> {
     for (const node of this.#world.nodes) node.crash('lost');
+    await this.#files.idle();
+    this.#typed?.replicas.close();
+    this.#files.remove();
   }
 }
+
+/** Options that would be ignored make a test pass that tests nothing. @throws GaiosError INVALID_ARGUMENT */
+const checkOptions = (options: RunOptions): void => {
+  const { machines, clients = [] } = options;
+  const unfit =
+    machines === undefined
+      ? (['clients', 'performers', 'invariant', 'check'] as const)
+      : (['stateMachine', 'workload'] as const);
+  const name = unfit.find((each) => options[each] !== undefined);
+  if (name !== undefined)
+    throw new GaiosError(
+      'INVALID_ARGUMENT',
+      `\`${name}\` ${machines === undefined ? 'needs' : 'cannot be combined with'} \`machines\``,
+    );
+  if (!Array.isArray(clients) || clients.some((each) => typeof each !== 'function'))
+    throw new GaiosError('INVALID_ARGUMENT', '`clients` must be an array of functions');
+};
 
 /** Key-value machines. Unless `every` is 0, each disk and group has a file that outlives the process. */
 const kvMachines = (every: number): ((groupIdx: number, nodeId: number, disk: number) => StateMachine) => {

@@ -2,7 +2,7 @@
 
 import type { StateMachine } from '@gaios/sm-base';
 import { decodeConcluded, type Member } from '@gaios/core';
-import { optionRows, type NodeOptions, type OptionName } from 'gaios';
+import { optionRows, type Node, type NodeOptions, type OptionName } from 'gaios';
 import type { Pace } from './checkers/leadership.ts';
 import { MemoryNetwork } from '../ports/memory-transport.ts';
 import { SeededRandom } from '../ports/seeded-random.ts';
@@ -10,6 +10,7 @@ import { VirtualClock } from '../ports/virtual-clock.ts';
 import type { FaultyWorld } from './faults/fault.ts';
 import type { SimDisk } from './machine/disk.ts';
 import { Links } from './machine/links.ts';
+import type { Process } from './machine/process.ts';
 import { Operator } from './cluster/operator.ts';
 import { Roster, votersIn } from './cluster/roster.ts';
 import { losable, nodeIdsOf, type Shape } from './cluster/shape.ts';
@@ -31,6 +32,8 @@ export interface WorldOptions extends Shape {
     disk: number,
     node: SimNode,
   ) => StateMachine | StateMachine[];
+  /** Called when a node has started. */
+  readonly started?: (node: Node, process: Process) => void;
   /** Nodes have volumes for checkpoints. */
   readonly hasFiles: boolean;
   readonly clocksGoOn: boolean;
@@ -104,6 +107,7 @@ export class World implements FaultyWorld {
             [options.stateMachine(groupIdx, nodeId, node.disks, node)]
               .flat()
               .map((machine) => this.watcher.witness(node, groupIdx, machine)),
+          started: (node, process) => options.started?.(node, process),
           lost: (node) => this.#replaceLater(node),
         }),
     );

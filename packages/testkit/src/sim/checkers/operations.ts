@@ -57,10 +57,17 @@ const before = (a: Place, b: Place): boolean =>
 const name = ({ groupIdx, instanceId, batchIndex }: Place): string =>
   `${groupIdx}/${instanceId}.${batchIndex}`;
 
+/** The result of an operation that a machine's durable state contained already. */
+export const NO_RESULT = 'executed before';
+
 export class Operations {
+  /** The ids of `Machine`s. Nodes make their values themselves, so nobody announces them. */
+  readonly typed = new Set<number>();
   /** The common history of each group. */
   readonly #canonical = new Map<number, ExecutedOperation[]>();
   readonly #proposed = new Map<string, Proposed>();
+  /** The values that `Machine`s have executed. Their nonces make them unique. */
+  readonly #entries = new Set<string>();
   readonly #orders = new Map<string, number>();
   /** The number of operations in the history that each life of a replica has passed. */
   readonly #progress = new Map<string, number>();
@@ -189,6 +196,7 @@ export class Operations {
         `at ${name(operation)} nowMs is ${operation.nowMs}, but at ${name(last)} it was ${last.nowMs}`,
       );
     }
+    if (this.typed.has(operation.smId ?? 0)) return this.#extendTyped(history, operation);
     const proposed = this.#of(operation.groupIdx, operation.value);
     if (proposed.executed !== undefined) {
       violated(
@@ -199,6 +207,13 @@ export class Operations {
     if (proposed.refused) this.#refusedButExecuted(proposed);
     proposed.executed = operation;
     this.#inTurn(proposed);
+    history.push(operation);
+  }
+
+  #extendTyped(history: ExecutedOperation[], operation: ExecutedOperation): void {
+    if (this.#entries.has(operation.value))
+      violated('once', `the entry at ${name(operation)} was executed before`);
+    this.#entries.add(operation.value);
     history.push(operation);
   }
 
@@ -225,6 +240,7 @@ export class Operations {
     }
     for (const what of ['result', 'nowMs', 'state'] as const) {
       if (canonical[what] === operation[what]) continue;
+      if (operation.result === NO_RESULT && what !== 'nowMs') continue;
       violated(
         'state',
         `after ${name(operation)}, replica ${life} has a different ${what}: ${operation[what]} instead of ${canonical[what]}`,

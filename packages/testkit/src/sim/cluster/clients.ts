@@ -30,6 +30,10 @@ const AHEAD = 1_000_000;
 /** Maximum number of operations of one run. Keeps the random streams of different seeds apart. */
 const INDEX_MAX = 2 ** 20;
 
+/** Each operation has its own stream, so that removing one does not change any other. */
+export const randomOf = (seed: number, index: number): SeededRandom =>
+  new SeededRandom(seed * INDEX_MAX + index);
+
 export interface ClientCounts {
   proposals: number;
   acknowledged: number;
@@ -105,7 +109,7 @@ export class Clients {
       return;
     }
     const { groupIdx, index } = planned;
-    const operation = workload.operation(index, new SeededRandom(seed * INDEX_MAX + index));
+    const operation = workload.operation(index, randomOf(seed, index));
     const calledAt = ++this.#now;
     const open = { returnedAt: Infinity, refused: false, results: [], instanceId: 0 };
     const call: ClientCall = { groupIdx, operation, calledAt, ...open };

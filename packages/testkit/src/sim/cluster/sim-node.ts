@@ -36,6 +36,7 @@ export interface SimNodeParts {
   readonly random: SeededRandom;
   readonly watcher: Watcher;
   readonly stateMachines: (node: SimNode, groupIdx: number) => Recorder[];
+  readonly started: (node: Node, process: Process) => void;
   /** Called when the machine is lost for good, unless it gets another disk. */
   readonly lost: (node: SimNode) => void;
 }
@@ -328,6 +329,7 @@ export class SimNode {
     node.on('storageError', ({ error }) => this.#storageFailed(process, error));
     node.on('groupStopped', ({ error }) => this.#groupStopped(process, error));
     watcher.started(this, node);
+    this.#parts.started(node, process);
     node.on('copyRefused', ({ peer, reason }) => {
       if (watcher.copies.has(peer.storageId)) return;
       watcher.fail(new SimViolation('own disk', `${this.life} refuses node ${peer.nodeId}: ${reason}`));

@@ -4,15 +4,16 @@
  */
 
 import { crc32 } from 'node:zlib';
+import type { Reply } from '@gaios/machine/caller';
 import { decodePayload } from '@gaios/proto';
-import { GaiosError, type GroupWrite, type StateMachine } from '@gaios/sm-base';
+import { EXECUTED_BEFORE, GaiosError, type GroupWrite, type StateMachine } from '@gaios/sm-base';
 import type { Member } from '@gaios/core';
 import type { Node, NodeEvents, NodeStatus } from 'gaios';
 import type { UnderWay } from '../../ports/memory-disk.ts';
 import { Calls } from '../checkers/calls.ts';
 import { LogChecker } from '../checkers/log.ts';
 import { Masters } from '../checkers/masters.ts';
-import { Operations } from '../checkers/operations.ts';
+import { NO_RESULT, Operations } from '../checkers/operations.ts';
 import { Progress } from '../checkers/progress.ts';
 import { Reads } from '../checkers/reads.ts';
 import { Shipping } from '../checkers/shipping.ts';
@@ -31,6 +32,12 @@ import { Recorder, type Loaded, type RecordedExecution } from '../machine/record
 /** Converts a value of a state machine to text. Equal values give equal texts. */
 export const textOfValue = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');
 export const textOfResult = (result: unknown): string => JSON.stringify(result) ?? 'undefined';
+
+/** The same for the result of a `Machine`. */
+export const textOfReply = (reply: unknown): string => {
+  const { status, value } = reply as Reply;
+  return `${status} ${Buffer.from(value).toString('hex')}`;
+};
 
 export interface Failure {
   /** Name of the check. A shrunk run must still fail the same check. */
@@ -77,6 +84,8 @@ export class Watcher {
   /** Disks that were rolled back and are running, by storageId. */
   readonly copies = new Map<string, RolledBackDisk>();
   readonly logs: readonly LogChecker[];
+  /** The states with which machines have started, or that they have loaded. */
+  readonly loaded: (Loaded & { readonly life: string })[] = [];
   readonly #options: WatcherOptions;
   failure: Failure | undefined;
 
@@ -271,6 +280,7 @@ export class Watcher {
 
   #loaded({ nodeId }: WatchedNode, life: string, loaded: Loaded): void {
     const { groupIdx, smId, instanceId } = loaded;
+    this.loaded.push({ life, ...loaded });
     this.tell(nodeId, `machine ${smId} of group ${groupIdx} holds everything up to ${instanceId}`);
     this.check(() => this.operations.loaded(`${life}/${groupIdx}`, groupIdx, loaded));
   }
@@ -281,7 +291,8 @@ export class Watcher {
     { smId, value, context, result, state }: RecordedExecution,
   ): void {
     const { groupIdx, instanceId, batchIndex, nowMs } = context;
-    const text = textOfResult(result);
+    const textOf = this.operations.typed.has(smId) ? textOfReply : textOfResult;
+    const text = result === EXECUTED_BEFORE ? NO_RESULT : textOf(result);
     this.tell(node.nodeId, `executes ${groupIdx}/${instanceId}.${batchIndex}: ${text}`);
     this.reads.seen(groupIdx, instanceId, this.#options.nowMs());
     this.check(() => this.logs[groupIdx]?.executed(node.nodeId, instanceId, value));

@@ -11,6 +11,7 @@ import { MemoryDisk, type CommitFault, type UnderWay } from '../../ports/memory-
 import type { MemoryLogStorage } from '../../ports/memory-storage.ts';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
 import type { KvFile } from '../workload/kv-state.ts';
+import type { DatabaseFolder } from './database-folder.ts';
 import type { Process } from './process.ts';
 
 export class SimDisk extends MemoryDisk {
@@ -28,6 +29,8 @@ export class SimDisk extends MemoryDisk {
   readonly #damagedFiles = new Map<string, unknown>();
   /** State that machines keep beyond the life of their process, by group and machine. */
   readonly kept = new Map<string, KvFile>();
+  /** The same for machines on SQLite. */
+  readonly databases = new Map<string, DatabaseFolder>();
   readonly #random: SeededRandom;
   readonly #written: (writes: readonly GroupWrite[]) => void;
 
@@ -59,6 +62,7 @@ export class SimDisk extends MemoryDisk {
     if (!(copy instanceof SimDisk)) return copy;
     if (copy.volume !== undefined) this.volume?.copyTo(copy.volume);
     for (const [name, file] of this.kept) copy.kept.set(name, file.copy());
+    for (const [name, folder] of this.databases) copy.databases.set(name, folder.copy());
     for (const path of this.#damagedFiles.keys()) {
       if (this.isDamaged(path)) copy.#damagedFiles.set(path, copy.volume?.find(path));
     }

@@ -1,5 +1,6 @@
 /** Wraps a user's state machine, and reports its inputs, results and states to the checkers. */
 
+import { REPLICA, replicaOf } from '@gaios/machine';
 import { isSnapshotMachine, StateMachine, type ExecuteContext } from '@gaios/sm-base';
 import { hashOf } from '../checkers/trace.ts';
 
@@ -33,10 +34,12 @@ const forwarded = [
   'query',
   'executeForCheckpoint',
   'executeBatchForCheckpoint',
+  'pinCheckpointState',
   'lockCheckpointState',
   'unlockCheckpointState',
   'getCheckpointState',
   'removeGroup',
+  'setAsideGroup',
   'stateHash',
 ] as const satisfies readonly (keyof StateMachine)[];
 
@@ -63,6 +66,8 @@ export class Recorder extends StateMachine {
     this.smId = inner.smId;
     this.inner = inner;
     this.#listener = listener;
+    const replica = replicaOf(inner);
+    if (replica !== undefined) Object.defineProperty(this, REPLICA, { value: () => replica });
     if (inner.executeBatch !== undefined) {
       this.executeBatch = (values, contexts) => this.#executeBatch(values, contexts);
     }

@@ -1,0 +1,45 @@
+/** Turns a failed run of users' machines into an error that says how to repeat it, with as little as it takes to fail. */
+
+import type { Failure } from './cluster/watcher.ts';
+import { TOO_LITTLE } from './enough.ts';
+import { printScenario, type Scenario } from './scenario.ts';
+import { shrink, type Trial } from './shrink.ts';
+import { DIVERGENCE_CAUSES } from './typed/replay.ts';
+
+/** A test should end with its failure, and not with its timeout. */
+const TRIALS_MAX = 40;
+
+export const errorOf = async (
+  scenario: Scenario,
+  failure: Failure,
+  trial: Trial | undefined,
+): Promise<Error> => {
+  const { check, message } = failure;
+  const lines = [`The simulation with seed ${scenario.seed} has failed.`, message];
+  if (['state', 'audit', 'checkpoint'].includes(check)) lines.push(DIVERGENCE_CAUSES);
+  const small = trial && check !== TOO_LITTLE ? await shrunk(scenario, failure, trial) : scenario;
+  if (small === scenario)
+    lines.push('The same options repeat it. Add `print: console.log` to read the trace.');
+  else {
+    const replay = `await runScenario(${printScenario(small).trimEnd()}, { ...options, print: console.log });`;
+    lines.push('This smaller run fails the same check, and prints its trace:', replay);
+  }
+  return new Error(lines.join('\n'), { cause: failure });
+};
+
+/** First tries without what came after the failure, which makes every other trial shorter. */
+const shrunk = async (scenario: Scenario, { check, atMs }: Failure, trial: Trial): Promise<Scenario> => {
+  const same: Trial = async (each) => ((await trial(each)) === check ? check : undefined);
+  const simulatedMs = Math.min(scenario.simulatedMs, Math.ceil(atMs));
+  const cut: Scenario = {
+    ...scenario,
+    simulatedMs,
+    faults: scenario.faults.filter((each) => each.atMs <= simulatedMs),
+    operations: scenario.operations.filter((each) => each.atMs <= simulatedMs),
+  };
+  const plain: Scenario = { ...cut, faults: [], learners: 0, spares: 0 };
+  const operations = plain.operations.filter(({ nodeId }) => nodeId <= plain.voters);
+  for (const start of [{ ...plain, operations }, cut])
+    if ((await same(start)) !== undefined) return shrink(start, same, { trialsMax: TRIALS_MAX });
+  return scenario;
+};

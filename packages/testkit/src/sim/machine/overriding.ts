@@ -1,0 +1,12 @@
+/** Replaces methods of a user's machine without changing the object, which the user may hand to a later process again. */
+
+import type { StateMachine } from '@gaios/sm-base';
+
+export const overriding = (machine: StateMachine, methods: Partial<StateMachine>): StateMachine =>
+  new Proxy(machine, {
+    get: (_, name): unknown => {
+      const found: unknown = Reflect.get(machine, name);
+      if (typeof found !== 'function') return found;
+      return Object.hasOwn(methods, name) ? Reflect.get(methods, name) : found.bind(machine);
+    },
+  });

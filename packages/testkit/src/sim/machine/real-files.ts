@@ -1,0 +1,105 @@
+/**
+ * Lets machines that keep real files, such as those on SQLite, take part in checkpoints. Virtual time stands still while
+ * they work, so that a run does not depend on how long that takes. Their files are copied to and from the node's volume.
+ */
+
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, posix } from 'node:path';
+import type { Clock, FileSystem, StateMachine } from '@gaios/sm-base';
+import { overriding } from './overriding.ts';
+
+/** What a machine's process has. */
+export interface FilesHost {
+  /** Undefined in runs without checkpoints. */
+  readonly files: FileSystem | undefined;
+  /** True time. Its timers enter the process. */
+  readonly clock: Clock;
+}
+
+/** How long real work takes in virtual time, ms. */
+const WORK_MS = 1;
+
+export class RealFiles {
+  #root: string | undefined;
+  #folders = 0;
+  readonly #work: Promise<unknown>[] = [];
+
+  /** The path of a temporary folder that does not exist yet. */
+  newFolder(): string {
+    this.#root ??= mkdtempSync(join(tmpdir(), 'gaios-sim-'));
+    return join(this.#root, String(++this.#folders));
+  }
+
+  /** Whether the clock must wait for `idle`. It stays true until then, however quick the work was. */
+  get isBusy(): boolean {
+    return this.#work.length > 0;
+  }
+
+  async idle(): Promise<void> {
+    while (this.isBusy) await Promise.allSettled(this.#work.splice(0));
+  }
+
+  remove(): void {
+    if (this.#root !== undefined) rmSync(this.#root, { recursive: true, force: true, maxRetries: 3 });
+  }
+
+  adapt(machine: StateMachine, { files, clock }: FilesHost): StateMachine {
+    if (machine.getCheckpointState === undefined) return machine;
+    const own = machine as Required<StateMachine>;
+    const removal: Partial<StateMachine> = {
+      removeGroup: (groupIdx) => this.#wait(clock, () => own.removeGroup(groupIdx)),
+      setAsideGroup: (groupIdx) => this.#wait(clock, () => own.setAsideGroup(groupIdx)),
+    };
+    if (files === undefined) return overriding(machine, removal);
+    return overriding(machine, {
+      ...removal,
+      getCheckpointState: async (groupIdx) => {
+        const { state, contents } = await this.#wait(clock, async () => {
+          const made = await own.getCheckpointState(groupIdx);
+          const read = made.files.map((path) => [path, readFileSync(join(made.directory, path))] as const);
+          return { state: made, contents: read };
+        });
+        const directory = `/machines/${groupIdx}-${machine.smId}`;
+        await files.remove(directory);
+        await files.makeFolder(directory);
+        for (const [path, bytes] of contents) await write(files, `${directory}/${path}`, bytes);
+        return { ...state, directory };
+      },
+      loadCheckpointState: async (groupIdx, directory, paths, instanceId) => {
+        const folder = this.newFolder();
+        mkdirSync(folder);
+        for (const path of paths) {
+          const bytes = await readAll(files, `${directory}/${path}`);
+          mkdirSync(dirname(join(folder, path)), { recursive: true });
+          writeFileSync(join(folder, path), bytes);
+        }
+        await this.#wait(clock, () => own.loadCheckpointState(groupIdx, folder, paths, instanceId));
+      },
+    });
+  }
+
+  /** The outcome reaches the process through a timer that is set now, and so always at the same point of the run. */
+  async #wait<T>(clock: Clock, work: () => T | Promise<T>): Promise<T> {
+    const passed = new Promise<void>((resolve) => void clock.setTimer(WORK_MS, resolve));
+    const done = Promise.resolve(work());
+    this.#work.push(done.catch(() => {}));
+    await passed;
+    return done;
+  }
+}
+
+const write = async (files: FileSystem, path: string, bytes: Uint8Array): Promise<void> => {
+  await files.makeFolder(posix.dirname(path));
+  const file = await files.open(path, 'create');
+  if (bytes.length > 0) await file.write(bytes, 0);
+  await file.close();
+};
+
+const readAll = async (files: FileSystem, path: string): Promise<Uint8Array> => {
+  const file = await files.open(path, 'read');
+  const bytes = new Uint8Array(await file.size());
+  for (let at = 0; at < bytes.length;) at += await file.read(bytes.subarray(at), at);
+  await file.close();
+  return bytes;
+};

@@ -1,0 +1,116 @@
+/** The objects of users' classes that the nodes get. While they run, it looks for the mistakes that users make. */
+
+import { describeEntry } from '@gaios/machine';
+import type { StateMachine } from '@gaios/sm-base';
+import { watchSynchronously } from '../../conformance/determinism-traps.ts';
+import { SeededRandom } from '../../ports/seeded-random.ts';
+import { hashOf } from '../checkers/trace.ts';
+import { SimViolation, violated } from '../checkers/violation.ts';
+import type { SimNode } from '../cluster/sim-node.ts';
+import type { Watcher } from '../cluster/watcher.ts';
+import { DatabaseFolder } from '../machine/database-folder.ts';
+import { overriding } from '../machine/overriding.ts';
+import type { RealFiles } from '../machine/real-files.ts';
+import { checkState, checkUnshared, construct, isOnSqlite, release } from './objects.ts';
+import type { MachineOptions, SimulatedClass } from './options.ts';
+
+export interface ReplicasParts {
+  readonly seed: number;
+  readonly options: MachineOptions;
+  readonly files: RealFiles;
+  readonly watcher: Watcher;
+}
+
+/** The share of starts at which a database has lost its latest transactions. */
+const LOG_LOSSES = 0.3;
+
+export const stateOf = (machine: StateMachine, groupIdx: number): string =>
+  String(hashOf(machine.stateHash?.(groupIdx) as Uint8Array));
+
+export class Replicas {
+  readonly #parts: ReplicasParts;
+  readonly #random: SeededRandom;
+  /** The latest object of each node, group and class. */
+  readonly #latest = new Map<string, StateMachine>();
+
+  constructor(parts: ReplicasParts) {
+    this.#parts = parts;
+    this.#random = new SeededRandom(parts.seed);
+  }
+
+  make(node: SimNode, groupIdx: number): StateMachine[] {
+    return (this.#parts.options.machines ?? []).map((machineClass) => {
+      const directory = isOnSqlite(machineClass)
+        ? this.#folderOf(node, `${groupIdx}/${machineClass.smId}`)
+        : '';
+      const before = this.of(node, groupIdx, machineClass);
+      if (before !== undefined) release(before);
+      const machine = construct(machineClass, directory);
+      this.#latest.set(`${node.nodeId}/${groupIdx}/${machineClass.smId}`, machine);
+      if (!isOnSqlite(machineClass))
+        this.#parts.watcher.check(() => checkUnshared(machine, construct(machineClass, '')));
+      return this.#guarded(machine, machineClass, groupIdx);
+    });
+  }
+
+  of({ nodeId }: SimNode, groupIdx: number, { smId }: SimulatedClass): StateMachine | undefined {
+    return this.#latest.get(`${nodeId}/${groupIdx}/${smId}`);
+  }
+
+  close(): void {
+    for (const machine of this.#latest.values()) release(machine);
+  }
+
+  /** Each process gets a copy, made before the last one's database is closed, since a crash does not close it. */
+  #folderOf({ disk }: SimNode, name: string): string {
+    const losesLog = this.#random.chance(LOG_LOSSES);
+    const folder = disk.databases.get(name)?.copy({ losesLog }) ?? new DatabaseFolder(this.#parts.files);
+    disk.databases.set(name, folder);
+    return folder.path;
+  }
+
+  #guarded(machine: StateMachine, machineClass: SimulatedClass, groupIdx: number): StateMachine {
+    const { watcher, options } = this.#parts;
+    const { name } = machineClass;
+    const own = machine as Required<StateMachine>;
+    const executing = <T>(values: readonly Uint8Array[], execute: () => T): T => {
+      const onCall = (called: string): void => {
+        const what = values.map((value) => textOfEntry(value)).join(', ');
+        const advice = 'use at.nowMs, or let the caller pass the value';
+        watcher.fail(new SimViolation('determinism', `${name} calls ${called} in ${what}: ${advice}`));
+      };
+      const result = watchSynchronously(onCall, execute);
+      watcher.check(() =>
+        checkState('invariant', options.invariant, machine, { machine: machineClass, groupIdx }),
+      );
+      return result;
+    };
+    return overriding(machine, {
+      execute: (value, context) => executing([value], () => own.execute(value, context)),
+      executeBatch: (values, contexts) => executing(values, () => own.executeBatch(values, contexts)),
+      query: (query, at) => {
+        // SQLite refuses the writes of a view itself.
+        if (isOnSqlite(machineClass)) return own.query(query, at);
+        const before = stateOf(machine, groupIdx);
+        try {
+          return own.query(query, at);
+        } finally {
+          watcher.check(() => {
+            if (stateOf(machine, groupIdx) === before) return;
+            violated(
+              'view',
+              `${name}.${(query as { name: string }).name} changes the state: make it a command`,
+            );
+          });
+        }
+      },
+    });
+  }
+}
+
+/** Names an operation for people. */
+export const textOfEntry = (value: Uint8Array): string => {
+  const { kind, name } = describeEntry(value);
+  if (kind === 'command') return `the command ${String(name)}`;
+  return kind === 'tick' ? 'a timer' : `an entry of the kind ${String(kind)}`;
+};
