@@ -326,9 +326,13 @@ const isDeeper = (value: unknown, levels: number): boolean =>
   value !== null &&
   (levels === 0 || Object.values(value).some((each) => isDeeper(each, levels - 1)));
 
+/** Few enough to be the arguments of one call. */
+const SLICE_BYTES = 4_096;
+
 const fromBytes = (bytes: Uint8Array): unknown => {
   let text = '';
-  for (const byte of bytes) text += String.fromCharCode(byte);
+  for (let at = 0; at < bytes.length; at += SLICE_BYTES)
+    text += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(at, at + SLICE_BYTES)) as string;
   try {
     const value: unknown = JSON.parse(text);
     return isDeeper(value, DEPTH_MAX) ? undefined : (value ?? undefined);
