@@ -1,5 +1,6 @@
 /** Runs `gaios rebalance` and `gaios drain` against a cluster on virtual time. The admin ports are called directly. */
 
+import { setMaxListeners } from 'node:events';
 import { jest } from '@jest/globals';
 import { GaiosError, type NodeOptions } from 'gaios';
 import { toJson, wireError } from '../../node/src/admin/answer.ts';
@@ -141,10 +142,12 @@ export class PlacementCluster {
     options: Partial<ExecuteOptions>,
   ): Promise<NodeShare[]> {
     const before = await survey(this.admins, mayBeDown);
+    const { signal } = new AbortController();
+    setMaxListeners(0, signal);
     const { layout } = await execute(before, plan, {
       concurrency: 4,
       timeoutMs: 60_000,
-      signal: new AbortController().signal,
+      signal,
       nowMs: () => this.cluster.clock.monotonicMs(),
       sleep: (ms) => this.sleep(ms),
       progress: (line) => void this.lines.push(line),

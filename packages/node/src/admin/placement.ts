@@ -42,6 +42,9 @@ export const foundDirectory: Action = async ({ placement, fields, signal }) => {
 export const placeMembers: Action = async ({ source, placement, fields, signal, progress }) => {
   onlyFields(fields, ['group', 'voters', 'learners', 'timeoutMs'], 'a placement');
   const groupIdx = required(fields, 'group', 0, GROUP_MAX);
+  const options = { ...timeoutOf(fields), signal };
+  // This node may not have heard yet of one that was just added.
+  await source.readBarrier(0, options);
   const nodes = source.showMembership(0).members;
   const membersOf = (name: string, role: TargetMember['role']): TargetMember[] =>
     nodeIdsOf(fields, name).map((nodeId) => {
@@ -59,7 +62,7 @@ export const placeMembers: Action = async ({ source, placement, fields, signal, 
   };
   source.on('membershipProgress', follow);
   try {
-    await offered(placement).move(groupIdx, target, { ...timeoutOf(fields), signal });
+    await offered(placement).move(groupIdx, target, options);
     return { groupIdx };
   } finally {
     source.off('membershipProgress', follow);

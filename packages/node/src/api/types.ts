@@ -563,7 +563,7 @@ export interface Membership {
   readonly members: readonly Member[];
   /** During a joint change: the members of the old configuration. */
   readonly outgoing?: readonly Member[];
-  /** Disks that have lost their binding. They are never bound again. */
+  /** Disks that have lost their binding. Only `gaios rebalance` and `gaios drain` bind one again. */
   readonly formerDisks: readonly string[];
 }
 

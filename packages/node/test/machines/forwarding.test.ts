@@ -1,5 +1,6 @@
 /** `node.machine` at a node that does not run the group. */
 
+import { setMaxListeners } from 'node:events';
 import { afterEach, expect, test } from '@jest/globals';
 import { decodePayload, encodePayload } from '@gaios/proto';
 import { encodeValue } from '@gaios/codec';
@@ -146,6 +147,7 @@ test('no more than 32 MiB wait for other nodes', async () => {
   let sent = 0;
   cluster.network.filter = ({ payload }) => payload.length < body.length || sent++ < 0;
   const stop = new AbortController();
+  setMaxListeners(0, stop.signal);
   const added = Array.from({ length: 36 }, () =>
     queue.add(body, { signal: stop.signal }).catch((error) => error),
   );
