@@ -38,9 +38,9 @@ export const withAdmin = (command: Command): Command =>
       '--token-file <file>',
       `file with the admin token, for read-only commands (or ${TOKEN_FILE_VARIABLE})`,
     )
-    .option('--tls-ca <file>', 'certificate authority of the nodes (PEM)')
-    .option('--tls-cert <file>', 'client certificate (PEM)')
-    .option('--tls-key <file>', 'private key of the client certificate (PEM)')
+    .option('--tls-ca <file>', 'certificate authority of the nodes (PEM; or GAIOS_TLS_CA_FILE)')
+    .option('--tls-cert <file>', 'client certificate (PEM; or GAIOS_TLS_CERT_FILE)')
+    .option('--tls-key <file>', 'private key of the client certificate (PEM; or GAIOS_TLS_KEY_FILE)')
     .option('--tls-server-name <host>', 'DNS name in the certificate of the node, if --admin has another');
 
 /** One client for each named node, in the same order. @throws CliError usage */
@@ -79,11 +79,18 @@ const credentialsOf = (flags: AdminFlags, io: CliIo): Credentials => {
   );
   const token = fileOf('token file', flags.tokenFile ?? io.env[TOKEN_FILE_VARIABLE]);
   return {
-    ...tlsOf(flags),
+    ...tlsOf(flags.tlsCa === undefined ? { ...tlsOfServer(io), ...flags } : flags),
     ...(secrets.length === 0 ? {} : { secrets }),
     ...(token === undefined ? {} : { token: tokenOf(token) }),
   };
 };
+
+/** In the environment of a server, as with `kubectl exec`, the command uses the files of that server. */
+const tlsOfServer = ({ env }: CliIo): AdminFlags => ({
+  tlsCa: env['GAIOS_TLS_CA_FILE'] ?? '',
+  tlsCert: env['GAIOS_TLS_CERT_FILE'] ?? '',
+  tlsKey: env['GAIOS_TLS_KEY_FILE'] ?? '',
+});
 
 /** A server lists several files in the same variable while its secret is changed. A name may contain a comma, too. */
 const pathsOf = (text: string): string[] => (existsSync(text) ? [text] : listed(text));

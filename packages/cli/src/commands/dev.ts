@@ -32,7 +32,7 @@ export const registerDev: Register = (parent, io) => {
   const command = parent
     .command('dev')
     .description('run three nodes on this machine, for development')
-    .argument('[module]', 'JavaScript file that exports the machines')
+    .argument('[module]', 'JavaScript file that exports the machines; default: locks, queues and maps')
     .option('--data-dir <path>', 'keep the data in this folder; default: they are deleted at the end')
     .option(
       '--port <port>',

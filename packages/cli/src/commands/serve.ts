@@ -21,7 +21,7 @@ export const registerServe: Register = (parent, io) => {
   const command = parent
     .command('serve')
     .description('run a node with the state machines that a module exports')
-    .argument('[module]', 'JavaScript file that exports the machines')
+    .argument('[module]', 'JavaScript file that exports the machines; default: locks, queues and maps')
     .option('--check', 'check the options and the module, and exit')
     // `readOptions` refuses unknown flags. Commander would suggest none that the help hides.
     .allowUnknownOption()
