@@ -1,0 +1,7 @@
+apiVersion: v2
+name: gaios
+description: Replicated state machines for Node.js
+type: application
+version: 0.1.0
+appVersion: 0.1.0
+kubeVersion: '>=1.25.0-0'

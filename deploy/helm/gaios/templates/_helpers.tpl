@@ -1,0 +1,52 @@
+{{/* The label of a pod's revision adds 11 characters to the name of a StatefulSet, and may have 63. */}}
+{{- define "gaios.name" -}}
+{{- $name := ternary .Release.Name (printf "%s-gaios" .Release.Name) (contains "gaios" .Release.Name) -}}
+{{- if or (gt (len $name) 52) (not (regexMatch "^[a-z][-a-z0-9]*$" $name)) -}}
+{{- fail "the name of the release must begin with a letter, have no dot, and have at most 46 characters" -}}
+{{- end -}}
+{{- $name -}}
+{{- end -}}
+
+{{- define "gaios.selector" -}}
+app.kubernetes.io/name: gaios
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
+{{- define "gaios.labels" -}}
+{{ include "gaios.selector" . }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
+{{- end -}}
+
+{{/* What follows the name of a pod in its DNS name. */}}
+{{- define "gaios.domain" -}}
+{{ include "gaios.name" . }}-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end -}}
+
+{{- define "gaios.probe" -}}
+httpGet:
+  path: {{ .path }}
+  port: admin
+  scheme: {{ if .Values.tls.existingSecret }}HTTPS{{ else }}HTTP{{ end }}
+timeoutSeconds: 5
+{{- end -}}
+
+{{/* Values that would give a cluster that never starts, or one that loses data. */}}
+{{- define "gaios.check" -}}
+{{- $replicas := int .Values.replicas -}}
+{{- $initial := int .Values.initialReplicas -}}
+{{- if and (gt $replicas 0) (lt $replicas $initial) -}}
+{{- fail "replicas must be 0, or at least initialReplicas. For a new cluster of another size, set both" -}}
+{{- end -}}
+{{- if and (eq $initial 1) (gt $replicas 1) (ne (toString .Values.config.bootstrap) "false") -}}
+{{- fail "a cluster that one pod has founded needs config.bootstrap=false before it grows: otherwise that pod founds another if it loses its volume" -}}
+{{- end -}}
+{{- if not (or .Values.secret.keys .Values.tls.existingSecret) -}}
+{{- fail "the nodes need secret.keys or tls.existingSecret" -}}
+{{- end -}}
+{{- range list "nodeId" "nodes" "nodePattern" "nodeCount" "dataDir" "listenAddress" "adminAddress" "adminTokenFile" "secretFile" "tls" -}}
+{{- if hasKey $.Values.config . -}}
+{{- fail (printf "config.%s is set by the chart" .) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}

@@ -1,0 +1,86 @@
+/** A real API server accepts the chart. */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect } from '@jest/globals';
+import { ServerProcess } from '../../packages/cli/test/server-process.ts';
+import { needs } from '../support/needs.ts';
+import { startApiServer } from './api-server.ts';
+import { CHART, find, helm, render, type Manifest } from './chart.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'gaios-api-server-'));
+afterAll(async () => {
+  await ServerProcess.killAll();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** Takes each branch of the templates that the defaults do not. */
+const OTHER_VALUES = Object.entries({
+  module: '/app/machines.mjs',
+  config: { groupCount: 8, tuning: { cleanLagMax: 1_000_000 } },
+  secret: { existingSecret: 'mine', keys: ['new', 'old'] },
+  tls: { existingSecret: 'certificate' },
+  persistence: { storageClass: 'fast' },
+  antiAffinity: 'preferred',
+  listenHost: '[::]',
+  imagePullSecrets: [{ name: 'registry' }],
+  extraEnv: [{ name: 'UV_THREADPOOL_SIZE', value: '8' }],
+  extraVolumes: [{ name: 'more', emptyDir: {} }],
+  extraVolumeMounts: [{ name: 'more', mountPath: '/more' }],
+  podAnnotations: { a: 'b' },
+  podLabels: { c: 'd' },
+  nodeSelector: { e: 'f' },
+  tolerations: [{ key: 'g', operator: 'Exists' }],
+  priorityClassName: 'system-cluster-critical',
+}).flatMap(([name, value]) => ['--set-json', `${name}=${JSON.stringify(value)}`]);
+
+const pathOf = ({ apiVersion, kind }: Manifest): string =>
+  `/${apiVersion === 'v1' ? 'api' : 'apis'}/${apiVersion}/namespaces/test/${kind.toLowerCase()}s`;
+
+/** The pod that the controller would make. Admission checks pods, and not their templates. */
+const podOf = ({ spec: { template } }: Manifest): Manifest => {
+  const claim = { name: 'data', persistentVolumeClaim: { claimName: 'data-gaios-0' } };
+  const spec = { ...template.spec, volumes: [...template.spec.volumes, claim] };
+  return { apiVersion: 'v1', kind: 'Pod', metadata: { ...template.metadata, name: 'gaios-0' }, spec };
+};
+
+needs('helm', 'kube-apiserver', 'etcd')(
+  'it takes the manifests strictly, and an upgrade keeps the secrets and restarts no pod for scaling',
+  async () => {
+    const api = await startApiServer(folder);
+    const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
+    expect(await api.call('/api/v1/namespaces', { metadata: { name: 'test', labels } })).toMatchObject({
+      status: 201,
+    });
+    const tryOut = (manifest: Manifest) =>
+      api.call(`${pathOf(manifest)}?dryRun=All&fieldValidation=Strict`, manifest);
+
+    for (const flags of [[], OTHER_VALUES]) {
+      const manifests = render('--namespace', 'test', ...flags);
+      const pod = podOf(find(manifests, 'StatefulSet'));
+      for (const manifest of [...manifests, pod])
+        expect(await tryOut(manifest)).toEqual({ status: 201, text: expect.any(String) });
+      // The server does refuse what it should.
+      expect((await tryOut({ ...pod, spec: { ...pod.spec, unknown: 1 } })).status).toBe(400);
+      expect((await tryOut({ ...pod, spec: { ...pod.spec, securityContext: {} } })).status).toBe(403);
+    }
+
+    const stored = async (apiVersion: string, kind: string): Promise<Manifest> =>
+      JSON.parse((await api.call(`${pathOf({ apiVersion, kind })}/gaios`)).text);
+    const upgrade = (value: string): string =>
+      helm(['upgrade', 'gaios', CHART, '--reuse-values', '--set', value], api.kubeconfig);
+    helm(['install', 'gaios', CHART], api.kubeconfig);
+    const { data } = await stored('v1', 'Secret');
+    const { template } = (await stored('apps/v1', 'StatefulSet')).spec;
+    expect(Object.keys(data)).toEqual(['admin-token', 'secret']);
+
+    expect(upgrade('replicas=5')).toContain(
+      'gaios member add 5 gaios-4.gaios-peers.test.svc.cluster.local:7100',
+    );
+    expect((await stored('apps/v1', 'StatefulSet')).spec).toMatchObject({ replicas: 5, template });
+    upgrade('secret.keys={secret-2}');
+    expect((await stored('v1', 'Secret')).data).toEqual({ ...data, 'secret-2': expect.any(String) });
+  },
+  240_000,
+);

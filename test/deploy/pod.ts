@@ -1,0 +1,117 @@
+/** Plays the kubelet for one pod: a real process, with the command, variables, probes and hook of its template. */
+
+import { request as http } from 'node:http';
+import { request as https } from 'node:https';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { GAIOS, ServerProcess } from '../../packages/cli/test/server-process.ts';
+import type { Manifest } from './chart.ts';
+
+export interface Placement {
+  readonly name: string;
+  readonly address: string;
+  /** The folder of each volume, by its name. */
+  readonly volumes: Readonly<Record<string, string>>;
+  /** The file with the names of the cluster's DNS. */
+  readonly names: string;
+}
+
+const PROBE_EVERY_MS = 100;
+
+export class Pod {
+  readonly template: Manifest;
+  readonly placement: Placement;
+  readonly process: ServerProcess;
+  /** Since when the readiness probe has passed. */
+  readySinceMs: number | undefined;
+  /** The statuses other than 200 that the startup and liveness probes got. */
+  readonly notLive: number[] = [];
+  readonly #container: Manifest;
+
+  constructor(template: Manifest, placement: Placement) {
+    this.template = template;
+    this.placement = placement;
+    [this.#container] = template.spec.containers;
+    this.process = this.exec(this.#container.command);
+    void this.#probeWhileRunning();
+  }
+
+  /** The lines of JSON that the process has printed. */
+  get lines(): Manifest[] {
+    return this.process.out
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => JSON.parse(line));
+  }
+
+  exec([program, ...args]: readonly string[]): ServerProcess {
+    if (program !== 'gaios') throw new Error(`the image has no ${program}`);
+    const { name, address, names } = this.placement;
+    return new ServerProcess([...GAIOS, ...args], {
+      ...this.#environment(),
+      NODE_OPTIONS: `--import=${new URL('pod-network.mjs', import.meta.url).href}`,
+      PLAYED_HOSTNAME: name,
+      PLAYED_ADDRESS: address,
+      PLAYED_NAMES: names,
+    });
+  }
+
+  /** The hook, then SIGTERM, and SIGKILL at the end of the grace period. Resolves with how hook and server ended. */
+  async terminate(): Promise<{ hook: number | string; server: number | string }> {
+    const graceMs = this.template.spec.terminationGracePeriodSeconds * 1000;
+    const timer = setTimeout(() => void this.process.signal('SIGKILL'), graceMs);
+    const hook = await this.exec(this.#container.lifecycle.preStop.exec.command).ended;
+    const server = await this.process.signal('SIGTERM');
+    clearTimeout(timer);
+    return { hook, server };
+  }
+
+  #environment(): Record<string, string> {
+    const fields: Record<string, string> = { 'metadata.name': this.placement.name };
+    const env: Record<string, string> = {};
+    for (const { name, value, valueFrom } of this.#container.env) {
+      const given: string = value ?? fields[valueFrom.fieldRef.fieldPath] ?? '';
+      const expanded = given.replaceAll(/\$\((\w+)\)/g, (whole, other) => env[other] ?? whole);
+      env[name] = expanded
+        .split(',')
+        .map((each) => this.#mounted(each))
+        .join(',');
+    }
+    return env;
+  }
+
+  /** The root file system is read-only, and has none of the pod's files. */
+  #mounted(value: string): string {
+    if (!value.startsWith('/')) return value;
+    const mount = this.#container.volumeMounts.find(({ mountPath }: Manifest) =>
+      value.startsWith(`${mountPath}/`),
+    );
+    if (mount === undefined) throw new Error(`${value} is on no volume`);
+    return this.placement.volumes[mount.name] + value.slice(mount.mountPath.length);
+  }
+
+  /** Far more often than a kubelet, so that the test takes less time and misses less. */
+  async #probeWhileRunning(): Promise<void> {
+    const { startupProbe, livenessProbe, readinessProbe } = this.#container;
+    let hasStarted = false;
+    while (!this.process.hasEnded) {
+      const live = await this.#probe(hasStarted ? livenessProbe : startupProbe);
+      if (live === 200) hasStarted = true;
+      else if (live !== undefined) this.notLive.push(live);
+      const isReady = hasStarted && (await this.#probe(readinessProbe)) === 200;
+      this.readySinceMs = isReady ? (this.readySinceMs ?? performance.now()) : undefined;
+      await sleep(isReady ? 5 * PROBE_EVERY_MS : PROBE_EVERY_MS);
+    }
+    this.readySinceMs = undefined;
+  }
+
+  /** Undefined if nothing answers. Like a kubelet, it does not verify the certificate. */
+  #probe({ httpGet: { path, port: portName, scheme } }: Manifest): Promise<number | undefined> {
+    const port = this.#container.ports.find(({ name }: Manifest) => name === portName).containerPort;
+    const options = { host: this.placement.address, port, path, agent: false, rejectUnauthorized: false };
+    return new Promise((resolve) => {
+      (scheme === 'HTTPS' ? https : http)(options, (response) => resolve(response.resume().statusCode))
+        .on('error', () => resolve(undefined))
+        .end();
+    });
+  }
+}

@@ -1,0 +1,148 @@
+/** Plays the controller of the chart's StatefulSet, with its volumes and its DNS, on addresses of 127.0.0.0/8. */
+
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { until } from '../../packages/node/test/sockets.ts';
+import { find, type Manifest } from './chart.ts';
+import { Pod } from './pod.ts';
+
+export class StatefulSet {
+  /** By ordinal. */
+  readonly pods: Pod[] = [];
+  /** Also the pods that are gone. */
+  readonly history: Pod[] = [];
+  /** How hook and server ended, for each pod that was terminated. */
+  readonly terminations: Awaited<ReturnType<Pod['terminate']>>[] = [];
+  readonly #folder: string;
+  readonly #names: Record<string, string> = {};
+  #manifests: readonly Manifest[] = [];
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  get #set(): Manifest {
+    return find(this.#manifests, 'StatefulSet');
+  }
+
+  /** Scales. `rollOut` replaces the pods whose template has changed. */
+  async apply(manifests: readonly Manifest[]): Promise<void> {
+    this.#manifests = manifests;
+    for (const manifest of manifests) this.store(manifest);
+    const { replicas, podManagementPolicy } = this.#set.spec;
+    await Promise.all(this.pods.splice(replicas).map((pod) => this.#terminate(pod)));
+    while (this.pods.length < replicas) {
+      if (podManagementPolicy !== 'Parallel') await this.#available();
+      this.#create(this.pods.length);
+    }
+  }
+
+  /** A key of a Secret keeps its first value, as the chart sees to it in a real cluster. */
+  store({ kind, metadata, data = {} }: Manifest): void {
+    for (const [key, value] of Object.entries<string>(data)) {
+      const folder = this.#made(`${kind}-${metadata.name}`);
+      const isSecret = kind === 'Secret';
+      try {
+        writeFileSync(join(folder, key), Buffer.from(value, isSecret ? 'base64' : 'utf8'), {
+          flag: isSecret ? 'wx' : 'w',
+        });
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+      }
+    }
+  }
+
+  /** From the highest ordinal down, each when all pods are available. */
+  async rollOut(): Promise<void> {
+    await this.#available();
+    for (const [ordinal, { template }] of [...this.pods.entries()].toReversed()) {
+      if (isDeepStrictEqual(template, this.#set.spec.template)) continue;
+      await this.deletePod(ordinal);
+      await this.#available();
+    }
+  }
+
+  /** @param meanwhile runs when the pod is gone, before its successor is made */
+  async deletePod(ordinal: number, meanwhile = (): void => {}): Promise<void> {
+    await this.#terminate(this.pods[ordinal]);
+    meanwhile();
+    this.#create(ordinal);
+  }
+
+  /** As when its machine fails. */
+  async killPod(ordinal: number): Promise<void> {
+    await this.pods[ordinal].process.signal('SIGKILL');
+    this.#create(ordinal);
+  }
+
+  deleteClaim(name: string): void {
+    rmSync(join(this.#folder, name), { recursive: true });
+  }
+
+  async #terminate(pod: Pod): Promise<void> {
+    this.terminations.push(await pod.terminate());
+    this.#publish(pod.placement.name, undefined);
+  }
+
+  #create(ordinal: number): void {
+    const { metadata, spec } = this.#set;
+    const name = `${metadata.name}-${ordinal}`;
+    const volumes = Object.fromEntries([
+      ...spec.volumeClaimTemplates.map((claim: Manifest) => [
+        claim.metadata.name,
+        this.#made(`${claim.metadata.name}-${name}`),
+      ]),
+      ...spec.template.spec.volumes.map((volume: Manifest) => [volume.name, this.#folderOf(volume, name)]),
+    ]);
+    // Never the address that the pod had, and if possible one that another pod had.
+    const taken = this.pods.map(({ placement }) => placement.address);
+    const address = Array.from({ length: 9 }, (_, at) => `127.0.0.${11 + at}`).find(
+      (each) => !taken.includes(each),
+    )!;
+    this.#publish(name, address);
+    this.pods[ordinal] = new Pod(spec.template, {
+      name,
+      address,
+      volumes,
+      names: join(this.#folder, 'names.json'),
+    });
+    this.history.push(this.pods[ordinal]);
+  }
+
+  #folderOf({ name, configMap, secret }: Manifest, pod: string): string {
+    if (configMap !== undefined) return join(this.#folder, `ConfigMap-${configMap.name}`);
+    return secret === undefined
+      ? this.#made(`${name}-${pod}`)
+      : join(this.#folder, `Secret-${secret.secretName}`);
+  }
+
+  #made(name: string): string {
+    mkdirSync(join(this.#folder, name), { recursive: true });
+    return join(this.#folder, name);
+  }
+
+  #publish(pod: string, address: string | undefined): void {
+    const { metadata, spec } = find(this.#manifests, 'Service', this.#set.spec.serviceName);
+    const name = `${pod}.${metadata.name}.${metadata.namespace}.svc.cluster.local`;
+    if (address === undefined) delete this.#names[name];
+    else if (spec.publishNotReadyAddresses) this.#names[name] = address;
+    const file = join(this.#folder, 'names.json');
+    writeFileSync(`${file}.new`, JSON.stringify(this.#names));
+    renameSync(`${file}.new`, file);
+  }
+
+  async #available(): Promise<void> {
+    const leastMs = this.#set.spec.minReadySeconds * 1000;
+    const isAvailable = ({ readySinceMs = Infinity }: Pod): boolean =>
+      performance.now() - readySinceMs >= leastMs;
+    const hasEnded = (): boolean => this.pods.some(({ process }) => process.hasEnded);
+    const facts = (): string =>
+      this.pods
+        .filter((pod) => !isAvailable(pod))
+        .map(({ placement, process }) => `${placement.name}:\n${process.out.slice(-3000)}${process.err}`)
+        .join('\n');
+    await until('all pods are available', () => this.pods.every(isAvailable) || hasEnded(), { facts });
+    if (hasEnded()) throw new Error(`a pod has ended:\n${facts()}`);
+  }
+}
