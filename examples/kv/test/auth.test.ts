@@ -46,7 +46,9 @@ test('requests are small before AUTH, and may be large right behind it', async (
   expect(await replies('*11\r\n')).toEqual(['-ERR Protocol error: unauthenticated multibulk length']);
   expect(await replies('*1\r\n$16385\r\n')).toEqual(['-ERR Protocol error: unauthenticated bulk length']);
   expect(await replies('x'.repeat(40_000))).toEqual(['-ERR Protocol error: too big unauthenticated request']);
-  expect((await replies('PING\r\n'.repeat(5_000))).length).toBeLessThan(5_000);
+  const flood = await replies(...Array.from({ length: 5_000 }, () => request('PING')));
+  expect(flood.length).toBeLessThan(5_000);
+  expect(new Set(flood)).toEqual(new Set(['-NOAUTH Authentication required.']));
   expect(await replies(`AUTH ${password}\r\n`, request('SET', 'large', 'x'.repeat(20_000)))).toEqual([
     '+OK',
     '+OK',

@@ -160,3 +160,10 @@ test('a node whose clock is ahead sweeps in vain only once', async () => {
   expect(await get(1, 'k')).toEqual(bulk('v'));
   expect(instances()).toBe(before + 1);
 });
+
+test('a node whose clock is behind learns the time from the log', async () => {
+  const { set, sweepFor, stores } = await start([0, -HOUR_MS, 0]);
+  await set(['k'], 60_000);
+  await sweepFor(1_000);
+  expect(stores[0].clock.nowMs(0) - stores[1].clock.nowMs(0)).toBeLessThan(2 * SWEEP_INTERVAL_MS);
+});

@@ -16,7 +16,7 @@ export type KvQuery =
   | { readonly kind: 'mget' | 'exists'; readonly keys: readonly Buffer[] }
   | { readonly kind: 'keys'; readonly pattern: Buffer }
   | { readonly kind: 'scan'; readonly pattern: Buffer; readonly position: number; readonly count: number }
-  /** `expires` counts the keys that will expire. `earliest` is the earliest deadline in the table, or null. */
+  /** `expires` counts the keys that will expire. `earliest` is null, or the earliest deadline and the recorded time. */
   | { readonly kind: 'dbsize' | 'expires' | 'earliest' };
 
 /** The reply to `scan`. */
@@ -78,7 +78,7 @@ export const answerQuery = (keys: ReadKeyspace, query: KvQuery): Reply => {
     case 'expires':
       return entries.countDeadlines(NEVER) - entries.countDeadlines(keys.nowMs);
     case 'earliest':
-      return entries.earliestMs === NEVER ? null : entries.earliestMs;
+      return entries.earliestMs === NEVER ? null : [entries.earliestMs, keys.nowMs];
     default:
       return null;
   }

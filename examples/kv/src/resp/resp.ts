@@ -150,6 +150,8 @@ export class RequestReader {
         // Most chunks are exactly one request, which needs no subarray.
         this.#arrayRead(at - pieceStart === chunk.length ? chunk : chunk.subarray(pieceStart, at));
         pieceStart = at;
+        // The receiver may have called `stop`.
+        if (!this.#isAtStart()) break;
       }
     }
     if (at === pieceStart) return at;

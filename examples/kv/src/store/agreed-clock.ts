@@ -15,7 +15,7 @@ export class AgreedClock {
     return this.#wallMs() + (this.#correctionsMs[groupIdx] ?? 0);
   }
 
-  /** An operation that was proposed at the estimate `sentMs` has just returned with the time `agreedMs`. */
+  /** An operation has had the time `agreedMs`, at some moment between the estimate `sentMs` and now. */
   observe(groupIdx: number, { sentMs, agreedMs }: { sentMs: number; agreedMs: number }): void {
     const plausibleMs = Math.min(Math.max(agreedMs, sentMs), this.nowMs(groupIdx));
     this.#correctionsMs[groupIdx] = (this.#correctionsMs[groupIdx] ?? 0) + agreedMs - plausibleMs;

@@ -52,8 +52,11 @@ export class Sweeper {
   }
 
   async #isDue(groupIdx: number, upToMs: number): Promise<boolean> {
-    const earliestMs = await this.#store.readLocal(groupIdx, { kind: 'earliest' });
-    if (typeof earliestMs !== 'number' || this.#stopped) return false;
+    const found = await this.#store.readLocal(groupIdx, { kind: 'earliest' });
+    if (found === null || this.#stopped) return false;
+    const [earliestMs, recordedMs] = found as readonly [number, number];
+    // This is how a node learns that its clock is behind, since it would never propose a sweep.
+    this.#store.clock.observe(groupIdx, { sentMs: 0, agreedMs: recordedMs });
     return earliestMs + (this.#node.holdsLease(groupIdx) ? 0 : SWEEP_GRACE_MS) <= upToMs;
   }
 }
