@@ -86,15 +86,13 @@ export class NodeConsole {
   async #overview(): Promise<Overview> {
     const { options, ports } = this.#runtime;
     const { all } = this.#runtime.groups;
-    const here: GroupHealth[] = [];
-    let reaches = this.#reaches();
-    for (let at = 0; at < all.length; at += SLICE_GROUPS) {
-      for (const group of all.slice(at, at + SLICE_GROUPS)) here.push(this.#healthOf(group, reaches));
-      if (all.length <= SLICE_GROUPS) break;
-      await new Promise<void>((resolve) => ports.clock.defer(resolve));
-      reaches = this.#reaches();
-    }
     const { state, version, notices } = this.#own();
+    const here: GroupHealth[] = [];
+    const reaches = this.#reaches();
+    for (let at = 0; at < all.length; at += SLICE_GROUPS) {
+      await new Promise<void>((resolve) => ports.clock.defer(resolve));
+      for (const group of all.slice(at, at + SLICE_GROUPS)) here.push(this.#healthOf(group, reaches));
+    }
     const nodeId = this.#nodeId;
     const nodes = this.#nodes(here, reaches);
     const links = linksOf(
@@ -116,11 +114,10 @@ export class NodeConsole {
 
   #reaches(): Reaches {
     const { liveness, ports } = this.#runtime;
-    const nowMs = ports.clock.monotonicMs();
     return (from, to) => {
       if (from === to) return true;
       if (from === this.#nodeId) return liveness.isUp(to);
-      return liveness.isUp(from) ? liveness.support.supports(from, to, nowMs) : undefined;
+      return liveness.isUp(from) ? liveness.support.supports(from, to, ports.clock.monotonicMs()) : undefined;
     };
   }
 
