@@ -127,11 +127,10 @@ export class PlacementCluster {
     };
     return {
       address: `node-${nodeId}`,
-      get: (path) =>
-        ask((source, internals) => queries[path]!(source, new URLSearchParams(), internals).body),
+      get: (path) => ask((source, internals) => queries[path](source, new URLSearchParams(), internals).body),
       post: (path, fields, { signal, onProgress: progress = () => {} }) =>
         ask((source, internals) =>
-          actions[path]!({ ...internals, source, fields, signal, progress } as never),
+          actions[path]({ ...internals, source, fields, signal, progress } as never),
         ),
     };
   }

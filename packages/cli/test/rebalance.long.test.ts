@@ -25,9 +25,9 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-const answerOf = async (child: ChildProcess): Promise<any> => (await once(child, 'message'))[0].answer;
+const answerOf = async (child: ChildProcess) => (await once(child, 'message'))[0].answer;
 
-const tell = (nodes: readonly ChildProcess[], order: string): Promise<any[]> =>
+const tell = (nodes: readonly ChildProcess[], order: string) =>
   Promise.all(nodes.map((child) => child.send(order) && answerOf(child)));
 
 const run = async (...args: (string | number)[]): Promise<string> => {
@@ -91,6 +91,7 @@ test('six nodes are rebalanced and one is drained, under load and with interrupt
     last: expect.stringContaining('run the command again'),
   });
   expect(await run('rebalance', '--replicas', 3, '--concurrency', 8)).toBe(even);
+  await run('ready', '--wait', 60);
   // Twelve each, and the three nodes that do not vote in group 0 follow it.
   const running = (await tell(nodes, 'groups')).map(({ length }) => length);
   expect(running.toSorted((a, b) => a - b)).toEqual([12, 12, 12, 13, 13, 13]);

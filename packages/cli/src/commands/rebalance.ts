@@ -49,10 +49,11 @@ export const registerDrain: Register = (parent, io) => {
   const drain = parent
     .command('drain')
     .description('move all replicas and masters of a node to the others')
-    .argument('<node...>', 'ids of the nodes to empty; they may be down', (text, before: number[] = []) => [
-      ...before,
-      nodeId(text),
-    ])
+    .argument(
+      '<node...>',
+      'ids of the nodes to empty; they may be down',
+      (text: string, before: readonly number[] | undefined) => [...(before ?? []), nodeId(text)],
+    )
     .action(async (nodeIds: readonly number[], flags: Flags) => {
       const before = await survey(clientsOf(flags, io), nodeIds);
       await carryOut(before, (layout) => planDrain(layout, nodeIds), flags, io);

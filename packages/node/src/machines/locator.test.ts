@@ -4,7 +4,7 @@ import { Locator, type LocatorParts } from './locator.ts';
 const member = (nodeId: number, role = 'voter'): unknown => ({ nodeId, address: `a:${nodeId}`, role });
 
 /** Node 9 asks about group 1. */
-const locatorOf = ({ group, state = 'live', down = [] }: Record<string, any> = {}): Locator =>
+const locatorOf = ({ group = undefined, state = 'live', down = [] as number[] } = {}): Locator =>
   new Locator({
     nodeId: 9,
     groups: { at: () => group },

@@ -5,7 +5,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { decodePayload, encodePayload } from '@gaios/proto';
 import { encodeValue } from '@gaios/codec';
 import { TestCluster } from '@gaios/testkit/cluster';
-import type { Handle } from 'gaios';
+import type { CallError, Handle } from 'gaios';
 import { decodeError, decodeRequest, encodeError } from '../../src/machines/forward-codec.ts';
 import { Queue } from './queue.ts';
 
@@ -41,7 +41,8 @@ test('commands run once and in call order, and results, rejections and errors co
   const [far, near] = await cluster.complete(
     Promise.all([queue, here].map((each) => each.take(-1).catch((error: Error) => error))),
   );
-  expect(far).toMatchObject({ ...near, message: (near as Error).message, outcome: 'not-executed' });
+  const { code, message, facts } = near as CallError;
+  expect(far).toMatchObject({ code, message, facts, outcome: 'not-executed' });
   const unknown = cluster.node(4).machine(Queue, { groupIdx: 7 }).size();
   await expect(cluster.complete(unknown)).rejects.toMatchObject({ code: 'UNKNOWN_GROUP' });
 });

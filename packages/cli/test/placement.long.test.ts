@@ -1,4 +1,4 @@
-/** `gaios rebalance` and `gaios drain` on virtual time, while commands are interrupted and nodes crash. */
+/** `gaios rebalance` and `gaios drain` on virtual time, also while commands are interrupted and nodes crash. */
 
 import { afterEach, expect, test } from '@jest/globals';
 import { Queue } from '../../node/test/machines/queue.ts';
@@ -10,6 +10,64 @@ const GROUPS = 4;
 let world: PlacementCluster;
 
 afterEach(() => world.close());
+
+const counts = (shares: readonly { replicas: number; masters: number }[]): string[] =>
+  shares.map(({ replicas, masters }) => `${replicas}/${masters}`);
+
+test('replicas return to nodes that have left their group, and stay where they are over a restart', async () => {
+  world = await PlacementCluster.start({ voters: 4, groupCount: 4 });
+  const { cluster } = world;
+  for (const groupIdx of upTo(4, 0)) await world.append(groupIdx, `first of ${groupIdx}`);
+  expect(counts(await world.complete(world.rebalance(3)))).toEqual(['3/1', '3/1', '3/1', '3/1']);
+  expect(cluster.nodeIds.flatMap((nodeId) => world.groupsAt(nodeId))).toHaveLength(4 + 3 * 3);
+  const drained = await world.complete(world.drain([4]));
+  expect(drained.map(({ replicas }) => replicas)).toEqual([4, 4, 4, 0]);
+  for (const nodeId of cluster.nodeIds) cluster.crash(nodeId);
+  await cluster.startAll();
+  await cluster.waitForLeaders();
+  expect(world.groupsAt(4)).toEqual([0]);
+  expect(cluster.disk(4).peek(1).meta).toBeUndefined();
+  for (const nodeId of [1, 2, 3]) {
+    for (const groupIdx of upTo(4, 0))
+      expect(await world.logAt(nodeId, groupIdx)).toEqual([`first of ${groupIdx}`]);
+    expect(cluster.node(nodeId).readiness()).toEqual({ ready: true, reasons: [] });
+  }
+});
+
+test('a new node runs only what it gets, also if the directory is older than the node', async () => {
+  world = await PlacementCluster.start({ groupCount: 4 });
+  await world.complete(world.cluster.node(1).createGroup({ groupIdx: 9, members: [1, 2, 3], kind: 'rare' }));
+  await world.add([4], { groupKinds: [], zone: 'b\n' });
+  await world.complete(world.rebalance(3));
+  const { groups, nodes } = await world.layout();
+  const own = groups.filter(({ groupIdx, voters }) => groupIdx === 0 || voters.includes(4));
+  expect(world.groupsAt(4)).toEqual(own.map(({ groupIdx }) => groupIdx));
+  expect(world.groupsAt(4)).not.toContain(9);
+  expect(nodes[3]).toEqual({ nodeId: 4, zone: 'b', kinds: [] });
+  expect(world.cluster.node(4).readiness().ready).toBe(true);
+});
+
+test('balanceMasters leaves the masters where they were put', async () => {
+  const node = { balanceMasters: true, tuning: { balanceAfterMs: 500 } };
+  world = await PlacementCluster.start({ voters: 4, groupCount: 8, node });
+  await world.cluster.advance(2_000);
+  expect(counts(await world.complete(world.rebalance(2)))).toEqual(['4/2', '4/2', '4/2', '4/2']);
+  const placed = await world.layout();
+  await world.cluster.advance(10_000);
+  expect(await world.layout()).toEqual(placed);
+});
+
+test('a node that is down can be drained, and any other must answer', async () => {
+  world = await PlacementCluster.start({ voters: 4, groupCount: 4 });
+  await world.complete(world.rebalance(3));
+  world.crash(4);
+  await expect(world.rebalance(3)).rejects.toThrow('no answer from node 4');
+  await expect(world.drain([3, 4])).rejects.toThrow('needs 3 nodes, and only 2 can run it');
+  const drained = await world.complete(world.drain([4]));
+  expect(drained.map(({ replicas }) => replicas)).toEqual([4, 4, 4, 0]);
+  await world.complete(world.cluster.boot(4));
+  await world.cluster.until('node 4 has noticed', () => world.groupsAt(4).length === 1);
+});
 
 test.each(['prepare', 'enterJoint'])(
   'a command that is interrupted after %s is completed by the next',
