@@ -14,6 +14,7 @@ import { Access, type Peer } from './access.ts';
 import { Backend } from './backend.ts';
 import { Buffers } from './buffers.ts';
 import { ClientConnection, type ConnectionParts } from './connection.ts';
+import { HttpApi } from './http-api.ts';
 import { attach, listen, makeServer, pathOf, tlsOf } from './server.ts';
 import { Sockets } from './sockets.ts';
 import { WebSockets } from './websockets.ts';
@@ -83,10 +84,11 @@ export class ClientPort {
     const sockets = new Sockets(this.#runtime.options.tuning.clientConnectionsMax);
     const parts = { ...this.#parts, sockets, buffers: new Buffers(), accept: this.#accept };
     const webSockets = new WebSockets(parts);
+    const http = new HttpApi({ ...parts, timeoutMs: this.#runtime.options.tuning.timeoutMs });
     this.#tls = options.tls && tlsOf(options.tls, ports.clock);
     const server = options.server ?? makeServer(options, this.#tls, sockets);
     const detach = attach(server, pathOf(options), sockets, {
-      request: (_request, response) => void response.writeHead(426).end(),
+      request: (request, response, rest) => void http.respond(request, response, rest),
       upgrade: (request, socket, head) => webSockets.upgrade(request, socket, head),
     });
     const listening = (): void => this.#announce(this.#urlOf(server));

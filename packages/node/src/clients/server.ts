@@ -28,6 +28,8 @@ export interface Handlers {
 /** How often Node checks for requests that take too long, ms. */
 const CHECK_MS = 1_000;
 
+const TAKEN = new Set(['request', 'checkContinue', 'upgrade']);
+
 /** Without a slash at its end. */
 export const pathOf = ({ path, server }: ClientsOptions): string =>
   (path ?? (server === undefined ? '' : '/gaios')).replace(/\/$/, '');
@@ -49,12 +51,12 @@ export const attach = (server: Server, path: string, sockets: Sockets, handlers:
   server.on('upgrade', others);
   server.emit = (event: string, ...parameters: unknown[]): boolean => {
     const [request, second, head] = parameters as [IncomingMessage, unknown, Buffer];
-    const rest =
-      isAttached && (event === 'request' || event === 'upgrade') ? restOf(request, path) : undefined;
+    const rest = isAttached && TAKEN.has(event) ? restOf(request, path) : undefined;
     if (rest === undefined) return emit(event, ...parameters);
     if (!sockets.add(request.socket)) return true;
-    if (event === 'request') handlers.request(request, second as ServerResponse, rest);
-    else handlers.upgrade(request, second as Socket, head);
+    if (event === 'checkContinue') (second as ServerResponse).writeContinue();
+    if (event === 'upgrade') handlers.upgrade(request, second as Socket, head);
+    else handlers.request(request, second as ServerResponse, rest);
     return true;
   };
   return () => {

@@ -1,0 +1,182 @@
+/** Commands and views as JSON, and `watch` as server-sent events (docs/clients.md, "HTTP"). There are no sessions here. */
+
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import { decodeState, encodeValue } from '@gaios/codec';
+import { formatCursor, isRejection, parseCursor, resultOf } from '@gaios/machine/caller';
+import type { MachineAnswer, MachineRequest, RequestKind } from '@gaios/machine/caller';
+import { GaiosError, type Clock } from '@gaios/sm-base';
+import type { ClientIdentity } from '../api/client-types.ts';
+import { reasonOf } from '../util/errors.ts';
+import type { Access } from './access.ts';
+import { bytesOf, overloaded, type Backend } from './backend.ts';
+import type { Buffers } from './buffers.ts';
+import { errorBody, HttpExchange } from './http-exchange.ts';
+import { targetOf, type HttpTarget } from './http-target.ts';
+import { parseArgument, toJson } from './json.ts';
+import type { Sockets } from './sockets.ts';
+
+export interface HttpApiParts {
+  readonly backend: Backend;
+  readonly access: Access;
+  readonly buffers: Buffers;
+  readonly sockets: Sockets;
+  readonly clock: Pick<Clock, 'setTimer'>;
+  /** For requests that name none. */
+  readonly timeoutMs: number;
+}
+
+/** Makes a request for one client. Rejects with a `GaiosError` that has an outcome. */
+type Ask = <K extends RequestKind>(
+  request: MachineRequest<K> & { readonly kind: K },
+) => Promise<MachineAnswer<K>>;
+
+const PREFLIGHT = {
+  'access-control-allow-methods': 'GET, POST',
+  'access-control-allow-headers': 'authorization, content-type, last-event-id',
+  'access-control-max-age': '600',
+};
+
+export class HttpApi {
+  readonly #parts: HttpApiParts;
+  /** The response that is being worked on, for each connection. */
+  readonly #latest = new WeakMap<Socket, ServerResponse>();
+
+  constructor(parts: HttpApiParts) {
+    this.#parts = parts;
+  }
+
+  /** `url` is what follows the path of the port. Never rejects. */
+  async respond(request: IncomingMessage, response: ServerResponse, url: string): Promise<void> {
+    const exchange = new HttpExchange(request, response, this.#parts.buffers, this.#parts.clock);
+    try {
+      await this.#respond(exchange, url);
+    } catch (thrown) {
+      const error =
+        thrown instanceof GaiosError
+          ? thrown
+          : new GaiosError('UNAVAILABLE', reasonOf(thrown), { outcome: 'unknown' });
+      if (!response.headersSent) return exchange.fail(error);
+      // Not `error`, which is the name of an EventSource's own event.
+      response.end(`event: failure\ndata: ${JSON.stringify(errorBody(error))}\n\n`);
+      await exchange.drained();
+    }
+  }
+
+  async #respond(exchange: HttpExchange, url: string): Promise<void> {
+    const { request, response } = exchange;
+    const identity = this.#admit(exchange);
+    if (identity === undefined) return void response.writeHead(204, PREFLIGHT).end();
+    const target = targetOf(url, this.#parts.timeoutMs);
+    const { machine, name, groups } = target;
+    const ask = this.#asker(identity, target.timeoutMs);
+    const isPost = request.method === 'POST';
+    const text = isPost ? await exchange.body() : target.argument;
+    const members = await ask({ kind: 'describe', ...machine });
+    const member = members.find((each) => each.name === name);
+    const allowed = { command: ['POST'], view: ['GET', 'POST'], none: ['GET'] }[member?.kind ?? 'none'];
+    if (member === undefined && name !== undefined && name !== 'watch') {
+      const known = members.map((each) => each.name);
+      throw new GaiosError(
+        'UNKNOWN_NAME',
+        `the machine has no such command or view; it has ${known.join(', ')}`,
+        { facts: { known } },
+      );
+    }
+    if (!allowed.includes(request.method ?? '')) {
+      response.setHeader('allow', allowed.join(', '));
+      return exchange.fail(new GaiosError('INVALID_ARGUMENT', `use ${allowed.join(' or ')} here`), 405);
+    }
+    if (isPost && target.argument !== undefined)
+      throw new GaiosError('INVALID_ARGUMENT', 'the argument of a POST is its body');
+    if (name === undefined) return exchange.answer(200, { members });
+    if (groups !== 0) await checkGroups(ask, target);
+    if (member === undefined) return watch(exchange, ask, target);
+    const argument = encodeValue(parseArgument(text ?? ''), { name: 'argument' });
+    const { status, value } = await ask({
+      kind: member.kind,
+      ...machine,
+      name,
+      argument,
+      sequence: undefined,
+    });
+    const result = resultOf(name, status, value);
+    if (!isRejection(result)) return exchange.answer(200, toJson({ result }) as object);
+    exchange.answer(422, { rejection: toJson({ code: result.code, details: result.details }) });
+  }
+
+  /** Undefined for a preflight, which has no token. @throws GaiosError FORBIDDEN, UNAUTHENTICATED, OVERLOADED */
+  #admit({ request, response }: HttpExchange): ClientIdentity | undefined {
+    const { access, sockets } = this.#parts;
+    const { socket, headers } = request;
+    // Each pipelined request could make the node hold an answer that nobody reads.
+    if (this.#latest.get(socket)?.writableFinished === false)
+      throw overloaded('requests must not be pipelined');
+    this.#latest.set(socket, response);
+    const why = access.whyForeign(request);
+    if (why !== undefined) throw new GaiosError('FORBIDDEN', why);
+    if (headers.origin !== undefined) response.setHeader('access-control-allow-origin', headers.origin);
+    response.setHeader('vary', 'origin');
+    if (request.method === 'OPTIONS') return undefined;
+    const [, sent] = /^Bearer +(.+)$/i.exec(headers.authorization ?? '') ?? [];
+    // Node reads headers as Latin-1, which its own clients send. Most others send UTF-8.
+    const utf8 = sent && Buffer.from(sent, 'latin1').toString();
+    const token = utf8?.includes('\uFFFD') === true ? sent : utf8;
+    const refusal = access.checkToken(token);
+    if (refusal !== undefined) throw refusal;
+    sockets.trust(socket);
+    return { ...access.peerOf(request), token };
+  }
+
+  #asker(identity: ClientIdentity, timeoutMs: number): Ask {
+    const { access, backend } = this.#parts;
+    const ask = async (request: MachineRequest): Promise<MachineAnswer> => {
+      const bytes = bytesOf(request);
+      const full = backend.admit(bytes);
+      if (full !== undefined) throw full;
+      try {
+        const refusal = await access.authorize(identity, request);
+        if (refusal !== undefined) throw refusal;
+        return await backend.request(request, timeoutMs);
+      } catch (error) {
+        throw backend.explain(error, request);
+      } finally {
+        backend.release(bytes);
+      }
+    };
+    return ask as Ask;
+  }
+}
+
+/** With another number of groups, a key would lead to a machine that does not have its data. */
+const checkGroups = async (ask: Ask, { machine: { smId }, groups }: HttpTarget): Promise<void> => {
+  const registered = await ask({ kind: 'groups', groupIdx: 0, smId, groups });
+  if (registered === groups) return;
+  const detail = `the keys of machine ${smId} are spread over ${registered} groups, and not over ${groups}`;
+  throw new GaiosError('GROUP_COUNT_DIFFERS', detail, { facts: { smId, groups, registered } });
+};
+
+/** The first page comes before the status, so that a wrong cursor gets one of its own. */
+const watch = async (
+  exchange: HttpExchange,
+  ask: Ask,
+  { machine, after: named }: HttpTarget,
+): Promise<void> => {
+  const { request, response } = exchange;
+  // An EventSource that reconnects keeps its URL, so the header counts first.
+  let after = (request.headers['last-event-id'] as string | undefined) || named;
+  while (!exchange.isOver) {
+    const { events, cursor } = await ask({ kind: 'events', ...machine, after });
+    if (!response.headersSent)
+      response.writeHead(200, { 'content-type': 'text/event-stream', 'x-accel-buffering': 'no' });
+    const last = parseCursor(cursor);
+    const messages = events.map((event, index) => {
+      const id = formatCursor({ ...last, number: last.number - events.length + index + 1 });
+      return `id: ${id}\ndata: ${JSON.stringify(toJson(decodeState(event)))}\n\n`;
+    });
+    // An id without data is no event. It tells where to go on, and keeps proxies from ending the stream.
+    response.write(messages.join('') || `id: ${cursor}\n\n`);
+    await exchange.drained();
+    after = cursor;
+  }
+};

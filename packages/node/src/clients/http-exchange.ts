@@ -1,0 +1,131 @@
+/** One HTTP request of a client and its response: reads and writes them within the bounds of the port. */
+
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { CallError } from '@gaios/machine/caller';
+import { failureToWire } from '@gaios/proto/client';
+import { GaiosError, type Clock, type ErrorCode } from '@gaios/sm-base';
+import type { Buffers, Holder } from './buffers.ts';
+import { BODY_BYTES_MAX, HELLO_MS, IDLE_MS } from './limits.ts';
+
+/** All other codes are 500. */
+const STATUSES: Partial<Record<ErrorCode, number>> = {
+  INVALID_ARGUMENT: 400,
+  NOT_ENCODABLE: 400,
+  UNAUTHENTICATED: 401,
+  FORBIDDEN: 403,
+  UNKNOWN_GROUP: 404,
+  UNKNOWN_STATE_MACHINE: 404,
+  UNKNOWN_NAME: 404,
+  GROUP_COUNT_DIFFERS: 409,
+  COMPACTED: 410,
+  FOREIGN_SESSION: 410,
+  GROUP_DRAINING: 410,
+  GROUP_DESTROYED: 410,
+  VALUE_TOO_LARGE: 413,
+  OVERLOADED: 429,
+  BACKLOG_FULL: 429,
+  UNAVAILABLE: 503,
+  NO_QUORUM: 503,
+  NOT_EXECUTED: 503,
+  TIMEOUT: 504,
+};
+
+/** An error without an outcome was thrown before anything was asked of a machine. */
+export const errorBody = (error: GaiosError): object => {
+  const { code, message, outcome, retryable } = new CallError(error, error.outcome ?? 'not-executed');
+  const facts: unknown = JSON.parse(failureToWire(error).facts ?? '{}');
+  return { error: { code, message, outcome, retryable, facts } };
+};
+
+export class HttpExchange implements Holder {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  readonly #buffers: Buffers;
+  readonly #clock: Pick<Clock, 'setTimer'>;
+  #bodyBytes = 0;
+  isOver = false;
+
+  constructor(
+    request: IncomingMessage,
+    response: ServerResponse,
+    buffers: Buffers,
+    clock: Pick<Clock, 'setTimer'>,
+  ) {
+    this.request = request;
+    this.response = response;
+    this.#buffers = buffers;
+    this.#clock = clock;
+    response.setHeader('cache-control', 'no-store').setHeader('x-content-type-options', 'nosniff');
+    response.once('close', () => {
+      this.isOver = true;
+      buffers.forget(this);
+    });
+  }
+
+  get bufferedBytes(): number {
+    return this.isOver ? 0 : this.#bodyBytes + this.response.writableLength;
+  }
+
+  drop(): void {
+    this.request.socket.destroy();
+  }
+
+  /** Rejects with VALUE_TOO_LARGE, or INVALID_ARGUMENT if it is cut off, late or no UTF-8. */
+  async body(): Promise<string> {
+    const { request } = this;
+    const chunks: Buffer[] = [];
+    await new Promise<void>((resolve, reject) => {
+      const refuse = (code: ErrorCode, detail: string): void => {
+        request.off('data', take);
+        reject(new GaiosError(code, detail));
+      };
+      const take = (chunk: Buffer): void => {
+        chunks.push(chunk);
+        this.#bodyBytes += chunk.length;
+        if (this.#bodyBytes > BODY_BYTES_MAX)
+          refuse('VALUE_TOO_LARGE', `a body may have ${BODY_BYTES_MAX} bytes`);
+        else this.#buffers.count(this);
+      };
+      const timer = this.#clock.setTimer(HELLO_MS, () => this.drop());
+      request.on('data', take).once('end', resolve);
+      request.once('close', () => {
+        timer.cancel();
+        if (!request.complete) refuse('INVALID_ARGUMENT', 'the body is cut off');
+      });
+    });
+    try {
+      return new TextDecoder('utf-8', { fatal: true }).decode(Buffer.concat(chunks));
+    } catch {
+      throw new GaiosError('INVALID_ARGUMENT', 'the body is not UTF-8');
+    }
+  }
+
+  answer(status: number, body: object): void {
+    const text = `${JSON.stringify(body)}\n`;
+    const headers = { 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) };
+    this.response.writeHead(status, headers).end(text);
+    void this.drained();
+  }
+
+  fail(error: GaiosError, status = STATUSES[error.code] ?? 500): void {
+    if (status === 401) this.response.setHeader('www-authenticate', 'Bearer');
+    // curl --retry and many proxies repeat after a 503 or 504.
+    this.answer(error.outcome === 'unknown' || error.outcome === 'executed' ? 500 : status, errorBody(error));
+  }
+
+  /** Resolves when the client has read what was written, or is gone. One that reads nothing is disconnected. */
+  async drained(): Promise<void> {
+    const { response } = this;
+    if (this.isOver || !(response.writableEnded || response.writableNeedDrain)) return;
+    const timer = this.#clock.setTimer(IDLE_MS, () => this.drop());
+    this.#buffers.count(this);
+    await new Promise<void>((resolve) => {
+      const done = (): void => {
+        response.off('drain', done).off('close', done);
+        resolve();
+      };
+      response.on('drain', done).on('close', done);
+    });
+    timer.cancel();
+  }
+}

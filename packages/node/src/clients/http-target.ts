@@ -1,0 +1,66 @@
+/** Reads what the URL of an HTTP request names: `/machines/<smId>/<name>?<parameters>`. */
+
+import { groupOfKey, type MachineTarget } from '@gaios/machine/caller';
+import { GaiosError, printable, RESERVED_SM_ID } from '@gaios/sm-base';
+import { GROUP_COUNT_MAX } from '../api/limits.ts';
+import { ATTEMPT_MS_MAX } from './limits.ts';
+
+export interface HttpTarget {
+  readonly machine: MachineTarget;
+  /** Undefined: the machine itself. */
+  readonly name: string | undefined;
+  /** 0 without a key. */
+  readonly groups: number;
+  readonly timeoutMs: number;
+  readonly argument: string | undefined;
+  readonly after: string | undefined;
+}
+
+const PARAMETERS = ['groupIdx', 'key', 'groups', 'timeoutMs', 'argument', 'after'];
+
+const invalid = (detail: string): GaiosError => new GaiosError('INVALID_ARGUMENT', detail);
+
+const integer = (name: string, text: string, least: number, most: number): number => {
+  if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
+  throw invalid(`${name} must be an integer from ${least} to ${most}`);
+};
+
+/** @throws GaiosError UNKNOWN_NAME, INVALID_ARGUMENT */
+export const targetOf = (url: string, defaultTimeoutMs: number): HttpTarget => {
+  const [, smId, name, search] = /^\/machines\/([^/?]+)(?:\/([^/?]+))?\/?(\?.*)?$/.exec(url) ?? [];
+  if (smId === undefined)
+    throw new GaiosError(
+      'UNKNOWN_NAME',
+      'this is the client port of Gaios, which serves /machines/<smId>/<name>',
+    );
+  const query = new URLSearchParams(search);
+  // A misspelt group must not mean group 0.
+  const unknown = [...query.keys()].find((each) => !PARAMETERS.includes(each));
+  if (unknown !== undefined)
+    throw invalid(`"${printable(unknown.slice(0, 80))}" is no parameter; there are ${PARAMETERS.join(', ')}`);
+  const { groupIdx, key, groups: count, timeoutMs, argument, after } = Object.fromEntries(query);
+  const hasKey = key !== undefined;
+  if (hasKey !== (count !== undefined) || (hasKey && groupIdx !== undefined))
+    throw invalid('name either groupIdx, or key and groups');
+  const groups = count === undefined ? 0 : integer('groups', count, 1, GROUP_COUNT_MAX);
+  return {
+    machine: {
+      smId: integer('smId', smId, 1, RESERVED_SM_ID - 1),
+      groupIdx: hasKey ? groupOfKey(key, groups) : integer('groupIdx', groupIdx ?? '0', 0, 65_535),
+    },
+    name: name === undefined ? undefined : decoded(name),
+    groups,
+    timeoutMs:
+      timeoutMs === undefined ? defaultTimeoutMs : integer('timeoutMs', timeoutMs, 1, ATTEMPT_MS_MAX),
+    argument,
+    after,
+  };
+};
+
+const decoded = (name: string): string => {
+  try {
+    return decodeURIComponent(name);
+  } catch {
+    throw invalid('the name is not percent-encoded UTF-8');
+  }
+};

@@ -1,0 +1,118 @@
+/** The client as users get it: from the one-command installation in a browser, and from an archive of its own. */
+
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, expect, test } from '@jest/globals';
+import { build } from 'esbuild';
+import { closeAll, closesLater, runAlone } from '../../packages/node/test/alone.ts';
+import { Journal, stateMachines, TOKEN } from '../../packages/node/test/clients/journal.ts';
+import { launchBrowser } from '../support/browser.ts';
+import { needs } from '../support/needs.ts';
+import { codeBlocks, Project, root } from './project.ts';
+
+const LONG_MS = 240_000;
+const scratch = mkdtempSync(join(tmpdir(), 'gaios-client-'));
+
+afterEach(async () => {
+  await Project.killAll();
+  await closeAll();
+});
+afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+
+const serve = () => runAlone({ stateMachines, clients: { address: '127.0.0.1:0', token: TOKEN } });
+
+test(
+  'its archive installs without SQLite, and holds a process only while it has work',
+  async () => {
+    const node = await serve();
+    const project = new Project(join(scratch, 'alone'));
+    project.write('package.json', '{}');
+    await project.run(`npm install --prefer-offline --no-audit "$(node ${root}scripts/pack-client.mjs)"`);
+    const installed = readdirSync(join(project.folder, 'node_modules')).filter(
+      (name) => !name.startsWith('.'),
+    );
+    expect(installed).toEqual(['@gaios', 'long', 'protobufjs', 'ws']);
+    project.write(
+      'main.mjs',
+      `import { connect } from '@gaios/client';
+      const [idle, closed] = await Promise.all([1, 2].map(() => connect('${node.clientUrl}', { token: '${TOKEN}' })));
+      console.log(await closed.machine(1).append('first'));
+      closed.timing.clock.setTimer(1e9, () => {});
+      await closed.close();
+      const watcher = idle.machine(1).watch();
+      console.log(await idle.machine(1).entries());
+      console.log((await watcher.next()).value.event);`,
+    );
+    const running = project.start('node main.mjs');
+    await running.prints(/first/);
+    await node.machine(Journal).append('second');
+    expect([await running.exitCode, running.stdout]).toEqual([0, "1\n[ 'first' ]\nsecond\n"]);
+  },
+  LONG_MS,
+);
+
+needs('chromium')(
+  'gaios/client is bundled for a browser, and works on pages of its own origin only',
+  async () => {
+    const project = new Project(join(scratch, 'page'));
+    const gaios = join(project.folder, 'node_modules/gaios');
+    mkdirSync(gaios, { recursive: true });
+    for (const name of ['protobufjs', 'long'])
+      symlinkSync(join(root, 'node_modules', name), join(project.folder, 'node_modules', name));
+    project.write(
+      'assemble.mjs',
+      `import { assemble } from '${root}scripts/assemble.mjs';
+      import { build } from '${root}scripts/workspace.mjs';
+      process.exitCode = await build();
+      assemble('${gaios}/dist');`,
+    );
+    await project.run(`cp ${root}package.json ${gaios} && node assemble.mjs`);
+    const contents = `import { connect, isRejection } from 'gaios/client';
+      globalThis.run = async (address) => {
+        await using client = await connect(address, { token: '${TOKEN}', timeoutMs: 5000 });
+        const journal = client.machine(1);
+        const watcher = journal.watch();
+        const length = await journal.append(new Map([['key', 5n]]));
+        return [length, String((await watcher.next()).value.event.get('key')), isRejection(await journal.refuse())];
+      };`;
+    const stdin = { contents, resolveDir: project.folder };
+    const { outputFiles } = await build({
+      stdin,
+      bundle: true,
+      platform: 'browser',
+      target: 'es2022',
+      write: false,
+    });
+
+    const server = createServer((request, response) =>
+      request.url === '/app.js'
+        ? response.end(outputFiles[0]!.text)
+        : response.setHeader('content-type', 'text/html').end('<script src="/app.js"></script>'),
+    );
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    closesLater(() => void server.close());
+    const node = await runAlone({ stateMachines, clients: { server, token: TOKEN } });
+    const { port } = new URL(node.clientUrl!);
+    const browser = await launchBrowser();
+    closesLater(() => browser.close());
+    const page = await browser.newPage();
+    await page.goto(`http://localhost:${port}/`);
+    expect(await page.evaluate("run('/gaios')")).toEqual([1, '5', true]);
+    await expect(page.evaluate(`run('127.0.0.1:${port}/gaios')`)).rejects.toThrow('clients.origins');
+  },
+  LONG_MS,
+);
+
+needs('curl')('the curl lines of the manual answer as it says', async () => {
+  const node = await serve();
+  const project = new Project(join(scratch, 'curl'), { TOKEN, no_proxy: '*' });
+  const [block = ''] = codeBlocks('docs/clients.md', 'sh');
+  const running = project.start(block.replaceAll('localhost:7300', new URL(node.clientUrl!).host));
+  const answers = block.match(/^# .*\n/gm)!.map((line) => line.slice(2));
+  expect((await running.prints(/^id: /m)).split('id: ')[0]).toBe(answers.join(''));
+  await node.machine(Journal).append('again');
+  expect(await running.prints(/^data: .*\n/m)).toContain('data: "again"\n');
+});
