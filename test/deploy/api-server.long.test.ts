@@ -73,7 +73,7 @@ needs('helm', 'kube-apiserver', 'etcd')(
     helm(['install', 'gaios', CHART], api.kubeconfig);
     const { data } = await stored('v1', 'Secret');
     const { template } = (await stored('apps/v1', 'StatefulSet')).spec;
-    expect(Object.keys(data)).toEqual(['admin-token', 'secret']);
+    expect(Object.keys(data)).toEqual(['admin-token', 'client-token', 'secret']);
 
     expect(upgrade('replicas=5')).toContain(
       'gaios member add 5 gaios-4.gaios-peers.test.svc.cluster.local:7100',

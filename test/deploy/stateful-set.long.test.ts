@@ -25,6 +25,7 @@ const peerPort = await freePort();
 const overrides = [
   `ports.peer=${peerPort}`,
   `ports.admin=${await freePort()}`,
+  `ports.clients=${await freePort()}`,
   `module=${join(root, 'test/deploy/ledger.mjs')}`,
 ];
 // The updates are as hasty as they can be.

@@ -18,7 +18,7 @@ initialReplicas: 3
 config: {}
 
 secret:
-  # A Secret of your own with the keys below and `admin-token`. Default: the chart makes one, and keeps it.
+  # A Secret of your own with the keys below, `admin-token` and `client-token`. Default: the chart makes one.
   existingSecret: ''
   # The keys that hold the secret of the nodes. The first signs. Empty: only TLS is accepted.
   keys: [secret]
@@ -35,6 +35,7 @@ persistence:
 ports:
   peer: 7100
   admin: 7200
+  clients: 7300
 # '[::]' where pods have IPv6 addresses.
 listenHost: 0.0.0.0
 clusterDomain: cluster.local

@@ -44,6 +44,11 @@ timeoutSeconds: 5
 {{- if not (or .Values.secret.keys .Values.tls.existingSecret) -}}
 {{- fail "the nodes need secret.keys or tls.existingSecret" -}}
 {{- end -}}
+{{- range list "address" "tokenFile" -}}
+{{- if hasKey ($.Values.config.clients | default dict) . -}}
+{{- fail (printf "config.clients.%s is set by the chart" .) -}}
+{{- end -}}
+{{- end -}}
 {{- range list "nodeId" "nodes" "nodePattern" "nodeCount" "dataDir" "listenAddress" "adminAddress" "adminTokenFile" "secretFile" "tls" -}}
 {{- if hasKey $.Values.config . -}}
 {{- fail (printf "config.%s is set by the chart" .) -}}

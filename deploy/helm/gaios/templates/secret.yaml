@@ -2,7 +2,7 @@
 {{- $name := include "gaios.name" . }}
 {{- $kept := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict }}
 {{- /* A key that is no longer listed stays, since pods that are not updated yet may restart and need it. */}}
-{{- $keys := concat (list "admin-token") .Values.secret.keys (keys $kept) | uniq | sortAlpha }}
+{{- $keys := concat (list "admin-token" "client-token") .Values.secret.keys (keys $kept) | uniq | sortAlpha }}
 apiVersion: v1
 kind: Secret
 metadata:

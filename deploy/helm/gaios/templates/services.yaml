@@ -27,3 +27,6 @@ spec:
     - name: admin
       port: {{ .Values.ports.admin }}
       targetPort: admin
+    - name: clients
+      port: {{ .Values.ports.clients }}
+      targetPort: clients

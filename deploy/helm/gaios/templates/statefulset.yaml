@@ -95,6 +95,11 @@ spec:
               value: "{{ .Values.listenHost }}:{{ .Values.ports.admin }}"
             - name: GAIOS_ADMIN_TOKEN_FILE
               value: /etc/gaios/secrets/admin-token
+            # Clients are told the name of the pod in place of this host.
+            - name: GAIOS_CLIENTS_ADDRESS
+              value: "{{ .Values.listenHost }}:{{ .Values.ports.clients }}"
+            - name: GAIOS_CLIENTS_TOKEN_FILE
+              value: /etc/gaios/secrets/client-token
             {{- with .Values.secret.keys }}
             - name: GAIOS_SECRET_FILE
               value: /etc/gaios/secrets/{{ join ",/etc/gaios/secrets/" . }}
@@ -116,6 +121,8 @@ spec:
               containerPort: {{ .Values.ports.peer }}
             - name: admin
               containerPort: {{ .Values.ports.admin }}
+            - name: clients
+              containerPort: {{ .Values.ports.clients }}
           # Opening a large folder may take minutes.
           startupProbe:
             {{- include "gaios.probe" (dict "path" "/live" "Values" .Values) | nindent 12 }}

@@ -40,7 +40,9 @@ export const registerDev: Register = (parent, io) => {
       integer(0, DEV_PORT_MAX),
       DEV_PORT,
     );
-  const args = withSettings(command, ({ key }) => ['groupCount', 'logLevel'].includes(key));
+  const args = withSettings(command, ({ key }) =>
+    ['groupCount', 'logLevel', 'clients.origins'].includes(key),
+  );
   command.action(async (path: string | undefined, flags: Flags) => {
     const module = await Promise.race([loadMachines(path), whenAborted(io.signal)]);
     if (module === undefined) return;
@@ -105,6 +107,7 @@ const welcome = (nodes: readonly DevNode[], folder: string, secretFile: string, 
   [
     'Three nodes are serving. Ctrl-C stops them.',
     '',
+    `  clients   ws://${nodes[0]?.clients}`,
     `  console   http://${nodes[0]?.admin}/console`,
     `  data      ${printable(folder)}${isKept ? '' : ' (deleted at the end; --data-dir keeps them)'}`,
     '',

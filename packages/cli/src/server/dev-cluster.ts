@@ -9,7 +9,7 @@ import { CliError } from '../failure.ts';
 const HOST = '127.0.0.1';
 const NODE_IDS = [1, 2, 3];
 /** How far each kind of port is from `--port`, to which the node's id is added as well. */
-const OFFSETS = { peer: 0, admin: 100 };
+const OFFSETS = { peer: 0, admin: 100, clients: 200 };
 
 export const DEV_PORT = 7100;
 export const DEV_PORT_MAX = 65_000;
@@ -32,7 +32,12 @@ export const devNodes = async (port: number): Promise<DevNode[]> => {
     const nodes: DevNode[] = [];
     for (const nodeId of NODE_IDS) {
       const at = (offset: number): Promise<string> => take(port === 0 ? 0 : port + offset + nodeId);
-      nodes.push({ nodeId, peer: await at(OFFSETS.peer), admin: await at(OFFSETS.admin) });
+      nodes.push({
+        nodeId,
+        peer: await at(OFFSETS.peer),
+        admin: await at(OFFSETS.admin),
+        clients: await at(OFFSETS.clients),
+      });
     }
     return nodes;
   } finally {
@@ -64,5 +69,6 @@ export const devSettings = (
   secretFile: devSecret(folder),
   adminAddress: own.admin,
   adminShowsValues: true,
+  'clients.address': own.clients,
   logLevel: 'warn',
 });

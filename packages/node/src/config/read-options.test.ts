@@ -337,3 +337,24 @@ test('logLevel gives a logger of JSON lines, whatever the facts are', () => {
     error: { message: 'a\n\u009bb', code: 'X', big: '1', cause: '(left out)' },
   });
 });
+
+test('reads the client port, with several tokens and a certificate without an authority', () => {
+  const { cert, key } = new Authority().node(1);
+  const [certFile, keyFile] = [saved('clients.crt', cert), saved('clients.key', key)];
+  saved('token-1', `${SECRET}\n`);
+  saved('token-2', `${SECRET}-2`);
+  const file = ofFile(`clients:
+  address: 0.0.0.0:7300
+  tokenFile: [token-1, token-2]
+  tls: { certFile: clients.crt, keyFile: clients.key }
+`);
+  expect(read(file).clients).toEqual({
+    address: '0.0.0.0:7300',
+    token: [SECRET, `${SECRET}-2`],
+    tls: { certFile, keyFile },
+  });
+  expect(refusal(ofFlags('--clients-address', '0.0.0.0:7300'))).toContain(
+    '--clients-address: "0.0.0.0:7300" must be on loopback',
+  );
+  expect(refusal({ ...file, args: ['--clients-tls-key-file', certFile] })).toContain('clients.tls.key');
+});

@@ -8,6 +8,7 @@ import { systemClock } from '../adapters/system-ports.ts';
 import type { Violation } from '../api/option-shapes.ts';
 import { checkOptions } from '../api/options.ts';
 import type { NodeOptions } from '../api/types.ts';
+import { tlsOf } from '../clients/server.ts';
 import { OwnCertificate } from '../runtime/certificates.ts';
 import { fileEntries } from './file.ts';
 import { flagEntries, variableEntries } from './flags-and-variables.ts';
@@ -90,8 +91,9 @@ class Reading {
     const logger =
       logLevel === undefined ? {} : { logger: jsonLogger(logLevel as LogLevel, nodeId, writeLog) };
     this.#require('dataDir');
-    // The files of a certificate come together.
+    // The files of a certificate come together. Only the client port can do without an authority.
     for (const { key } of settingRows) {
+      if (key === 'clients.tls.caFile') continue;
       const [section] = /^.*\btls\./.exec(key) ?? [];
       if (section !== undefined && [...this.#settings.keys()].some((each) => each.startsWith(section)))
         this.#require(key);
@@ -104,6 +106,7 @@ class Reading {
     try {
       checkOptions(options);
       if (options.tls !== undefined) void new OwnCertificate(options.tls, options, systemClock);
+      if (options.clients?.tls !== undefined) tlsOf(options.clients.tls, systemClock);
     } catch (error) {
       if (!(error instanceof GaiosError)) throw error;
       for (const violation of error.facts['violations'] as Violation[]) this.#blame(violation);

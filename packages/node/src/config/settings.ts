@@ -18,6 +18,7 @@ export type SettingType =
   | 'path'
   | 'secrets'
   | 'token'
+  | 'tokens'
   | 'id'
   | 'nodes'
   | 'pattern'
@@ -61,6 +62,14 @@ export const settingRows: readonly SettingRow[] = [
   row('adminAddress', 'text', 'host:port of the admin port'),
   row('adminTokenFile', 'token', 'file with the token for reading from the admin port'),
   row('adminShowsValues', 'boolean', 'show the values in the log to all who may read from the admin port'),
+  row('clients.address', 'text', 'host:port of the port for clients, such as 127.0.0.1:7300'),
+  row('clients.path', 'text', 'the path below which clients are served; default: /'),
+  row('clients.advertise', 'text', 'host:port or URL at which clients reach this node, if that is another'),
+  row('clients.tokenFile', 'tokens', 'file with the token of clients; of several, each is accepted'),
+  row('clients.tls.certFile', 'path', 'certificate of the client port (PEM)'),
+  row('clients.tls.keyFile', 'path', 'private key of the client port (PEM)'),
+  row('clients.tls.caFile', 'path', 'authority whose certificate clients must have (PEM)'),
+  row('clients.origins', 'texts', 'origins of other sites whose pages may connect'),
   row('logLevel', 'level', 'error, warn, info or debug'),
   row('groupCount', 'count', 'how many groups the first start founds'),
   row('groupKinds', 'texts', 'the kinds of groups that this node runs'),
@@ -85,7 +94,7 @@ export const settingRows: readonly SettingRow[] = [
 
 /** The option that a setting fills. Of a secret, the setting names the file, and the option takes its contents. */
 export const optionOf = ({ key, type }: SettingRow): string =>
-  type === 'secrets' || type === 'token' ? key.replace(/File$/, '') : key;
+  ['secrets', 'token', 'tokens'].includes(type) ? key.replace(/File$/, '') : key;
 
 /** A value as it was written. Its type is not guessed from its looks: the row decides. */
 export type Written = string | readonly Written[] | { readonly [key: string]: Written };

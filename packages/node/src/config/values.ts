@@ -44,8 +44,9 @@ const part = <T>(name: string, read: () => T): T => {
   }
 };
 
-const secrets = (written: Written, base: string): unknown => {
-  const read = (each: Written): unknown => readSecret(path(each, base));
+/** One file or several. */
+const files = (written: Written, base: string, readFile: (path: string) => unknown): unknown => {
+  const read = (each: Written): unknown => readFile(path(each, base));
   const all = list(written).map((each, at, { length }) =>
     length === 1 ? read(each) : part(`item ${at + 1}`, () => read(each)),
   );
@@ -97,7 +98,8 @@ const parsers: Readonly<Record<SettingType, (written: Written, base: string) => 
   percent: (written) => quantity('percent', text(written)),
   ppm: (written) => quantity('ppm', text(written)),
   path,
-  secrets,
+  secrets: (written, base) => files(written, base, readSecret),
+  tokens: (written, base) => files(written, base, readToken),
   token: (written, base) => readToken(path(written, base)),
   id,
   nodes: (written) => list(written).map((each, at) => part(`item ${at + 1}`, () => node(each))),

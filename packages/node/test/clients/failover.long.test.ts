@@ -82,7 +82,7 @@ test('stays with the given address if the leader cannot be reached', async () =>
 test('goes to a node that runs the group', async () => {
   const { cluster, client, asked, leader, others } = await start();
   const members = [{ nodeId: others[1]!, address: cluster.addressOf(others[1]!) }];
-  await cluster.complete(cluster.node(leader).createGroup({ groupIdx: 1, members }));
+  await cluster.complete(cluster.node(leader).createGroup({ groupIdx: 1, members, kind: '' }));
   await cluster.advance(500);
   const journal = client.machine(Journal, { groupIdx: 1 });
   for (const n of upTo(5)) expect(await cluster.complete(journal.append(n))).toBe(n + 1);
