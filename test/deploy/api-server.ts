@@ -19,7 +19,7 @@ export interface ApiServer {
 
 /** `ServerProcess.killAll` ends it. */
 export const startApiServer = async (folder: string): Promise<ApiServer> => {
-  const saved = (name: string, contents: string | Buffer): string => {
+  const saved = (name: string, contents: string | Uint8Array): string => {
     writeFileSync(join(folder, name), contents, { mode: 0o600 });
     return join(folder, name);
   };

@@ -8,14 +8,13 @@ import { root } from '../install/project.ts';
 import { needs } from '../support/needs.ts';
 import { CHART, find, helm, render } from './chart.ts';
 
-const withHelm = needs('helm');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-withHelm('helm lint accepts the chart', () => {
+needs('helm')('helm lint accepts the chart', () => {
   expect(helm(['lint', '--strict', CHART])).toContain('0 chart(s) failed');
 });
 
-withHelm('the pods start together, are found before they are ready, and are kept apart', () => {
+needs('helm')('the pods start together, are found before they are ready, and are kept apart', () => {
   const manifests = render();
   const { spec } = find(manifests, 'StatefulSet');
   const { labels } = spec.template.metadata;
@@ -35,7 +34,7 @@ withHelm('the pods start together, are found before they are ready, and are kept
   expect(spec.template.spec.containers[0].securityContext.readOnlyRootFilesystem).toBe(true);
 });
 
-withHelm('values that cannot work are refused with the cause', () => {
+needs('helm')('values that cannot work are refused with the cause', () => {
   expect(() => render('--set', 'replicas=2')).toThrow('at least initialReplicas');
   expect(() => render('--set', 'initialReplicas=1')).toThrow('config.bootstrap=false');
   expect(() => render('--set', 'config.dataDir=/x')).toThrow('config.dataDir is set by the chart');

@@ -1,6 +1,7 @@
 /**
  * The life of a cluster under load, by the commands of docs/kubernetes.md. The pods are real processes that follow the
  * rendered chart; Kubernetes itself is played (stateful-set.ts, pod.ts). Each test goes on where the one before ended.
+ * They need Linux, which has all of 127.0.0.0/8 on its loopback interface.
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -16,8 +17,6 @@ import { render, type Manifest } from './chart.ts';
 import { StatefulSet } from './stateful-set.ts';
 
 jest.setTimeout(240_000);
-// Only Linux has all of 127.0.0.0/8 on its loopback interface.
-const step = needs('helm', '/proc');
 
 const folder = mkdtempSync(join(tmpdir(), 'gaios-pods-'));
 const set = new StatefulSet(folder);
@@ -29,7 +28,7 @@ const overrides = [
   `module=${join(root, 'test/deploy/ledger.mjs')}`,
 ];
 // The updates are as hasty as they can be.
-overrides.push('config.groupCount=2', 'minReadySeconds=0');
+overrides.push('config.groupCount=2', 'minReadySeconds=0', 'stopWaitSeconds=10');
 /** The latest flag for each value, as `--reuse-values` keeps them. */
 const flags = new Map<string, string[]>();
 
@@ -101,20 +100,20 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-step('the pods start in parallel, and found a cluster', async () => {
+needs('helm', '/proc')('the pods start in parallel, and found a cluster', async () => {
   await follow('helm install');
   await expectVoters(1, 2, 3);
   await expectNothingLost();
 });
 
-step('a rolling update that changes the secret fails no call', async () => {
+needs('helm', '/proc')('a rolling update that changes the secret fails no call', async () => {
   await follow('secret.keys={secret-2,secret}');
   expect(set.terminations).toEqual(Array.from({ length: 6 }, () => ({ hook: 0, server: 0 })));
   expect(printed('failed')).toEqual([]);
   await expectNothingLost();
 });
 
-step('a leader that is killed returns at another address, with its disk', async () => {
+needs('helm', '/proc')('a leader that is killed returns at another address, with its disk', async () => {
   const ordinal = (await status(0)).groups[0].leader - 1;
   const { storageId } = await status(ordinal);
   const { address } = set.pods[ordinal].placement;
@@ -125,7 +124,7 @@ step('a leader that is killed returns at another address, with its disk', async 
   await expectNothingLost();
 });
 
-step('a pod whose volume is lost rebuilds, and votes again', async () => {
+needs('helm', '/proc')('a pod whose volume is lost rebuilds, and votes again', async () => {
   const { storageId } = await status(1);
   await follow('delete pvc data-gaios-1');
   expect((await status(1)).storageId).not.toBe(storageId);
@@ -134,7 +133,7 @@ step('a pod whose volume is lost rebuilds, and votes again', async () => {
   await expectNothingLost();
 });
 
-step('three pods become five, and three again, while the first three run on', async () => {
+needs('helm', '/proc')('three pods become five, and three again, while the first three run on', async () => {
   const first = [...set.pods];
   await follow('replicas=5');
   await expectVoters(1, 2, 3, 4, 5);
@@ -147,7 +146,7 @@ step('three pods become five, and three again, while the first three run on', as
   expect(printed('failed', first)).toEqual([]);
 });
 
-step('the cluster moves to a certificate with the names of its pods', async () => {
+needs('helm', '/proc')('the cluster moves to a certificate with the names of its pods', async () => {
   const names = [0, 1, 2].map((ordinal) => `DNS:gaios-${ordinal}.gaios-peers.default.svc.cluster.local`);
   const { ca, cert, key } = new Authority().node(1, names);
   const data = { 'ca.crt': btoa(ca), 'tls.crt': btoa(cert), 'tls.key': btoa(key) };
