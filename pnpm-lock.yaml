@@ -169,6 +169,18 @@ importers:
         specifier: workspace:*
         version: link:../../packages/node
 
+  examples/jobs:
+    dependencies:
+      '@gaios/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@gaios/recipes':
+        specifier: workspace:*
+        version: link:../../packages/recipes
+      gaios:
+        specifier: workspace:*
+        version: link:../../packages/node
+
   examples/kv:
     dependencies:
       '@gaios/sm-sqlite':

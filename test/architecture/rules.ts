@@ -97,6 +97,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   ),
   'examples/echo': impure('echo', 'gaios'),
   'examples/election': impure('election', 'gaios'),
+  'examples/jobs': impure('jobs', 'gaios', '@gaios/client', '@gaios/recipes', '@gaios/recipes/client'),
   'examples/kv': impure('kv', '@gaios/sm-sqlite', 'gaios'),
   verify: impure(
     '@gaios/verify',

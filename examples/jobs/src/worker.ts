@@ -1,0 +1,20 @@
+/** A worker: a client outside the cluster. If it dies with a job, another worker gets that job. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { connect } from '@gaios/client';
+import { Queue } from '@gaios/recipes/client';
+
+if (!process.connected) process.exit();
+process.on('disconnect', () => process.exit());
+
+const firstPort = Number(process.argv[3]);
+const addresses = [1, 2, 3].map((id) => `ws://127.0.0.1:${firstPort + id}/gaios`);
+const client = await connect(addresses, { timeoutMs: 60_000 });
+const jobs = new Queue(client, 'jobs');
+
+for (;;) {
+  const job = await jobs.take({ visibilityMs: 5_000 });
+  await sleep(500 + Math.random() * 1_000); // The work.
+  if (job.body === 'fail') await job.fail({ delayMs: 1_000 });
+  else await job.finish();
+}
