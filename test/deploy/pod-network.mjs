@@ -18,7 +18,8 @@ const addressOf = (name) => {
   return name.startsWith('127.') ? name : JSON.parse(readFileSync(PLAYED_NAMES, 'utf8'))[name];
 };
 
-dns.lookup = (name, options, callback = options) => {
+// Both `net` and the transport pass options.
+dns.lookup = (name, options, callback) => {
   const address = addressOf(name);
   setImmediate(() => {
     if (address === undefined)
