@@ -18,8 +18,9 @@ const addressOf = (name) => {
   return name.startsWith('127.') ? name : JSON.parse(readFileSync(PLAYED_NAMES, 'utf8'))[name];
 };
 
-// Both `net` and the transport pass options.
-dns.lookup = (name, options, callback) => {
+dns.lookup = (name, options, last) => {
+  // `listen` passes no options.
+  const callback = typeof options === 'function' ? options : last;
   const address = addressOf(name);
   setImmediate(() => {
     if (address === undefined)
