@@ -78,6 +78,21 @@ test('replay, snapshots and SQLite lead to the same results and the same state',
   );
 });
 
+test('a database without deadlines gets those of a checkpoint', async () => {
+  const [sender, receiver] = ['sender', 'receiver'].map(
+    (name) => new SqliteKvMachine({ directory: join(root, name) }),
+  );
+  const query = { kind: 'deadline', key: bulk('k') } as const;
+  expect(ask(receiver, query)).toBe(-2);
+  run(sender, op(OPERATIONS.setExpiring, 'k', 'v', 'at 10'));
+  sender.lockCheckpointState(0, instanceId);
+  const { directory, files } = await sender.getCheckpointState(0);
+  await receiver.loadCheckpointState(0, directory, files, instanceId);
+  expect(ask(receiver, query)).toBe(10);
+  sender.close();
+  receiver.close();
+});
+
 test('a write to a key that has expired begins anew, without a deadline', () => {
   const machine = new KvMachine();
   run(machine, op(OPERATIONS.setExpiring, 'n', '5', 'in 10'), 100);

@@ -21,6 +21,7 @@ import {
   SET_IF_PRESENT,
   SET_RETURNS_COUNT,
   SET_RETURNS_OLD,
+  type Operation,
 } from './operations.ts';
 import { answerQuery, decodeQuery } from './queries.ts';
 import { bulk, bytesIn, bytesOf, ErrorReply, OK, REPLY_TOO_LARGE, type Reply } from '../resp/reply.ts';
@@ -43,11 +44,18 @@ const is = (flags: number, flag: number): boolean => (flags & flag) !== 0;
 const valueOf = (entry: Entry | undefined, absent: string): Buffer => bytesOf(entry?.value ?? bulk(absent));
 
 /** Executes an encoded operation from the log, at its agreed time. */
-export const applyOperation = (entries: Entries, value: Uint8Array, nowMs: number): Reply =>
-  apply(new Keyspace(entries, Math.floor(nowMs)), value);
-
-const apply = (keys: Keyspace, value: Uint8Array): Reply => {
+export const applyOperation = (entries: Entries, value: Uint8Array, nowMs: number): Reply => {
   const operation = decodeOperation(value);
+  const key = operation?.fields[0];
+  const plain = operation?.code === OPERATIONS.set && operation.flags === 0 ? operation.fields[1] : undefined;
+  if (key === undefined || plain === undefined)
+    return apply(new Keyspace(entries, Math.floor(nowMs)), operation);
+  // A plain SET does the same whether the key has expired or not, so it need not pay for the time.
+  entries.set(key, plain, false);
+  return OK;
+};
+
+const apply = (keys: Keyspace, operation: Operation | undefined): Reply => {
   if (operation === undefined) return UNKNOWN_OPERATION;
   const { code, flags, fields } = operation;
   const [first, second, third] = fields;
@@ -112,7 +120,7 @@ const transact = (keys: Keyspace, operations: readonly Buffer[]): Reply => {
   if (operations.some((each) => each[0] === OPERATIONS.transaction)) return UNKNOWN_OPERATION;
   let bytes = 0;
   return operations.map((operation) => {
-    const reply = apply(keys, operation);
+    const reply = apply(keys, decodeOperation(operation));
     if (bytes + bytesIn(reply) > REPLY_BYTES_MAX) return REPLY_TOO_LARGE;
     bytes += bytesIn(reply);
     return reply;
@@ -128,7 +136,7 @@ const deadlineFrom = (keys: Keyspace, key: Buffer, expiry: Buffer): number => {
 };
 
 const setOne = (keys: Keyspace, key: Buffer, value: Buffer, flags: number, deadlineMs: number): Reply => {
-  // A plain SET does not need the old value.
+  // Without flags, the old value is not needed.
   const old = flags === 0 ? null : (keys.get(key)?.value ?? null);
   const refused = old === null ? is(flags, SET_IF_PRESENT) : is(flags, SET_IF_ABSENT);
   if (!refused) {

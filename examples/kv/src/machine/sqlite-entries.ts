@@ -22,12 +22,14 @@ const ROWS_AT_ONCE = 1000;
 
 export class ReadStoredEntries<D extends ReadDatabase = ReadDatabase> implements ReadEntries {
   protected readonly database: D;
-  protected hasDeadlineTables: boolean;
+  hasDeadlineTables: boolean;
   protected cachedEarliestMs: number | undefined;
 
-  constructor(database: D) {
+  constructor(database: D, isKnownWithoutDeadlines: boolean) {
     this.database = database;
-    this.hasDeadlineTables = database.value("SELECT 1 FROM sqlite_schema WHERE name = 'clock'") !== undefined;
+    this.hasDeadlineTables =
+      !isKnownWithoutDeadlines &&
+      database.value("SELECT 1 FROM sqlite_schema WHERE name = 'clock'") !== undefined;
   }
 
   get size(): number {

@@ -3,7 +3,7 @@
  * need not fit into memory, and a start need not execute again what is already in the database.
  */
 
-import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
+import { SqliteStateMachine, type MachineDatabase, type ReadDatabase } from '@gaios/sm-sqlite';
 import type { ExecuteContext, ExecutedBefore, QueryContext } from 'gaios';
 
 import { applyOperation, hashEntries, KV_SM_ID } from './kv-logic.ts';
@@ -16,6 +16,8 @@ export class SqliteKvMachine extends SqliteStateMachine<Reply> {
   readonly migrations = [ENTRIES_TABLE];
   /** Shared by the operations of one transaction, so that only the first one asks whether there are deadlines. */
   #entries: StoredEntries | undefined;
+  /** Groups whose database is known to lack the tables for deadlines. They do not pay for asking. */
+  readonly #withoutDeadlines = new Set<number>();
 
   override executeBatch(
     values: readonly Uint8Array[],
@@ -28,17 +30,47 @@ export class SqliteKvMachine extends SqliteStateMachine<Reply> {
     }
   }
 
-  protected override apply(database: MachineDatabase, value: Uint8Array, { nowMs }: ExecuteContext): Reply {
-    this.#entries ??= new StoredEntries(database);
-    return applyOperation(this.#entries, value, nowMs);
+  protected override apply(
+    database: MachineDatabase,
+    value: Uint8Array,
+    { groupIdx, nowMs }: ExecuteContext,
+  ): Reply {
+    this.#entries ??= new StoredEntries(database, this.#withoutDeadlines.has(groupIdx));
+    const reply = applyOperation(this.#entries, value, nowMs);
+    this.#note(groupIdx, this.#entries);
+    return reply;
+  }
+
+  override async loadCheckpointState(
+    groupIdx: number,
+    directory: string,
+    files: readonly string[],
+    instanceId: number,
+  ): Promise<void> {
+    try {
+      await super.loadCheckpointState(groupIdx, directory, files, instanceId);
+    } finally {
+      this.#withoutDeadlines.delete(groupIdx);
+    }
   }
 
   override query(query: unknown, { groupIdx }: QueryContext): Answer[] {
-    return this.read(groupIdx, (database) => answerQueries(new ReadStoredEntries(database), query));
+    return this.read(groupIdx, (database) => answerQueries(this.#reading(groupIdx, database), query));
   }
 
   /** Reads the whole database. */
   override stateHash(groupIdx: number): Uint8Array {
-    return this.read(groupIdx, (database) => hashEntries(new ReadStoredEntries(database)));
+    return this.read(groupIdx, (database) => hashEntries(this.#reading(groupIdx, database)));
+  }
+
+  #reading(groupIdx: number, database: ReadDatabase): ReadStoredEntries {
+    const entries = new ReadStoredEntries(database, this.#withoutDeadlines.has(groupIdx));
+    this.#note(groupIdx, entries);
+    return entries;
+  }
+
+  #note(groupIdx: number, { hasDeadlineTables }: ReadStoredEntries): void {
+    if (hasDeadlineTables) this.#withoutDeadlines.delete(groupIdx);
+    else this.#withoutDeadlines.add(groupIdx);
   }
 }
