@@ -3,8 +3,10 @@ import { Locator, type LocatorParts } from './locator.ts';
 
 const member = (nodeId: number, role = 'voter'): unknown => ({ nodeId, address: `a:${nodeId}`, role });
 
+type Known = { group?: unknown; state?: string; down?: number[] };
+
 /** Node 9 asks about group 1. */
-const locatorOf = ({ group = undefined, state = 'live', down = [] as number[] } = {}): Locator =>
+const locatorOf = ({ group, state = 'live', down = [] }: Known = {}): Locator =>
   new Locator({
     nodeId: 9,
     groups: { at: () => group },
