@@ -126,15 +126,27 @@ importers:
       '@gaios/checkpoint':
         specifier: workspace:*
         version: link:../packages/checkpoint
+      '@gaios/client':
+        specifier: workspace:*
+        version: link:../packages/client
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../packages/codec
       '@gaios/core':
         specifier: workspace:*
         version: link:../packages/core
       '@gaios/example-kv':
         specifier: workspace:*
         version: link:../examples/kv
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../packages/machine
       '@gaios/proto':
         specifier: workspace:*
         version: link:../proto
+      '@gaios/recipes':
+        specifier: workspace:*
+        version: link:../packages/recipes
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../packages/sm-base

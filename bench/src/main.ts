@@ -1,36 +1,73 @@
 /**
- * `pnpm bench`: measures and prints. Exits with 1 if a target is missed, and with 2 if it could not measure. Everything
- * that is measured runs from the build with plain node.
+ * `pnpm bench`: measures and prints. Exits with 1 if a row is worse than another version or a bound is broken, and with
+ * 2 if it could not measure. Everything that is measured runs from the build with plain node.
  */
 
 import { writeFileSync } from 'node:fs';
+import { runCheckpoint } from './checkpoint/run.ts';
+import { runClients } from './clients/run.ts';
+import { compareCluster } from './cluster/compare.ts';
+import { runCluster } from './cluster/run.ts';
+import { openCheckout } from './harness/checkout.ts';
+import { Comparisons, ratioLinesOf } from './harness/comparisons.ts';
 import { describeMachine, isMemory } from './harness/machine.ts';
 import { parsePlan, usage, type Plan } from './harness/plan.ts';
-import { runPairs } from './compare.ts';
 import { baselineLines, toJson, toMarkdown, toText, type Report } from './harness/report.ts';
-import { runCheckpoint } from './checkpoint/run.ts';
-import { runCluster } from './cluster/run.ts';
-import { runKv } from './kv/run.ts';
-import { runMaster } from './master/run.ts';
-import { runParts } from './parts/run.ts';
 import { Samples } from './harness/samples.ts';
 import { linesOf } from './harness/targets.ts';
+import { withinLimit } from './harness/time-limit.ts';
+import { exitCodeOf, type Verdict } from './harness/verdicts.ts';
+import { compareKv } from './kv/compare.ts';
+import { runKv } from './kv/run.ts';
+import { runMachine } from './machine/run.ts';
+import { runMaster } from './master/run.ts';
+import { runParts } from './parts/run.ts';
 
-const run = async (plan: Plan): Promise<{ samples: Samples; report: Report }> => {
+/** Grows during the run, so that a run that ends early has something to report. */
+interface Found {
+  readonly samples: Samples;
+  readonly comparisons: Comparisons;
+  readonly remarks: string[];
+  readonly loopCostNs: Record<string, number>;
+}
+
+const measure = async (plan: Plan, { samples, comparisons, remarks, loopCostNs }: Found): Promise<void> => {
+  const { suites, against, redisraft } = plan;
+  if (against !== undefined) plan.say(`preparing ${against}`);
+  const other = against === undefined ? undefined : await openCheckout(against, plan.folder);
+  if (suites.includes('cluster')) {
+    if (other === undefined) Object.assign(loopCostNs, await runCluster(plan, samples));
+    else await compareCluster(plan, other, comparisons);
+  }
+  if (suites.includes('kv')) {
+    const isAlone = other === undefined && redisraft === undefined;
+    remarks.push(...(await (isAlone ? runKv(plan, samples) : compareKv(plan, other, comparisons))));
+  }
+  if (suites.includes('machine')) await runMachine(plan, samples, comparisons);
+  if (suites.includes('clients')) remarks.push(...(await runClients(plan, comparisons)));
+  if (suites.includes('master')) await runMaster(plan, samples);
+  if (suites.includes('checkpoint')) await runCheckpoint(plan, samples);
+  if (suites.includes('parts')) await runParts(plan, samples);
+};
+
+const reportOf = (plan: Plan, { samples, comparisons, remarks, loopCostNs }: Found): Report => {
   const machine = describeMachine(plan.folder);
-  const samples = new Samples();
-  const remarks: string[] = [];
-  if (isMemory(machine))
-    remarks.push(`${plan.folder} is memory: syncing costs nothing there (--dir names a disk)`);
-  let loopCostNs: Record<string, number> = {};
-  if (plan.suites.includes('cluster')) loopCostNs = await runCluster(plan, samples);
-  if (plan.suites.includes('kv')) remarks.push(...(await runKv(plan, samples)));
-  if (plan.suites.includes('master')) await runMaster(plan, samples);
-  if (plan.suites.includes('checkpoint')) await runCheckpoint(plan, samples);
-  if (plan.suites.includes('parts')) await runParts(plan, samples);
-  if (plan.quick) remarks.push('A smoke run: targets are printed, not judged.');
-  const lines = linesOf(samples, !plan.quick);
-  return { samples, report: { machine, floors: baselineLines(samples), lines, loopCostNs, remarks } };
+  const judged = <L extends { readonly verdict: Verdict }>(lines: L[]): L[] =>
+    plan.quick ? lines.map((line) => ({ ...line, verdict: '' })) : lines;
+  return {
+    machine,
+    floors: baselineLines(samples),
+    lines: judged(linesOf(samples)),
+    ratios: judged(comparisons.all.flatMap(ratioLinesOf)),
+    loopCostNs,
+    remarks: [
+      ...remarks,
+      ...(isMemory(machine)
+        ? [`${plan.folder} is memory: syncing costs nothing there (--dir names a disk)`]
+        : []),
+      ...(plan.quick ? ['A smoke run: targets are printed, not judged.'] : []),
+    ],
+  };
 };
 
 const planOrUsage = (): Plan | undefined => {
@@ -49,18 +86,23 @@ const main = async (): Promise<number> => {
   }
   const plan = planOrUsage();
   if (plan === undefined) return 2;
-  if (plan.against !== undefined) {
-    process.stdout.write(`${await runPairs(plan, plan.against)}\n`);
-    return 0;
+  const found: Found = {
+    samples: new Samples(),
+    comparisons: new Comparisons(),
+    remarks: [],
+    loopCostNs: {},
+  };
+  const problem = await withinLimit(measure(plan, found), plan.limitMs);
+  const report = reportOf(plan, found);
+  const lines = [...report.lines, ...report.ratios];
+  if (lines.length > 0) {
+    process.stdout.write(`${plan.markdown ? toMarkdown(report) : toText(report)}\n`);
+    if (plan.json !== undefined) writeFileSync(plan.json, toJson(report, found.samples, found.comparisons));
   }
-  const { samples, report } = await run(plan);
-  if (report.lines.length === 0) {
-    process.stderr.write('no row is selected: --only takes a part of the name of a row, not a pattern\n');
-    return 2;
-  }
-  process.stdout.write(`${plan.markdown ? toMarkdown(report) : toText(report)}\n`);
-  if (plan.json !== undefined) writeFileSync(plan.json, toJson(report, samples));
-  return report.lines.some(({ verdict }) => verdict === 'MISS') ? 1 : 0;
+  if (problem !== undefined) plan.say(`The run is incomplete: ${problem}`);
+  else if (lines.length === 0)
+    plan.say('no row is selected: --only takes a part of the name of a row, not a pattern');
+  return exitCodeOf(lines, problem === undefined);
 };
 
 // Exit in an orderly way, because children are killed and folders are removed at the exit.

@@ -1,35 +1,3 @@
-/** Builds a release from the history of this repository, once. */
+/** The benchmarks compare with releases too, and share the built checkouts with these tests. */
 
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { run, thisCheckout } from './processes.ts';
-
-/**
- * Resolves with the checkout. The release installs itself from its own lockfile; pnpm takes the compiled SQLite from its
- * store, where the installation of this workspace has left it.
- */
-export const buildRelease = async (commit: string): Promise<string> => {
-  const checkout = join(
-    thisCheckout,
-    'node_modules',
-    '.cache',
-    `gaios-${commit}-abi-${process.versions.modules}`,
-  );
-  const stamp = join(checkout, 'built');
-  if (existsSync(stamp)) return checkout;
-  rmSync(checkout, { recursive: true, force: true });
-  mkdirSync(checkout, { recursive: true });
-
-  const archive = join(checkout, 'source.tar');
-  await run('git', ['archive', '--output', archive, commit], { cwd: thisCheckout }).catch((cause) => {
-    throw new Error(`the history lacks ${commit}; in a shallow clone, run git fetch --unshallow`, { cause });
-  });
-  await run('tar', ['-xf', archive, '-C', checkout]);
-  const script = `import { install, build } from './scripts/workspace.mjs';
-    process.exitCode = (await install()) || (await build());`;
-  await run(process.execPath, ['--input-type=module', '--eval', script], { cwd: checkout }).catch((cause) => {
-    throw new Error(`${commit} could not be built:\n${cause.stdout}${cause.stderr}`, { cause });
-  });
-  writeFileSync(stamp, '');
-  return checkout;
-};
+export { buildRelease } from '../../bench/src/harness/release.ts';

@@ -1,7 +1,7 @@
 /** Starts the processes of the bare data path (path.ts) and sends them requests. */
 
 import { join } from 'node:path';
-import { Child, nodeFlags } from '../harness/child.ts';
+import { Child } from '../harness/child.ts';
 import type { LoadOptions, LoadResult } from '../harness/load.ts';
 import type { RedisOptions } from '../harness/redis-benchmark.ts';
 import { makeFolder, removeFolder } from '../harness/work-dir.ts';
@@ -17,7 +17,7 @@ export class BarePath {
   constructor(parentFolder: string) {
     this.#folder = makeFolder(parentFolder);
     this.#children = [1, 2, 3].map(
-      (id) => new Child(new URL('child.js', import.meta.url), `bare process ${id}`, nodeFlags),
+      (id) => new Child(new URL('child.js', import.meta.url), `bare process ${id}`),
     );
   }
 

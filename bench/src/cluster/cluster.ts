@@ -1,29 +1,30 @@
 /**
- * Three nodes in three processes on loopback, with their folders. One node leads all groups. The others have such long
- * election delays (public tuning) that they do not campaign while it is there. If one of them still becomes leader
- * because it started first, it hands over.
+ * Three nodes in three processes on loopback, with their folders. If one node has to lead all groups, the others have
+ * such long election delays (public tuning) that they do not campaign while it is there. If one of them still becomes
+ * leader because it started first, it hands over.
  */
 
 import { join } from 'node:path';
 import type { NodeAddress } from 'gaios';
-import { Child, nodeFlags, onOneCore } from '../harness/child.ts';
+import { Child, onOneCore, profiled } from '../harness/child.ts';
 import type { LoadResult } from '../harness/load.ts';
-import type { ClusterLoad, NodeChildOptions } from './node-child.ts';
+import type { ClusterLoad } from './node-child.ts';
+import { leaderOf, SPREAD } from './placement.ts';
+import type { NodeChildOptions } from './serve-node.ts';
 import { endedChildrenCpuMs, usageOf, type Usage } from '../harness/usage.ts';
 import { freePorts, makeFolder, removeFolder } from '../harness/work-dir.ts';
 
 export interface ClusterOptions {
   readonly parentFolder: string;
   readonly groups: number;
-  /** From 1 to 3. The clients are always at node 1. */
+  /** The node that leads all groups, from 1 to 3, or `SPREAD`. The clients are always at node 1. */
   readonly leader: number;
-  readonly kv: boolean;
   /** Adds a fourth member, a learner, which is stopped once it has caught up. Default false. */
   readonly stoppedLearner?: boolean;
   readonly cpuProfiles?: string | undefined;
   /** Keeps node 1 on one core. Default: the kernel may move it. */
   readonly pin?: boolean;
-  /** The program that each node runs. Default: that of this checkout. */
+  /** The program that each node runs. Default: that of `bench cluster`. */
   readonly nodeChild?: URL;
 }
 
@@ -32,7 +33,7 @@ interface Leadership {
   readonly changes: number;
 }
 
-const OWN_NODE_CHILD = new URL('node-child.js', import.meta.url);
+export const NODE_CHILD = new URL('node-child.js', import.meta.url);
 const NODE_IDS = [1, 2, 3] as const;
 const LEARNER_ID = 4;
 /** These limits only detect hangs, because machines may be paused and disks may stall. */
@@ -54,14 +55,13 @@ export class Cluster {
   readonly #folder: string;
   readonly #children: readonly Child[];
   #learner: Child | undefined;
-  #respPorts: readonly number[] = [];
+  #port = 0;
 
   private constructor(options: ClusterOptions) {
     this.#options = options;
     this.#folder = makeFolder(options.parentFolder);
-    const { cpuProfiles, nodeChild = OWN_NODE_CHILD, pin = false } = options;
-    const profiler = cpuProfiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${cpuProfiles}`];
-    const flags = [...nodeFlags, ...profiler];
+    const { cpuProfiles, nodeChild = NODE_CHILD, pin = false } = options;
+    const flags = profiled(cpuProfiles);
     const through = (id: number): readonly string[] => (pin && id === 1 ? onOneCore() : []);
     this.#children = NODE_IDS.map((id) => new Child(nodeChild, `node ${id}`, flags, through(id)));
   }
@@ -87,15 +87,20 @@ export class Cluster {
     return this.#folder;
   }
 
-  /** The port at which Redis clients reach node 1. */
-  get respPort(): number {
-    return this.#respPorts[0] ?? 0;
+  /** The port at which clients in other processes reach node 1. */
+  get port(): number {
+    return this.#port;
   }
 
   /** Runs a load with the clients at node 1. */
   async load(load: Omit<ClusterLoad, 'pids'>): Promise<LoadResult> {
     const timeoutMs = load.warmMs + load.measureMs + ASK_MS;
     return this.#child(1).ask('load', { ...load, pids: this.pids }, timeoutMs);
+  }
+
+  /** Asks the program of node 1 for what only its suite knows. */
+  ask<T>(name: string, argument: unknown, workMs = 0): Promise<T> {
+    return this.#child(1).ask(name, argument, workMs + ASK_MS);
   }
 
   loopCostNs(clients: number): Promise<number> {
@@ -130,20 +135,28 @@ export class Cluster {
   }
 
   async #start(): Promise<void> {
-    const { groups, leader, kv, stoppedLearner = false } = this.#options;
+    const { groups, leader, stoppedLearner = false } = this.#options;
     const ids = stoppedLearner ? [...NODE_IDS, LEARNER_ID] : NODE_IDS;
-    const ports = await freePorts(ids.length);
+    const ports = await freePorts(2 * ids.length);
     const nodes = ids.map((nodeId, at): NodeAddress => {
       const role = nodeId === LEARNER_ID ? 'learner' : 'voter';
       return { nodeId, address: `127.0.0.1:${ports[at]}`, role };
     });
-    if (stoppedLearner) this.#learner = new Child(OWN_NODE_CHILD, `node ${LEARNER_ID}`);
-    const starts = ids.map((nodeId) => {
+    if (stoppedLearner) this.#learner = new Child(NODE_CHILD, `node ${LEARNER_ID}`);
+    this.#port = ports[ids.length]!;
+    const starts = ids.map((nodeId, at) => {
       const dataDir = join(this.#folder, String(nodeId));
-      const options: NodeChildOptions = { nodeId, nodes, dataDir, groups, leads: nodeId === leader, kv };
-      return this.#child(nodeId).ask<number>('start', options, START_MS);
+      const options: NodeChildOptions = {
+        nodeId,
+        nodes,
+        dataDir,
+        groups,
+        leader,
+        port: ports[ids.length + at]!,
+      };
+      return this.#child(nodeId).ask('start', options, START_MS);
     });
-    this.#respPorts = await Promise.all(starts);
+    await Promise.all(starts);
   }
 
   /** Stops the learner after it has followed the group and was bound. */
@@ -169,7 +182,7 @@ export class Cluster {
       if (strays.length === 0) return;
       const nowMs = performance.now();
       if (nowMs - begunMs > LEAD_MS)
-        throw new Error(`not all groups are led by node ${this.#options.leader}`);
+        throw new Error(`some groups have no leader, or the wrong one: ${strays.join(', ')}`);
       const [stray] = strays.filter((leader) => leader !== 0);
       if (stray !== undefined && nowMs - quietSinceMs > STRAY_MS) {
         await this.#child(stray).ask('yieldTo', this.#options.leader, ASK_MS);
@@ -180,12 +193,16 @@ export class Cluster {
   }
 
   /**
-   * The leaders that the wanted leader and the node with the clients see, except for the wanted one. 0 means no leader.
+   * The wrong leaders that the wanted ones and the node with the clients see. 0 means no leader.
    */
   async #strays(): Promise<number[]> {
     const { leader } = this.#options;
-    const views = await Promise.all([leader, 1].map((nodeId) => this.#leadership(nodeId)));
-    return [...new Set(views.flatMap(({ leaders }) => leaders))].filter((each) => each !== leader);
+    const asked = leader === SPREAD ? NODE_IDS : [leader, 1];
+    const views = await Promise.all(asked.map((nodeId) => this.#leadership(nodeId)));
+    const strays = views.flatMap(({ leaders }) =>
+      leaders.filter((each, at) => each !== leaderOf(leader, at)),
+    );
+    return [...new Set(strays)];
   }
 
   async #changes(): Promise<number> {

@@ -47,7 +47,7 @@ export const runLearnerRow = async (plan: Plan, round: number, samples: Samples)
 
 const bothInTurns = async (plan: Plan): Promise<readonly [readonly Turn[], readonly Turn[]]> => {
   const { folder: parentFolder, pin } = plan;
-  const options = { parentFolder, pin, groups: 1, leader: 1, kv: false };
+  const options = { parentFolder, pin, groups: 1, leader: 1 };
   const clusters: Cluster[] = [];
   try {
     for (const stoppedLearner of [false, true])

@@ -39,7 +39,6 @@ const loadAndWatch = async (plan: Plan): Promise<Omit<Sample, 'round' | 'floors'
     pin: plan.pin,
     groups: 1,
     leader: 1,
-    kv: false,
   });
   const watch = watchMemory(cluster, plan.memoryMinuteMs / SAMPLES_PER_MINUTE);
   try {

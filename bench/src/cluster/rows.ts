@@ -4,8 +4,10 @@
  */
 
 import { Cluster } from './cluster.ts';
+import { placementsOf } from './placement.ts';
 import { persistently, undisturbed } from '../harness/disturbance.ts';
 import { LARGE_BYTES, type BaselineMeter } from '../harness/baselines.ts';
+import type { Figures } from '../harness/comparisons.ts';
 import type { LoadResult } from '../harness/load.ts';
 import type { Plan } from '../harness/plan.ts';
 import type { Sample, Samples } from '../harness/samples.ts';
@@ -16,15 +18,16 @@ export interface ClusterRow {
   readonly clients: number;
   readonly valueBytes: number;
   readonly batch: number;
-  /** Whether the clients are at a node that does not lead. */
-  readonly far: boolean;
+  /** See `ClusterOptions`. */
+  readonly leader: number;
 }
 
 const SMALL_BYTES = 100;
 const BATCH_VALUE_BYTES = 2 * 1024;
 /** Values of one `batchPropose`. */
 const BATCH = 10;
-export const FAR_LEADER = 2;
+/** The start of a turn that is not measured. */
+export const SETTLE_MS = 100;
 /**
  * The number of clients that warm up a fresh cluster, and for how many times the usual warm-up. V8 goes on compiling
  * for ten seconds or more. In the first seconds, 100 clients reach only half of the later rate of a group. A single
@@ -33,15 +36,14 @@ export const FAR_LEADER = 2;
 export const WARM_CLIENTS = 100;
 export const WARM_TIMES = 10;
 
-const rowsOf = (groups: number, far: boolean): ClusterRow[] => {
-  const at = far ? '/far' : '';
+const rowsOf = (groups: number, leader: number, suffix: string): ClusterRow[] => {
   const row = (clients: number, kind: string, valueBytes: number, batch: number): ClusterRow => ({
-    id: `cluster/g${groups}/c${clients}${kind}${at}`,
+    id: `cluster/g${groups}/c${clients}${kind}${suffix}`,
     groups,
     clients,
     valueBytes,
     batch,
-    far,
+    leader,
   });
   const small = [1, 10, 100, 1000].map((clients) => row(clients, '', SMALL_BYTES, 1));
   if (groups > 1) return small;
@@ -50,8 +52,8 @@ const rowsOf = (groups: number, far: boolean): ClusterRow[] => {
 
 /** The configurations, each with its rows. */
 export const clusterBlocks = (plan: Plan): ClusterRow[][] =>
-  [false, true]
-    .flatMap((far) => plan.groups.map((groups) => rowsOf(groups, far)))
+  plan.groups
+    .flatMap((groups) => placementsOf(groups).map(({ leader, suffix }) => rowsOf(groups, leader, suffix)))
     .map((rows) => rows.filter(({ id }) => plan.wants(id)))
     .filter((rows) => rows.length > 0);
 
@@ -70,6 +72,13 @@ export const sampleOf = (
     cpuMsPerOp: load.cpuMs / operations,
     writtenPerOp: load.writtenBytes / operations,
   };
+};
+
+/** The figures of one turn. */
+export const figuresOf = (load: LoadResult, batch = 1): Figures => {
+  const { rate, p50Ms, p99Ms, cpuMsPerOp } = sampleOf({ id: '', batch, valueBytes: 0 }, load);
+  const note = withErrors(load, '');
+  return { rate, p50Ms, p99Ms, cpuMsPerOp, ...(note === '' ? {} : { note }) };
 };
 
 /** Measures one configuration in one round. */
@@ -94,14 +103,17 @@ interface Found {
   readonly note: string;
 }
 
+export const warmUp = async (plan: Plan, cluster: Cluster, groups: number): Promise<void> => {
+  const load = { clients: WARM_CLIENTS, groups, valueBytes: SMALL_BYTES, batch: 1 };
+  await cluster.load({ ...load, warmMs: 0, measureMs: WARM_TIMES * plan.warmMs });
+};
+
 const loadAll = async (plan: Plan, round: number, rows: readonly ClusterRow[]): Promise<Found[]> => {
-  const [{ groups, far } = { groups: 1, far: false }] = rows;
-  const leader = far ? FAR_LEADER : 1;
+  const { groups, leader } = rows[0]!;
   const { folder: parentFolder, cpuProfiles, pin } = plan;
-  const cluster = await Cluster.start({ parentFolder, cpuProfiles, pin, groups, leader, kv: false });
+  const cluster = await Cluster.start({ parentFolder, cpuProfiles, pin, groups, leader });
   try {
-    const warm = { clients: WARM_CLIENTS, groups, valueBytes: SMALL_BYTES, batch: 1 };
-    await cluster.load({ ...warm, warmMs: 0, measureMs: WARM_TIMES * plan.warmMs });
+    await warmUp(plan, cluster, groups);
     const found: Found[] = [];
     for (const row of rows) {
       plan.say(`${row.id} (round ${round + 1} of ${plan.rounds})`);

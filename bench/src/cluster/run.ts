@@ -20,14 +20,14 @@ export const runCluster = async (plan: Plan, samples: Samples): Promise<Record<s
       if (plan.wants(LEARNER_STOPPED)) await runLearnerRow(plan, round, samples);
     }
     if (plan.wantsMemory) await runMemoryRow(plan, meter, samples);
-    return blocks.length === 0 ? {} : await loopCosts(plan);
+    return blocks.length === 0 || plan.only.length > 0 ? {} : await loopCosts(plan);
   } finally {
     await meter.close();
   }
 };
 
 const loopCosts = async (plan: Plan): Promise<Record<string, number>> => {
-  const cluster = await Cluster.start({ parentFolder: plan.folder, groups: 1, leader: 1, kv: false });
+  const cluster = await Cluster.start({ parentFolder: plan.folder, groups: 1, leader: 1 });
   try {
     const costs: Record<string, number> = {};
     for (const clients of [1, 100, 1000]) costs[clients] = await cluster.loopCostNs(clients);

@@ -1,5 +1,5 @@
 /**
- * The baselines: what the machine itself can do at this moment. The targets are multiples of them. They are measured
+ * The baselines: what the machine itself can do at this moment. They tell how fast its disk was. They are measured
  * around each block of rows, because the disks of virtual machines are faster in one minute than in the next.
  */
 

@@ -6,7 +6,6 @@
 
 import { fork, type ChildProcess } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 
 interface Reply {
   readonly id: number;
@@ -26,11 +25,9 @@ const STOP_MS = 8_000;
 /** The last output on stderr may arrive after the process has ended. */
 const LAST_WORDS_MS = 50;
 
-/**
- * With less than one core per node, V8's own threads would take the cores from the nodes. docs/operating.md advises
- * this flag.
- */
-export const nodeFlags: readonly string[] = availableParallelism() < 3 ? ['--single-threaded-gc'] : [];
+/** The flags with which a process leaves a CPU profile in the folder, if one is named. */
+export const profiled = (folder: string | undefined): string[] =>
+  folder === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${folder}`];
 
 /** A command that starts node on the first core that it may use, with all its threads. Linux only. */
 export const onOneCore = (): readonly string[] => {
@@ -58,6 +55,8 @@ export class Child {
     this.#process = fork(entry, {
       execPath,
       execArgv: argv,
+      // JSON would turn NaN into null.
+      serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     });
     living.add(this);

@@ -8,7 +8,7 @@ import { usageOf } from './usage.ts';
 
 export interface LoadOptions {
   readonly clients: number;
-  /** Calls go to groups 0 … groups-1, evenly. */
+  /** Each call goes to a random group from 0 to groups - 1, as hashed keys do. */
   readonly groups: number;
   readonly warmMs: number;
   readonly measureMs: number;
@@ -28,7 +28,7 @@ export interface LoadResult {
   readonly firstError: string;
 }
 
-export type Call = (groupIdx: number) => Promise<unknown>;
+export type Call = (groupIdx: number, client: number) => Promise<unknown>;
 
 /** A client waits after a failed call, so that failing is not the fastest thing to do. */
 const AFTER_ERROR_MS = 20;
@@ -51,26 +51,15 @@ class Window {
   }
 }
 
-/**
- * Client k's n-th call goes to group (k + n × clients) mod groups. It stays at one group if `clients` is a multiple of
- * `groups`.
- */
-const client = async (
-  call: Call,
-  window: Window,
-  index: number,
-  { clients, groups }: LoadOptions,
-): Promise<void> => {
-  let at = index;
+const client = async (call: Call, window: Window, index: number, { groups }: LoadOptions): Promise<void> => {
   while (!window.isOver) {
     const startMs = performance.now();
     try {
-      await call(at % groups);
+      await call(Math.floor(Math.random() * groups), index);
       if (window.isOpen) window.histogram.record(performance.now() - startMs);
     } catch (error) {
       await window.failed(error);
     }
-    at += clients;
   }
 };
 

@@ -34,5 +34,5 @@ export const describeMachine = (folder: string): Machine => ({
   date: new Date().toISOString(),
 });
 
-/** Whether the data is in memory. Syncing costs nothing there, so multiples of its rate mean nothing. */
+/** Whether the data is in memory. Syncing costs nothing there, so the figures mean nothing. */
 export const isMemory = ({ fileSystem }: Machine): boolean => ['tmpfs', 'ramfs'].includes(fileSystem);

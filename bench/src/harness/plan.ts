@@ -4,10 +4,12 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
+import { isBuilt, isCommit } from './checkout.ts';
+import { LAST_RELEASE } from './release.ts';
+import { targets } from './targets.ts';
 
-export const suites = ['cluster', 'kv', 'master', 'checkpoint', 'parts'] as const;
+export const suites = ['cluster', 'kv', 'machine', 'clients', 'master', 'checkpoint', 'parts'] as const;
 export type Suite = (typeof suites)[number];
 
 export interface Plan {
@@ -16,7 +18,12 @@ export interface Plan {
   readonly named: boolean;
   /** A smoke run, which only shows that everything works. Its figures are not judged. */
   readonly quick: boolean;
+  /** The default run ends after this time, whatever is left. */
+  readonly limitMs: number | undefined;
   readonly rounds: number;
+  /** The turns of each side of a comparison, per row and round. */
+  readonly turns: number;
+  readonly turnMs: number;
   readonly warmMs: number;
   /**
    * The time that each row's own load runs before it is measured. V8 discards code that it has compiled for 100 clients
@@ -34,35 +41,51 @@ export interface Plan {
   readonly json: string | undefined;
   readonly markdown: boolean;
   readonly withEtcd: boolean;
-  /** The node program of another checkout, whose cluster is measured in turns with this one's. */
-  readonly against: URL | undefined;
+  /** A checkout or a commit, which is measured in turns with this one. */
+  readonly against: string | undefined;
+  /** The path of RedisRaft's module. */
+  readonly redisraft: string | undefined;
   /** The folder in which the nodes' processes leave CPU profiles. */
   readonly cpuProfiles: string | undefined;
   /** Whether the node with the clients stays on one core. */
   readonly pin: boolean;
+  readonly only: readonly string[];
   /** Whether a row is to be measured. */
   readonly wants: (row: string) => boolean;
   /** Prints progress for people. */
   readonly say: (line: string) => void;
 }
 
-export const usage = `pnpm bench [cluster] [kv] [master] [checkpoint] [parts] [options]      (all five if none is named)
-  --quick         a smoke run of about three minutes; targets are printed, not judged
+export const usage = `pnpm bench [${suites.join('] [')}] [options]
+  Without a suite or a row: the published rows in turns with the last release, and the
+  bounds of behaviour, in ten minutes at most.
+  --quick         a smoke run; targets are printed, not judged
   --only ROW      only rows whose name contains ROW, or ends with it if a $ follows;
                   may be repeated. memory: 1,000 clients for five minutes
   --json FILE     write all measurements and a description of the machine to FILE
   --markdown      print tables in markdown, as in docs/benchmarks.md
   --with-etcd     also measure etcd, for comparison with kv, if it is installed
-  --rounds N      repetitions, default 3
-  --seconds N     duration of each row in each repetition, default 2
+  --redisraft MODULE  measure kv in turns with RedisRaft; needs redis-server
+  --rounds N      repetitions, default 3; 1 in the default run
+  --seconds N     duration of each row in each repetition, default 2; 1 in the default run.
+                  A turn takes half of it
   --groups LIST   numbers of groups for cluster, default 1,20,50,100
   --cpu-prof FOLDER  write CPU profiles of the nodes to FOLDER; name one row with --only
   --pin           cluster and kv: keep the node with the clients on one core (taskset)
-  --against CHECKOUT  compare the rows of cluster and kv with those of another checkout,
-                  which has to be built: ratios of rate and CPU time, without targets
+  --against VERSION  measure cluster and kv in turns with a commit or a built checkout.
+                  Without --only, this and --redisraft select the published rows
   --dir FOLDER    a folder on the disk to measure; default: that for temporary files`;
 
 const MEMORY = 'cluster/memory';
+/** Ten minutes, less the time to print and to clean up. */
+const LIMIT_MS = 590_000;
+
+const published = [
+  ...['g1/c1', 'g1/c100', 'g1/c1000', 'g20/c100', 'g100/c100'].map((row) => `cluster/${row}`),
+  ...['set/c1', 'set/c100', 'set/c100-P16', 'get/c100'].map((row) => `kv/g1/${row}`),
+  ...['set/c100', 'get/c100'].map((row) => `kv/g16/${row}`),
+];
+const bounds = targets.filter(({ kind, row }) => kind === 'bound' && row !== MEMORY).map(({ row }) => row);
 
 /** @throws TypeError or RangeError if the arguments are invalid */
 export const parsePlan = (args: readonly string[]): Plan => {
@@ -80,19 +103,32 @@ export const parsePlan = (args: readonly string[]): Plan => {
       groups: { type: 'string' },
       dir: { type: 'string', default: tmpdir() },
       'cpu-prof': { type: 'string' },
+      redisraft: { type: 'string' },
       against: { type: 'string' },
       pin: { type: 'boolean', default: false },
     },
   });
   const { quick, only } = values;
-  const seconds = positive('seconds', values.seconds, quick ? 0.3 : 2);
+  const named = positionals.length + only.length > 0;
+  const isCompared = values.against !== undefined || values.redisraft !== undefined;
+  if (values['with-etcd'] && (isCompared || !named))
+    throw new RangeError('--with-etcd goes with kv alone; bench clients measures etcd in turns');
+  const wants = (row: string): boolean => {
+    if (only.length > 0) return only.some((part) => isMeant(row, part));
+    if (!named) return published.includes(row) || bounds.includes(row);
+    return isCompared && /^(cluster|kv)\//.test(row) ? published.includes(row) : true;
+  };
+  const seconds = positive('seconds', values.seconds, quick ? 0.3 : named ? 2 : 1);
   const warmMs = quick ? 150 : Math.min(1000, seconds * 500);
   const groups = values.groups?.split(',').map((text) => positive('groups', text, 1));
   return {
     suites: chosenSuites(positionals, only),
-    named: positionals.length + only.length > 0,
+    named,
+    limitMs: named || values.rounds !== undefined || values.seconds !== undefined ? undefined : LIMIT_MS,
+    turns: quick ? 1 : 8,
+    turnMs: seconds * 500,
     quick,
-    rounds: Math.ceil(positive('rounds', values.rounds, quick ? 1 : 3)),
+    rounds: Math.ceil(positive('rounds', values.rounds, quick || !named ? 1 : 3)),
     warmMs,
     rowWarmMs: quick ? warmMs : 4 * warmMs,
     measureMs: seconds * 1000,
@@ -100,15 +136,17 @@ export const parsePlan = (args: readonly string[]): Plan => {
     memoryMinutes: 5,
     memoryMinuteMs: quick ? 1_000 : 60_000,
     wantsMemory: only.some((part) => MEMORY.includes(part) && part.includes('memory')),
-    groups: groups ?? (quick ? [1, 20] : [1, 20, 50, 100]),
+    groups: groups ?? [1, 20, 50, 100],
     folder: values.dir,
     json: values.json,
     markdown: values.markdown,
     withEtcd: values['with-etcd'],
     cpuProfiles: values['cpu-prof'],
     pin: values.pin && canPin(),
-    against: values.against === undefined ? undefined : nodeChildOf(values.against),
-    wants: (row) => only.length === 0 || only.some((part) => isMeant(row, part)),
+    against: values.against === undefined ? (named ? undefined : LAST_RELEASE) : versionOf(values.against),
+    redisraft: values.redisraft === undefined ? undefined : moduleOf(values.redisraft),
+    only,
+    wants,
     say: (line) => process.stderr.write(`${line}\n`),
   };
 };
@@ -118,13 +156,14 @@ const canPin = (): true => {
   throw new RangeError('--pin: there is no taskset (Linux only; Debian: util-linux)');
 };
 
-/** In the first release, the benchmarks had no subfolders. */
-const nodeChildOf = (checkout: string): URL => {
-  const build = resolve(checkout, 'bench', 'dist');
-  const paths = [resolve(build, 'cluster', 'node-child.js'), resolve(build, 'node-child.js')];
-  const found = paths.find((path) => existsSync(path));
-  if (found !== undefined) return pathToFileURL(found);
-  throw new RangeError(`--against ${checkout}: not a built checkout, because there is no ${paths[0]}`);
+const versionOf = (text: string): string => {
+  if (isCommit(text) || isBuilt(text)) return text;
+  throw new RangeError(`--against ${text}: neither the hash of a commit nor a built checkout`);
+};
+
+const moduleOf = (path: string): string => {
+  if (existsSync(path)) return resolve(path);
+  throw new RangeError(`--redisraft ${path}: there is no such file`);
 };
 
 const isMeant = (row: string, part: string): boolean =>

@@ -24,6 +24,9 @@ const RUN_MS_MAX = 120_000;
 
 const runFile = promisify(execFile);
 
+export const NO_REDIS_BENCHMARK =
+  'kv was not measured: there is no redis-benchmark (Debian: apt-get install redis-tools)';
+
 export const hasRedisBenchmark = async (): Promise<boolean> => {
   try {
     await runFile('redis-benchmark', ['--version'], { timeout: 10_000 });

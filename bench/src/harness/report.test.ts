@@ -1,7 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { growthOf } from '../cluster/memory-row.ts';
+import { Comparisons } from './comparisons.ts';
 import { parsePlan } from './plan.ts';
 import { parseCsv } from './redis-benchmark.ts';
+import { LAST_RELEASE } from './release.ts';
 import { digits, toJson, toMarkdown, toText, type Report } from './report.ts';
 import { Samples } from './samples.ts';
 import { median } from './statistics.ts';
@@ -21,7 +23,6 @@ const report: Report = {
   lines: [
     {
       row: 'cluster/g1/c1',
-      of: 'p50 latency',
       target: '<= 2.4',
       measured: 2.2,
       unit: 'x p50',
@@ -35,6 +36,20 @@ const report: Report = {
       notes: ['round 1: leadership changed'],
     },
   ],
+  ratios: [
+    {
+      row: 'kv/g1/set/c1',
+      against: 'RedisRaft',
+      of: 'rate',
+      ours: 1000,
+      theirs: 2000,
+      ratio: 0.5,
+      quartiles: [0.4, 0.6],
+      target: 'aim >= 0.8',
+      verdict: 'missed',
+      notes: [],
+    },
+  ],
   loopCostNs: { 100: 240 },
   remarks: [],
 };
@@ -42,9 +57,13 @@ const report: Report = {
 describe('report', () => {
   test('as a table', () => {
     expect(toText(report).split('\n').slice(6)).toEqual([
-      'row            of           target  measured    verdict  baseline  rate /s  p50 ms  p99 ms  CPU s per 1,000  B written per op',
-      '-------------  -----------  ------  ----------  -------  --------  -------  ------  ------  ---------------  ----------------',
-      'cluster/g1/c1  p50 latency  <= 2.4  2.20 x p50  pass     0.200 ms  2100     0.440   12.0    0.24             12288',
+      'row           against    of    ours     theirs   ratio  quartiles     target      verdict',
+      '------------  ---------  ----  -------  -------  -----  ------------  ----------  -------',
+      'kv/g1/set/c1  RedisRaft  rate  1000 /s  2000 /s  0.50   0.40 to 0.60  aim >= 0.8  missed',
+      '',
+      'row            target  measured    verdict  baseline  rate /s  p50 ms  p99 ms  CPU s per 1,000  B written per op',
+      '-------------  ------  ----------  -------  --------  -------  ------  ------  ---------------  ----------------',
+      'cluster/g1/c1  <= 2.4  2.20 x p50  pass     0.200 ms  2100     0.440   12.0    0.24             12288',
       '',
       "A client's loop itself takes 240 ns of a call, with 100 clients.",
       'cluster/g1/c1: round 1: leadership changed',
@@ -55,12 +74,15 @@ describe('report', () => {
     const rows = toMarkdown(report)
       .split('\n')
       .filter((line) => line.includes('|'));
-    expect(rows).toHaveLength(6);
+    expect(rows).toHaveLength(9);
     for (const row of rows) expect(row).toMatch(/^\|.*\|$/);
   });
 
   test('as JSON', () => {
-    expect(JSON.parse(toJson(report, new Samples()))).toMatchObject({ machine: { cores: 2 }, samples: [] });
+    expect(JSON.parse(toJson(report, new Samples(), new Comparisons()))).toMatchObject({
+      machine: { cores: 2 },
+      samples: [],
+    });
   });
 
   test.each([
@@ -118,15 +140,25 @@ test('memory grows by the worst process, last minute against the second', () => 
 });
 
 describe('the command line', () => {
-  test('everything, three rounds', () => {
+  test('by default: the published rows against the last release, and the bounds, within ten minutes', () => {
     const plan = parsePlan([]);
-    expect(plan).toMatchObject({
-      suites: ['cluster', 'kv', 'master', 'checkpoint', 'parts'],
-      rounds: 3,
-      wantsMemory: false,
-      named: false,
-    });
-    expect(plan.wants('kv/set/c1')).toBe(true);
+    expect(plan).toMatchObject({ against: LAST_RELEASE, rounds: 1, wantsMemory: false, named: false });
+    expect(plan.limitMs).toBeLessThan(600_000);
+    const rows = [
+      'cluster/g100/c100',
+      'kv/g16/get/c100',
+      'master/kill',
+      'parts/lateness',
+      'checkpoint/restart',
+    ];
+    expect([...rows, 'cluster/g1/c10', 'clients/set/c100'].filter(plan.wants)).toEqual(rows);
+  });
+
+  test('a named suite has all its rows and no limit; in turns it has the published ones', () => {
+    expect(parsePlan(['kv'])).toMatchObject({ against: undefined, limitMs: undefined, rounds: 3 });
+    const rows = ['kv/g1/set/c1', 'kv/g16/set/c1'];
+    expect(rows.map(parsePlan(['kv']).wants)).toEqual([true, true]);
+    expect(rows.map(parsePlan(['kv', '--against', 'd9f09a4']).wants)).toEqual([true, false]);
   });
 
   test('the names of rows select their suite', () => {
@@ -144,6 +176,8 @@ describe('the command line', () => {
     [['nonsense'], /nonsense/],
     [['--rounds', '0'], /--rounds 0/],
     [['--groups', '1,x'], /--groups x/],
+    [['--against', 'nowhere'], /neither the hash of a commit nor a built checkout/],
+    [['--redisraft', 'nowhere.so'], /no such file/],
     [['--what'], /--what/],
   ])('%j is refused', (args, problem) => {
     expect(() => parsePlan(args)).toThrow(problem);

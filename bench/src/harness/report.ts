@@ -1,5 +1,6 @@
 /** Prints the results of a run: as a table for people, as markdown for docs/benchmarks.md, and as JSON. */
 
+import type { Comparisons, RatioLine } from './comparisons.ts';
 import type { Machine } from './machine.ts';
 import type { Samples } from './samples.ts';
 import { median } from './statistics.ts';
@@ -10,6 +11,8 @@ export interface Report {
   /** The baselines. This key of the JSON report keeps its first name. */
   readonly floors: readonly BaselineLine[];
   readonly lines: readonly Line[];
+  /** The rows that were measured in turns with something else. */
+  readonly ratios: readonly RatioLine[];
   /** The time that a client's own loop takes per call, ns, by number of clients. */
   readonly loopCostNs: Readonly<Record<string, number>>;
   readonly remarks: readonly string[];
@@ -23,7 +26,6 @@ export interface BaselineLine {
 
 const columns = [
   'row',
-  'of',
   'target',
   'measured',
   'verdict',
@@ -48,7 +50,6 @@ export const milliseconds = (value: number): string =>
 
 const cellsOf = (line: Line): string[] => [
   line.row,
-  line.of,
   line.target,
   Number.isFinite(line.measured) ? `${digits(line.measured)} ${line.unit}` : '',
   line.verdict,
@@ -60,8 +61,27 @@ const cellsOf = (line: Line): string[] => [
   digits(line.writtenPerOp),
 ];
 
+const ratioColumns = ['row', 'against', 'of', 'ours', 'theirs', 'ratio', 'quartiles', 'target', 'verdict'];
+
+const ratioCellsOf = ({
+  row,
+  against,
+  of,
+  ours,
+  theirs,
+  ratio,
+  quartiles,
+  target,
+  verdict,
+}: RatioLine): string[] => {
+  const figure = (value: number): string =>
+    Number.isFinite(value) ? `${digits(value)} ${of === 'rate' ? '/s' : 'ms'}` : '';
+  const spread = quartiles.map(digits).join(' to ');
+  return [row, against, of, figure(ours), figure(theirs), digits(ratio), spread, target, verdict];
+};
+
 /** Aligns the columns. With an `edge`, the result is a markdown table. */
-export const table = (rows: readonly (readonly string[])[], edge: string): string[] => {
+const table = (rows: readonly (readonly string[])[], edge: string): string[] => {
   const [head = []] = rows;
   const widths = head.map((_, at) => Math.max(...rows.map((row) => (row[at] ?? '').length)));
   const lineOf = (row: readonly string[]): string =>
@@ -81,7 +101,7 @@ const baselineRows = (floors: readonly BaselineLine[]): string[][] => [
   ...floors.map(({ name, rate, p50Ms }) => [name, digits(rate), milliseconds(p50Ms)]),
 ];
 
-const notesOf = (lines: readonly Line[]): string[] => [
+const notesOf = (lines: readonly (Line | RatioLine)[]): string[] => [
   ...new Set(lines.flatMap(({ row, notes }) => notes.map((note) => `${row}: ${note}`))),
 ];
 
@@ -92,14 +112,17 @@ const loopText = (loopCostNs: Report['loopCostNs']): string[] =>
   );
 
 const format = (report: Report, edge: string): string => {
-  const rows = [[...columns], ...report.lines.map(cellsOf)];
-  const texts = [...loopText(report.loopCostNs), ...notesOf(report.lines), ...report.remarks];
+  const { floors, lines, ratios } = report;
+  const tables = [
+    baselineRows(floors),
+    [ratioColumns, ...ratios.map(ratioCellsOf)],
+    [columns, ...lines.map(cellsOf)],
+  ];
+  const texts = [...loopText(report.loopCostNs), ...notesOf([...ratios, ...lines]), ...report.remarks];
   return [
     machineText(report.machine),
     '',
-    ...(report.floors.length === 0 ? [] : [...table(baselineRows(report.floors), edge), '']),
-    ...table(rows, edge),
-    '',
+    ...tables.filter((rows) => rows.length > 1).flatMap((rows) => [...table(rows, edge), '']),
     ...(edge === '' || texts.length === 0 ? texts : texts.map((text) => `- ${text}`)),
   ].join('\n');
 };
@@ -108,8 +131,8 @@ export const toText = (report: Report): string => format(report, '');
 export const toMarkdown = (report: Report): string => format(report, '|');
 
 /** NaN becomes null, because JSON has no NaN. */
-export const toJson = (report: Report, samples: Samples): string =>
-  `${JSON.stringify({ ...report, samples: samples.all }, null, 2)}\n`;
+export const toJson = (report: Report, samples: Samples, comparisons: Comparisons): string =>
+  `${JSON.stringify({ ...report, samples: samples.all, comparisons: comparisons.all }, null, 2)}\n`;
 
 /** Medians over the run. Large appends are included only if a row needed them. */
 export const baselineLines = (samples: Samples): BaselineLine[] => {

@@ -22,9 +22,6 @@ export interface Sample {
   readonly note?: string;
 }
 
-/** The samples of one round by row. */
-export type Round = ReadonlyMap<string, Sample>;
-
 export class Samples {
   readonly #all: Sample[] = [];
 
@@ -43,14 +40,5 @@ export class Samples {
 
   of(row: string): Sample[] {
     return this.#all.filter((sample) => sample.row === row);
-  }
-
-  rounds(): Round[] {
-    const rounds = new Map<number, Map<string, Sample>>();
-    for (const sample of this.#all) {
-      const round = rounds.get(sample.round) ?? new Map<string, Sample>();
-      rounds.set(sample.round, round.set(sample.row, sample));
-    }
-    return [...rounds.values()];
   }
 }

@@ -1,24 +1,23 @@
-/** Rows `kv/bare/…`: the same `redis-benchmark` against the bare data path, for each row that has a target. */
+/** Rows `kv/bare/…`: the same `redis-benchmark` against the bare data path. */
 
 import { BarePath } from '../bare/processes.ts';
 import type { BaselineMeter } from '../harness/baselines.ts';
-import { nearRows, steadyRun, warmUp, type KvRow, type Served } from './rows.ts';
+import { steadyRun, warmUp, type KvLoad, type Served } from './rows.ts';
 import type { Plan } from '../harness/plan.ts';
 import type { Samples } from '../harness/samples.ts';
-import { bareRowOf } from '../harness/targets.ts';
 import { endedChildrenCpuMs, usageOf, type Usage } from '../harness/usage.ts';
 
 class BareServer implements Served {
-  respPort = 0;
+  port = 0;
   readonly #path: BarePath;
 
   constructor(folder: string) {
     this.#path = new BarePath(folder);
   }
 
-  async serve(command: KvRow['command']): Promise<void> {
+  async serve(command: KvLoad['command']): Promise<void> {
     await this.#path.start();
-    this.respPort = await this.#path.serve(command);
+    this.port = await this.#path.serve(command);
   }
 
   usage(): Usage {
@@ -35,12 +34,13 @@ class BareServer implements Served {
   }
 }
 
-/** Rows that are selected themselves, or that are needed to compare a selected row with. */
-export const bareKvRows = (plan: Plan): KvRow[] =>
-  nearRows.flatMap((row) => {
-    const id = bareRowOf(row.id);
-    return id !== undefined && (plan.wants(id) || plan.wants(row.id)) ? [{ ...row, id }] : [];
-  });
+const rows: readonly KvLoad[] = [
+  { id: 'kv/bare/set/c100', command: 'set', connections: 100, pipeline: 1 },
+  { id: 'kv/bare/set/c100-P16', command: 'set', connections: 100, pipeline: 16 },
+  { id: 'kv/bare/get/c100', command: 'get', connections: 100, pipeline: 1 },
+];
+
+export const bareKvRows = (plan: Plan): KvLoad[] => rows.filter(({ id }) => plan.wants(id));
 
 export const runBareKv = async (
   plan: Plan,
@@ -55,7 +55,7 @@ export const runBareKv = async (
   }
 };
 
-const measure = async (plan: Plan, row: KvRow): ReturnType<typeof steadyRun> => {
+const measure = async (plan: Plan, row: KvLoad): ReturnType<typeof steadyRun> => {
   const server = new BareServer(plan.folder);
   try {
     await server.serve(row.command);

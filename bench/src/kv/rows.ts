@@ -1,11 +1,10 @@
 /**
- * Rows of `bench kv`: redis-benchmark against one node of the key-value example with 16 groups. Either this node leads
- * them, or another one. redis-benchmark takes a number of requests and not a time, so a short run finds out how many
- * are needed.
+ * Rows of `bench kv`: redis-benchmark against one node of the key-value example, with one group or with the 16 of
+ * `npm start`. redis-benchmark takes a number of requests and not a time, so a short run finds out how many are needed.
  */
 
-import { Cluster } from '../cluster/cluster.ts';
-import { FAR_LEADER } from '../cluster/rows.ts';
+import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
+import { placementsOf } from '../cluster/placement.ts';
 import { persistently, undisturbed } from '../harness/disturbance.ts';
 import type { BaselineMeter } from '../harness/baselines.ts';
 import type { Plan } from '../harness/plan.ts';
@@ -13,22 +12,24 @@ import { redisBenchmark, type RedisOptions, type RedisRun } from '../harness/red
 import type { Sample, Samples } from '../harness/samples.ts';
 import type { Usage } from '../harness/usage.ts';
 
-export interface KvRow extends Pick<RedisOptions, 'command' | 'connections' | 'pipeline'> {
+export interface KvLoad extends Pick<RedisOptions, 'command' | 'connections' | 'pipeline'> {
   readonly id: string;
-  readonly far: boolean;
 }
+
+export interface KvRow extends KvLoad, Pick<ClusterOptions, 'groups' | 'leader'> {}
 
 /** The server that is measured. */
 export interface Served {
-  readonly respPort: number;
+  readonly port: number;
   usage(): Usage;
   /** See `Cluster`. */
   steadily<T>(work: () => Promise<T>): Promise<{ value: T; disturbances: readonly string[] }>;
 }
 
-export const KV_GROUPS = 16;
+export const KV_NODE_CHILD = new URL('node-child.js', import.meta.url);
+const GROUPS = [1, 16];
 /** Requests of the short run, for each request in flight. */
-const LOOK_PER_PLACE = 20;
+const lookPerPlace = ({ quick }: Plan): number => (quick ? 1 : 20);
 /** The clients that warm up a fresh cluster, and for how many times the usual warm-up. */
 const WARM = { connections: 100, pipeline: 16 };
 const WARM_TIMES = 10;
@@ -42,18 +43,16 @@ const shapes = [
   { name: 'c1000', connections: 1000, pipeline: 1 },
 ] as const;
 
-const rowsOf = (far: boolean): KvRow[] =>
+const rowsOf = (groups: number, leader: number, suffix: string): KvRow[] =>
   shapes.flatMap(({ name, connections, pipeline }) =>
     (['set', 'get'] as const).map((command) => {
-      const id = `kv/${command}/${name}${far ? '/far' : ''}`;
-      return { id, command, connections, pipeline, far };
+      const id = `kv/g${groups}/${command}/${name}${suffix}`;
+      return { id, command, connections, pipeline, groups, leader };
     }),
   );
 
-export const nearRows: readonly KvRow[] = rowsOf(false);
-
 export const kvBlocks = (plan: Plan): KvRow[][] =>
-  [nearRows, rowsOf(true)]
+  GROUPS.flatMap((groups) => placementsOf(groups).map(({ leader, suffix }) => rowsOf(groups, leader, suffix)))
     .map((rows) => rows.filter(({ id }) => plan.wants(id)))
     .filter((rows) => rows.length > 0);
 
@@ -74,14 +73,14 @@ type Measured = Omit<Sample, 'round' | 'floors'>;
 
 const measureAll = async (plan: Plan, round: number, rows: readonly KvRow[]): Promise<Measured[]> => {
   const { folder: parentFolder, cpuProfiles, pin } = plan;
-  const leader = rows[0]?.far === true ? FAR_LEADER : 1;
+  const { groups, leader } = rows[0]!;
   const cluster = await Cluster.start({
     parentFolder,
     cpuProfiles,
     pin,
-    groups: KV_GROUPS,
+    groups,
     leader,
-    kv: true,
+    nodeChild: KV_NODE_CHILD,
   });
   try {
     await warmUpAll(plan, cluster, rows);
@@ -101,15 +100,23 @@ const inTime = (rate: number, ms: number, atLeast: number): number =>
   Math.min(REQUESTS_MAX, Math.max(atLeast, Math.round((rate * ms) / 1000)));
 
 /** Warms up until most code is compiled, as in cluster/rows.ts. */
-export const warmUp = async (plan: Plan, server: Served, command: KvRow['command']): Promise<void> => {
-  const options = { ...WARM, command, port: server.respPort };
+export const warmUp = async (
+  plan: Plan,
+  server: Pick<Served, 'port'>,
+  command: KvRow['command'],
+): Promise<void> => {
+  const options = { ...WARM, command, port: server.port };
   const places = WARM.connections * WARM.pipeline;
-  const { rate } = await redisBenchmark({ ...options, requests: places * LOOK_PER_PLACE });
+  const { rate } = await redisBenchmark({ ...options, requests: places * lookPerPlace(plan) });
   await redisBenchmark({ ...options, requests: inTime(rate, WARM_TIMES * plan.warmMs, places) });
 };
 
 /** Always begins with SET. Otherwise a GET would find no values, which is cheaper. */
-export const warmUpAll = async (plan: Plan, server: Served, rows: readonly KvRow[]): Promise<void> => {
+export const warmUpAll = async (
+  plan: Plan,
+  server: Pick<Served, 'port'>,
+  rows: readonly KvRow[],
+): Promise<void> => {
   await warmUp(plan, server, 'set');
   if (rows.some(({ command }) => command === 'get')) await warmUp(plan, server, 'get');
 };
@@ -117,29 +124,33 @@ export const warmUpAll = async (plan: Plan, server: Served, rows: readonly KvRow
 /** Warms up with the row's own load. Returns a function that measures it for about `measureMs`. */
 export const timedRuns = async (
   plan: Plan,
-  server: Served,
-  row: KvRow,
+  server: Pick<Served, 'port' | 'usage'>,
+  row: KvLoad,
   measureMs: number,
 ): Promise<() => Promise<Measured>> => {
   const { pipeline, connections } = row;
-  const options = { ...row, port: server.respPort };
+  const options = { ...row, port: server.port };
   const places = connections * pipeline;
-  const look = await redisBenchmark({ ...options, requests: places * LOOK_PER_PLACE });
+  const look = await redisBenchmark({ ...options, requests: places * lookPerPlace(plan) });
   const warm = await redisBenchmark({ ...options, requests: inTime(look.rate, plan.rowWarmMs, places) });
   const requests = inTime(warm.rate, measureMs, places);
   return () => costed(server, row, requests);
 };
 
-export const steadyRun = async (plan: Plan, server: Served, row: KvRow): Promise<Measured> => {
+export const steadyRun = async (plan: Plan, server: Served, row: KvLoad): Promise<Measured> => {
   const run = await timedRuns(plan, server, row, plan.measureMs);
   const { value, note } = await undisturbed(plan.say, () => server.steadily(run));
   return note === '' ? value : { ...value, note };
 };
 
 /** Includes the CPU time of the client, which is known when its process has ended. */
-const costed = async (server: Served, row: KvRow, requests: number): Promise<Measured> => {
+const costed = async (
+  server: Pick<Served, 'port' | 'usage'>,
+  row: KvLoad,
+  requests: number,
+): Promise<Measured> => {
   const before = server.usage();
-  const run: RedisRun = await redisBenchmark({ ...row, port: server.respPort, requests });
+  const run: RedisRun = await redisBenchmark({ ...row, port: server.port, requests });
   const after = server.usage();
   return {
     row: row.id,

@@ -5,17 +5,16 @@ import { measureEtcd } from './etcd.ts';
 import { BaselineMeter } from '../harness/baselines.ts';
 import { kvBlocks, runKvBlock } from './rows.ts';
 import type { Plan } from '../harness/plan.ts';
-import { hasRedisBenchmark } from '../harness/redis-benchmark.ts';
+import { hasRedisBenchmark, NO_REDIS_BENCHMARK } from '../harness/redis-benchmark.ts';
 import type { Samples } from '../harness/samples.ts';
 
 /** Returns remarks on what could not be measured, and why. Throws if kv was named and cannot be measured. */
 export const runKv = async (plan: Plan, samples: Samples): Promise<string[]> => {
   const blocks = kvBlocks(plan);
-  if (blocks.length === 0 && bareKvRows(plan).length === 0) return [];
+  if (blocks.length === 0 && bareKvRows(plan).length === 0 && !plan.withEtcd) return [];
   if (!(await hasRedisBenchmark())) {
-    const problem = 'kv was not measured: there is no redis-benchmark (Debian: apt-get install redis-tools)';
-    if (plan.named) throw new Error(problem);
-    return [problem];
+    if (plan.named) throw new Error(NO_REDIS_BENCHMARK);
+    return [NO_REDIS_BENCHMARK];
   }
   const meter = new BaselineMeter(plan.folder);
   const remarks = new Set<string>();

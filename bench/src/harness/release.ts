@@ -1,0 +1,43 @@
+/** Builds a release from the history of this repository, once. The tests of compatibility use it too. */
+
+import { execFile } from 'node:child_process';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+
+export const FIRST_RELEASE = 'd9f09a4';
+export const LAST_RELEASE = '129b6a9';
+
+const thisCheckout = fileURLToPath(new URL('../../..', import.meta.url));
+const run = promisify(execFile);
+
+/**
+ * Resolves with the checkout. The release installs itself from its own lockfile; pnpm takes the compiled SQLite from its
+ * store, where the installation of this workspace has left it.
+ */
+export const buildRelease = async (commit: string): Promise<string> => {
+  const checkout = join(
+    thisCheckout,
+    'node_modules',
+    '.cache',
+    `gaios-${commit}-abi-${process.versions.modules}`,
+  );
+  const stamp = join(checkout, 'built');
+  if (existsSync(stamp)) return checkout;
+  rmSync(checkout, { recursive: true, force: true });
+  mkdirSync(checkout, { recursive: true });
+
+  const archive = join(checkout, 'source.tar');
+  await run('git', ['archive', '--output', archive, commit], { cwd: thisCheckout }).catch((cause) => {
+    throw new Error(`the history lacks ${commit}; in a shallow clone, run git fetch --unshallow`, { cause });
+  });
+  await run('tar', ['-xf', archive, '-C', checkout]);
+  const script = `import { install, build } from './scripts/workspace.mjs';
+    process.exitCode = (await install()) || (await build());`;
+  await run(process.execPath, ['--input-type=module', '--eval', script], { cwd: checkout }).catch((cause) => {
+    throw new Error(`${commit} could not be built:\n${cause.stdout}${cause.stderr}`, { cause });
+  });
+  writeFileSync(stamp, '');
+  return checkout;
+};

@@ -1,0 +1,156 @@
+/** `bench machine`: what commands cost beside proposals, and whether timers, sessions and events make them dearer. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Cluster } from '../cluster/cluster.ts';
+import { figuresOf, SETTLE_MS, WARM_TIMES } from '../cluster/rows.ts';
+import { noBaselines } from '../harness/baselines.ts';
+import { Child, profiled } from '../harness/child.ts';
+import type { Comparisons, Figures } from '../harness/comparisons.ts';
+import type { LoadResult } from '../harness/load.ts';
+import type { Plan } from '../harness/plan.ts';
+import type { Samples } from '../harness/samples.ts';
+import { compareInTurns, type Side } from '../harness/turns.ts';
+import type { Stock } from './replica-child.ts';
+
+const CLIENTS = 100;
+const TIMERS = 1_000_000;
+const OBJECTS = 100_000;
+/** Smoke runs only show that everything works, so they are smaller by this factor. */
+const QUICK_SHARE = 20;
+/** Idle nodes are measured for this many times the usual time, because the differences are small. */
+const IDLE_TIMES = 10;
+/** This limit only detects hangs. */
+const ASK_MS = 300_000;
+const IDLE_CPU = 'machine/idle/cpu';
+const IDLE_ENTRIES = 'machine/idle/entries';
+const SNAPSHOT = 'machine/snapshot';
+
+const sized = (plan: Plan, count: number): number => (plan.quick ? count / QUICK_SHARE : count);
+
+const startCluster = async (plan: Plan, timers: number, isProfiled: boolean): Promise<Cluster> => {
+  const cluster = await Cluster.start({
+    parentFolder: plan.folder,
+    pin: plan.pin,
+    cpuProfiles: isProfiled ? plan.cpuProfiles : undefined,
+    groups: 1,
+    leader: 1,
+    nodeChild: new URL('node-child.js', import.meta.url),
+  });
+  await cluster.ask('arm', sized(plan, timers), ASK_MS);
+  return cluster;
+};
+
+const startReplica = (cpuProfiles: string | undefined): Child =>
+  new Child(new URL('replica-child.js', import.meta.url), 'replica', profiled(cpuProfiles));
+
+const clusterSide = (
+  plan: Plan,
+  name: string,
+  call: 'command' | 'propose',
+  timers: number,
+): Side<unknown> => ({
+  name,
+  start: async () => {
+    const cluster = await startCluster(plan, timers, name === 'own');
+    const options = { clients: CLIENTS, groups: 1, warmMs: SETTLE_MS, pids: cluster.pids };
+    const load = (measureMs: number): Promise<LoadResult> =>
+      cluster.ask(call, { ...options, measureMs }, measureMs);
+    return {
+      prepare: async () => {
+        await load(WARM_TIMES * plan.warmMs);
+        return async () => figuresOf(await load(plan.turnMs));
+      },
+      stop: () => cluster.stop(),
+    };
+  },
+});
+
+const replicaSide = (plan: Plan, name: string, stock: Stock, count: number): Side<unknown> => ({
+  name,
+  start: async () => {
+    const child = startReplica(name === 'own' ? plan.cpuProfiles : undefined);
+    await child.ask('fill', { stock, count: sized(plan, count) }, ASK_MS);
+    return {
+      prepare: async () => {
+        await child.ask('turn', plan.warmMs, ASK_MS);
+        return () => child.ask<Figures>('turn', plan.turnMs, ASK_MS);
+      },
+      stop: () => child.stop(),
+    };
+  },
+});
+
+const comparedRows = (plan: Plan): Record<string, Side<unknown>[]> => ({
+  'machine/commands/c100': [
+    clusterSide(plan, 'own', 'command', 0),
+    clusterSide(plan, 'propose', 'propose', 0),
+  ],
+  'machine/timers/c100': [
+    clusterSide(plan, 'own', 'command', TIMERS),
+    clusterSide(plan, 'no timers', 'command', 0),
+  ],
+  ...Object.fromEntries(
+    (['timers', 'sessions', 'events'] as const).map((stock) => [
+      `machine/100000/${stock}`,
+      [replicaSide(plan, 'own', stock, 100_000), replicaSide(plan, '10,000', stock, 10_000)],
+    ]),
+  ),
+});
+
+/** A cluster with timers and one without are idle at the same time. The CPU time is that of three processes. */
+const idle = async (plan: Plan): Promise<Record<string, number>> => {
+  const clusters = [await startCluster(plan, TIMERS, true), await startCluster(plan, 0, false)] as const;
+  const [armed, empty] = clusters;
+  try {
+    // The garbage of setting the timers is collected first.
+    await sleep(WARM_TIMES * plan.warmMs);
+    const moreCpuMs = (): number => armed.usage().cpuMs - empty.usage().cpuMs;
+    const [entries, cpuMs, startMs] = [
+      await armed.ask<number>('entries', null),
+      moreCpuMs(),
+      performance.now(),
+    ];
+    await sleep(IDLE_TIMES * plan.measureMs);
+    return {
+      [IDLE_CPU]: ((moreCpuMs() - cpuMs) * 60) / (performance.now() - startMs),
+      [IDLE_ENTRIES]: (await armed.ask<number>('entries', null)) - entries,
+    };
+  } finally {
+    await Promise.all(clusters.map((cluster) => cluster.stop()));
+  }
+};
+
+const snapshot = async (plan: Plan): Promise<Record<string, number>> => {
+  const child = startReplica(plan.cpuProfiles);
+  try {
+    return { [SNAPSHOT]: await child.ask<number>('snapshot', OBJECTS, ASK_MS) };
+  } finally {
+    await child.stop();
+  }
+};
+
+const blocks = [
+  { rows: [IDLE_CPU, IDLE_ENTRIES], run: idle },
+  { rows: [SNAPSHOT], run: snapshot },
+];
+
+export const runMachine = async (plan: Plan, samples: Samples, comparisons: Comparisons): Promise<void> => {
+  for (const [id, sides] of Object.entries(comparedRows(plan)))
+    if (plan.wants(id)) await compareInTurns(plan, [{ id }], sides, comparisons);
+  const unknown = {
+    rate: NaN,
+    p50Ms: NaN,
+    p99Ms: NaN,
+    cpuMsPerOp: NaN,
+    writtenPerOp: NaN,
+    floors: noBaselines,
+  };
+  for (const { rows, run } of blocks) {
+    const wanted = rows.filter((row) => plan.wants(row));
+    for (let round = 0; round < plan.rounds && wanted.length > 0; round++) {
+      plan.say(`${wanted.join(', ')} (round ${round + 1} of ${plan.rounds})`);
+      const values = await run(plan);
+      for (const row of wanted) samples.add({ ...unknown, row, round, value: values[row] ?? Number.NaN });
+    }
+  }
+};

@@ -1,0 +1,66 @@
+/** Three members of etcd on loopback, with their defaults: writes are synced. */
+
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { freePorts } from '../harness/work-dir.ts';
+import { Servers } from './servers.ts';
+
+export const NO_ETCD = 'etcd is not installed (Debian: etcd-server; conda-forge: etcd)';
+
+const MEMBERS = [0, 1, 2] as const;
+
+/** Undefined if it is not installed. */
+export const etcdVersion = async (): Promise<string | undefined> => {
+  try {
+    const { stdout } = await promisify(execFile)('etcd', ['--version'], { timeout: 10_000 });
+    return stdout.split('\n')[0]?.replace('Version: ', '');
+  } catch {
+    return undefined;
+  }
+};
+
+export const startEtcd = async (parentFolder: string): Promise<{ servers: Servers; leaderUrl: string }> => {
+  const servers = new Servers(parentFolder);
+  const all = (await freePorts(2 * MEMBERS.length)).map((port) => `http://127.0.0.1:${port}`);
+  const [urls, peerUrls] = [all.slice(0, MEMBERS.length), all.slice(MEMBERS.length)];
+  for (const at of MEMBERS) {
+    const flags = {
+      name: `m${at}`,
+      'data-dir': join(servers.folder, String(at)),
+      'listen-client-urls': urls[at],
+      'advertise-client-urls': urls[at],
+      'listen-peer-urls': peerUrls[at],
+      'initial-advertise-peer-urls': peerUrls[at],
+      'initial-cluster': MEMBERS.map((each) => `m${each}=${peerUrls[each]}`).join(','),
+      'initial-cluster-state': 'new',
+      logger: 'zap',
+      'log-level': 'error',
+    };
+    servers.spawn(
+      'etcd',
+      Object.entries(flags).map(([name, value]) => `--${name}=${value}`),
+    );
+  }
+  let leaderUrl = '';
+  await servers.until('etcd has a leader', async () => {
+    for (const url of urls) if (await leads(url)) leaderUrl = url;
+    return leaderUrl !== '';
+  });
+  return { servers, leaderUrl };
+};
+
+/** Uses etcd's JSON gateway. */
+const leads = async (url: string): Promise<boolean> => {
+  try {
+    const answer = await fetch(`${url}/v3/maintenance/status`, {
+      method: 'POST',
+      body: '{}',
+      signal: AbortSignal.timeout(1_000),
+    });
+    const status = (await answer.json()) as { leader?: string; header?: { member_id?: string } };
+    return status.leader !== undefined && status.leader === status.header?.member_id;
+  } catch {
+    return false;
+  }
+};
