@@ -5,6 +5,7 @@
 import type { ChaosOptions } from '@gaios/testkit';
 import type { Fault, ScenarioOptions } from '@gaios/testkit/sim';
 import type { NemesisName } from '../leases/nemeses.ts';
+import type { ProbeName } from '../machines/probes.ts';
 import type { ChangeName, PlainOptions } from '../model/scenarios.ts';
 import type { Mutation } from './loader.ts';
 import type { MasterCheck } from './masters.ts';
@@ -64,7 +65,21 @@ export interface ByMasters {
   readonly seeds?: number;
 }
 
-export type Detector = BySimulator | ByLaboratory | ByModel | ByTranscript | ByLeases | ByMasters;
+/** Simulation of a `Machine` with its clients, watchers and performers: `pnpm sim --workload machine`. */
+export interface ByJournal {
+  readonly by: 'journal';
+  readonly given?: Omit<ScenarioOptions, 'seed'>;
+  readonly seeds?: number;
+}
+
+/** A fixed schedule of one machine or a cluster (machines/probes.ts). */
+export interface ByProbe {
+  readonly by: 'probe';
+  readonly name: ProbeName;
+}
+
+export type Detector =
+  ByJournal | ByProbe | BySimulator | ByLaboratory | ByModel | ByTranscript | ByLeases | ByMasters;
 
 /** What the bug breaks: a safety rule by its number (docs/internals/invariants.md), or another promise. */
 export type Rule =
@@ -87,7 +102,13 @@ export type Rule =
   | 'time'
   | 'groups'
   | 'bootstrap'
-  | 'checkpoint';
+  | 'checkpoint'
+  | 'commands'
+  | 'state'
+  | 'timers'
+  | 'events'
+  | 'effects'
+  | 'sessions';
 
 export interface PlantedBug {
   readonly rule: Rule;
@@ -125,6 +146,9 @@ export const scheduled = (schedule: readonly Fault[], given: BySimulator['given'
 export const leases = (nemesis?: NemesisName): ByLeases =>
   nemesis === undefined ? { by: 'leases' } : { by: 'leases', nemesis };
 
+export const probe = (name: ProbeName): ByProbe => ({ by: 'probe', name });
+
+export const machine = (name: string): string => `packages/machine/src/${name}.ts`;
 export const core = (name: string): string => `packages/core/src/${name}.ts`;
 export const node = (name: string): string => `packages/node/src/${name}.ts`;
 export const checkpoint = (name: string): string => `packages/checkpoint/src/${name}.ts`;

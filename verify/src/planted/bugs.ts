@@ -5,6 +5,7 @@ import { choiceBugs } from './bugs-choice.ts';
 import { durabilityBugs } from './bugs-durability.ts';
 import { executionBugs } from './bugs-execution.ts';
 import { leaseBugs } from './bugs-leases.ts';
+import { machineBugs } from './bugs-machines.ts';
 import { masterBugs } from './bugs-masters.ts';
 import { membershipBugs } from './bugs-membership.ts';
 import { quorumBugs } from './bugs-quorum.ts';
@@ -24,6 +25,7 @@ export const plantedBugs = {
   ...timeBugs,
   ...checkpointBugs,
   ...membershipBugs,
+  ...machineBugs,
 } as const;
 
 export type BugName = keyof typeof plantedBugs;

@@ -52,6 +52,8 @@ export const bundle = async (
     platform: 'node',
     format: 'esm',
     conditions: ['@gaios/source'],
+    // Its addon is found by path.
+    external: ['better-sqlite3'],
     banner: { js: REQUIRE },
     plugins: [planting],
     logLevel: 'silent',

@@ -12,14 +12,18 @@ import {
   type Workload,
 } from '@gaios/testkit/sim';
 import { attackLeases } from '../leases/attack.ts';
+import { probes } from '../machines/probes.ts';
+import { drawJournalScenario, runJournal } from '../machines/workload.ts';
 import { checkModel } from '../model/model.ts';
 import { changeScenario, rivalScenario, smallScenario, type Scenario } from '../model/scenarios.ts';
 import { errorText } from '../error-text.ts';
 import type {
+  ByJournal,
   ByLaboratory,
   ByLeases,
   ByMasters,
   ByModel,
+  ByProbe,
   BySimulator,
   ByTranscript,
   Call,
@@ -84,6 +88,15 @@ const messageOf = (run: () => unknown): string | undefined => {
   }
 };
 
+const rejectionOf = async (run: () => unknown): Promise<string | undefined> => {
+  try {
+    await run();
+    return undefined;
+  } catch (error) {
+    return errorText(error);
+  }
+};
+
 const plannedOf = ({ atMs, nodeId }: Call, index: number): PlannedOperation => ({
   atMs,
   nodeId,
@@ -115,6 +128,14 @@ const hunters = {
       return failure?.message;
     }),
 
+  journal: ({ given, seeds = SEEDS }: ByJournal, limits: HuntLimits) =>
+    bySeeds(seeds, limits, async (seed) => {
+      const { failure } = await runJournal('machine', drawJournalScenario({ ...given, seed }));
+      return failure?.message;
+    }),
+
+  probe: ({ name }: ByProbe, limits: HuntLimits) => bySeeds(1, limits, () => rejectionOf(probes[name])),
+
   laboratory: ({ given, seeds = 10 * SEEDS }: ByLaboratory, limits: HuntLimits) =>
     bySeeds(seeds, limits, (seed) => messageOf(() => runChaos({ ...given, seed }))),
 
@@ -124,14 +145,7 @@ const hunters = {
     ),
 
   masters: ({ check, seeds = SEEDS }: ByMasters, limits: HuntLimits) =>
-    bySeeds(seeds, limits, async (seed) => {
-      try {
-        await masterChecks[check](seed);
-        return undefined;
-      } catch (error) {
-        return errorText(error);
-      }
-    }),
+    bySeeds(seeds, limits, (seed) => rejectionOf(() => masterChecks[check](seed))),
 
   model: ({ scenario, depth = DEPTH }: ByModel, { seconds }: HuntLimits) => {
     const { violation, distinct } = checkModel(core, scenarioOf(scenario), {

@@ -1,7 +1,7 @@
 /** Starts and controls a process that runs detectors (probe.ts). */
 
 import { fork, type ChildProcess } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bundle } from './bundle.ts';
@@ -21,6 +21,8 @@ export class ProbeProcess {
     const directory = mkdtempSync(join(tmpdir(), 'gaios-planted-'));
     try {
       await bundle('verify/src/planted/probe.ts', mutations, join(directory, PROGRAM));
+      // The program finds better-sqlite3 there.
+      symlinkSync(join(ROOT, 'packages/sm-sqlite/node_modules'), join(directory, 'node_modules'), 'dir');
       return new ProbeProcess(directory);
     } catch (error) {
       rmSync(directory, { recursive: true, force: true });

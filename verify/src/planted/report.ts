@@ -25,6 +25,8 @@ const effort = ({ detector, after }: Found): string => {
     model: 'state',
     transcript: 'run',
     masters: 'seed',
+    journal: 'seed',
+    probe: 'run',
   };
   return `${count(after)} ${units[detector.by]}${after === 1 ? '' : 's'}`;
 };

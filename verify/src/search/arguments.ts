@@ -2,6 +2,7 @@
 
 import { parseArgs } from 'node:util';
 import { mixes, type ScenarioOptions } from '@gaios/testkit/sim';
+import { workloads, type WorkloadName } from './workloads.ts';
 
 export const usage = `pnpm sim --seed N        replays one run with a readable trace
 pnpm sim --scenario F    replays a scenario file
@@ -15,6 +16,7 @@ pnpm sim --runs R        runs so many seeds
   --no-shrink            do not shrink a failing run
   --mix membership       small clusters whose members change all the time
   --mix checkpoints      logs are cut off behind checkpoints all the time, and checkpoints shipped
+  --workload machine     commands, views, timers, events and effects of a Machine; also sqlite-machine
   --nodes N --learners N --spares N --groups N --ms N --rate N --no-faults
                          override what the seed would draw; --rate: operations per second`;
 
@@ -28,6 +30,7 @@ export interface Arguments {
   readonly once: boolean;
   readonly quiet: boolean;
   readonly shrink: boolean;
+  readonly workload: WorkloadName;
   /** The options that were given by hand instead of drawn from the seed. */
   readonly fixed: Omit<ScenarioOptions, 'seed'>;
   /** The same options as command line text, to print with a replay command. */
@@ -66,6 +69,7 @@ export const parseArguments = (args: readonly string[]): Arguments => {
       learners: { type: 'string' },
       spares: { type: 'string' },
       mix: { type: 'string' },
+      workload: { type: 'string' },
       groups: { type: 'string' },
       ms: { type: 'string' },
       rate: { type: 'string' },
@@ -85,6 +89,10 @@ export const parseArguments = (args: readonly string[]): Arguments => {
   const [voters, learners, spares, groups, ms, rate] = given.map(number);
   const mix = mixes.find((name) => name === (values.mix ?? 'default'));
   if (mix === undefined) throw new RangeError(`--mix ${values.mix} is none of ${mixes.join(', ')}`);
+  const names = Object.keys(workloads) as WorkloadName[];
+  const workload = names.find((name) => name === (values.workload ?? 'kv'));
+  if (workload === undefined)
+    throw new RangeError(`--workload ${values.workload} is none of ${names.join(', ')}`);
   const seed = number('seed');
   const minutes = number('minutes');
   const runs = number('runs');
@@ -101,18 +109,19 @@ export const parseArguments = (args: readonly string[]): Arguments => {
     once: values.once,
     quiet: values.quiet,
     shrink: !values['no-shrink'],
+    workload,
     fixed: {
       ...(voters === undefined ? {} : { voters }),
       ...(learners === undefined ? {} : { learners }),
       ...(spares === undefined ? {} : { spares }),
       ...(groups === undefined ? {} : { groups }),
-      ...(mix === 'default' ? {} : { mix }),
+      ...(values.mix === undefined ? {} : { mix }),
       ...(ms === undefined ? {} : { simulatedMs: ms }),
       ...(rate === undefined ? {} : { operationsPerSecond: rate }),
       ...(values['no-faults'] ? { faults: false as const } : {}),
     },
     fixedText: [
-      ...(['mix', ...given] as const).flatMap((name) =>
+      ...(['workload', 'mix', ...given] as const).flatMap((name) =>
         values[name] === undefined ? [] : [` --${name} ${values[name]}`],
       ),
       values['no-faults'] ? ' --no-faults' : '',

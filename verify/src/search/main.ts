@@ -3,18 +3,17 @@
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import {
-  drawScenario,
   parseScenario,
   printScenario,
   type Scenario,
   shrink,
-  runScenario,
   type SimulationReport,
 } from '@gaios/testkit/sim';
 import { parseArguments, usage, type Arguments } from './arguments.ts';
 import { search } from './search.ts';
 import { SEARCH_WORKER, serveSearch } from './search-worker.ts';
 import { Totals } from './totals.ts';
+import { workloads } from './workloads.ts';
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -26,24 +25,26 @@ const describe = (report: SimulationReport): string => {
   return `seed ${seed}: trace ${traceHash}, ${calls}, ${clients.reads} reads, ${skipped} skipped, ${executed} executed\n${end}`;
 };
 
-const shrinkAndPrint = async (scenario: Scenario): Promise<void> => {
+const shrinkAndPrint = async (scenario: Scenario, { workload }: Arguments): Promise<void> => {
   say('shrinking ...');
   const trial = async (each: Scenario): Promise<string | undefined> =>
-    (await runScenario(each)).failure?.check;
+    (await workloads[workload].run(each)).failure?.check;
   const small = await shrink(scenario, trial);
   say(
-    `a smaller run that fails the same check; check it in under packages/testkit/scenarios/sim, replay it with pnpm sim --scenario:`,
+    workload === 'kv'
+      ? `a smaller run that fails the same check; check it in under packages/testkit/scenarios/sim, replay it with pnpm sim --scenario:`
+      : `a smaller run that fails the same check; replay it with pnpm sim --workload ${workload} --scenario:`,
   );
   say(printScenario(small));
 };
 
 const replay = async (scenario: Scenario, args: Arguments): Promise<boolean> => {
   const startMs = Date.now();
-  const report = await runScenario(scenario, args.quiet ? {} : { print: say });
+  const report = await workloads[args.workload].run(scenario, args.quiet ? {} : { print: say });
   const totals = new Totals();
   totals.add(report);
   say(describe(report));
-  if (report.failure !== undefined && args.shrink) await shrinkAndPrint(scenario);
+  if (report.failure !== undefined && args.shrink) await shrinkAndPrint(scenario, args);
   say(totals.speed(Date.now() - startMs));
   say(totals.summary());
   return report.failure === undefined;
@@ -63,12 +64,14 @@ const searchAll = async (args: Arguments): Promise<boolean> => {
     minutes: args.minutes ?? Infinity,
     once: args.once,
     fixed: args.fixed,
+    workload: args.workload,
     failed: (seed, message) => {
       say(`seed ${seed} FAILED: ${message}\nreplay: pnpm sim --seed ${seed}${args.fixedText}`);
     },
   });
   const first = totals.failed[0];
-  if (first !== undefined && args.shrink) await shrinkAndPrint(drawScenario({ ...args.fixed, seed: first }));
+  if (first !== undefined && args.shrink)
+    await shrinkAndPrint(workloads[args.workload].draw({ ...args.fixed, seed: first }), args);
   say(totals.speed(Date.now() - startMs));
   say(totals.summary());
   return totals.failed.length === 0;
@@ -89,7 +92,7 @@ const main = async (argv: readonly string[]): Promise<void> => {
     scenario !== undefined
       ? await replay(parseScenario(readFileSync(scenario, 'utf8')), args)
       : seed !== undefined
-        ? await replay(drawScenario({ ...fixed, seed }), args)
+        ? await replay(workloads[args.workload].draw({ ...fixed, seed }), args)
         : await searchAll(args);
   process.exitCode = ok ? 0 : 1;
 };

@@ -4,6 +4,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import type { ScenarioOptions } from '@gaios/testkit/sim';
 import { SEARCH_WORKER, type WorkerAnswer, type WorkerOrder } from './search-worker.ts';
 import { Totals } from './totals.ts';
+import type { WorkloadName } from './workloads.ts';
 
 export interface SearchOptions {
   readonly from: number;
@@ -12,6 +13,7 @@ export interface SearchOptions {
   readonly runs: number;
   readonly minutes: number;
   readonly fixed: Omit<ScenarioOptions, 'seed'>;
+  readonly workload: WorkloadName;
   /** End the search at the first failure. */
   readonly once: boolean;
   readonly failed: (seed: number, message: string) => void;
@@ -45,7 +47,7 @@ const work = async (
 const feed = (
   worker: ChildProcess,
   first: number,
-  { fixed, failed }: SearchOptions,
+  { fixed, workload, failed }: SearchOptions,
   take: () => number | undefined,
   totals: Totals,
 ): Promise<number | undefined> =>
@@ -53,7 +55,7 @@ const feed = (
     let seed: number | undefined = first;
     const order = (): void => {
       if (seed === undefined) worker.disconnect();
-      else worker.send({ ...fixed, seed } satisfies WorkerOrder);
+      else worker.send({ ...fixed, seed, workload } satisfies WorkerOrder);
     };
     worker.on('message', ({ report }: WorkerAnswer) => {
       totals.add(report);

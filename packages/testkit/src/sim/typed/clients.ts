@@ -10,6 +10,7 @@ import type { SimNode } from '../cluster/sim-node.ts';
 import type { Watcher } from '../cluster/watcher.ts';
 import { trueClock } from '../machine/clock.ts';
 import type { Process } from '../machine/process.ts';
+import { Effects } from './effects.ts';
 import type { ClientContext, MachineOptions } from './options.ts';
 
 export interface TypedClientsParts {
@@ -54,10 +55,12 @@ export class TypedClients {
   readonly #parts: TypedClientsParts;
   readonly #random: SeededRandom;
   readonly #hosts = new Map<number, Host>();
+  readonly #effects: Effects;
   #isEnding = false;
 
   constructor(parts: TypedClientsParts) {
     this.#parts = parts;
+    this.#effects = new Effects(parts.world.watcher.operations);
     this.#random = new SeededRandom(parts.seed);
   }
 
@@ -72,11 +75,13 @@ export class TypedClients {
     const { options, world } = this.#parts;
     const host: Host = { node, process, clock: trueClock(world.clock, process), running: new Map() };
     this.#hosts.set(node.nodeId, host);
+    const counts = world.watcher.logs.map((_, groupIdx) => world.watcher.operations.count(groupIdx));
     const perform: Node['perform'] = (machineClass, name, performer, given) => {
       this.performed.add(`${machineClass.smId}/${name}`);
       const attempt: typeof performer = (payload, context) => {
         if (process.isDead) return new Promise(() => {});
         world.watcher.tell(node.nodeId, `performs ${name} ${context.id}`);
+        world.watcher.check(() => this.#effects.attempted(node, context, counts[context.groupIdx] ?? 0));
         return performer(payload, context);
       };
       return node.perform(machineClass, name, attempt, given);
@@ -190,8 +195,11 @@ export class TypedClients {
   }
 }
 
-const later = <T>({ clock }: Host, promise: Promise<T>): Promise<T> =>
-  promise.finally(() => new Promise<void>((resolve) => void clock.setTimer(ANSWER_MS, resolve)));
+const later = async <T>({ clock }: Host, promise: Promise<T>): Promise<T> => {
+  await promise.catch(() => {});
+  await new Promise<void>((resolve) => void clock.setTimer(ANSWER_MS, resolve));
+  return promise;
+};
 
 const watcherOf = <T>(host: Host, events: AsyncIterableIterator<T>): AsyncIterableIterator<T> => ({
   next: () => later(host, events.next()),

@@ -2,7 +2,7 @@
 
 import { replicaOf } from '@gaios/machine';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
-import { violated } from '../checkers/violation.ts';
+import { SimViolation, violated } from '../checkers/violation.ts';
 import type { SimulatedClass, StateCheck } from './options.ts';
 
 const KEEP_FILES_IN = Symbol.for('gaios.keepFilesIn');
@@ -43,20 +43,24 @@ export const checkState = (
   of: Parameters<StateCheck<SimulatedClass>>[1],
 ): void => {
   if (check === undefined) return;
-  let problem: string | undefined;
+  let problem: SimViolation | string | undefined;
   const look = (state: unknown): void => {
     try {
-      const result = check(state as never, of);
+      const result = check(state, of);
       if (result === false) problem = 'it returned false';
       if (!(result instanceof Promise)) return;
       result.catch(() => {});
       problem = 'it must be synchronous';
     } catch (error) {
-      problem = (error as Partial<Error> | undefined)?.stack ?? String(error);
+      problem =
+        error instanceof SimViolation
+          ? error
+          : ((error as Partial<Error> | undefined)?.stack ?? String(error));
     }
   };
   if (isOnSqlite(of.machine)) (machine as unknown as OnSqlite).read(of.groupIdx, look);
   else look(Reflect.get(machine, 'state'));
+  if (problem instanceof SimViolation) throw problem;
   if (problem !== undefined) violated(name, `${of.machine.name} of group ${of.groupIdx}: ${problem}`);
 };
 

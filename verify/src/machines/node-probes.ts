@@ -1,0 +1,151 @@
+/** Rules for what nodes and handles do, each checked by one fixed schedule of a cluster. */
+
+import { replicaOf } from '@gaios/machine';
+import { formatCursor, parseCursor } from '@gaios/machine/caller';
+import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
+import type { CallError, Node } from 'gaios';
+import { endOf, expectEqual, Subject } from './subject.ts';
+
+interface Stage {
+  readonly cluster: TestCluster;
+  readonly leader: Node;
+  readonly follower: Node;
+  readonly machines: ReadonlyMap<number, Subject>;
+}
+
+const staged =
+  (probe: (stage: Stage) => Promise<void>, options: TestClusterOptions = {}) =>
+  async (): Promise<void> => {
+    const machines = new Map<number, Subject>();
+    const cluster = await TestCluster.start({
+      ...options,
+      stateMachines: (_, nodeId) => [machines.set(nodeId, new Subject()).get(nodeId) as Subject],
+    });
+    try {
+      const leader = cluster.leaderOf(0) as Node;
+      await probe({
+        cluster,
+        leader,
+        follower: cluster.nodes.find((node) => node !== leader) as Node,
+        machines,
+      });
+    } finally {
+      cluster.heal();
+      await cluster.close();
+    }
+  };
+
+const cutOff = ({ cluster }: Stage, { nodeId }: Node): void =>
+  cluster.partition([[nodeId], cluster.nodeIds.filter((each) => each !== nodeId)]);
+
+export const nodeProbes = {
+  schema: staged(async ({ cluster, leader }) => {
+    expectEqual('the argument in the log', await cluster.complete(leader.machine(Subject).echo(' a ')), 'a');
+  }),
+
+  staleView: staged(async (stage) => {
+    cutOff(stage, stage.follower);
+    const view = stage.follower.machine(Subject).now({ timeoutMs: 200 });
+    expectEqual(
+      'a node that is cut off answers',
+      typeof (await stage.cluster.complete(endOf(() => view))),
+      'string',
+    );
+  }),
+
+  longPause: async (): Promise<void> => {
+    const lines: string[] = [];
+    const logger = { log: (_: string, message: string): void => void lines.push(message) };
+    const probe = ({ leader, machines }: Stage): Promise<void> => {
+      const { clock } = leader.timing;
+      const later = clock.monotonicMs() + 1_000;
+      replicaOf(machines.get(leader.nodeId))?.blocking('snapshot', () => (clock.monotonicMs = () => later));
+      Reflect.deleteProperty(clock, 'monotonicMs');
+      expectEqual(
+        'reports of a long pause',
+        lines.filter((line) => line.includes('snapshot of a Machine')).length,
+        1,
+      );
+      return Promise.resolve();
+    };
+    await staged(probe, { node: { logger } })();
+  },
+
+  ticks: staged(async ({ cluster, leader, machines }) => {
+    const chosen = (): number => leader.status().groups[0]?.chosenUpTo ?? 0;
+    await cluster.complete(leader.machine(Subject).arm(['a', cluster.clock.wallMs() + 7_000]));
+    const before = chosen();
+    await cluster.advance(6_000);
+    expectEqual('instances while no timer is due', chosen() - before, 0);
+    await cluster.advance(2_000);
+    expectEqual('the timers of an idle machine', machines.get(leader.nodeId)?.state.fired, ['a']);
+  }),
+
+  cursors: staged(async (stage) => {
+    const { cluster, leader, follower } = stage;
+    cutOff(stage, follower);
+    const handle = leader.machine(Subject);
+    const events = handle.watch();
+    await cluster.complete(Promise.all([handle.announce(), handle.announce()]));
+    const after = ((await cluster.complete(events.next())).value as { cursor: string }).cursor;
+    const next = (cursor: string): Promise<unknown> =>
+      endOf(async () => (await follower.machine(Subject).watch({ after: cursor }).next()).done);
+    const lagging = next(after);
+    await cluster.advance(200);
+    cluster.heal();
+    expectEqual('a cursor at a node that lags', await cluster.complete(lagging), false);
+    const foreign = formatCursor({ ...parseCursor(after), gid: 1 });
+    expectEqual('a cursor of another history', await cluster.complete(next(foreign)), 'FOREIGN_SESSION');
+  }),
+
+  /** The client's node is cut off from the others, but not from the client. */
+  cutOffWatcher: staged(
+    async (stage) => {
+      const { cluster, leader } = stage;
+      const client = await cluster.connect();
+      const next = client.machine<Subject>(Subject.smId).watch().next();
+      let hasEvent = false;
+      next.then(
+        () => (hasEvent = true),
+        () => {},
+      );
+      await cluster.advance(500);
+      cutOff(stage, leader);
+      await cluster.complete(stage.follower.machine(Subject).announce({ timeoutMs: 30_000 }));
+      await cluster.advance(15_000);
+      await cluster.complete(client.close());
+      expectEqual('a watcher has moved on from a node that is cut off', hasEvent, true);
+    },
+    { clients: {} },
+  ),
+
+  effects: staged(async ({ cluster, leader }) => {
+    const signals: AbortSignal[] = [];
+    await cluster.complete(leader.machine(Subject).send());
+    cluster.crash(leader.nodeId);
+    const performer = (_: undefined, { signal }: { readonly signal: AbortSignal }): unknown =>
+      signals.push(signal) === 1 ? new Promise(() => {}) : undefined;
+    for (const node of cluster.nodes) node.perform(Subject, 'notify', performer, { timeoutMs: 100 });
+    await cluster.advance(8_000);
+    expectEqual(
+      'which attempts of a new master abort',
+      signals.map(({ aborted }) => aborted),
+      [true, false],
+    );
+  }),
+
+  /** The follower's command is executed, but it catches up only after its call has timed out. */
+  lostAnswer: staged(async ({ cluster, leader, follower, machines }) => {
+    const handle = follower.machine(Subject);
+    await cluster.complete(handle.count());
+    for (const nodeId of cluster.nodeIds)
+      if (nodeId !== follower.nodeId) cluster.network.block(nodeId, follower.nodeId);
+    const call = handle.count({ timeoutMs: 200 }).catch((error: unknown) => (error as CallError).outcome);
+    const outcome = await cluster.complete(call);
+    expectEqual(
+      'the count and the outcome',
+      [machines.get(leader.nodeId)?.state.count, outcome],
+      [2, 'unknown'],
+    );
+  }),
+} as const;

@@ -1,0 +1,102 @@
+/** The machine that the probes examine, and a replica of it that they give entries by hand. */
+
+import { decodeValue, encodeValue } from '@gaios/codec';
+import { encodeEntry, nonceOf, type Entry } from '@gaios/machine';
+import type { Reply } from '@gaios/machine/caller';
+import type { StateMachine } from '@gaios/sm-base';
+import { SeededRandom } from '@gaios/testkit';
+import { violated } from '@gaios/testkit/internal';
+import { isDeepStrictEqual, inspect } from 'node:util';
+import { Machine, reject, unchecked, type MachineLimits, type MachineTimer, type Schema } from 'gaios';
+
+const trimmed: Schema<string> = {
+  '~standard': { version: 1, vendor: 'probe', validate: (value) => ({ value: String(value).trim() }) },
+};
+
+export class Subject extends Machine<unknown> {
+  static readonly smId = 1;
+  state: { count: number; fired: string[]; shared?: object[] } = { count: 0, fired: [] };
+
+  count = this.command(() => ++this.state.count);
+  echo = this.command(trimmed, (text) => text);
+  refuse = this.command(() => reject('NO'));
+  fail = this.command(() => {
+    if (++this.state.count === 1) throw new Error('the first attempt fails');
+  });
+  limit = this.command(unchecked<Partial<MachineLimits>>(), (limits) => this.setLimits(limits));
+  nest = this.command(() => Array.from({ length: 1_000 }).reduce((inner) => [inner], 0));
+  announce = this.command(() => this.emit(0));
+  arm = this.command(unchecked<[key: string, atMs: number]>(), ([key, atMs]) =>
+    this.alarm.set(key, atMs, key),
+  );
+  send = this.command(() => this.notify.add());
+  now = this.view(({ nowMs }) => nowMs);
+  alarm: MachineTimer<string> = this.timer((key: string) => {
+    this.state.fired.push(key);
+    if (key === 'again') this.alarm.set(key, 0, key);
+  });
+  notify = this.effect();
+}
+
+export class Stepped {
+  nowMs = 1_000;
+  readonly #machine: StateMachine;
+  readonly #random: SeededRandom;
+  #instanceId = 0;
+
+  constructor(machine: StateMachine, seed = 1) {
+    this.#machine = machine;
+    this.#random = new SeededRandom(seed);
+  }
+
+  bytes(value: Uint8Array): Reply {
+    const context = { groupIdx: 0, instanceId: ++this.#instanceId, batchIndex: 0, nowMs: this.nowMs };
+    return this.#machine.execute(value, context) as Reply;
+  }
+
+  encode(entry: Entry): Uint8Array {
+    return encodeEntry(entry, this.#random);
+  }
+
+  tick(): void {
+    this.bytes(this.encode({ kind: 'tick' }));
+  }
+
+  /** Returns the id of the session. */
+  open(value = this.encode({ kind: 'open' })): string {
+    this.bytes(value);
+    return nonceOf(value);
+  }
+
+  /** Returns the result, or else the status of the reply. */
+  call(
+    name: string,
+    argument?: unknown,
+    [session, number, floor]: [string, number, number] = ['', 0, 0],
+  ): unknown {
+    const entry = { kind: 'command', name, argument: encodeValue(argument), session, number, floor } as const;
+    const { status, value } = this.bytes(this.encode(entry));
+    return status === 'result' ? decodeValue(value) : status;
+  }
+
+  view(name: string): unknown {
+    const query = { name, argument: encodeValue(undefined), gid: 1 };
+    const reply = this.#machine.query?.(query, { groupIdx: 0, instanceId: this.#instanceId }) as Reply;
+    return decodeValue(reply.value);
+  }
+}
+
+/** @throws SimViolation */
+export const expectEqual = (what: string, found: unknown, expected: unknown): void => {
+  if (!isDeepStrictEqual(found, expected))
+    violated('probe', `${what}: ${inspect(found)} instead of ${inspect(expected)}`);
+};
+
+/** The code of the error with which `act` fails, or else its result. */
+export const endOf = async (act: () => unknown): Promise<unknown> => {
+  try {
+    return await act();
+  } catch (error) {
+    return (error as { code?: unknown }).code ?? error;
+  }
+};

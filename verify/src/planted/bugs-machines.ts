@@ -1,0 +1,437 @@
+/** Planted bugs in machines (docs/internals/invariants.md, "Machines"). */
+
+import { machine, node, probe, type ByJournal, type PlantedBug } from './bug.ts';
+
+/** These bugs need no fault, so the run is short. */
+const journal: ByJournal = {
+  by: 'journal',
+  given: {
+    voters: 1,
+    learners: 0,
+    spares: 0,
+    groups: 1,
+    simulatedMs: 1_000,
+    operationsPerSecond: 40,
+    faults: false,
+    mix: 'default',
+  },
+};
+
+export const machineBugs = {
+  'schema-input-logged': {
+    rule: 'commands',
+    does: 'the log holds the input of the schema, and not its output',
+    change: [
+      {
+        file: machine('replica/validate'),
+        find: 'return encodeValue(result.value, ARGUMENT);',
+        replace: 'return encodeValue(value, ARGUMENT);',
+      },
+    ],
+    detectors: [probe('schema')],
+  },
+  'unknown-name-rejected': {
+    rule: 'commands',
+    does: 'a replica rejects a command that others may know',
+    change: [
+      {
+        file: machine('replica/replica'),
+        find: "    const member = this.#member('command', entry.name);",
+        replace:
+          "    if (!this.#all.has(entry.name)) return statusReply('undecodable');\n    const member = this.#member('command', entry.name);",
+      },
+    ],
+    detectors: [probe('entries')],
+  },
+  'rejection-as-result': {
+    rule: 'commands',
+    does: 'a rejection is encoded like any result',
+    change: [
+      {
+        file: machine('replica/replies'),
+        find: '  isRejection(result)\n',
+        replace: "  isRejection(result) && result.code === ''\n",
+      },
+    ],
+    detectors: [probe('results')],
+  },
+  'half-changed-state-used': {
+    rule: 'commands',
+    does: 'a machine in memory tries again after a handler threw',
+    change: [
+      {
+        file: machine('machine'),
+        find: 'if (this.#failure !== undefined) throw this.#failure.error;',
+        replace: '',
+      },
+    ],
+    detectors: [probe('throwing')],
+  },
+  'no-rollback': {
+    rule: 'commands',
+    does: 'the rows of a command that threw stay',
+    change: [
+      {
+        file: 'packages/sm-sqlite/src/group-state.ts',
+        find: 'raw.transaction(body).immediate();',
+        replace: 'if (raw.open) body();',
+      },
+    ],
+    detectors: [probe('rollback')],
+  },
+  'large-result-stalls': {
+    rule: 'commands',
+    does: 'a result beyond the limits stalls the group',
+    change: [
+      {
+        file: machine('replica/replies'),
+        find: 'if (!(error instanceof GaiosError)) throw error;',
+        replace: "if (!(error instanceof GaiosError) || error.code === 'VALUE_TOO_LARGE') throw error;",
+      },
+    ],
+    detectors: [probe('results')],
+  },
+  'limits-not-saved': {
+    rule: 'commands',
+    does: 'a loaded snapshot has the default limits',
+    change: [
+      {
+        file: machine('memory/memory-store'),
+        find: 'store.writeHeader(header);',
+        replace: 'store.writeHeader({ ...header, limits: emptyHeader().limits });',
+      },
+    ],
+    detectors: [probe('snapshots')],
+  },
+  'nonce-repeats': {
+    rule: 'commands',
+    does: 'a nonce has only a few random bits',
+    change: [
+      {
+        file: machine('protocol/entry'),
+        find: 'const bits = random.nextInteger() >>> 0;',
+        replace: 'const bits = random.nextInteger() & 1;',
+      },
+    ],
+    detectors: [journal],
+  },
+  'view-of-the-local-state': {
+    rule: 'commands',
+    does: 'a view does not wait for a read index',
+    change: [
+      {
+        file: node('machines/hosted-machine'),
+        find: 'this.replica.smId, query, options });',
+        replace: "this.replica.smId, query, options: { ...options, consistency: 'local' } });",
+      },
+    ],
+    detectors: [probe('staleView')],
+  },
+  'timers-not-saved': {
+    rule: 'state',
+    does: 'a loaded snapshot has no timers',
+    change: [
+      {
+        file: machine('memory/memory-store'),
+        find: 'payload] of timers)',
+        replace: 'payload] of timers.slice(0, 0))',
+      },
+    ],
+    detectors: [probe('snapshots')],
+  },
+  'shared-objects-copied': {
+    rule: 'state',
+    does: 'a snapshot makes two objects of a shared one',
+    change: [
+      {
+        file: machine('memory/snapshot'),
+        find: 'versionOf(machineClass), encodeState(state),',
+        replace: 'versionOf(machineClass), encodeValue(state ?? encodeState(state)),',
+      },
+    ],
+    detectors: [probe('snapshots')],
+  },
+  'sessions-reordered': {
+    rule: 'state',
+    does: 'loading a snapshot changes the order of sessions, and so the next snapshot',
+    change: [
+      {
+        file: machine('memory/memory-store'),
+        find: 'replies] of sessions)',
+        replace: 'replies] of sessions.toReversed())',
+      },
+    ],
+    detectors: [probe('snapshots')],
+  },
+  'long-pause-unreported': {
+    rule: 'state',
+    does: 'a snapshot that stops the event loop is not reported',
+    change: [
+      {
+        file: node('machines/hosted-machine'),
+        find: 'if (durationMs > LONG_PAUSE_MS)',
+        replace: 'if (durationMs > LONG_PAUSE_MS * 1_000)',
+      },
+    ],
+    detectors: [probe('longPause')],
+  },
+  'newer-snapshot-loaded': {
+    rule: 'state',
+    does: 'a snapshot of a newer version of the class is not refused',
+    change: [
+      {
+        file: machine('memory/snapshot'),
+        find: 'if (version > own) throw',
+        replace: 'if (version > own + 1) throw',
+      },
+    ],
+    detectors: [probe('snapshots')],
+  },
+  'view-without-time': {
+    rule: 'timers',
+    does: 'a view does not get the time of the last operation',
+    change: [
+      {
+        file: machine('replica/replica'),
+        find: 'const at = { nowMs, cursor:',
+        replace: 'const at = { nowMs: 0 * nowMs, cursor:',
+      },
+    ],
+    detectors: [probe('timers')],
+  },
+  'timer-early': {
+    rule: 'timers',
+    does: 'a timer fires shortly before its time',
+    change: [
+      {
+        file: machine('replica/timers'),
+        find: 'timer.dueMs > header.nowMs || timer.order',
+        replace: 'timer.dueMs > header.nowMs + 50 || timer.order',
+      },
+    ],
+    detectors: [journal],
+  },
+  'timers-out-of-order': {
+    rule: 'timers',
+    does: 'of timers with the same time, the later one fires first',
+    change: [{ file: machine('memory/timer-heap'), find: 'a.order < b.order', replace: 'a.order > b.order' }],
+    detectors: [journal],
+  },
+  'timer-holds-up-others': {
+    rule: 'timers',
+    does: 'an operation also fires the timers that were set during it',
+    change: [
+      {
+        file: machine('replica/timers'),
+        find: 'timer.order > setBefore',
+        replace: 'timer.order > setBefore + 1',
+      },
+    ],
+    detectors: [probe('timers')],
+  },
+  'ticks-while-idle': {
+    rule: 'timers',
+    does: 'the leader proposes ticks before a timer is due',
+    change: [
+      {
+        file: node('machines/ticker'),
+        find: 'timerMs !== Infinity && timerMs <= this.#stampMs()',
+        replace: 'timerMs <= this.#stampMs() + 3_000',
+      },
+    ],
+    detectors: [probe('ticks')],
+  },
+  'feed-unbounded': {
+    rule: 'events',
+    does: 'the feed keeps more events than its limit',
+    change: [
+      {
+        file: machine('replica/feed'),
+        find: 'header.events > eventsMax ||',
+        replace: 'header.events > eventsMax * 2 ||',
+      },
+    ],
+    detectors: [probe('feed')],
+  },
+  'watcher-repeats': {
+    rule: 'events',
+    does: 'a watcher asks for its last event again',
+    change: [
+      {
+        file: machine('handle/watcher'),
+        find: 'position.number + index + 1',
+        replace: 'position.number + index',
+      },
+    ],
+    detectors: [journal],
+  },
+  'cursor-judged-by-a-lagging-node': {
+    rule: 'events',
+    does: 'a node judges a cursor without a read barrier',
+    change: [
+      {
+        file: node('machines/feed'),
+        find: "if (typeof found === 'string' || found.length === 0) {",
+        replace: "if (typeof found !== 'string' && found.length === 0) {",
+      },
+    ],
+    detectors: [probe('cursors')],
+  },
+  'foreign-cursor-taken': {
+    rule: 'events',
+    does: 'a cursor of another history is served',
+    change: [
+      {
+        file: node('machines/feed'),
+        find: 'gid !== group.gid || groupIdx',
+        replace: 'gid === 0 || groupIdx',
+      },
+    ],
+    detectors: [probe('cursors')],
+  },
+  'follower-performs': {
+    rule: 'effects',
+    does: 'every replica performs the effects that it executes, also in a replay',
+    change: [
+      {
+        file: node('machines/effect-runner'),
+        find: 'if (this.#term === undefined && !machine.group.leads) return;',
+        replace: '',
+      },
+      {
+        file: node('machines/mastership'),
+        find: 'master.isMine ? master.known.version : 0;',
+        replace: 'master.isMine ? master.known.version : -1;',
+      },
+    ],
+    detectors: [{ ...journal, given: { ...journal.given, voters: 2 } }],
+  },
+  'outbox-of-the-last-master-ignored': {
+    rule: 'effects',
+    does: 'a master performs only what is added while it is the master',
+    change: [
+      {
+        file: node('machines/effect-runner'),
+        find: 'attempts: new Set(), seen: 0 }',
+        replace: 'attempts: new Set(), seen: this.#machine.replica.header(0).effectsAdded }',
+      },
+    ],
+    detectors: [probe('effects')],
+  },
+  'effect-id-by-position': {
+    rule: 'effects',
+    does: 'the id of an effect is its position, which another history uses again',
+    change: [
+      {
+        file: machine('replica/replica'),
+        find: '`${nonceOf(operation.value)}-${++operation.effects}`',
+        replace: '`${operation.header.effectsAdded}`',
+      },
+    ],
+    detectors: [probe('outbox')],
+  },
+  'attempt-never-times-out': {
+    rule: 'effects',
+    does: 'a performer that hangs is not aborted',
+    change: [
+      {
+        file: node('machines/effect-runner'),
+        find: 'clock.setTimer(timeoutMs, () =>',
+        replace: 'clock.setTimer(Infinity, () =>',
+      },
+    ],
+    detectors: [probe('effects')],
+  },
+  'failed-effect-removed': {
+    rule: 'effects',
+    does: 'an entry is removed although its performer threw',
+    change: [
+      {
+        file: node('machines/effect-runner'),
+        find: 'await this.#perform(attempt, controller);',
+        replace: 'await this.#perform(attempt, controller).catch(() => {});',
+      },
+    ],
+    detectors: [journal],
+  },
+  'timers-fill-the-outbox': {
+    rule: 'effects',
+    does: 'timers fire while the outbox is full',
+    change: [
+      {
+        file: machine('replica/timers'),
+        find: 'header.timers === 0 || isBacklogFull(header)',
+        replace: 'header.timers === 0 && isBacklogFull(header)',
+      },
+    ],
+    detectors: [probe('outbox')],
+  },
+  'session-opened-again': {
+    rule: 'sessions',
+    does: 'a copy of the opening entry starts the session anew',
+    change: [
+      {
+        file: machine('replica/sessions'),
+        find: 'if (store.session(id) !== undefined) return;',
+        replace: 'closeSession(store, header, id);',
+      },
+    ],
+    detectors: [probe('sessions')],
+  },
+  'floor-ignored': {
+    rule: 'sessions',
+    does: 'a command that its caller gave up holds up the later ones',
+    change: [
+      {
+        file: machine('replica/sessions'),
+        find: 'if (command.floor > session.floor) {',
+        replace: 'if (command.floor < session.floor) {',
+      },
+    ],
+    detectors: [probe('sessions')],
+  },
+  'command-before-its-turn': {
+    rule: 'sessions',
+    does: 'a command runs although an earlier one is missing',
+    change: [
+      { file: machine('replica/sessions'), find: 'number === Math.max(', replace: 'number >= Math.max(' },
+    ],
+    detectors: [probe('sessions')],
+  },
+  'repeat-runs-again': {
+    rule: 'sessions',
+    does: 'a repeat of a command is executed',
+    change: [
+      {
+        file: machine('replica/sessions'),
+        find: 'return store.reply(session.id, number);',
+        replace: 'return store.reply(session.id, 0);',
+      },
+    ],
+    detectors: [probe('sessions')],
+  },
+  'session-never-expires': {
+    rule: 'sessions',
+    does: 'a silent session stays for ever',
+    change: [
+      {
+        file: machine('replica/sessions'),
+        find: 'nowMs - usedMs > limits.sessionTtlMs',
+        replace: 'usedMs - nowMs > limits.sessionTtlMs',
+      },
+    ],
+    detectors: [probe('sessions')],
+  },
+  'unaccounted-copy-forgotten': {
+    rule: 'sessions',
+    does: 'a command that may have run is reported as not executed',
+    change: [
+      {
+        file: machine('handle/session'),
+        find: "if (known?.outcome !== 'not-executed') call.isUnaccounted = true;",
+        replace: '',
+      },
+    ],
+    detectors: [probe('lostAnswer')],
+  },
+} as const satisfies Readonly<Record<string, PlantedBug>>;

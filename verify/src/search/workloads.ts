@@ -1,0 +1,27 @@
+/** What the clients of `pnpm sim` can do. */
+
+import { drawScenario, runScenario } from '@gaios/testkit/sim';
+import type { Scenario, ScenarioOptions, SimulationReport } from '@gaios/testkit/sim';
+import { drawJournalScenario, runJournal, type JournalName } from '../machines/workload.ts';
+
+interface Workload {
+  readonly draw: (options: ScenarioOptions) => Scenario;
+  readonly run: (
+    scenario: Scenario,
+    options?: { readonly print?: (line: string) => void },
+  ) => Promise<SimulationReport>;
+}
+
+export type WorkloadName = 'kv' | JournalName;
+
+export const workloads: Readonly<Record<WorkloadName, Workload>> = {
+  kv: { draw: drawScenario, run: runScenario },
+  machine: {
+    draw: drawJournalScenario,
+    run: (scenario, options) => runJournal('machine', scenario, options),
+  },
+  'sqlite-machine': {
+    draw: drawJournalScenario,
+    run: (scenario, options) => runJournal('sqlite-machine', scenario, options),
+  },
+};

@@ -1,0 +1,12 @@
+/** The probes that find planted bugs in machines find nothing in the sound sources. */
+
+import { expect, test } from '@jest/globals';
+import { probes, type ProbeName } from '../src/machines/probes.ts';
+
+test.each(Object.keys(probes) as ProbeName[])(
+  '%s',
+  async (name) => {
+    await expect((async () => probes[name]())()).resolves.toBeUndefined();
+  },
+  60_000,
+);
