@@ -25,6 +25,7 @@ export type {
   Schema,
   SchemaIssue,
   SchemaResult,
+  TimerHandler,
   ViewContext,
 } from './protocol/members.ts';
 export { isRejection, reject, type Rejection } from './protocol/rejection.ts';

@@ -6,7 +6,7 @@ import type { Snapshot } from '@gaios/sm-base';
 import { MemoryStore } from './memory/memory-store.ts';
 import { decodeSnapshot, encodeSnapshot, versionOf } from './memory/snapshot.ts';
 import type { AnyMachine, CommandContext, DefineCallable, ViewContext } from './protocol/members.ts';
-import type { MachineEffect, MachineTimer } from './protocol/members.ts';
+import type { MachineEffect, MachineTimer, TimerHandler } from './protocol/members.ts';
 import type { MachineLimits } from './replica/limits.ts';
 import { defineCommand, defineView } from './replica/members.ts';
 import { MachineReplica, REPLICA } from './replica/replica.ts';
@@ -61,9 +61,7 @@ export abstract class Machine<Event = never> extends SnapshotStateMachine implem
   }
 
   /** Defines a kind of timer. The handler runs as that of a command does, with the payload that was given to `set`. */
-  protected timer<Payload = undefined>(
-    handler: (payload: Payload, at: CommandContext) => void,
-  ): MachineTimer<Payload> {
+  protected timer<Payload = undefined>(handler: TimerHandler<Payload>): MachineTimer<Payload> {
     return this.#replica.timer(handler);
   }
 

@@ -358,11 +358,17 @@ export class Node extends GuardedEmitter implements NodeApi {
    */
   addStateMachine(groupIdx: number, machine: StateMachine): void {
     const group = this.#group(groupIdx);
-    replicaOf(machine);
+    const replica = replicaOf(machine);
     // A value that is no machine at all is refused by `add`.
     if (typeof machine?.getCheckpointInstanceId === 'function') checkpointInstanceOf(machine, groupIdx);
     this.#runtime.checkpoints.checkAdded(group, machine);
-    group.machines.add(machine);
+    replica?.take(groupIdx);
+    try {
+      group.machines.add(machine);
+    } catch (error) {
+      replica?.emptied();
+      throw error;
+    }
     group.executor.machineAdded(machine);
     this.#runtime.machines.added(group, machine);
     this.#runtime.checkpoints.at(groupIdx)?.machineAdded();

@@ -2,7 +2,7 @@
 
 import { defineCommand, defineView, MachineReplica, REPLICA, type MachineLimits } from '@gaios/machine';
 import type { AnyMachine, CommandContext, DefineCallable, ViewContext } from '@gaios/machine/caller';
-import type { MachineEffect, MachineTimer } from '@gaios/machine/caller';
+import type { MachineEffect, MachineTimer, TimerHandler } from '@gaios/machine/caller';
 import { GaiosError, type ExecuteContext, type QueryContext } from '@gaios/sm-base';
 
 import type { MachineDatabase, ReadDatabase } from './machine-database.ts';
@@ -59,9 +59,7 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
   }
 
   /** Defines a kind of timer. The handler runs as that of a command does, with the payload that was given to `set`. */
-  protected timer<Payload = undefined>(
-    handler: (payload: Payload, at: CommandContext) => void,
-  ): MachineTimer<Payload> {
+  protected timer<Payload = undefined>(handler: TimerHandler<Payload>): MachineTimer<Payload> {
     return this.#replica.timer(handler);
   }
 
@@ -100,6 +98,17 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
   override getCheckpointInstanceId(groupIdx: number): number {
     this.#replica.serve(groupIdx);
     return super.getCheckpointInstanceId(groupIdx);
+  }
+
+  override async removeGroup(groupIdx: number): Promise<void> {
+    await super.removeGroup(groupIdx);
+    this.#replica.emptied();
+  }
+
+  override async setAsideGroup(groupIdx: number): Promise<string> {
+    const path = await super.setAsideGroup(groupIdx);
+    this.#replica.emptied();
+    return path;
   }
 
   override stateHash(groupIdx: number): Uint8Array {

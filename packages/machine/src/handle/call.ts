@@ -5,6 +5,7 @@ import { errorCodes, GaiosError, type Clock, type Timer } from '@gaios/sm-base';
 import { Rejection } from '../protocol/rejection.ts';
 import type { AttemptOptions, Reply } from '../protocol/service.ts';
 import { CallError } from './errors.ts';
+import type { Signals } from './signals.ts';
 
 export type CallerClock = Pick<Clock, 'monotonicMs' | 'setTimer'>;
 
@@ -18,6 +19,7 @@ export class Call {
   /** Why the last attempt failed, to explain a timeout. */
   failure: unknown;
   timeoutMs: number;
+  /** Its own, which follows that of the user. */
   signal: AbortSignal | undefined;
   readonly name: string;
   argument!: Uint8Array;
@@ -30,6 +32,7 @@ export class Call {
   /** Set while the call waits. */
   #timer: Timer | undefined;
   #onGivenUp: (() => void) | undefined;
+  #unfollow: (() => void) | undefined;
 
   constructor(name: string, clock: CallerClock, timeoutMs: number, ended: () => void) {
     this.name = name;
@@ -45,6 +48,16 @@ export class Call {
 
   get leftMs(): number {
     return Math.ceil(this.#startMs + this.timeoutMs - this.#clock.monotonicMs());
+  }
+
+  /** Not while the call waits. */
+  follow(signal: AbortSignal | undefined, signals: Signals): void {
+    this.#unfollow?.();
+    this.signal = undefined;
+    if (signal === undefined) return;
+    const controller = new AbortController();
+    this.signal = controller.signal;
+    this.#unfollow = signals.follow(signal, controller);
   }
 
   /**
@@ -107,6 +120,7 @@ export class Call {
     if (this.isOver) return false;
     this.isOver = true;
     this.stopWaiting();
+    this.#unfollow?.();
     this.#ended();
     return true;
   }

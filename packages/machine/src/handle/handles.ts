@@ -5,6 +5,7 @@ import type { AnyMachine } from '../protocol/members.ts';
 import type { AttemptOptions, MachineService } from '../protocol/service.ts';
 import type { CallerClock } from './call.ts';
 import { groupOf } from './options.ts';
+import { Signals } from './signals.ts';
 import { Stub } from './stub.ts';
 import type { Handle, HandleOptions, WatchOptions } from './types.ts';
 
@@ -25,6 +26,7 @@ export class Handles {
   readonly #handles = new Map<string, { readonly stub: Stub; readonly handle: object }>();
   /** For each machine, the number of groups that it has registered. */
   readonly #registered = new Map<number, number>();
+  readonly #signals = new Signals();
   #calls = 0;
   #closed: GaiosError | undefined;
   #onIdle: (() => void) | undefined;
@@ -44,6 +46,7 @@ export class Handles {
       const stub = new Stub({
         ...this.#parts,
         target: { groupIdx, smId },
+        signals: this.#signals,
         prepare: (attempt) => this.#register(smId, groups, attempt),
         began: this.#began,
         ended: this.#ended,

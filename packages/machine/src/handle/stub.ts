@@ -9,6 +9,7 @@ import { backoffMs, Call, type CallerClock } from './call.ts';
 import { CallError, isTransient } from './errors.ts';
 import { checkWatchOptions, whyNoCallOptions } from './options.ts';
 import { Session } from './session.ts';
+import type { Signals } from './signals.ts';
 import type { MachineCallOptions, WatchOptions } from './types.ts';
 import { Watcher } from './watcher.ts';
 
@@ -16,6 +17,7 @@ export interface StubParts {
   readonly service: MachineService;
   readonly clock: CallerClock;
   readonly target: MachineTarget;
+  readonly signals: Signals;
   readonly timeoutMs: () => number;
   /** Must succeed before anything is asked of the machine. */
   readonly prepare: (options: AttemptOptions) => Promise<void>;
@@ -71,7 +73,7 @@ export class Stub {
     if (member !== undefined && this.#placing === 0 && this.#queue.first === undefined)
       this.#start(call, member);
     else {
-      const last = parameters.at(-1);
+      const last = member === undefined ? parameters.at(-1) : parameters[member.takesArgument ? 1 : 0];
       if (last !== undefined && whyNoCallOptions(last) === undefined) this.#apply(call, last);
       call.hasFreshNames = this.#members === undefined;
       this.#queue.push(call);
@@ -89,7 +91,8 @@ export class Stub {
       this.#placing--;
       this.#advance();
     };
-    return new Watcher({ clock: this.#parts.clock, page: this.#page, after, signal, placed });
+    const { clock, signals } = this.#parts;
+    return new Watcher({ clock, signals, page: this.#page, after, signal, placed });
   }
 
   close(error: GaiosError, timeoutMs: number): Promise<void> {
@@ -156,7 +159,7 @@ export class Stub {
   #apply(call: Call, options: unknown): void {
     const { timeoutMs = this.#parts.timeoutMs(), signal } = (options ?? {}) as MachineCallOptions;
     call.timeoutMs = timeoutMs;
-    call.signal = signal;
+    call.follow(signal, this.#parts.signals);
   }
 
   #view(call: Call, failures: number): void {

@@ -36,7 +36,7 @@ export interface WatchedEvent<Event> {
 /** A method for each command and view of the machine. They reject with `CallError`. */
 export type Handle<M extends AnyMachine> = {
   readonly [
-    K in keyof M as K extends '~event' ? never : M[K] extends Callable ? K : never
+    K in keyof M as K extends '~event' | 'state' ? never : M[K] extends Callable ? K : never
   ]: M[K] extends Callable<infer Arguments, infer Result>
     ? (...parameters: [...Arguments, options?: MachineCallOptions]) => Promise<Result>
     : never;

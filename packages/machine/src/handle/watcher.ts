@@ -5,6 +5,7 @@ import { formatCursor, parseCursor } from '../protocol/cursor.ts';
 import type { AttemptOptions, EventPage } from '../protocol/service.ts';
 import { backoffMs, type CallerClock } from './call.ts';
 import { CallError, isTransient } from './errors.ts';
+import type { Signals } from './signals.ts';
 import type { WatchedEvent } from './types.ts';
 
 /** How long a node may take to make sure that it is not cut off. It doubles with each failure, for slow networks. */
@@ -13,6 +14,7 @@ const BARRIER_MAX_MS = 8_000;
 
 export interface WatcherParts {
   readonly clock: CallerClock;
+  readonly signals: Signals;
   readonly page: (after: string | undefined, options: AttemptOptions) => Promise<EventPage>;
   readonly after: string | undefined;
   readonly signal: AbortSignal | undefined;
@@ -24,13 +26,13 @@ export class Watcher implements AsyncIterableIterator<WatchedEvent<unknown>> {
   readonly #parts: WatcherParts;
   /** A generator alone would end only after the `next` that is under way, which may wait for ever. */
   readonly #stop = new AbortController();
+  readonly #unfollow: (() => void) | undefined;
   readonly #events: AsyncGenerator<WatchedEvent<unknown>, undefined>;
 
   constructor(parts: WatcherParts) {
     this.#parts = parts;
-    const { signal, after } = parts;
-    if (signal?.aborted === true) this.#stop.abort();
-    else signal?.addEventListener('abort', this);
+    const { signal, signals, after } = parts;
+    this.#unfollow = signal && signals.follow(signal, this.#stop);
     // Now and not at the first `next`, which may come after commands whose events the user expects.
     const start = after === undefined ? this.#present() : Promise.resolve(after);
     start.catch(() => {});
@@ -46,13 +48,12 @@ export class Watcher implements AsyncIterableIterator<WatchedEvent<unknown>> {
   }
 
   return(): Promise<IteratorResult<WatchedEvent<unknown>, undefined>> {
-    this.handleEvent();
+    this.#end();
     return this.#events.return(undefined);
   }
 
-  /** For AbortSignal. */
-  handleEvent(): void {
-    this.#parts.signal?.removeEventListener('abort', this);
+  #end(): void {
+    this.#unfollow?.();
     this.#stop.abort();
   }
 
@@ -79,7 +80,7 @@ export class Watcher implements AsyncIterableIterator<WatchedEvent<unknown>> {
       }
       return undefined;
     } finally {
-      this.handleEvent();
+      this.#end();
     }
   }
 

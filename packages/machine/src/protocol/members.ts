@@ -45,6 +45,12 @@ type Synchronous<Result> = [Extract<Result, PromiseLike<unknown>>] extends [neve
     ? unknown
     : 'a handler must be synchronous';
 
+/** What a timer returns is ignored, but it must be no promise. */
+export type TimerHandler<Payload> = (
+  payload: Payload,
+  at: CommandContext,
+) => void | null | boolean | number | bigint | string | (object & { readonly then?: never });
+
 /** `this.command` and `this.view`. */
 export interface DefineCallable<Context> {
   <Input, Output, Result>(
@@ -72,7 +78,7 @@ export interface MachineEffect<Payload = undefined> {
   /** Adds an entry to the outbox, and returns its id. */
   add(...payload: Optional<Payload>): string;
   /** For inference only. */
-  readonly '~payload'?: Payload;
+  readonly '~types'?: { readonly payload: Payload };
 }
 
 /** What handles need to know of `Machine` and `SqliteMachine`. */
@@ -91,7 +97,7 @@ export interface MachineClass<M extends AnyMachine = AnyMachine> {
 /** The names of a machine's effects, each with the type of its payload. */
 export type EffectsOf<M> = {
   [K in keyof M as M[K] extends { readonly kind: 'effect' } ? K : never]: M[K] extends {
-    readonly '~payload'?: infer Payload;
+    readonly '~types'?: { readonly payload: infer Payload };
   }
     ? Payload
     : never;

@@ -31,14 +31,15 @@ const define =
   (first: unknown, second?: unknown): CallableMember => {
     if (second === undefined && !isSchema(first)) {
       const handler = checkHandler(kind, first);
+      if (handler.length > 1) throw invalid(needsSchema(kind));
       return asMember({ kind, schema: undefined, handler: (_: unknown, at: unknown) => handler(at) });
     }
-    if (!isSchema(first))
-      throw invalid(
-        `a ${kind} with an argument needs a Standard Schema first, such as one of zod or valibot`,
-      );
+    if (!isSchema(first)) throw invalid(needsSchema(kind));
     return asMember({ kind, schema: first, handler: checkHandler(kind, second) });
   };
+
+const needsSchema = (kind: CallableMember['kind']): string =>
+  `a ${kind} with an argument needs a Standard Schema first, such as one of zod or valibot`;
 
 export const defineCommand = define('command') as DefineCallable<CommandContext>;
 export const defineView = define('view') as DefineCallable<ViewContext>;
@@ -87,6 +88,9 @@ export const collectMembers = (machine: object, base: object): ReadonlyMap<strin
       throw invalid(`${where} is a second name of one ${member.kind}`);
     members.set(name, member);
   }
+  const { name } = machine.constructor;
+  if ((machine as { smId?: unknown }).smId !== smIdOf(machine.constructor))
+    throw invalid(`${name} has a field smId beside \`static smId\`: remove the field`);
   return members;
 };
 

@@ -84,6 +84,7 @@ export class MachineReplica {
   #members: ReadonlyMap<string, Member> | undefined;
   readonly #names = new Map<Member, string>();
   #groupIdx: number | undefined;
+  #isTaken = false;
   #operation: Operation | undefined;
 
   /** @throws GaiosError INVALID_ARGUMENT */
@@ -104,12 +105,34 @@ export class MachineReplica {
     return this;
   }
 
+  /**
+   * Called by the node that is going to run the machine. A second node, or a second life of the group, would execute its
+   * log on top of the state of the first.
+   * @throws GaiosError INVALID_ARGUMENT
+   */
+  take(groupIdx: number): void {
+    this.serve(groupIdx);
+    const detail = `this ${this.name} was given to a node before: make a new one in each call of stateMachines`;
+    if (this.#isTaken)
+      throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { groupIdx, smId: this.smId } });
+    this.#isTaken = true;
+  }
+
+  /** The machine has no state any more, or has never run, so it may be taken again. */
+  emptied(): void {
+    this.#isTaken = false;
+  }
+
   /** @throws GaiosError INVALID_ARGUMENT if the object is used for a second group */
   serve(groupIdx: number): void {
     this.#groupIdx ??= groupIdx;
     if (this.#groupIdx === groupIdx) return;
     const detail = `this ${this.name} serves group ${this.#groupIdx}: make a new one for group ${groupIdx}`;
     throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { groupIdx, smId: this.smId } });
+  }
+
+  get hasFiles(): boolean {
+    return this.#parts.release !== undefined;
   }
 
   /** Called when the node has closed. */

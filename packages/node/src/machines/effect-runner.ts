@@ -7,6 +7,7 @@ import { decodeState } from '@gaios/codec';
 import type { EffectRef, StoredEffect } from '@gaios/machine';
 import { GaiosError } from '@gaios/sm-base';
 import type { Performer } from '../api/machine-types.ts';
+import type { Due } from '../util/deadlines.ts';
 import type { HostedMachine } from './hosted-machine.ts';
 import { Mastership } from './mastership.ts';
 
@@ -22,6 +23,8 @@ interface Line {
   /** Those that may be attempted now, by position, each with the number of its failed attempts. */
   readonly ready: Map<number, number>;
   running: number;
+  /** When to warn that the effect has no performer. Infinity: that was done. */
+  warnAtMs?: number | undefined;
 }
 
 /** What belongs to one mastership. */
@@ -37,10 +40,16 @@ const BACKOFF_MIN_MS = 100;
 const BACKOFF_MAX_MS = 30_000;
 /** The most entries that one proposal removes. */
 const REMOVALS_MAX = 1_000;
+/** More than the head of such a proposal takes, and more than each entry in it. */
+const REMOVAL_BYTES = 64;
 /** An outage of what the performer calls fails every entry, so there is one line in the log for this long, ms. */
 const LOG_EVERY_MS = 10_000;
+/** Performers are registered after the node has started, so they may be missing for this long, ms. */
+const PERFORMER_GRACE_MS = 5_000;
 
-export class EffectRunner {
+export class EffectRunner implements Due {
+  dueMs = Infinity;
+  heapIndex = -1;
   readonly #machine: HostedMachine;
   readonly #registrationOf: (name: string) => Registration | undefined;
   readonly #mastership: Mastership;
@@ -50,6 +59,7 @@ export class EffectRunner {
   #isRemoving = false;
   #isStopped = false;
   #loggedMs = -Infinity;
+  #hasWarnedOfMaster = false;
 
   constructor(machine: HostedMachine, registrationOf: (name: string) => Registration | undefined) {
     this.#machine = machine;
@@ -63,6 +73,7 @@ export class EffectRunner {
     if (this.#term === undefined && !machine.group.leads) return;
     const backlog = machine.peek((replica, groupIdx) => replica.header(groupIdx).effects);
     if (backlog === 0 && (this.#term?.attempts.size ?? 0) === 0) return void (this.#term = undefined);
+    if (!machine.group.master.isUsed) return this.#warnOfMaster(backlog);
     const term = this.#currentTerm();
     if (term === undefined) return;
     for (const { position, name } of machine.peek((replica, at) => replica.effectsAfter(at, term.seen)) ??
@@ -73,6 +84,10 @@ export class EffectRunner {
       term.seen = position;
     }
     for (const [name, line] of term.lines) this.#start(term, name, line);
+  }
+
+  onDue(): void {
+    this.review();
   }
 
   stop(): void {
@@ -90,9 +105,28 @@ export class EffectRunner {
     return this.#term;
   }
 
+  /** `perform` can refuse only the groups that run when it is called. */
+  #warnOfMaster(backlog: number | undefined): void {
+    if (this.#hasWarnedOfMaster || backlog === undefined) return;
+    this.#hasWarnedOfMaster = true;
+    const message = 'effects are not performed: the option useMaster does not include the group';
+    this.#machine.shared.telemetry.log('warn', message, this.#machine.facts);
+  }
+
+  #warnOfPerformer(name: string, line: Line): void {
+    const { clock, telemetry } = this.#machine.shared;
+    if (line.ready.size === 0) return;
+    line.warnAtMs ??= clock.monotonicMs() + PERFORMER_GRACE_MS;
+    if (clock.monotonicMs() < line.warnAtMs) return;
+    line.warnAtMs = Infinity;
+    const message = 'an effect has no performer at the master: call node.perform on every node';
+    telemetry.log('warn', message, { ...this.#machine.facts, name });
+  }
+
   #start(term: Term, name: string, line: Line): void {
     const registration = this.#registrationOf(name);
-    if (registration === undefined) return;
+    if (registration === undefined) return this.#warnOfPerformer(name, line);
+    line.warnAtMs = undefined;
     for (const [position, failures] of line.ready) {
       if (line.running >= registration.concurrency) return;
       // In a list, to tell an entry that is gone from a state that cannot be read now.
@@ -117,7 +151,9 @@ export class EffectRunner {
     }
     line.running--;
     term.attempts.delete(controller);
-    this.review();
+    // Not at once: performers that never wait would keep the event loop from sending heartbeats until all are done.
+    const { clock, deadlines } = this.#machine.shared;
+    if (this.heapIndex < 0) deadlines.set(this, clock.monotonicMs());
   }
 
   /** Fails as soon as the signal aborts. A performer that returns after that may have left its work undone. */
@@ -165,7 +201,8 @@ export class EffectRunner {
     const machine = this.#machine;
     this.#isRemoving = true;
     while (this.#performed.length > 0 && !machine.group.isStopped) {
-      const effects = this.#performed.slice(0, REMOVALS_MAX);
+      const fitting = Math.floor(machine.group.tuning.valueBytesMax / REMOVAL_BYTES) - 1;
+      const effects = this.#performed.slice(0, Math.max(1, Math.min(REMOVALS_MAX, fitting)));
       try {
         await machine.propose(machine.encode({ kind: 'performed', effects }), {});
         this.#performed.splice(0, effects.length);

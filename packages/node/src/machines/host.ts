@@ -1,6 +1,6 @@
 /** What a node does for its `Machine`s and master tasks. The runtime tells it what becomes of the groups. */
 
-import { replicaOf, smIdOf, type MachineStatus } from '@gaios/machine';
+import { replicaOf, smIdOf, type MachineReplica, type MachineStatus } from '@gaios/machine';
 import { Handles, type MachineService, type MachineTarget } from '@gaios/machine/caller';
 import type { ForwardMessage } from '@gaios/proto';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
@@ -49,6 +49,8 @@ export class MachineHost {
   readonly #forwarded: ForwardedRequests;
   /** By group. Groups without `Machine`s have no entry, and cost nothing. */
   readonly #running = new Map<number, readonly Running[]>();
+  /** By group: the machines of its last start. They may have opened their files even if it failed. */
+  readonly #withFiles = new Map<number, readonly MachineReplica[]>();
   readonly #tasks = new Map<number, Set<Task>>();
   /** By `smId/name`. */
   readonly #registrations = new Map<string, Registration>();
@@ -144,11 +146,21 @@ export class MachineHost {
 
   // What becomes of the groups
 
+  /** Called with the machines of a group that is about to start. @throws GaiosError INVALID_ARGUMENT */
+  take(groupIdx: number, machines: readonly StateMachine[]): readonly StateMachine[] {
+    // An object that is listed twice is refused later, as a duplicate.
+    const replicas = [...new Set(machines)].flatMap((machine) => replicaOf(machine) ?? []);
+    for (const replica of replicas) replica.take(groupIdx);
+    const withFiles = replicas.filter(({ hasFiles }) => hasFiles);
+    if (withFiles.length > 0) this.#withFiles.set(groupIdx, withFiles);
+    return machines;
+  }
+
   started(group: Group): void {
     if (this.#isClosed) return;
     for (const machine of group.machines.users()) this.added(group, machine);
     for (const each of this.#tasks.get(group.groupIdx) ?? [])
-      each.runner = new MasterTaskRunner(group, this.#parts, each.task);
+      each.runner = new MasterTaskRunner(group, this.#parts, each.task, each.runner);
   }
 
   added(group: Group, stateMachine: StateMachine): void {
@@ -187,8 +199,17 @@ export class MachineHost {
     this.#isClosed = true;
     this.#forwarder.close();
     for (const groupIdx of this.#running.keys()) this.ended(groupIdx);
-    await shutdown();
-    for (const replica of replicas) replica.release();
+    try {
+      await shutdown();
+    } finally {
+      for (const replica of replicas) replica.release();
+      this.release();
+    }
+  }
+
+  /** Closes the files of the machines that groups were started with, whether they run or not. */
+  release(): void {
+    for (const replica of [...this.#withFiles.values()].flat()) replica.release();
   }
 
   #stopWork(groupIdx: number): void {

@@ -8,7 +8,7 @@ import {
   type MachineRequest,
 } from '@gaios/machine/caller';
 import type { MachineService, MachineTarget, Reply, RequestKind, SessionId } from '@gaios/machine/caller';
-import { GaiosError } from '@gaios/sm-base';
+import { EXECUTED_BEFORE, GaiosError } from '@gaios/sm-base';
 import type { ProposeResult } from '../api/types.ts';
 import { notExecuted } from '../util/errors.ts';
 import { pageAfter, presentPage } from './feed.ts';
@@ -124,7 +124,11 @@ const handlers: { readonly [K in RequestKind]: Handler<K> } = {
   },
 };
 
-const replyOf = ({ result }: ProposeResult<Reply>): Reply => result;
+/** A database from another node may hold the entry already. The session has the reply, which a repeat fetches. */
+const replyOf = ({ result }: ProposeResult<Reply | typeof EXECUTED_BEFORE>): Reply => {
+  if (result === EXECUTED_BEFORE) throw new GaiosError('RESULT_LOST', undefined, { outcome: 'executed' });
+  return result;
+};
 
 const isPromise = (output: Uint8Array | Promise<Uint8Array>): output is Promise<Uint8Array> =>
   'then' in output;

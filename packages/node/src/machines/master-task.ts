@@ -13,12 +13,14 @@ export class MasterTaskRunner {
   readonly #shared: MachinesShared;
   readonly #task: MasterTask;
   readonly #mastership: Mastership;
-  #isRunning = false;
+  /** Shared with the runner of the group's last life on this node, whose run may outlast it. */
+  readonly #turn: { isRunning: boolean };
   /** The mastership for which the task has done its work. */
   #doneFor: AbortSignal | undefined;
   #notBeforeMs = 0;
 
-  constructor(group: Group, shared: MachinesShared, task: MasterTask) {
+  constructor(group: Group, shared: MachinesShared, task: MasterTask, earlier?: MasterTaskRunner) {
+    this.#turn = earlier === undefined ? { isRunning: false } : earlier.#turn;
     this.#group = group;
     this.#shared = shared;
     this.#task = task;
@@ -27,7 +29,7 @@ export class MasterTaskRunner {
 
   review(): void {
     const signal = this.#mastership.check();
-    if (signal === undefined || signal === this.#doneFor || this.#isRunning) return;
+    if (signal === undefined || signal === this.#doneFor || this.#turn.isRunning) return;
     if (this.#shared.clock.monotonicMs() >= this.#notBeforeMs) void this.#run(signal);
   }
 
@@ -39,7 +41,7 @@ export class MasterTaskRunner {
     const { clock, telemetry } = this.#shared;
     const { groupIdx, master } = this.#group;
     const { version } = master.known;
-    this.#isRunning = true;
+    this.#turn.isRunning = true;
     // Not within the turn of the group.
     await Promise.resolve();
     try {
@@ -51,7 +53,7 @@ export class MasterTaskRunner {
         this.#notBeforeMs = clock.monotonicMs() + RESTART_MS;
       }
     }
-    this.#isRunning = false;
+    this.#turn.isRunning = false;
     this.review();
   }
 }

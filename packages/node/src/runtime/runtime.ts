@@ -282,7 +282,9 @@ export class Runtime implements GroupListener {
       make: (groupIdx, bootstrap, each) => {
         const earlier = unstarted.get(groupIdx);
         const machines =
-          earlier?.life === bootstrap.life ? earlier.machines : machinesOf(parts, groupIdx, bootstrap);
+          earlier?.life === bootstrap.life
+            ? earlier.machines
+            : this.machines.take(groupIdx, machinesOf(parts, groupIdx, bootstrap));
         unstarted.set(groupIdx, { life: bootstrap.life, machines });
         const group = new Group({
           groupIdx,
@@ -323,7 +325,13 @@ export class Runtime implements GroupListener {
       driver: this.#driver,
       deadlines: this.#deadlines,
     });
-    this.directory.reconciler.begin();
+    try {
+      this.directory.reconciler.begin();
+    } catch (error) {
+      // The caller gets no runtime that it could abandon.
+      this.machines.release();
+      throw error;
+    }
     this.#reportMismatches(stored, initial);
   }
 

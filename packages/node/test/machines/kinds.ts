@@ -1,0 +1,101 @@
+/** One machine in both kinds, with members that do whatever a test asks for, and a cluster that runs it. */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { TestCluster } from '@gaios/testkit/cluster';
+import { afterAll, afterEach } from '@jest/globals';
+import { Machine, unchecked } from 'gaios';
+import { z } from 'zod';
+import { SqliteMachine } from '../../../sm-sqlite/src/index.ts';
+
+class InMemory extends Machine {
+  state = { items: [] };
+  push(item) {
+    return this.state.items.push(item);
+  }
+  all() {
+    return this.state.items;
+  }
+}
+
+class InSqlite extends SqliteMachine {
+  migrations = ['CREATE TABLE items (item TEXT NOT NULL)'];
+  push(item) {
+    return this.database.run('INSERT INTO items VALUES (?)', JSON.stringify(item)).lastInsertRowid;
+  }
+  all() {
+    return this.database.all('SELECT item FROM items ORDER BY rowid').map(({ item }) => JSON.parse(item));
+  }
+}
+
+const listOn = (Base) =>
+  class List extends Base {
+    static smId = 1;
+    add = this.command(z.int(), (item) => {
+      this.emit(item);
+      return this.push(item);
+    });
+    keep = this.command(unchecked(), (item) => this.push(item));
+    limit = this.command(unchecked(), (limits) => this.setLimits(limits));
+    send = this.command(z.int(), (count) => Array.from({ length: count }, (_, i) => this.mail.add(i)));
+    after = this.command(z.number(), (ms, at) => this.alarm.set(`${ms}`, at.nowMs + ms, at.nowMs + ms));
+    items = this.view(() => this.all());
+    cursor = this.view((at) => at.cursor);
+    alarm = this.timer((dueMs, at) => this.push({ lateMs: at.nowMs - dueMs }));
+    mail = this.effect();
+  };
+
+export const MemoryList = listOn(InMemory);
+export const SqliteList = listOn(InSqlite);
+export const kinds = [
+  ['Machine', MemoryList],
+  ['SqliteMachine', SqliteList],
+];
+
+const root = mkdtempSync(join(tmpdir(), 'gaios-machines-'));
+const made = [];
+afterEach(() => {
+  for (const machine of made.splice(0)) machine.close?.();
+});
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+export const newFolder = () => mkdtempSync(join(root, 'folder-'));
+
+/** `code.Class` is what nodes run from their next start on. */
+export const start = async (Class, { node, ...options } = {}) => {
+  const folder = newFolder();
+  const code = { Class };
+  const logged = [];
+  const cluster = await TestCluster.start({
+    stateMachines: (_, nodeId) => {
+      made.push(new code.Class({ directory: join(folder, `${nodeId}`) }));
+      return made.slice(-1);
+    },
+    node: { logger: { log: (level, message, facts) => logged.push({ level, message, facts }) }, ...node },
+    ...options,
+  });
+  const leader = cluster.leaderOf(0);
+  const follower = cluster.nodes.find((each) => each !== leader) ?? leader;
+  return {
+    cluster,
+    code,
+    leader,
+    follower,
+    list: follower.machine(Class),
+    done: (promise) => cluster.complete(promise),
+    /** The error of a call; its result if it has none, so that the comparison shows it. */
+    failure: (promise) => cluster.complete(promise.catch((error) => error)),
+    status: (at = leader) => at.status().groups[0].machines[0],
+    warnings: (pattern) => logged.filter(({ level, message }) => level === 'warn' && pattern.test(message)),
+  };
+};
+
+export const range = (count) => Array.from({ length: count }, (_, i) => i);
+
+/** For a promise that a test settles. */
+export const gate = () => {
+  let open;
+  const opened = new Promise((resolve) => (open = resolve));
+  return { open, opened };
+};

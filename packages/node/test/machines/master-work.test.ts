@@ -1,0 +1,135 @@
+/** Ticks, effects and tasks: what the leader and the master do by themselves. */
+
+import { expect, test } from '@jest/globals';
+import { gate, MemoryList, range, start } from './kinds.ts';
+
+test('timers that are not due, or that wait for the outbox, put nothing into the log', async () => {
+  const { cluster, leader, list, done, status } = await start(MemoryList);
+  const instancesWithin = async (ms) => {
+    const before = leader.getNowInstanceId(0);
+    await cluster.advance(ms);
+    return leader.getNowInstanceId(0) - before;
+  };
+  await done(Promise.all([list.after(12_000.5), list.after(14_000), list.limit({ effectsMax: 1 })]));
+  expect(await instancesWithin(11_000)).toBe(0);
+  expect(await instancesWithin(2_000)).toBe(1);
+  await done(list.send(1));
+  expect(await instancesWithin(5_000)).toBe(0);
+  expect(status()).toMatchObject({ timers: 1, timersOverdue: 1, isBacklogFull: true });
+  leader.perform(MemoryList, 'mail', () => {});
+  expect(await instancesWithin(1_000)).toBe(2);
+  expect(status()).toMatchObject({ timers: 0, effects: 0 });
+});
+
+test('performers that never wait leave the event loop its turns', async () => {
+  const { cluster, leader, list, done, status } = await start(MemoryList);
+  await done(list.send(1_000));
+  let performed = 0;
+  leader.perform(MemoryList, 'mail', () => performed++);
+  const atNextTurn = new Promise((resolve) => cluster.clock.view().setTimer(0, () => resolve(performed)));
+  expect(await done(atNextTurn)).toBe(64);
+  await cluster.until('the outbox is empty', () => status().effects === 0);
+  expect(performed).toBe(1_000);
+});
+
+test('the outbox is emptied also if values must be small', async () => {
+  const { cluster, leader, list, done, status } = await start(MemoryList, {
+    node: { tuning: { valueBytesMax: 1_024 } },
+  });
+  leader.perform(MemoryList, 'mail', () => {});
+  await done(list.send(500));
+  await cluster.advance(2_000);
+  expect(status().effects).toBe(0);
+});
+
+test('a performer that hangs or throws holds up no other entry, and is tried again with backoff', async () => {
+  const { cluster, leader, list, done, status, warnings } = await start(MemoryList);
+  const attempts = [[], [], []];
+  const performer = (i, context) => {
+    attempts[i].push(context);
+    if (i === 0) throw new Error('no');
+    return i === 1 ? new Promise(() => {}) : undefined;
+  };
+  leader.perform(MemoryList, 'mail', performer, { timeoutMs: 2_000, concurrency: 2 });
+  const ids = await done(list.send(3));
+  await cluster.advance(5_000);
+  expect(attempts.map((each) => [...new Set(each.map(({ id }) => id))])).toEqual(ids.map((id) => [id]));
+  expect(attempts[0].length).toBeGreaterThanOrEqual(6);
+  expect(attempts[0].length).toBeLessThanOrEqual(7);
+  expect(attempts[1].map(({ signal }) => signal.reason?.code)).toEqual(['TIMEOUT', 'TIMEOUT', undefined]);
+  expect(attempts[1][2]).toMatchObject({ attempt: 3, ageMs: expect.closeTo(4_200, -3) });
+  expect(status().effects).toBe(2);
+  expect(warnings(/effect failed/)).toHaveLength(1);
+});
+
+test('a master that is cut off aborts its attempts, and the next one repeats them under their ids', async () => {
+  const { cluster, leader, follower, list, done, status } = await start(MemoryList);
+  const attempts = [];
+  for (const node of cluster.nodes) {
+    node.perform(MemoryList, 'mail', (_, { id, signal }) => {
+      const othersAborted = attempts.every((each) => each.signal.aborted);
+      attempts.push({ id, signal, othersAborted });
+      return node === leader && new Promise((resolve) => signal.addEventListener('abort', resolve));
+    });
+  }
+  const [id] = await done(list.send(1));
+  await cluster.advance(500);
+  cluster.partition([cluster.nodeIds.filter((each) => each !== leader.nodeId)], { silent: true });
+  await cluster.until('the outbox is empty', () => status(follower).effects === 0);
+  expect(attempts).toMatchObject([{ id }, { id }]);
+  await cluster.advance(500);
+  expect(attempts[0].signal.reason.code).toBe('NOT_MASTER');
+});
+
+test('an effect without a performer is reported once, and performed when it gets one', async () => {
+  const { cluster, leader, list, done, status, warnings } = await start(MemoryList);
+  await done(list.send(2));
+  await cluster.advance(15_000);
+  expect(warnings(/no performer/)).toMatchObject([{ facts: { groupIdx: 0, smId: 1, name: 'mail' } }]);
+  leader.perform(MemoryList, 'mail', () => {});
+  await cluster.advance(100);
+  expect(status().effects).toBe(0);
+});
+
+test('effects of a later group without a master are reported once', async () => {
+  const { cluster, leader, done, warnings } = await start(MemoryList, {
+    node: { useMaster: (groupIdx) => groupIdx === 0 },
+  });
+  for (const node of cluster.nodes) node.perform(MemoryList, 'mail', () => {});
+  await done(leader.createGroup({ groupIdx: 1, members: [1, 2, 3], kind: '' }));
+  for (const count of [1, 2]) await done(leader.machine(MemoryList, { groupIdx: 1 }).send(count));
+  await cluster.advance(1_000);
+  expect(warnings(/useMaster/)).toMatchObject([{ facts: { groupIdx: 1 } }]);
+  expect(() => leader.whileMaster(1, () => {})).toThrow(expect.objectContaining({ code: 'MASTER_NOT_USED' }));
+});
+
+test('a task that throws starts again each second, until it is ended', async () => {
+  const { cluster, leader } = await start(MemoryList);
+  const signals = [];
+  await cluster.until('there is a master', () => leader.isMaster(0));
+  const end = leader.whileMaster(0, ({ signal }) => {
+    signals.push(signal);
+    throw new Error('no');
+  });
+  await cluster.advance(2_900);
+  end();
+  await cluster.advance(3_000);
+  expect(signals.map(({ aborted }) => aborted)).toEqual(range(3).map(() => true));
+});
+
+test('a task does not start again before its last run has ended, also in a new life of the group', async () => {
+  const { cluster, leader, done } = await start(MemoryList, { voters: 1 });
+  const create = () => done(leader.createGroup({ groupIdx: 1, members: [1], kind: '' }));
+  const { open, opened } = gate();
+  let runs = 0;
+  await create();
+  leader.whileMaster(1, () => ++runs && opened);
+  await cluster.until('it runs', () => runs === 1);
+  await done(leader.destroyGroup(1));
+  await create();
+  await cluster.advance(3_000);
+  expect(runs).toBe(1);
+  open();
+  await cluster.advance(1_000);
+  expect(runs).toBe(2);
+});
