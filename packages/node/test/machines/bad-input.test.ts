@@ -46,9 +46,9 @@ describe.each(kinds)('%s', (_, List) => {
       [() => leader.machine(2).add(1), 'UNKNOWN_STATE_MACHINE'],
       [() => leader.machine(Odd, { groupIdx: 9 }).add(1), 'UNKNOWN_GROUP'],
     ];
-    for (const [call, code, facts = {}] of calls) {
+    for (const [row, [call, code, facts = {}]] of calls.entries()) {
       const error = await failure(call());
-      expect([`${call}`, error]).toMatchObject([`${call}`, { code, facts, outcome: 'not-executed' }]);
+      expect([row, error]).toMatchObject([row, { code, facts, outcome: 'not-executed' }]);
       expect(error).toBeInstanceOf(CallError);
     }
     const refusal = await done(list.refusing());
@@ -78,7 +78,7 @@ describe.each(kinds)('%s', (_, List) => {
     expect(await verdict(old)).toBe('COMPACTED');
     expect(await verdict(foreign)).toBe('FOREIGN_SESSION');
     expect(await verdict(old.replace(/^\d+/, '1'))).toBe('FOREIGN_SESSION');
-    expect(await verdict(`${old}99`)).toBe('INVALID_ARGUMENT');
+    expect(await verdict(old.concat('99'))).toBe('INVALID_ARGUMENT');
     expect(() => list.watch({ after: 5 })).toThrow(invalid(/is no cursor/));
 
     await done(list.send(2));

@@ -132,8 +132,6 @@ test('migrate carries a checkpoint forward, with its timers, and the old class r
   await cluster.advance(6_000);
   expect(await done(node.machine(Second).from())).toBe(1);
   expect(await done(node.machine(Second).items())).toEqual([7, { lateMs: expect.any(Number) }]);
-  await done(node.checkpoint(0));
-  await cluster.stop(1);
-  code.Class = MemoryList;
-  await expect(done(cluster.boot(1))).rejects.toThrow(/version 2 of List, and this node runs version 1/);
+  const loading = new MemoryList().loadSnapshot(0, new Second().beginSnapshot().bytes);
+  await expect(loading).rejects.toThrow(/version 2 of List, and this node runs version 1/);
 });

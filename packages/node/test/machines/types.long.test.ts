@@ -1,0 +1,26 @@
+/** The types of Machines, as a user's compiler sees them. Needs a build (`pnpm build`). */
+
+import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from '@jest/globals';
+import { newFolder } from './kinds.ts';
+
+const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));
+
+test('types are inferred exactly, and mistakes do not compile', () => {
+  const strict = ['--strict', '--declaration', '--noImplicitOverride', '--noImplicitReturns'];
+  const setup = [
+    '--ignoreConfig',
+    '--skipLibCheck',
+    '--module',
+    'nodenext',
+    '--types',
+    'node',
+    '--rootDir',
+    path('.'),
+  ];
+  const files = ['--outDir', newFolder(), path('types/fixture.ts'), path('queue.ts')];
+  const tsc = path('../../../../node_modules/.bin/tsc');
+  const { stdout, status } = spawnSync(tsc, [...strict, ...setup, ...files], { encoding: 'utf8' });
+  expect({ stdout, status }).toEqual({ stdout: '', status: 0 });
+}, 120_000);
