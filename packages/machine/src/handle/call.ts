@@ -68,7 +68,11 @@ export class Call {
     this.#onGivenUp = onGivenUp;
     if (this.isOver || this.#timer !== undefined) return;
     if (this.signal?.aborted === true) return this.handleEvent();
-    this.#timer = this.#clock.setTimer(Math.max(0, this.leftMs), () => this.#giveUp(this.#timeout()));
+    const timer = this.#clock.setTimer(Math.max(0, this.leftMs), () => {
+      // A clock may have queued the callback before it was cancelled, and an attempt may be under way by now.
+      if (this.#timer === timer) this.#giveUp(this.#timeout());
+    });
+    this.#timer = timer;
     this.signal?.addEventListener('abort', this);
   }
 
