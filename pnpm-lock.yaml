@@ -528,6 +528,9 @@ importers:
 
   verify:
     dependencies:
+      '@gaios/client':
+        specifier: workspace:*
+        version: link:../packages/client
       '@gaios/codec':
         specifier: workspace:*
         version: link:../packages/codec
@@ -540,6 +543,9 @@ importers:
       '@gaios/master':
         specifier: workspace:*
         version: link:../packages/master
+      '@gaios/recipes':
+        specifier: workspace:*
+        version: link:../packages/recipes
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../packages/sm-base

@@ -1,5 +1,14 @@
 /** `@gaios/testkit/internal`: what `verify/` needs beyond the public entries. Not published. */
 
 export { popHeap, pushHeap, type Due } from './ports/heap.ts';
+export { MemoryClientNetwork } from './ports/memory-clients.ts';
 export { violated } from './sim/checkers/violation.ts';
+export { clusterView } from './sim/cluster-view.ts';
+export { TOO_LITTLE } from './sim/enough.ts';
+export { clockFaultsBeyond } from './sim/faults/clock.ts';
+export { MachineClock } from './sim/machine/clock.ts';
+export { Process } from './sim/machine/process.ts';
+export type { Outsiders } from './sim/outsiders.ts';
+export { runWithOutsiders } from './sim/simulate.ts';
+export type { World } from './sim/world.ts';
 export { Actors } from './transcript/run.ts';

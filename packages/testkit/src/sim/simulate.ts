@@ -27,6 +27,7 @@ import type { Phase } from './cluster/phase.ts';
 import { FinalChecks } from './final-checks.ts';
 import { trueClock } from './machine/clock.ts';
 import { RealFiles } from './machine/real-files.ts';
+import type { Outsiders } from './outsiders.ts';
 import type { MachineOptions, SimulatedClass } from './typed/options.ts';
 import { TypedRun } from './typed/typed-run.ts';
 import { faultRow, type Fault, type FaultKind, type FaultOptions } from './faults/faults.ts';
@@ -154,6 +155,14 @@ export const runScenario = <Class extends SimulatedClass>(
   return options.machines === undefined ? simulation.run() : withTraps(() => simulation.run());
 };
 
+/** `outsidersOf` is called before any node starts, and gives the nodes their `clientPort`. */
+export const runWithOutsiders = <Class extends SimulatedClass>(
+  scenario: Scenario,
+  options: RunOptions<Class>,
+  outsidersOf: (world: World, counts: ClientCounts) => Outsiders,
+): Promise<SimulationReport> =>
+  withTraps(() => new Simulation(scenario, options as unknown as RunOptions, outsidersOf).run());
+
 class Simulation {
   readonly #scenario: Scenario;
   readonly #workload: Workload;
@@ -164,6 +173,7 @@ class Simulation {
   readonly #clients: Clients;
   /** Set in runs of `machines`. */
   readonly #typed: TypedRun | undefined;
+  readonly #outsiders: Outsiders | undefined;
   readonly #files = new RealFiles();
   readonly #minimum: Minimum;
   readonly #leadership = new Leadership();
@@ -174,7 +184,11 @@ class Simulation {
   #steps = 0;
   #faulty = true;
 
-  constructor(scenario: Scenario, options: RunOptions) {
+  constructor(
+    scenario: Scenario,
+    options: RunOptions,
+    outsidersOf?: (world: World, counts: ClientCounts) => Outsiders,
+  ) {
     const { seed, voters, learners, spares = 0, groups, simulatedMs, tuning } = scenario;
     this.#scenario = scenario;
     const { checkpoints } = scenario;
@@ -215,6 +229,7 @@ class Simulation {
     });
     const parts = { seed, options, world: this.#world, files: this.#files, counts: this.#clients.counts };
     this.#typed = options.machines && new TypedRun(parts);
+    this.#outsiders = outsidersOf?.(this.#world, this.#clients.counts);
   }
 
   async run(): Promise<SimulationReport> {
@@ -261,7 +276,7 @@ class Simulation {
   }
 
   #call(planned: PlannedOperation, at: SimNode): void {
-    (this.#typed?.clients ?? this.#clients).call(planned, at);
+    (this.#outsiders ?? this.#typed?.clients ?? this.#clients).call(planned, at);
   }
 
   async #underFaults(): Promise<void> {
@@ -278,6 +293,7 @@ class Simulation {
     this.#faulty = false;
     watcher.tell(0, 'no more faults');
     for (const end of this.#ends) end();
+    this.#outsiders?.heal();
   }
 
   async #withoutFaults(): Promise<void> {
@@ -308,6 +324,7 @@ class Simulation {
     watcher.check(() =>
       this.#workload.check?.(this.#clients.history, (groupIdx) => watcher.operations.history(groupIdx)),
     );
+    if (watcher.failure === undefined) watcher.check(() => this.#outsiders?.check());
     if (watcher.failure === undefined) await this.#typed?.check();
   }
 
@@ -321,7 +338,7 @@ class Simulation {
       operations: () => this.#typed?.commands ?? (counts.proposals === 0 ? counts.reads : this.#executed),
       call: (planned, at) => this.#call(planned, at),
     });
-    return [...enough, ...(this.#typed?.phases ?? [])];
+    return [...enough, ...(this.#outsiders?.phases ?? []), ...(this.#typed?.phases ?? [])];
   }
 
   /** Runs until a point in time, a failure or a condition. */

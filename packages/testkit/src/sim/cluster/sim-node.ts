@@ -4,7 +4,14 @@
  */
 
 import { GaiosError } from '@gaios/sm-base';
-import { Node, type GroupStatus, type Membership, type NodeAddress, type NodeOptions } from 'gaios';
+import {
+  Node,
+  type ClientListener,
+  type GroupStatus,
+  type Membership,
+  type NodeAddress,
+  type NodeOptions,
+} from 'gaios';
 import type { UnderWay } from '../../ports/memory-disk.ts';
 import { MemoryLogStorage } from '../../ports/memory-storage.ts';
 import type { MemoryNetwork } from '../../ports/memory-transport.ts';
@@ -74,6 +81,8 @@ export class SimNode {
   readonly checkpoints: CheckpointVolume;
   /** How long its processes support a peer, ms, if that differs from the other nodes. */
   supportMs: number | undefined;
+  /** Set in runs with clients outside the cluster. */
+  clientPort: { listener(process: Process): ClientListener; crash(): void } | undefined;
   readonly #parts: SimNodeParts;
   #disk: SimDisk;
   #deathUnderWay: UnderWay = 'lost';
@@ -274,7 +283,9 @@ export class SimNode {
         clock: machineClock.of(process),
         random: random.fork(),
         ...(files === undefined ? {} : { files }),
+        ...(this.clientPort && { clients: this.clientPort.listener(process) }),
       },
+      ...(this.clientPort && { clients: {} }),
       ...(files === undefined ? {} : { logger: watcher.checkpoints.loggerOf(this) }),
     });
   }
@@ -402,6 +413,7 @@ export class SimNode {
     this.process = undefined;
     this.node = undefined;
     this.#parts.network.crash(this.nodeId);
+    this.clientPort?.crash();
     this.#parts.watcher.gone(this);
   }
 }

@@ -1,0 +1,15 @@
+/** Processes outside the simulated cluster, which reach it through the client ports of its nodes. */
+
+import type { PlannedOperation } from './cluster/clients.ts';
+import type { Phase } from './cluster/phase.ts';
+
+export interface Outsiders {
+  /** Gets the operations of the scenario, in place of the nodes. */
+  call(planned: PlannedOperation): void;
+  /** Called when the faults of the cluster end. */
+  heal(): void;
+  /** What they do after the cluster has recovered. */
+  readonly phases: readonly Phase[];
+  /** Called when all members have executed the whole history. @throws SimViolation */
+  check(): void;
+}
