@@ -6,7 +6,6 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { propose } from './path.ts';
-import type { RedisOptions } from '../harness/redis-benchmark.ts';
 
 /** Every command begins with this character, which redis-benchmark sends nowhere else. */
 const BEGINNING = '*'.charCodeAt(0);
@@ -17,7 +16,7 @@ const CONFIGURATION = '*2\r\n$4\r\nsave\r\n$0\r\n\r\n';
 let server: Server | undefined;
 const sockets = new Set<Socket>();
 
-const answer = (socket: Socket, bytes: Buffer, command: RedisOptions['command']): void => {
+const answer = (socket: Socket, bytes: Buffer, command: 'set' | 'get'): void => {
   let commands = 0;
   for (const byte of bytes) if (byte === BEGINNING) commands++;
   if (commands === 0) return;
@@ -27,7 +26,7 @@ const answer = (socket: Socket, bytes: Buffer, command: RedisOptions['command'])
 };
 
 /** Returns the port. */
-export const serve = async (command: RedisOptions['command']): Promise<number> => {
+export const serve = async (command: 'set' | 'get'): Promise<number> => {
   server = createServer({ noDelay: true }, (socket) => {
     sockets.add(socket);
     socket.on('data', (bytes) => answer(socket, bytes, command));

@@ -3,7 +3,6 @@
 import { join } from 'node:path';
 import { Child } from '../harness/child.ts';
 import type { LoadOptions, LoadResult } from '../harness/load.ts';
-import type { RedisOptions } from '../harness/redis-benchmark.ts';
 import { makeFolder, removeFolder } from '../harness/work-dir.ts';
 
 /** Time limit of a request, in addition to its measuring time. The processes write their files first. */
@@ -37,7 +36,7 @@ export class BarePath {
   }
 
   /** Returns the port at which `redis-benchmark` is answered. */
-  serve(command: RedisOptions['command']): Promise<number> {
+  serve(command: 'set' | 'get'): Promise<number> {
     const [leader] = this.#children as [Child];
     return leader.ask<number>('serve', command, ASK_MS);
   }

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { growthOf } from '../cluster/memory-row.ts';
 import { Comparisons } from './comparisons.ts';
 import { parsePlan } from './plan.ts';
-import { parseCsv } from './redis-benchmark.ts';
+import { parseCsv } from '../kv/redis-benchmark.ts';
 import { LAST_RELEASE } from './release.ts';
 import { digits, toJson, toMarkdown, toText, type Report } from './report.ts';
 import { Samples } from './samples.ts';

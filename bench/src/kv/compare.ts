@@ -4,7 +4,7 @@ import { Cluster } from '../cluster/cluster.ts';
 import type { Checkout } from '../harness/checkout.ts';
 import type { Comparisons } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
-import { hasRedisBenchmark, NO_REDIS_BENCHMARK } from '../harness/redis-benchmark.ts';
+import { hasRedisBenchmark, NO_REDIS_BENCHMARK } from './redis-benchmark.ts';
 import { compareInTurns, type Side } from '../harness/turns.ts';
 import { RedisRaft } from '../peers/redisraft.ts';
 import { KV_NODE_CHILD, kvBlocks, timedRuns, warmUpAll, type KvRow, type Served } from './rows.ts';

@@ -8,7 +8,7 @@ import { placementsOf } from '../cluster/placement.ts';
 import { persistently, undisturbed } from '../harness/disturbance.ts';
 import type { BaselineMeter } from '../harness/baselines.ts';
 import type { Plan } from '../harness/plan.ts';
-import { redisBenchmark, type RedisOptions, type RedisRun } from '../harness/redis-benchmark.ts';
+import { redisBenchmark, type RedisOptions, type RedisRun } from './redis-benchmark.ts';
 import type { Sample, Samples } from '../harness/samples.ts';
 import type { Usage } from '../harness/usage.ts';
 

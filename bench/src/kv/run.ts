@@ -5,7 +5,7 @@ import { measureEtcd } from './etcd.ts';
 import { BaselineMeter } from '../harness/baselines.ts';
 import { kvBlocks, runKvBlock } from './rows.ts';
 import type { Plan } from '../harness/plan.ts';
-import { hasRedisBenchmark, NO_REDIS_BENCHMARK } from '../harness/redis-benchmark.ts';
+import { hasRedisBenchmark, NO_REDIS_BENCHMARK } from './redis-benchmark.ts';
 import type { Samples } from '../harness/samples.ts';
 
 /** Returns remarks on what could not be measured, and why. Throws if kv was named and cannot be measured. */
