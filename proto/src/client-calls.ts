@@ -2,7 +2,7 @@
 
 import type { EventPage, MachineAnswer, MachineRequest, MemberDescription } from '@gaios/machine/caller';
 import type { Reply, ReplyStatus, RequestKind, SessionId } from '@gaios/machine/caller';
-import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
+import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import type { gaios } from '#client';
 
 export type WireRequest = gaios.client.v1.Request;
@@ -92,9 +92,9 @@ const answers: { readonly [K in RequestKind]: AnswerCodec<K> } = {
     }),
     fromWire: ({ members }): MemberDescription[] =>
       members.map(({ name, isView, takesArgument }) => ({
-        name: name ?? '',
-        kind: isView === true ? 'view' : 'command',
-        takesArgument: takesArgument === true,
+        name,
+        kind: isView ? 'view' : 'command',
+        takesArgument,
       })),
   },
   open: {
@@ -128,7 +128,7 @@ export const failureToWire = ({ code, message, outcome, facts }: GaiosError): ga
 /** A code of a later release is passed on as it is. */
 export const failureFromWire = ({ code, message, outcome, facts }: gaios.client.v1.IFailure): GaiosError =>
   new GaiosError(code as ErrorCode, message ?? '', {
-    outcome: outcome === 'not-executed' || outcome === 'executed' ? (outcome as Outcome) : 'unknown',
+    outcome: outcome === 'not-executed' || outcome === 'executed' ? outcome : 'unknown',
     facts: factsFromJson(facts ?? ''),
   });
 

@@ -90,7 +90,7 @@ needs('chromium')(
 
     const server = createServer((request, response) =>
       request.url === '/app.js'
-        ? response.end(outputFiles[0]!.text)
+        ? response.end(outputFiles[0].text)
         : response.setHeader('content-type', 'text/html').end('<script src="/app.js"></script>'),
     );
     await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -107,6 +107,7 @@ needs('chromium')(
   LONG_MS,
 );
 
+/* oxlint-disable jest/no-standalone-expect -- the linter does not know `withCurl` as a test. */
 const withCurl = spawnSync('curl', ['--version']).status === 0 ? test : test.skip;
 
 withCurl('the curl lines of the manual answer as it says', async () => {

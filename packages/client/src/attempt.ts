@@ -7,6 +7,8 @@ export class Attempt {
   isOver = false;
   /** It was handed to a socket, so the node may have it. */
   isSent = false;
+  /** How many pings its connection had sent before it. */
+  pingsBefore = Infinity;
   readonly request: MachineRequest;
   /** When the node must have answered. For events, their wait is not counted. */
   readonly endMs: number;

@@ -11,6 +11,9 @@ const TIMEOUT_MS = 10_000;
 /** How long `close` waits for the calls under way, ms. */
 const DRAIN_MS = 5_000;
 
+/** Compilers use the second for `await using` in browsers that lack the first. */
+const dispose: typeof Symbol.asyncDispose = Symbol.asyncDispose ?? Symbol.for('Symbol.asyncDispose');
+
 /** `host:port` or a URL of the client port of any node, or several of them. */
 export type Addresses = string | URL | readonly (string | URL)[];
 
@@ -61,7 +64,6 @@ export const connectOn = async (
     timing: { clock, random, maxClockSkewMs, maxClockDriftPpm },
     machine: (machine, where) => handles.handle(typeof machine === 'number' ? machine : machine?.smId, where),
     close,
-    // Compilers use this symbol for `await using` in browsers that have none.
-    [(Symbol.asyncDispose ?? Symbol.for('Symbol.asyncDispose')) as typeof Symbol.asyncDispose]: close,
-  } as Client;
+    [dispose]: close,
+  };
 };

@@ -45,6 +45,7 @@ export class Connection {
   /** Includes those that were given up, which still count against the node's limit. */
   readonly #sent = new Map<number, Attempt>();
   #nextId = 0;
+  #pings = 0;
   #failures = 0;
   #isFlushDue = false;
   #isFrameOwed = false;
@@ -94,13 +95,17 @@ export class Connection {
   ping(): void {
     if (this.state !== 'open' || this.#isFrameOwed) return;
     this.#isFrameOwed = true;
+    this.#pings++;
     this.#socket?.send(encodeClientFrame({ ping: true }));
   }
 
-  /** Stops waiting for the answers of a group, or of all. */
-  abandon(detail: string, groupIdx?: number): void {
-    for (const attempt of [...this.#sent.values(), ...this.#unsent])
-      if (groupIdx === undefined || attempt.request.groupIdx === groupIdx)
+  /**
+   * Stops waiting for the answers of a group whose route has an obstacle. What was sent after the ping is spared: the
+   * node refuses it at once, and can say that it was not executed.
+   */
+  abandon(detail: string, groupIdx: number): void {
+    for (const attempt of this.#sent.values())
+      if (attempt.request.groupIdx === groupIdx && attempt.pingsBefore < this.#pings)
         attempt.giveUp('UNAVAILABLE', detail);
   }
 
@@ -117,7 +122,7 @@ export class Connection {
     this.silentTicks = 0;
     const waitMs = Math.min(REDIAL_MS[1], REDIAL_MS[0] * 2 ** this.#failures++) * (0.5 + random.next() / 2);
     this.redialMs = clock.monotonicMs() + waitMs;
-    this.abandon(detail);
+    for (const attempt of [...this.#sent.values(), ...this.#unsent]) attempt.giveUp('UNAVAILABLE', detail);
     this.#sent.clear();
     this.#unsent = [];
     this.#listener.closed(this, wasOpen);
@@ -155,6 +160,7 @@ export class Connection {
     const id = (this.#nextId = (this.#nextId % 2 ** 30) + 1);
     const leftMs = attempt.endMs - nowMs;
     attempt.isSent = true;
+    attempt.pingsBefore = this.#pings;
     this.#sent.set(id, attempt);
     const timeoutMs = Math.max(1, Math.floor(leftMs - Math.min(ANSWER_MS, leftMs * ANSWER_SHARE)));
     return requestToWire(id, attempt.request, timeoutMs);
@@ -168,11 +174,11 @@ export class Connection {
       const { welcome, refusal, answers, routes, nodes } = decodeNodeFrame(bytes);
       if (refusal) throw failureFromWire(refusal);
       const isFirst = this.state === 'dialling';
-      if (isFirst) this.#welcome(welcome as Welcome | null);
-      if (nodes.length > 0) this.#listener.learned(this, nodes as NodeUrl[]);
+      if (isFirst) this.#welcome(welcome);
+      if (nodes.length > 0) this.#listener.learned(this, nodes);
       if (isFirst) this.#listener.opened(this);
-      for (const answer of answers) this.#answer(answer as WireAnswer);
-      for (const route of routes) this.#listener.routed(this, route as Route);
+      for (const answer of answers) this.#answer(answer);
+      for (const route of routes) this.#listener.routed(this, route);
     } catch (error) {
       if (!(error instanceof GaiosError))
         return this.end('CONNECTION_REFUSED', `this is no client port of Gaios: ${(error as Error).message}`);
@@ -181,7 +187,7 @@ export class Connection {
     if (this.#unsent.length > 0) this.#flushSoon();
   }
 
-  #welcome(welcome: Welcome | null): void {
+  #welcome(welcome: Welcome | null | undefined): void {
     if (!welcome) throw new Error('it has not answered the hello');
     if (welcome.version !== CLIENT_VERSION) {
       const detail = `the node speaks version ${welcome.version} of the client protocol, and this client ${CLIENT_VERSION}`;

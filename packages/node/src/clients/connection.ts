@@ -91,7 +91,7 @@ export class ClientConnection implements FrameHandlers {
     }
     const identity = this.#identity;
     if (identity === undefined) return this.#greet(frame.hello);
-    for (const request of frame.requests) if (!this.#isClosed) this.#take(request as WireRequest, identity);
+    for (const request of frame.requests) if (!this.#isClosed) this.#take(request, identity);
     if (frame.ping) this.#pong();
   }
 

@@ -59,7 +59,7 @@ test.each([
       listen: (accept) =>
         void accept(
           {
-            send: (bytes) => (said = decodeNodeFrame(bytes).refusal!.message!),
+            send: (bytes) => (said = decodeNodeFrame(bytes).refusal.message),
             close() {},
             bufferedBytes: 0,
           },
@@ -71,7 +71,7 @@ test.each([
   } else {
     const { heard } = raw(cluster, frame);
     await cluster.until('it is closed', () => heard.isClosed, 10);
-    said = heard.frames[0]!.refusal!.message!;
+    said = heard.frames[0].refusal.message;
   }
   expect(said).toContain(message);
 });
@@ -160,7 +160,7 @@ test('closes the fullest sockets when all together hold too much', () => {
   }));
   for (const holder of holders) buffers.count(holder);
   expect(dropped).toEqual([50]);
-  holders[0]!.bufferedBytes = 0;
+  holders[0].bufferedBytes = 0;
   buffers.count({ bufferedBytes: 45, drop: () => void dropped.push(45) });
   expect(dropped).toEqual([50]);
 });
@@ -169,7 +169,7 @@ test.each([1, 2])('mutated frames harm neither the node nor other clients (seed 
   const cluster = await start();
   const random = new SeededRandom(seed);
   const below = (bound: number) => Math.floor(random.next() * bound);
-  const session = { gid: cluster.node(1).status().groups[0]!.gid, id: 'ab'.repeat(16) };
+  const session = { gid: cluster.node(1).status().groups[0].gid, id: 'ab'.repeat(16) };
   const argument = encodeValue({ list: [1, 'two', new Map([[3n, new Uint8Array(4)]])] });
   const whole = encodeClientFrame({
     ping: true,
@@ -199,5 +199,5 @@ test.each([1, 2])('mutated frames harm neither the node nor other clients (seed 
   }
   expect(refused).toBeGreaterThan(30);
   expect(refused).toBeLessThan(270);
-  expect(cluster.node(1).status().groups[0]!.state).toBe('running');
+  expect(cluster.node(1).status().groups[0].state).toBe('running');
 });

@@ -12,7 +12,7 @@ const start = async (options: TestClusterOptions = {}) => {
   cluster.clientNetwork.observe = ({ to, nodeId, frame }) => {
     if (to === 'node' && decodeClientFrame(frame).requests.length > 0) asked.push(nodeId);
   };
-  const client = await cluster.connect({ via: [others[0]!] });
+  const client = await cluster.connect({ via: [others[0]] });
   const journal = client.machine<Journal>(1);
   await cluster.complete(journal.echo(0));
   await cluster.advance(20);
@@ -42,7 +42,7 @@ describe('a client', () => {
     })();
     const calls = Promise.all(upTo(200).map((n) => journal.append(n)));
     await cluster.until('some have run', () => seen.length > 0);
-    void faults[name]!(scene);
+    void faults[name](scene);
     const [lengths] = await cluster.complete(Promise.all([calls, watching, journal.entries()]), 3_000);
     expect(lengths).toEqual(upTo(200).map((n) => n + 1));
     expect(seen).toEqual(upTo(200));
@@ -59,7 +59,7 @@ test('finds the leader from the address of a follower, and sends the calls of a 
 test('follows the leader when it moves, and keeps the order of calls', async () => {
   const { cluster, journal, asked, leader, others } = await start();
   const calls: Promise<unknown>[] = [];
-  const moving = cluster.node(leader).transferMaster(0, others[1]!);
+  const moving = cluster.node(leader).transferMaster(0, others[1]);
   for (const n of upTo(300)) {
     calls.push(journal.append(n));
     await cluster.advance(2);
@@ -72,7 +72,7 @@ test('follows the leader when it moves, and keeps the order of calls', async () 
 test('stays with the given address if the leader cannot be reached', async () => {
   const { cluster, leader, others } = await start();
   cluster.clientNetwork.block(leader);
-  const journal = (await cluster.connect({ via: [others[0]!] })).machine(Journal);
+  const journal = (await cluster.connect({ via: [others[0]] })).machine(Journal);
   for (const n of upTo(20)) {
     expect(await cluster.complete(journal.append(n), 50)).toBe(n + 1);
     await cluster.advance(400);
@@ -81,7 +81,7 @@ test('stays with the given address if the leader cannot be reached', async () =>
 
 test('goes to a node that runs the group', async () => {
   const { cluster, client, asked, leader, others } = await start();
-  const members = [{ nodeId: others[1]!, address: cluster.addressOf(others[1]!) }];
+  const members = [{ nodeId: others[1], address: cluster.addressOf(others[1]) }];
   await cluster.complete(cluster.node(leader).createGroup({ groupIdx: 1, members, kind: '' }));
   await cluster.advance(500);
   const journal = client.machine(Journal, { groupIdx: 1 });
@@ -109,6 +109,8 @@ test('names the missing quorum', async () => {
   const { cluster, journal, others } = await start();
   for (const nodeId of others) cluster.crash(nodeId);
   await cluster.advance(3_000);
+  // An idle leader may notice only when it is used.
+  await cluster.complete(journal.entries().catch(() => {}));
   const error = await cluster.complete(journal.append(1).catch((thrown) => thrown));
   expect(error).toMatchObject({ code: 'NO_QUORUM', outcome: 'not-executed', retryable: true });
 });

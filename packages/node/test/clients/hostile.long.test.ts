@@ -78,7 +78,7 @@ test('10,000 connections that say nothing get few descriptors, and lock nobody o
       }),
     );
     expect(await journal.append(round)).toBe(round + 1);
-    expect(live.size).toBeLessThan(600);
+    await until('the oldest have made way', () => live.size < 200);
   }
   const late = await connect(url, { token: TOKEN });
   expect(await late.machine(Journal).entries()).toEqual(upTo(100));

@@ -120,8 +120,8 @@ test('speaks TLS, and with an authority needs a certificate', async () => {
   const { url } = await serve({ address: 'localhost:0', tls: { cert, key, ca }, authorize });
   const own = authority.node(1, ['app://worker']);
   await (await journalAt(url, { tls: { ca, cert: own.cert, key: own.key } })).append(1);
-  expect(seen[0]!.identity.certificate?.subjectAltName).toBe('URI:app://worker');
-  const foreign = new Authority().node(1, ['app://worker']);
+  expect(seen[0].identity.certificate?.subjectAltName).toBe('URI:app://worker');
+  const foreign = new Authority('another').node(1, ['app://worker']);
   for (const tls of [{ ca }, { ca, cert: foreign.cert, key: foreign.key }])
     await expect(connect(url, { tls })).rejects.toThrow('needs a client certificate');
 });
@@ -166,7 +166,7 @@ describe('over HTTP', () => {
       [404, '1/entries?groupIdx=9'],
       [400, '1/entries?group=1'],
       [400, '1/%ff'],
-      [409, '1/entries?key=a&groups=2'],
+      [409, '1/entries?key=d&groups=2'],
       [400, '1/watch?after=nonsense'],
       [400, '1/append', 'hello'],
       [400, '1/append', Buffer.of(0x22, 0xe4, 0x22)],
@@ -184,8 +184,8 @@ describe('over HTTP', () => {
     const [first] = await once(await open(`${url}/machines/1/watch`), 'data');
     for (const entry of ['a\n\ndata: b', 2n]) await node.machine(Journal).append(entry);
     const after = (id: string) => open(`${url}/machines/1/watch`, { 'last-event-id': id });
-    const [text] = await once(await after(/id: (.*)/.exec(first)![1]!), 'data');
+    const [text] = await once(await after(/id: (.*)/.exec(first)![1]), 'data');
     const [, id] = /^id: (.*)\ndata: "a\\n\\ndata: b"\n\nid: .*\ndata: {"\$bigint":"2"}\n\n$/.exec(text)!;
-    expect((await once(await after(id!), 'data'))[0]).toMatch(/^id: .*\ndata: {"\$bigint":"2"}\n\n$/);
+    expect((await once(await after(id), 'data'))[0]).toMatch(/^id: .*\ndata: {"\$bigint":"2"}\n\n$/);
   });
 });
