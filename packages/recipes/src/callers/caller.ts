@@ -23,7 +23,7 @@ export const unlessFull = <T>(result: T | Rejection<'FULL'>): T => {
 
 /** Whether a call has failed because the cluster could not be reached in time. */
 export const isOutage = (error: unknown): boolean =>
-  error instanceof CallError && (error.retryable || error.outcome === 'unknown');
+  error instanceof CallError && error.code !== 'CLOSED' && (error.retryable || error.outcome === 'unknown');
 
 /** Runs `body` with a signal that aborts, with a `CallError`, when the wait is over. */
 export const waiting = async <T>(
@@ -31,11 +31,6 @@ export const waiting = async <T>(
   { timeoutMs, signal }: WaitOptions,
   body: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> => {
-  if (timeoutMs !== undefined && !(timeoutMs > 0 && timeoutMs < 2 ** 31))
-    throw new CallError(
-      new GaiosError('INVALID_ARGUMENT', 'timeoutMs must be from 1 to 2^31 - 1'),
-      'not-executed',
-    );
   const controller = new AbortController();
   const end = (code: 'TIMEOUT' | 'ABORTED'): void =>
     controller.abort(
@@ -60,8 +55,9 @@ export const orUndo = <T>(promise: Promise<T>, signal: AbortSignal, undo: (late:
     const abort = (): void => reject(signal.reason);
     if (signal.aborted) abort();
     signal.addEventListener('abort', abort);
-    promise
-      .finally(() => signal.removeEventListener('abort', abort))
+    // The listener goes last, or an abort between two of these steps would leave the promise pending.
+    void promise
       .then((result) => (signal.aborted ? undo(result) : resolve(result)))
-      .catch(reject);
+      .catch(reject)
+      .finally(() => signal.removeEventListener('abort', abort));
   });

@@ -5,6 +5,7 @@ import type { Holder } from '../machines/lock-machine.ts';
 import type { Caller, WaitOptions } from './caller.ts';
 import type { Lock } from './lock.ts';
 import { Locks, type AcquireOptions } from './locks.ts';
+import { CALL, checked } from './options.ts';
 
 export class Election<Value = unknown> {
   readonly #locks: Locks<Value>;
@@ -16,8 +17,8 @@ export class Election<Value = unknown> {
   }
 
   /** Waits until you lead. Others see `value`. Release the lock to resign. */
-  campaign(value: Value, options: Omit<AcquireOptions, 'value'> = {}): Promise<Lock> {
-    return this.#locks.acquire(this.#name, { ...options, value });
+  async campaign(value: Value, options: Omit<AcquireOptions, 'value'> = {}): Promise<Lock> {
+    return this.#locks.acquire(this.#name, { ...checked(options, 'ttlMs', ...CALL), value });
   }
 
   /** Undefined if nobody leads. */

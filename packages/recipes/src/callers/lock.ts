@@ -29,6 +29,15 @@ export class Lock {
   #timer: { cancel(): void } | undefined;
   #releasing: Promise<void> | undefined;
 
+  static {
+    // Compilers use this symbol for `await using` in browsers that have none.
+    Object.defineProperty(this.prototype, Symbol.for('Symbol.asyncDispose'), {
+      value(this: Lock): Promise<void> {
+        return this.release();
+      },
+    });
+  }
+
   constructor(machine: Handle<LockMachine>, clock: Timing['clock'], grant: Grant) {
     this.token = grant.token;
     this.lost = this.#controller.signal;

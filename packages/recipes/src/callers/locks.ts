@@ -1,10 +1,11 @@
 /** Acquires fair locks, and observes who holds them (docs/recipes.md). */
 
-import { CallError, GaiosError, type Handle, type HandleOptions, type Timing } from '@gaios/machine/caller';
+import { CallError, type Handle, type HandleOptions, type Timing } from '@gaios/machine/caller';
 import type { Holder, LockEvent, LockMachine } from '../machines/lock-machine.ts';
 import { LOCK_SM_ID } from '../shared/ids.ts';
 import { isOutage, orUndo, unlessFull, waiting, type Caller, type WaitOptions } from './caller.ts';
 import { Lock, RENEWALS, type Grant } from './lock.ts';
+import { CALL, checked, invalid } from './options.ts';
 import { Wakeups } from './wakeups.ts';
 
 export interface AcquireOptions<Value = unknown> extends WaitOptions {
@@ -31,9 +32,9 @@ export class Locks<Value = unknown> {
   }
 
   /** Waits until the lock is yours. Locks are granted in order of arrival, and are not reentrant. */
-  acquire(name: string, options: AcquireOptions<Value> = {}): Promise<Lock> {
+  async acquire(name: string, options: AcquireOptions<Value> = {}): Promise<Lock> {
     const { timing } = this.#caller;
-    return waiting(timing, options, async (signal) => {
+    return waiting(timing, checked(options, 'ttlMs', 'value', ...CALL), async (signal) => {
       for (;;) {
         try {
           const grant = await this.#claim(name, options, signal);
@@ -56,8 +57,9 @@ export class Locks<Value = unknown> {
   /** The present holder, and then each next one, until `signal` aborts. A reader that lags far skips to the present. */
   async *observe(
     name: string,
-    { signal }: Pick<WaitOptions, 'signal'> = {},
+    options: Pick<WaitOptions, 'signal'> = {},
   ): AsyncGenerator<Holder<Value> | undefined> {
+    const { signal } = checked(options, 'signal');
     let told: { readonly token: bigint | undefined } | undefined;
     for (;;) {
       if (signal?.aborted === true) return;
@@ -116,5 +118,5 @@ const safeMsOf = (ttlMs: number, { maxClockSkewMs, maxClockDriftPpm }: Timing): 
   if (Number.isInteger(ttlMs) && ttlMs >= leastMs && ttlMs < 2 ** 31)
     return (ttlMs - 2 * maxClockSkewMs) * rate;
   const detail = `ttlMs must be an integer from ${leastMs} to 2^31 - 1, since tuning.maxClockSkewMs is ${maxClockSkewMs}`;
-  throw new CallError(new GaiosError('INVALID_ARGUMENT', detail), 'not-executed');
+  throw invalid(detail);
 };

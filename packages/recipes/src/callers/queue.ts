@@ -11,6 +11,7 @@ import type { QueueEvent, QueueMachine, StoredJob } from '../machines/queue-mach
 import { QUEUE_SM_ID } from '../shared/ids.ts';
 import { isOutage, orUndo, unlessFull, waiting, type Caller, type WaitOptions } from './caller.ts';
 import { filtered } from './filtered.ts';
+import { CALL, checked, checkText } from './options.ts';
 import { Wakeups } from './wakeups.ts';
 
 export interface AddOptions extends MachineCallOptions {
@@ -56,6 +57,7 @@ export class Queue<Body = unknown> {
   readonly #wakeups: Wakeups<QueueEvent>;
 
   constructor(caller: Caller, name: string, where?: HandleOptions) {
+    checkText('the name of a queue', name);
     this.#machine = caller.machine<QueueMachine>(QUEUE_SM_ID, where);
     this.#caller = caller;
     this.#name = name;
@@ -65,12 +67,14 @@ export class Queue<Body = unknown> {
   }
 
   /** Resolves with the job's id. */
-  async add(body: Body, { delayMs, attemptsMax, ...options }: AddOptions = {}): Promise<number> {
-    return unlessFull(await this.#machine.add({ queue: this.#name, body, delayMs, attemptsMax }, options));
+  async add(body: Body, options: AddOptions = {}): Promise<number> {
+    const { delayMs, attemptsMax, ...call } = checked(options, 'delayMs', 'attemptsMax', ...CALL);
+    return unlessFull(await this.#machine.add({ queue: this.#name, body, delayMs, attemptsMax }, call));
   }
 
   /** Waits for the oldest job that is ready. */
-  take({ visibilityMs = VISIBILITY_DEFAULT_MS, ...options }: TakeOptions = {}): Promise<Job<Body>> {
+  async take(options: TakeOptions = {}): Promise<Job<Body>> {
+    const { visibilityMs = VISIBILITY_DEFAULT_MS } = checked(options, 'visibilityMs', ...CALL);
     return waiting(this.#caller.timing, options, async (signal) => {
       const attempt = (): Promise<Job<Body> | undefined> => this.#takeNow(visibilityMs, signal);
       // A queue that has work needs no watcher.
@@ -120,7 +124,10 @@ export class Queue<Body = unknown> {
       body: taken.body as Body,
       attempt: taken.attempt,
       finish: (options) => machine.finish(attempt, options),
-      fail: ({ delayMs, ...options } = {}) => machine.fail({ ...attempt, delayMs }, options),
+      fail: async (options = {}) => {
+        const { delayMs, ...call } = checked(options, 'delayMs', ...CALL);
+        return machine.fail({ ...attempt, delayMs }, call);
+      },
       extend: (forMs, options) => machine.extend({ ...attempt, visibilityMs: forMs }, options),
     };
   }

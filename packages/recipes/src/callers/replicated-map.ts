@@ -6,6 +6,7 @@ import type { MapEntry, MapEvent, MapMachine } from '../machines/map-machine.ts'
 import { MAP_SM_ID } from '../shared/ids.ts';
 import { unlessFull, type Caller } from './caller.ts';
 import { filtered } from './filtered.ts';
+import { CALL, checked, checkText } from './options.ts';
 
 export interface SetOptions extends MachineCallOptions {
   /** The key is deleted after this time, unless it is set again, ms. Default: never. */
@@ -38,10 +39,9 @@ export class ReplicatedMap<Value = unknown> {
   }
 
   /** Resolves with the key's new version. */
-  async set(key: string, value: Value, { ttlMs, ...options }: SetOptions = {}): Promise<number> {
-    return unlessFull(
-      (await this.#machine.set({ key, value, ttlMs }, options)) as number | Rejection<'FULL'>,
-    );
+  async set(key: string, value: Value, options: SetOptions = {}): Promise<number> {
+    const { ttlMs, ...call } = checked(options, 'ttlMs', ...CALL);
+    return unlessFull((await this.#machine.set({ key, value, ttlMs }, call)) as number | Rejection<'FULL'>);
   }
 
   /** Sets the key only if it has this version; 0: only if it does not exist. Undefined: it has another. */
@@ -49,29 +49,33 @@ export class ReplicatedMap<Value = unknown> {
     key: string,
     version: number,
     value: Value,
-    { ttlMs, ...options }: SetOptions = {},
+    options: SetOptions = {},
   ): Promise<number | undefined> {
+    const { ttlMs, ...call } = checked(options, 'ttlMs', ...CALL);
     // In plain JavaScript, `entry?.version` may be undefined, which must not set the key whatever its version.
-    const result = await this.#machine.set({ key, value, ttlMs, ifVersion: version ?? 0 }, options);
+    const result = await this.#machine.set({ key, value, ttlMs, ifVersion: version ?? 0 }, call);
     if (isRejection(result) && result.code === 'VERSION_DIFFERS') return undefined;
     return unlessFull(result as number | Rejection<'FULL'>);
   }
 
   /** Resolves with whether it has deleted the key. With `ifVersion`, only that version is deleted. */
-  delete(
+  async delete(
     key: string,
-    { ifVersion, ...options }: MachineCallOptions & { readonly ifVersion?: number | undefined } = {},
+    options: MachineCallOptions & { readonly ifVersion?: number | undefined } = {},
   ): Promise<boolean> {
-    return this.#machine.delete({ key, ifVersion }, options);
+    const { ifVersion, ...call } = checked(options, 'ifVersion', ...CALL);
+    return this.#machine.delete({ key, ifVersion }, call);
   }
 
   /** One page of the keys with a prefix, in order. */
-  range(prefix: string, { after, limit, ...options }: RangeOptions = {}): Promise<MapPage<Value>> {
-    return this.#machine.range({ prefix, after, limit }, options) as Promise<MapPage<Value>>;
+  async range(prefix: string, options: RangeOptions = {}): Promise<MapPage<Value>> {
+    const { after, limit, ...call } = checked(options, 'after', 'limit', ...CALL);
+    return this.#machine.range({ prefix, after, limit }, call) as Promise<MapPage<Value>>;
   }
 
   /** The changes of the keys with a prefix. */
   watch(prefix: string, options?: WatchOptions): AsyncIterableIterator<WatchedEvent<MapEvent<Value>>> {
+    checkText('the prefix', prefix);
     const events = this.#machine.watch(options) as AsyncIterableIterator<WatchedEvent<MapEvent<Value>>>;
     return filtered(events, ({ key }) => key.startsWith(prefix));
   }

@@ -92,11 +92,17 @@ export class Wakeups<Event> {
       // After a gap in the events, everybody looks again, with a new watcher.
       const isGap = error instanceof CallError && ['COMPACTED', 'FOREIGN_SESSION'].includes(error.code);
       this.#stop();
-      for (const waiter of [...this.#waiters.values()].flatMap((each) => [...each])) {
-        if (!isGap && !isOutage(error)) waiter.failure = error as Error;
-        waiter.isWoken = true;
-        this.#clock.setTimer(RETRY_MS, () => waiter.wake?.());
-      }
+      // Not at once, or a watcher that keeps failing would make a busy loop.
+      if (isGap || isOutage(error)) this.#clock.setTimer(RETRY_MS, () => this.#wakeAll());
+      else this.#wakeAll(error as Error);
+    }
+  }
+
+  #wakeAll(failure?: Error): void {
+    for (const waiter of [...this.#waiters.values()].flatMap((each) => [...each])) {
+      if (failure !== undefined) waiter.failure = failure;
+      waiter.isWoken = true;
+      waiter.wake?.();
     }
   }
 
