@@ -180,8 +180,9 @@ export class Connection {
       for (const answer of answers) this.#answer(answer);
       for (const route of routes) this.#listener.routed(this, route);
     } catch (error) {
+      // Not final: the user's own WebSocket server answers until the node is attached to their HTTP server.
       if (!(error instanceof GaiosError))
-        return this.end('CONNECTION_REFUSED', `this is no client port of Gaios: ${(error as Error).message}`);
+        return this.end('UNAVAILABLE', `this is no client port of Gaios: ${(error as Error).message}`);
       return this.end(error.code === 'OVERLOADED' ? 'UNAVAILABLE' : error.code, error.message, error.facts);
     }
     if (this.#unsent.length > 0) this.#flushSoon();

@@ -77,9 +77,10 @@ const openSocket = (
     handlers.closed(message.trim() || code, TLS_FAILURE.test(code)),
   );
   socket.on('unexpected-response', (_, response) => {
-    const { statusCode = 0, statusMessage = '' } = response;
-    // A proxy answers 5xx while the node behind it is away.
-    handlers.closed(`HTTP ${statusCode} ${statusMessage}`, statusCode < 500 && statusCode !== 429);
+    const { statusCode = 0, statusMessage = '', headers } = response;
+    // Any other answer may pass: it comes from a proxy, or from a server to which the node is not attached yet.
+    const needsTls = statusCode === 426 && headers.upgrade?.startsWith('TLS/') === true;
+    handlers.closed(`HTTP ${statusCode} ${statusMessage}`, needsTls || 'gaios-refusal' in headers);
   });
   return {
     send: (frame) =>

@@ -117,7 +117,7 @@ export const errorCodes = {
   UNAUTHENTICATED: 'the token is missing or wrong',
   /** The hook `clients.authorize` has not allowed the call, or a request comes from a foreign origin. */
   FORBIDDEN: 'this client may not make the call',
-  /** The address answers, but trying again will not help: another version or cluster, a certificate, or no client port. */
+  /** The address answers, but trying again will not help: another version or cluster, a certificate, an origin or a path. */
   CONNECTION_REFUSED: 'the node and the client do not accept each other',
   // State machines with their own database
   /** The code of the state machine threw. The whole batch is rolled back and retried. */

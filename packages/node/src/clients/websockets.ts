@@ -22,9 +22,12 @@ export interface WebSocketsParts {
 /** How long the other side has to read the last frame, ms. */
 const LINGER_MS = 1_000;
 
-/** The reason is also the status text, which is all that a WebSocket library reports. */
+/**
+ * The reason is also the status text, which is all that a WebSocket library reports. The header tells the client that
+ * Gaios itself refuses, so that it need not try again.
+ */
 export const refuseUpgrade = (socket: Socket, status: number, reason: string): void => {
-  const head = `HTTP/1.1 ${status} ${reason}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`;
+  const head = `HTTP/1.1 ${status} ${reason}\r\ngaios-refusal: 1\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`;
   socket.on('error', () => {}).end(head, () => socket.destroy());
 };
 
