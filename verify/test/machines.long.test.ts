@@ -8,7 +8,7 @@ const SEEDS_MAX = 40;
 
 const KINDS = [
   ['answered', 'rejected', 'viewed', 'unknown', 'not-executed', 'BACKLOG_FULL', 'session expired'],
-  ['fire', 'cancel', 'watched', 'COMPACTED', 'performed', 'aborted', 'performed again'],
+  ['fire', 'cancel', 'watched', 'COMPACTED', 'performed', 'aborted'],
   ['checkpoint installed', 'members changed'],
 ].flat();
 

@@ -4,7 +4,7 @@
  * (leases/nemeses.ts).
  */
 
-import { core, leases, master, type PlantedBug } from './bug.ts';
+import { node, core, leases, master, type PlantedBug } from './bug.ts';
 
 export const leaseBugs = {
   'own-ballot-while-bound': {
@@ -336,3 +336,32 @@ export const leaseBugs = {
 } as const satisfies Readonly<Record<string, PlantedBug>>;
 
 export type LeaseBug = keyof typeof leaseBugs;
+
+/** Planted bugs in the record of who holds the lease, the master (docs/master.md). */
+export const masterBugs = {
+  'stray-record-taken': {
+    rule: 'master',
+    does: 'the record of a deposed leader counts even if it comes after that of its successor',
+    change: [
+      {
+        file: master('master-state-machine'),
+        find: 'if (before !== undefined && record.ballot <= before.ballot) return false;',
+        replace: '',
+      },
+    ],
+    detectors: [{ by: 'masters', check: 'inOrder' }],
+  },
+  'record-kept-for-another-ballot': {
+    rule: 'master',
+    does: 'a leader proposes the record of its first reign again at a later ballot',
+    change: [
+      {
+        file: node('group/replica-options'),
+        find: 'payload: encodeMasterRecord({ nodeId, boot, ballot, reign, leaseMs })',
+        replace:
+          'payload: ((lease as { kept?: Uint8Array }).kept ??= encodeMasterRecord({ nodeId, boot, ballot, reign, leaseMs }))',
+      },
+    ],
+    detectors: [{ by: 'masters', check: 'again' }],
+  },
+} as const satisfies Readonly<Record<string, PlantedBug>>;
