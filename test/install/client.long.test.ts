@@ -1,6 +1,5 @@
 /** The client as users get it: from the one-command installation in a browser, and from an archive of its own. */
 
-import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -107,10 +106,7 @@ needs('chromium')(
   LONG_MS,
 );
 
-/* oxlint-disable jest/no-standalone-expect -- the linter does not know `withCurl` as a test. */
-const withCurl = spawnSync('curl', ['--version']).status === 0 ? test : test.skip;
-
-withCurl('the curl lines of the manual answer as it says', async () => {
+needs('curl')('the curl lines of the manual answer as it says', async () => {
   const node = await serve();
   const project = new Project(join(scratch, 'curl'), { TOKEN, no_proxy: '*' });
   const [block = ''] = codeBlocks('docs/clients.md', 'sh');

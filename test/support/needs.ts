@@ -21,6 +21,7 @@ const program = (packageName: string, name: string, ...args: string[]): Requirem
 /** `.ci/run` installs the packages that are named here. */
 const requirements = {
   chromium: program('chromium', 'chromium', '--version'),
+  curl: program('curl', 'curl', '--version'),
   etcd: program('etcd of conda-forge', 'etcd', '--version'),
   git: program('git', 'git', '--version'),
   helm: program('kubernetes-helm of conda-forge', 'helm', 'version'),
