@@ -4,7 +4,7 @@
  */
 
 import { ballotNode, type Ballot } from './protocol/ballot.ts';
-import { boundStorage } from './protocol/configuration.ts';
+import { boundStorage, hasReadmitted } from './protocol/configuration.ts';
 import type { Follower } from './follower.ts';
 import type { Learner } from './learner/learner.ts';
 import type { Lease } from './acceptor/lease.ts';
@@ -96,13 +96,7 @@ export class Leader {
     const { proposer, configuration, nowMs } = this.#state;
     this.#parts.proposer.hearBallot(promised);
     if (proposer.role !== 'leader' || promised <= proposer.ballot || !mayVote(configuration, from)) return;
-    if (this.#parts.lease.isHeld(nowMs)) {
-      const reign = proposer.reign === 0 ? proposer.ballot : proposer.reign;
-      this.#leadNoMore('raises its ballot above the promise of a voter', () => {});
-      this.#parts.proposer.prepare();
-      proposer.reign = reign;
-      return;
-    }
+    if (this.#parts.lease.isHeld(nowMs)) return this.#raise('raises its ballot above the promise of a voter');
     this.stepDown('a voter promised a higher ballot');
     // Two nodes could go on outbidding each other if both are needed for a quorum. So the one with the higher id waits
     // for the regular elections.
@@ -110,15 +104,29 @@ export class Leader {
     if (!this.#state.alive.has(owner) || owner > this.#parts.self.nodeId) this.#parts.campaign();
   }
 
+  /** Goes on at a higher ballot, without releasing this one. Only the lease proves that it is still the same reign. */
+  #raise(reason: string): void {
+    const { proposer, nowMs } = this.#state;
+    const first = proposer.reign === 0 ? proposer.ballot : proposer.reign;
+    const reign = this.#parts.lease.isHeld(nowMs) ? first : 0;
+    this.#leadNoMore(reason, () => {});
+    this.#parts.proposer.prepare();
+    proposer.reign = reign;
+  }
+
   /** Concludes what a quorum has accepted, in order (rule 4). */
   conclude(): void {
     for (;;) {
       const next = this.#parts.pipeline.nextChosen();
       if (next === undefined) return;
+      const before = this.#state.configuration;
       this.#parts.lease.confirmed();
       this.#parts.learner.conclude(this.#state.proposer.ballot, next.value);
       this.#parts.pipeline.landed(next.instanceId);
       if (this.#state.proposer.role === 'leader' && next.instanceId === this.#state.configuration.version) {
+        // The disk may have promised and fortified this ballot with a replica that was deleted since (M8).
+        if (hasReadmitted(before, this.#state.configuration))
+          return this.#raise('raises its ballot for a disk that returns');
         if (this.#parts.proposer.regather()) this.#parts.pipeline.resume();
       }
     }

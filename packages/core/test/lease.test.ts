@@ -3,8 +3,16 @@
  */
 
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { makeBallot, type HeldSupport, type LeaseOptions, type SupportTable } from '@gaios/core';
+import { SYSTEM_SM_ID } from '@gaios/sm-base';
 import {
+  encodeChange,
+  makeBallot,
+  type HeldSupport,
+  type LeaseOptions,
+  type SupportTable,
+} from '@gaios/core';
+import {
+  between,
   isKind,
   kindsOnWire,
   labTuning,
@@ -585,5 +593,42 @@ describe('a transfer', () => {
       return isTaken;
     });
     expect(refused).toEqual([false, false, false]);
+  });
+});
+
+describe('a disk that leaves and returns under one leader', () => {
+  /** Node 3 hears none of it, like a new replica that learns the log from another node. */
+  const leaveAndReturn = (): void => {
+    const stay = [memberAt(lab, 1), memberAt(lab, 2)];
+    reconfigure(lab, 1, stay);
+    lab.run(between(1, 2));
+    const { gid, version: fromVersion } = view(lab, 1).configuration;
+    const members = [...stay, memberAt(lab, 3, 'learner')];
+    const change = { gid, fromVersion, members, readmits: lab.node(3).storageId };
+    lab.proposeBytes(1, encodeChange(change), SYSTEM_SM_ID);
+    lab.run(between(1, 2));
+    reconfigure(lab, 1, [...stay, memberAt(lab, 3)]);
+    lab.run(between(1, 2));
+    expect(view(lab, 1).configuration.members[2]).toEqual(memberAt(lab, 3));
+  };
+
+  test('counts for the lease only when it has fortified the leader anew', () => {
+    const { ballot } = view(lab, 1);
+    const { boot } = lab.node(3);
+    leaveAndReturn();
+    expect(held(1)).toBe(true);
+    table.grant(2, 1, 0);
+    expect(held(1)).toBe(false);
+    say(lab, 3, 1, { kind: 'Fortified', ballot, proposer: lab.node(1).storageId, boot, epoch: 31 });
+    expect(held(1)).toBe(false);
+    lab.run();
+    expect(held(1)).toBe(true);
+  });
+
+  test('has promised nothing to the leader, whose reign goes on', () => {
+    const { ballot } = view(lab, 1);
+    leaveAndReturn();
+    expect(view(lab, 1).ballot).toBeGreaterThan(ballot);
+    expect(lab.node(1).replica.state.proposer).toMatchObject({ role: 'leader', reign: ballot });
   });
 });

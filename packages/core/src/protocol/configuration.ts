@@ -44,7 +44,7 @@ export interface Configuration {
   readonly outgoing?: readonly Member[];
   /**
    * Disks that have lost their binding, in the order in which they lost it. They are not bound again, unless a
-   * change readmits them, so a value of an unbound disk can be skipped for good. Absent: none.
+   * change readmits them. Absent: none.
    */
   readonly formerDisks?: readonly string[];
   /**
@@ -88,6 +88,10 @@ export const hasReached = (configuration: Configuration, { gid, version }: Versi
   configuration.gid === gid
     ? configuration.version >= version
     : formerGenerationsOf(configuration).some((generation) => generation.gid === gid);
+
+/** Whether a former disk of one configuration is none in a later one. */
+export const hasReadmitted = ({ formerDisks = [] }: Configuration, later: Configuration): boolean =>
+  formerDisks.some((disk) => later.formerDisks?.includes(disk) !== true);
 
 /** The content of a change: the whole next configuration, and the version that it was made from. */
 export interface ConfigurationChange {
