@@ -18,8 +18,8 @@ export type ExecutionTable = Map<number, ExecutionRow>;
 
 /**
  * `execute`: it is the next one. `repeat`: it was executed or given up before. `early`: an earlier one is missing, and
- * its node proposes it again. `old`: it is of an earlier boot. `unbound`: its disk is not bound to its node, so it is
- * never executed.
+ * its node proposes it again. `old`: it is of an earlier boot. `unbound`: its disk is not bound to its node.
+ * Another copy of it may be executed if the disk is readmitted.
  */
 export type Admission = 'execute' | 'repeat' | 'early' | 'old' | 'unbound';
 

@@ -50,7 +50,7 @@ export type Fate =
    * - `covered`: it is not even known whether it was executed.
    * - `expired`: its request is older than the results that are kept of its client.
    * - `reused`: its request id names a request to another machine.
-   * - `unbound`: it was not executed and never will be.
+   * - `unbound`: it was not executed, and its disk has lost its binding.
    */
   | { readonly kind: 'over'; readonly why: 'repeat' | 'expired' | 'reused' | 'covered' | 'unbound' };
 
@@ -61,7 +61,7 @@ const COVERED: Fate = { kind: 'over', why: 'covered' };
 export const fateOf = (state: ReplayState, seq: number, request: ProposalRequest): Fate => {
   const { nodeId, storageId, boot } = state.self;
   const row = state.table.get(nodeId);
-  // A disk is bound only once. So the time of this disk is either over, or has not come yet.
+  // Without a row, the time of this disk is either over, or has not come yet.
   const isFormer = state.configuration.formerDisks?.includes(storageId) === true;
   if (row === undefined || row.storageId !== storageId) return isFormer ? COVERED : WAITS;
   if (row.boot > boot) return COVERED;

@@ -16,12 +16,15 @@ const limits = { timeoutMs: 1_000, maxPending: 1_000, pendingBytesMax: 1e6, maxW
 let clock: VirtualClock;
 let proposals: Proposals;
 let nextSeq: number;
+let group: { groupIdx: number };
+let fate: 'sent' | 'never-sent';
 /** The results and error codes of the calls that have ended, by first seq. */
 let ends: Map<number, unknown>;
 
 beforeEach(() => {
   clock = new VirtualClock();
   nextSeq = 1;
+  fate = 'sent';
   ends = new Map();
   const driver = {
     begin: () => {},
@@ -34,9 +37,9 @@ beforeEach(() => {
       nextSeq += requests.length;
       return nextSeq - requests.length;
     },
-    giveUp: () => 'sent' as const,
+    giveUp: () => fate,
   };
-  const group = {
+  group = {
     groupIdx: 0,
     leadership: { isKnown: true },
     whyNoLeader: { detail: 'no leader', facts: { isFounded: true, down: [], unbound: [], silent: [] } },
@@ -159,3 +162,17 @@ describe('proposals', () => {
     expect([proposals.pending, proposals.calls]).toEqual([0, 0]);
   });
 });
+
+test.each([
+  [0, 'sent', 'not-executed'],
+  [1, 'sent', 'unknown'],
+  [1, 'never-sent', 'not-executed'],
+] as const)(
+  'a disk has left group %d, and its proposal was %s: the outcome is %s',
+  async (groupIdx, was, outcome) => {
+    [group.groupIdx, fate] = [groupIdx, was];
+    const call = proposals.start({ requests: [request], contexts: [], single: true, options: {} });
+    proposals.skipped(1, 'unbound');
+    await expect(call).rejects.toMatchObject({ code: 'NOT_A_MEMBER', outcome });
+  },
+);

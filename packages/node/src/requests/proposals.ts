@@ -239,7 +239,7 @@ export class Proposals implements Due, WaitingProposals {
     this.#admitWaiting();
   }
 
-  /** This process's proposal `seq` is in the log and will never be executed there. */
+  /** This process's proposal `seq` is in the log and is not executed there. */
   skipped(seq: number, why: Skip): void {
     const pending = this.#find(seq);
     if (pending === undefined) return;
@@ -250,6 +250,8 @@ export class Proposals implements Due, WaitingProposals {
     else if (why === 'expired') this.#fail(pending, 'REQUEST_EXPIRED', 'unknown');
     else if (why === 'reused') this.#fail(pending, 'REQUEST_ID_REUSED', 'not-executed');
     else if (why === 'master-changed') this.#fail(pending, 'MASTER_CHANGED', 'not-executed');
+    // Except in group 0, the disk may be readmitted, and a copy that is still under way would then be executed.
+    else if (why === 'unbound' && this.#parts.group.groupIdx !== 0) this.#giveUp(pending, 'NOT_A_MEMBER', {});
     else this.#fail(pending, why === 'unbound' ? 'NOT_A_MEMBER' : 'NOT_EXECUTED', 'not-executed');
   }
 
