@@ -67,6 +67,8 @@ export interface Content {
   readonly minChosen?: number;
   /** How often the group was created under its index. */
   readonly life?: number;
+  /** The version that a replica which is returning to the group has yet to reach. */
+  readonly joinsAt?: number;
 }
 
 /** Writes the folder of one node and returns its path. `groups[i]` is group i. */
@@ -93,6 +95,7 @@ const rowsOf = ({
   promised = ballot(1),
   minChosen = 1,
   life = 0,
+  joinsAt,
 }: Content) => {
   let configuration = initialConfiguration([], life);
   for (const [index, value] of chosen.entries()) {
@@ -100,6 +103,7 @@ const rowsOf = ({
   }
   const at = ballot(1);
   const isFounded = configuration.version > 0;
+  const concluded = { configuration, ballot: at, joinsAt: joinsAt && { gid: GID, version: joinsAt } };
   return {
     meta: {
       promised,
@@ -107,7 +111,7 @@ const rowsOf = ({
       chosenUpTo: chosen.length,
       checksum: chosen.reduce(chainChecksum, 0),
       minChosen,
-      configuration: isFounded ? encodeConcluded({ configuration, ballot: at }) : new Uint8Array(0),
+      configuration: isFounded ? encodeConcluded(concluded) : new Uint8Array(0),
     },
     records: [
       ...chosen

@@ -489,3 +489,15 @@ describe('configurations', () => {
     expect(planOf(...folders)).toMatchObject({ hash: '', groups: [{ excluded: [{ nodeId: 2 }] }] });
   });
 });
+
+test('a replica that is returning to its group is no voter of the configurations before its time', async () => {
+  const chosen = [founding(1, 2, 3)];
+  const folders = [
+    await write(directory, 1, [{ chosen }]),
+    await write(directory, 2, [{ chosen, joinsAt: 9 }]),
+  ];
+  const plan = planOf(...folders);
+  expect(repairOf(plan)).toMatchObject({ voters: 3, votersLeft: 1, members: [member(1), member(2)] });
+  await applyRepair(folders, plan.hash);
+  expect(concludedOf(read(folders[1]).stored).joinsAt).toBeUndefined();
+});

@@ -42,6 +42,7 @@ export {
   decodeConcluded,
   encodeChange,
   encodeConcluded,
+  hasReached,
   initialConfiguration,
   isInitial,
   memberOf,

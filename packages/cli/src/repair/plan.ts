@@ -19,6 +19,7 @@ import {
   ballotAbove,
   boundStorage,
   configurationAfter,
+  hasReached,
   initialConfiguration,
   isInitial,
   quorumSystem,
@@ -137,8 +138,12 @@ const whyUnfounded = (survivors: readonly Survivor[]): string =>
 
 const votesIn = (configuration: Configuration, witnesses: readonly Witness[]): Set<number> => {
   const voters = votersOf(configuration);
+  // A replica that is returning has neither the vote nor the memory of the one that its disk had before.
+  const hasJoined = ({ sight }: Witness): boolean =>
+    sight.concluded?.joinsAt === undefined || hasReached(configuration, sight.concluded.joinsAt);
   return new Set(
     witnesses
+      .filter(hasJoined)
       .filter(({ nodeId, storageId }) => boundStorage(configuration, nodeId) === storageId)
       .map(({ nodeId }) => nodeId)
       .filter((nodeId) => voters.includes(nodeId)),
