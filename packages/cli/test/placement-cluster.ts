@@ -9,6 +9,7 @@ import { AdminServer, type AdminPorts } from '../../node/src/admin/server.ts';
 import { LOG, LogMachine } from '../../node/test/checkpoint-cluster.ts';
 import { text } from '../../node/test/machines.ts';
 import { TestCluster, type TestClusterOptions } from '../../testkit/src/cluster.ts';
+import type { UnderWay } from '../../testkit/src/ports/memory-disk.ts';
 import { CliError } from '../src/failure.ts';
 import { execute, type ExecuteOptions } from '../src/placement/execute.ts';
 import { planDrain, planRebalance, type GroupPlan, type Layout } from '../src/placement/plan.ts';
@@ -58,8 +59,8 @@ export class PlacementCluster {
     }
   }
 
-  crash(nodeId: number): void {
-    this.cluster.crash(nodeId);
+  crash(nodeId: number, underWay?: UnderWay): void {
+    this.cluster.crash(nodeId, underWay);
     for (const cut of this.#cuts.get(nodeId) ?? []) cut();
   }
 

@@ -13,8 +13,8 @@ export interface ChangeRequest {
   readonly fromVersion?: number;
   /** Neither refuse nor wait because a quorum would not be live. Invalid operations are refused all the same. */
   readonly force?: boolean;
-  /** Bind a future voter even if its disk has lost its binding before. Every node must know `readmits`. */
-  readonly readmit?: boolean;
+  /** Disks of future voters that are bound even if they have lost their binding. Every node must know `readmits`. */
+  readonly readmit?: readonly string[];
 }
 
 export interface ChangerOptions {

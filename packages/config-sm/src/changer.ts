@@ -216,12 +216,11 @@ export class MembershipChanger {
       return this.#tell({ kind: 'leaderToAct', step: step.kind });
     }
     if (this.#flight !== undefined) return;
-    if (this.#options.request.readmit === true) {
-      this.#propose = readmissionOf(configuration, step, facts);
-      if (this.#propose !== undefined) {
-        this.#flight = { fromVersion: configuration.version, retryAtMs: Infinity };
-        return;
-      }
+    const readmission = readmissionOf(configuration, step, facts, this.#options.request.readmit ?? []);
+    if (readmission !== undefined) {
+      this.#propose = readmission;
+      this.#flight = { fromVersion: configuration.version, retryAtMs: Infinity };
+      return;
     }
     const unmet = unmetOf(configuration, step, facts, this.#options.request.force);
     if (unmet !== undefined) return this.#tell({ kind: 'waiting', step: step.kind, unmet });

@@ -14,7 +14,7 @@ import {
 } from '../test/support.ts';
 import { shapeOf, toTarget, voterIds, type Target } from './members.ts';
 import { quorumsMeet } from './quorums.ts';
-import { changeFor, rebindingOf, stepsTo, takingBack, type Step } from './steps.ts';
+import { changeFor, readmissionOf, rebindingOf, stepsTo, takingBack, type Step } from './steps.ts';
 
 const kinds = (steps: readonly Step[]): string[] => steps.map(({ kind }) => kind);
 const ids = (...numbers: readonly number[]): Target => numbers.map((nodeId) => wanted(nodeId));
@@ -168,4 +168,17 @@ describe('a change', () => {
     expect(fromVersion).toBe(5);
     expect(rebindingOf(three, 3, disk(9))).not.toHaveProperty('outgoing');
   });
+});
+
+test('a former disk is readmitted only if it is allowed, and has executed the present configuration', () => {
+  const members = [...voters(1, 2), member(3, 'learner', '')];
+  const from = { ...configuration(members), version: 9, formerDisks: [disk(3)] };
+  const [step] = stepsTo(from, ids(1, 2, 3), 1);
+  const readmitted = (executedUpTo: number, allowed: string): string | undefined => {
+    const nodes = new Map([[3, { storageId: disk(3), answers: true, executedUpTo }]]);
+    return readmissionOf(from, step, { nodes }, [allowed])?.readmits;
+  };
+  expect(readmitted(9, disk(3))).toBe(disk(3));
+  expect(readmitted(8, disk(3))).toBeUndefined();
+  expect(readmitted(9, disk(3, 1))).toBeUndefined();
 });

@@ -133,10 +133,12 @@ export const readmissionOf = (
   from: Configuration,
   { ready }: Step,
   { nodes }: GroupFacts,
+  allowed: readonly string[],
 ): ConfigurationChange | undefined => {
   for (const nodeId of ready) {
     const { storageId = '', answers = false, executedUpTo = 0 } = nodes.get(nodeId) ?? {};
-    if (answers && executedUpTo >= from.version && from.formerDisks?.includes(storageId) === true)
+    const mayReturn = allowed.includes(storageId) && from.formerDisks?.includes(storageId) === true;
+    if (mayReturn && answers && executedUpTo >= from.version)
       return { ...rebindingOf(from, nodeId, storageId), readmits: storageId };
   }
   return undefined;

@@ -121,7 +121,7 @@ export class GroupMembership implements Due, MemberProbeHost {
   change(
     operation: MembershipOperation,
     options: ChangeOptions,
-    { readmit = false } = {},
+    readmit: readonly string[] = [],
   ): Promise<ChangeReport> {
     const { host, limits } = this.#parts;
     const { groupIdx } = host;

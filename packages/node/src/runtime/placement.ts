@@ -29,11 +29,15 @@ export class Placement {
     return this.#parts.directory.calls.found({ ...checked, timeoutMs });
   }
 
-  /** Like `changeMembership`, but a node that has left the group may return. No node ever leaves group 0 this way. */
+  /**
+   * Like `changeMembership`, but a node that has left the group may return, with the disk that is bound in group 0. Any
+   * other disk was replaced, so the group may have forgotten which of its proposals it has executed.
+   */
   async move(groupIdx: number, target: readonly TargetMember[], options: CallOptions): Promise<void> {
     const { group, checkCall } = this.#parts;
     const operation = { kind: 'changeMembership', target } as const;
-    await group(groupIdx).membership.change(operation, checkCall(options), { readmit: groupIdx !== 0 });
+    const readmit = groupIdx === 0 ? [] : group(0).members.map(({ storageId }) => storageId);
+    await group(groupIdx).membership.change(operation, checkCall(options), readmit);
   }
 
   leaderOf(groupIdx: number): number {
