@@ -44,7 +44,7 @@ export const killAll = async (): Promise<void> => {
 export const gaios = (checkout: string, ...args: string[]) =>
   run(process.execPath, [join(checkout, 'packages/cli/dist/main.js'), ...args]);
 
-/** A process of `service.mjs`. */
+/** A process of `service.mjs` or `machines.mjs`. */
 export class Service {
   readonly faults: unknown[] = [];
   readonly installed: { groupIdx: number; from: number }[] = [];
@@ -52,8 +52,8 @@ export class Service {
   readonly #calls = new Map<number, { resolve: (result: never) => void; reject: (error: Error) => void }>();
   #lastId = 0;
 
-  private constructor(checkout: string, options: object) {
-    const program = fileURLToPath(new URL('service.mjs', import.meta.url));
+  private constructor(checkout: string, options: object, file: string) {
+    const program = fileURLToPath(new URL(file, import.meta.url));
     const settings = { execArgv: [], serialization: 'advanced' as const };
     this.#child = track(fork(program, [checkout, JSON.stringify(options)], settings));
     this.#child.on('message', (message) => this.#receive(message));
@@ -64,10 +64,15 @@ export class Service {
   }
 
   /** `options` are those of `Node.run`. */
-  static async start(checkout: string, options: object): Promise<Service> {
-    const service = new Service(checkout, options);
+  static async start(checkout: string, options: object, file = 'service.mjs'): Promise<Service> {
+    const service = new Service(checkout, options, file);
     await new Promise((resolve, reject) => service.#calls.set(0, { resolve, reject }));
     return service;
+  }
+
+  /** The signal or exit code with which the process has ended; null while it runs. */
+  get ending(): string | number | null {
+    return this.#child.signalCode ?? this.#child.exitCode;
   }
 
   /** Calls a method of the node. */

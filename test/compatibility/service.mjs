@@ -8,6 +8,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
+import { serveParent } from './parent.mjs';
 
 const [checkout, optionsJson] = process.argv.slice(2);
 const options = JSON.parse(optionsJson);
@@ -72,38 +73,8 @@ class SqliteList extends SqliteStateMachine {
 const sqliteList = new SqliteList({ directory: join(options.dataDir, 'machines') });
 const node = await Node.run({ ...options, stateMachines: () => [new MemoryList(), sqliteList] });
 
-/** None of these may occur. */
-const FAULTS = [
-  'auditDivergence',
-  'checkpointDivergence',
-  'checkpointRemoved',
-  'copyRefused',
-  'diskReplaced',
-  'divergence',
-  'groupStopped',
-  'logDamaged',
-  'logRepaired',
-  'machineSetAside',
-  'messageRejected',
-  'peerRefused',
-  'stalled',
-  'storageError',
-];
-for (const name of FAULTS) node.on(name, (event) => process.send({ fault: { name, event } }));
-node.on('checkpointInstalled', (installed) => process.send({ installed }));
-
 const close = async () => {
   await node.close();
   sqliteList.close();
 };
-const ownMethods = { close, executed: () => executed };
-
-process.on('message', ({ id, method, args }) => {
-  const call = async () => await (ownMethods[method] ?? node[method]).apply(node, args);
-  call().then(
-    (result) => process.send({ id, result }),
-    ({ code, message }) => process.send({ id, error: { code, message } }),
-  );
-});
-process.on('disconnect', () => process.exit());
-process.send({ id: 0 });
+serveParent(node, { close, executed: () => executed });
