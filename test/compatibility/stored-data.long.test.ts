@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { expectMachines } from './machines-checks.ts';
 import { alone, gaios, killAll, run, Service, startKv, thisCheckout } from './processes.ts';
 
 const DATA = fileURLToPath(new URL('data', import.meta.url));
@@ -107,6 +108,11 @@ const expectByKind = {
       out,
     );
     await expectState(await Service.start(thisCheckout, options), operations);
+  },
+
+  async machines(folder, written) {
+    await adopt(folder, written);
+    await expectMachines(folder, written);
   },
 
   async kv(folder, written) {

@@ -1,14 +1,15 @@
 /**
- * Lets a built checkout write the data folders that `stored-data.long.test.ts` opens: `write-data.ts CHECKOUT`. Each archive
- * holds the folder `data`, and in `written.json` what was acknowledged to the writer.
+ * Lets a built checkout write the data folders that `stored-data.long.test.ts` opens: `write-data.ts CHECKOUT [NAME...]`.
+ * Each archive holds the folder `data`, and in `written.json` what was acknowledged to the writer.
  */
 
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { writeMachines } from './machines-archive.ts';
 import { alone, EAGER_CLEANING, gaios, killAll, run, Service, startKv } from './processes.ts';
 
-if (process.argv.length !== 3) throw new Error('usage: write-data.ts CHECKOUT');
+if (process.argv.length < 3) throw new Error('usage: write-data.ts CHECKOUT [NAME...]');
 const checkout = resolve(process.argv[2] ?? '');
 const commit = (await run('git', ['-C', checkout, 'rev-parse', '--short=7', 'HEAD'])).stdout.trim();
 const target = join(import.meta.dirname, 'data', commit);
@@ -186,13 +187,17 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'kv-sqlite': (folder) => writeKv(folder, 'sqlite'),
   'kv-memory-expiry': (folder) => writeKv(folder, 'memory', { expiry: true }),
   'kv-sqlite-expiry': (folder) => writeKv(folder, 'sqlite', { expiry: true }),
+  'machines-killed': (folder) => writeMachines(checkout, folder),
 };
+const names = process.argv.length > 3 ? process.argv.slice(3) : Object.keys(writers);
 
 const scratch = mkdtempSync(join(tmpdir(), 'gaios-data-'));
 const unfinished = `${target}.unfinished`;
 try {
   mkdirSync(unfinished, { recursive: true });
-  for (const [name, write] of Object.entries(writers)) {
+  for (const name of names) {
+    const write = writers[name];
+    if (write === undefined) throw new Error(`${name} is none of ${Object.keys(writers).join(', ')}`);
     const folder = join(scratch, name);
     mkdirSync(folder);
     writeFileSync(join(folder, 'written.json'), JSON.stringify(await write(join(folder, 'data'))));
