@@ -70,6 +70,8 @@ export class Ticker implements Due {
       this.onDue();
     } catch {
       this.#isUnderWay = false;
+      // Otherwise `review` would end the wait with the next instance, and a busy group would get a tick for each.
+      this.#timerMs = this.#nextTimerMs();
       if (!this.#isStopped) deadlines.set(this, clock.monotonicMs() + RETRY_MS);
     }
   }
