@@ -110,6 +110,8 @@ export class CheckpointManager {
   readonly #waiting = new Set<number>();
   readonly #alarm: Alarm;
   readonly #ending = new Map<number, GroupCheckpoints>();
+  /** Groups that have left this node. A peer may still take up an offer of theirs. */
+  readonly #left = new Set<number>();
 
   constructor(parts: CheckpointParts) {
     this.#parts = parts;
@@ -136,6 +138,7 @@ export class CheckpointManager {
   /** Call when a group begins to run, before it executes anything. */
   add(group: CheckpointedGroup, stored: StoredReplica): void {
     const { groupIdx, machines } = group;
+    this.#left.delete(groupIdx);
     this.#begun.set(groupIdx, { machines, end: endOf(stored) });
     if (this.#shared !== undefined) {
       this.#groups.set(groupIdx, new GroupCheckpoints(this.#shared, group, stored));
@@ -159,8 +162,14 @@ export class CheckpointManager {
     checkAdded(groupIdx, machine, end, this.#parts.store?.list(groupIdx) ?? []);
   }
 
-  /** Call when a group no longer runs. */
+  /** Call when a group has left this node. Its receivers are told, so that they turn to another sender at once. */
   remove(groupIdx: number): void {
+    this.#left.add(groupIdx);
+    this.#groups.get(groupIdx)?.transfer.withdraw();
+    this.#end(groupIdx);
+  }
+
+  #end(groupIdx: number): void {
     const group = this.#groups.get(groupIdx);
     if (group === undefined) return;
     this.#groups.delete(groupIdx);
@@ -275,7 +284,11 @@ export class CheckpointManager {
   }
 
   receive(from: number, message: CheckpointMessage): void {
-    this.#groups.get(message.groupIdx)?.receive(from, message);
+    const { groupIdx } = message;
+    if (message.kind === 'TakeCheckpoint' && this.#left.has(groupIdx)) {
+      const { transfer } = message;
+      this.#parts.send(from, { kind: 'RefuseCheckpoint', groupIdx, transfer, reason: 'gone' });
+    } else this.#groups.get(groupIdx)?.receive(from, message);
   }
 
   /** Call when a peer reports how far it is in a group. */
@@ -330,7 +343,7 @@ export class CheckpointManager {
   async stop(): Promise<void> {
     this.#alarm.cancel();
     this.#setPatience(0);
-    for (const groupIdx of this.#groups.keys()) this.remove(groupIdx);
+    for (const groupIdx of this.#groups.keys()) this.#end(groupIdx);
     await Promise.all([...this.#ending.values()].map((group) => group.stop()));
   }
 
