@@ -8,22 +8,22 @@ import { expect, test } from '@jest/globals';
 const GROUPS = 1_000;
 const LIMIT_MS = 600_000;
 
+const script = fileURLToPath(new URL('placement-scale.mjs', import.meta.url));
+
+const costAt = async (size: number) => {
+  const { stdout } = await promisify(execFile)(process.execPath, [script, `${size}`], { timeout: LIMIT_MS });
+  const { running, ...cost } = JSON.parse(stdout);
+  // Each node runs its share, and group 0.
+  expect(running).toEqual(Array(size).fill((3 * GROUPS) / size + 1));
+  return cost;
+};
+
 test(
-  'with 1,000 groups, messages and disk writes per node fall from 3 to 10 to 30 nodes',
+  'with 1,000 groups, messages and disk writes per node fall from 3 to 30 nodes',
   async () => {
-    const script = fileURLToPath(new URL('placement-scale.mjs', import.meta.url));
-    const { stdout } = await promisify(execFile)(process.execPath, [script], { timeout: LIMIT_MS });
-    const stages = stdout
-      .trimEnd()
-      .split('\n')
-      .map((line) => JSON.parse(line));
-    // Each node runs its share, and group 0.
-    const shares = [3, 10, 30].map((size) => Array(size).fill((3 * GROUPS) / size + 1));
-    expect(stages.map(({ running }) => running)).toEqual(shares);
-    for (const [at, { payloads, commits }] of stages.slice(1).entries()) {
-      expect(payloads).toBeLessThan(stages[at].payloads * 0.8);
-      expect(commits).toBeLessThan(stages[at].commits * 0.6);
-    }
+    const [few, many] = await Promise.all([costAt(3), costAt(30)]);
+    expect(many.payloads).toBeLessThan(few.payloads / 4);
+    expect(many.commits).toBeLessThan(few.commits / 5);
   },
   LIMIT_MS,
 );

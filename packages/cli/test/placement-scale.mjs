@@ -1,6 +1,6 @@
 /**
- * Runs 1,000 groups on 3, 10 and 30 nodes on virtual time, and prints what each size costs, for
- * placement-scale.long.test.ts. The groups are created where the planner wants them, since moving them all takes minutes.
+ * Runs 1,000 groups on virtual time, on as many nodes as each argument says (default: 3, 10 and 30), and prints what
+ * each size costs. The groups are created where the planner wants them, since moving them all takes minutes.
  * It is a process of its own, on the built code, because jest's sandbox is slow.
  */
 
@@ -48,4 +48,5 @@ const measure = async ({ cluster, plan }) => {
   return { payloads: Math.max(...payloads), commits: Math.max(...commits), running };
 };
 
-for (const size of [3, 10, 30]) process.stdout.write(`${JSON.stringify(await measure(await start(size)))}\n`);
+const sizes = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [3, 10, 30];
+for (const size of sizes) process.stdout.write(`${JSON.stringify(await measure(await start(size)))}\n`);
