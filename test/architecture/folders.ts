@@ -136,11 +136,12 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
   'verify/src': {
     '.': [],
     machines: [],
-    search: ['machines'],
+    clients: ['machines'],
+    search: ['machines', 'clients'],
     'catch-up': [],
     model: ['.'],
     leases: [],
-    planted: ['.', 'model', 'leases', 'machines'],
+    planted: ['.', 'model', 'leases', 'machines', 'clients'],
     cli: ['model', 'leases', 'planted'],
   },
   'bench/src': {

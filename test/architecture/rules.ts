@@ -108,6 +108,8 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/testkit/cluster',
     '@gaios/testkit/sim',
     '@gaios/testkit/internal',
+    '@gaios/client',
+    '@gaios/recipes',
   ),
   // Measures the whole system, and each part by itself.
   bench: impure(

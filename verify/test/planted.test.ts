@@ -22,7 +22,12 @@ const areApart = (mutations: readonly Mutation[]): boolean => {
 
 /** What the compiler says about the changed files, with the lines that it means. */
 const typeErrors = (mutations: readonly Mutation[]): string[] => {
-  const planted = plant(mutations, ['packages/node', 'packages/sm-sqlite']);
+  const planted = plant(mutations, [
+    'packages/node',
+    'packages/sm-sqlite',
+    'packages/client',
+    'packages/recipes',
+  ]);
   try {
     // The types of libraries are installed in the root, which is not copied.
     mkdirSync(join(planted.directory, 'node_modules'));

@@ -5,10 +5,10 @@
 import type { ChaosOptions } from '@gaios/testkit';
 import type { Fault, ScenarioOptions } from '@gaios/testkit/sim';
 import type { NemesisName } from '../leases/nemeses.ts';
-import type { ProbeName } from '../machines/probes.ts';
 import type { ChangeName, PlainOptions } from '../model/scenarios.ts';
 import type { Mutation } from './loader.ts';
 import type { MasterCheck } from './masters.ts';
+import type { ProbeName } from './probes.ts';
 
 /** A write, or a read by the lease. */
 export interface Call {
@@ -72,14 +72,27 @@ export interface ByJournal {
   readonly seeds?: number;
 }
 
-/** A fixed schedule of one machine or a cluster (machines/probes.ts). */
+/** Simulation of clients outside the cluster that use the recipes: `pnpm sim --workload recipes`. */
+export interface ByRecipes extends Omit<ByJournal, 'by'> {
+  readonly by: 'recipes';
+}
+
+/** A fixed schedule of one machine or a cluster (probes.ts). */
 export interface ByProbe {
   readonly by: 'probe';
   readonly name: ProbeName;
 }
 
 export type Detector =
-  ByJournal | ByProbe | BySimulator | ByLaboratory | ByModel | ByTranscript | ByLeases | ByMasters;
+  | ByJournal
+  | ByRecipes
+  | ByProbe
+  | BySimulator
+  | ByLaboratory
+  | ByModel
+  | ByTranscript
+  | ByLeases
+  | ByMasters;
 
 /** What the bug breaks: a safety rule by its number (docs/internals/invariants.md), or another promise. */
 export type Rule =
@@ -108,7 +121,10 @@ export type Rule =
   | 'timers'
   | 'events'
   | 'effects'
-  | 'sessions';
+  | 'sessions'
+  | 'clients'
+  | 'locks'
+  | 'recipes';
 
 export interface PlantedBug {
   readonly rule: Rule;

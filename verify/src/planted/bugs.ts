@@ -2,6 +2,7 @@
 
 import { checkpointBugs } from './bugs-checkpoints.ts';
 import { choiceBugs } from './bugs-choice.ts';
+import { clientBugs } from './bugs-clients.ts';
 import { durabilityBugs } from './bugs-durability.ts';
 import { executionBugs } from './bugs-execution.ts';
 import { leaseBugs, masterBugs } from './bugs-leases.ts';
@@ -25,6 +26,7 @@ export const plantedBugs = {
   ...checkpointBugs,
   ...membershipBugs,
   ...machineBugs,
+  ...clientBugs,
 } as const;
 
 export type BugName = keyof typeof plantedBugs;

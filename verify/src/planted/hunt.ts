@@ -11,8 +11,8 @@ import {
   runScenario,
   type Workload,
 } from '@gaios/testkit/sim';
+import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
 import { attackLeases } from '../leases/attack.ts';
-import { probes } from '../machines/probes.ts';
 import { drawJournalScenario, runJournal } from '../machines/workload.ts';
 import { checkModel } from '../model/model.ts';
 import { changeScenario, rivalScenario, smallScenario, type Scenario } from '../model/scenarios.ts';
@@ -24,12 +24,14 @@ import type {
   ByMasters,
   ByModel,
   ByProbe,
+  ByRecipes,
   BySimulator,
   ByTranscript,
   Call,
   Detector,
 } from './bug.ts';
 import { masterChecks } from './masters.ts';
+import { probes } from './probes.ts';
 
 export interface Find {
   /** The message of the check that failed. */
@@ -131,6 +133,12 @@ const hunters = {
   journal: ({ given, seeds = SEEDS }: ByJournal, limits: HuntLimits) =>
     bySeeds(seeds, limits, async (seed) => {
       const { failure } = await runJournal('machine', drawJournalScenario({ ...given, seed }));
+      return failure?.message;
+    }),
+
+  recipes: ({ given, seeds = SEEDS }: ByRecipes, limits: HuntLimits) =>
+    bySeeds(seeds, limits, async (seed) => {
+      const { failure } = await runRecipes(drawRecipesScenario({ ...given, seed }));
       return failure?.message;
     }),
 

@@ -26,6 +26,7 @@ const effort = ({ detector, after }: Found): string => {
     transcript: 'run',
     masters: 'seed',
     journal: 'seed',
+    recipes: 'seed',
     probe: 'run',
   };
   return `${count(after)} ${units[detector.by]}${after === 1 ? '' : 's'}`;

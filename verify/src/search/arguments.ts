@@ -17,6 +17,7 @@ pnpm sim --runs R        runs so many seeds
   --mix membership       small clusters whose members change all the time
   --mix checkpoints      logs are cut off behind checkpoints all the time, and checkpoints shipped
   --workload machine     commands, views, timers, events and effects of a Machine; also sqlite-machine
+  --workload recipes     clients outside the cluster use locks, queues and maps; --no-faults leaves them their own
   --nodes N --learners N --spares N --groups N --ms N --rate N --no-faults
                          override what the seed would draw; --rate: operations per second`;
 

@@ -2,6 +2,7 @@
 
 import { drawScenario, runScenario } from '@gaios/testkit/sim';
 import type { Scenario, ScenarioOptions, SimulationReport } from '@gaios/testkit/sim';
+import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
 import { drawJournalScenario, runJournal, type JournalName } from '../machines/workload.ts';
 
 interface Workload {
@@ -12,10 +13,11 @@ interface Workload {
   ) => Promise<SimulationReport>;
 }
 
-export type WorkloadName = 'kv' | JournalName;
+export type WorkloadName = 'kv' | 'recipes' | JournalName;
 
 export const workloads: Readonly<Record<WorkloadName, Workload>> = {
   kv: { draw: drawScenario, run: runScenario },
+  recipes: { draw: drawRecipesScenario, run: runRecipes },
   machine: {
     draw: drawJournalScenario,
     run: (scenario, options) => runJournal('machine', scenario, options),

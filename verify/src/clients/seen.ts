@@ -1,0 +1,43 @@
+/** What the clients have seen of one group. */
+
+import type { Lock, MapEntry } from '@gaios/recipes';
+import type { Outcome } from '@gaios/sm-base';
+
+/** A call with an id, which its argument carries into the log. */
+export interface CommandSeen {
+  readonly id: number;
+  /** Undefined if its caller has died. */
+  end?: { readonly result: unknown } | { readonly outcome: Outcome };
+}
+
+/** The version that a `set` got is read from the log. */
+export type MapCall =
+  | { readonly kind: 'get'; readonly entry: MapEntry<number> | undefined }
+  | { readonly kind: 'set'; readonly id: number; readonly ifVersion: number | undefined }
+  | { readonly kind: 'delete'; readonly existed: boolean | undefined };
+
+export interface MapCallSeen {
+  readonly key: string;
+  operation: MapCall;
+  readonly calledAt: number;
+  /** Infinity while the outcome is unknown. */
+  returnedAt: number;
+}
+
+export interface WatchSeen {
+  /** The number in the cursor that it was given. */
+  readonly after: number;
+  readonly events: { readonly number: number; readonly event: unknown }[];
+}
+
+export class Seen {
+  readonly commands: CommandSeen[] = [];
+  readonly mapCalls: MapCallSeen[] = [];
+  readonly watches: WatchSeen[] = [];
+  /** The locks that have not yet said that they are lost. Those of dead and paused clients are among them. */
+  readonly locks = new Map<Lock, string>();
+  /** The version of each key that any client saw last. */
+  readonly versions = new Map<string, number>();
+  /** The cursor that any watcher got last. */
+  cursor: string | undefined;
+}

@@ -1,0 +1,190 @@
+/** What a client does with the recipes. Each task records what it sees, and ends within a bounded time. */
+
+import { CallError, type Client } from '@gaios/client';
+import { parseCursor } from '@gaios/machine/caller';
+import { Locks, Queue, ReplicatedMap } from '@gaios/recipes';
+import type { SeededRandom } from '@gaios/testkit';
+import { violated } from '@gaios/testkit/internal';
+import { checkAlone } from './checkers.ts';
+import type { CommandSeen, MapCallSeen, Seen, WatchSeen } from './seen.ts';
+
+export interface Task {
+  readonly client: Client;
+  readonly where: { readonly groupIdx: number };
+  readonly seen: Seen;
+  readonly random: SeededRandom;
+  readonly lockName: string;
+  readonly clocksKeepBounds: boolean;
+  /** Rises with each call, in all clients. Serves as ids, and as the time line of histories. */
+  readonly next: () => number;
+  readonly count: (what: string) => void;
+}
+
+const KEYS = ['key/a', 'key/b', 'key/c'];
+
+const mapOf = ({ client, where }: Task): ReplicatedMap<number> => new ReplicatedMap(client, where);
+const queueOf = ({ client, where }: Task): Queue<number> => new Queue(client, 'jobs', where);
+const timeoutOf = ({ random }: Task): number => random.pick([3, 100, 1_000, 5_000, 5_000]);
+
+const sleep = ({ client }: Task, ms: number): Promise<void> =>
+  new Promise((resolve) => void client.timing.clock.setTimer(ms, resolve));
+
+const abortedAfter = ({ client }: Task, ms: number): AbortSignal => {
+  const controller = new AbortController();
+  client.timing.clock.setTimer(ms, () => controller.abort());
+  return controller.signal;
+};
+
+const command = async <T>(
+  task: Task,
+  id: number,
+  call: (options: { timeoutMs: number; signal: AbortSignal | undefined }) => Promise<T>,
+): Promise<T> => {
+  const { seen, random, count } = task;
+  const record: CommandSeen = { id };
+  seen.commands.push(record);
+  const signal = random.chance(0.1) ? abortedAfter(task, random.between(0, 10)) : undefined;
+  try {
+    const result = await call({ timeoutMs: timeoutOf(task), signal });
+    record.end = { result };
+    count('acknowledged');
+    return result;
+  } catch (error) {
+    if (!(error instanceof CallError)) throw error;
+    record.end = { outcome: error.outcome };
+    count(error.outcome);
+    if (error.retryable && error.outcome !== 'not-executed')
+      violated('commands', `command ${id} may have run, and is called retryable`);
+    throw error;
+  }
+};
+
+const set = async (task: Task): Promise<void> => {
+  const { seen, random, next } = task;
+  const [key, id] = [random.pick(KEYS), next()];
+  const ifVersion = random.chance(0.4) ? (seen.versions.get(key) ?? 0) : undefined;
+  const call: MapCallSeen = {
+    key,
+    operation: { kind: 'set', id, ifVersion },
+    calledAt: id,
+    returnedAt: Infinity,
+  };
+  seen.mapCalls.push(call);
+  const version = await command(task, id, (options) =>
+    ifVersion === undefined
+      ? mapOf(task).set(key, id, options)
+      : mapOf(task).compareAndSet(key, ifVersion, id, options),
+  );
+  call.returnedAt = next();
+  if (version !== undefined) seen.versions.set(key, version);
+};
+
+/** On a key of its own, since an expiry is no call of a history. */
+const setForAWhile = (task: Task): Promise<unknown> => {
+  const [id, ttlMs] = [task.next(), task.random.pick([undefined, 50, 1_000])];
+  return command(task, id, (options) => mapOf(task).set('passing', id, { ...options, ttlMs }));
+};
+
+const remove = async (task: Task): Promise<void> => {
+  const { seen, random, next } = task;
+  const key = random.pick(KEYS);
+  const call: MapCallSeen = {
+    key,
+    operation: { kind: 'delete', existed: undefined },
+    calledAt: next(),
+    returnedAt: Infinity,
+  };
+  seen.mapCalls.push(call);
+  call.operation = { kind: 'delete', existed: await mapOf(task).delete(key) };
+  call.returnedAt = next();
+};
+
+const get = async (task: Task): Promise<void> => {
+  const { seen, random, next, count } = task;
+  const [key, calledAt] = [random.pick(KEYS), next()];
+  const entry = await mapOf(task).get(key, { timeoutMs: timeoutOf(task) });
+  seen.mapCalls.push({ key, operation: { kind: 'get', entry }, calledAt, returnedAt: next() });
+  seen.versions.set(key, entry?.version ?? 0);
+  count('read');
+};
+
+/** Returns its cursor. */
+const range = async (task: Task): Promise<string> => {
+  const calledAt = task.next();
+  const { entries, cursor } = await mapOf(task).range('key/');
+  const returnedAt = task.next();
+  for (const key of KEYS) {
+    const entry = entries.find((each) => each.key === key);
+    task.seen.mapCalls.push({ key, operation: { kind: 'get', entry }, calledAt, returnedAt });
+  }
+  return cursor;
+};
+
+/** From the cursor of a range, or from where any watcher has stopped. */
+const watch = async (task: Task): Promise<void> => {
+  const { seen, random, count } = task;
+  const after = (random.chance(0.5) ? seen.cursor : undefined) ?? (await range(task));
+  const record: WatchSeen = { after: parseCursor(after).number, events: [] };
+  seen.watches.push(record);
+  const signal = abortedAfter(task, random.between(100, 4_000));
+  for await (const { event, cursor } of mapOf(task).watch('', { after, signal })) {
+    record.events.push({ number: parseCursor(cursor).number, event });
+    seen.cursor = cursor;
+    count('watched');
+    if (random.chance(0.1)) await sleep(task, random.below(500));
+  }
+};
+
+const hold = async (task: Task): Promise<void> => {
+  const { client, where, seen, random, lockName, count } = task;
+  const ttlMs = 2 * client.timing.maxClockSkewMs + random.pick([300, 1_000]);
+  const lock = await new Locks(client, where).acquire(lockName, {
+    ttlMs,
+    timeoutMs: random.pick([100, 4_000]),
+  });
+  seen.locks.set(lock, lockName);
+  if (task.clocksKeepBounds) checkAlone(lockName, seen);
+  count('held');
+  await sleep(task, random.pick([1, 50, 300, 1_500]));
+  if (!lock.isHeld()) count('lock lost');
+  await lock.release();
+};
+
+const add = (task: Task): Promise<unknown> => {
+  const { random, next } = task;
+  const [id, delayMs, attemptsMax] = [next(), random.pick([0, 0, 200]), random.pick([1, 2, 5])];
+  return command(task, id, (options) => queueOf(task).add(id, { ...options, delayMs, attemptsMax }));
+};
+
+/** Some attempts fail, and some take longer than they may. */
+const work = async (task: Task): Promise<void> => {
+  const { random, count } = task;
+  const job = await queueOf(task).take({
+    visibilityMs: random.pick([100, 1_000]),
+    timeoutMs: timeoutOf(task),
+  });
+  if (job.attempt > 1) count('delivered again');
+  if (random.chance(0.2)) await job.extend(500);
+  await sleep(task, random.pick([1, 20, 300]));
+  if (random.chance(0.2)) await job.fail({ delayMs: random.pick([0, 100]) });
+  else count((await job.finish()) ? 'finished' : 'too late');
+};
+
+/** Finishes jobs until only dead letters are left. */
+export const drain = async (task: Task): Promise<void> => {
+  const queue = queueOf(task);
+  for (;;) {
+    const { delayed, ready, taken } = await queue.counts();
+    if (delayed + ready + taken === 0) return;
+    const job = await queue.take({ timeoutMs: 500 }).catch(() => undefined);
+    await job?.finish();
+  }
+};
+
+/** Commands that do not wait for each other. */
+const burst = (task: Task): Promise<unknown> => Promise.all([set(task), set(task), get(task), set(task)]);
+
+export const tasks: readonly ((task: Task) => Promise<unknown>)[] = [
+  [set, set, burst, setForAWhile, remove, get, get, watch],
+  [hold, hold, add, add, work, work],
+].flat();

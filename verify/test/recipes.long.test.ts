@@ -1,0 +1,31 @@
+/** Clients outside the cluster and the recipes keep their promises under every fault (`pnpm sim --workload recipes`). */
+
+import { expect, test } from '@jest/globals';
+import { drawRecipesScenario, runRecipes } from '../src/clients/workload.ts';
+
+const SEEDS_MIN = 3;
+const SEEDS_MAX = 40;
+
+const KINDS = [
+  ['break', 'delay', 'cut', 'cut all', 'pause', 'die'],
+  ['unknown', 'not-executed', 'lock lost', 'delivered again', 'too late'],
+].flat();
+
+// Any change of the runtime changes what a seed does, so the test takes seeds until everything has happened.
+test('under the faults of nodes and of clients', async () => {
+  const missing = new Set(KINDS);
+  for (let seed = 1; seed <= SEEDS_MIN || (missing.size > 0 && seed <= SEEDS_MAX); seed++) {
+    const { failure, happened } = await runRecipes(
+      drawRecipesScenario({ seed, simulatedMs: 4_000, groups: 1 }),
+    );
+    const replay = `pnpm sim --workload recipes --ms 4000 --groups 1 --seed ${seed}`;
+    expect(failure && { ...failure, replay }).toBeUndefined();
+    for (const kind of Object.keys(happened)) missing.delete(kind);
+  }
+  expect([...missing]).toEqual([]);
+}, 600_000);
+
+test('the same seed gives the same trace', async () => {
+  const scenario = drawRecipesScenario({ seed: 1, simulatedMs: 1_000, groups: 1 });
+  expect((await runRecipes(scenario)).traceHash).toBe((await runRecipes(scenario)).traceHash);
+}, 600_000);
