@@ -131,10 +131,10 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'sim/faults',
       'sim/typed',
     ],
-    '.': ['ports', 'conformance', 'lab', 'transcript', 'sim/checkers'],
+    '.': ['ports', 'conformance', 'lab', 'transcript', 'sim', 'sim/checkers', 'sim/faults', 'sim/machine'],
   },
   'verify/src': {
-    '.': [],
+    '.': ['machines', 'clients'],
     machines: [],
     clients: ['machines'],
     search: ['machines', 'clients'],

@@ -1,7 +1,7 @@
 /** The probes that find planted bugs find nothing in the sound sources. */
 
 import { expect, test } from '@jest/globals';
-import { probes, type ProbeName } from '../src/planted/probes.ts';
+import { probes, type ProbeName } from '../src/probes.ts';
 
 test.each(Object.keys(probes) as ProbeName[])(
   '%s',

@@ -7,8 +7,8 @@ import type { Fault, ScenarioOptions } from '@gaios/testkit/sim';
 import type { NemesisName } from '../leases/nemeses.ts';
 import type { ChangeName, PlainOptions } from '../model/scenarios.ts';
 import type { Mutation } from './loader.ts';
-import type { MasterCheck } from './masters.ts';
-import type { ProbeName } from './probes.ts';
+import type { MasterCheck } from '../leases/masters.ts';
+import type { ProbeName } from '../probes.ts';
 
 /** A write, or a read by the lease. */
 export interface Call {
@@ -58,7 +58,7 @@ export interface ByLeases {
   readonly seeds?: number;
 }
 
-/** Checks of masters without faults (masters.ts). */
+/** Checks of masters without faults (leases/masters.ts). */
 export interface ByMasters {
   readonly by: 'masters';
   readonly check: MasterCheck;
@@ -77,7 +77,7 @@ export interface ByRecipes extends Omit<ByJournal, 'by'> {
   readonly by: 'recipes';
 }
 
-/** A fixed schedule of one machine or a cluster (probes.ts). */
+/** A fixed schedule of one machine or a cluster (../probes.ts). */
 export interface ByProbe {
   readonly by: 'probe';
   readonly name: ProbeName;

@@ -30,8 +30,8 @@ import type {
   Call,
   Detector,
 } from './bug.ts';
-import { masterChecks } from './masters.ts';
-import { probes } from './probes.ts';
+import { masterChecks } from '../leases/masters.ts';
+import { probes } from '../probes.ts';
 
 export interface Find {
   /** The message of the check that failed. */
