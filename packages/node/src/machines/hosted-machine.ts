@@ -4,7 +4,7 @@ import { encodeEntry, type Entry, type MachineReplica } from '@gaios/machine';
 import type { AttemptOptions, Reply } from '@gaios/machine/caller';
 import { GaiosError, type Clock, type Random } from '@gaios/sm-base';
 import type { Telemetry } from '../api/telemetry.ts';
-import type { CallOptions, ProposeResult, ReadResult } from '../api/types.ts';
+import type { ProposeOptions, ProposeResult, ReadResult } from '../api/types.ts';
 import type { Group } from '../group/group.ts';
 import { requestOf } from '../requests/validate-proposal.ts';
 import type { Deadlines } from '../util/deadlines.ts';
@@ -68,7 +68,7 @@ export class HostedMachine {
   }
 
   /** May also throw. `isAside`: no caller waits for it, so a node that closes does not either. */
-  propose(value: Uint8Array, options: CallOptions, isAside = false): Promise<ProposeResult<Reply>> {
+  propose(value: Uint8Array, options: ProposeOptions, isAside = false): Promise<ProposeResult<Reply>> {
     const { group } = this;
     const refusal = group.refusal(true);
     if (refusal !== undefined) throw refusal;

@@ -65,7 +65,8 @@ export class Ticker implements Due {
     this.#isUnderWay = true;
     this.#timerMs = Infinity;
     try {
-      await machine.propose(machine.encode({ kind: 'tick' }), {}, true);
+      // Callers that wait for room would otherwise keep every tick out.
+      await machine.propose(machine.encode({ kind: 'tick' }), { waitForRoom: true }, true);
       this.#isUnderWay = false;
       this.onDue();
     } catch {

@@ -1,6 +1,5 @@
 /** The leader proposes no more ticks than timers need, whatever is wrong with its clock or its group. */
 
-import { setMaxListeners } from 'node:events';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { HostedMachine } from '../../src/machines/hosted-machine.ts';
 import { Ticker } from '../../src/machines/ticker.ts';
@@ -71,15 +70,30 @@ describe.each(kinds)('%s', (_, List) => {
   });
 });
 
-test('an overloaded group is offered at most 20 ticks a second, and the timer fires afterwards', async () => {
-  const { cluster, leader, list, done } = await start(MemoryList, { diskMs: [50, 50] });
+test('a tick waits in line with other callers that wait for room', async () => {
+  const { cluster, leader, list, done, status } = await start(MemoryList, { diskMs: [50, 50] });
+  await done(list.after(500));
+  leader.setMaxPending(0, 2);
+  const flood = async () => {
+    // These are no commands, which would fire the timer themselves.
+    while (status().timers > 0)
+      await leader.propose(0, Uint8Array.of(1), MemoryList.smId, { waitForRoom: true });
+  };
+  const flooding = Promise.all(range(6).map(flood));
+  expect((await within(cluster, 2_500)).ticks).toBe(1);
+  await done(flooding);
+});
+
+test('a group without room even to wait is offered at most 20 ticks a second, and the timer fires afterwards', async () => {
+  const node = { tuning: { maxWaitingForRoom: 0 } };
+  const { cluster, leader, list, done } = await start(MemoryList, { diskMs: [50, 50], node });
   await done(list.after(500));
   leader.setMaxPending(0, 2);
   const controller = new AbortController();
-  setMaxListeners(0, controller.signal);
-  const options = { waitForRoom: true, timeoutMs: 60_000, signal: controller.signal };
-  // These are no commands, which would fire the timer themselves.
-  for (const i of range(200)) leader.propose(0, Uint8Array.of(i), MemoryList.smId, options).catch(() => {});
+  const flood = async () => {
+    while (!controller.signal.aborted) await leader.propose(0, Uint8Array.of(1), MemoryList.smId);
+  };
+  for (const _ of range(2)) void flood();
   const { ticks } = await within(cluster, 2_500);
   expect(ticks).toBeGreaterThan(1);
   expect(ticks).toBeLessThanOrEqual(45);
