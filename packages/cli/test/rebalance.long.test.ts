@@ -21,14 +21,17 @@ const env = { GAIOS_ADMIN: '', GAIOS_SECRET_FILE: join(directory, 'secret') };
 
 afterAll(async () => {
   const running = children.filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
-  await Promise.all(running.map((child) => child.kill('SIGKILL') && once(child, 'exit')));
+  for (const child of running) child.kill('SIGKILL');
+  await Promise.all(running.map((child) => once(child, 'exit')));
   rmSync(directory, { recursive: true, force: true });
 });
 
 const answerOf = async (child: ChildProcess) => (await once(child, 'message'))[0].answer;
 
-const tell = (nodes: readonly ChildProcess[], order: string) =>
-  Promise.all(nodes.map((child) => child.send(order) && answerOf(child)));
+const tell = (nodes: readonly ChildProcess[], order: string) => {
+  for (const child of nodes) child.send(order);
+  return Promise.all(nodes.map((child) => answerOf(child)));
+};
 
 const run = async (...args: (string | number)[]): Promise<string> => {
   const { code, out, err } = await gaios(args, { env });
