@@ -61,7 +61,8 @@ export class Host {
 
   suffer(fault: (typeof hostFaults)[number], random: SeededRandom): void {
     const { network, life } = this;
-    const forMs = random.pick([50, 500, 2_000, 4_000]);
+    // Only a long cut shows whether the client fails over.
+    const forMs = random.pick(fault === 'cut' ? [500, 4_000, 4_000, 4_000] : [50, 500, 2_000, 4_000]);
     const nodeId = this.#nodeId;
     this.tell(`uses node ${nodeId}, and suffers "${fault}" for ${forMs} ms`);
     if (fault !== 'cut' || this.cut.length > 0) this.troubles++;

@@ -47,7 +47,7 @@ export const clientBugs = {
   'client-bears-silence': bug(
     'clients',
     'a client waits long for a node that is silent',
-    { by: 'recipes', given: { ...recipes.given, voters: 2, simulatedMs: 8_000, operationsPerSecond: 15 } },
+    probe('silentLeader'),
     {
       file: client('remote-service'),
       find: 'const SILENCE_TICKS = 5;',
