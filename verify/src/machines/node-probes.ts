@@ -98,6 +98,19 @@ export const nodeProbes = {
     expectEqual('a cursor of another history', await cluster.complete(next(foreign)), 'FOREIGN_SESSION');
   }),
 
+  idleWatcher: async (): Promise<void> => {
+    let barriers = 0;
+    const count = (name: string, by = 1): void => void (barriers += name === 'gaios_reads_total' ? by : 0);
+    const probe = async ({ cluster, follower }: Stage): Promise<void> => {
+      const events = follower.machine(Subject).watch();
+      void events.next();
+      await cluster.advance(10_000);
+      await cluster.complete(Promise.resolve(events.return?.()));
+      expectEqual('the node of an idle watcher repeats its barrier', barriers > 3, true);
+    };
+    await staged(probe, { node: { metrics: { count, gauge: () => {}, observe: () => {} } } })();
+  },
+
   /** The client's node is cut off from the others, but not from the client. */
   cutOffWatcher: staged(
     async (stage) => {

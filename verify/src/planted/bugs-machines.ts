@@ -277,6 +277,18 @@ export const machineBugs = {
     ],
     detectors: [probe('cursors')],
   },
+  'barrier-not-repeated': {
+    rule: 'events',
+    does: 'a node tells a watcher that nothing has happened, without making sure that it is not cut off',
+    change: [
+      {
+        file: node('machines/feed'),
+        find: "if (typeof found === 'string' || found.length === 0) {",
+        replace: "if (typeof found === 'string') {",
+      },
+    ],
+    detectors: [probe('idleWatcher')],
+  },
   'foreign-cursor-taken': {
     rule: 'events',
     does: 'a cursor of another history is served',
