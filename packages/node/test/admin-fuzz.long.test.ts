@@ -83,7 +83,11 @@ const FIELDS: Record<string, string[]> = {
   '/master/transfer': ['group', 'nodeId'],
   '/master/drop': ['group'],
   '/master/balance': ['timeoutMs'],
+  '/placement/directory': ['timeoutMs'],
+  '/placement/members': ['group', 'voters', 'learners', 'timeoutMs'],
+  '/placement/master': ['group', 'nodeId'],
   '/checkpoint/create': ['group'],
+  '/checkpoint/fetch': ['group', 'id'],
 };
 
 /** Mostly of the right form, so that it gets past the first checks. */
@@ -102,7 +106,11 @@ const drawField = (random: SeededRandom, name: string): string => {
     to: member,
     target: () => `[${member()},${member()}]`,
     group: () => '0',
+    voters: () => random.pick(['[1]', '[1,1]', '[1,2]']),
+    learners: () => random.pick(['[]', '[1]']),
+    id: () => '"000000000000001-0000000000000000"',
     version: () => '1',
+    timeoutMs: () => '100',
     force: () => 'false',
     role: () => '"voter"',
     from: () => '1',
