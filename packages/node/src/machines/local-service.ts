@@ -9,6 +9,7 @@ import {
 } from '@gaios/machine/caller';
 import type { MachineService, MachineTarget, Reply, RequestKind, SessionId } from '@gaios/machine/caller';
 import { EXECUTED_BEFORE, GaiosError } from '@gaios/sm-base';
+import { GROUP_COUNT_MAX } from '../api/limits.ts';
 import type { ProposeResult } from '../api/types.ts';
 import { notExecuted } from '../util/errors.ts';
 import { pageAfter, presentPage } from './feed.ts';
@@ -27,8 +28,6 @@ type Handler<K extends RequestKind> = (
   options: AttemptOptions,
   parts: LocalServiceParts,
 ) => Promise<MachineAnswer<K>>;
-
-const GROUPS_MAX = 65_536;
 
 export class LocalService implements MachineService {
   readonly #parts: LocalServiceParts;
@@ -106,8 +105,8 @@ const handlers: { readonly [K in RequestKind]: Handler<K> } = {
     after === undefined ? presentPage(machine, options) : pageAfter(machine, after, options),
 
   groups: async (machine, { groups }, options, parts) => {
-    if (!Number.isInteger(groups) || groups < 1 || groups > GROUPS_MAX)
-      throw new GaiosError('INVALID_ARGUMENT', `groups must be an integer from 1 to ${GROUPS_MAX}`);
+    if (!Number.isInteger(groups) || groups < 1 || groups > GROUP_COUNT_MAX)
+      throw new GaiosError('INVALID_ARGUMENT', `groups must be an integer from 1 to ${GROUP_COUNT_MAX}`);
     await machine.read(options);
     const registered = machine.replica.header(machine.group.groupIdx).groups;
     if (registered !== 0) return registered;
