@@ -3,7 +3,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 
 import type { Client, Command, ServerContext } from '../commands/command.ts';
-import { EndOfTurn } from '../store/end-of-turn.ts';
+import { EndOfTurn } from './end-of-turn.ts';
 import { CLIENTS_MAX } from '../resp/limits.ts';
 import { listen } from './listen.ts';
 import { Session, type Budget } from './session.ts';
@@ -26,7 +26,7 @@ export class RespServer {
   readonly #sessions = new Map<number, Session>();
   readonly #budget: Budget;
   /** The node gives the results of a turn all at once, so there is nothing more to wait for. */
-  readonly #toFlush = new EndOfTurn(flushAll, { eager: true });
+  readonly #toFlush = new EndOfTurn(flushAll);
   readonly #stats = { connections: 0, commands: 0 };
   #context: ServerContext | undefined;
   #drained: (() => void) | undefined;

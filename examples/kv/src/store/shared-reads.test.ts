@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { bounded, GaiosError, session, type Consistency, type NodeApi } from 'gaios';
 
 import type { KvQuery } from '../machine/kv-logic.ts';
+import { TURNS_MAX } from './batcher.ts';
 import { SharedReads } from './shared-reads.ts';
 
 interface Asked {
@@ -51,7 +52,9 @@ const scene = (
           ended.push(`${key}: ${(reply as Buffer).toString()} at ${instanceId}`),
         failed: (error) => ended.push(`${key}: ${(error as Error).message}`),
       }),
-    turn: () => new Promise((resolve) => void setImmediate(() => setImmediate(resolve))),
+    turn: async () => {
+      for (let turns = 0; turns <= TURNS_MAX; turns++) await new Promise(setImmediate);
+    },
   };
 };
 

@@ -1,12 +1,12 @@
 /**
- * Reads of a group that arrive in the same turn of the event loop share one `node.read`, if they have the same level.
- * They may come from any connections. There is no timer, so a single GET is not delayed.
+ * Reads of a group that arrive together (batcher.ts) share one `node.read`, if they have the same level. They may come
+ * from any connections.
  */
 
 import type { Consistency, NodeApi, ReadResult } from 'gaios';
 import { GaiosError } from 'gaios';
 
-import { EndOfTurn } from './end-of-turn.ts';
+import { Batcher } from './batcher.ts';
 import { timeoutUntil } from './failures.ts';
 import { KV_SM_ID } from '../machine/kv-logic.ts';
 import type { Answer, KvQuery } from '../machine/queries.ts';
@@ -28,7 +28,7 @@ interface Batch {
 
 interface OpenBatch extends Batch {
   readonly reads: SharedRead[];
-  /** Another batch of the same group and turn, at another level. */
+  /** Another open batch of the same group, at another level. */
   readonly other: OpenBatch | undefined;
 }
 
@@ -40,9 +40,9 @@ export interface SharedReadsOptions {
 export class SharedReads {
   readonly #node: NodeApi;
   readonly #now: () => number;
-  /** The batches of this turn, by group. An array, because a Map would be filled and emptied in each turn. */
+  /** The open batches, by group. An array, because a Map would be filled and emptied all the time. */
   readonly #open: (OpenBatch | undefined)[] = [];
-  readonly #turn = new EndOfTurn<OpenBatch>((batches) => this.#readAll(batches));
+  readonly #batcher = new Batcher<OpenBatch>((batches) => this.#readAll(batches));
 
   constructor({ node, now }: SharedReadsOptions) {
     this.#node = node;
@@ -56,11 +56,11 @@ export class SharedReads {
     if (batch !== undefined) {
       batch.reads.push(read);
       batch.consistency = laterOf(batch.consistency, consistency);
-      return;
+      return this.#batcher.grew();
     }
     const begun = { groupIdx, consistency, reads: [read], other: latest };
     this.#open[groupIdx] = begun;
-    this.#turn.add(begun);
+    this.#batcher.open(begun);
   }
 
   #readAll(batches: readonly OpenBatch[]): void {
@@ -116,5 +116,5 @@ const laterOf = (a: Consistency, b: Consistency): Consistency => {
   return isLater && b.instanceId > a.instanceId ? b : a;
 };
 
-/** With less time left, a read is not repeated, ms. The deadlines in one turn are about as close together. */
+/** With less time left, a read is not repeated, ms. The deadlines in one batch are about as close together. */
 const RETRY_MS_MIN = 5;

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { GaiosError, type NodeApi } from 'gaios';
 
 import { SHARED_WRITES_BYTES_MAX, SHARED_WRITES_MAX, SHARED_WRITES_SPREAD_MS } from '../resp/limits.ts';
+import { TURNS_MAX } from './batcher.ts';
 import { SharedWrites } from './shared-writes.ts';
 
 interface Proposed {
@@ -47,7 +48,9 @@ const scene = (
         answered: (reply, instanceId) => ended.push(`${operation}: ${reply as string} at ${instanceId}`),
         failed: (error) => ended.push(`${operation}: ${(error as GaiosError).code}`),
       }),
-    turn: () => new Promise((resolve) => void setImmediate(() => setImmediate(resolve))),
+    turn: async () => {
+      for (let turns = 0; turns <= TURNS_MAX; turns++) await new Promise(setImmediate);
+    },
   };
 };
 

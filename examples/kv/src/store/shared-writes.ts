@@ -1,11 +1,11 @@
 /**
- * Writes to a group that arrive in the same turn of the event loop are proposed together, with one call and one
- * promise. They may come from any connections. There is no timer, so a single SET is not delayed.
+ * Writes to a group that arrive together (batcher.ts) are proposed with one call and one promise. They may come from
+ * any connections.
  */
 
 import type { NodeApi, ProposeResult } from 'gaios';
 
-import { EndOfTurn } from './end-of-turn.ts';
+import { Batcher } from './batcher.ts';
 import { timeoutUntil } from './failures.ts';
 import { FORMAT_MARK, FORMAT_SM_ID } from '../machine/format-machine.ts';
 import { KV_SM_ID } from '../machine/kv-logic.ts';
@@ -38,9 +38,9 @@ export interface SharedWritesOptions {
 export class SharedWrites {
   readonly #node: NodeApi;
   readonly #now: () => number;
-  /** The last batch of this turn, by group. */
+  /** The last open batch, by group. */
   readonly #open: (Batch | undefined)[] = [];
-  readonly #turn = new EndOfTurn<Batch>((batches) => this.#proposeAll(batches));
+  readonly #batcher = new Batcher<Batch>((batches) => this.#proposeAll(batches));
 
   constructor({ node, now }: SharedWritesOptions) {
     this.#node = node;
@@ -54,11 +54,11 @@ export class SharedWrites {
       batch.writes.push(write);
       batch.bytes += write.operation.length;
       batch.deadlineMs = Math.min(batch.deadlineMs, write.deadlineMs);
-      return;
+      return this.#batcher.grew();
     }
     const begun = { groupIdx, writes: [write], deadlineMs: write.deadlineMs, bytes: write.operation.length };
     this.#open[groupIdx] = begun;
-    this.#turn.add(begun);
+    this.#batcher.open(begun);
   }
 
   #proposeAll(batches: readonly Batch[]): void {

@@ -113,7 +113,7 @@ interface Shared {
   readonly now: () => number;
 }
 
-/** A command that shares its proposal or read with other commands of the same group and turn. */
+/** A command that shares its proposal or read with other commands of the same group. */
 abstract class SharingTask implements LaneTask {
   abstract readonly mode: LaneMode;
   deadlineMs = Number.POSITIVE_INFINITY;

@@ -5,18 +5,15 @@ import { EndOfTurn } from './end-of-turn.ts';
 
 const tick = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
 
-test.each([
-  [false, [], [[1, 2, 3]]],
-  [true, [[1, 2]], [[1, 2], [3]]],
-])('eager %s: passes on %j within the turn, and %j in all', async (eager, within, all) => {
+test('passes on the first items of a turn at once, and later ones at its end', async () => {
   const passed: (readonly number[])[] = [];
-  const items = new EndOfTurn<number>((some) => passed.push(some), { eager });
+  const items = new EndOfTurn<number>((some) => passed.push(some));
   items.add(1);
   items.add(2);
   await tick();
   items.add(3);
   await tick();
-  expect(passed).toEqual(within);
+  expect(passed).toEqual([[1, 2]]);
   await turn();
-  expect(passed).toEqual(all);
+  expect(passed).toEqual([[1, 2], [3]]);
 });
