@@ -6,6 +6,7 @@ import { KvMachine } from './kv-machine.ts';
 import { BULK_BYTES_MAX } from '../resp/limits.ts';
 import {
   decodeOperation,
+  decodePlainSet,
   encodeOperation,
   OPERATIONS,
   SET_IF_ABSENT,
@@ -52,6 +53,28 @@ test('operations survive encoding and decoding', () => {
         2 + parts.reduce((sum, part) => sum + part.length + (part.length > 127 ? 2 : 1), 0),
       );
     }),
+  );
+});
+
+test('a plain SET is decoded to the same key and value in both ways, whatever the bytes are', () => {
+  const field = fc.uint8Array({ maxLength: 300, size: 'max' }).map((part) => Buffer.from(part));
+  const valid = fc
+    .array(field, { maxLength: 3 })
+    .map((fields) => [...encodeOperation(OPERATIONS.set, fields)]);
+  const lengths = fc.array(fc.constantFrom(0, 1, 2, 0x80, 0x81, 0xff), { maxLength: 9 });
+  const any = fc
+    .tuple(fc.constantFrom(1, 1, 2), fc.constantFrom(0, 0, 1), lengths)
+    .map((parts) => parts.flat());
+  fc.assert(
+    fc.property(fc.oneof(valid, any), (operation) => {
+      // As in the log, it is a part of a larger piece of memory.
+      const value = Uint8Array.from([7, ...operation, 7]).subarray(1, -1);
+      const decoded = decodeOperation(value);
+      const isPlain = decoded?.code === OPERATIONS.set && decoded.flags === 0 && decoded.fields.length === 2;
+      const [key, text] = decoded?.fields.map((part) => part.toString('latin1')) ?? [];
+      expect(decodePlainSet(value)).toEqual(isPlain ? { key, text } : undefined);
+    }),
+    { numRuns: 500 },
   );
 });
 

@@ -5,11 +5,12 @@
 
 import { SnapshotStateMachine, type ExecuteContext, type Snapshot } from 'gaios';
 
-import { MemoryEntries } from './memory-entries.ts';
+import { MemoryEntries, TEXT_BYTES_MAX } from './memory-entries.ts';
 import { applyOperation, hashEntries, KV_SM_ID } from './kv-logic.ts';
 import { answerQueries, type Answer } from './queries.ts';
 import { decodeEntries, encodeEntries } from './kv-snapshot.ts';
-import type { Reply } from '../resp/reply.ts';
+import { decodePlainSet } from './operations.ts';
+import { OK, type Reply } from '../resp/reply.ts';
 
 export class KvMachine extends SnapshotStateMachine<Reply> {
   readonly smId = KV_SM_ID;
@@ -17,7 +18,10 @@ export class KvMachine extends SnapshotStateMachine<Reply> {
   readonly #entries = new MemoryEntries();
 
   override execute(value: Uint8Array, context?: Pick<ExecuteContext, 'nowMs'>): Reply {
-    return applyOperation(this.#entries, value, context?.nowMs ?? 0);
+    const plain = value.length <= TEXT_BYTES_MAX ? decodePlainSet(value) : undefined;
+    if (plain === undefined) return applyOperation(this.#entries, value, context?.nowMs ?? 0);
+    this.#entries.keep(plain.key, plain.text, false);
+    return OK;
   }
 
   override query(query: unknown): Answer[] {

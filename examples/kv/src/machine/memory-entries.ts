@@ -13,7 +13,7 @@ const keyOf = (name: string): Buffer => Buffer.from(name, 'latin1');
  * Values up to this length are kept as strings, too. A Buffer costs two hundred bytes of objects, and retains the 8 KiB
  * slab that it was cut from. Longer values are better kept outside of V8's heap.
  */
-const TEXT_BYTES_MAX = 1024;
+export const TEXT_BYTES_MAX = 1024;
 
 /** Deleting a key searches its chunk, and finding a position skips whole chunks. */
 const CHUNK_LENGTH_MAX = 512;
@@ -73,7 +73,11 @@ export class MemoryEntries implements Entries {
 
   set(key: Buffer, value: Buffer, keepsDeadline: boolean): void {
     const kept = value.length <= TEXT_BYTES_MAX ? value.toString('latin1') : Buffer.from(value);
-    const name = nameOf(key);
+    this.keep(nameOf(key), kept, keepsDeadline);
+  }
+
+  /** Like `set`, for a key and a value that have their form in memory already. */
+  keep(name: string, kept: Kept, keepsDeadline: boolean): void {
     const entry = this.#entries.get(name);
     if (entry === undefined) this.#entries.set(name, this.#list(new MemoryEntry(name, kept)));
     else {

@@ -84,28 +84,60 @@ export const encodeOperation = (code: OperationCode, fields: readonly Buffer[] =
   return bytes;
 };
 
+/** A length has at most this many bytes. */
+const VARINT_BYTES_MAX = 5;
+
+/** The start of the field whose length stands at `at`. */
+const fieldStart = (value: Uint8Array, at: number): number => {
+  let last = at;
+  while ((value[last] ?? 0) >= 0x80) last++;
+  return last + 1;
+};
+
+/** The end of that field. It is beyond the end of `value` if the bytes are not a valid field. */
+const fieldEnd = (value: Uint8Array, at: number, start: number): number => {
+  if (start - at > VARINT_BYTES_MAX) return Number.POSITIVE_INFINITY;
+  let length = 0;
+  for (let digit = start - 1; digit >= at; digit--) length = length * 0x80 + ((value[digit] ?? 0) & 0x7f);
+  return start + length;
+};
+
 /** Fields are views of `value`. Returns undefined if the bytes are not a valid operation. */
 export const decodeOperation = (value: Uint8Array): Operation | undefined => {
-  // This runs for every operation on every node, so avoid a Buffer view of the whole, and iterators.
   const code = value[0];
   const flags = value[1];
   if (code === undefined || flags === undefined) return undefined;
   const { buffer, byteOffset } = value;
   const fields: Buffer[] = [];
-  let at = 2;
-  while (at < value.length) {
-    let length = 0;
-    let scale = 1;
-    let byte: number;
-    do {
-      byte = value[at++] ?? -1;
-      if (byte === -1 || scale > 2 ** 28) return undefined;
-      length += (byte & 0x7f) * scale;
-      scale *= 0x80;
-    } while (byte >= 0x80);
-    if (length > value.length - at) return undefined;
-    fields.push(Buffer.from(buffer, byteOffset + at, length));
-    at += length;
+  for (let at = 2; at < value.length;) {
+    const start = fieldStart(value, at);
+    at = fieldEnd(value, at, start);
+    if (at > value.length) return undefined;
+    fields.push(Buffer.from(buffer, byteOffset + start, at - start));
   }
   return { code, flags, fields };
+};
+
+/** A view of the memory of the last operation. All operations of an instance share theirs. */
+let viewed: { readonly memory?: ArrayBufferLike; readonly bytes: Buffer } = { bytes: Buffer.alloc(0) };
+
+/**
+ * Key and value of a `set` without flags, with one character per byte. Undefined for anything else. It is the most
+ * common operation, and a view of each field would cost as much as storing it.
+ */
+export const decodePlainSet = (
+  value: Uint8Array,
+): { readonly key: string; readonly text: string } | undefined => {
+  if (value[0] !== OPERATIONS.set || value[1] !== 0) return undefined;
+  const keyStart = fieldStart(value, 2);
+  const keyEnd = fieldEnd(value, 2, keyStart);
+  if (keyEnd >= value.length) return undefined;
+  const textStart = fieldStart(value, keyEnd);
+  if (fieldEnd(value, keyEnd, textStart) !== value.length) return undefined;
+  const { buffer, byteOffset } = value;
+  if (buffer !== viewed.memory) viewed = { memory: buffer, bytes: Buffer.from(buffer) };
+  return {
+    key: viewed.bytes.toString('latin1', byteOffset + keyStart, byteOffset + keyEnd),
+    text: viewed.bytes.toString('latin1', byteOffset + textStart, byteOffset + value.length),
+  };
 };
