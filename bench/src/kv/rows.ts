@@ -33,6 +33,10 @@ const lookPerPlace = ({ quick }: Plan): number => (quick ? 1 : 20);
 /** The clients that warm up a fresh cluster, and for how many times the usual warm-up. */
 const WARM = { connections: 100, pipeline: 16 };
 const WARM_TIMES = 10;
+/** Code that runs once for each batch is compiled only after thousands of batches, which one connection is first to make. */
+const SINGLE_WARM_TIMES = 4;
+/** About how many runs a warm-up consists of. */
+const WARM_RUNS = 4;
 /** The limit of one run, because the rate of a short run may be misleading. */
 const REQUESTS_MAX = 5_000_000;
 
@@ -99,16 +103,26 @@ const measureAll = async (plan: Plan, round: number, rows: readonly KvRow[]): Pr
 const inTime = (rate: number, ms: number, atLeast: number): number =>
   Math.min(REQUESTS_MAX, Math.max(atLeast, Math.round((rate * ms) / 1000)));
 
+/**
+ * Puts the load on the server for about `ms`, and returns its last rate. It takes several runs, because the rate rises
+ * severalfold while V8 compiles.
+ */
+const loadFor = async (plan: Plan, options: Omit<RedisOptions, 'requests'>, ms: number): Promise<number> => {
+  const places = options.connections * options.pipeline;
+  const endMs = performance.now() + ms;
+  let { rate } = await redisBenchmark({ ...options, requests: places * lookPerPlace(plan) });
+  do ({ rate } = await redisBenchmark({ ...options, requests: inTime(rate, ms / WARM_RUNS, places) }));
+  while (performance.now() < endMs);
+  return rate;
+};
+
 /** Warms up until most code is compiled, as in cluster/rows.ts. */
 export const warmUp = async (
   plan: Plan,
   server: Pick<Served, 'port'>,
   command: KvRow['command'],
 ): Promise<void> => {
-  const options = { ...WARM, command, port: server.port };
-  const places = WARM.connections * WARM.pipeline;
-  const { rate } = await redisBenchmark({ ...options, requests: places * lookPerPlace(plan) });
-  await redisBenchmark({ ...options, requests: inTime(rate, WARM_TIMES * plan.warmMs, places) });
+  await loadFor(plan, { ...WARM, command, port: server.port }, WARM_TIMES * plan.warmMs);
 };
 
 /** Always begins with SET. Otherwise a GET would find no values, which is cheaper. */
@@ -129,11 +143,9 @@ export const timedRuns = async (
   measureMs: number,
 ): Promise<() => Promise<Measured>> => {
   const { pipeline, connections } = row;
-  const options = { ...row, port: server.port };
-  const places = connections * pipeline;
-  const look = await redisBenchmark({ ...options, requests: places * lookPerPlace(plan) });
-  const warm = await redisBenchmark({ ...options, requests: inTime(look.rate, plan.rowWarmMs, places) });
-  const requests = inTime(warm.rate, measureMs, places);
+  const warmMs = plan.rowWarmMs * (connections === 1 ? SINGLE_WARM_TIMES : 1);
+  const rate = await loadFor(plan, { ...row, port: server.port }, warmMs);
+  const requests = inTime(rate, measureMs, connections * pipeline);
   return () => costed(server, row, requests);
 };
 
