@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 export const FIRST_RELEASE = 'd9f09a4';
-export const LAST_RELEASE = '129b6a9';
+export const LAST_RELEASE = 'ecaca99';
 
 const thisCheckout = fileURLToPath(new URL('../../..', import.meta.url));
 const run = promisify(execFile);
