@@ -47,6 +47,6 @@ export class BarePath {
 
   async stop(): Promise<void> {
     await Promise.all(this.#children.map((child) => child.stop()));
-    removeFolder(this.#folder);
+    await removeFolder(this.#folder);
   }
 }

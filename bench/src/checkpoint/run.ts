@@ -45,7 +45,7 @@ const withFolder = async <T>(plan: Plan, work: (folder: string) => Promise<T>): 
   try {
     return await work(folder);
   } finally {
-    removeFolder(folder);
+    await removeFolder(folder);
   }
 };
 

@@ -136,8 +136,8 @@ export const shippingUnderLoad = async (plan: Plan): Promise<ShippingLosses> => 
     return await compare(plan, nodes);
   } finally {
     await Promise.all(nodes.ids.map((nodeId) => nodes.stop(nodeId)));
-    removeFolder(folder);
-    removeFolder(elsewhere);
+    await removeFolder(folder);
+    await removeFolder(elsewhere);
   }
 };
 

@@ -131,7 +131,7 @@ export class Cluster {
         child.stop(),
       ),
     );
-    removeFolder(this.#folder);
+    await removeFolder(this.#folder);
   }
 
   async #start(): Promise<void> {

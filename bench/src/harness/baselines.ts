@@ -73,7 +73,7 @@ export class BaselineMeter {
 
   async close(): Promise<void> {
     await Promise.all(this.#children.map((child) => child.stop()));
-    removeFolder(this.#folder);
+    await removeFolder(this.#folder);
   }
 
   #append(child: Child, at: number, bytes: number, measureMs: number): Promise<BaselineResult> {

@@ -2,12 +2,15 @@
 
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 
+const WHOLE = { recursive: true, force: true, maxRetries: 3 };
+
 const folders = new Set<string>();
 process.on('exit', () => {
-  for (const folder of folders) removeFolder(folder);
+  for (const folder of folders) rmSync(folder, WHOLE);
 });
 
 export const makeFolder = (parent: string): string => {
@@ -16,9 +19,10 @@ export const makeFolder = (parent: string): string => {
   return folder;
 };
 
-export const removeFolder = (folder: string): void => {
+/** Does not block: deleting gigabytes takes seconds, which would count as a standstill (disturbance.ts). */
+export const removeFolder = async (folder: string): Promise<void> => {
+  await rm(folder, WHOLE);
   folders.delete(folder);
-  rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
 };
 
 /** Below the ports of outgoing connections: a node that dials could take the port of one that has not started yet. */

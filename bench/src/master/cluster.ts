@@ -102,7 +102,7 @@ export class MasterCluster {
 
   async stop(): Promise<void> {
     await Promise.all(this.#children.map((child) => child.stop()));
-    removeFolder(this.#folder);
+    await removeFolder(this.#folder);
   }
 
   async #start(): Promise<void> {

@@ -76,7 +76,7 @@ const runPart = async (plan: Plan, row: PartRow): Promise<{ value: PartResult; d
     return { value, disturbances: [] };
   } finally {
     await child.stop();
-    removeFolder(folder);
+    await removeFolder(folder);
   }
 };
 

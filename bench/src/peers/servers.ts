@@ -60,6 +60,6 @@ export class Servers {
     const ends = running.map((server) => once(server, 'exit'));
     for (const server of running) server.kill('SIGKILL');
     await Promise.all(ends);
-    removeFolder(this.folder);
+    await removeFolder(this.folder);
   }
 }
