@@ -78,6 +78,17 @@ test('a plain SET is decoded to the same key and value in both ways, whatever th
   );
 });
 
+test('a plain SET is decoded in memory that has been resized since the last one', () => {
+  const memory = new ArrayBuffer(16, { maxByteLength: 64 });
+  const encoded = encodeOperation(OPERATIONS.set, [bytes('key'), bytes('text')]);
+  for (const size of [16, 64, 32]) {
+    memory.resize(size);
+    const value = new Uint8Array(memory, size - encoded.length, encoded.length);
+    value.set(encoded);
+    expect(decodePlainSet(value)).toEqual({ key: 'key', text: 'text' });
+  }
+});
+
 test('invalid bytes give an error, and change nothing', () => {
   const machine = new KvMachine();
   run(machine, OPERATIONS.set, ['a', '1']);

@@ -135,7 +135,9 @@ export const decodePlainSet = (
   const textStart = fieldStart(value, keyEnd);
   if (fieldEnd(value, keyEnd, textStart) !== value.length) return undefined;
   const { buffer, byteOffset } = value;
-  if (buffer !== viewed.memory) viewed = { memory: buffer, bytes: Buffer.from(buffer) };
+  // Memory can be resized.
+  const isViewed = buffer === viewed.memory && byteOffset + value.length <= viewed.bytes.length;
+  if (!isViewed) viewed = { memory: buffer, bytes: Buffer.from(buffer) };
   return {
     key: viewed.bytes.toString('latin1', byteOffset + keyStart, byteOffset + keyEnd),
     text: viewed.bytes.toString('latin1', byteOffset + textStart, byteOffset + value.length),
