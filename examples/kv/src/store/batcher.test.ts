@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
 import { setImmediate as turn } from 'node:timers/promises';
 
-import { Batcher, TURNS_MAX } from './batcher.ts';
+import { Batcher, OPEN_MS_MAX, TURNS_MAX } from './batcher.ts';
 
-const scene = () => {
+const scene = (now = () => 0) => {
   const closed: (readonly string[])[] = [];
-  return { closed, batcher: new Batcher<string>((batches) => closed.push(batches)) };
+  return { closed, batcher: new Batcher<string>((batches) => closed.push(batches), now) };
 };
 
 test('batches close together, in order, after a turn that brought nothing', async () => {
@@ -32,11 +32,26 @@ test('commands that never stop arriving hold each batch for TURNS_MAX turns', as
   }
 });
 
+test('after a slow turn, batches wait for no other', async () => {
+  let nowMs = 1000;
+  const { closed, batcher } = scene(() => nowMs);
+  batcher.open('a');
+  await turn();
+  expect(closed).toEqual([]);
+  nowMs += OPEN_MS_MAX;
+  batcher.open('b');
+  await turn();
+  expect(closed).toEqual([['a', 'b']]);
+});
+
 test('a batch that is opened while others close is not lost', async () => {
   const closed: string[] = [];
-  const batcher = new Batcher<string>((batches) => {
-    if (closed.push(...batches) === 1) batcher.open('b');
-  });
+  const batcher = new Batcher<string>(
+    (batches) => {
+      if (closed.push(...batches) === 1) batcher.open('b');
+    },
+    () => 0,
+  );
   batcher.open('a');
   for (let turns = 0; turns < 4; turns++) await turn();
   expect(closed).toEqual(['a', 'b']);

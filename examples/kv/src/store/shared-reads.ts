@@ -42,7 +42,10 @@ export class SharedReads {
   readonly #now: () => number;
   /** The open batches, by group. An array, because a Map would be filled and emptied all the time. */
   readonly #open: (OpenBatch | undefined)[] = [];
-  readonly #batcher = new Batcher<OpenBatch>((batches) => this.#readAll(batches));
+  readonly #batcher = new Batcher<OpenBatch>(
+    (batches) => this.#readAll(batches),
+    () => this.#now(),
+  );
 
   constructor({ node, now }: SharedReadsOptions) {
     this.#node = node;

@@ -40,7 +40,10 @@ export class SharedWrites {
   readonly #now: () => number;
   /** The last open batch, by group. */
   readonly #open: (Batch | undefined)[] = [];
-  readonly #batcher = new Batcher<Batch>((batches) => this.#proposeAll(batches));
+  readonly #batcher = new Batcher<Batch>(
+    (batches) => this.#proposeAll(batches),
+    () => this.#now(),
+  );
 
   constructor({ node, now }: SharedWritesOptions) {
     this.#node = node;
