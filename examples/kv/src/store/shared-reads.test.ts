@@ -122,3 +122,13 @@ test('the node is flushed once, after all calls of a turn', async () => {
   await turn();
   expect(flushedAfter).toEqual([2]);
 });
+
+test('reads that arrive in consecutive turns keep their batch open', async () => {
+  const { add, turn, asked } = scene();
+  for (const key of ['a', 'b', 'c']) {
+    add(key, 0, 'linearizable');
+    await new Promise(setImmediate);
+  }
+  await turn();
+  expect(asked.map(({ keys }) => keys)).toEqual([['a', 'b', 'c']]);
+});

@@ -127,3 +127,13 @@ test('the node is flushed once, after all calls of a turn', async () => {
   await turn();
   expect(flushedAfter).toEqual([2]);
 });
+
+test('writes that arrive in consecutive turns keep their batch open', async () => {
+  const { add, turn, proposed } = scene();
+  for (const operation of ['a', 'b', 'c']) {
+    add(operation);
+    await new Promise(setImmediate);
+  }
+  await turn();
+  expect(proposed.map(({ values }) => values)).toEqual([['a', 'b', 'c']]);
+});
