@@ -11,6 +11,8 @@ import { Reader } from './reader.ts';
 const OPENED = Symbol('opened');
 
 export class Decoder {
+  /** Whether byte strings are views of the input, and not copies. */
+  makesViews = false;
   private readonly reader: Reader;
   private readonly open: Builder[] = [];
   /** The items that references may name. Only a state has them. */
@@ -78,7 +80,7 @@ export class Decoder {
       case cbor.NEGATIVE:
         return this.reader.integer(initial);
       case cbor.BYTES:
-        return this.made(this.reader.byteString(initial));
+        return this.made(this.makesViews ? this.reader.view(initial) : this.reader.byteString(initial));
       case cbor.TEXT:
         return this.reader.text(initial);
       case cbor.ARRAY:
@@ -148,10 +150,12 @@ export class Decoder {
   }
 }
 
-const decode = (bytes: Uint8Array, shared?: unknown[]): unknown => {
+const decode = (bytes: Uint8Array, shared?: unknown[], makesViews = false): unknown => {
   if (!isBytes(bytes)) throw new GaiosError('INVALID_ARGUMENT', 'only a Uint8Array can be decoded');
   const reader = new Reader(bytes);
-  const item = new Decoder(reader, shared).item();
+  const decoder = new Decoder(reader, shared);
+  decoder.makesViews = makesViews;
+  const item = decoder.item();
   if (reader.remaining > 0) reader.refuse('more bytes follow the end', reader.offset);
   return item;
 };
@@ -163,6 +167,9 @@ const decode = (bytes: Uint8Array, shared?: unknown[]): unknown => {
  * @throws GaiosError `NOT_DECODABLE` with `facts.offset`; `VALUE_TOO_LARGE` beyond `VALUE_DEPTH_MAX` levels.
  */
 export const decodeValue = (bytes: Uint8Array): unknown => decode(bytes);
+
+/** Like `decodeValue`, but each `Uint8Array` of the result is a view of `bytes`. It must reach neither a state nor a user. */
+export const decodeWithViews = (bytes: Uint8Array): unknown => decode(bytes, undefined, true);
 
 /**
  * Decodes what `encodeState` wrote, at any depth and with its shared objects and cycles.

@@ -21,7 +21,18 @@ const PLAIN = { dates: 'refuse', buffers: 'flatten' } as const;
 export const encodeValue = (
   value: unknown,
   options?: { bytesMax?: number; name?: string; exact?: boolean },
-): Uint8Array => {
+): Uint8Array => written(value, options).finish();
+
+/**
+ * Like `encodeValue`, but faster, since the result shares its `buffer` with others. Use it only for bytes that are dropped
+ * soon, and that reach neither a state nor a user. The result begins with `headerBytes` zeros, for the caller to fill.
+ */
+export const encodePooled = (value: unknown, options?: ValueOptions, headerBytes = 0): Uint8Array =>
+  written(value, options).finishPooled(headerBytes);
+
+type ValueOptions = Parameters<typeof encodeValue>[1];
+
+const written = (value: unknown, options: ValueOptions): Writer => {
   const bytesMax = options?.bytesMax ?? cbor.VALUE_BYTES_MAX;
   if (!(bytesMax >= 0))
     throw new GaiosError('INVALID_ARGUMENT', 'bytesMax must be a number that is not negative');
@@ -40,9 +51,9 @@ export const encodeState = (state: unknown, options?: { exact?: boolean }): Uint
   const sharing = new Occurrences();
   const bytes = new Encoder(new Writer(Infinity), { sharing, overlaps: new Overlaps(), ...common }).encode(
     state,
-  );
+  ).finish();
   if (!sharing.hasRepeats) return bytes;
   const tags = new Tags();
   Array.from(sharing.number(tags));
-  return new Encoder(new Writer(Infinity), { sharing: tags, isChecked: true, ...common }).encode(state);
+  return new Encoder(new Writer(Infinity), { sharing: tags, isChecked: true, ...common }).encode(state).finish();
 };

@@ -80,13 +80,13 @@ export class Encoder {
     this.options = options;
   }
 
-  /** For a writer with bounds. */
-  encode(root: unknown): Uint8Array {
+  /** For a writer with bounds, which it returns. */
+  encode(root: unknown): Writer {
     const { frames } = this;
     try {
       this.write(root);
       while (frames.length > 0) this.advance();
-      return this.writer.finish();
+      return this.writer;
     } catch (error) {
       if (!(error instanceof LimitExceeded)) throw error;
       const { name } = this.options;

@@ -1,7 +1,7 @@
 /** `@gaios/codec`: JavaScript values as CBOR (RFC 8949) and back. README.md describes the format. */
-export { decodeState, decodeValue } from './decode.ts';
+export { decodeState, decodeValue, decodeWithViews } from './decode.ts';
 export { PieceDecoder, type Reading } from './decode-pieces.ts';
-export { encodeState, encodeValue } from './encode.ts';
+export { encodePooled, encodeState, encodeValue } from './encode.ts';
 export { encodeInPieces, measureState, type MeasuredState } from './encode-pieces.ts';
 export type { Inspector } from './encoder.ts';
 export { ENTRIES_MAX, VALUE_BYTES_MAX, VALUE_DEPTH_MAX, type Container } from './format.ts';

@@ -146,6 +146,14 @@ export class Reader {
     return new Uint8Array(this.bytes.subarray(start, this.offset));
   }
 
+  /** A plain `Uint8Array` on the memory of the input, unless the string comes in chunks. */
+  view(initial: number): Uint8Array {
+    if ((initial & 0x1f) === cbor.INDEFINITE) return this.joinChunks(cbor.BYTES);
+    const length = this.argument(initial);
+    const { buffer, byteOffset } = this.bytes;
+    return new Uint8Array(buffer, byteOffset + this.take(length), length);
+  }
+
   /** A `Buffer` with memory of its own, or a `Uint8Array` where there are no buffers. */
   buffer(): Uint8Array {
     const bytes = this.byteString(this.content(cbor.BYTES));

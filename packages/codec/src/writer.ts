@@ -1,6 +1,7 @@
 /** Writes heads and the items that hold no others, into a buffer that grows up to a limit. */
 
 import * as cbor from './format.ts';
+import { allocatePooled } from './pool.ts';
 import { byteLengthOf, hasLoneSurrogate, writeUtf8, writeWtf8 } from './text.ts';
 
 /** Thrown where the path is not known. The encoder turns it into a `GaiosError`. */
@@ -41,6 +42,14 @@ export class Writer {
   finish(): Uint8Array {
     if (this.bytes.length === INITIAL_BYTES) spare = this.bytes;
     return this.bytes.slice(0, this.length);
+  }
+
+  /** Like `finish`, but the copy is a part of a pool, and has `headerBytes` zeros in front. */
+  finishPooled(headerBytes: number): Uint8Array {
+    if (this.bytes.length === INITIAL_BYTES) spare = this.bytes;
+    const copy = allocatePooled(headerBytes + this.length);
+    copy.set(this.bytes.subarray(0, this.length), headerBytes);
+    return copy;
   }
 
   /** Returns a copy of what was written, and begins anew. */

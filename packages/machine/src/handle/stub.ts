@@ -1,6 +1,6 @@
 /** Stands in for the machine of one group: learns its names, and passes each call to the session or to a view. */
 
-import { encodeValue } from '@gaios/codec';
+import { encodePooled, encodeValue } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { AttemptOptions, EventPage, MachineService, MachineTarget } from '../protocol/service.ts';
 import type { MachineRequest, MemberDescription } from '../protocol/service.ts';
@@ -107,7 +107,7 @@ export class Stub {
     call.isOfPerformer = this.#parts.isPerforming?.() ?? false;
     try {
       // At once, because the caller may change the object after the call.
-      call.argument = member?.takesArgument === false ? NO_ARGUMENT : encodeValue(parameters[0], ARGUMENT);
+      call.argument = member?.takesArgument === false ? NO_ARGUMENT : encodePooled(parameters[0], ARGUMENT);
     } catch (error) {
       call.encodingError = error;
     }

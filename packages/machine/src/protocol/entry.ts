@@ -5,7 +5,7 @@
  * would stall the group.
  */
 
-import { decodeValue, encodeValue } from '@gaios/codec';
+import { decodeValue, decodeWithViews, encodePooled } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';
 import { format1, format2, type AnyRow, type CommandEntry, type Entry, type Kind } from './entry-kinds.ts';
 
@@ -46,8 +46,7 @@ export const encodeEntry = (entry: Entry, random: { nextInteger(): number }): Ui
   const { version, kind } = entry;
   const { number, rows, kinds, fieldsAt } = version === undefined ? FORMAT_1 : FORMAT_2;
   const own = (rows[kind] as AnyRow).fields(entry);
-  const fields = encodeValue(version === undefined ? own : [version, ...own], UNBOUNDED);
-  const value = new Uint8Array(fieldsAt + fields.length);
+  const value = encodePooled(version === undefined ? own : [version, ...own], UNBOUNDED, fieldsAt);
   value.set(MAGIC);
   value[FORMAT_AT] = number;
   value[KIND_AT] = kinds.indexOf(kind);
@@ -55,7 +54,6 @@ export const encodeEntry = (entry: Entry, random: { nextInteger(): number }): Ui
     const bits = random.nextInteger() >>> 0;
     for (let i = 0; i < 4; i++) value[at + i] = bits >>> (8 * i);
   }
-  value.set(fields, fieldsAt);
   return value;
 };
 
@@ -69,9 +67,11 @@ export const decodeEntry = (value: Uint8Array): Entry | undefined => {
   if (format > ENTRY_FORMAT) throw newer(`format ${format}`, format);
   if (format === 0) return undefined;
   const { rows, kinds, fieldsAt } = format === 1 ? FORMAT_1 : FORMAT_2;
-  const fields = decoded(value.subarray(fieldsAt))?.value;
-  if (!Array.isArray(fields)) return undefined;
   const kind = kinds[value[KIND_AT] ?? -1];
+  // An argument or a caller is only decoded further. The bytes in other kinds may be stored, and must be copies.
+  const hasCommands = kind === 'command' || kind === 'commands';
+  const fields = decoded(value.subarray(fieldsAt), hasCommands ? decodeWithViews : decodeValue)?.value;
+  if (!Array.isArray(fields)) return undefined;
   const row = kind && rows[kind];
   if (format === 1) return row?.entry(fields);
   // A later release may add kinds to this format, for features that this one lacks.
@@ -103,9 +103,9 @@ export const commandsOf = (entry: Entry | undefined): readonly CommandEntry[] =>
 };
 
 /** Undefined if the bytes are no value. Any other error is this replica's own, and must not become a verdict. */
-export const decoded = (bytes: Uint8Array): { readonly value: unknown } | undefined => {
+export const decoded = (bytes: Uint8Array, decode = decodeValue): { readonly value: unknown } | undefined => {
   try {
-    return { value: decodeValue(bytes) };
+    return { value: decode(bytes) };
   } catch (error) {
     if (error instanceof GaiosError) return undefined;
     throw error;

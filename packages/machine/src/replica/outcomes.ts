@@ -4,7 +4,7 @@
  * of a timer only its last value in an entry counts, so a handler may reach the same outcomes in another order.
  */
 
-import { encodeValue } from '@gaios/codec';
+import { encodePooled } from '@gaios/codec';
 import { hashText, mix, mixBytes, mixNumber, mixText } from '../hashes/mix.ts';
 import type { Reply } from '../protocol/service.ts';
 import type { Header, Store, StoredEffect, StoredSession, StoredTimer, Table } from './store.ts';
@@ -130,7 +130,7 @@ export class Outcomes implements Store {
         table.put(key, row, rank);
         this.#effects = mixBytes(
           mixText(this.#effects, `${name}/${key}`),
-          encodeValue(row, { bytesMax: Infinity }),
+          encodePooled(row, { bytesMax: Infinity }),
         );
       },
       delete: (key) => table.delete(key),

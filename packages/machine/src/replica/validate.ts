@@ -1,6 +1,6 @@
 /** Checks an argument where the call enters. The log holds the schema's output, so no schema runs at execution. */
 
-import { decodeValue, encodeValue } from '@gaios/codec';
+import { decodeValue, encodePooled } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { Schema, SchemaIssue, SchemaResult } from '../protocol/members.ts';
 import { guardZodPromises } from './zod-promises.ts';
@@ -35,7 +35,7 @@ export const validate = (
     });
   }
   const conclude = (result: SchemaResult<unknown>): Uint8Array => {
-    if (!result.issues) return encodeValue(result.value, { name: 'argument', exact });
+    if (!result.issues) return encodePooled(result.value, { name: 'argument', exact });
     throw refusal(name, result.issues);
   };
   const failed = (cause: unknown): never => {
