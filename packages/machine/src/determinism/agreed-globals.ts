@@ -10,7 +10,7 @@ import type { SeededRandom } from './seeded-random.ts';
 
 interface Agreed {
   readonly nowMs: number;
-  readonly random: SeededRandom;
+  readonly random: () => SeededRandom;
 }
 
 type Uuid = Crypto['randomUUID'];
@@ -53,13 +53,13 @@ const dateFor = replacer<DateConstructor>((real) => {
 const nowFor = replacer<() => number>((real) => () => (agreed === undefined ? real() : agreed.nowMs));
 
 const randomFor = replacer<() => number>(
-  (real) => () => (agreed === undefined ? real() : agreed.random.next()),
+  (real) => () => (agreed === undefined ? real() : agreed.random().next()),
 );
 
 const uuidFor = replacer<Uuid>(
   (real) =>
     (...given) =>
-      agreed === undefined ? real.apply(crypto, given) : (agreed.random.uuid() as ReturnType<Uuid>),
+      agreed === undefined ? real.apply(crypto, given) : (agreed.random().uuid() as ReturnType<Uuid>),
 );
 
 const cloneFor = replacer<typeof structuredClone>(

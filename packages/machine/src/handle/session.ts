@@ -25,6 +25,8 @@ export class Session {
   readonly #queue: CallQueue;
   /** Calls with a number, in its order. Some may be over. */
   #slots: Slot[] = [];
+  /** The slots before it are over. */
+  #first = 0;
   #id: SessionId | undefined;
   #window = SESSION_WINDOW;
   #nextNumber = 1;
@@ -70,8 +72,12 @@ export class Session {
 
   /** The lowest number that is still awaited. */
   #floor(): number {
-    while (this.#slots[0]?.call.isOver === true) this.#slots.shift();
-    return this.#slots[0]?.number ?? this.#nextNumber;
+    while (this.#slots[this.#first]?.call.isOver === true) this.#first++;
+    if (2 * this.#first > this.#slots.length) {
+      this.#slots = this.#slots.slice(this.#first);
+      this.#first = 0;
+    }
+    return this.#slots[this.#first]?.number ?? this.#nextNumber;
   }
 
   #hasRoom(): boolean {
@@ -125,6 +131,7 @@ export class Session {
     this.#backoff = undefined;
     this.#mustRepeat = false;
     this.#slots = this.#slots.filter(({ call }) => !call.isOver);
+    this.#first = 0;
     if (this.#ended !== undefined) this.#leave(this.#ended);
     const floor = this.#floor();
     for (const [index, slot] of this.#slots.entries()) {

@@ -195,8 +195,9 @@ export class MemoryStore implements Store {
 
   deleteRepliesBelow(id: string, number: number): number {
     const replies = this.#replies(id);
-    let bytes = 0;
-    while ((replies[0]?.[0] ?? Infinity) < number) bytes += (replies.shift() as ReplyRow)[2].length;
+    let [count, bytes] = [0, 0];
+    for (; (replies[count]?.[0] ?? Infinity) < number; count++) bytes += (replies[count] as ReplyRow)[2].length;
+    replies.splice(0, count);
     return bytes;
   }
 

@@ -230,8 +230,10 @@ export class StrictRules implements Rules {
 }
 
 /** Each run gets a copy of its own, which it may change or keep. */
-const withCaller = <Context extends object>(at: Context, caller: Uint8Array | undefined): Context =>
-  Object.assign(at, { caller: caller && decodeValue(caller) });
+const withCaller = <Context extends object>(at: Context, caller: Uint8Array | undefined): Context => {
+  (at as { caller?: unknown }).caller = caller && decodeValue(caller);
+  return at;
+};
 
 const refusal = (code: string, details?: unknown): MessageOutcome =>
   ({ status: 'refused', code, details }) as MessageOutcome;

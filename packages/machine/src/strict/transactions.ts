@@ -144,11 +144,13 @@ export const withContext = <T>(
   number: number,
   body: (at: StrictContext) => T,
 ): T => {
-  const seed = seedOf(value);
-  const own = new SeededRandom(seed, `at ${number}`);
-  const at = { nowMs, random: () => own.next(), uuid: () => own.uuid() };
-  const agreed = { nowMs, random: new SeededRandom(seed, `globals ${number}`) };
-  return withAgreedGlobals(agreed, cloneDraft, () => body(at));
+  // Most handlers draw nothing.
+  let own: SeededRandom | undefined;
+  let globals: SeededRandom | undefined;
+  const ownStream = (): SeededRandom => (own ??= new SeededRandom(seedOf(value), `at ${number}`));
+  const random = (): SeededRandom => (globals ??= new SeededRandom(seedOf(value), `globals ${number}`));
+  const at = { nowMs, random: () => ownStream().next(), uuid: () => ownStream().uuid() };
+  return withAgreedGlobals({ nowMs, random }, cloneDraft, () => body(at));
 };
 
 /** V8 and Node give these no class of their own. The size of the stack and the free memory differ between replicas. */
