@@ -24,6 +24,8 @@ interface MaybeStrict {
 
 export class Definition {
   readonly machine: object;
+  /** That of its class, for messages. */
+  readonly name: string;
   readonly smId: number;
   readonly version: number;
   readonly isStrict: boolean;
@@ -43,14 +45,11 @@ export class Definition {
     this.#plainRules = plainRules;
     this.#parts = parts;
     this.machine = parts.machine;
+    this.name = printable(parts.machine.constructor.name);
     this.isStrict = STRICT in parts.machine;
     this.smId = smIdOf(parts.machine.constructor);
     this.version = versionOf(parts.machine.constructor);
     this.groups = staticGroupsOf(parts.machine.constructor);
-  }
-
-  get name(): string {
-    return printable(this.machine.constructor.name);
   }
 
   /**

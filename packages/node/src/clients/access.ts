@@ -1,6 +1,6 @@
 /** Decides who may use the client port (docs/clients.md, "Access"). */
 
-import { createHash, timingSafeEqual, X509Certificate } from 'node:crypto';
+import { hash, timingSafeEqual, X509Certificate } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { TLSSocket } from 'node:tls';
 import { CLIENT_TOKEN_LENGTH_MAX } from '@gaios/proto/client';
@@ -19,6 +19,8 @@ export class Access {
   readonly #isLocalOnly: boolean;
   readonly #authenticate: ClientsOptions['authenticate'];
   readonly #hooks: Hooks;
+  /** The last value of `Host` that was found to be local. */
+  #localHost: string | undefined;
 
   constructor(options: ClientsOptions, hooks: Hooks) {
     const { token, origins = [], authenticate } = options;
@@ -40,9 +42,7 @@ export class Access {
       return 'this node needs a client certificate signed by clients.tls.ca';
     if (this.#isLocalOnly) {
       // A page whose name is made to resolve to loopback is of the same origin, but still sends that name as the host.
-      const isLocalName = isLocalHost(
-        parseUrl(`http://${hostOf(request)}`)?.hostname.replace(/[[\]]/g, '') ?? '',
-      );
+      const isLocalName = this.#namesLocalHost(hostOf(request));
       const isProxied =
         (headers.forwarded ?? headers['x-forwarded-for'] ?? headers['x-real-ip']) !== undefined;
       if (!isLocalName || isProxied || !isLoopbackIp(socket.remoteAddress ?? ''))
@@ -70,15 +70,30 @@ export class Access {
   }
 
   /** Throws or rejects with UNAUTHENTICATED, or with UNAVAILABLE if `authenticate` has not answered. */
-  admit({ headers, ...peer }: Peer, token: string | undefined): Admitted | Promise<Admitted> {
-    const given = digest(token ?? '');
-    const isListed = this.#tokens?.some((each) => timingSafeEqual(each, given));
-    if (isListed ?? this.#authenticate === undefined) return { identity: Object.freeze({ ...peer, token }) };
+  admit(peer: Peer, token: string | undefined): Admitted | Promise<Admitted> {
+    const { certificate, address, origin } = peer;
+    if (this.#isListed(token ?? '') ?? this.#authenticate === undefined)
+      return { identity: Object.freeze({ certificate, address, origin, token }) };
     if (this.#authenticate === undefined)
       throw unauthenticated(token === undefined ? 'this node needs a token' : 'the token is wrong');
     if (token !== undefined && token.length > CLIENT_TOKEN_LENGTH_MAX)
       throw unauthenticated(`a token may have at most ${CLIENT_TOKEN_LENGTH_MAX} characters`);
-    return this.#hooks.authenticate(this.#authenticate, { ...peer, headers, token });
+    return this.#hooks.authenticate(this.#authenticate, { token, ...peer });
+  }
+
+  /** Undefined if the node has no tokens. */
+  #isListed(token: string): boolean | undefined {
+    if (this.#tokens === undefined) return undefined;
+    const given = digest(token);
+    return this.#tokens.some((each) => timingSafeEqual(each, given));
+  }
+
+  /** Parsing takes long, and most requests name the same host. */
+  #namesLocalHost(host: string): boolean {
+    if (host === this.#localHost) return true;
+    if (!isLocalHost(parseUrl(`http://${host}`)?.hostname.replace(/[[\]]/g, '') ?? '')) return false;
+    this.#localHost = host;
+    return true;
   }
 }
 
@@ -104,4 +119,4 @@ const originOf = (text: string): string | undefined => {
 };
 
 /** Digests have equal lengths, as `timingSafeEqual` requires. The newline of a token's file does not count. */
-const digest = (token: string): Buffer => createHash('sha256').update(token.trim()).digest();
+const digest = (token: string): Buffer => hash('sha256', token.trim(), 'buffer');

@@ -39,6 +39,8 @@ const STATUSES: Partial<Record<ErrorCode, number>> = {
 /** With these, the same request may succeed later. */
 const PASSING_STATUSES = [429, 503, 504];
 
+const UTF8 = new TextDecoder('utf-8', { fatal: true });
+
 /** An error without an outcome was thrown before anything was asked of a machine. */
 const errorBody = (error: GaiosError): object => {
   const { code, message, outcome, retryable } = new CallError(error, error.outcome ?? 'not-executed');
@@ -110,7 +112,7 @@ export class HttpExchange implements Holder {
       });
     });
     try {
-      return new TextDecoder('utf-8', { fatal: true }).decode(Buffer.concat(chunks));
+      return UTF8.decode(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks));
     } catch {
       throw new GaiosError('INVALID_ARGUMENT', 'the request body is not valid UTF-8');
     }

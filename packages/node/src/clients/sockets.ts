@@ -81,11 +81,18 @@ export const refuseAsFull = (socket: Socket): void => {
   socket.destroy();
 };
 
+/** Only a cache, since each request looks up its socket several times. */
+const keys = new WeakMap<Socket, string>();
+
 /** A Unix socket has no addresses, and stands for itself. So does each stream of HTTP/2, which poses as a socket. */
-const keyOf = (socket: Socket): Key =>
-  socket.remotePort === undefined || 'pushStream' in socket
-    ? socket
-    : `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;
+const keyOf = (socket: Socket): Key => {
+  const known = keys.get(socket);
+  if (known !== undefined) return known;
+  if (socket.remotePort === undefined || 'pushStream' in socket) return socket;
+  const key = `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;
+  keys.set(socket, key);
+  return key;
+};
 
 /** Node.js has raised the soft limit at its start. Only Linux tells it cheaply. */
 const descriptorsMax = (): number => {
