@@ -81,7 +81,7 @@ export class StrictRules implements Rules {
     observer: Observer,
     caller?: Uint8Array,
   ): Reply {
-    const at = withCaller({ ...context }, caller);
+    const at = withCaller({ nowMs: context.nowMs, cursor: context.cursor }, caller);
     if (!observer.isChecking || !this.#wouldChange(name, argument, at)) return this.#view(name, argument, at);
     const { name: className, smId } = this.#definition;
     const message =
