@@ -12,7 +12,7 @@ import { reasonOf, replyOfAll, synchronous } from './handlers.ts';
 import { changedLimits } from './limits.ts';
 import type { CallableMember, TimerMember } from './members.ts';
 import { addEffect, isBacklogFull, removeEffect } from './outbox.ts';
-import { commandReply, DONE, resultReply, statusReply } from './replies.ts';
+import { commandReply, DONE, statusReply, viewReply } from './replies.ts';
 import type { Changes, Observer, Operation, Rules } from './rules.ts';
 import { runOnce } from './sessions.ts';
 import type { Header, Store } from './store.ts';
@@ -44,7 +44,7 @@ export class PlainRules implements Rules {
   }
 
   view(name: string, argument: unknown, at: ViewContext, observer: Observer): Reply {
-    return resultReply(this.#call(observer, name, this.#definition.member('view', name), argument, at));
+    return viewReply(this.#call(observer, name, this.#definition.member('view', name), argument, at));
   }
 
   nextTimerMs(store: Store, header: Header): number {

@@ -1,23 +1,30 @@
 /** Turns what a handler returned into a reply. */
 
-import { encodeValue, VALUE_BYTES_MAX } from '@gaios/codec';
+import { encodePooled, encodeValue, VALUE_BYTES_MAX } from '@gaios/codec';
 import { GaiosError, NO_BYTES } from '@gaios/sm-base';
 import { isRejection } from '../protocol/rejection.ts';
 import type { Reply, ReplyStatus } from '../protocol/service.ts';
 
 export const statusReply = (status: ReplyStatus): Reply => ({ status, value: NO_BYTES });
 
+const replyBy =
+  (encode: typeof encodeValue) =>
+  (result: unknown, exact = false, bytesMax = VALUE_BYTES_MAX): Reply =>
+    isRejection(result)
+      ? {
+          status: 'rejected',
+          value: encode([result.code, result.details], { name: 'rejection', exact, bytesMax }),
+        }
+      : { status: 'result', value: encode(result, { name: 'result', exact, bytesMax }) };
+
 /**
  * `exact`: the result may hold a `Date` or a `Buffer`, as that of a strict machine may.
  * @throws GaiosError NOT_ENCODABLE, VALUE_TOO_LARGE
  */
-export const resultReply = (result: unknown, exact = false, bytesMax = VALUE_BYTES_MAX): Reply =>
-  isRejection(result)
-    ? {
-        status: 'rejected',
-        value: encodeValue([result.code, result.details], { name: 'rejection', exact, bytesMax }),
-      }
-    : { status: 'result', value: encodeValue(result, { name: 'result', exact, bytesMax }) };
+export const resultReply = replyBy(encodeValue);
+
+/** Like `resultReply`. The reply of a view is never stored, so it needs no memory of its own. */
+export const viewReply = replyBy(encodePooled);
 
 export const DONE = resultReply(undefined);
 

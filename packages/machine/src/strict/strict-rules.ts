@@ -18,7 +18,7 @@ import type { Definition } from '../replica/definition.ts';
 import { reasonOf, replyOfAll, synchronous } from '../replica/handlers.ts';
 import { isBacklogFull } from '../replica/outbox.ts';
 import { replicaOf, type MachineReplica } from '../replica/replica.ts';
-import { DONE, resultReply, statusReply } from '../replica/replies.ts';
+import { DONE, resultReply, statusReply, viewReply } from '../replica/replies.ts';
 import type { Observer, Operation, Rules } from '../replica/rules.ts';
 import { runOnce } from '../replica/sessions.ts';
 import type { Header, Store } from '../replica/store.ts';
@@ -128,12 +128,12 @@ export class StrictRules implements Rules {
     try {
       result = synchronous(handler(argument, at));
     } catch (cause) {
-      if (isRejection(cause)) return resultReply(cause, true);
+      if (isRejection(cause)) return viewReply(cause, true);
       const { name: className, smId } = this.#definition;
       const detail = `the view ${className}.${name} threw: ${reasonOf(cause)}`;
       throw new GaiosError('MACHINE_QUERY_FAILED', detail, { facts: { smId, name }, cause });
     }
-    return resultReply(result, true);
+    return viewReply(result, true);
   }
 
   #commands(operation: Operation, entry: CommandsEntry): Reply {
