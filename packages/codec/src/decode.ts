@@ -161,15 +161,14 @@ const decode = (bytes: Uint8Array, shared?: unknown[], makesViews = false): unkn
 };
 
 /**
- * Decodes what `encodeValue` or a CBOR library of another language wrote. The result shares no memory with the bytes.
- * The caller bounds their length.
+ * Decodes what `encodeValue` or a CBOR library of another language wrote. The caller bounds the length of `bytes`. The
+ * result shares no memory with them, unless you set `views`: then a `Uint8Array` in it may be a view of `bytes`, which is
+ * faster than a copy.
  *
  * @throws GaiosError `NOT_DECODABLE` with `facts.offset`; `VALUE_TOO_LARGE` beyond `VALUE_DEPTH_MAX` levels.
  */
-export const decodeValue = (bytes: Uint8Array): unknown => decode(bytes);
-
-/** Like `decodeValue`, but each `Uint8Array` of the result is a view of `bytes`. It must reach neither a state nor a user. */
-export const decodeWithViews = (bytes: Uint8Array): unknown => decode(bytes, undefined, true);
+export const decodeValue = (bytes: Uint8Array, options?: { views?: boolean }): unknown =>
+  decode(bytes, undefined, options?.views === true);
 
 /**
  * Decodes what `encodeState` wrote, at any depth and with its shared objects and cycles.

@@ -5,7 +5,7 @@
  * would stall the group.
  */
 
-import { decodeValue, decodeWithViews, encodePooled } from '@gaios/codec';
+import { decodeValue, encodePooled } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';
 import { format1, format2, type AnyRow, type CommandEntry, type Entry, type Kind } from './entry-kinds.ts';
 
@@ -69,8 +69,8 @@ export const decodeEntry = (value: Uint8Array): Entry | undefined => {
   const { rows, kinds, fieldsAt } = format === 1 ? FORMAT_1 : FORMAT_2;
   const kind = kinds[value[KIND_AT] ?? -1];
   // An argument or a caller is only decoded further. The bytes in other kinds may be stored, and must be copies.
-  const hasCommands = kind === 'command' || kind === 'commands';
-  const fields = decoded(value.subarray(fieldsAt), hasCommands ? decodeWithViews : decodeValue)?.value;
+  const views = kind === 'command' || kind === 'commands';
+  const fields = decoded(value.subarray(fieldsAt), { views })?.value;
   if (!Array.isArray(fields)) return undefined;
   const row = kind && rows[kind];
   if (format === 1) return row?.entry(fields);
@@ -103,9 +103,9 @@ export const commandsOf = (entry: Entry | undefined): readonly CommandEntry[] =>
 };
 
 /** Undefined if the bytes are no value. Any other error is this replica's own, and must not become a verdict. */
-export const decoded = (bytes: Uint8Array, decode = decodeValue): { readonly value: unknown } | undefined => {
+export const decoded = (bytes: Uint8Array, options?: { views: boolean }): { readonly value: unknown } | undefined => {
   try {
-    return { value: decode(bytes) };
+    return { value: decodeValue(bytes, options) };
   } catch (error) {
     if (error instanceof GaiosError) return undefined;
     throw error;

@@ -11,7 +11,7 @@ import {
   type Lease,
 } from './leasing-machine.ts';
 import { bytesLimit, changeLimits, countLimit, free, MIB, reserve } from './parts/limits.ts';
-import { pack, unpack, type Packed } from './parts/packed.ts';
+import { pack, peek, type Packed } from './parts/packed.ts';
 import { PAGE_MAX, pageFields, pageOf } from './parts/pages.ts';
 import {
   data,
@@ -164,7 +164,7 @@ export class MapMachine extends LeasingMachine<{ event: MapEvent }> {
 
   #read(key: string): MapEntry | undefined {
     const entry = this.state.entries.get(key);
-    return entry && { key, value: unpack(entry.value), version: entry.version };
+    return entry && { key, value: peek(entry.value), version: entry.version };
   }
 
   #set(
@@ -184,8 +184,8 @@ export class MapMachine extends LeasingMachine<{ event: MapEvent }> {
     const version = ++state.version;
     state.entries.set(key, { value, version, ticket });
     if (ttlMs !== undefined) this.expire.after(key, ttlMs, key);
-    // Not `given`, which may hold a `Buffer`. Clients of 0.2.0 cannot decode one.
-    this.emit({ type: 'set', key, value: unpack(value), version });
+    // An object may hold a `Buffer`, which clients of 0.2.0 cannot decode.
+    this.emit({ type: 'set', key, value: typeof given === 'object' ? peek(value) : given, version });
     return version;
   }
 

@@ -14,3 +14,6 @@ export const pack = (value: unknown): Packed => {
 };
 
 export const unpack = (packed: Packed): unknown => decodeValue(Buffer.from(packed, 'latin1'));
+
+/** Faster for bytes, which share their memory with other buffers. Use it only for a value that is encoded at once. */
+export const peek = (packed: Packed): unknown => decodeValue(Buffer.from(packed, 'latin1'), { views: true });
