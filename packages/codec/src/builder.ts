@@ -93,7 +93,7 @@ export class Builder {
     }
     this.order?.push(key);
     // Assigning to an inherited name would call the setter of `__proto__`, or fail if the prototype is frozen.
-    if (key in object)
+    if (key in Object.prototype)
       Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
     else object[key] = value;
   }

@@ -71,19 +71,22 @@ const unitsByLength = Array.from({ length: READ_LOOP_MAX + 1 }, (_, length) =>
 );
 
 const readAscii = (bytes: Uint8Array, start: number, end: number): string | undefined => {
-  const units = unitsByLength[end - start]!;
+  const length = end - start;
   let hash = 0;
-  for (let index = 0; index < units.length; index++) {
-    const byte = bytes[start + index]!;
-    if (byte >= 0x80) return undefined;
-    units[index] = byte;
-    hash = (31 * hash + byte) & (recent.length - 1);
+  let bits = 0;
+  for (let at = start; at < end; at++) {
+    bits |= bytes[at]!;
+    hash = (Math.imul(31, hash) + bytes[at]!) | 0;
   }
-  const known = recent[hash]!;
-  let isSame = known.length === units.length;
-  for (let index = 0; isSame && index < units.length; index++)
-    isSame = known.charCodeAt(index) === units[index];
-  return isSame ? known : (recent[hash] = String.fromCharCode(...units));
+  if (bits >= 0x80) return undefined;
+  const slot = hash & (recent.length - 1);
+  const known = recent[slot]!;
+  let isSame = known.length === length;
+  for (let index = 0; isSame && index < length; index++) isSame = known.charCodeAt(index) === bytes[start + index];
+  if (isSame) return known;
+  const units = unitsByLength[length]!;
+  for (let index = 0; index < length; index++) units[index] = bytes[start + index]!;
+  return (recent[slot] = String.fromCharCode.apply(null, units));
 };
 
 /** `undefined` if the bytes are not WTF-8, which forbids writing a pair as two lone surrogates. */
