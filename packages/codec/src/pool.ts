@@ -7,12 +7,13 @@
 const POOL_BYTES = 8 * 1024;
 
 let pool = new ArrayBuffer(0);
-let used = POOL_BYTES;
+let used = 0;
 
 /** The bytes are zero, and are never handed out again. */
 export const allocatePooled = (size: number): Uint8Array => {
   if (size > POOL_BYTES / 4) return new Uint8Array(size);
-  if (used + size > POOL_BYTES) {
+  // A buffer that somebody has transferred has no length.
+  if (used + size >= pool.byteLength) {
     pool = new ArrayBuffer(POOL_BYTES);
     used = 0;
   }

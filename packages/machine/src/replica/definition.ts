@@ -24,8 +24,6 @@ interface MaybeStrict {
 
 export class Definition {
   readonly machine: object;
-  /** That of its class, for messages. */
-  readonly name: string;
   readonly smId: number;
   readonly version: number;
   readonly isStrict: boolean;
@@ -38,6 +36,7 @@ export class Definition {
   #members: ReadonlyMap<string, Member> | undefined;
   #rules: Rules | undefined;
   #offersWatch: boolean | undefined;
+  #name: string | undefined;
   readonly #names = new Map<Member, string>();
 
   /** @throws GaiosError INVALID_ARGUMENT */
@@ -45,11 +44,14 @@ export class Definition {
     this.#plainRules = plainRules;
     this.#parts = parts;
     this.machine = parts.machine;
-    this.name = printable(parts.machine.constructor.name);
     this.isStrict = STRICT in parts.machine;
     this.smId = smIdOf(parts.machine.constructor);
     this.version = versionOf(parts.machine.constructor);
     this.groups = staticGroupsOf(parts.machine.constructor);
+  }
+
+  get name(): string {
+    return (this.#name ??= printable(this.machine.constructor.name));
   }
 
   /**

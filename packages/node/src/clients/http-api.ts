@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { decodeState, encodePooled } from '@gaios/codec';
+import { decodeState, encodePooled, encodeValue } from '@gaios/codec';
 import { cursorsOf, isRejection, resultOf } from '@gaios/machine/caller';
 import type { EventPage, MachineAnswer, MachineRequest, RequestKind } from '@gaios/machine/caller';
 import { isPoll } from '@gaios/proto/client';
@@ -127,7 +127,9 @@ export class HttpApi {
     const isStrict = members.some((each) => each.isStrict);
     if (member === undefined)
       return watch(exchange, target, isStrict, (after) => ask({ kind: 'events', ...machine, after }));
-    const argument = encodePooled(parseArgument(text ?? '', isStrict), { name: 'argument', exact: isStrict });
+    // A stream keeps its argument for long.
+    const encode = member.kind === 'feed' ? encodeValue : encodePooled;
+    const argument = encode(parseArgument(text ?? '', isStrict), { name: 'argument', exact: isStrict });
     if (member.kind === 'feed')
       return watch(exchange, target, isStrict, (after) =>
         ask({ kind: 'feed', ...machine, name, argument, after }),
