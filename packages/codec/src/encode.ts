@@ -49,11 +49,13 @@ const written = (value: unknown, options: ValueOptions): Writer => {
 export const encodeState = (state: unknown, options?: { exact?: boolean }): Uint8Array => {
   const common = { name: 'state', ...(options?.exact === true ? EXACT : PLAIN) };
   const sharing = new Occurrences();
-  const bytes = new Encoder(new Writer(Infinity), { sharing, overlaps: new Overlaps(), ...common }).encode(
-    state,
-  ).finish();
+  const bytes = new Encoder(new Writer(Infinity), { sharing, overlaps: new Overlaps(), ...common })
+    .encode(state)
+    .finish();
   if (!sharing.hasRepeats) return bytes;
   const tags = new Tags();
   Array.from(sharing.number(tags));
-  return new Encoder(new Writer(Infinity), { sharing: tags, isChecked: true, ...common }).encode(state).finish();
+  return new Encoder(new Writer(Infinity), { sharing: tags, isChecked: true, ...common })
+    .encode(state)
+    .finish();
 };

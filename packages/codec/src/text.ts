@@ -82,7 +82,8 @@ const readAscii = (bytes: Uint8Array, start: number, end: number): string | unde
   const slot = hash & (recent.length - 1);
   const known = recent[slot]!;
   let isSame = known.length === length;
-  for (let index = 0; isSame && index < length; index++) isSame = known.charCodeAt(index) === bytes[start + index];
+  for (let index = 0; isSame && index < length; index++)
+    isSame = known.charCodeAt(index) === bytes[start + index];
   if (isSame) return known;
   const units = unitsByLength[length]!;
   for (let index = 0; index < length; index++) units[index] = bytes[start + index]!;

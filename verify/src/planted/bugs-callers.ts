@@ -44,8 +44,8 @@ export const callerBugs = {
   }),
   'view-of-another': bug('callers', 'a view runs for another subject', inMemory, {
     file: machine('strict/strict-rules'),
-    find: 'withCaller({ ...context }, caller)',
-    replace: "withCaller({ ...context }, caller && encodeValue({ subject: 'ann' }))",
+    find: 'cursor: context.cursor }, caller)',
+    replace: "cursor: context.cursor }, caller && encodeValue({ subject: 'ann' }))",
   }),
 
   // A2

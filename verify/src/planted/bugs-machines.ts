@@ -24,8 +24,8 @@ export const machineBugs = {
     change: [
       {
         file: machine('replica/validate'),
-        find: 'return encodeValue(result.value,',
-        replace: 'return encodeValue(value,',
+        find: 'return encodePooled(result.value,',
+        replace: 'return encodePooled(value,',
       },
     ],
     detectors: [probe('schema')],

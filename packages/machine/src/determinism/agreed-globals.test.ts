@@ -5,9 +5,10 @@ import { SeededRandom } from './seeded-random.ts';
 
 const NOW_MS = 1_000_000_000_000;
 const generator = (stream = 'globals') => new SeededRandom(Uint8Array.of(1, 2, 3), stream);
+const always = (random) => () => random;
 const clone = ((...given: unknown[]) => ['cloned', ...given]) as typeof structuredClone;
 const agreed = <T>(body: () => T): T =>
-  withAgreedGlobals({ nowMs: NOW_MS, random: generator() }, clone, body);
+  withAgreedGlobals({ nowMs: NOW_MS, random: always(generator()) }, clone, body);
 
 const globals = (): unknown[] => [
   Date,
@@ -81,7 +82,8 @@ test('subclasses work, wherever they were declared', () => {
 test('an inner call has its own values, and the outer one goes on afterwards', () => {
   const before = globals();
   const draw = () => [Date.now(), Math.random(), structuredClone(0)];
-  const inner = () => withAgreedGlobals({ nowMs: 7, random: generator('inner') }, (value) => value, draw);
+  const inner = () =>
+    withAgreedGlobals({ nowMs: 7, random: always(generator('inner')) }, (value) => value, draw);
   const twin = generator();
   expect(agreed(() => [draw(), inner(), draw()])).toEqual([
     [NOW_MS, twin.next(), ['cloned', 0]],
@@ -93,7 +95,7 @@ test('an inner call has its own values, and the outer one goes on afterwards', (
 
 test('a kept reference gives real values afterwards, and agreed ones in the next call', () => {
   const random = generator();
-  const kept = withAgreedGlobals({ nowMs: 7, random }, clone, () => ({
+  const kept = withAgreedGlobals({ nowMs: 7, random: () => random }, clone, () => ({
     Date,
     now: Date.now,
     random: Math.random,

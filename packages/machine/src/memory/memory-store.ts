@@ -196,7 +196,8 @@ export class MemoryStore implements Store {
   deleteRepliesBelow(id: string, number: number): number {
     const replies = this.#replies(id);
     let [count, bytes] = [0, 0];
-    for (; (replies[count]?.[0] ?? Infinity) < number; count++) bytes += (replies[count] as ReplyRow)[2].length;
+    for (; (replies[count]?.[0] ?? Infinity) < number; count++)
+      bytes += (replies[count] as ReplyRow)[2].length;
     replies.splice(0, count);
     return bytes;
   }

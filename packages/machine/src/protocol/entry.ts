@@ -103,7 +103,10 @@ export const commandsOf = (entry: Entry | undefined): readonly CommandEntry[] =>
 };
 
 /** Undefined if the bytes are no value. Any other error is this replica's own, and must not become a verdict. */
-export const decoded = (bytes: Uint8Array, options?: { views: boolean }): { readonly value: unknown } | undefined => {
+export const decoded = (
+  bytes: Uint8Array,
+  options?: { views: boolean },
+): { readonly value: unknown } | undefined => {
   try {
     return { value: decodeValue(bytes, options) };
   } catch (error) {

@@ -44,6 +44,14 @@ test('entries', () => {
   expect(values.map(decodeEntry)).toEqual(all);
 });
 
+test('the bytes of an entry that may be stored share no memory with it', () => {
+  const effects = [[1, 'id', Uint8Array.of(7)]];
+  const value = encodeEntry({ kind: 'performed', version: 1, effects }, random);
+  const entry = decodeEntry(value);
+  value.fill(0);
+  expect(entry.effects).toEqual(effects);
+});
+
 test('a snapshot, which loaded and continued equals the replay', async () => {
   const [replayed, loaded] = [executed(new MemoryList()), new MemoryList()];
   for await (const piece of replayed.beginSnapshot().bytes) expect(hex(piece)).toMatchSnapshot();

@@ -139,6 +139,17 @@ test.each([
 });
 
 describe('over HTTP', () => {
+  test('no request leaves anything behind for the next', async () => {
+    const { url } = await serve();
+    const at = `${url}/machines/1/mirror`;
+    const statuses = [];
+    for (const body of ['\uFEFF1', Buffer.from('"é"').subarray(0, 2), '\uFEFF1', '\uFEFF1'])
+      statuses.push((await ask(at, {}, body))[0]);
+    expect(statuses).toEqual([200, 400, 200, 200]);
+    for (const host of ['rebound.example', 'rebound.example'])
+      expect((await ask(at, { host }, '1'))[0]).toBe(403);
+  });
+
   test('keeps what JSON lacks, and tells rejections from errors', async () => {
     const { url, node } = await serve();
     const at = `${url}/machines/1`;
