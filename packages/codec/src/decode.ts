@@ -160,15 +160,19 @@ const decode = (bytes: Uint8Array, shared?: unknown[], makesViews = false): unkn
   return item;
 };
 
+// Two signatures, since `list.map(decodeValue)` would not compile with an optional parameter.
+/** With `views`, a `Uint8Array` in the result may be a view of `bytes`, which is faster than a copy. */
+export function decodeValue(bytes: Uint8Array, options: { views?: boolean } | undefined): unknown;
 /**
- * Decodes what `encodeValue` or a CBOR library of another language wrote. The caller bounds the length of `bytes`. The
- * result shares no memory with them, unless you set `views`: then a `Uint8Array` in it may be a view of `bytes`, which is
- * faster than a copy.
+ * Decodes what `encodeValue` or a CBOR library of another language wrote. The result shares no memory with the bytes.
+ * The caller bounds their length.
  *
  * @throws GaiosError `NOT_DECODABLE` with `facts.offset`; `VALUE_TOO_LARGE` beyond `VALUE_DEPTH_MAX` levels.
  */
-export const decodeValue = (bytes: Uint8Array, options?: { views?: boolean }): unknown =>
-  decode(bytes, undefined, options?.views === true);
+export function decodeValue(bytes: Uint8Array): unknown;
+export function decodeValue(bytes: Uint8Array, options?: { views?: boolean }): unknown {
+  return decode(bytes, undefined, options?.views === true);
+}
 
 /**
  * Decodes what `encodeState` wrote, at any depth and with its shared objects and cycles.
