@@ -92,7 +92,7 @@ export const view = async (
     for (;;) {
       const pending = allowed(machine, request, left, options.guard);
       const checked = isThenable(pending) ? await pending : pending;
-      const reply = (await machine.read(left(), new Query(machine, request, checked))).result as Reply;
+      const reply = (await machine.read(left(), queryOf(machine, request, checked))).result as Reply;
       if (reply.status !== 'early' || request.checkedBy !== undefined) return reply;
     }
   } catch (error) {
@@ -239,26 +239,20 @@ const confirmSession = async (
   if (gid !== machine.group.gid) throw new GaiosError('FOREIGN_SESSION', undefined, { facts: machine.facts });
 };
 
-class Query implements ViewQuery {
-  readonly name: string;
-  readonly caller: Uint8Array | undefined;
-  readonly argument: Uint8Array;
-  readonly version: number;
-  readonly #machine: ServedMachine;
-
-  constructor(machine: ServedMachine, { name, caller }: CallRequest, { definition, argument }: Checked) {
-    this.name = name;
-    this.caller = caller;
-    this.argument = argument;
-    this.version = definition.version;
-    this.#machine = machine;
-  }
-
-  /** It is read when the query runs, since a node that has just joined does not know it before. */
-  get gid(): number {
-    return this.#machine.group.gid;
-  }
-}
+/** The gid is read when the query runs, since a node that has just joined does not know it before. */
+const queryOf = (
+  { group }: ServedMachine,
+  { name, caller }: CallRequest,
+  { definition, argument }: Checked,
+): ViewQuery => ({
+  name,
+  caller,
+  argument,
+  version: definition.version,
+  get gid() {
+    return group.gid;
+  },
+});
 
 /** A user's schema may never answer. */
 const bounded = <T>({ shared }: ServedMachine, promise: Promise<T>, options: AttemptOptions): Promise<T> =>
