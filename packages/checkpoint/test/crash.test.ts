@@ -27,9 +27,11 @@ const race = async (volume: MemoryVolume, act: () => Promise<unknown>): Promise<
   return state.crashed;
 };
 
-/** Opens the store as a start does, and checks that all listed checkpoints are intact and no side folder is left. */
+/** Opens the store as a start does, and checks that all checkpoints are intact and no side folder is left. */
 const found = async (volume: MemoryVolume): Promise<number[]> => {
-  const store = await openStore(volume);
+  const onDamaged = jest.fn();
+  const store = await openStore(volume, undefined, onDamaged);
+  expect(onDamaged).not.toHaveBeenCalled();
   for (const checkpoint of store.list(GROUP)) await store.verify(checkpoint);
   expect(volume.paths().filter((path) => /\/\.(making|gone)/.test(path))).toEqual([]);
   return store.list(GROUP).map(({ manifest }) => manifest.instanceId);
@@ -66,6 +68,26 @@ describe('a crash', () => {
     );
     expect(operations).toBeGreaterThan(20);
     expect([...seen].toSorted()).toEqual(['100', '100,200']);
+  });
+
+  test('while a group is removed leaves no part of a checkpoint, and none without the mark that it differs', async () => {
+    const seen = new Set<string>();
+    for (let seed = 1; seed <= 10; seed++) {
+      for (let operation = 1, crashed = true; crashed; operation++) {
+        const volume = new MemoryVolume({ seed });
+        const store = await openStore(volume);
+        await writeCheckpoint(store, 100, older);
+        await writeCheckpoint(store, 200, newer);
+        await store.setDiffersAt(GROUP, 150);
+        volume.crashAt = volume.operations + operation;
+        crashed = await race(volume, () => store.removeGroup(GROUP));
+        if (!crashed) volume.crash();
+        const left = await found(volume);
+        const differsAt = (await openStore(volume)).differsAt(GROUP);
+        seen.add(left.length === 0 ? 'none' : `${left.join()} differ at ${differsAt}`);
+      }
+    }
+    expect([...seen].toSorted()).toEqual(['100,200 differ at 150', '200 differ at 150', 'none']);
   });
 
   test('does not remove the folder of a group, even if the first attempt to sync its name failed', async () => {

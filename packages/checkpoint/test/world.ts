@@ -59,9 +59,13 @@ export interface TestFile {
   readonly bytes: Uint8Array;
 }
 
-export const openStore = (volume: MemoryVolume, keep?: number): Promise<CheckpointStore> =>
+export const openStore = (
+  volume: MemoryVolume,
+  keep?: number,
+  onDamaged: (groupIdx: number, id: string) => void = () => {},
+): Promise<CheckpointStore> =>
   CheckpointStore.open(
-    { files: volume.open(), codec: manifestCodec },
+    { files: volume.open(), codec: manifestCodec, onDamaged },
     { root: ROOT, ...(keep !== undefined && { keep }) },
   );
 

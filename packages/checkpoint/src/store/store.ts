@@ -300,7 +300,12 @@ export class CheckpointStore {
     await this.#adopting;
     this.#groups.delete(groupIdx);
     await this.#afterRemovals(async () => {
-      await this.files.remove(this.groupFolder(groupIdx));
+      const folder = this.groupFolder(groupIdx);
+      // A crash may leave any part of a folder that is being removed, so the checkpoints lose their names first.
+      for (const name of await this.files.list(folder)) {
+        if (isCheckpointId(name)) await this.#removeFolder(join(folder, name));
+      }
+      await this.files.remove(folder);
       await this.files.syncFolder(this.#root);
     });
   }
