@@ -172,6 +172,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
       group: this,
       replica,
       driver,
+      gate: shared.proposalGate,
       limits: tuning,
       deadlines,
       telemetry,

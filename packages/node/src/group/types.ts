@@ -19,6 +19,7 @@ import type { PeerLiveness } from '../peers/liveness.ts';
 import type { LeaseClock } from '../peers/lease-clock.ts';
 import type { Tuning } from '../api/tuning.ts';
 import type { PeerSender } from '../peers/peer-sender.ts';
+import type { ProposalGate } from '../requests/proposal-gate.ts';
 import type { SlowProposals } from '../requests/slow-proposals.ts';
 
 /** A group as driver/ sees it: its turns, its deadline, the inputs of its replica, and its durable effects. */
@@ -58,6 +59,7 @@ export interface GroupListener {
 export interface GroupShared extends NodeContext {
   readonly driver: Driver;
   readonly coalescing: Coalescing;
+  readonly proposalGate: ProposalGate;
   /** Undefined: there is neither a logger nor metrics, and proposals are not timed. */
   readonly slowProposals: SlowProposals | undefined;
   /** How many groups run on this node. */

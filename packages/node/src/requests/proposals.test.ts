@@ -8,6 +8,7 @@ import type { ProposalRequest } from '@gaios/core';
 import type { NodeEvents, ProposeOptions } from '../api/types.ts';
 import { Deadlines } from '../util/deadlines.ts';
 import { Overload } from './overload.ts';
+import { ProposalGate } from './proposal-gate.ts';
 import { Proposals } from './proposals.ts';
 import { Telemetry } from '../api/telemetry.ts';
 
@@ -51,12 +52,14 @@ beforeEach(() => {
     () => {},
   );
   const telemetry = new Telemetry(new EventEmitter<NodeEvents>(), clock);
+  const deadlines = new Deadlines(clock);
   proposals = new Proposals({
+    gate: new ProposalGate({ clock, deadlines, tuning: { announceDelayMs: 5 } }),
     group,
     replica,
     driver,
     limits,
-    deadlines: new Deadlines(clock),
+    deadlines,
     overload,
     telemetry,
   });

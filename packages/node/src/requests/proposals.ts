@@ -24,6 +24,7 @@ import type { GuardedReplica } from '../driver/guarded-replica.ts';
 import type { GroupView } from './group-view.ts';
 import type { WhyNoLeader } from './no-leader.ts';
 import type { Overload } from './overload.ts';
+import type { ProposalGate } from './proposal-gate.ts';
 import { ChosenTimes, type SlowProposals } from './slow-proposals.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 
@@ -38,6 +39,7 @@ export interface ProposalsParts {
   readonly group: Pick<GroupView, 'groupIdx' | 'view' | 'executor' | 'leadership' | 'whyNoLeader' | 'stall'>;
   readonly replica: Pick<GuardedReplica, 'propose' | 'giveUp' | 'isQueued'>;
   readonly driver: Pick<Driver, 'begin' | 'nowMs'>;
+  readonly gate: ProposalGate;
   readonly limits: ProposalLimits;
   readonly deadlines: Deadlines;
   readonly overload: Overload;
@@ -49,7 +51,7 @@ export interface ProposalsParts {
 
 /** One call of `propose` or `batchPropose`. */
 export class PendingProposal {
-  /** 0: the call waits for room and was not passed to the replica yet. */
+  /** 0: the call waits for room or at the gate, and was not passed to the replica yet. */
   firstSeq = 0;
   /** When it left the queue, if calls are timed. */
   sentMs = Infinity;
@@ -120,6 +122,8 @@ export class Proposals implements Due, WaitingProposals {
   readonly #parts: ProposalsParts;
   /** The calls that were passed to the replica, by seq. Some of them have ended (util/lists.ts). */
   #handed: readonly PendingProposal[] = NONE;
+  /** The calls that have room, and wait at the gate. Some of them have ended. */
+  #gated: PendingProposal[] = [];
   #pending = 0;
   readonly #waiting = new Set<PendingProposal>();
   #count = 0;
@@ -135,7 +139,7 @@ export class Proposals implements Due, WaitingProposals {
     this.#parts = parts;
   }
 
-  /** Proposals (not calls) that were passed to the replica and have not ended. */
+  /** Proposals (not calls) that have got room and have not ended. */
   get pending(): number {
     return this.#pending;
   }
@@ -164,7 +168,7 @@ export class Proposals implements Due, WaitingProposals {
     if (pending.isBackground) this.#background++;
     if (this.heapIndex < 0 || pending.dueMs < this.dueMs) this.#parts.deadlines.set(this, pending.dueMs);
     signal?.addEventListener('abort', pending, { once: true });
-    if (hasRoom) this.#hand(pending);
+    if (hasRoom) this.#admit(pending);
     else {
       this.#waiting.add(pending);
       // The overload rate refused the call although there is room. With no other call under way, nothing else would
@@ -209,7 +213,8 @@ export class Proposals implements Due, WaitingProposals {
 
   /** These instances can be executed now. */
   chosen(instances: readonly ChosenInstance[]): void {
-    const { slowProposals, group, clock } = this.#parts;
+    const { slowProposals, group, clock, gate } = this.#parts;
+    gate.chosen(group.groupIdx);
     if (slowProposals === undefined || this.#count === 0) return;
     this.#chosenTimes ??= new ChosenTimes();
     this.#chosenTimes.chosen(
@@ -257,12 +262,12 @@ export class Proposals implements Due, WaitingProposals {
   /** This node has executed the change that took the binding from its disk. No leader serves the calls that are left. */
   bindingLost(): void {
     // Ending a call admits those that wait for room.
-    while (this.#count > 0) for (const pending of this.#handed.filter(isLive)) this.#unbound(pending);
+    while (this.#count > 0) for (const pending of this.#admitted()) this.#unbound(pending);
   }
 
   onDue(nowMs: number): void {
     let nextMs = Infinity;
-    for (const pending of [...this.#waiting, ...this.#handed.filter(isLive)]) {
+    for (const pending of [...this.#waiting, ...this.#admitted()]) {
       if (pending.dueMs <= nowMs) this.#expire(pending);
       else nextMs = Math.min(nextMs, pending.dueMs);
     }
@@ -278,7 +283,7 @@ export class Proposals implements Due, WaitingProposals {
   endAll(code: ErrorCode, cause?: unknown): void {
     this.#ended = true;
     for (const pending of this.#waiting) this.#giveUp(pending, code, {}, cause);
-    for (const pending of this.#handed.filter(isLive)) this.#giveUp(pending, code, {}, cause);
+    for (const pending of this.#admitted()) this.#giveUp(pending, code, {}, cause);
     this.#parts.deadlines.remove(this);
   }
 
@@ -301,14 +306,39 @@ export class Proposals implements Due, WaitingProposals {
     return count <= maxPending && this.#bytes + pending.bytes <= pendingBytesMax;
   }
 
-  #hand(pending: PendingProposal): void {
+  #admit(pending: PendingProposal): void {
+    const { gate } = this.#parts;
     this.#count++;
     this.#bytes += pending.bytes;
-    const firstSeq = this.#parts.replica.propose(pending.requests);
-    pending.firstSeq = firstSeq;
-    if (firstSeq === 0) return this.#giveUp(pending, 'GROUP_STOPPED', {});
-    this.#handed = appended(this.#handed, pending);
     this.#pending += pending.left;
+    if (!gate.isClosed && this.#gated.length === 0) this.#hand(pending);
+    else if (this.#gated.push(pending) === 1) gate.wait(this.#gateOpened);
+  }
+
+  readonly #gateOpened = (): void => {
+    // The list stays until all are handed, so that a call which is admitted meanwhile comes behind them.
+    for (const pending of this.#gated) if (isLive(pending)) this.#hand(pending);
+    this.#gated = [];
+  };
+
+  #hand(pending: PendingProposal): void {
+    const { replica, group, gate } = this.#parts;
+    const firstSeq = replica.propose(pending.requests);
+    if (firstSeq === 0) return this.#stopped(pending);
+    pending.firstSeq = firstSeq;
+    this.#handed = appended(this.#handed, pending);
+    gate.proposed(group.groupIdx);
+  }
+
+  /** If the replica broke at this call, `endAll` may have ended it already. */
+  #stopped(pending: PendingProposal): void {
+    if (isLive(pending)) this.#giveUp(pending, 'GROUP_STOPPED', {});
+  }
+
+  /** The calls that have got room, and have not ended. */
+  #admitted(): PendingProposal[] {
+    const gated = this.#gated.filter(({ firstSeq }) => firstSeq === 0);
+    return [...this.#handed, ...gated].filter(isLive);
   }
 
   #find(seq: number): PendingProposal | undefined {
@@ -323,7 +353,7 @@ export class Proposals implements Due, WaitingProposals {
     for (const pending of this.#waiting) {
       if (!this.#hasRoom(pending)) return;
       this.#waiting.delete(pending);
-      this.#hand(pending);
+      this.#admit(pending);
     }
   }
 
@@ -397,7 +427,7 @@ export class Proposals implements Due, WaitingProposals {
     if (this.#waiting.size > 0 && this.#waiting.delete(pending)) return;
     this.#count--;
     this.#bytes -= pending.bytes;
-    if (pending.firstSeq > 0) this.#pending -= pending.left;
+    this.#pending -= pending.left;
     pending.left = 0;
     this.#handed = withoutEnded(this.#handed, this.#count, isLive);
   }

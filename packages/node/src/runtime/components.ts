@@ -11,6 +11,7 @@ import type { Balancer } from '../leadership/balancer.ts';
 import type { Elections } from '../leadership/elections.ts';
 import type { MachineHost } from '../machines/host.ts';
 import type { Peers } from '../peers/peers.ts';
+import type { ProposalGate } from '../requests/proposal-gate.ts';
 import type { SlowProposals } from '../requests/slow-proposals.ts';
 
 export interface Components {
@@ -19,6 +20,7 @@ export interface Components {
   readonly groups: GroupTable;
   readonly driver: Driver;
   readonly coalescing: Coalescing;
+  readonly proposalGate: ProposalGate;
   /** Undefined: there is neither a logger nor metrics, and proposals are not timed. */
   readonly slowProposals: SlowProposals | undefined;
   readonly peers: Peers;

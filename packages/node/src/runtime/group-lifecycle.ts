@@ -51,7 +51,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
 
   /** The directory, the checkpoints and the machines need not be there yet. */
   constructor(components: Components, shutdown: Shutdown, user: GroupCallbacks, disk: StoredGroups) {
-    const { node, groups, driver, coalescing, slowProposals, peers } = components;
+    const { node, groups, driver, coalescing, proposalGate, slowProposals, peers } = components;
     const zero = disk.stored.get(0);
     this.masterChanged = user.masterChanged;
     this.membershipChanged = user.membershipChanged;
@@ -73,6 +73,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
       telemetry: node.telemetry,
       driver,
       coalescing,
+      proposalGate,
       slowProposals,
       liveness: peers.liveness,
       sender: peers.sender,

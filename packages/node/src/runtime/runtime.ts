@@ -24,6 +24,7 @@ import { movedLines, replacedLine, whyRemoved } from '../peers/notices.ts';
 import { Peers, type PeersHost } from '../peers/peers.ts';
 import { initialMembers } from '../recovery/bootstrap.ts';
 import { memberMismatch } from '../recovery/stored-state.ts';
+import { ProposalGate } from '../requests/proposal-gate.ts';
 import { SlowProposals } from '../requests/slow-proposals.ts';
 import type { Components } from './components.ts';
 import { GroupLifecycle, type GroupCallbacks, type StoredGroups } from './group-lifecycle.ts';
@@ -47,6 +48,7 @@ export class Runtime implements Components, PeersHost {
   readonly groups = new GroupTable();
   readonly driver: Driver;
   readonly coalescing: Coalescing;
+  readonly proposalGate: ProposalGate;
   readonly slowProposals: SlowProposals | undefined;
   readonly peers: Peers;
   readonly elections: Elections;
@@ -74,6 +76,7 @@ export class Runtime implements Components, PeersHost {
     const isWatched = telemetry.logs || telemetry.measures;
     const slow = isWatched ? new SlowProposals(node, () => commits.underWaySinceMs) : undefined;
     this.slowProposals = slow;
+    this.proposalGate = new ProposalGate({ clock, deadlines: node.deadlines, tuning });
     const commits: GroupCommit = new GroupCommit({
       storage,
       clock,
@@ -177,6 +180,7 @@ export class Runtime implements Components, PeersHost {
   }
 
   flush(): void {
+    this.proposalGate.open();
     this.driver.flushSoon();
   }
 
@@ -260,6 +264,7 @@ export class Runtime implements Components, PeersHost {
     this.peers.leaseClock.arrived();
     this.peers.liveness.observe(nowMs);
     this.slowProposals?.turned(nowMs, this.ports.clock.monotonicMs());
+    this.proposalGate.turnEnded();
     this.#shutdown.check();
   }
 

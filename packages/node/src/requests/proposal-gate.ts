@@ -1,0 +1,101 @@
+/**
+ * Group commit across groups. When many groups have proposed in one turn, further calls wait until each of these groups
+ * has had a value chosen. They then go out together with the next calls of those who were answered. Otherwise, callers
+ * that fall out of step stay so: each call is a second instance in flight, which shares no message (driver/coalescing.ts).
+ *
+ * The gate only delays calls, and never for long. It does not wait for state machines, for a slow network, or for a group
+ * that takes much longer than the first. After a wait in vain, it stays open until a whole round has been quick again.
+ */
+
+import type { Clock } from '@gaios/sm-base';
+import type { Tuning } from '../api/tuning.ts';
+import type { Deadlines, Due } from '../util/deadlines.ts';
+
+/** With fewer groups in a turn, sharing saves too little to be worth a wait. */
+const GROUPS_MIN = 8;
+/** How long the first group may take. If it takes longer, the network or the disks limit the rate, and not the CPU. */
+const FIRST_MAX_MS = 10;
+/** How many times as long as the first group the last may take. Those that other nodes lead take several times as long. */
+const SLOWER_MAX = 5;
+
+export interface ProposalGateParts {
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly deadlines: Deadlines;
+  /** With an `announceDelayMs` of 0, everything is sent at once. */
+  readonly tuning: Pick<Tuning, 'announceDelayMs'>;
+}
+
+/** The round of consensus that follows a turn in which many groups have proposed. */
+interface Round {
+  readonly startMs: number;
+  readonly groupCount: number;
+  /** The groups that have had nothing chosen yet. */
+  readonly awaited: Set<number>;
+}
+
+export class ProposalGate implements Due {
+  dueMs = Infinity;
+  heapIndex = -1;
+  readonly #parts: ProposalGateParts;
+  readonly #waiting: (() => void)[] = [];
+  /** The groups that have proposed in this turn. */
+  #proposing = new Set<number>();
+  #round: Round | undefined;
+  /** Whether the last round ended in time. */
+  #wasQuick = false;
+
+  constructor(parts: ProposalGateParts) {
+    this.#parts = parts;
+  }
+
+  get isClosed(): boolean {
+    return this.#round !== undefined && this.#wasQuick;
+  }
+
+  /** Calls back once, when the gate opens. */
+  wait(opened: () => void): void {
+    this.#waiting.push(opened);
+  }
+
+  proposed(groupIdx: number): void {
+    if (this.#round === undefined) this.#proposing.add(groupIdx);
+  }
+
+  chosen(groupIdx: number): void {
+    if (this.#round === undefined) return;
+    const { startMs, groupCount, awaited } = this.#round;
+    const isFirst = awaited.size === groupCount;
+    if (!awaited.delete(groupIdx) || !isFirst) return;
+    const { clock, deadlines } = this.#parts;
+    deadlines.set(this, startMs + SLOWER_MAX * Math.min(clock.monotonicMs() - startMs, FIRST_MAX_MS));
+  }
+
+  turnEnded(): void {
+    if (this.#round?.awaited.size === 0) {
+      this.#wasQuick = true;
+      this.open();
+    } else if (this.#proposing.size >= GROUPS_MIN && this.#parts.tuning.announceDelayMs > 0)
+      this.#beginRound();
+    else if (this.#proposing.size > 0) this.#proposing.clear();
+  }
+
+  onDue(): void {
+    this.#wasQuick = false;
+    this.open();
+  }
+
+  open(): void {
+    if (this.#round === undefined) return;
+    this.#round = undefined;
+    this.#parts.deadlines.remove(this);
+    for (const opened of this.#waiting.splice(0)) opened();
+  }
+
+  #beginRound(): void {
+    const { clock, deadlines } = this.#parts;
+    const startMs = clock.monotonicMs();
+    this.#round = { startMs, groupCount: this.#proposing.size, awaited: this.#proposing };
+    this.#proposing = new Set();
+    deadlines.set(this, startMs + FIRST_MAX_MS);
+  }
+}
