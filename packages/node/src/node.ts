@@ -333,8 +333,9 @@ export class Node extends GuardedEmitter implements NodeApi {
 
   /**
    * Starts the proposals and reads made so far as soon as the calling code has returned. Without this, the node first
-   * gathers calls until the next `setImmediate`. It is for services that have gathered their calls themselves, and only
-   * affects speed. A second flush in the same round of the event loop has no effect. Never throws.
+   * gathers calls until the next `setImmediate`, or longer if many groups are busy. It is for services that have gathered
+   * their calls themselves, and only affects speed. After a second flush in the same round of the event loop, the calls
+   * start at the next `setImmediate`. Never throws.
    */
   flush(): void {
     this.#runtime.flush();

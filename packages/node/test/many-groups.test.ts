@@ -141,6 +141,26 @@ test('calls that wait keep their order, and those that are given up never run', 
   expect(machines[OTHER].log).toEqual(['x', 'a', 'b', 'c']);
 });
 
+test('a later handover does not overtake a call with ifMasterVersion, and that call overtakes no other', async () => {
+  await start();
+  const first = round();
+  await cluster.advance(1);
+  const ifMasterVersion = node.getMasterWithVersion(OTHER).version;
+  const calls = [propose(OTHER, 'held'), propose(OTHER, 'fenced', { ifMasterVersion })];
+  await cluster.advance(1);
+  await cluster.complete(Promise.all([first, ...calls, node.transferMaster(OTHER, 2)]));
+  expect(machines[OTHER].log).toEqual(['x', 'held', 'fenced']);
+});
+
+test('groups with a batchDelayMs neither wait nor are awaited', async () => {
+  await start();
+  node.setBatchDelayMs(OTHER, 2);
+  expect(await lateCallMs()).toBe(2 + 4);
+  node.setBatchDelayMs(OTHER, 0);
+  node.setBatchDelayMs(3, 2);
+  expect(await lateCallMs()).toBe(4);
+});
+
 test('calls that wait count as pending', async () => {
   await start({ maxPending: 2 });
   const first = round();

@@ -12,7 +12,13 @@ import { ProposalGate } from './proposal-gate.ts';
 import { Proposals } from './proposals.ts';
 import { Telemetry } from '../api/telemetry.ts';
 
-const limits = { timeoutMs: 1_000, maxPending: 1_000, pendingBytesMax: 1e6, maxWaitingForRoom: 0 };
+const limits = {
+  timeoutMs: 1_000,
+  maxPending: 1_000,
+  pendingBytesMax: 1e6,
+  maxWaitingForRoom: 0,
+  batchDelayMs: 0,
+};
 
 let clock: VirtualClock;
 let proposals: Proposals;

@@ -33,6 +33,7 @@ export interface ProposalLimits {
   maxPending: number;
   readonly pendingBytesMax: number;
   readonly maxWaitingForRoom: number;
+  readonly batchDelayMs: number;
 }
 
 export interface ProposalsParts {
@@ -67,6 +68,8 @@ export class PendingProposal {
   readonly signal: AbortSignal | undefined;
   readonly confirmation: Confirmation | undefined;
   readonly isBackground: boolean;
+  /** It has `ifMasterVersion`, so it would fail if a later handover overtook it. */
+  readonly isFenced: boolean;
   resolve!: (results: unknown) => void;
   reject!: (error: GaiosError) => void;
   readonly #owner: Proposals;
@@ -85,6 +88,7 @@ export class PendingProposal {
     this.signal = call.options.signal;
     this.confirmation = call.confirmation;
     this.isBackground = call.isBackground === true;
+    this.isFenced = call.options.ifMasterVersion !== undefined;
   }
 
   waitsFor(seq: number): boolean {
@@ -307,27 +311,31 @@ export class Proposals implements Due, WaitingProposals {
   }
 
   #admit(pending: PendingProposal): void {
-    const { gate } = this.#parts;
+    const { gate, limits } = this.#parts;
     this.#count++;
     this.#bytes += pending.bytes;
     this.#pending += pending.left;
-    if (!gate.isClosed && this.#gated.length === 0) this.#hand(pending);
-    else if (this.#gated.push(pending) === 1) gate.wait(this.#gateOpened);
+    // With a delay, the group gathers its own batches, and shares no messages.
+    const waits = gate.isClosed && !pending.isFenced && limits.batchDelayMs === 0;
+    if (!waits && this.#gated.length === 0) return this.#hand(pending);
+    this.#gated.push(pending);
+    if (!waits) this.#handGated();
+    else if (this.#gated.length === 1) gate.wait(this.#handGated);
   }
 
-  readonly #gateOpened = (): void => {
+  readonly #handGated = (): void => {
     // The list stays until all are handed, so that a call which is admitted meanwhile comes behind them.
-    for (const pending of this.#gated) if (isLive(pending)) this.#hand(pending);
+    for (const pending of this.#gated) if (isGated(pending)) this.#hand(pending);
     this.#gated = [];
   };
 
   #hand(pending: PendingProposal): void {
-    const { replica, group, gate } = this.#parts;
+    const { replica, group, gate, limits } = this.#parts;
     const firstSeq = replica.propose(pending.requests);
     if (firstSeq === 0) return this.#stopped(pending);
     pending.firstSeq = firstSeq;
     this.#handed = appended(this.#handed, pending);
-    gate.proposed(group.groupIdx);
+    if (limits.batchDelayMs === 0) gate.proposed(group.groupIdx);
   }
 
   /** If the replica broke at this call, `endAll` may have ended it already. */
@@ -337,8 +345,7 @@ export class Proposals implements Due, WaitingProposals {
 
   /** The calls that have got room, and have not ended. */
   #admitted(): PendingProposal[] {
-    const gated = this.#gated.filter(({ firstSeq }) => firstSeq === 0);
-    return [...this.#handed, ...gated].filter(isLive);
+    return [...this.#handed.filter(isLive), ...this.#gated.filter(isGated)];
   }
 
   #find(seq: number): PendingProposal | undefined {
@@ -468,6 +475,8 @@ const handBack = (context: SMCtx, result: unknown): void => {
 };
 
 const isLive = ({ left }: PendingProposal): boolean => left > 0;
+
+const isGated = (pending: PendingProposal): boolean => isLive(pending) && pending.firstSeq === 0;
 
 /** The index of the first call that begins after this seq. */
 const indexAfter = (calls: readonly PendingProposal[], seq: number): number => {
