@@ -56,12 +56,12 @@ const lead = async (groupIdx: number, nodeId: number): Promise<void> => {
 };
 
 /** Begins a round, and makes a call 1 ms later. Returns how long the call took. */
-const lateCallMs = async ({ groups = GROUPS, then = () => {} } = {}): Promise<number> => {
+const lateCallMs = async ({ groups = GROUPS, meanwhile = () => {} } = {}): Promise<number> => {
   round(groups).catch(() => {});
   await cluster.advance(1);
   const startMs = cluster.clock.monotonicMs();
   const ended = propose(OTHER).then(() => cluster.clock.monotonicMs() - startMs);
-  then();
+  meanwhile();
   const ms = await cluster.complete(ended);
   await cluster.advance(200);
   return ms;
@@ -92,7 +92,7 @@ test('a call waits for the round of eight groups, and not for that of seven', as
 
 test('nothing waits after flush, or with an announceDelayMs of 0', async () => {
   await start();
-  expect(await lateCallMs({ then: () => node.flush() })).toBe(4);
+  expect(await lateCallMs({ meanwhile: () => node.flush() })).toBe(4);
   await cluster.close();
   await start({ announceDelayMs: 0 });
   expect(await lateCallMs()).toBe(4);
