@@ -254,6 +254,63 @@ describe('a refused change has no effect', () => {
   });
 });
 
+describe('a change that fails halfway', () => {
+  const learning = configuration([...voters(1, 2, 3), member(4, 'learner')], undefined, 6);
+  /** `prepare` is done, and `enterJoint` is proposed. */
+  const halfway = (more: Partial<ChangerOptions> = {}): MembershipChanger => {
+    const one = changer({ operation: replace }, more);
+    one.configured(three);
+    one.facts(factsOf([1, 2, 3, 4]));
+    one.configured(learning);
+    return one;
+  };
+  const failed = (code) => ({ kind: 'failed', error: new GaiosError(code) }) as const;
+  const other = configuration(voters(1, 2), undefined, 9);
+
+  test.each([
+    ['TIMEOUT', (one) => one.tick(100)],
+    ['ABORTED', (one) => one.cancel(new GaiosError('ABORTED'))],
+    ['CLOSED', (one) => one.cancel(new GaiosError('CLOSED'))],
+    ['NOT_A_MEMBER', (one) => one.proposed(6, failed('NOT_A_MEMBER'))],
+    ['VERSION_CONFLICT', (one) => one.configured(other, true)],
+  ])('with %s lists the step that is done, and the one that may be', (code, interrupt) => {
+    const one = halfway();
+    interrupt(one);
+    expect(one.take().outcome).toMatchObject({
+      error: { code, facts: { done: ['prepare'], unsure: ['enterJoint'] } },
+    });
+  });
+
+  test('is unsure of a step whose proposal has timed out, and is not repeated yet', () => {
+    const one = halfway();
+    one.proposed(6, failed('TIMEOUT'));
+    one.facts(factsOf([1, 2, 3]));
+    one.tick(20);
+    one.facts({ ...factsOf([]), configuration: other });
+    expect(one.take().outcome).toMatchObject({ error: { facts: { unsure: ['enterJoint'] } } });
+  });
+
+  test.each([
+    ['another change came first', (one) => one.configured(other)],
+    ['it changed nothing', (one) => one.proposed(6, { kind: 'executed' })],
+  ])('is sure that a step is not done if %s', (_, interrupt) => {
+    const one = halfway();
+    interrupt(one);
+    expect(one.take().outcome).toMatchObject({ error: { facts: { done: ['prepare'], unsure: [] } } });
+  });
+
+  test('keeps the message, facts and cause of a late refusal', () => {
+    const cause = new Error('why');
+    const checkMembers = (members) => {
+      if (members.every(({ nodeId }) => nodeId !== 3))
+        throw new GaiosError('LAST_VOTER', 'node 3 is needed', { facts: { groups: [7] }, cause });
+    };
+    expect(halfway({ checkMembers }).take().outcome).toMatchObject({
+      error: { message: 'node 3 is needed', cause, facts: { groups: [7], done: ['prepare'], unsure: [] } },
+    });
+  });
+});
+
 describe('a change of another node', () => {
   test('is a conflict if it leads elsewhere', () => {
     const one = changer({ operation: replace });

@@ -59,11 +59,10 @@ export class MembershipChanger {
   readonly #proposed = new Map<string, StepKind>();
   #flight: Flight | undefined;
   readonly #done: StepKind[] = [];
-  /**
-   * Steps proposed here that may have been executed: the facts have brought a later configuration, and may have skipped
-   * theirs.
-   */
-  readonly #unsure: StepKind[] = [];
+  /** The steps proposed from the present configuration. Each may still be executed, even if its proposal has failed. */
+  readonly #undecided = new Set<StepKind>();
+  /** Steps proposed here that may have been executed in a part of the log that this changer has not seen. */
+  readonly #unseen: StepKind[] = [];
   #events: ProgressEvent[] = [];
   #told = '';
   #propose: ChangerEffects['propose'];
@@ -88,23 +87,22 @@ export class MembershipChanger {
     return Math.min(this.#deadlineMs, this.#factsAtMs, this.#flight?.retryAtMs ?? Infinity);
   }
 
-  /** Call with each configuration that this node executes. The first one is where the change starts. */
-  configured(configuration: Configuration): void {
-    this.#take(configuration, false);
-  }
-
-  /** `isTold`: the configuration comes from the facts. Others before it may be missing. */
-  #take(configuration: Configuration, isTold: boolean): void {
+  /**
+   * Call with each configuration that this node executes. The first one is where the change starts.
+   *
+   * @param mayHaveSkipped others before it may be missing, because it comes from a checkpoint or from another node
+   */
+  configured(configuration: Configuration, mayHaveSkipped = false): void {
     if (this.#ended || configuration.version <= (this.#configuration?.version ?? -1)) return;
     const before = this.#configuration;
     this.#configuration = configuration;
-    if (this.#target !== undefined) this.#handleConfiguration(configuration, before, isTold);
+    if (this.#target !== undefined) this.#handleConfiguration(configuration, before, mayHaveSkipped);
     this.#advance();
   }
 
   facts(facts: GroupFacts): void {
     this.#facts = facts;
-    if (facts.configuration !== undefined) this.#take(facts.configuration, true);
+    if (facts.configuration !== undefined) this.configured(facts.configuration, true);
     this.#advance();
   }
 
@@ -114,6 +112,7 @@ export class MembershipChanger {
     if (fate.kind === 'executed') {
       // A configuration is reported before the fate. So the change had no effect, and nobody else's change was executed
       // before it.
+      this.#undecided.clear();
       this.#fail(
         new GaiosError('VERSION_CONFLICT', 'the change was executed and changed nothing', this.#facing()),
       );
@@ -144,7 +143,7 @@ export class MembershipChanger {
 
   /** The caller no longer waits. Steps that are done stay done. */
   cancel(error: GaiosError): void {
-    if (!this.#ended) this.#fail(error);
+    if (!this.#ended) this.#fail(this.#withSteps(error));
   }
 
   take(): ChangerEffects {
@@ -168,7 +167,7 @@ export class MembershipChanger {
       if (target !== undefined) this.#goOn(this.#configuration, this.#facts, target);
     } catch (error) {
       if (!(error instanceof GaiosError)) throw error;
-      this.#fail(error);
+      this.#fail(this.#target === undefined ? error : this.#withSteps(error));
     }
   }
 
@@ -232,6 +231,7 @@ export class MembershipChanger {
     this.#flight = { fromVersion, retryAtMs: Infinity };
     this.#propose = changeFor(configuration, step);
     this.#proposed.set(shapeOf(step), step.kind);
+    this.#undecided.add(step.kind);
     this.#tell({ kind: 'proposing', step: step.kind, fromVersion });
   }
 
@@ -263,13 +263,13 @@ export class MembershipChanger {
   #handleConfiguration(
     configuration: Configuration,
     before: Configuration | undefined,
-    isTold: boolean,
+    mayHaveSkipped: boolean,
   ): void {
     const { version } = configuration;
     const isOwn = this.#options.request.operation.kind === 'takeBack' || !isTakenBack(before, configuration);
     const step = isOwn ? this.#expected.get(shapeOf(configuration)) : undefined;
-    const last = [...this.#proposed.values()].at(-1);
-    if (isTold && this.#flight !== undefined && last !== undefined && step !== last) this.#unsure.push(last);
+    if (mayHaveSkipped) this.#unseen.push(...[...this.#undecided].filter((each) => each !== step));
+    this.#undecided.clear();
     this.#flight = undefined;
     this.#propose = undefined;
     if (step === undefined) {
@@ -291,17 +291,15 @@ export class MembershipChanger {
   #facing(): { readonly facts: Readonly<Record<string, unknown>> } {
     const { groupIdx } = this.#options;
     const { version, members, outgoing } = this.#configuration ?? {};
-    return {
-      facts: {
-        groupIdx,
-        version,
-        members,
-        outgoing,
-        done: [...this.#done],
-        unsure: [...this.#unsure],
-        last: this.#told,
-      },
-    };
+    return { facts: { groupIdx, version, members, outgoing, ...this.#stepsSoFar(), last: this.#told } };
+  }
+
+  #stepsSoFar(): Record<'done' | 'unsure', StepKind[]> {
+    return { done: [...this.#done], unsure: [...this.#unseen, ...this.#undecided] };
+  }
+
+  #withSteps({ code, message, facts, cause }: GaiosError): GaiosError {
+    return new GaiosError(code, message, { facts: { ...facts, ...this.#stepsSoFar() }, cause });
   }
 
   #fail(error: GaiosError): void {

@@ -16,15 +16,18 @@ const rules = { applyChange, decodeChange, initialConfiguration };
 
 const machine = (replayedUpTo = 0): { vsm: SystemVSM; told: [number, number[], number][] } => {
   const told: [number, number[], number][] = [];
+  const loaded: number[] = [];
   const vsm = new SystemVSM({
     groupIdx: 3,
     initialMembers: voters(1, 2, 3),
     rules,
     replayedUpTo,
-    onMembershipChange: (groupIdx, members, version) =>
-      told.push([groupIdx, members.map(({ nodeId }) => nodeId), version]),
+    onMembershipChange: (groupIdx, members, version, _, isLoaded) => {
+      told.push([groupIdx, members.map(({ nodeId }) => nodeId), version]);
+      if (isLoaded) loaded.push(version);
+    },
   });
-  return { vsm, told };
+  return { vsm, told, loaded };
 };
 
 const at = (instanceId: number): ExecuteContext => ({ groupIdx: 3, instanceId, batchIndex: 0, nowMs: 0 });
@@ -146,13 +149,14 @@ describe('the callback', () => {
   });
 
   test('reports the latest membership once after a checkpoint', () => {
-    const { vsm, told } = machine();
+    const { vsm, told, loaded } = machine();
     vsm.started();
     vsm.execute(founding, at(1));
     const later = encodeMembership(configuration(voters(1, 4), undefined, 50));
     vsm.loadState(later);
     vsm.loadState(later);
     expect(told.map(([, , version]) => version)).toEqual([1, 50]);
+    expect(loaded).toEqual([50]);
     expect(vsm.configuration.version).toBe(50);
   });
 });

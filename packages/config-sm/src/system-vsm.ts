@@ -27,12 +27,13 @@ export type ChangeResult =
       readonly version: number;
     };
 
-/** Must not throw. */
+/** Must not throw. `isLoaded`: the configuration comes from a checkpoint, so earlier ones may not have been reported. */
 export type MembershipChangeHandler = (
   groupIdx: number,
   members: readonly TargetMember[],
   version: number,
   configuration: Configuration,
+  isLoaded?: boolean,
 ) => void;
 
 export interface SystemVSMOptions {
@@ -106,15 +107,15 @@ export class SystemVSM extends StateMachine<ChangeResult> {
    */
   loadState(bytes: Uint8Array): void {
     this.#configuration = decodeMembership(bytes);
-    if (this.#started) this.#tell();
+    if (this.#started) this.#tell(true);
   }
 
-  #tell(): void {
+  #tell(isLoaded = false): void {
     const { groupIdx, onMembershipChange } = this.#options;
     const { version, members } = this.#configuration;
     if (version <= this.#toldUpTo) return;
     this.#toldUpTo = version;
-    onMembershipChange(groupIdx, toTarget(members), version, this.#configuration);
+    onMembershipChange(groupIdx, toTarget(members), version, this.#configuration, isLoaded);
   }
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { changeKinds } from '@gaios/testkit/sim';
-import { core, node, type ByLaboratory, type BySimulator, type PlantedBug } from './bug.ts';
+import { core, node, scheduled, type ByLaboratory, type BySimulator, type PlantedBug } from './bug.ts';
 
 const configSm = (name: string): string => `packages/config-sm/src/${name}.ts`;
 
@@ -280,6 +280,28 @@ export const membershipBugs = {
           faults: { kinds: ['removeMember', 'addMember', 'delay', 'slowDisk'], everyMs: 100 },
         },
       },
+    ],
+  },
+  'step-under-way-unreported': {
+    rule: 'outcome',
+    does: 'a change that is interrupted does not report the step that it has proposed',
+    change: [
+      {
+        file: configSm('changer'),
+        find: 'unsure: [...this.#unseen, ...this.#undecided]',
+        replace: 'unsure: [...this.#unseen]',
+      },
+    ],
+    // The call times out while two of three disks hang.
+    detectors: [
+      scheduled(
+        [
+          { kind: 'hungDisk', atMs: 2_000, durationMs: 200, nodes: [2], amount: 0 },
+          { kind: 'hungDisk', atMs: 2_000, durationMs: 200, nodes: [3], amount: 0 },
+          { kind: 'addLearner', atMs: 2_001, durationMs: 100, nodes: [1], amount: 1 },
+        ],
+        { voters: 3, learners: 0, spares: 1, groups: 1, simulatedMs: 2_500, operationsPerSecond: 5 },
+      ),
     ],
   },
   'late-reports-ignored': {

@@ -103,9 +103,9 @@ export class GroupMembership implements Due, MemberProbeHost {
       life: bootstrap.life,
       rules,
       replayedUpTo: replayTo,
-      onMembershipChange: (groupIdx, members, version, configuration) => {
+      onMembershipChange: (groupIdx, members, version, configuration, isLoaded = false) => {
         host.membershipChanged({ groupIdx, members, version });
-        this.#configured(configuration);
+        this.#configured(configuration, isLoaded);
       },
     });
   }
@@ -320,7 +320,7 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   // ---------------------------------------------------------------- work
 
-  #configured(configuration: Configuration): void {
+  #configured(configuration: Configuration, isLoaded: boolean): void {
     for (const nodeId of this.steps.keys()) {
       const member = configuration.members.find((each) => each.nodeId === nodeId);
       if (member === undefined || member.storageId === this.speaker(nodeId)?.storageId)
@@ -329,7 +329,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     this.#notices.configured(configuration);
     this.#askForBinding(configuration);
     this.#duties.configured(configuration);
-    this.#call?.changer.configured(configuration);
+    this.#call?.changer.configured(configuration, isLoaded);
     if (this.#call !== undefined || this.#isBusyLeader()) this.#ask();
     this.#work();
   }

@@ -1,8 +1,8 @@
 /**
  * Checks what callers were told about membership changes (docs/membership.md, "How a change runs"). A completed change
  * must be in force as requested, and be on the disks of a quorum of the new voters. A refused change must have proposed
- * nothing. A change that conflicted with another one must have done the steps that it reports, and no others. Every
- * call must end in time, with an error code that is allowed.
+ * nothing. A change that failed halfway must report every step that it has done. Every call must end in time, with an
+ * error code that is allowed.
  */
 
 import type { Member } from '@gaios/core';
@@ -53,9 +53,10 @@ const REFUSALS: ReadonlySet<string> = new Set([
   'CHANGE_UNDER_WAY',
   'NOTHING_UNDER_WAY',
 ]);
-/** Errors that may also end a change halfway. Then the last proposal had no effect. */
-const CONFLICTS: ReadonlySet<string> = new Set(['VERSION_CONFLICT', 'NOT_A_MEMBER']);
-const OTHERS: ReadonlySet<string> = new Set([
+/** Errors that may also end a change halfway. */
+const INTERRUPTIONS: ReadonlySet<string> = new Set([
+  'VERSION_CONFLICT',
+  'NOT_A_MEMBER',
   'TIMEOUT',
   'ABORTED',
   'CLOSED',
@@ -66,7 +67,7 @@ const OTHERS: ReadonlySet<string> = new Set([
 export class Changes {
   readonly #logs: readonly LogChecker[];
   readonly #open = new Map<number, Open>();
-  readonly #conflicts: Open[] = [];
+  readonly #interrupted: Open[] = [];
   /** The calls that proposed something from a version, by life, group and version. */
   readonly #proposers = new Map<string, Set<number>>();
   readonly #done: { readonly call: Open; readonly version: number; readonly members: readonly Member[] }[] =
@@ -110,17 +111,15 @@ export class Changes {
     if (end.kind === 'ok') return this.#isDone(call, end);
     const { code, done } = end;
     const name = `change ${id} (${JSON.stringify(call.operation)}) of group ${call.groupIdx} at ${call.life}`;
-    // Whether a voter is in group 0 may change while another group does.
-    if (code === 'LAST_VOTER' && call.groupIdx !== 0) return;
     // Before a node leaves all groups, the directory is read.
     if (code === 'NO_QUORUM' && call.isPart && call.groupIdx === 0) return;
-    if (REFUSALS.has(code)) {
-      if (call.proposedFrom.size > 0 && !call.isPart)
-        violated('changes', `${name} is refused with ${code}, but has proposed something`);
-    } else if (CONFLICTS.has(code)) {
-      if (!call.isPart) this.#conflicts.push({ ...call, done });
-    } else if (!OTHERS.has(code)) {
+    // Whether a voter is in group 0 may change while another group does.
+    if (INTERRUPTIONS.has(code) || (code === 'LAST_VOTER' && call.groupIdx !== 0)) {
+      if (!call.isPart) this.#interrupted.push({ ...call, done });
+    } else if (!REFUSALS.has(code)) {
       violated('changes', `${name} fails with ${code}`);
+    } else if (call.proposedFrom.size > 0 && !call.isPart) {
+      violated('changes', `${name} is refused with ${code}, but has proposed something`);
     }
   }
 
@@ -146,7 +145,7 @@ export class Changes {
           `change ${id} of group ${groupIdx} is reported as done at version ${version}, which is ${JSON.stringify(made)}`,
         );
     }
-    for (const call of this.#conflicts) this.#hasDoneNothingElse(call);
+    for (const call of this.#interrupted) this.#hasDoneNothingElse(call);
   }
 
   #isDone(call: Open, { version, members }: Extract<ChangeEnd, { kind: 'ok' }>): void {
