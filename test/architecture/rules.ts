@@ -163,11 +163,16 @@ export const everyFolderIsKnown: Rule = ({ files }) =>
     .filter(({ path }) => layers[folderOf(path)] === undefined)
     .map(({ path }) => `${path}: its package has no row in the table of layers`);
 
+/** Whoever may import a package may also import its `internal` entry. */
+const mayImport = (layer: Layer | undefined, specifier: string): boolean =>
+  layer?.mayImport.includes(specifier.replace(/^(@gaios\/[^/]+)\/internal$/, '$1')) === true ||
+  layer?.mayImport.includes(specifier) === true;
+
 export const importsPointDownwards: Rule = ({ files }) =>
   files.flatMap((file) => {
     const layer = layers[folderOf(file.path)];
     return file.imports
-      .filter(({ specifier }) => inWorkspace(specifier) && !layer?.mayImport.includes(specifier))
+      .filter(({ specifier }) => inWorkspace(specifier) && !mayImport(layer, specifier))
       .map(({ specifier }) => `${file.path} imports ${specifier}`);
   });
 

@@ -13,8 +13,11 @@ import { GaiosError } from '@gaios/sm-base';
 import type { MachineDatabase, Row } from './machine-database.ts';
 import { UserDatabase } from './sql/user-database.ts';
 
-/** Format 2 has `gaios_rows`, and is written once a strict class is in force. */
-const FORMAT = 2;
+/**
+ * The highest format. Format 2 has `gaios_rows`, and is written once a strict class is in force. Format 3 has a revision in
+ * its header, which Gaios 0.3.0 would ignore.
+ */
+const FORMAT = 3;
 
 const TABLES = `
 CREATE TABLE gaios_header (id INTEGER PRIMARY KEY, format INTEGER NOT NULL, header BLOB NOT NULL) STRICT, WITHOUT ROWID;
@@ -91,7 +94,7 @@ export class SqliteStore implements Store {
   }
 
   writeHeader(header: Header): void {
-    const format = header.strict === undefined ? 1 : FORMAT;
+    const format = header.revision !== undefined ? 3 : header.strict === undefined ? 1 : 2;
     this.#database.run('REPLACE INTO gaios_header VALUES (0, ?, ?)', format, encodeValue(header));
   }
 

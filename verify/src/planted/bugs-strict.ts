@@ -372,15 +372,19 @@ export const strictBugs = {
     'a version takes effect although its migration has thrown',
     {
       file: RULES,
-      find: 'migrating(this.#definition, () => withContext(operation, 0, () => this.#state.migrate(previous)));',
-      replace: 'try { withContext(operation, 0, () => this.#state.migrate(previous)); } catch {}',
+      find: 'migrating(this.#definition, () => withContext(operation, 0, migrate));',
+      replace: 'try { withContext(operation, 0, migrate); } catch {}',
     },
     probe('migrations'),
   ),
   'no-rehearsal': bug(
     'versions',
     'the leader proposes a migration without trying it',
-    { file: RULES, find: 'from === 0 ? undefined : this.previous);', replace: 'undefined);' },
+    {
+      file: RULES,
+      find: 'from === 0 ? undefined : this.previous, revision);',
+      replace: 'undefined, revision);',
+    },
     probe('rehearsal'),
   ),
   'rehearsal-stays': bug(

@@ -99,5 +99,5 @@ const withPresentFields = (operation: Operation, machine: StateMachine | undefin
     replica?.versions.all.find((each) => each.isStrict && each.version === entry.to) ?? {};
   const present = rules?.upgradeEntry?.(entry.from, commands ?? []);
   if (present === undefined || present.fields.join() === entry.fields.join()) return operation;
-  return { ...operation, value: encodeEntry({ ...present, version: entry.version }, RANDOM) };
+  return { ...operation, value: encodeEntry({ ...entry, ...present }, RANDOM) };
 };

@@ -13,8 +13,11 @@ import { GaiosError, inSlices, type Slices, type Snapshot, type SnapshotDigest }
 import { MemoryStore } from './memory-store.ts';
 import { restoreTraits, Traits } from './traits.ts';
 
-/** The highest format. A snapshot has format 1 unless it has a `Date`, or rows that format 1 does not know. */
-const FORMAT = 2;
+/**
+ * The highest format. A snapshot has format 1 unless it has a `Date`, or rows that format 1 does not know. It has format 3
+ * if its header has a revision, which Gaios 0.3.0 would ignore.
+ */
+const FORMAT = 3;
 const ROWS_OF_FORMAT_1 = new Set(['header', 'sessions', 'timers', 'events', 'effects']);
 
 /** The heads of a CBOR array of four elements, and of five. */
@@ -95,7 +98,8 @@ function* elementsOf(
   const { bytes, hasDates } = yield* measureState(state, inspector);
   const rows = store.rows();
   const isFormat1 = !hasDates && Object.keys(rows).every((key) => ROWS_OF_FORMAT_1.has(key));
-  return encodeInPieces([isFormat1 ? 1 : FORMAT, version, bytes, rows]);
+  const format = store.readHeader().revision !== undefined ? 3 : isFormat1 ? 1 : 2;
+  return encodeInPieces([format, version, bytes, rows]);
 }
 
 /** If there are traits, `digested` gets size and hash of the snapshot without them. */

@@ -52,6 +52,7 @@ export interface UpgradeEntry {
   readonly fields: readonly string[];
   /** The commands that every voter has. */
   readonly commands: readonly string[];
+  readonly revision?: number | undefined;
 }
 
 export interface DeadLettersEntry {
@@ -89,6 +90,8 @@ type Body =
 export type Entry = Body & {
   /** Only in format 2: the strict version that was in force when the entry was made; 0 if there was none. */
   readonly version?: number | undefined;
+  /** Only in format 3: the revision of the rules that is in force from this entry on. */
+  readonly revision?: number | undefined;
 };
 
 export type Kind = Entry['kind'];
@@ -131,7 +134,7 @@ const asObject = <E extends Entry>(
   kind: E['kind'],
   isValid: (fields: Record<string, unknown>) => boolean,
 ): Row<E> => ({
-  fields: ({ kind: _kind, version: _version, ...fields }) => [fields],
+  fields: ({ kind: _kind, version: _version, revision: _revision, ...fields }: Entry) => [fields],
   entry: ([fields]) =>
     typeof fields === 'object' && fields !== null && isValid({ ...fields })
       ? ({ ...fields, kind } as E)

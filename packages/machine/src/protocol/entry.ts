@@ -1,16 +1,17 @@
 /**
  * The values that a machine has in the log (docs/internals/machines.md, "Entries"): three magic bytes, the format, the
  * kind, a nonce of 16 bytes, and the fields of the kind as one CBOR array. Format 2 also has a seed of 16 bytes, and its
- * first field is the version of the class. The magic bytes keep a stray value from looking like a newer format, which
- * would stall the group.
+ * first field is the version of the class. Format 3 has a revision after that version. The magic bytes keep a stray value
+ * from looking like a newer format, which would stall the group.
  */
 
 import { decodeValue, encodePooled } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';
 import { format1, format2, type AnyRow, type CommandEntry, type Entry, type Kind } from './entry-kinds.ts';
+import { REVISION, revisionOf } from './revisions.ts';
 
 /** The highest format that this version of Gaios reads. */
-export const ENTRY_FORMAT = 2;
+export const ENTRY_FORMAT = 3;
 
 const MAGIC = [0xff, 0x47, 0x4d];
 const FORMAT_AT = 3;
@@ -37,16 +38,20 @@ const formatOf = (number: number, rows: object, fieldsAt: number): Format => ({
 
 const FORMAT_1 = formatOf(1, format1, SEED_AT);
 const FORMAT_2 = formatOf(2, format2, SEED_END);
+const FORMAT_3 = formatOf(3, format2, SEED_END);
 
 /**
- * Writes format 2 if the entry has a `version`. Draws a new nonce and seed for each call. `random.nextInteger` has 53
+ * Writes the lowest format that can hold the entry. Draws a new nonce and seed for each call. `random.nextInteger` has 53
  * random bits.
  */
 export const encodeEntry = (entry: Entry, random: { nextInteger(): number }): Uint8Array => {
   const { version, kind } = entry;
-  const { number, rows, kinds, fieldsAt } = version === undefined ? FORMAT_1 : FORMAT_2;
+  const revision = revisionOf(entry);
+  const strict = revision === 1 ? FORMAT_2 : FORMAT_3;
+  const { number, rows, kinds, fieldsAt } = version === undefined ? FORMAT_1 : strict;
   const own = (rows[kind] as AnyRow).fields(entry);
-  const value = encodePooled(version === undefined ? own : [version, ...own], UNBOUNDED, fieldsAt);
+  const fields = number === 1 ? own : number === 2 ? [version, ...own] : [version, revision, ...own];
+  const value = encodePooled(fields, UNBOUNDED, fieldsAt);
   value.set(MAGIC);
   value[FORMAT_AT] = number;
   value[KIND_AT] = kinds.indexOf(kind);
@@ -78,8 +83,20 @@ export const decodeEntry = (value: Uint8Array): Entry | undefined => {
   if (row === undefined) throw newer(`kind ${value[KIND_AT]} of format ${format}`, format);
   const version: unknown = fields.shift();
   if (!Number.isSafeInteger(version) || (version as number) < 0) return undefined;
-  const entry = row.entry(fields);
-  return entry && Object.assign(entry, { version: version as number });
+  const revision = format === 2 ? 1 : revisionIn(fields.shift());
+  const entry = revision === undefined ? undefined : row.entry(fields);
+  if (entry === undefined) return undefined;
+  return Object.assign(
+    entry,
+    format === 2 ? { version: version as number } : { version: version as number, revision },
+  );
+};
+
+/** @throws GaiosError MACHINE_VERSION_NEWER */
+const revisionIn = (field: unknown): number | undefined => {
+  if (!Number.isSafeInteger(field) || (field as number) < 2) return undefined;
+  if ((field as number) > REVISION) throw newer(`revision ${field as number} of the rules`, ENTRY_FORMAT);
+  return field as number;
 };
 
 const newer = (what: string, version: number): GaiosError =>

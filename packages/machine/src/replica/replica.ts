@@ -8,6 +8,7 @@ import { GaiosError } from '@gaios/sm-base';
 import { formatCursor } from '../protocol/cursor.ts';
 import type { Entry } from '../protocol/entry-kinds.ts';
 import { decodeEntry, nonceOf } from '../protocol/entry.ts';
+import { revisionOf } from '../protocol/revisions.ts';
 import type { MemberDescription, Reply } from '../protocol/service.ts';
 import { Definition, type DefinitionParts } from './definition.ts';
 import { eventsAfter } from './feed.ts';
@@ -146,6 +147,7 @@ export class MachineReplica {
     const definition = this.#definitionFor(store, header, entry);
     if (definition === undefined) return EARLY;
     header.nowMs = nowMs;
+    if (definition.isStrict && revisionOf(entry) > revisionOf(header)) header.revision = revisionOf(entry);
     const operation = { store, header, value, instanceId, observer: this.observer, effects: 0, handlers: 0 };
     const { eventsEmitted } = header;
     const reply = apply(definition, operation, entry);

@@ -92,11 +92,11 @@ export interface Rules {
   upgradeEntry?(from: number, commands: readonly string[]): UpgradeEntry;
   /**
    * That entry. Its migration is run first, and undone, since one that fails in the log
-   * stalls the group on all nodes.
+   * stalls the group on all nodes. `revision` is that of the rules under which it will run; by default the newest.
    * @throws GaiosError MACHINE_MIGRATION_FAILED
    */
   prepareUpgrade?(
-    at: { readonly groupIdx: number; readonly nowMs: number },
+    at: { readonly groupIdx: number; readonly nowMs: number; readonly revision?: number },
     from: number,
     commands: readonly string[],
   ): UpgradeEntry;

@@ -39,6 +39,8 @@ export interface MachineStatus {
   readonly oldestVersionNeeded?: number;
   /** This node has a later version than the one in force. */
   readonly upgrade?: PendingUpgrade;
+  /** The machine still runs under the rules of an earlier Gaios. `to` is the revision of the rules that this node has. */
+  readonly rulesUpgrade?: PendingUpgrade;
   /** The handlers of a strict machine that have failed on this node since its start. */
   readonly failures?: readonly HandlerFailures[];
 }

@@ -26,6 +26,8 @@ export interface Header {
   effectBytes: number;
   /** Absent until a strict class is in force, so that older releases go on reading the machine. */
   strict?: StrictHeader;
+  /** The revision of the rules that is in force. Absent for revision 1, so that Gaios 0.3.0 goes on reading the machine. */
+  revision?: number;
 }
 
 export interface StrictHeader {

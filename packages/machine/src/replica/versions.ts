@@ -9,6 +9,8 @@ import type { Header, Store, Table } from './store.ts';
 export interface VersionRecord extends Pick<UpgradeEntry, 'from' | 'to' | 'fields' | 'commands'> {
   /** Where it took effect. The log up to there needs the class of the version `from`. */
   readonly instanceId: number;
+  /** The revision of the rules under which it took effect. Absent for revision 1. */
+  readonly revision?: number;
 }
 
 /** By `to`, oldest first. */

@@ -71,6 +71,7 @@ const adaptToPlain = (store: Store, header: Header, target: Definition, adapted:
   if (deadLetters + messages + strictTimers.length > 0)
     adapted('the class is no longer strict, so its dead letters, messages and durations were dropped', true);
   delete header.strict;
+  delete header.revision;
   const timers = allTimers(store).filter(({ name }) => target.find('timer', name) === undefined);
   for (const { name, key } of timers) cancelTimer(store, header, name, key);
   const effects = store.effectsAfter(0).filter(({ name }) => target.find('effect', name) === undefined);

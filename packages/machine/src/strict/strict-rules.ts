@@ -13,6 +13,7 @@ import { decoded, nonceOf } from '../protocol/entry.ts';
 import type { MessageOutcome, StrictContext, ViewContext } from '../protocol/members.ts';
 import type { ChannelEntry, DeliveryEntry, Message, Receipt } from '../protocol/messages.ts';
 import { isRejection } from '../protocol/rejection.ts';
+import { REVISION, revisionOf } from '../protocol/revisions.ts';
 import type { Reply } from '../protocol/service.ts';
 import type { Definition } from '../replica/definition.ts';
 import { reasonOf, replyOfAll, synchronous } from '../replica/handlers.ts';
@@ -98,13 +99,18 @@ export class StrictRules implements Rules {
   }
 
   prepareUpgrade(
-    { groupIdx, nowMs }: { readonly groupIdx: number; readonly nowMs: number },
+    {
+      groupIdx,
+      nowMs,
+      revision = REVISION,
+    }: { readonly groupIdx: number; readonly nowMs: number; readonly revision?: number },
     from: number,
     commands: readonly string[],
   ): UpgradeEntry {
-    const rehearse = (): void => this.#state.rehearse(groupIdx, from === 0 ? undefined : this.previous);
+    const rehearse = (): void =>
+      this.#state.rehearse(groupIdx, from === 0 ? undefined : this.previous, revision);
     migrating(this.#definition, () => withContext({ value: NO_ENTRY, header: { nowMs } }, 0, rehearse));
-    return this.upgradeEntry(from, commands);
+    return { ...this.upgradeEntry(from, commands), revision };
   }
 
   upgradeEntry(from: number, commands: readonly string[]): UpgradeEntry {
@@ -222,7 +228,8 @@ export class StrictRules implements Rules {
   #upgrade(operation: Operation, entry: UpgradeEntry): void {
     checkFields(this.#definition, this.#entryFields, entry.fields);
     const previous = entry.from === 0 ? undefined : this.previous;
-    migrating(this.#definition, () => withContext(operation, 0, () => this.#state.migrate(previous)));
+    const migrate = (): void => this.#state.migrate(previous, revisionOf(operation.header));
+    migrating(this.#definition, () => withContext(operation, 0, migrate));
     recordUpgrade(operation, { ...entry, fields: this.fields });
     if (previous !== undefined)
       retireNames(operation, (replicaOf(previous) as MachineReplica).definition, this.#definition);

@@ -8,6 +8,7 @@ import { seedOf } from '../protocol/entry.ts';
 import type { StrictContext } from '../protocol/members.ts';
 import { MESSAGE_BYTES_MAX } from '../protocol/messages.ts';
 import { isRejection, type Rejection } from '../protocol/rejection.ts';
+import { revisionOf } from '../protocol/revisions.ts';
 import type { Reply } from '../protocol/service.ts';
 import type { Definition } from '../replica/definition.ts';
 import { reasonOf, synchronous } from '../replica/handlers.ts';
@@ -61,7 +62,7 @@ export class Transactions {
 
   #commit(operation: Operation, call: HandlerCall, number: number): Verdict {
     const changes = new PendingChanges(operation);
-    const transaction = this.#state.begin(false);
+    const transaction = this.#state.begin(false, revisionOf(operation.header));
     let verdict = this.#attempt(operation, call, number, changes);
     if (verdict.status === 'done') {
       try {
@@ -79,7 +80,7 @@ export class Transactions {
   #trial(operation: Operation, call: HandlerCall, number: number): readonly Uint8Array[] {
     const copy = { ...operation };
     const changes = new PendingChanges(copy);
-    const transaction = this.#state.begin(true);
+    const transaction = this.#state.begin(true, revisionOf(operation.header));
     const verdict = this.#attempt(copy, call, number, changes);
     const outcome = verdict.status === 'done' ? [changes.fingerprint(), transaction.fingerprint()] : [];
     transaction.rollback();

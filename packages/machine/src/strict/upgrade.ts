@@ -35,7 +35,9 @@ export const recordUpgrade = (
     deadLettersAdded: 0,
   };
   header.strict.version = to;
-  versionRecords(store).put(`${to}`, { from, to, fields, commands, instanceId }, to);
+  const { revision } = header;
+  const record = { from, to, fields, commands, instanceId, ...(revision !== undefined && { revision }) };
+  versionRecords(store).put(`${to}`, record, to);
 };
 
 export const recordCommands = ({ store, header }: Operation, commands: readonly string[]): void => {

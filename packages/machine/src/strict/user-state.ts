@@ -16,15 +16,15 @@ export interface UserState {
   readonly entryFields: readonly string[];
   /** Makes an object of the class `previous`. @throws GaiosError INVALID_ARGUMENT if no upgrade from it is possible */
   construct(previous: new () => object): object;
-  /** `isTrial`: it is going to be rolled back, and asked for its fingerprint. */
-  begin(isTrial: boolean): Transaction;
+  /** `isTrial`: it is going to be rolled back, and asked for its fingerprint. `revision`: that of the rules in force. */
+  begin(isTrial: boolean, revision: number): Transaction;
   /**
    * For checks: runs a view, undoes what it changes, and returns whether it has changed anything. Absent if a view
    * cannot.
    */
   changes?(view: () => void): boolean;
   /** Builds this version's state from that of the object `previous`; without one, from nothing. */
-  migrate(previous: object | undefined): void;
+  migrate(previous: object | undefined, revision: number): void;
   /** Throws what `migrate` would, and changes nothing. */
-  rehearse(groupIdx: number, previous: object | undefined): void;
+  rehearse(groupIdx: number, previous: object | undefined, revision: number): void;
 }

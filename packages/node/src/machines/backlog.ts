@@ -57,7 +57,7 @@ export class Backlog {
     const { group, shared } = this.#machine;
     return group.members
       .map(({ nodeId }) => nodeId)
-      .filter((nodeId) => !shared.peerCode.readsAllEntries(nodeId));
+      .filter((nodeId) => !shared.peerCode.readsFormat2(nodeId));
   }
 
   async #ask(): Promise<void> {

@@ -2,6 +2,7 @@
 
 import { ENTRY_FORMAT, type Definition, type MachineReplica } from '@gaios/machine';
 import type { AttemptOptions, MachineTarget } from '@gaios/machine/caller';
+import { REVISION, revisionOf } from '@gaios/machine/internal';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import type { Code, NodeRequest, VersionCode } from './requests.ts';
 import type { MachinesContext } from './context.ts';
@@ -21,7 +22,7 @@ const MEANS_NO_CODE: ReadonlySet<ErrorCode> = new Set(['NOT_DEPLOYED', 'UNKNOWN_
 export class PeerCode {
   readonly #context: MachinesContext;
   readonly #forwarder: Forwarder;
-  /** The peers that were found to read all formats of entries, since they last came up. */
+  /** The peers that were found to read format 2 of entries, since they last came up. */
   readonly #readers = new Set<number>();
 
   constructor(context: MachinesContext, forwarder: Forwarder) {
@@ -33,6 +34,7 @@ export class PeerCode {
     const strict = versions.all.filter(({ isStrict }) => isStrict);
     return {
       entryFormat: ENTRY_FORMAT,
+      revision: REVISION,
       holdsUpgrades: this.#context.options.holdUpgrades,
       versions: strict.map((each) => versionCodeOf(each, versions.all[versions.all.indexOf(each) - 1])),
     };
@@ -45,7 +47,7 @@ export class PeerCode {
     return new Map(await Promise.all(nodeIds.map(async (nodeId) => [nodeId, await codeOf(nodeId)] as const)));
   }
 
-  readsAllEntries(nodeId: number): boolean {
+  readsFormat2(nodeId: number): boolean {
     return nodeId === this.#context.nodeId || this.#readers.has(nodeId);
   }
 
@@ -62,7 +64,7 @@ export class PeerCode {
         { kind: 'code', groupIdx, smId },
         { timeoutMs: ANSWER_MS },
       );
-      if (code.entryFormat >= ENTRY_FORMAT) this.#readers.add(nodeId);
+      if (code.entryFormat >= 2) this.#readers.add(nodeId);
       return code;
     } catch (error) {
       return error instanceof GaiosError && MEANS_NO_CODE.has(error.code) ? NO_CODE : undefined;
@@ -90,6 +92,10 @@ export const commonCommands = (codes: readonly (Code | undefined)[], definition:
   definition.commands.filter((name) =>
     codes.every((code) => codeFor(code, definition)?.commands.includes(name)),
   );
+
+/** The newest revision of the rules that all of these nodes have, and this node. */
+export const commonRevision = (codes: readonly (Code | undefined)[]): number =>
+  Math.min(REVISION, ...codes.map((code) => revisionOf(code ?? {})));
 
 export const nodesText = (nodeIds: readonly number[]): string =>
   `${nodeIds.length === 1 ? 'node' : 'nodes'} ${nodeIds.join(', ')}`;

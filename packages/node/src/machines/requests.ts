@@ -11,6 +11,8 @@ import type { Listing } from '../catalog/catalog.ts';
 export interface Code {
   /** The highest format of entries that it reads. */
   readonly entryFormat: number;
+  /** The newest revision of the rules that it has. Gaios 0.3.0 names none. */
+  readonly revision?: number;
   /** Its option `holdUpgrades`. */
   readonly holdsUpgrades: boolean;
   /** Its strict versions. */

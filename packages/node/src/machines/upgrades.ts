@@ -1,18 +1,20 @@
 /**
  * Takes a strict machine from one version to the next (docs/changing-machines.md). It writes into the log only what every
- * voter's running process can execute: the first version of a new machine, the next version, and commands that were added.
+ * voter's running process can execute: the first version of a new machine, the next version, commands that were added, and
+ * the newest revision of the rules.
  */
 
 import { votersOf } from '@gaios/core';
 import { isNew, type Definition, type MachineStatus, type PendingUpgrade } from '@gaios/machine';
 import type { AttemptOptions } from '@gaios/machine/caller';
+import { REVISION, revisionOf } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { Due } from '../util/deadlines.ts';
 import { reasonOf } from '../util/errors.ts';
 import { limited } from '../util/with-timeout.ts';
 import type { HostedMachine } from './hosted-machine.ts';
 import { confirmGroups, confirmGroupsIfPossible, isRefusal } from './key-groups.ts';
-import { codeFor, commonCommands, hasVersion, nodesText, type Survey } from './peer-code.ts';
+import { codeFor, commonCommands, commonRevision, hasVersion, nodesText, type Survey } from './peer-code.ts';
 import type { Code } from './requests.ts';
 
 /** Code changes only with a restart, which is an event. Asking again is for messages that were lost, ms. */
@@ -32,7 +34,7 @@ export class Upgrades implements Due {
   #hasBegun: boolean;
   /** The commands of this version that the log has recorded, as last read. */
   #recorded: { readonly definition: Definition; readonly commands: ReadonlySet<string> } | undefined;
-  /** The newest version is in force, with all of its commands. */
+  /** The newest version is in force, with all of its commands, under the newest rules. */
   #isSettled: boolean;
   #beginning: Promise<void> | undefined;
   #recording: Promise<Survey> | undefined;
@@ -40,6 +42,7 @@ export class Upgrades implements Due {
   #waitMs = ASK_AGAIN_MS.min;
   #led = false;
   #found: PendingUpgrade | undefined;
+  #foundForRules: PendingUpgrade | undefined;
   #upgradedAt = 0;
 
   constructor(machine: HostedMachine) {
@@ -114,6 +117,15 @@ export class Upgrades implements Due {
         );
       await this.#upgrade(next, survey, options);
     }
+    if (this.#hasOldRules) {
+      const { waitsFor } = this.#judgeRules(await this.#survey());
+      if (waitsFor.length > 0)
+        throw this.#notDeployed(
+          `the rules of this version of Gaios cannot take effect until it is running on ${nodesText(waitsFor)}`,
+          waitsFor,
+        );
+      await this.#revise(options);
+    }
     return machine.inForce()?.version ?? 0;
   }
 
@@ -128,7 +140,7 @@ export class Upgrades implements Due {
     const definition = this.#machine.peek((replica, at) => replica.inForce(at));
     if (definition !== undefined) {
       if (definition.isStrict && this.#recorded?.definition !== definition) this.#readRecord(definition);
-      this.#isSettled = this.#next === undefined && !this.#hasNewCommands(definition);
+      this.#isSettled = this.#next === undefined && !this.#hasNewCommands(definition) && !this.#hasOldRules;
     } else if (this.isBegun) return;
     if (!this.#isSettled && !this.#isAdvancing && this.heapIndex < 0) this.#wait();
   }
@@ -155,7 +167,12 @@ export class Upgrades implements Due {
     this.#machine.shared.deadlines.remove(this);
   }
 
-  status(): Pick<MachineStatus, 'versions' | 'oldestVersionNeeded' | 'upgrade'> {
+  status(): Pick<MachineStatus, 'versions' | 'oldestVersionNeeded' | 'upgrade' | 'rulesUpgrade'> {
+    if (!this.#hasOldRules) return this.#versionsStatus();
+    return { ...this.#versionsStatus(), rulesUpgrade: this.#foundForRules ?? this.#judgeRules(new Map()) };
+  }
+
+  #versionsStatus(): Pick<MachineStatus, 'versions' | 'oldestVersionNeeded' | 'upgrade'> {
     const { replica, group } = this.#machine;
     const versions = replica.versions.all.map(({ version }) => version);
     if (versions.length === 1) return {};
@@ -181,6 +198,7 @@ export class Upgrades implements Due {
       this.#readRecord(definition);
       if (group.leads && this.#hasNewCommands(definition)) await this.#record(definition);
     }
+    await this.#advanceRules();
     const next = this.#next;
     if (next === undefined) return;
     // An upgrade that this node holds itself may wait for weeks, and the group is to stay silent meanwhile.
@@ -202,7 +220,17 @@ export class Upgrades implements Due {
     }
   }
 
+  async #advanceRules(): Promise<void> {
+    if (!this.#hasOldRules || this.#judgeRules(new Map()).isHeld) return;
+    const { waitsFor, isHeld } = (this.#foundForRules = this.#judgeRules(await this.#survey()));
+    if (this.#machine.group.leads && !isHeld && waitsFor.length === 0) await this.#revise(OWN_WORK);
+  }
+
   // Steps
+
+  async #revise(options: AttemptOptions): Promise<void> {
+    await this.#machine.submit({ kind: 'deployed', commands: [], revision: REVISION }, options, true);
+  }
 
   /** A voter that is down may have any code. Waiting for it would keep a group with a quorum from ever starting. */
   async #begin(): Promise<void> {
@@ -212,9 +240,10 @@ export class Upgrades implements Due {
     // In group 0, a version from before `static groups` would look like one that has data from calls without a key.
     const all = replica.versions.all.filter(({ groups }) => group.groupIdx > 0 || groups === newest.groups);
     const answers = [...survey.values()].filter((code) => code !== undefined);
-    const common = all.filter((each) => answers.every((code) => hasVersion(code, each)));
-    const isCareful = answers.length < survey.size || answers.some(({ holdsUpgrades }) => holdsUpgrades);
-    const first = isCareful ? common[0] : common.at(-1);
+    const shared = all.filter((each) => answers.every((code) => hasVersion(code, each)));
+    const isHeld = answers.some(({ holdsUpgrades }) => holdsUpgrades);
+    const isCareful = answers.length < survey.size || isHeld;
+    const first = isCareful ? shared[0] : shared.at(-1);
     if (first === undefined) {
       const lacking = nodesWhere(
         survey,
@@ -226,28 +255,40 @@ export class Upgrades implements Due {
       );
     }
     await confirmGroupsIfPossible(this.#machine, first);
-    if (first !== plain) await this.#propose(first, undefined, commonCommands(answers, first), OWN_WORK);
+    if (first === plain) return;
+    const common = {
+      commands: commonCommands(answers, first),
+      revision: isHeld ? 1 : commonRevision(answers),
+    };
+    await this.#propose(first, undefined, common, OWN_WORK);
   }
 
   async #upgrade(next: Definition, survey: Survey, options: AttemptOptions): Promise<void> {
     const { all } = this.#machine.replica.versions;
     const from = this.isBegun ? all[all.indexOf(next) - 1] : undefined;
     if (next.groups !== (from?.groups ?? 0)) await confirmGroups(this.#machine, next, options);
-    await this.#propose(next, from, commonCommands([...survey.values()], next), options);
+    const codes = [...survey.values()];
+    await this.#propose(
+      next,
+      from,
+      { commands: commonCommands(codes, next), revision: commonRevision(codes) },
+      options,
+    );
   }
 
   async #propose(
     to: Definition,
     from: Definition | undefined,
-    commands: readonly string[],
+    common: { readonly commands: readonly string[]; readonly revision: number },
     options: AttemptOptions,
   ): Promise<void> {
     const machine = this.#machine;
     const { executor, groupIdx } = machine.group;
     const entry = await executor.between(() => {
       const isItsTurn = from === undefined ? !this.isBegun : machine.inForce() === from;
-      const at = { groupIdx, nowMs: machine.shared.clock.wallMs() };
-      return isItsTurn ? to.rules.prepareUpgrade?.(at, from?.version ?? 0, commands) : undefined;
+      const revision = Math.max(common.revision, revisionOf(machine.replica.header(groupIdx)));
+      const at = { groupIdx, nowMs: machine.shared.clock.wallMs(), revision };
+      return isItsTurn ? to.rules.prepareUpgrade?.(at, from?.version ?? 0, common.commands) : undefined;
     });
     const version = from?.isStrict === true ? from.version : 0;
     if (entry !== undefined) await machine.propose(machine.encode({ ...entry, version }), options, true);
@@ -286,7 +327,22 @@ export class Upgrades implements Due {
     };
   }
 
+  #judgeRules(survey: Survey): PendingUpgrade {
+    const { holdUpgrades } = this.#machine.shared.options;
+    return {
+      to: REVISION,
+      waitsFor: nodesWhere(survey, (code) => commonRevision([code]) < REVISION),
+      isHeld: holdUpgrades || [...survey.values()].some((code) => code?.holdsUpgrades === true),
+    };
+  }
+
   // The state
+
+  get #hasOldRules(): boolean {
+    if (this.#isSettled) return false;
+    const header = this.#machine.peek((replica, at) => replica.header(at));
+    return header?.strict !== undefined && revisionOf(header) < REVISION;
+  }
 
   /** The version after the one in force. A machine that nobody calls begins with the newest, so that the others can go. */
   get #next(): Definition | undefined {

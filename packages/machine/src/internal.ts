@@ -1,0 +1,2 @@
+/** `@gaios/machine/internal`: wiring for the other packages of Gaios. It may change in any release. */
+export { REVISION, revisionOf } from './protocol/revisions.ts';

@@ -1,0 +1,11 @@
+/**
+ * The revisions of the rules by which a strict machine executes its entries (docs/internals/machines.md, "Revisions").
+ * Old entries must replay as they ran, so a corrected rule applies only from the entry that names its revision.
+ */
+
+/** The newest revision. Revision 1 is that of Gaios 0.3.0, and is never named. */
+export const REVISION = 2;
+
+/** Of a header, an entry, the record of a version, or the code of a node. */
+export const revisionOf = (holder: { readonly revision?: number | undefined }): number =>
+  holder.revision ?? 1;
