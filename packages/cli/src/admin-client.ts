@@ -95,8 +95,8 @@ export class AdminClient {
   }
 
   /** Rejects like `get`. Checks the answer, since the port of some other service may answer `/status`, too. */
-  async status(): Promise<NodeStatus> {
-    const answer = await this.get<Partial<NodeStatus> | null>('/status');
+  async status(options?: GetOptions): Promise<NodeStatus> {
+    const answer = await this.get<Partial<NodeStatus> | null>('/status', options);
     if (Array.isArray(answer?.groups) && Array.isArray(answer.notices)) return answer as NodeStatus;
     throw new CliError(`${this.address} is not the admin port of a Gaios node (option \`adminAddress\`)`);
   }

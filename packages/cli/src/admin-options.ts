@@ -4,8 +4,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import { cleanPem, isSameAddress, trimSecret } from '@gaios/sm-base';
 import type { Command } from 'commander';
 import { AdminClient, type Credentials } from './admin-client.ts';
+import { askEach } from './ask.ts';
 import { CliError } from './failure.ts';
 import type { CliIo } from './io.ts';
+import { clustersProblem, NAME_ONE_CLUSTER } from './one-cluster.ts';
 import { address } from './parse.ts';
 
 /** Replaces `--admin`: `host:port,host:port`. */
@@ -46,8 +48,20 @@ export const withAdmin = (command: Command): Command =>
       "DNS name in the node's certificate, if it differs from the host in --admin",
     );
 
-/** One client for each named node, in the same order. @throws CliError usage */
-export const clientsOf = (flags: AdminFlags, io: CliIo): readonly AdminClient[] => {
+/** A node that hangs delays every command by this long, ms. */
+const CLUSTER_CHECK_MS = 3_000;
+
+/** Like `namedClients`, but rejects with CliError `usage` if the nodes that answer belong to different clusters. */
+export const clientsOf = async (flags: AdminFlags, io: CliIo): Promise<readonly AdminClient[]> => {
+  const clients = namedClients(flags, io);
+  if (clients.length === 1) return clients;
+  const problem = clustersProblem(await askEach(clients, (client) => client.status({ timeout: CLUSTER_CHECK_MS })));
+  if (problem !== undefined) throw new CliError(`${problem}. ${NAME_ONE_CLUSTER}`, { exit: 'usage' });
+  return clients;
+};
+
+/** One client for each named node, in the same order. They may belong to different clusters. @throws CliError usage */
+export const namedClients = (flags: AdminFlags, io: CliIo): readonly AdminClient[] => {
   const named = flags.admin ?? fromEnvironment(io);
   const addresses = named.filter((one, at) => named.findIndex((other) => isSameAddress(one, other)) === at);
   if (addresses.length === 0) {

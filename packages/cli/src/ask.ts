@@ -7,12 +7,12 @@ export type Heard<T> =
   | { readonly client: AdminClient; readonly answer: T }
   | { readonly client: AdminClient; readonly error: CliError };
 
-/** Returns the answer or the error of each node. @throws CliError if no node answers */
-export const askAll = async <T>(
+/** Returns the answer or the error of each node. */
+export const askEach = <T>(
   clients: readonly AdminClient[],
   ask: (client: AdminClient) => Promise<T>,
-): Promise<readonly Heard<T>[]> => {
-  const heard = await Promise.all(
+): Promise<readonly Heard<T>[]> =>
+  Promise.all(
     clients.map(async (client): Promise<Heard<T>> => {
       try {
         return { client, answer: await ask(client) };
@@ -22,6 +22,13 @@ export const askAll = async <T>(
       }
     }),
   );
+
+/** Like `askEach`. @throws CliError if no node answers */
+export const askAll = async <T>(
+  clients: readonly AdminClient[],
+  ask: (client: AdminClient) => Promise<T>,
+): Promise<readonly Heard<T>[]> => {
+  const heard = await askEach(clients, ask);
   if (heard.every((each) => 'error' in each)) throw heard[0]?.error ?? new CliError('no node was asked');
   return heard;
 };

@@ -25,7 +25,7 @@ export const registerBackup: Register = (parent, io) => {
       timeoutOption('time limit for making each checkpoint, and for a node that stops answering', CREATE_MS),
     )
     .action(async (flags: Flags) => {
-      const clients = clientsOf(flags, io);
+      const clients = await clientsOf(flags, io);
       const onFork = (text: string): void => io.err(`warning: ${printable(text)}\n`);
       const options = { signal: io.signal, timeoutMs: flags.timeout, onFork };
       const saved = await save(flags, io, 'fetching', () => adminSources(clients, options));

@@ -30,7 +30,7 @@ export const registerCheckpointCreate: Register = (parent, io) => {
     )
     .addOption(timeoutOption('time limit for each group', CREATE_MS))
     .action(async (groups: readonly number[], flags: Flags) => {
-      const clients = clientsOf(flags, io);
+      const clients = await clientsOf(flags, io);
       const options = { signal: io.signal, timeoutMs: flags.timeout };
       const create = (client: AdminClient, group: number): Promise<CheckpointAnswer> =>
         client.post('/checkpoint/create', { group, timeoutMs: flags.timeout }, options);

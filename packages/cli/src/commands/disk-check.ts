@@ -17,7 +17,7 @@ export const registerDiskCheck: Register = (parent, io) => {
     .description("check that every group still has a quorum without a node's data folder; exit code 1 if not")
     .argument('<node>', 'id of the node; it may be down, or removed', parseNodeId)
     .action(async (nodeId: number, flags: AdminFlags & { readonly json?: true }) => {
-      const heard = await askAll(clientsOf(flags, io), async (client): Promise<Witness> => {
+      const heard = await askAll(await clientsOf(flags, io), async (client): Promise<Witness> => {
         const status: NodeStatus = await client.status();
         const { groups: memberships } = await client.get<MembershipAnswer>('/membership');
         const { live } = await client.get<NodeReport>('/placement');

@@ -51,7 +51,7 @@ export const registerFork: Register = (parent, io) => {
 };
 
 const resolve = async (flags: Flags, io: CliIo): Promise<void> => {
-  const heard = await askAll(clientsOf(flags, io), (client) => client.status());
+  const heard = await askAll(await clientsOf(flags, io), (client) => client.status());
   const answering = heard.flatMap((each) =>
     'answer' in each ? { client: each.client, status: each.answer } : [],
   );

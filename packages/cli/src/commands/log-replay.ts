@@ -105,7 +105,7 @@ const runReplay = async (args: readonly string[], flags: Flags, io: CliIo): Prom
   const { file, path } = placesOf(args, flags, io);
   const { backup } = flags;
   if (backup !== undefined && path === undefined) throw usage('--backup needs a data folder');
-  const clients = path === undefined ? clientsOf(flags, io) : [];
+  const clients = path === undefined ? await clientsOf(flags, io) : [];
   const module = await loadMachines(file);
   const other = flags.against === undefined ? undefined : await loadMachines(flags.against);
   const probe = flags.view === undefined ? flags.print : viewProbe(flags.view, flags.argument?.value);

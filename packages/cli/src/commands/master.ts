@@ -49,7 +49,7 @@ const registerList = (parent: Command, io: CliIo): void => {
     .description('list the masters, as seen by the first node that answers')
     .option('--group <number>', 'this group only (default: all groups)', groupIdx)
     .action(async (flags: Flags & { readonly group?: number }) => {
-      const answer = await mastersOf(clientsOf(flags, io), flags.group);
+      const answer = await mastersOf(await clientsOf(flags, io), flags.group);
       io.out(flags.json ? jsonLine(answer) : listText(answer));
     });
   withExamples(withJson(withAdmin(command)), 'gaios master list --admin 127.0.0.1:7201');
@@ -83,7 +83,7 @@ const registerTransfer = (parent: Command, io: CliIo): void => {
     .argument('<group>', 'index of the group', groupIdx)
     .argument('<node>', 'id of the voter that becomes master', nodeId)
     .action(async (group: number, to: number, flags: TimedFlags) => {
-      const clients = clientsOf(flags, io);
+      const clients = await clientsOf(flags, io);
       const master = await masterOf(clients, group);
       const fields = { group, nodeId: to, timeoutMs: flags.timeout };
       const done =
@@ -106,7 +106,7 @@ const registerDrop = (parent: Command, io: CliIo): void => {
     .description('make the master give up a group, so that the other voters elect a new one')
     .argument('<group>', 'index of the group', groupIdx)
     .action(async (group: number, flags: Flags) => {
-      const clients = clientsOf(flags, io);
+      const clients = await clientsOf(flags, io);
       const { node } = await masterOf(clients, group);
       const client = await clientOf(clients, node, group);
       const done = await client.post('/master/drop', { group }, postOptions(io, DROP_MS));
@@ -120,7 +120,7 @@ const registerBalance = (parent: Command, io: CliIo): void => {
     .command('balance')
     .description('make each named node that leads more than its share of groups hand some over')
     .action(async (flags: TimedFlags) => {
-      const answers = await balance(clientsOf(flags, io), flags, io);
+      const answers = await balance(await clientsOf(flags, io), flags, io);
       io.out(flags.json ? jsonLine({ nodes: answers }) : balanceText(answers));
       const failed = answers.flatMap((answer) => answer.failed);
       if (failed.length > 0 && !flags.json)

@@ -48,7 +48,7 @@ const registerList = (parent: Command, io: CliIo): void => {
     .description('list the members with their roles, addresses and disks')
     .action(async (flags: Flags) => {
       const query = flags.group === undefined ? '' : `?group=${flags.group}`;
-      const answer = await askFirst(clientsOf(flags, io), (client) =>
+      const answer = await askFirst(await clientsOf(flags, io), (client) =>
         client.get<MembershipAnswer>(`/membership${query}`),
       );
       io.out(flags.json ? jsonLine(answer) : membershipText(answer));
@@ -66,7 +66,7 @@ const registerPlan = (parent: Command, row: OperationRow, io: CliIo): void => {
     const { operation, flags } = { ...read, flags: read.flags as Flags };
     const fields = { operation, ...(flags.group === undefined ? {} : { group: flags.group }) };
     const options = { signal: io.signal, timeoutMs: PLAN_MS };
-    const answer = await askFirst(chosen(operation, flags, io), (client) =>
+    const answer = await askFirst(await chosen(operation, flags, io), (client) =>
       client.post<PlanAnswer>('/membership/plan', fields, options),
     );
     io.out(flags.json ? jsonLine(answer) : planText(answer));
@@ -121,7 +121,7 @@ const change = async (operation: TypedOperation, flags: ChangeFlags, io: CliIo):
     if (!flags.json) progress.say(at, progressWords(event as WireProgress));
   };
   try {
-    return await askFirst(chosen(operation, flags, io), (client) =>
+    return await askFirst(await chosen(operation, flags, io), (client) =>
       client.post<ChangeAnswer>('/membership/change', fields, { signal: io.signal, timeoutMs, onProgress }),
     );
   } finally {
@@ -130,8 +130,8 @@ const change = async (operation: TypedOperation, flags: ChangeFlags, io: CliIo):
 };
 
 /** The nodes to ask. A node leaves only if it is asked itself. */
-const chosen = ({ kind }: TypedOperation, flags: Flags, io: CliIo): readonly AdminClient[] => {
-  const clients = clientsOf(flags, io);
+const chosen = async ({ kind }: TypedOperation, flags: Flags, io: CliIo): Promise<readonly AdminClient[]> => {
+  const clients = await clientsOf(flags, io);
   if (kind !== 'leave' || clients.length === 1) return clients;
   throw new CliError('leave removes the node that is asked: name exactly one --admin', { exit: 'usage' });
 };

@@ -5,7 +5,7 @@ import { printable } from '@gaios/sm-base';
 import { Option } from 'commander';
 import type { Readiness } from 'gaios';
 import type { AdminClient } from '../admin-client.ts';
-import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
+import { namedClients, withAdmin, type AdminFlags } from '../admin-options.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { waitOption } from '../parse.ts';
@@ -40,7 +40,7 @@ export const registerReady: Register = (parent, io) => {
     )
     .addOption(waitOption('for the nodes to become ready'))
     .action(async (flags: Flags) => {
-      const clients = clientsOf(flags, io);
+      const clients = namedClients(flags, io);
       const untilMs = performance.now() + flags.wait;
       for (;;) {
         const timeout = Math.min(LOOK_MS_MAX, Math.max(LOOK_MS_MIN, untilMs - performance.now()));

@@ -35,7 +35,7 @@ export const registerRebalance: Register = (parent, io) => {
     .description('spread the replicas and masters of all groups evenly over the nodes and zones')
     .requiredOption('--replicas <count>', 'number of voters in each group', integer(1, REPLICAS_MAX))
     .action(async (flags: Flags & { readonly replicas: number }) => {
-      const before = await survey(clientsOf(flags, io), []);
+      const before = await survey(await clientsOf(flags, io), []);
       await carryOut(before, (layout) => planRebalance(layout, flags.replicas), flags, io);
     });
   withExamples(
@@ -55,7 +55,7 @@ export const registerDrain: Register = (parent, io) => {
       (text: string, before: readonly number[] | undefined) => [...(before ?? []), nodeId(text)],
     )
     .action(async (nodeIds: readonly number[], flags: Flags) => {
-      const before = await survey(clientsOf(flags, io), nodeIds);
+      const before = await survey(await clientsOf(flags, io), nodeIds);
       await carryOut(before, (layout) => planDrain(layout, nodeIds), flags, io);
     });
   withExamples(withMoves(drain), 'gaios drain 4 --plan', 'gaios drain 4 5');

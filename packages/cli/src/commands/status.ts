@@ -3,12 +3,13 @@
 import { printable } from '@gaios/sm-base';
 import type { GroupStatus, NodeStatus } from 'gaios';
 import type { AdminClient } from '../admin-client.ts';
-import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
+import { namedClients, withAdmin, type AdminFlags } from '../admin-options.ts';
 import { askAll, type Heard } from '../ask.ts';
 import { groupFaults, isToldOnce, lacksQuorum, runs } from '../group-faults.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { machineLines, machinesOf } from '../machine/report.ts';
+import { clustersProblem, NAME_ONE_CLUSTER } from '../one-cluster.ts';
 import { ranges, table } from '../table.ts';
 import { versionsOf, versionsText } from '../versions.ts';
 
@@ -23,7 +24,7 @@ export const registerStatus: Register = (parent, io) => {
     .description('show nodes, their links and their groups')
     .option('--check', 'exit with code 1 unless the cluster is healthy')
     .action(async (flags: Flags) => {
-      const heard = await askAll(clientsOf(flags, io), (client) => client.status());
+      const heard = await askAll(namedClients(flags, io), (client) => client.status());
       if (flags.check === undefined) return io.out(flags.json ? jsonLine(toJson(heard)) : toText(heard));
       const problems = problemsOf(heard);
       const healthy = problems.length === 0;
@@ -43,10 +44,14 @@ export const registerStatus: Register = (parent, io) => {
 type HeardStatus = Heard<NodeStatus>;
 
 /** A cluster that still serves, but has lost a member, is not healthy: the next failure may stop it. */
-const problemsOf = (heard: readonly HeardStatus[]): string[] => [
+const problemsOf = (heard: readonly HeardStatus[]): string[] => {
+  const clusters = clustersProblem(heard);
+  if (clusters !== undefined) return [clusters];
+  return [
   ...groupFaults(answersOf(heard)).map(({ problem }) => problem),
   ...heard.flatMap((each) => ('answer' in each ? problemsOfNode(each.answer) : [each.error.message])),
 ];
+};
 
 const problemsOfNode = ({ nodeId, state, groups, peers }: NodeStatus): string[] => {
   const about = (what: string, has: (group: GroupStatus) => boolean): string[] => {
@@ -79,7 +84,7 @@ const toJson = (heard: readonly HeardStatus[]): object => ({
       : { admin: each.client.address, error: each.error.message },
   ),
   versions: versionsOf(answersOf(heard)),
-  machines: machinesOf(answersOf(heard)),
+  machines: clustersProblem(heard) === undefined ? machinesOf(answersOf(heard)) : [],
 });
 
 const answersOf = (heard: readonly HeardStatus[]): NodeStatus[] =>
@@ -92,6 +97,10 @@ const toText = (heard: readonly HeardStatus[]): string => {
     ['node', 'admin', 'state', 'version', 'boot', 'leads', 'groups', 'peers'],
     heard.flatMap((each) => ('answer' in each ? [nodeRow(each.client, each.answer)] : [])),
   );
+  const clusters = clustersProblem(heard);
+  // Their groups and machines have the same numbers, so any sum over them would be wrong.
+  if (clusters !== undefined)
+    return [nodes, ...failures, `\nNo groups are shown, because ${clusters}. ${NAME_ONE_CLUSTER}.\n`].join('');
   const versions = versionsText(versionsOf(answers));
   return [nodes, ...failures, '\n', groupsTable(answers), '\n', versions, ...remarks(answers)].join('');
 };

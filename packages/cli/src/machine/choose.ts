@@ -23,7 +23,7 @@ export interface Chosen {
 
 /** `wanted`: an `smName`, the name of a class or an id; without it, all machines. @throws CliError */
 export const choose = async (wanted: string | undefined, flags: MachineFlags, io: CliIo): Promise<Chosen> => {
-  const cluster = await askCluster(clientsOf(flags, io));
+  const cluster = await askCluster(await clientsOf(flags, io));
   if (flags.group !== undefined && !cluster.groupIdxs.includes(flags.group))
     throw new CliError(`there is no group ${flags.group}`, { code: 'UNKNOWN_GROUP' });
   const isChosen = (groupIdx: number): boolean => (flags.group ?? groupIdx) === groupIdx;
