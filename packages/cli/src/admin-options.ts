@@ -55,7 +55,9 @@ const CLUSTER_CHECK_MS = 3_000;
 export const clientsOf = async (flags: AdminFlags, io: CliIo): Promise<readonly AdminClient[]> => {
   const clients = namedClients(flags, io);
   if (clients.length === 1) return clients;
-  const problem = clustersProblem(await askEach(clients, (client) => client.status({ timeout: CLUSTER_CHECK_MS })));
+  const problem = clustersProblem(
+    await askEach(clients, (client) => client.status({ timeout: CLUSTER_CHECK_MS })),
+  );
   if (problem !== undefined) throw new CliError(`${problem}. ${NAME_ONE_CLUSTER}`, { exit: 'usage' });
   return clients;
 };

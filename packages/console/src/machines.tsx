@@ -84,10 +84,14 @@ export const Machines = (props: Props): VNode => {
 const keyOf = ({ smId, name }: MachineRow): string => `${smId}/${name}`;
 
 const rowOf = (machine: MachineRow): VNode => {
-  const { smId, name, groups, versions, counts } = machine;
-  const inForce = versions.map(
+  const { smId, name, groups, unreadableGroups, versions, counts } = machine;
+  const all = [
+    ...versions,
+    ...(unreadableGroups.count === 0 ? [] : [{ version: 'unknown', groups: unreadableGroups }]),
+  ];
+  const inForce = all.map(
     (each) =>
-      `${each.version || 'none yet'}${versions.length > 1 ? ` (${counted(each.groups.count, 'group')})` : ''}`,
+      `${each.version || 'none yet'}${all.length > 1 ? ` (${counted(each.groups.count, 'group')})` : ''}`,
   );
   return (
     <tr key={keyOf(machine)}>
@@ -95,10 +99,10 @@ const rowOf = (machine: MachineRow): VNode => {
         <b>{name}</b> <span class="muted">id {smId}</span>
       </td>
       <td>{inForce.join(', ')}</td>
-      <td class="number">{whole(groups.count)}</td>
+      <td class="number">{whole(groups.count + unreadableGroups.count)}</td>
       {COUNTS.map(([, field]) => (
         <td class={field === 'deadLetters' && counts[field] > 0 ? 'number warn' : 'number'}>
-          {whole(counts[field])}
+          {groups.count === 0 ? '?' : whole(counts[field])}
         </td>
       ))}
     </tr>
@@ -121,22 +125,41 @@ const Remarks = ({
 }): VNode => {
   const { smId, name, upgrades, counts, failures, withDeadLetters, withFullOutbox, withStoppedMessages } =
     machine;
+  const { unreadableGroups, rulesUpgrade } = machine;
   const command = (verb: string): string =>
     `gaios machine ${verb} ${/^[A-Za-z_]\w*$/.test(name) ? name : smId}`;
   const textOf = (handler: string | undefined): FailureText | undefined =>
     texts?.find((each) => each.name === handler);
   return (
     <>
+      {unreadableGroups.count > 0 && (
+        <p class="error">
+          {name} is stalled or stopped on this node in <Groups {...unreadableGroups} />, so its version and
+          counts there are unknown.
+        </p>
+      )}
       {upgrades.map(({ to, groups, waitsFor, isHeld, isMigrationFailing }) => (
         <div class="facts">
           <p class={isMigrationFailing ? 'error' : 'warn'}>
             The upgrade of {name} to version {to} in <Groups {...groups} />{' '}
-            {upgradeText(waitsFor, isHeld, isMigrationFailing)}.
+            {upgradeText('that version', waitsFor, isHeld, isMigrationFailing)}.
           </p>
           {isMigrationFailing && <Cause text={textOf(undefined)} />}
           {isHeld && waitsFor.length === 0 && <Command purpose="Release it" command={command('upgrade')} />}
         </div>
       ))}
+      {rulesUpgrade && (
+        <div class="facts">
+          <p class="warn">
+            {name} still runs under the rules of Gaios 0.3.0 in <Groups {...rulesUpgrade.groups} />. The
+            switch to the new rules{' '}
+            {upgradeText('Gaios 0.4.0 or later', rulesUpgrade.waitsFor, rulesUpgrade.isHeld)}.
+          </p>
+          {rulesUpgrade.isHeld && rulesUpgrade.waitsFor.length === 0 && (
+            <Command purpose="Release it" command={command('upgrade')} />
+          )}
+        </div>
+      )}
       {failures.map((each) => (
         <div class="facts" key={each.name}>
           <p class="error">
@@ -186,9 +209,14 @@ const Remarks = ({
   );
 };
 
-const upgradeText = (waitsFor: readonly number[], isHeld: boolean, isMigrationFailing: boolean): string => {
+const upgradeText = (
+  code: string,
+  waitsFor: readonly number[],
+  isHeld: boolean,
+  isMigrationFailing = false,
+): string => {
   const nodes = `${waitsFor.length === 1 ? 'node' : 'nodes'} ${waitsFor.join(', ')}`;
-  if (waitsFor.length > 0) return `${isHeld ? 'is held, and ' : ''}waits until that version runs on ${nodes}`;
+  if (waitsFor.length > 0) return `${isHeld ? 'is held, and ' : ''}waits until ${code} runs on ${nodes}`;
   if (isMigrationFailing) return 'fails in its migration';
   return isHeld ? 'is held' : 'is under way';
 };

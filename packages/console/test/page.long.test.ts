@@ -138,6 +138,7 @@ needs('chromium')(
     const machines = card(page, 'Machines');
     await expectText(machines.getByRole('row'), /^Orders id 1none yet \(1 group\), 1 \(1 group\)21101$/);
     await expectText(machines, /to version 2 in group 0 and 1 more is held.*gaios machine upgrade Orders/);
+    await expectText(machines, /rules of Gaios 0\.3\.0 in group 0\. The switch to the new rules is held/);
     await expectText(machines, /Orders\.cancel has failed 1 time.*1 dead letter in group 0/);
     await expectText(card(page, 'Events'), 'The handler cancel of machine Orders has failed');
     expect(await page.content()).not.toContain('no order');

@@ -11,7 +11,7 @@ import type { CliIo } from '../io.ts';
 import { timeText } from '../log/decode.ts';
 import { checkAllKnown, choose, clientsFor, gapsText, VALUES_HIDDEN } from '../machine/choose.ts';
 import type { Chosen, MachineFlags } from '../machine/choose.ts';
-import { machineLines, oldClassLines, upgradeText } from '../machine/report.ts';
+import { machineLines, oldClassLines, rulesText, upgradeText } from '../machine/report.ts';
 import { groupIdx as parseGroup, timeoutOption } from '../parse.ts';
 import { counted, groupsText, ranges, table } from '../table.ts';
 import { registerDeadLetters } from '../machine/dead-letters.ts';
@@ -41,7 +41,7 @@ export const registerMachine: Register = (parent, io) => {
   ).action((wanted: string | undefined, flags: MachineFlags) => showFailures(wanted, flags, io));
   add(
     'upgrade',
-    'activate the newest version in all groups, even if the upgrade is held',
+    'activate the newest version and rules in all groups, even if the upgrade is held',
     'Wallet --secret-file secret',
   )
     .option('--group <index>', 'only this group', parseGroup)
@@ -56,15 +56,14 @@ const list = async (wanted: string | undefined, flags: MachineFlags, io: CliIo):
   const { machines, unknownGroups } = chosen;
   if (flags.json) return io.out(jsonLine({ machines, unknownGroups }));
   const head = ['machine', 'id', 'groups', 'version', 'timers', 'outbox', 'messages', 'dead letters'];
-  const rows = machines.map(({ name, smId, groups, versions, counts }) => [
+  const rows = machines.map(({ name, smId, groups, unreadableGroups, versions, counts }) => [
     name,
     smId,
-    ranges(groups),
-    versionsText(versions),
-    counts.timers,
-    counts.effects,
-    counts.messages,
-    counts.deadLetters,
+    ranges([...groups, ...unreadableGroups].toSorted((a, b) => a - b)),
+    versionsText(versions, unreadableGroups),
+    ...[counts.timers, counts.effects, counts.messages, counts.deadLetters].map((count) =>
+      groups.length === 0 ? '?' : count,
+    ),
   ]);
   const lines = machines.flatMap((each) => [...machineLines(each), ...oldClassLines(each)]);
   const remarks = lines.map((line) => `${line}\n`).join('') + gapsText(chosen);
@@ -73,12 +72,12 @@ const list = async (wanted: string | undefined, flags: MachineFlags, io: CliIo):
   );
 };
 
-const versionsText = (versions: MachineSummary['versions']): string =>
-  versions
-    .map(
-      ({ version, groups }) => `${version || 'none yet'}${versions.length > 1 ? ` (${ranges(groups)})` : ''}`,
-    )
+const versionsText = (versions: MachineSummary['versions'], unreadable: readonly number[]): string => {
+  const all = [...versions, ...(unreadable.length === 0 ? [] : [{ version: 'unknown', groups: unreadable }])];
+  return all
+    .map(({ version, groups }) => `${version || 'none yet'}${all.length > 1 ? ` (${ranges(groups)})` : ''}`)
     .join(', ');
+};
 
 /** Without `message` if no node shows it. */
 type Failure = Partial<FailureText> & {
@@ -146,7 +145,7 @@ interface UpgradeFlags extends MachineFlags {
 }
 
 type Upgraded = { readonly machine: string; readonly smId: number; readonly groupIdx: number } & (
-  | { readonly version: number }
+  | { readonly version: number; readonly hasNewRules?: true }
   | { readonly error: { readonly code: string | undefined; readonly message: string } }
 );
 
@@ -154,17 +153,23 @@ const upgrade = async (wanted: string | undefined, flags: UpgradeFlags, io: CliI
   const chosen = await choose(wanted, flags, io);
   checkAllKnown(chosen);
   // The first upgrade closes the way back, so none begins unless all can.
-  for (const machine of chosen.machines) {
-    const waiting = machine.upgrades.find(({ waitsFor }) => waitsFor.length > 0);
-    if (waiting === undefined) continue;
-    throw new CliError(`nothing was changed. ${machine.name}: ${upgradeText(waiting, machine)}`, {
-      code: 'NOT_DEPLOYED',
-      facts: { nodeIds: waiting.waitsFor },
-    });
-  }
+  for (const machine of chosen.machines) checkDeployed(machine);
   const results = await upgradeGroups(chosen, flags, io);
   io.out(flags.json ? jsonLine({ groups: results }) : upgradedText(results));
   if (results.some((each) => 'error' in each)) throw new CliError('', { exit: 'told' });
+};
+
+const checkDeployed = (machine: MachineSummary): void => {
+  const { name, upgrades, rulesUpgrade } = machine;
+  const check = (nodeIds: readonly number[], why: string): void => {
+    if (nodeIds.length > 0)
+      throw new CliError(`nothing was changed. ${name}: ${why}`, {
+        code: 'NOT_DEPLOYED',
+        facts: { nodeIds },
+      });
+  };
+  for (const each of upgrades) check(each.waitsFor, upgradeText(each, machine));
+  if (rulesUpgrade !== undefined) check(rulesUpgrade.waitsFor, rulesText(rulesUpgrade, machine));
 };
 
 /** Ends with the first group that fails, since its migration is likely to be wrong in the others, too. */
@@ -173,13 +178,20 @@ const upgradeGroups = async (chosen: Chosen, flags: UpgradeFlags, io: CliIo): Pr
   const results: Upgraded[] = [];
   for (const summary of chosen.machines) {
     const { smId, name: machine } = summary;
+    const withOldRules = new Set(summary.rulesUpgrade?.groups);
     for (const groupIdx of groupsToUpgrade(summary, chosen)) {
       const fields = { machine: smId, group: groupIdx, timeoutMs: flags.timeout };
       try {
         const { version } = await askFirst(clientsFor(chosen.cluster, smId, groupIdx), (client) =>
           client.post<{ readonly version: number }>('/machine/upgrade', fields, options),
         );
-        results.push({ machine, smId, groupIdx, version });
+        results.push({
+          machine,
+          smId,
+          groupIdx,
+          version,
+          ...(withOldRules.has(groupIdx) && { hasNewRules: true }),
+        });
       } catch (error) {
         if (!(error instanceof CliError) || error.exit === 'usage' || io.signal.aborted) throw error;
         return [...results, { machine, smId, groupIdx, error: { code: error.code, message: error.message } }];
@@ -190,7 +202,7 @@ const upgradeGroups = async (chosen: Chosen, flags: UpgradeFlags, io: CliIo): Pr
 };
 
 /** Also those in which a machine with several versions was never called, so that it cannot begin with an old one. */
-const groupsToUpgrade = ({ smId, groups }: MachineSummary, { cluster }: Chosen): number[] => {
+const groupsToUpgrade = ({ smId, groups, rulesUpgrade }: MachineSummary, { cluster }: Chosen): number[] => {
   const behind = new Set(
     cluster.nodes.flatMap(({ status }) =>
       status.groups
@@ -200,6 +212,7 @@ const groupsToUpgrade = ({ smId, groups }: MachineSummary, { cluster }: Chosen):
         .map(({ groupIdx }) => groupIdx),
     ),
   );
+  for (const groupIdx of rulesUpgrade?.groups ?? []) behind.add(groupIdx);
   return groups.filter((groupIdx) => behind.has(groupIdx));
 };
 
@@ -212,7 +225,7 @@ const upgradedText = (results: readonly Upgraded[]): string => {
       failed.push(`${each.machine}: the upgrade of group ${each.groupIdx} failed: ${each.error.message}`);
       failed.push('Later groups were not tried. Remove the cause, and repeat the command.');
     } else {
-      const text = `${each.machine}: version ${each.version} is in force in`;
+      const text = `${each.machine}: version ${each.version} ${each.hasNewRules ? 'and the new rules are' : 'is'} in force in`;
       done.set(text, [...(done.get(text) ?? []), each.groupIdx]);
     }
   }

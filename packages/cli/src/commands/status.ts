@@ -48,9 +48,9 @@ const problemsOf = (heard: readonly HeardStatus[]): string[] => {
   const clusters = clustersProblem(heard);
   if (clusters !== undefined) return [clusters];
   return [
-  ...groupFaults(answersOf(heard)).map(({ problem }) => problem),
-  ...heard.flatMap((each) => ('answer' in each ? problemsOfNode(each.answer) : [each.error.message])),
-];
+    ...groupFaults(answersOf(heard)).map(({ problem }) => problem),
+    ...heard.flatMap((each) => ('answer' in each ? problemsOfNode(each.answer) : [each.error.message])),
+  ];
 };
 
 const problemsOfNode = ({ nodeId, state, groups, peers }: NodeStatus): string[] => {
@@ -100,7 +100,9 @@ const toText = (heard: readonly HeardStatus[]): string => {
   const clusters = clustersProblem(heard);
   // Their groups and machines have the same numbers, so any sum over them would be wrong.
   if (clusters !== undefined)
-    return [nodes, ...failures, `\nNo groups are shown, because ${clusters}. ${NAME_ONE_CLUSTER}.\n`].join('');
+    return [nodes, ...failures, `\nNo groups are shown, because ${clusters}. ${NAME_ONE_CLUSTER}.\n`].join(
+      '',
+    );
   const versions = versionsText(versionsOf(answers));
   return [nodes, ...failures, '\n', groupsTable(answers), '\n', versions, ...remarks(answers)].join('');
 };

@@ -41,7 +41,9 @@ export const choose = async (wanted: string | undefined, flags: MachineFlags, io
   const unknownGroups = cluster.groupIdxs.filter((groupIdx) => isChosen(groupIdx) && !served.has(groupIdx));
   const all = machinesOf(statuses);
   const named = statuses
-    .flatMap(({ groups }) => groups.flatMap((group) => group.machines ?? []))
+    .flatMap(({ groups }) =>
+      groups.flatMap((group) => [...(group.machines ?? []), ...(group.unreadableMachines ?? [])]),
+    )
     .filter(({ smName }) => smName === wanted);
   const isWanted = ({ name, smId }: MachineReport): boolean =>
     named.length > 0
@@ -50,24 +52,31 @@ export const choose = async (wanted: string | undefined, flags: MachineFlags, io
   const machines = wanted === undefined ? all : all.filter(isWanted);
   if (wanted === undefined || machines.length > 0) return { cluster, machines, unknownGroups };
   const known = all.map(({ name, smId }) => `${name} (${smId})`).join(', ') || 'none';
-  const unknown = unknownGroups.length === 0 ? '' : `. ${unknownText(unknownGroups)}`;
+  const unknown = unknownGroups.length === 0 ? '' : `. ${unknownText({ cluster, unknownGroups })}`;
   throw new CliError(printable(`the nodes have no machine ${wanted}; they have ${known}${unknown}`), {
     code: 'UNKNOWN_STATE_MACHINE',
   });
 };
 
-export const unknownText = (groupIdxs: readonly number[]): string =>
-  `No node that answered serves ${groupsText(groupIdxs)}: name more nodes with --admin, and see \`gaios status\``;
-
-/** A command that is meant for all groups must not leave some out. @throws CliError */
-export const checkAllKnown = ({ unknownGroups }: Chosen): void => {
-  if (unknownGroups.length > 0)
-    throw new CliError(
-      `nothing was changed. ${unknownText(unknownGroups)}. --group takes one group at a time`,
-    );
+const unknownText = ({ cluster, unknownGroups }: Omit<Chosen, 'machines'>): string => {
+  const stalled = new Set(
+    cluster.nodes.flatMap(({ status }) =>
+      status.groups.filter(({ stall }) => stall?.extent === 'all').map(({ groupIdx }) => groupIdx),
+    ),
+  );
+  const advice = unknownGroups.every((groupIdx) => stalled.has(groupIdx))
+    ? 'all voters are stalled, and `gaios status` says why'
+    : 'name more nodes with --admin, and see `gaios status`';
+  return `No node that answered serves ${groupsText(unknownGroups)}: ${advice}`;
 };
 
-/** The nodes that serve the machine in this group. Those with the newest code come first. */
+/** A command that is meant for all groups must not leave some out. @throws CliError */
+export const checkAllKnown = (chosen: Chosen): void => {
+  if (chosen.unknownGroups.length > 0)
+    throw new CliError(`nothing was changed. ${unknownText(chosen)}. --group takes one group at a time`);
+};
+
+/** The nodes that serve the machine in this group. Those with the newest class come first, and then those with newer rules. */
 export const clientsFor = ({ nodes }: Cluster, smId: number, groupIdx: number): AdminClient[] =>
   nodes
     .flatMap(({ client, status }) => {
@@ -75,16 +84,20 @@ export const clientsFor = ({ nodes }: Cluster, smId: number, groupIdx: number): 
       const machine = group?.machines?.find((each) => each.smId === smId);
       return machine === undefined
         ? []
-        : { client, newest: machine.versions?.at(-1) ?? machine.version ?? 0 };
+        : {
+            client,
+            newest: machine.versions?.at(-1) ?? machine.version ?? 0,
+            rules: machine.rulesUpgrade?.to ?? 0,
+          };
     })
-    .toSorted((a, b) => b.newest - a.newest)
+    .toSorted((a, b) => b.newest - a.newest || b.rules - a.rules)
     .map(({ client }) => client);
 
 /** What the tables lack, for people. */
 export const gapsText = ({ cluster, unknownGroups }: Chosen): string =>
   [
     ...cluster.failures.map(({ message }) => `${printable(message)}\n`),
-    ...(unknownGroups.length === 0 ? [] : [`${unknownText(unknownGroups)}.\n`]),
+    ...(unknownGroups.length === 0 ? [] : [`${unknownText({ cluster, unknownGroups })}.\n`]),
   ].join('');
 
 export const VALUES_HIDDEN =

@@ -13,8 +13,9 @@ export interface MachineReport extends MachineSummary {
 
 export const machinesOf = (answers: readonly NodeStatus[]): MachineReport[] => {
   const statuses = [...new Map(answers.map((status) => [status.nodeId, status])).values()];
-  const nodes = statuses.map(({ nodeId, peers, groups }) => ({
+  const nodes = statuses.map(({ nodeId, version, peers, groups }) => ({
     nodeId,
+    version,
     groups,
     down: peers.filter(({ state }) => state !== 'up').map((peer) => peer.nodeId),
   }));
@@ -34,7 +35,10 @@ export const machineLines = (machine: MachineReport): string[] => {
     machine;
   const failed = failures.map(({ name, count }) => `${name} (${counted(count, 'time')})`).join(', ');
   const lines = [
+    machine.unreadableGroups.length > 0 &&
+      `its version and counts in ${groupsText(machine.unreadableGroups)} are unknown, because the replicas that answered are stalled or stopped.`,
     ...upgrades.map((upgrade) => upgradeText(upgrade, machine)),
+    machine.rulesUpgrade !== undefined && rulesText(machine.rulesUpgrade, machine),
     failures.length > 0 && `handlers have failed: ${failed}. ${commandFor('failures', machine)} says why.`,
     counts.deadLetters > 0 &&
       `${counted(counts.deadLetters, 'dead letter')} in ${groupsText(withDeadLetters)}. See ${commandFor('dead-letters', machine)}.`,
@@ -58,6 +62,18 @@ export const upgradeText = (
     return `${what} ${isHeld ? 'is held, and ' : ''}waits until that version runs on ${nodesText(waitsFor)}.`;
   if (isMigrationFailing)
     return `${what} fails in its migration. ${commandFor('failures', machine)} says why.`;
+  return isHeld
+    ? `${what} is held. Release it with ${commandFor('upgrade', machine)}.`
+    : `${what} is under way.`;
+};
+
+export const rulesText = (
+  { groups, waitsFor, isHeld }: NonNullable<MachineSummary['rulesUpgrade']>,
+  machine: MachineSummary,
+): string => {
+  const what = `it still runs under the rules of Gaios 0.3.0 in ${groupsText(groups)}. The switch to the new rules`;
+  if (waitsFor.length > 0)
+    return `${what} ${isHeld ? 'is held, and ' : ''}waits until Gaios 0.4.0 or later runs on ${nodesText(waitsFor)}.`;
   return isHeld
     ? `${what} is held. Release it with ${commandFor('upgrade', machine)}.`
     : `${what} is under way.`;

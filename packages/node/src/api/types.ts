@@ -430,6 +430,8 @@ export interface GroupStatus {
   readonly checkpoints?: CheckpointStatus;
   /** The group's `Machine`s that can be read; absent if it has none. */
   readonly machines?: readonly MachineStatus[];
+  /** The `Machine`s that cannot be read, because this replica is stalled or stopped. Absent if there are none. */
+  readonly unreadableMachines?: readonly Pick<MachineStatus, 'smId' | 'name' | 'smName' | 'versions'>[];
   /** The replicas that are known to differ, on this node and on others. Absent if there are none. */
   readonly forks?: readonly ForkStatus[];
   /** The replicas that are known to be stalled, on this node and on others. Absent if there are none. */

@@ -118,7 +118,7 @@ export class NodeConsole {
       nodes,
       links,
       grid: gridOf(here),
-      machines: summarizeMachines([{ nodeId, down, groups: seen }]).map(machineRow),
+      machines: summarizeMachines([{ nodeId, version, down, groups: seen }]).map(machineRow),
       events: this.#events.rows,
     };
   }

@@ -73,6 +73,12 @@ export interface WaitingUpgrade<Groups = readonly number[]> {
   readonly isMigrationFailing: boolean;
 }
 
+/** The switch from the rules of Gaios 0.3.0 to the present ones. `waitsFor`: the nodes that are down, or run an older Gaios. */
+export type WaitingRules<Groups = readonly number[]> = Pick<
+  WaitingUpgrade<Groups>,
+  'groups' | 'waitsFor' | 'isHeld'
+>;
+
 export interface FailingHandler {
   readonly name: string;
   /** Since the nodes were started. */
@@ -91,10 +97,14 @@ export type MachineCounts = Readonly<
 export interface MachineSummary<Groups = readonly number[]> {
   readonly smId: number;
   readonly name: string;
+  /** Those in which some replica can be read. All other fields cover only these. */
   readonly groups: Groups;
+  /** Those in which all known replicas are stalled or stopped. */
+  readonly unreadableGroups: Groups;
   /** Those in force, the oldest first. 0: a strict machine that was never called. */
   readonly versions: readonly { readonly version: number; readonly groups: Groups }[];
   readonly upgrades: readonly WaitingUpgrade<Groups>[];
+  readonly rulesUpgrade?: WaitingRules<Groups>;
   readonly counts: MachineCounts;
   readonly withDeadLetters: Groups;
   readonly withFullOutbox: Groups;
