@@ -38,6 +38,10 @@ const requirements = {
   'systemd-analyze': program('systemd', 'systemd-analyze', '--version'),
   tar: program('tar', 'tar', '--version'),
   weed: program('seaweedfs of conda-forge', 'weed', 'version'),
+  history: {
+    isMet: () => spawnSync('git', ['cat-file', '-e', 'd9f09a4'], { stdio: 'ignore' }).status === 0,
+    remedy: 'use a clone that is not shallow',
+  },
   '/proc': { isMet: () => existsSync('/proc/self/status'), remedy: 'run on Linux' },
   root: { isMet: () => process.getuid?.() === 0, remedy: 'run as root' },
 } satisfies Record<string, Requirement>;

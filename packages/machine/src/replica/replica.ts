@@ -8,11 +8,13 @@ import { GaiosError } from '@gaios/sm-base';
 import { formatCursor } from '../protocol/cursor.ts';
 import type { Entry } from '../protocol/entry-kinds.ts';
 import { decodeEntry, nonceOf } from '../protocol/entry.ts';
+import type { CommandContext, MachineEffect, MachineTimer } from '../protocol/members.ts';
 import { revisionOf } from '../protocol/revisions.ts';
 import type { MemberDescription, Reply } from '../protocol/service.ts';
 import { Definition, type DefinitionParts } from './definition.ts';
 import { eventsAfter } from './feed.ts';
 import { assertInvariants } from './invariants.ts';
+import type { MachineLimits } from './limits.ts';
 import { Outcomes } from './outcomes.ts';
 import { PlainRules } from './plain-rules.ts';
 import { DONE, resultReply, statusReply } from './replies.ts';
@@ -60,6 +62,8 @@ export class MachineReplica {
   observer: Observer = NO_OBSERVER;
   /** Set by `gaios dev`, outside any node. A checkpoint that is loaded is then fitted to the class (strict/adapt.ts). */
   adapted: Adapted | undefined;
+  /** @deprecated Runs `work`. Gaios does not call it, since it reads large states in slices. */
+  blocking: <T>(what: string, work: () => T) => T = (_, work) => work();
   readonly #parts: ReplicaParts;
   #versions: Versions | undefined;
   /** The newest version is in force, so that nobody has to read the state to find out. */
@@ -133,10 +137,28 @@ export class MachineReplica {
     this.#parts.release?.();
   }
 
+  // What a base class passes on from its handlers
+
+  timer<Payload>(handler: (payload: Payload, at: CommandContext) => void): MachineTimer<Payload> {
+    return this.definition.timer(handler);
+  }
+
+  effect<Payload>(): MachineEffect<Payload> {
+    return this.definition.effect();
+  }
+
+  emit(event: unknown): void {
+    this.definition.emit(event);
+  }
+
+  setLimits(changes: Partial<MachineLimits>): void {
+    this.definition.setLimits(changes);
+  }
+
   // Execution
 
-  /** If this throws, the store and the user's state are half changed. */
-  execute(store: Store, value: Uint8Array, nowMs: number, instanceId: number): Reply {
+  /** If this throws, the store and the user's state are half changed. Only a strict machine needs `instanceId`. */
+  execute(store: Store, value: Uint8Array, nowMs: number, instanceId = 0): Reply {
     return this.outcomes.end(this.#execute(this.outcomes.begin(store), value, nowMs, instanceId));
   }
 
@@ -211,6 +233,14 @@ export class MachineReplica {
         });
       }
     return [...described.values()];
+  }
+
+  /**
+   * The argument as it goes into the log or the query, by the schema of the newest version.
+   * @throws GaiosError UNKNOWN_NAME, INVALID_ARGUMENT
+   */
+  check(kind: 'command' | 'view', name: string, argument: Uint8Array): Uint8Array | Promise<Uint8Array> {
+    return this.definition.check(kind, name, argument);
   }
 
   /** @throws GaiosError UNKNOWN_NAME if no version has the effect */

@@ -1,0 +1,105 @@
+/**
+ * Compares the names in two sets of the reports in `api/`: entries, their exports, the members of these, and the strings
+ * of their unions. It does not matter where a declaration is, or whether a type is written inline or has a name.
+ */
+
+/** By the names of their files. */
+export type Reports = ReadonlyMap<string, string>;
+
+/** A declaration or a member. */
+interface Named {
+  readonly members: Map<string, Named>;
+  /** The words of its type, among which are the names of other declarations. Empty for a class or an interface. */
+  readonly mentions: Set<string>;
+}
+
+interface Report {
+  readonly exports: Map<string, Named>;
+  readonly unexported: Map<string, Named>;
+}
+
+const DECLARATION =
+  /^(?<isExported>export )?(?<isTypeOnly>\(type only\) )?(?:\(as (?<alias>\S+)\) )?(?:abstract )?(?<kind>class|interface|type|const|let|function|namespace) (?<name>[\w$]+)/;
+const MEMBER =
+  /^ +(?:(?:protected|abstract|readonly|get|set) )*(?<isStatic>static )?(?:readonly )?(?<name>[\w$]+|"[^"]*"|\[[\w$.]+\])\??[:(<]/;
+/** A string that is a member of a union, or the whole type of a member. One with spaces is a text, which may be reworded. */
+const STRING = /(?<=\| |: )"[^"\s]*"(?=;| \||$)|"[^"\s]*"(?= \|)/g;
+
+const childOf = (parent: Map<string, Named>, name: string): Named => {
+  if (!parent.has(name)) parent.set(name, { members: new Map(), mentions: new Set() });
+  return parent.get(name) as Named;
+};
+
+const parse = (text: string): Report => {
+  const report: Report = { exports: new Map(), unexported: new Map() };
+  /** The declaration, and the members that enclose the present line. */
+  let path: { named: Named; depth: number }[] = [];
+  for (const line of text.split('\n')) {
+    const depth = line.search(/\S/);
+    const declared = DECLARATION.exec(line)?.groups;
+    if (declared !== undefined) {
+      const { isExported, isTypeOnly, kind, name, alias = name } = declared;
+      const named = childOf(isExported ? report.exports : report.unexported, alias);
+      path = [{ named, depth: -1 }];
+      if (!isTypeOnly && kind !== 'type' && kind !== 'interface') childOf(named.members, '(its value)');
+      if (kind === 'class' || kind === 'interface') continue;
+    }
+    if (depth < 0 || line.startsWith('//')) continue;
+
+    const member = MEMBER.exec(line)?.groups;
+    // A line that begins with a bracket goes on with the member that was begun at the same depth.
+    path = path.filter((each) => each.depth < depth || (each.depth === depth && member === undefined));
+    let { named } = path[path.length - 1];
+    if (member !== undefined) {
+      named = childOf(named.members, `${member.isStatic ?? ''}${member.name}`);
+      path.push({ named, depth });
+    }
+    for (const [word] of line.matchAll(/[A-Z][\w$]*/g)) named.mentions.add(word);
+    // The keys of `Omit` and `Exclude` are what a type lacks.
+    if (!line.includes('<')) for (const [string] of line.matchAll(STRING)) childOf(named.members, string);
+  }
+  return report;
+};
+
+/** These, and the declarations that they lead to by the names of their types. */
+const withMentioned = (start: readonly Named[], scopes: readonly Map<string, Named>[]): Named[] => {
+  const found = new Set(start);
+  for (const { mentions } of found)
+    for (const name of mentions) for (const scope of scopes) if (scope.has(name)) found.add(scope.get(name));
+  return [...found];
+};
+
+/** `@gaios.machine.internal.txt` is the report of `@gaios/machine/internal`. */
+const isInternal = (file: string): boolean => file.endsWith('.internal.txt');
+
+/** What `released` has and `present` lacks, such as `gaios.txt: Node.propose`. */
+export const droppedNames = (released: Reports, present: Reports): string[] => {
+  const reports = new Map([...present].map(([file, text]) => [file, parse(text)]));
+  const allExports = [...reports.values()].map(({ exports }) => exports);
+  return [...released].flatMap(([file, text]) => {
+    if (isInternal(file)) return [];
+    const [before, after] = [parse(text), reports.get(file)];
+    if (after === undefined) return [`${file}: the whole entry`];
+    const scopes = [after.unexported, ...allExports];
+
+    const compare = (path: string, olds: readonly Named[], candidates: readonly Named[]): string[] => {
+      if (candidates.length === 0) return [`${file}: ${path}`];
+      const members = olds.flatMap((old) => [...old.members]);
+      const holders = members.length === 0 ? [] : withMentioned(candidates, scopes);
+      return members.flatMap(([name, old]) => {
+        // Being a value is not inherited from a type that is mentioned.
+        const among = name === '(its value)' ? candidates : holders;
+        return compare(
+          `${path}.${name}`,
+          [old],
+          among.flatMap((each) => each.members.get(name) ?? []),
+        );
+      });
+    };
+    const types = new Map([...before.unexported].filter(([, { members }]) => !members.has('(its value)')));
+    const dropped = [...before.exports].flatMap(([name, old]) =>
+      compare(name, withMentioned([old], [types]), [after.exports.get(name) ?? []].flat()),
+    );
+    return [...new Set(dropped)];
+  });
+};
