@@ -56,6 +56,22 @@ test('--check finds two machines with one id', async () => {
   expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('DUPLICATE_STATE_MACHINE') });
 });
 
+test('a cluster is not founded with fewer groups than a class needs, but one that exists only gets a warning', async () => {
+  const serve = (...args: (string | number)[]) => gaios(['serve', moduleAt('spread'), ...args], { env });
+  const problem = 'has a class with `static groups = 4`, but groupCount is';
+  for (const args of [['--check'], ['--check', '--group-count', 3], []])
+    expect(await serve(...args)).toEqual({ code: 2, out: '', err: expect.stringContaining(problem) });
+  expect(existsSync(join(folder, 'data'))).toBe(false);
+  expect(await serve('--check', '--group-count', 4)).toMatchObject({ code: 0, err: '' });
+  const live = await LiveNodes.start({ ids: [1], groupCount: 4 });
+  try {
+    for (const args of [['--data-dir', join(live.directory, 'node-1')], ['--nodes', '1=a:7100/learner,2=b:7100'], ['--bootstrap', 'false']])
+      expect(await serve('--check', ...args)).toMatchObject({ code: 0, err: expect.stringContaining(problem) });
+  } finally {
+    await live.close();
+  }
+});
+
 test('dev names the flag that helps against a port in use', async () => {
   const taken = createServer().listen(0, '127.0.0.1');
   await once(taken, 'listening');

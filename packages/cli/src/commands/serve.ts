@@ -4,7 +4,7 @@ import { printable } from 'gaios';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { loadMachines, ModuleFailure } from '../machines-module.ts';
-import { checkMachines, summaryOf } from '../server/check.ts';
+import { checkGroupCount, checkMachines, summaryOf } from '../server/check.ts';
 import { runService, whenAborted } from '../server/service.ts';
 import { asUsage, optionsOf, withSettings } from '../server/setting-flags.ts';
 import { allTuningHelp, commonTuningHelp } from '../server/tuning-help.ts';
@@ -49,7 +49,9 @@ export const registerServe: Register = (parent, io) => {
     const module = await Promise.race([loading, whenAborted(io.signal)]);
     if (module === undefined) return;
     const options = optionsOf({ ...sources, clients: module.clients, writeLog: (line) => io.out(line) });
+    const warning = checkGroupCount(options, module);
     if (flags.check === undefined) {
+      if (warning !== undefined) options.logger?.log('warn', warning, {});
       let hasStarted = false;
       const started = (): void => void (hasStarted = true);
       return runService(options, module, { signal: io.signal, started }).catch((error: unknown) => {
@@ -57,6 +59,7 @@ export const registerServe: Register = (parent, io) => {
       });
     }
     await checkMachines(module);
+    if (warning !== undefined) io.err(`warning: ${warning}\n`);
     const summary = summaryOf(options, module);
     const lines = Object.entries(summary).map(([name, value]) => `  ${name}: ${printable(String(value))}\n`);
     io.out(flags.json ? jsonLine(summary) : `The options are valid.\n${lines.join('')}`);

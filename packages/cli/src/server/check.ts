@@ -1,13 +1,29 @@
-/** What `gaios serve --check` tries beyond reading the options, and what it reports. */
+/** What `gaios serve` checks beyond reading the options, and what `--check` reports. */
 
 import { randomUUID } from 'node:crypto';
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { replicaOf } from '@gaios/machine';
 import { SMFac, type NodeOptions } from 'gaios';
 import { MachineNames } from 'gaios/internal';
+import { CliError } from '../failure.ts';
 import type { MachinesModule } from '../machines-module.ts';
+
+/**
+ * Refuses to found a cluster with fewer groups than a class needs. A cluster that exists may have more groups than
+ * `groupCount` says, so for its nodes this returns only a warning. @throws CliError usage
+ */
+export const checkGroupCount = (options: NodeOptions, module: MachinesModule): string | undefined => {
+  const { nodeId, nodes, groupCount = 1, bootstrap = true, dataDir = '' } = options;
+  const needed = module.groupCount;
+  if (groupCount >= needed) return undefined;
+  const problem = `${module.name} has a class with \`static groups = ${needed}\`, but groupCount is ${groupCount}`;
+  const isFounder = bootstrap && nodes.some((node) => node.nodeId === nodeId && node.role !== 'learner');
+  if (isFounder && !existsSync(join(dataDir, 'gaios.db')))
+    throw new CliError(`${problem}. Start every node with --group-count ${needed}`, { exit: 'usage' });
+  return `${problem}. Its calls fail unless the cluster already has groups 0-${needed - 1}; see "groupCount" in docs/operating.md`;
+};
 
 /**
  * Makes the machines of one group, away from the data folder, which a node may be using. A module's own `stateMachines`
