@@ -65,8 +65,15 @@ test('a cluster is not founded with fewer groups than a class needs, but one tha
   expect(await serve('--check', '--group-count', 4)).toMatchObject({ code: 0, err: '' });
   const live = await LiveNodes.start({ ids: [1], groupCount: 4 });
   try {
-    for (const args of [['--data-dir', join(live.directory, 'node-1')], ['--nodes', '1=a:7100/learner,2=b:7100'], ['--bootstrap', 'false']])
-      expect(await serve('--check', ...args)).toMatchObject({ code: 0, err: expect.stringContaining(problem) });
+    for (const args of [
+      ['--data-dir', join(live.directory, 'node-1')],
+      ['--nodes', '1=a:7100/learner,2=b:7100'],
+      ['--bootstrap', 'false'],
+    ])
+      expect(await serve('--check', ...args)).toMatchObject({
+        code: 0,
+        err: expect.stringContaining(problem),
+      });
   } finally {
     await live.close();
   }

@@ -6,7 +6,7 @@ import type { CliIo } from '../io.ts';
 import type { Compared, Difference, Pair } from './compare.ts';
 import { Coverage, type MachineCoverage } from './coverage.ts';
 import { lineOf } from './decode.ts';
-import { checkGroup } from './deployment.ts';
+import { checkGroup, type FixedStall } from './deployment.ts';
 import type { GroupLog } from './group-log.ts';
 import type { Probe } from './inspect.ts';
 import { faithfulJson } from './json.ts';
@@ -29,6 +29,7 @@ export interface AgainstOptions {
 interface Checked extends Compared {
   readonly groupIdx: number;
   readonly to: number;
+  readonly fixed?: FixedStall;
 }
 
 /** Short logs and small states are compared after each command, and a million commands take minutes, not days. */
@@ -97,7 +98,13 @@ const checkGroups = async (
       coverage,
       warn,
     });
-    checked.push({ groupIdx, to, ...found });
+    const stalledAt = found.fixed?.command.instanceId;
+    if (stalledAt !== undefined)
+      coverage.omit(
+        'The results in {groups} from the stall on: only the new code can execute those commands.',
+        groupIdx,
+      );
+    checked.push({ groupIdx, to: stalledAt === undefined ? to : stalledAt - 1, ...found });
     if (found.difference !== undefined) break;
   }
   return checked;
@@ -153,6 +160,9 @@ const sameRecord = (checked: readonly Checked[], { machines, notChecked }: Cover
   commands: sumOf(checked, 'commands'),
   comparisons: sumOf(checked, 'comparisons'),
   groups: checked.map(({ groupIdx, startsAfter, to, commands }) => ({ groupIdx, startsAfter, to, commands })),
+  ...(checked.some(({ fixed }) => fixed) && {
+    fixedStalls: checked.flatMap(({ fixed }) => fixed?.command ?? []),
+  }),
   machines,
   notChecked,
 });
@@ -175,11 +185,19 @@ const sameText = (checked: readonly Checked[], { machines, notChecked }: Coverag
   ];
   return [
     `${headline}\n`,
+    ...checked.flatMap(({ fixed }) => (fixed === undefined ? [] : fixedText(fixed))),
     table(['machine', 'groups', 'commands', 'at the end'], rows),
     ...machines.flatMap(deadLettersText),
     ...(omissions.length === 0 ? [] : [`Not checked:\n${omissions.map((line) => `  ${line}\n`).join('')}`]),
   ].join('\n');
 };
+
+const fixedText = ({ command, thrown }: FixedStall): string =>
+  [
+    `The new code ends the stall at ${commandText(command, true)}`,
+    `  The deployed code throws ${thrownText(thrown).split('\n', 1)[0]}`,
+    '  The new code executes this command and the rest of the log.\n',
+  ].join('\n');
 
 const changeText = ({ migrated, upgrades }: MachineCoverage): string | undefined => {
   const steps = new Set(upgrades.map(({ from, to }) => `upgraded from version ${from} to ${to}`));
@@ -217,7 +235,7 @@ const differenceText = (checked: Checked, difference: Difference, modules: Pair<
       excerpts,
     )}`;
   }
-  const { groupIdx, startsAfter, command, isStrict, isOutOfPlace } = checked;
+  const { groupIdx, startsAfter, command, isOutOfPlace } = checked;
   const names = modules.map(({ name }) => name);
   const where =
     command === undefined
@@ -230,10 +248,16 @@ const differenceText = (checked: Checked, difference: Difference, modules: Pair<
       ? `That command is older than the oldest checkpoint, so it ran on the state of instance ${startsAfter}.\n`
       : '',
     command === undefined ? 'If its shape has changed, use --view or --print to say what to compare.\n' : '',
-    isStrict
-      ? 'Leave the deployed class as it is, and make the change in a new version (docs/changing-machines.md).\n'
-      : '',
+    adviceOf(checked),
   ].join('');
+};
+
+const adviceOf = ({ difference, isStrict, isOutOfPlace }: Checked): string => {
+  if (difference?.kind === 'result' && 'thrown' in difference.outcomes[0] && !isOutOfPlace)
+    return 'A node has executed that command, so the group is not stalled there. Check that the first module is the code that the nodes run.\n';
+  return isStrict
+    ? 'Leave the deployed class as it is, and make the change in a new version (docs/changing-machines.md).\n'
+    : '';
 };
 
 const statesText = (

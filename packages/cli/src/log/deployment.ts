@@ -4,6 +4,8 @@
  * 1. over as much of the log as can be replayed, and through the migrations and upgrades at its end;
  * 2. from the newest checkpoint, as a node will start;
  * 3. with the commands from before the oldest checkpoint.
+ *
+ * If the deployed module stalls the group, the comparison ends before that command. The new one must execute the rest alone.
  */
 
 import type { Definition } from '@gaios/machine';
@@ -16,7 +18,7 @@ import { stateOf } from './inspect.ts';
 import { faithfulJson } from './json.ts';
 import { classNameOf, makeMachines } from './machines.ts';
 import { isMigrated, loadStateOf, upgrade } from './migration.ts';
-import { hasLaterStart, thrownText, type Replay } from './replay.ts';
+import { hasLaterStart, thrownText, withReplay, type Command, type Replay } from './replay.ts';
 import { currentReplica, inForce, isStrictClass } from './typed-machines.ts';
 
 export interface GroupCheckOptions extends CompareOptions {
@@ -25,8 +27,47 @@ export interface GroupCheckOptions extends CompareOptions {
   readonly coverage: Coverage;
 }
 
+/** A command at which the deployed module throws, and which the new one executes. */
+export interface FixedStall {
+  readonly command: Command;
+  readonly thrown: unknown;
+}
+
+/** Rejects with CommandThrows if the new module ends one stall, and then meets another. */
+export const checkGroup = async (
+  options: GroupCheckOptions,
+): Promise<Compared & { readonly fixed?: FixedStall }> => {
+  const compared = await compareGroup(options);
+  const fixed = fixedStallOf(compared, options);
+  if (fixed === undefined) return compared;
+  const to = fixed.command.instanceId - 1;
+  const before = await compareGroup({ ...options, from: Math.min(options.from, to), to });
+  if (before.difference !== undefined) return before;
+  await withReplay({ ...options, from: to }, options.modules[1], async (replay) => {
+    for await (const operation of replay.operations()) {
+      const outcome = await replay.execute(operation);
+      if (outcome !== undefined && 'thrown' in outcome) throw await replay.failure(operation, outcome.thrown);
+    }
+  });
+  return { ...before, fixed };
+};
+
+/** If some node has got past the command, it has an outcome, and the new module may give it another one. */
+const fixedStallOf = (
+  { difference, command, isOutOfPlace }: Compared,
+  { folder, log }: GroupCheckOptions,
+): FixedStall | undefined => {
+  if (difference?.kind !== 'result' || command === undefined || isOutOfPlace) return undefined;
+  const [deployed] = difference.outcomes;
+  const executedUpTo = Math.max(
+    folder.executedUpTo?.(log.groupIdx) ?? 0,
+    ...log.checkpoints.map(({ manifest }) => manifest.instanceId),
+  );
+  return 'thrown' in deployed && executedUpTo < command.instanceId ? { command, ...deployed } : undefined;
+};
+
 /** Returns the comparison that has found a difference, or else the first. */
-export const checkGroup = async (given: GroupCheckOptions): Promise<Compared> => {
+const compareGroup = async (given: GroupCheckOptions): Promise<Compared> => {
   const { log, to, coverage, hasFrom } = given;
   const atStart: CompareOptions['atStart'] = ([, { machines }], smIds) => {
     for (const smId of smIds) coverage.watch(machines.get(smId)!);

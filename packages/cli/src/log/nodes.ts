@@ -48,6 +48,12 @@ export const withNodes = async <T>(
         );
       },
       kindOf: ({ groupIdx }) => Promise.resolve(replicas.get(groupIdx)?.group.kind ?? ''),
+      executedUpTo: (groupIdx) =>
+        Math.max(
+          ...cluster.nodes.map(
+            ({ status }) => status.groups.find((each) => each.groupIdx === groupIdx)?.executedUpTo ?? 0,
+          ),
+        ),
       lacking: () => Promise.resolve(cluster.groupIdxs.filter((groupIdx) => !replicas.has(groupIdx))),
     };
     return act(source);

@@ -14,6 +14,8 @@ export interface LogSource {
   open(groupIdx: number): Promise<GroupLog>;
   /** The kind that was passed to `createGroup`. @throws GaiosError UNKNOWN_GROUP */
   kindOf(log: GroupLog): Promise<string>;
+  /** How far running nodes say that they have executed a group. */
+  executedUpTo?(groupIdx: number): number;
   /** The groups that the cluster has, and this source lacks. */
   lacking(): Promise<number[]>;
   /** A new temporary folder. It is removed in the end. */

@@ -99,3 +99,19 @@ const strictNotes = (...steps: string[]) =>
 
 export const StrictNotes = strictNotes('UPDATE notes SET text = upper(text)');
 export const UniqueNotes = strictNotes(UNIQUE);
+
+const depthOf = (levels: number): number => (levels === 0 ? 0 : 1 + depthOf(levels - 1));
+
+const tree = (measure: (levels: number) => number) =>
+  class Tree extends StrictMachine {
+    static smId = 4;
+    static smName = 'tree';
+    state = { depth: 0 };
+    nest = this.command(amount, (levels) => (this.state.depth = measure(levels)));
+  };
+
+/** Overflows the stack for a million levels, and for a negative number. */
+export const Tree = tree(depthOf);
+export const FixedTree = tree((levels) => levels);
+export const HalfFixedTree = tree((levels) => (levels > 0 ? levels : depthOf(levels)));
+export const ChangedTree = tree((levels) => levels + 1);

@@ -1,0 +1,79 @@
+/** What the commands say about a group that a strict machine has stalled, and about its fix. */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { until } from '../../node/test/sockets.ts';
+import { FixedTree, Tree } from './log/releases.ts';
+import { moduleOf } from './log/support.ts';
+import { LiveNodes } from './nodes.ts';
+
+const SLOW_MS = 60_000;
+let live: LiveNodes;
+let Deployed = Tree;
+
+beforeAll(async () => {
+  live = await LiveNodes.start({ ids: [1], options: () => ({ stateMachines: () => [new Deployed()] }) });
+  const tree = live.node(1).machine(Tree, { groupIdx: 1 });
+  await tree.nest(3);
+  // Both are in the log before the first one stalls the group.
+  for (const levels of [1_000_000, -1]) void tree.nest(levels).catch(() => {});
+  await until('the stall', () => live.node(1).status().groups[1].state === 'stalled');
+}, SLOW_MS);
+afterAll(() => live.close(), SLOW_MS);
+
+const release = (name: string): string => {
+  const file = join(live.directory, `${name}.mjs`);
+  writeFileSync(file, `export { ${name} } from ${JSON.stringify(moduleOf('releases'))};`);
+  return file;
+};
+
+const against = (name: string, ...more: string[]) =>
+  live.run(['log', 'replay', release('Tree'), '--against', release(name), ...more]);
+
+test(
+  'the replay accepts a fix in place',
+  async () => {
+    const { code, out } = await against('FixedTree');
+    expect({ code, out }).toEqual({
+      code: 0,
+      out: expect.stringMatching(
+        /^No difference .*\n\nThe new code ends the stall at instance .*nest\(1000000\).*\n.* throws RangeError: Maximum call stack[^]*The results in group 1 from the stall on/,
+      ),
+    });
+    expect(JSON.parse((await against('FixedTree', '--json')).out)).toMatchObject({
+      same: true,
+      fixedStalls: [{ groupIdx: 1, smId: 4 }],
+    });
+  },
+  SLOW_MS,
+);
+
+test(
+  'the replay refuses a fix that changes an earlier command, or stalls at a later one',
+  async () => {
+    expect(await against('ChangedTree')).toMatchObject({
+      code: 1,
+      out: expect.stringMatching(/^The result differs first at .*nest\(3\)/),
+    });
+    expect(await against('HalfFixedTree')).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/a command throws at .*nest\(-1\)/),
+    });
+  },
+  SLOW_MS,
+);
+
+test(
+  'a command that a node has executed is no stall',
+  async () => {
+    Deployed = FixedTree;
+    await live.restart(1);
+    await live.node(1).readBarrier(1, { timeoutMs: SLOW_MS });
+    expect(await against('FixedTree')).toMatchObject({
+      code: 1,
+      out: expect.stringMatching(/A node has executed that command.*\n$/),
+    });
+  },
+  SLOW_MS,
+);
