@@ -35,6 +35,17 @@ needs('helm')('the pods start together, are found before they are ready, and are
   expect(spec.template.spec.containers[0].securityContext.readOnlyRootFilesystem).toBe(true);
 });
 
+needs('helm')('`gaios call` in a pod finds the client port, with TLS by the name in the certificate', () => {
+  const clientsOf = (...flags: string[]): string =>
+    find(render(...flags), 'StatefulSet').spec.template.spec.containers[0].env.find(
+      ({ name }: Manifest) => name === 'GAIOS_CLIENTS',
+    ).value;
+  expect(clientsOf('--set', 'ports.clients=7301')).toBe('localhost:7301');
+  expect(clientsOf('--set', 'clients.tls.existingSecret=tls')).toBe(
+    'https://$(POD_NAME).gaios-peers.default.svc.cluster.local:7300',
+  );
+});
+
 needs('helm')('values that cannot work are refused with the cause', () => {
   expect(() => render('--set', 'replicas=2')).toThrow('at least initialReplicas');
   expect(() => render('--set', 'initialReplicas=1')).toThrow('config.bootstrap=false');

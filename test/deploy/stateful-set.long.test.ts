@@ -149,6 +149,7 @@ afterAll(async () => {
 needs('helm', '/proc')('the pods start in parallel, and found a cluster', async () => {
   await follow('--set module=');
   await expectVoters(1, 2, 3);
+  await exec(0, ['gaios', 'call']);
   await expectNothingLost();
 });
 

@@ -38,7 +38,10 @@ test('its command accepts the file of the manual, and a wrong file is not restar
   writeFileSync(join(folder, 'secret'), 'a secret of more than sixteen bytes\n');
   const checked = new ServerProcess([...command, '--check'], { GAIOS_NODE_ID: '2' });
   expect(await checked.ended).toBe(0);
-  expect(checked.out).toContain(`dataDir: /var/lib/${/^StateDirectory=(.*)$/m.exec(unit)![1]}\n`);
+  // With ProtectSystem=strict, the server can write only these.
+  const [data, backups] = /^StateDirectory=(.*)$/m.exec(unit)![1].split(' ');
+  expect(checked.out).toContain(`dataDir: /var/lib/${data}\n`);
+  expect(checked.out).toContain(`backups: /var/lib/${backups}\n`);
 
   writeFileSync(join(folder, 'gaios.yaml'), 'nodeID: 1');
   expect(unit).toContain(

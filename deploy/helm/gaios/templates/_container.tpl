@@ -91,6 +91,8 @@ env:
   # For the `gaios` command in this pod. With TLS it needs the name that is in the certificate.
   - name: GAIOS_ADMIN
     value: "{{ if .Values.tls.existingSecret }}$(POD_NAME).{{ $domain }}{{ else }}localhost{{ end }}:{{ .Values.ports.admin }}"
+  - name: GAIOS_CLIENTS
+    value: "{{ if $clientTls.existingSecret }}https://$(POD_NAME).{{ $domain }}{{ else }}localhost{{ end }}:{{ .Values.ports.clients }}"
   {{- with .Values.extraEnv }}{{ toYaml . | nindent 2 }}{{ end }}
 resources: {{- toYaml .Values.resources | nindent 2 }}
 securityContext:
