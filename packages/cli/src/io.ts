@@ -1,6 +1,6 @@
 /** Everything that a command uses of its process: output, environment, signals. Tests pass their own. */
 
-import { once } from 'node:events';
+import { once, setMaxListeners } from 'node:events';
 import { closeSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import type { Readable, Writable } from 'node:stream';
@@ -49,6 +49,8 @@ export const textOnly = (io: CliIo): CliIo => ({
 
 export const processIo = (): CliIo => {
   const stop = new AbortController();
+  // Each request under way listens to it, and Node.js would take the eleventh listener for a leak.
+  setMaxListeners(0, stop.signal);
   // A second signal ends the process at once: the handler is gone by then.
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => stop.abort(name));
   // A terminal that closes may send this twice, and takes no more output.
