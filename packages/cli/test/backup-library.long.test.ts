@@ -1,6 +1,9 @@
 /** `node.backup` and the option `backups`, with real nodes in this process. */
 
+import { once } from 'node:events';
 import fs from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -114,4 +117,33 @@ test('a schedule keeps its folder tidy, touches nothing else in it, and its newe
     out: expect.stringMatching(/group 5 .*intact/),
     err: expect.stringContaining(made.at(-1)!),
   });
+});
+
+test('a node whose turn has come waits for a peer that is at work, also just after its start', async () => {
+  const requests: string[] = [];
+  const s3 = createServer(({ method, headers }, response) => {
+    requests.push(`${/Credential=(\w+)/.exec(headers.authorization!)![1]} ${method}`);
+    // An upload never gets its answer.
+    if (method === 'GET') response.end('<ListBucketResult></ListBucketResult>');
+    if (method === 'HEAD') response.writeHead(404).end();
+  });
+  await once(s3.listen(0, '127.0.0.1'), 'listening');
+  const endpoint = `http://127.0.0.1:${(s3.address() as AddressInfo).port}`;
+  const everyMs = new Map([[2, 1_000]]);
+  const backupsOf = (id: number) => ({
+    to: 's3://bucket',
+    everyMs: everyMs.get(id),
+    s3: { endpoint, accessKeyId: `node${id}`, secretAccessKey: 'key' },
+  });
+  try {
+    live = await LiveNodes.start({ options: (id) => (everyMs.has(id) ? { backups: backupsOf(id) } : {}) });
+    await until('node 2 is at work', () => requests.includes('node2 POST'));
+    everyMs.set(1, 40_000);
+    await live.restart(1);
+    const ofFirst = () => requests.filter((each) => each.startsWith('node1'));
+    await until('three requests of node 1', () => ofFirst().length >= 3);
+    expect(ofFirst().slice(0, 3)).toEqual(['node1 GET', 'node1 GET', 'node1 GET']);
+  } finally {
+    s3.close().closeAllConnections();
+  }
 });

@@ -44,9 +44,11 @@ const run = async (args: string[], env = {}) =>
 const upload = (name: string, env = {}) => run(['export', at('data'), '--to', `s3://${BUCKET}/${name}`], env);
 
 const names = async (prefix: string) =>
-  new Bucket(BUCKET, { ...KEYS, endpoint: (await server()).endpoint }, new AbortController().signal).list(
-    prefix,
-  );
+  new Bucket(
+    BUCKET,
+    { ...KEYS, endpoint: (await server()).endpoint },
+    { signal: new AbortController().signal },
+  ).list(prefix);
 
 /** Stands between the command and the server. `meddle` returns true if it has dealt with the request itself. */
 const withProxy = async <T>(
@@ -141,22 +143,31 @@ needs('weed')('an upload whose process is killed leaves no object', async () => 
   expect(await names('killed/')).toEqual([]);
 });
 
-needs('weed')('a download that breaks off restores nothing, and a redirect is not followed', async () => {
-  await upload('whole.tar');
-  const args = ['import', `s3://${BUCKET}/whole.tar`, '--node', '1=a:1', '--out', at('never'), '--partial'];
-  const cut = await withProxy(
-    () => false,
-    (env) => run(args, env),
-    1_000_000,
-  );
-  expect(cut).toMatchObject({ code: 1, err: expect.stringContaining('the download was interrupted') });
-  const seen: string[] = [];
-  const redirect = (incoming, response) =>
-    seen.push(incoming.url) && response.writeHead(307, { location: '/elsewhere' }).end();
-  expect((await withProxy(redirect, (env) => run(args, env))).err).toContain('status 307');
-  expect(seen).toEqual([`/${BUCKET}/whole.tar`]);
-  expect(fs.readdirSync(directory).filter((name) => name.startsWith('never'))).toEqual([]);
-});
+needs('weed')(
+  'a download that breaks off goes on, one that cannot restores nothing, and a redirect is not followed',
+  async () => {
+    await upload('whole.tar');
+    const args = ['import', `s3://${BUCKET}/whole.tar`, '--node', '1=a:1', '--out', at('never'), '--partial'];
+    const resumed = await withProxy(
+      () => false,
+      (env) => run(['verify', `s3://${BUCKET}/whole.tar`], env),
+      3_000_000,
+    );
+    expect(resumed).toMatchObject({ code: 0, err: expect.stringMatching(/was interrupted.*; trying again/) });
+    const cut = await withProxy(
+      ({ headers }, response) => headers.range !== undefined && response.destroy(),
+      (env) => run(args, env),
+      1_000_000,
+    );
+    expect(cut).toMatchObject({ code: 1, err: expect.stringMatching(/S3_FAILED.*cannot reach/) });
+    const seen: string[] = [];
+    const redirect = (incoming, response) =>
+      seen.push(incoming.url) && response.writeHead(307, { location: '/elsewhere' }).end();
+    expect((await withProxy(redirect, (env) => run(args, env))).err).toContain('status 307');
+    expect(seen).toEqual([`/${BUCKET}/whole.tar`]);
+    expect(fs.readdirSync(directory).filter((name) => name.startsWith('never'))).toEqual([]);
+  },
+);
 
 needs('weed')('a listing goes on after its first page', async () => {
   const { ask } = await server();

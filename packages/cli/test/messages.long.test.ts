@@ -9,6 +9,7 @@ import { Node, StrictMachine, unchecked } from 'gaios';
 import { localAddresses } from '../../node/test/socket-nodes.ts';
 import { until } from '../../node/test/sockets.ts';
 import { LiveNodes, SECRET } from './nodes.ts';
+import { GAIOS, ServerProcess } from './server-process.ts';
 import { gaios } from './support.ts';
 
 jest.setTimeout(120_000);
@@ -151,4 +152,11 @@ test('after a restore from exported checkpoints, the operator sees what is in do
   await drained(node);
   const states = await Promise.all([1, 2, 3].map((groupIdx) => accountOn(node, groupIdx).read()));
   expect(states).toMatchObject([{ unknown: 1 }, { cents: 101 }, { cents: 1 }]);
+});
+
+test('a backup that pauses many groups at once warns of no leak of listeners', async () => {
+  live = await LiveNodes.start({ ids: [1], options: () => ({ ...options, groupCount: 12 }) });
+  const env = { GAIOS_ADMIN: live.adminOf(1), GAIOS_SECRET_FILE: live.secretFile };
+  const command = new ServerProcess([...GAIOS, 'backup', '--to', at('monday')], env);
+  expect([await command.ended, command.err]).toEqual([0, expect.not.stringContaining('Warning')]);
 });

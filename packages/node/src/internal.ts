@@ -6,6 +6,7 @@ export {
   usableCheckpoints,
 } from './checkpoints/offline-replay.ts';
 export { Bucket } from './adapters/s3.ts';
+export type { S3Ports } from './adapters/s3-requests.ts';
 export { isS3, s3Violations, withVariables } from './api/backup-options.ts';
 export type { OnBytes } from './backups/back-up.ts';
 export {

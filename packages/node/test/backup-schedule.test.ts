@@ -15,18 +15,19 @@ let startMs: number;
 let shared: SeriesEntry[];
 let made: number[];
 let world: { takesMs: number; failure?: Error; isUnreachable?: boolean };
+let running: Set<Schedule>;
 
 beforeEach(async () => {
   clock = new VirtualClock();
   await clock.advance(100 * HOUR - (clock.wallMs() % HOUR));
   startMs = clock.wallMs();
-  [shared, made, world] = [[], [], { takesMs: MINUTE }];
+  [shared, made, world, running] = [[], [], { takesMs: MINUTE }, new Set()];
 });
 
 const start = (nodeId: number, options = {}, entries = shared) => {
   const closing = new AbortController();
   const events: string[] = [];
-  const schedule = new Schedule({
+  const schedule: Schedule = new Schedule({
     options: { to: 'there', everyMs: HOUR, keep: 3, ...options },
     nodeId,
     clock,
@@ -43,6 +44,11 @@ const start = (nodeId: number, options = {}, entries = shared) => {
         Promise.resolve(void (entries.includes(entry) && entries.splice(entries.indexOf(entry), 1))),
       sweep: () => Promise.resolve(),
     },
+    isPeerBackingUp: async () => {
+      // All nodes that look at this moment have begun to ask before one gets its answer.
+      await new Promise<void>((resolve) => clock.defer(resolve));
+      return [...running].some((peer) => peer !== schedule && peer.isBackingUp);
+    },
     backUp: async (to, partial) => {
       if (world.failure !== undefined && !partial) throw world.failure;
       await new Promise<void>((resolve) => void clock.setTimer(world.takesMs, resolve));
@@ -51,8 +57,10 @@ const start = (nodeId: number, options = {}, entries = shared) => {
       return { checkpoints: [], lacks: [] };
     },
   });
+  running.add(schedule);
   schedule.start();
   const stop = () => {
+    running.delete(schedule);
     closing.abort();
     void schedule.stop();
   };
@@ -103,7 +111,72 @@ test('a backup that takes longer than a turn does not shorten the time that is c
   world.takesMs = 25 * MINUTE;
   for (const nodeId of [1, 2, 3]) start(nodeId);
   await clock.advance(4 * HOUR - MINUTE);
-  expect(minutes()).toEqual([60, 120, 180]);
+  expect([made, minutes()]).toEqual([
+    [1, 1, 1, 1],
+    [60, 120, 180],
+  ]);
+});
+
+test('a node waits for a peer at most half an interval, and the first backup of the interval stays', async () => {
+  world.takesMs = 50 * MINUTE;
+  start(1);
+  await clock.advance(0);
+  world.takesMs = MINUTE;
+  start(2);
+  await clock.advance(HOUR - MINUTE);
+  expect([made, minutes()]).toEqual([[2, 1], [0]]);
+});
+
+test.each([
+  ['cannot be reached', { isUnreachable: true }],
+  ['can be listed, but not written', { failure: new Error('no space') }],
+])('after a time in which the destination %s, only one node backs up', async (_, outage) => {
+  world.takesMs = 8 * MINUTE;
+  const nodes = [1, 2, 3].map((nodeId) => start(nodeId, { keep: 2 }));
+  await clock.advance(30 * MINUTE);
+  Object.assign(world, outage);
+  await clock.advance(2 * HOUR - MINUTE);
+  world = { takesMs: 8 * MINUTE };
+  await clock.advance(30 * MINUTE);
+  expect([made.length, minutes()]).toEqual([2, [0, expect.any(Number)]]);
+  expect(nodes.flatMap(({ schedule }) => schedule.notices)).toEqual([]);
+});
+
+const entryAt = (minute: number, nodeId: number): SeriesEntry => ({
+  atMs: startMs + minute * MINUTE,
+  gid: GID,
+  nodeId,
+  isPartial: false,
+});
+
+test('a burst of backups around the end of an interval does not displace the older one', async () => {
+  shared.push(entryAt(-300, 1), entryAt(-3, 1), entryAt(-2, 2), entryAt(-1, 3));
+  start(1, { keep: 2 });
+  await clock.advance(30 * MINUTE);
+  expect(minutes()).toEqual([-300, 0]);
+  await clock.advance(HOUR);
+  expect(minutes()).toEqual([0, 60]);
+});
+
+test('after the interval was made longer, old backups go one at a time', async () => {
+  shared.push(entryAt(-30, 1), entryAt(-20, 1), entryAt(-10, 1));
+  start(1);
+  await clock.advance(30 * MINUTE);
+  expect(minutes()).toEqual([-20, -10, 0]);
+});
+
+test('the status has the last good backup, after a restart and whichever node made it, and the failure', async () => {
+  const first = start(1);
+  expect(first.schedule.status).toEqual({ to: 'there', everyMs: HOUR });
+  await clock.advance(30 * MINUTE);
+  first.stop();
+  const { schedule } = start(2);
+  await clock.advance(MINUTE);
+  const last = { to: JSON.stringify(entryAt(0, 1)), nodeId: 1, atMs: startMs };
+  expect(schedule.status).toEqual({ to: 'there', everyMs: HOUR, last: { ...last, ageMs: 31 * MINUTE } });
+  world.isUnreachable = true;
+  await clock.advance(HOUR);
+  expect(schedule.status).toMatchObject({ last: { ...last, ageMs: 91 * MINUTE }, failure: 'no route' });
 });
 
 test('while backups fail, none is deleted, their age grows, and the status says why', async () => {

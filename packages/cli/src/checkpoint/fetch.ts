@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { S3Options } from 'gaios';
-import { Bucket, openSeries, readTar, s3Address } from 'gaios/internal';
+import { Bucket, openSeries, readTar, s3Address, type S3Ports } from 'gaios/internal';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { s3Of, type S3Flags } from '../s3-options.ts';
@@ -35,8 +35,14 @@ export const fetchBackup = async (
   const s3 = s3Of(given, flags, io);
   if (s3 === undefined && (await stat(given).catch(() => undefined))?.isDirectory() === false)
     return unpack(createReadStream(given));
+  const ports: S3Ports = {
+    signal: io.signal,
+    onS3Retry: flags.json
+      ? undefined
+      : ({ message }): void => io.err(`${printable(message)}; trying again\n`),
+  };
   const isObject = s3 !== undefined && given.endsWith('.tar');
-  const newest = isObject ? undefined : await newestIn(given, s3, io);
+  const newest = isObject ? undefined : await newestIn(given, s3, ports);
   if (newest !== undefined && !flags.json) io.err(`The newest complete backup is ${printable(newest)}\n`);
   if (s3 === undefined) return resolve(newest ?? given);
   const { bucket, key } = s3Address(newest ?? given);
@@ -45,7 +51,7 @@ export const fetchBackup = async (
       'CHECKPOINT_NOT_FOUND',
       `${given} contains no complete scheduled backup: name a specific backup`,
     );
-  return readTar(new Bucket(bucket, s3, io.signal).download(key), scratch());
+  return readTar(new Bucket(bucket, s3, ports).download(key), scratch());
 };
 
 async function* piecesOf(stream: Readable, name: string, { signal }: CliIo): AsyncGenerator<Uint8Array> {
@@ -57,8 +63,12 @@ async function* piecesOf(stream: Readable, name: string, { signal }: CliIo): Asy
 }
 
 /** Among the backups of a schedule. The newest of several clusters may be that of an empty one, so a person must choose. */
-const newestIn = async (given: string, s3: S3Options | undefined, io: CliIo): Promise<string | undefined> => {
-  const series = openSeries(given, s3, io.signal);
+const newestIn = async (
+  given: string,
+  s3: S3Options | undefined,
+  ports: S3Ports,
+): Promise<string | undefined> => {
+  const series = openSeries(given, s3, ports);
   const entries = await series.list().catch((error: unknown) => {
     // It may be one object, which these credentials may read without listing.
     if (

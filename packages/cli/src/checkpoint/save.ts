@@ -46,6 +46,10 @@ export const save = async (
         bar?.end();
         if (!flags.json) io.err(`group ${groupIdx}: ${printable(message)}; trying again\n`);
       },
+      onS3Retry: ({ message }) => {
+        bar?.end();
+        if (!flags.json) io.err(`${printable(message)}; trying again\n`);
+      },
     });
   } catch (error) {
     if (!(error instanceof GaiosError) || !('groups' in error.facts) || flags.partial) throw error;

@@ -55,6 +55,23 @@ export interface BackupResult {
   }[];
 }
 
+/** What a node knows of its scheduled backups. It looks at the destination at least every five minutes. */
+export interface BackupStatus {
+  readonly to: string;
+  readonly everyMs: number;
+  /** The newest complete backup at the destination, whichever node made it. Absent if this node has seen none. */
+  readonly last?: {
+    /** The folder or the S3 address. */
+    readonly to: string;
+    readonly nodeId: number;
+    /** When it was begun, in ms since 1970. */
+    readonly atMs: number;
+    readonly ageMs: number;
+  };
+  /** Why this node's last attempt failed. Absent again once the current interval has a complete backup. */
+  readonly failure?: string;
+}
+
 /** Part of `NodeEvents`. */
 export interface BackupEvents {
   /** This node has made a scheduled backup, and it is whole. */

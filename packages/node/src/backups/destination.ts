@@ -3,6 +3,7 @@
 import type { Writable } from 'node:stream';
 import { GaiosError } from '@gaios/sm-base';
 import { Bucket } from '../adapters/s3.ts';
+import type { S3Ports } from '../adapters/s3-requests.ts';
 import { isS3, parseS3, S3_FORM, type S3Address } from '../api/backup-options.ts';
 import type { BackupResult, S3Options } from '../api/backup-types.ts';
 import { reasonOf } from '../util/errors.ts';
@@ -24,7 +25,7 @@ export type Sources = Pick<BackUpOptions, 'sources' | 'absent' | 'only'>;
 export const backUpTo = async (
   { to, s3 }: Destination,
   findSources: () => Promise<Sources>,
-  options: Omit<BackUpOptions, keyof Sources>,
+  options: Omit<BackUpOptions, keyof Sources> & Pick<S3Ports, 'onS3Retry'>,
 ): Promise<BackupResult> => {
   let bytesTotal = 0;
   const onBegin: BackUpOptions['onBegin'] = (bytes) => {
@@ -41,7 +42,7 @@ export const backUpTo = async (
       'CHECKPOINT_TARGET',
       `${to} does not include a name for the backup: add a name, such as monday.tar`,
     );
-  const bucket = new Bucket(name, s3!, options.signal);
+  const bucket = new Bucket(name, s3!, { signal: options.signal, onS3Retry: options.onS3Retry });
   if (await bucket.has(key)) throw new GaiosError('CHECKPOINT_TARGET', `${to} already exists`);
   return {
     to,

@@ -24,16 +24,18 @@ const SILENCE_MS = 120_000;
 
 export class Lender {
   readonly #parts: LenderParts;
+  readonly #isBackingUp: () => boolean;
   readonly #pins = new Map<string, { readonly pin: Pin; readonly timer: Timer }>();
 
-  constructor(parts: LenderParts) {
+  constructor(parts: LenderParts, isBackingUp: () => boolean) {
     this.#parts = parts;
+    this.#isBackingUp = isBackingUp;
   }
 
   async answer(request: BackupRequest, timeoutMs: number, signal?: AbortSignal): Promise<BackupAnswer> {
     const { status, checkpoint, checkpoints, pauseMessages } = this.#parts;
     const { groupIdx, step, id = '', forMs = 0, file = 0, offset = 0 } = request;
-    if (step === 'groups') return { groups: sourceGroups(status()) };
+    if (step === 'groups') return { groups: sourceGroups(status()), isBackingUp: this.#isBackingUp() };
     if (step === 'pause') return { mark: await pauseMessages(groupIdx, { id, forMs }, { timeoutMs }) };
     if (step === 'make')
       return { made: await checkpoint(groupIdx, { timeoutMs: Math.ceil(timeoutMs), signal }) };

@@ -1,5 +1,6 @@
 /** The backups of a running node: `node.backup` and the schedule. Its sources are the node itself, and then its peers. */
 
+import { setMaxListeners } from 'node:events';
 import { finished } from 'node:stream/promises';
 import { GaiosError, type Clock } from '@gaios/sm-base';
 import { BACKUP_DEFAULTS, backupViolations } from '../api/backup-options.ts';
@@ -35,6 +36,8 @@ export interface NodeBackupsParts extends LenderParts {
 
 /** For all steps but the making of a checkpoint. */
 const ANSWER_MS = 60_000;
+/** For the schedule, a peer that does not connect or answer within this time is making no backup. */
+const PEER_MS = 5_000;
 
 export class NodeBackups {
   readonly lender: Lender;
@@ -42,21 +45,31 @@ export class NodeBackups {
   readonly #parts: NodeBackupsParts;
   readonly #closing = new AbortController();
   readonly #underWay = new Set<Promise<unknown>>();
+  readonly #onS3Retry = ({ message }: GaiosError): void =>
+    this.#parts.telemetry.log('warn', 'a request to S3 failed; trying again', { reason: message });
 
   constructor(parts: NodeBackupsParts, options: BackupSchedule | undefined) {
     this.#parts = parts;
-    this.lender = new Lender(parts);
+    this.lender = new Lender(parts, () => this.schedule?.isBackingUp === true);
     if (options === undefined) return;
     const { s3, checkpointTimeoutMs } = options;
     const { signal } = this.#closing;
+    // The requests to all peers listen to it at once.
+    setMaxListeners(0, signal);
+    let linkedMs: number | undefined;
     this.schedule = new Schedule({
       ...parts,
       options,
       signal,
-      series: openSeries(options.to, s3, signal),
+      series: openSeries(options.to, s3, { signal, onS3Retry: this.#onS3Retry }),
+      isPeerBackingUp: () => this.#isPeerBackingUp(),
       cluster: () => {
         const group = parts.group0();
-        return group.gid === 0 || group.state === 'joining' ? undefined : group;
+        // A peer whose link is not up yet may be making a backup.
+        const isLinking =
+          parts.clock.monotonicMs() < (linkedMs ??= parts.clock.monotonicMs() + PEER_MS) &&
+          group.nodeIds.some((each) => each !== parts.nodeId && !parts.isUp(each));
+        return group.gid === 0 || group.state === 'joining' || isLinking ? undefined : group;
       },
       backUp: (to, partial) => this.backUp({ to, s3, partial, checkpointTimeoutMs }),
     });
@@ -82,6 +95,8 @@ export class NodeBackups {
   async #backUp(options: BackupOptions): Promise<BackupResult> {
     const { to, partial, checkpointTimeoutMs: timeoutMs = BACKUP_DEFAULTS.checkpointTimeoutMs } = options;
     const signal = AbortSignal.any([this.#closing.signal, ...(options.signal ? [options.signal] : [])]);
+    // The requests for many groups listen to it at once.
+    setMaxListeners(0, signal);
     // The failed write reports the error of a stream.
     const stream = typeof to === 'string' ? undefined : to.on('error', () => {});
     try {
@@ -92,6 +107,7 @@ export class NodeBackups {
         signal,
         nowMs,
         clock: this.#parts.clock,
+        onS3Retry: this.#onS3Retry,
       });
       if (stream !== undefined) await finished(stream.end(), { readable: false, signal });
       return result;
@@ -102,6 +118,17 @@ export class NodeBackups {
       stream?.destroy(error as Error);
       throw error;
     }
+  }
+
+  async #isPeerBackingUp(): Promise<boolean> {
+    const { nodeId, group0, isUp, askPeer } = this.#parts;
+    const peers = group0().nodeIds.filter((each) => each !== nodeId && isUp(each));
+    const answers = await Promise.allSettled(
+      peers.map((peer) =>
+        askPeer(peer, { step: 'groups', groupIdx: 0 }, { timeoutMs: PEER_MS, signal: this.#closing.signal }),
+      ),
+    );
+    return answers.some((each) => each.status === 'fulfilled' && each.value.isBackingUp === true);
   }
 
   async #sources(options: Required<AskOptions>): Promise<Sources> {

@@ -31,6 +31,8 @@ export interface BackupAnswer {
   /** For `pause`. */
   readonly mark?: string;
   readonly groups?: readonly SourceGroup[];
+  /** For `groups`: the node is making a scheduled backup, or is about to. Absent before 0.4.0. */
+  readonly isBackingUp?: boolean;
   readonly made?: CheckpointInfo;
   /** For `open`, the sealed manifest. For `read`, at least one byte. */
   readonly bytes?: Uint8Array;

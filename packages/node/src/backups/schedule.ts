@@ -4,15 +4,19 @@
  * The nodes do not elect one of them for this. Each looks at the destination when its turn has come, and makes a backup
  * if this interval has none. So with a shared destination one node works and the others stand in for it, and with local
  * folders each has its own backups. It also works without a leader of group 0, which may be the stalled group.
+ *
+ * A backup under way is not visible at the destination, and after an outage the turn of every node has come. So a node
+ * first asks its peers whether one of them is at work.
  */
 
 import { GaiosError, type Clock, type Timer } from '@gaios/sm-base';
 import { BACKUP_DEFAULTS } from '../api/backup-options.ts';
-import type { BackupResult, BackupSchedule } from '../api/backup-types.ts';
+import type { BackupResult, BackupSchedule, BackupStatus } from '../api/backup-types.ts';
 import type { MetricName } from '../api/metrics.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { reasonOf } from '../util/errors.ts';
-import type { Series, SeriesEntry } from './series.ts';
+import { surplus } from './retention.ts';
+import { isWhole, type Series, type SeriesEntry } from './series.ts';
 
 export interface ScheduleParts {
   readonly options: BackupSchedule;
@@ -22,8 +26,10 @@ export interface ScheduleParts {
   readonly series: Series;
   /** Aborted when the node closes. */
   readonly signal: AbortSignal;
-  /** The gid and the members of group 0. Undefined while this node is no working member. */
+  /** The gid and the members of group 0. Undefined while this node is no working member, or is still starting. */
   readonly cluster: () => { readonly gid: number; readonly nodeIds: readonly number[] } | undefined;
+  /** Whether `isBackingUp` holds on a peer that answers. Never rejects. */
+  readonly isPeerBackingUp: () => Promise<boolean>;
   readonly backUp: (to: string, partial: boolean) => Promise<BackupResult>;
 }
 
@@ -42,8 +48,11 @@ export class Schedule {
   readonly #keep: number;
   /** Since when this node could make backups, on the monotonic clock. */
   #ableSinceMs: number | undefined;
-  /** When the newest whole backup was begun. */
-  #newestMs = -Infinity;
+  /** The newest whole backup. */
+  #newest: SeriesEntry | undefined;
+  #isBackingUp = false;
+  /** Since when each look has found a peer at work, on the monotonic clock. */
+  #waitsSinceMs: number | undefined;
   #failure: string | undefined;
   #timer: Timer | undefined;
   #running: Promise<void> = Promise.resolve();
@@ -55,11 +64,33 @@ export class Schedule {
   }
 
   get gauges(): readonly (readonly [MetricName, number])[] {
-    const ageMs = Math.max(0, this.#parts.clock.wallMs() - this.#newestMs);
+    const ageMs = this.status.last?.ageMs ?? Infinity;
     return [
       ['gaios_backup_age_seconds', ageMs / 1000],
       ['gaios_backup_interval_seconds', this.#everyMs / 1000],
     ];
+  }
+
+  get status(): BackupStatus {
+    const { options, series, clock } = this.#parts;
+    const newest = this.#newest;
+    const last = newest && {
+      to: series.locationOf(newest),
+      nodeId: newest.nodeId,
+      atMs: newest.atMs,
+      ageMs: Math.max(0, clock.wallMs() - newest.atMs),
+    };
+    return {
+      to: options.to,
+      everyMs: this.#everyMs,
+      ...(last && { last }),
+      ...(this.#failure !== undefined && { failure: this.#failure }),
+    };
+  }
+
+  /** Holds from before this node asks its peers, so of two nodes that begin together, at least one sees the other. */
+  get isBackingUp(): boolean {
+    return this.#isBackingUp;
   }
 
   /** For people. */
@@ -90,38 +121,54 @@ export class Schedule {
     const known = cluster();
     if (known === undefined) return Math.min(JOINING_MS, lookMs);
     const { gid, nodeIds } = known;
-    const turnMs =
-      nodeIds.filter((each) => each < nodeId).length *
-      Math.min(TURN_MAX_MS, this.#everyMs / 2 / nodeIds.length);
+    const rank = nodeIds.filter((each) => each < nodeId).length;
+    const turnMs = rank * Math.min(TURN_MAX_MS, this.#everyMs / 2 / nodeIds.length);
     // After a start of all nodes, a backup is overdue for all of them at once.
     const firstMs = (this.#ableSinceMs ??= clock.monotonicMs()) + turnMs;
     const untilTurnMs = (): number =>
       Math.max(firstMs - clock.monotonicMs(), turnMs - (clock.wallMs() % this.#everyMs));
     try {
-      const present = (await this.#list(gid)).filter(
-        ({ atMs }) => this.#intervalOf(atMs) >= this.#intervalOf(clock.wallMs()),
-      );
-      if (present.some(({ isPartial }) => !isPartial)) {
+      let present = await this.#listCurrent(gid);
+      if (!present.some(isWhole) && untilTurnMs() <= 0) {
+        this.#isBackingUp = true;
+        // Two nodes that have seen each other both wait, so each waits for another time.
+        if (await this.#waitsForPeer()) return Math.ceil((lookMs * (rank + 1)) / (nodeIds.length + 1));
+        // A peer may have finished since the first listing.
+        present = await this.#listCurrent(gid);
+        if (!present.some(isWhole)) await this.#backUp(gid, present.length > 0);
+      }
+      if (present.some(isWhole)) {
         await this.#prune(gid);
         this.#failure = undefined;
-      } else if (untilTurnMs() <= 0) await this.#backUp(gid, present.length > 0);
+      }
     } catch (error) {
       if (!signal.aborted) this.#failed(reasonOf(error), error);
+    } finally {
+      this.#isBackingUp = false;
     }
+    this.#waitsSinceMs = undefined;
     const nextMs =
       untilTurnMs() > 0 ? untilTurnMs() : this.#everyMs - (clock.wallMs() % this.#everyMs) + turnMs;
     return Math.ceil(Math.min(lookMs, nextMs));
   }
 
+  /** For at most half an interval: the peer may hang, or write to a folder of its own. */
+  async #waitsForPeer(): Promise<boolean> {
+    const { clock, isPeerBackingUp } = this.#parts;
+    this.#waitsSinceMs ??= clock.monotonicMs();
+    return clock.monotonicMs() - this.#waitsSinceMs < this.#everyMs / 2 && (await isPeerBackingUp());
+  }
+
   async #backUp(gid: number, hasPartial: boolean): Promise<void> {
     const { clock, series, nodeId, options, backUp, telemetry } = this.#parts;
     const fromMs = clock.monotonicMs();
-    const entry = { atMs: clock.wallMs(), gid, nodeId, isPartial: false };
+    const entry = { atMs: Math.floor(clock.wallMs() / 1000) * 1000, gid, nodeId, isPartial: false };
     await series.sweep((each) => each.gid === gid && each.nodeId === nodeId);
     try {
       const to = series.locationOf(entry);
       const { checkpoints } = await backUp(to, false);
       const bytes = checkpoints.reduce((sum, each) => sum + each.bytes, 0);
+      this.#newest = entry;
       this.#failure = undefined;
       telemetry.emit('backupMade', { to, bytes, durationMs: clock.monotonicMs() - fromMs });
     } catch (error) {
@@ -140,25 +187,22 @@ export class Schedule {
     const own = (await series.list()).filter(
       (each) => each.gid === gid && each.atMs <= clock.wallMs() + FUTURE_MS,
     );
-    this.#newestMs = own.findLast(({ isPartial }) => !isPartial)?.atMs ?? -Infinity;
+    this.#newest = own.findLast(isWhole);
     return own;
   }
 
-  /** Only a whole backup displaces a whole one. */
+  /** The backups of the current interval. */
+  async #listCurrent(gid: number): Promise<SeriesEntry[]> {
+    const all = await this.#list(gid);
+    return all.filter(({ atMs }) => this.#intervalOf(atMs) >= this.#intervalOf(this.#parts.clock.wallMs()));
+  }
+
   async #prune(gid: number): Promise<void> {
     const { series, nodeId, clock } = this.#parts;
     const all = await this.#list(gid);
-    const whole = all.filter(({ isPartial }) => !isPartial);
-    // Two nodes make a backup if the first takes longer than a turn. That must not halve the time that is covered.
-    const isSecond = ({ atMs }: SeriesEntry, at: number): boolean =>
-      this.#intervalOf(atMs) === this.#intervalOf(clock.wallMs()) &&
-      this.#intervalOf(atMs) === this.#intervalOf(whole[at - 1]?.atMs ?? -Infinity) &&
-      whole[at - 1]?.nodeId !== whole[at]?.nodeId;
-    const kept = whole.filter((entry, at) => !isSecond(entry, at)).slice(-this.#keep);
-    const oldestMs = kept[0]?.atMs ?? -Infinity;
-    const partial = all.filter(({ isPartial, atMs }) => isPartial && atMs > oldestMs).slice(-this.#keep);
-    for (const entry of all)
-      if (!kept.includes(entry) && !partial.includes(entry)) await series.remove(entry);
+    const doomed = surplus(all, { keep: this.#keep, everyMs: this.#everyMs, nowMs: clock.wallMs() });
+    for (const entry of doomed) await series.remove(entry);
+    const oldestMs = all.find((entry) => isWhole(entry) && !doomed.has(entry))?.atMs ?? -Infinity;
     await series.sweep((each) => each.gid === gid && (each.nodeId === nodeId || each.atMs < oldestMs));
   }
 

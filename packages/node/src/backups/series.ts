@@ -7,6 +7,7 @@ import { resolve } from 'node:path';
 import { join, nodeFiles as files } from '@gaios/checkpoint';
 import { formatDate, parseDate } from '../adapters/dates.ts';
 import { Bucket } from '../adapters/s3.ts';
+import type { S3Ports } from '../adapters/s3-requests.ts';
 import { isS3 } from '../api/backup-options.ts';
 import type { S3Options } from '../api/backup-types.ts';
 import { s3Address } from './destination.ts';
@@ -19,6 +20,8 @@ export interface SeriesEntry {
   readonly nodeId: number;
   readonly isPartial: boolean;
 }
+
+export const isWhole = ({ isPartial }: SeriesEntry): boolean => !isPartial;
 
 export interface Series {
   /** Oldest first. */
@@ -43,8 +46,8 @@ const entriesOf = (names: readonly string[], suffix: string): SeriesEntry[] =>
     return !Number.isNaN(atMs) && nameOf(entry) + suffix === name ? entry : [];
   });
 
-export const openSeries = (to: string, s3: S3Options | undefined, signal: AbortSignal): Series =>
-  isS3(to) ? inBucket(to, s3!, signal) : inFolder(resolve(to));
+export const openSeries = (to: string, s3: S3Options | undefined, ports: S3Ports): Series =>
+  isS3(to) ? inBucket(to, s3!, ports) : inFolder(resolve(to));
 
 const inFolder = (folder: string): Series => {
   const locationOf = (entry: SeriesEntry): string => join(folder, nameOf(entry));
@@ -66,9 +69,9 @@ const inFolder = (folder: string): Series => {
   };
 };
 
-const inBucket = (to: string, s3: S3Options, signal: AbortSignal): Series => {
+const inBucket = (to: string, s3: S3Options, ports: S3Ports): Series => {
   const { bucket: name, key } = s3Address(to);
-  const bucket = new Bucket(name, s3, signal);
+  const bucket = new Bucket(name, s3, ports);
   const prefix = key === '' || key.endsWith('/') ? key : `${key}/`;
   const keyOf = (entry: SeriesEntry): string => `${prefix}${nameOf(entry)}.tar`;
   return {

@@ -1,0 +1,291 @@
+/** Sends requests to one bucket of S3: signs them with aws4fetch, limits their time, and repeats them. */
+
+import { GaiosError, printable, type Clock } from '@gaios/sm-base';
+import { AwsV4Signer } from 'aws4fetch';
+import type { S3Options } from '../api/backup-types.ts';
+
+/** After a lost connection, a silence, or an answer that says to try again. */
+const RETRY_AFTER_MS = [200, 1_000, 5_000];
+/** How long S3 may take to begin an answer, and then to send each piece of it. */
+const SILENCE_MS = 20_000;
+/** For giving up an upload, which also happens while a node closes. */
+const LAST_REQUEST_MS = 5_000;
+
+/** These may come with a status that looks final, such as 200 or 400. The last two mean damage on the way. */
+const TEMPORARY_CODES: ReadonlySet<unknown> = new Set([
+  'InternalError',
+  'OperationAborted',
+  'RequestTimeout',
+  'ServiceUnavailable',
+  'SlowDown',
+  'BadDigest',
+  'IncompleteBody',
+]);
+
+const RENEW = 'get new credentials; a server reads them only when it starts';
+
+const ADVICE: Readonly<Record<string, string>> = {
+  AccessDenied: 'check the credentials, and their permissions for the bucket',
+  ExpiredToken: RENEW,
+  TokenRefreshRequired: RENEW,
+  InvalidToken: 'check the session token',
+  InvalidAccessKeyId: 'check the access key id and the endpoint',
+  SignatureDoesNotMatch: 'check the secret access key and the region',
+  NoSuchBucket: 'create the bucket first',
+  RequestTimeTooSkewed: 'correct the clock of this machine',
+};
+
+/** Unlike those of the system clock, its timers keep the process alive. A command may have nothing else to wait for. */
+const waitingClock: Pick<Clock, 'setTimer'> = {
+  setTimer(delayMs, callback) {
+    const timer = setTimeout(callback, delayMs);
+    return { cancel: () => clearTimeout(timer) };
+  },
+};
+
+export interface S3Ports {
+  readonly signal: AbortSignal;
+  readonly clock?: Pick<Clock, 'setTimer'> | undefined;
+  /** A request has failed, and will be sent again. */
+  readonly onS3Retry?: ((error: GaiosError) => void) | undefined;
+}
+
+export interface Call {
+  readonly method: string;
+  readonly key: string;
+  readonly query?: Readonly<Record<string, string>>;
+  readonly body?: Uint8Array<ArrayBuffer>;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Statuses that are answers, besides those of success. */
+  readonly also?: readonly number[];
+  /** S3 may report a failure in an answer of status 200, so the answer must have this element. */
+  readonly element?: string;
+  /** Further time before the answer begins, for a request that is large or slow. */
+  readonly extraMs?: number;
+}
+
+export interface Answer extends Pick<Response, 'ok' | 'status' | 'headers'> {
+  readonly xml: string;
+}
+
+/** Amazon prefers the bucket in the host name, but its certificate does not cover a name with dots. */
+export const bucketUrl = (bucket: string, { endpoint, region = '' }: S3Options): string => {
+  if (endpoint !== undefined) return `${endpoint.replace(/\/+$/, '')}/${bucket}`;
+  const host = `s3.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`;
+  return /^[a-z\d-]+$/.test(bucket) ? `https://${bucket}.${host}` : `https://${host}/${bucket}`;
+};
+
+/** Every method rejects with GaiosError S3_FAILED, or with the reason of the signal. */
+export class Requests {
+  readonly #name: string;
+  readonly #options: S3Options;
+  readonly #ports: S3Ports;
+  readonly #clock: Pick<Clock, 'setTimer'>;
+
+  constructor(name: string, options: S3Options, ports: S3Ports) {
+    this.#name = name;
+    this.#options = options;
+    this.#ports = ports;
+    this.#clock = ports.clock ?? waitingClock;
+  }
+
+  /** An attempt lasts until the end of its answer, which must be short. */
+  async send(call: Call): Promise<Answer> {
+    for (let failures = 0; ; failures++) {
+      try {
+        return await this.#sendOnce(call);
+      } catch (error) {
+        await this.#waitToRetry(error, failures);
+      }
+    }
+  }
+
+  /** Goes on where the connection broke. It gives up only after several attempts in a row have brought nothing. */
+  async *download(key: string): AsyncGenerator<Uint8Array> {
+    let first: Headers | undefined;
+    for (let offset = 0, failures = 0; ; failures++) {
+      // `fetch` decodes an object that is stored with an encoding, so its offsets are not those of S3.
+      const isRange = offset > 0 && first?.has('content-encoding') === false;
+      const call = { method: 'GET', key, headers: isRange ? { range: `bytes=${offset}-` } : {} };
+      const stop = new AbortController();
+      try {
+        const response = await this.#begin(call, stop.signal);
+        const { ok, status, headers } = response;
+        if (!ok) throw this.#refusal(call, status, await this.#text(call, response));
+        if (offset === 0) first = headers;
+        if (headers.get('etag') !== first?.get('etag'))
+          throw this.#failure(key, 'the object was replaced during the download', { facts: { status } });
+        // A server may ignore the range, and send the whole object.
+        let at = status === 206 ? offset : 0;
+        for await (const piece of this.#pieces(call, response)) {
+          const skipped = offset - at;
+          at += piece.length;
+          if (at <= offset) continue;
+          [offset, failures] = [at, 0];
+          yield piece.subarray(skipped);
+        }
+        return;
+      } catch (error) {
+        stop.abort();
+        await this.#waitToRetry(error, failures);
+      } finally {
+        stop.abort();
+      }
+    }
+  }
+
+  /** For cleaning up: it ignores the signal, is not repeated, and never rejects. */
+  async sendLast(call: Call): Promise<void> {
+    const sent = this.#fetch(call, AbortSignal.timeout(LAST_REQUEST_MS));
+    await sent.then(({ body }) => body?.cancel()).catch(() => {});
+  }
+
+  async #sendOnce(call: Call): Promise<Answer> {
+    const stop = new AbortController();
+    try {
+      const response = await this.#begin(call, stop.signal);
+      const { ok, status, headers } = response;
+      const xml = await this.#text(call, response);
+      const isAnswer = ok || call.also?.includes(status) === true;
+      if (isAnswer && (call.element === undefined || xml.includes(`<${call.element}`)))
+        return { ok, status, headers, xml };
+      // While S3 completes an upload, it sends the head of a document and then spaces.
+      if (ok && /^\s*(<\?xml[^>]*>\s*)?$/.test(xml)) throw this.#failure(call.key, 'the answer was empty');
+      throw this.#refusal(call, status, xml);
+    } finally {
+      stop.abort();
+    }
+  }
+
+  /** Throws the error if it is final. */
+  async #waitToRetry(error: unknown, failures: number): Promise<void> {
+    const { signal, onS3Retry } = this.#ports;
+    signal.throwIfAborted();
+    const waitMs = RETRY_AFTER_MS[failures];
+    if (waitMs === undefined || !(error instanceof GaiosError) || !isTemporary(error.facts)) throw error;
+    onS3Retry?.(error);
+    await this.#pause(waitMs);
+  }
+
+  async #pause(waitMs: number): Promise<void> {
+    await this.#within(waitMs, new Promise(() => {})).catch(() => this.#ports.signal.throwIfAborted());
+  }
+
+  async #begin(call: Call, stop: AbortSignal): Promise<Response> {
+    try {
+      this.#ports.signal.throwIfAborted();
+      return await this.#within(SILENCE_MS + (call.extraMs ?? 0), this.#fetch(call, stop));
+    } catch (cause) {
+      const { origin } = new URL(bucketUrl(this.#name, this.#options));
+      throw this.#failure(call.key, `cannot reach ${origin}: ${whyOf(cause)}`, { cause });
+    }
+  }
+
+  /** The time that the reader takes between two pieces does not count as silence. */
+  async *#pieces({ key }: Call, { body }: Response): AsyncGenerator<Uint8Array> {
+    if (body === null) return;
+    const reader = (body as ReadableStream<Uint8Array>).getReader();
+    for (;;) {
+      const { value } = await this.#within(SILENCE_MS, reader.read()).catch((cause: unknown) => {
+        throw this.#failure(key, `the answer was interrupted: ${whyOf(cause)}`, { cause });
+      });
+      if (value === undefined) return;
+      yield value;
+    }
+  }
+
+  async #text(call: Call, response: Response): Promise<string> {
+    const pieces: Uint8Array[] = [];
+    for await (const piece of this.#pieces(call, response)) pieces.push(piece);
+    return Buffer.concat(pieces).toString();
+  }
+
+  /** Settles as `work` does, unless the time runs out or the signal aborts first. */
+  async #within<T>(limitMs: number, work: Promise<T>): Promise<T> {
+    const { signal } = this.#ports;
+    let giveUp!: () => void;
+    const givenUp = new Promise<never>((_, reject) => {
+      giveUp = (): void => reject(new Error(`the server was silent for ${Math.round(limitMs / 1000)} s`));
+    });
+    const timer = this.#clock.setTimer(limitMs, giveUp);
+    signal.addEventListener('abort', giveUp);
+    if (signal.aborted) giveUp();
+    try {
+      return await Promise.race([givenUp, work]);
+    } finally {
+      timer.cancel();
+      signal.removeEventListener('abort', giveUp);
+    }
+  }
+
+  async #fetch(
+    { method, key, query = {}, body, headers = {} }: Call,
+    signal: AbortSignal,
+  ): Promise<Response> {
+    const { accessKeyId, secretAccessKey, sessionToken, region = 'us-east-1' } = this.#options;
+    const search = Object.entries(query).map(([name, value]) => `${name}=${encode(value)}`);
+    const path = key.split('/').map(encode).join('/');
+    const url = `${bucketUrl(this.#name, this.#options)}/${path}${search.length > 0 ? '?' : ''}${search.join('&')}`;
+    const credentials = { accessKeyId, secretAccessKey, ...(sessionToken !== undefined && { sessionToken }) };
+    const signed = await new AwsV4Signer({
+      ...credentials,
+      service: 's3',
+      region,
+      method,
+      url,
+      headers,
+    }).sign();
+    // Data and credentials go to the endpoint and nowhere else.
+    return fetch(url, { method, headers: signed.headers, body: body ?? null, redirect: 'manual', signal });
+  }
+
+  #refusal({ key }: Call, status: number, xml: string): GaiosError {
+    const [[s3Code], [message = '']] = [textsOf(xml, 'Code'), textsOf(xml, 'Message')];
+    if (s3Code === undefined) {
+      const why = isTemporary({ status })
+        ? `the server is unavailable (status ${status})`
+        : `the answer (status ${status}) does not look like an answer from S3: check the endpoint and the region`;
+      return this.#failure(key, why, { facts: { status } });
+    }
+    const advice = Object.hasOwn(ADVICE, s3Code) ? `; ${ADVICE[s3Code]}` : '';
+    const said = printable(`${s3Code}: ${message.replace(/\.$/, '')}`.slice(0, 300));
+    return this.#failure(key, said + advice, { facts: { status, s3Code } });
+  }
+
+  #failure(key: string, why: string, options?: ConstructorParameters<typeof GaiosError>[2]): GaiosError {
+    return new GaiosError('S3_FAILED', `s3://${this.#name}/${key}: ${why}`, options);
+  }
+}
+
+/** A failure without a status had no complete answer. */
+const isTemporary = ({ status, s3Code }: GaiosError['facts']): boolean =>
+  typeof status !== 'number' ||
+  status >= 500 ||
+  status === 408 ||
+  status === 429 ||
+  TEMPORARY_CODES.has(s3Code);
+
+/** As the signature does it: everything but the unreserved characters of RFC 3986. */
+const encode = (text: string): string =>
+  encodeURIComponent(text).replaceAll(
+    /[!'()*]/g,
+    (each) => `%${each.charCodeAt(0).toString(16).toUpperCase()}`,
+  );
+
+const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
+
+/** The elements that are read here contain only text. */
+export const textsOf = (xml: string, element: string): string[] =>
+  [...xml.matchAll(new RegExp(`<${element}>([^<]*)</${element}>`, 'g'))].map(([, text = '']) =>
+    text.replaceAll(/&(amp|lt|gt|quot|apos|#\d{1,5}|#x[\da-fA-F]{1,4});/g, (_, name: string) =>
+      name.startsWith('#') ? String.fromCodePoint(Number(`0${name.slice(1)}`)) : ENTITIES[name]!,
+    ),
+  );
+
+/** `fetch` says only "fetch failed", and has the reason as its cause. */
+const whyOf = (error: unknown): string => {
+  const { message, cause } = error as { readonly message?: string; readonly cause?: NodeJS.ErrnoException };
+  return (
+    [cause?.message, cause?.code, message].find((text) => text !== undefined && text !== '') ?? 'no answer'
+  );
+};
