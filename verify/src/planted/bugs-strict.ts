@@ -123,8 +123,18 @@ export const strictBugs = {
     'an overflow of the stack fails only its call',
     {
       file: TRANSACTIONS,
-      find: 'if (!isOfThisReplica(cause)) return',
-      replace: 'if (!isOfThisReplica(undefined)) return',
+      find: 'if (!isOutOfResources(cause, again)) return',
+      replace: 'if (!isOutOfResources(undefined, again)) return',
+    },
+    probe('ownErrors'),
+  ),
+  'error-text-stalls': bug(
+    'transactions',
+    'an error stalls the replica because it has the words of a stack overflow',
+    {
+      file: machine('strict/out-of-resources'),
+      find: 'suspects.some((each) => !made.has(each))',
+      replace: 'suspects.length > 0',
     },
     probe('ownErrors'),
   ),
@@ -401,9 +411,9 @@ export const strictBugs = {
     'versions',
     'without `migrate`, a new field gets no initial value',
     {
-      file: machine('memory/shape'),
-      find: '!Object.hasOwn(state, key)',
-      replace: 'Object.hasOwn(state, key)',
+      file: machine('memory/new-fields'),
+      find: 'if (known === undefined) state[key] = value;',
+      replace: '',
     },
     probe('migrations'),
   ),

@@ -55,6 +55,9 @@ export const strictReplicaProbes = {
   ownErrors: async (): Promise<void> => {
     const call = (name: string): Promise<unknown> => endOf(() => new StrictLog(new First()).call(name));
     expectEqual('an overflow of the stack', await call('recurse'), 'MACHINE_APPLY_FAILED');
+    const words = 'Maximum call stack size exceeded';
+    const refused = await endOf(() => new StrictLog(new First()).call('refuse', words));
+    expectEqual("a handler's error with the same words", refused, 'failed');
     expectEqual('an unknown name', await call('none'), 'UNKNOWN_NAME');
     const full = await withBlobs((blobs) => new StrictLog(blobs).call('fill'));
     expectEqual('a full disk that is caught', full, 'STORAGE_FULL');

@@ -19,6 +19,9 @@ export class First extends StrictMachine {
     const down = (): number => down() + 1;
     return down();
   });
+  refuse = this.command(unchecked<string>(), (words) => {
+    throw new RangeError(words);
+  });
   send = this.command(() => [this.slow.add(), this.quick.add()]);
   all = this.view(() => this.state);
   slow = this.effect();

@@ -17,6 +17,7 @@ import { DONE, resultReply } from '../replica/replies.ts';
 import type { Failure, Observer, Operation } from '../replica/rules.ts';
 import { cloneDraft } from '../transaction/clone-draft.ts';
 import { HandlerChecks } from './checks.ts';
+import { isOutOfResources } from './out-of-resources.ts';
 import { PendingChanges } from './pending-changes.ts';
 import type { UserState } from './user-state.ts';
 
@@ -46,7 +47,7 @@ export class Transactions {
   constructor(definition: Definition, state: UserState) {
     this.#definition = definition;
     this.#state = state;
-    this.#checks = new HandlerChecks(definition.machine);
+    this.#checks = new HandlerChecks(definition.machine, state);
   }
 
   /** @throws an error that another replica might not have had. It must not become a verdict. */
@@ -73,7 +74,22 @@ export class Transactions {
     }
     if (verdict.status === 'done') changes.apply();
     else transaction.rollback();
+    if (verdict.status === 'failed') this.#checkFailure(operation, call, number, verdict.failure);
     return verdict;
+  }
+
+  /** @throws GaiosError MACHINE_APPLY_FAILED if another replica might not have had the failure */
+  #checkFailure(operation: Operation, call: HandlerCall, number: number, { message, cause }: Failure): void {
+    const again = (): unknown => {
+      const copy = { ...operation };
+      const transaction = this.#state.begin(true, revisionOf(operation.header));
+      const verdict = this.#attempt(copy, call, number, new PendingChanges(copy));
+      transaction.rollback();
+      return verdict.status === 'failed' ? verdict.failure.cause : undefined;
+    };
+    if (!isOutOfResources(cause, again)) return;
+    const facts = { smId: this.#definition.smId, name: call.name };
+    throw new GaiosError('MACHINE_APPLY_FAILED', message, { facts, cause });
   }
 
   /** Runs the handler and undoes it. Returns all that it would have led to. */
@@ -116,9 +132,7 @@ export class Transactions {
     // Anything else may be a part of the state, which cannot be read once the transaction has ended.
     const cause = types.isNativeError(thrown) ? thrown : undefined;
     const failure = { ...this.#failure(call, `${what}: ${reasonOf(thrown)}`), cause };
-    if (!isOfThisReplica(cause)) return { status: 'failed', failure };
-    const facts = { smId: this.#definition.smId, name: call.name };
-    throw new GaiosError('MACHINE_APPLY_FAILED', failure.message, { facts, cause });
+    return { status: 'failed', failure };
   }
 
   #failure({ kind, name }: HandlerCall, what: string): Failure {
@@ -152,17 +166,4 @@ export const withContext = <T>(
   const random = (): SeededRandom => (globals ??= new SeededRandom(seedOf(value), `globals ${number}`));
   const at = { nowMs, random: () => ownStream().next(), uuid: () => ownStream().uuid() };
   return withAgreedGlobals({ nowMs, random }, cloneDraft, () => body(at));
-};
-
-/** V8 and Node give these no class of their own. The size of the stack and the free memory differ between replicas. */
-const OUT_OF_RESOURCES =
-  /^Maximum call stack size exceeded|allocation failed|^Failed to allocate memory|: Stack overflow$/;
-const CAUSES_MAX = 8;
-
-const isOfThisReplica = (error: unknown, depth = 0): boolean => {
-  if (!types.isNativeError(error) || depth === CAUSES_MAX) return false;
-  const { name, code } = error as NodeJS.ErrnoException;
-  const isOfEngine =
-    name === 'RangeError' || name === 'SyntaxError' || code === 'ERR_MEMORY_ALLOCATION_FAILED';
-  return (isOfEngine && OUT_OF_RESOURCES.test(error.message)) || isOfThisReplica(error.cause, depth + 1);
 };
