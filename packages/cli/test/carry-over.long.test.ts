@@ -84,6 +84,7 @@ describe('a state in memory', () => {
   const STATE = { count: 5, limits: { daily: 9 }, users: { ann: 2 } };
   const strict = written(inMemory(INITIAL), STATE);
   const plain = written(inMemory(INITIAL, Machine), STATE);
+  const nested = written(inMemory({ plans: { free: { limits: { calls: 1 } } } }), { plans: { free: { limits: { calls: 9 } } } });
 
   test.each([
     ['nothing', inMemory(INITIAL)],
@@ -105,6 +106,14 @@ describe('a state in memory', () => {
         '! state.limits.daily was removed, so its value was dropped',
         'state.limits.weekly is new, so it was set to its initial value',
       ],
+    });
+  });
+
+  test('gets a new field at any depth', async () => {
+    const deep = (limits: object) => inMemory({ plans: { free: { limits } } });
+    expect(await carried(nested, deep({ calls: 1, users: 3 }))).toEqual({
+      state: { plans: { free: { limits: { calls: 9, users: 3 } } } },
+      said: ['state.plans.free.limits.users was missing, so it was set to its initial value'],
     });
   });
 

@@ -6,7 +6,7 @@ import type { Adapted } from '../replica/rules.ts';
 import { isNew, type Versions } from '../replica/versions.ts';
 import { adaptStore, recordedFields, targetOf } from '../strict/adapt.ts';
 import { migratedState } from './migration.ts';
-import { kindOf, shapeOf, type Shape } from './shape.ts';
+import { isObject, kindOf, shapeOf, type Shape } from './shape.ts';
 import type { SnapshotContents } from './snapshot.ts';
 import type { WithState } from './strict-state.ts';
 
@@ -67,6 +67,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 const fitFields = (value: Fields, initial: Fields, path: string, fitting: Fitting): Fields => {
   const { recorded, shape, adapted } = fitting;
+  if (recorded !== undefined) addUnrecorded(value, initial, path, fitting);
   const kept = Object.entries(value).flatMap(([key, each]): [string, unknown][] => {
     const inner = `${path}.${key}`;
     if (shape.has(inner)) return [[key, fit(each, initial[key], inner, fitting)]];
@@ -86,4 +87,23 @@ const fitFields = (value: Fields, initial: Fields, path: string, fitting: Fittin
   const isSame =
     kept.length === Object.keys(value).length && kept.every(([key, each]) => Object.is(each, value[key]));
   return isSame && added.length === 0 ? value : Object.fromEntries([...kept, ...added]);
+};
+
+/** The record does not reach very deep or large objects, so a key that is missing there counts as new. */
+const addUnrecorded = (
+  value: Fields,
+  initial: Fields,
+  path: string,
+  fitting: Fitting,
+  above: readonly Fields[] = [],
+): void => {
+  if (above.includes(initial)) return;
+  for (const [key, each] of Object.entries(initial)) {
+    const [inner, found] = [`${path}.${key}`, value[key]];
+    if (fitting.shape.has(inner) || declaredKind(fitting, inner) !== undefined) continue;
+    if (!Object.hasOwn(value, key)) {
+      Object.assign(value, { [key]: each });
+      fitting.adapted(`${printable(inner)} was missing, so it was set to its initial value`, false);
+    } else if (isObject(found) && isObject(each)) addUnrecorded(found, each, inner, fitting, [...above, initial]);
+  }
 };

@@ -1,11 +1,11 @@
-/** The shape of an initial state, by which a change of a class shows, and by which a state is carried into a new version. */
+/** The shape of an initial state. The log records it, so that a class which was changed without a new version shows. */
 
 import { printable } from '@gaios/sm-base';
 
 /** By path, such as `state.limits.daily`, what is there. */
 export type Shape = ReadonlyMap<string, string>;
 
-/** A deeper or larger object holds data, and not fields. */
+/** They keep the record small. Classes are compared with what was recorded, so these limits never change. */
 const DEPTH_MAX = 3;
 const KEYS_MAX = 64;
 
@@ -19,13 +19,13 @@ export const kindOf = (value: unknown): string => {
 
 export const isObject = (value: unknown): value is Fields => kindOf(value) === 'object';
 
-export const shapeOf = (state: unknown): Shape => {
+export const shapeOf = (state: unknown, keysMax = KEYS_MAX): Shape => {
   const shape = new Map<string, string>();
   const add = (value: unknown, path: string, depth: number): void => {
     shape.set(path, kindOf(value));
     if (!isObject(value) || depth === DEPTH_MAX) return;
     const keys = Object.keys(value);
-    if (depth === 0 || keys.length <= KEYS_MAX)
+    if (depth === 0 || keys.length <= keysMax)
       for (const key of keys) add(value[key], `${path}.${key}`, depth + 1);
   };
   add(state, 'state', 0);
@@ -35,8 +35,8 @@ export const shapeOf = (state: unknown): Shape => {
 export const fieldsOf = (shape: Shape): string[] =>
   Array.from(shape, ([path, kind]) => `${printable(path)} (${kind})`).toSorted();
 
-/** Gives `state` the fields of `initial` that are in the new shape and were not in the old one. */
-export const addNewFields = (
+/** The rule of revision 1, which misses the fields beyond the limits of a shape. new-fields.ts has the present rule. */
+export const addFieldsOfShape = (
   state: unknown,
   initial: unknown,
   shapes: { readonly old: Shape; readonly next: Shape },
@@ -45,7 +45,7 @@ export const addNewFields = (
   if (!isObject(state) || !isObject(initial)) return;
   for (const [key, value] of Object.entries(initial)) {
     const inner = `${path}.${key}`;
-    if (shapes.old.has(inner)) addNewFields(state[key], value, shapes, inner);
+    if (shapes.old.has(inner)) addFieldsOfShape(state[key], value, shapes, inner);
     else if (shapes.next.has(inner) && !Object.hasOwn(state, key)) state[key] = value;
   }
 };

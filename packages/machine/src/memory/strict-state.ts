@@ -8,7 +8,9 @@ import { replicaOf } from '../replica/replica.ts';
 import { fingerprintOf } from '../strict/checks.ts';
 import type { Transaction, UserState } from '../strict/user-state.ts';
 import { StateTransaction } from '../transaction/state-transaction.ts';
-import { addNewFields, fieldsOf, isObject, shapeOf, type Shape } from './shape.ts';
+import { initialStateVaries } from './initial-state.ts';
+import { addNewFields, outlineOf, type Outline } from './new-fields.ts';
+import { addFieldsOfShape, fieldsOf, isObject, shapeOf, type Shape } from './shape.ts';
 
 export interface WithState {
   state: unknown;
@@ -23,6 +25,7 @@ export class StrictState implements UserState {
   readonly #initial: Uint8Array;
   readonly #shape: Shape;
   #previousShape: Shape = new Map();
+  #previousOutline: Outline = new Map();
   /** It is never inherited, since it belongs to one step from one version to the next. */
   readonly #migrate: ((old: unknown) => unknown) | undefined;
 
@@ -47,9 +50,12 @@ export class StrictState implements UserState {
     const previous = isInMemory ? (new previousClass() as WithState) : undefined;
     if (previous === undefined || replicaOf(previous) === undefined)
       throw invalid(`${this.#name}.previous must extend StrictMachine or Machine`);
+    if (this.#migrate !== undefined) return previous;
     this.#previousShape = shapeOf(previous.state);
-    const lost = fieldsOf(this.#previousShape).filter((field) => !this.fields.includes(field));
-    if (lost.length === 0 || this.#migrate !== undefined) return previous;
+    this.#previousOutline = outlineOf(previous.state);
+    const kept = new Set(fieldsOf(shapeOf(this.#machine.state, Infinity)));
+    const lost = fieldsOf(this.#previousShape).filter((field) => !kept.has(field));
+    if (lost.length === 0) return previous;
     throw invalid(
       `${this.#name} no longer has ${lost.join(' and ')}. Write \`static migrate(old)\`, which returns the new state`,
     );
@@ -88,12 +94,16 @@ export class StrictState implements UserState {
     }
   }
 
-  migrate(previous: object | undefined): void {
+  initialStateVaries(): boolean {
+    return initialStateVaries(this.#machine.constructor as new () => WithState);
+  }
+
+  migrate(previous: object | undefined, revision: number): void {
     if (previous === undefined) return void (this.#machine.state = decodeState(this.#initial));
     const old = previous as WithState;
     const transaction = transactionOn(old);
     try {
-      this.#build(transaction);
+      this.#build(transaction, revision);
       this.#machine.state = transaction.commit();
     } catch (error) {
       transaction.rollback();
@@ -102,21 +112,23 @@ export class StrictState implements UserState {
     old.state = undefined;
   }
 
-  rehearse(_groupIdx: number, previous: object | undefined): void {
+  rehearse(_groupIdx: number, previous: object | undefined, revision: number): void {
     if (previous === undefined) return;
     const transaction = transactionOn(previous as WithState);
     try {
-      this.#build(transaction);
+      this.#build(transaction, revision);
       transaction.check();
     } finally {
       transaction.rollback();
     }
   }
 
-  #build(transaction: StateTransaction): void {
+  #build(transaction: StateTransaction, revision: number): void {
     const initial = decodeState(this.#initial);
     if (this.#migrate === undefined)
-      return addNewFields(transaction.state, initial, { old: this.#previousShape, next: this.#shape });
+      return revision === 1
+        ? addFieldsOfShape(transaction.state, initial, { old: this.#previousShape, next: this.#shape })
+        : addNewFields({ state: transaction.state, initial, old: this.#previousOutline });
     const state = synchronous(this.#migrate(transaction.state));
     if (state === undefined) throw invalid('migrate must return the new state');
     const isMissing = (key: string): boolean => !isObject(state) || state[key] === undefined;
