@@ -6,6 +6,7 @@
  * for each handler would make it happen every time.
  */
 
+import { redirectCalendars } from './other-clocks.ts';
 import type { SeededRandom } from './seeded-random.ts';
 
 interface Agreed {
@@ -19,6 +20,7 @@ type Crypto = typeof globalThis.crypto;
 // Those of the innermost body. Globals belong to the process, so this cannot be kept in an instance.
 let agreed: Agreed | undefined;
 let clone: typeof structuredClone | undefined;
+let areCalendarsRedirected = false;
 
 /**
  * Returns a function that gives the replacement of a global. Fake timers and spies exchange globals, too, so the
@@ -77,9 +79,9 @@ const uuidOwner = (): Crypto | undefined => {
 };
 
 /**
- * Runs `body`, and restores the globals before it returns or throws. Meanwhile `Date.now()`, `new Date()` and `Date()`
- * tell `values.nowMs`; `Math.random()` and the global `crypto.randomUUID()` draw from `values.random`; and
- * `structuredClone` calls `cloneValue`. Calls may nest.
+ * Runs `body`, and restores the globals before it returns or throws. Meanwhile `Date.now()`, `new Date()`, `Date()`,
+ * `Intl.DateTimeFormat` and `Temporal.Now` tell `values.nowMs`; `Math.random()` and the global `crypto.randomUUID()` draw
+ * from `values.random`; and `structuredClone` calls `cloneValue`. Calls may nest.
  *
  * A reference that was taken before, such as `const { random } = Math` or a subclass of `Date` at the top of a module,
  * still gives real values.
@@ -89,6 +91,8 @@ export const withAgreedGlobals = <T>(
   cloneValue: typeof structuredClone,
   body: () => T,
 ): T => {
+  if (!areCalendarsRedirected) redirectCalendars(() => agreed?.nowMs);
+  areCalendarsRedirected = true;
   const outerAgreed = agreed;
   const outerClone = clone;
   const { Date: date, structuredClone: copy } = globalThis;

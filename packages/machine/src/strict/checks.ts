@@ -5,7 +5,9 @@
 
 import { encodeValue } from '@gaios/codec';
 import { printable } from '@gaios/sm-base';
+import { withLaterStopwatches } from '../determinism/other-clocks.ts';
 import { codeOf, isRejection, rejectionsDroppedBy } from '../protocol/rejection.ts';
+import type { UserState } from './user-state.ts';
 
 /** The first calls of each member are run twice more, and undone, to compare the outcomes. */
 const CALLS_COMPARED = 20;
@@ -21,9 +23,12 @@ export interface Runs<Verdict> {
 export class HandlerChecks {
   readonly #machine: object;
   readonly #calls = new Map<string, number>();
+  readonly #state: UserState;
+  #initialStateVaries: boolean | undefined;
 
-  constructor(machine: object) {
+  constructor(machine: object, state: UserState) {
     this.#machine = machine;
+    this.#state = state;
   }
 
   /** `problem` continues a sentence that begins with the member. */
@@ -34,12 +39,14 @@ export class HandlerChecks {
     const calls = this.#calls.get(name) ?? 0;
     this.#calls.set(name, calls + 1);
     const fields = calls < CALLS_COMPARED ? otherFieldsOf(this.#machine) : undefined;
-    const differs = fields !== undefined && textOf(...trial()) !== textOf(...trial());
+    const differs = fields !== undefined && textOf(...trial()) !== textOf(...withLaterStopwatches(trial));
     let verdict!: Verdict;
     const [dropped] = rejectionsDroppedBy(() => void (verdict = run()));
     const field = fields && changedField(fields, otherFieldsOf(this.#machine));
     if (field !== undefined) return { verdict, problem: keepsState(field) };
     if (differs) return { verdict, problem: DIFFERS };
+    this.#initialStateVaries ??= this.#state.initialStateVaries?.() ?? false;
+    if (this.#initialStateVaries && calls < CALLS_COMPARED) return { verdict, problem: VARIES };
     const isDropped = verdict.status === 'done' && isRejection(dropped);
     return { verdict, problem: isDropped ? drops(codeOf(dropped)) : undefined };
   }
@@ -50,8 +57,12 @@ const keepsState = (field: string): string =>
 
 const DIFFERS =
   'behaves differently each time it runs on the same state, so replicas would differ. ' +
-  'It may use an imported source of time or randomness (use at.nowMs, at.random() and at.uuid()), ' +
+  'It may use performance.now(), or an imported source of time or randomness (use at.nowMs, at.random() and at.uuid()), ' +
   'or a private field or variable that it changes';
+
+const VARIES =
+  'belongs to a class whose initial `state` depends on the clock or on chance, so each node would begin with a different state, ' +
+  'and again after each restart. Begin with constants, and set such values in a command';
 
 const drops = (code: string): string =>
   `called reject('${code}') and then succeeded. Return or throw the rejection; if you mean to ignore it, test it with isRejection`;

@@ -23,6 +23,8 @@ export interface UserState {
    * cannot.
    */
   changes?(view: () => void): boolean;
+  /** For checks: whether the initial state depends on the clock or on chance. Absent if there is none. */
+  initialStateVaries?(): boolean;
   /** Builds this version's state from that of the object `previous`; without one, from nothing. */
   migrate(previous: object | undefined, revision: number): void;
   /** Throws what `migrate` would, and changes nothing. */

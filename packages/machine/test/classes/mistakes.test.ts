@@ -57,6 +57,7 @@ const failing = [
   }),
 ];
 
+const STAMP = new Intl.DateTimeFormat('en', { timeZone: 'UTC', dateStyle: 'short', timeStyle: 'medium' });
 const DEFAULTS = Object.freeze({ tags: [] });
 
 /** Each is a handler whose result is kept, and what that must be. */
@@ -68,6 +69,7 @@ const working = [
       (_, at) => `${at.uuid()} ${at.random()}`,
       expect.stringMatching(/^.{36} 0\./),
     ],
+    'Intl.DateTimeFormat': [(_, at) => Number(STAMP.format() === STAMP.format(at.nowMs)), 1],
     'Date.now() and new Date()': [(_, at) => Date.now() + new Date().getTime() - 2 * at.nowMs, 0],
   }),
   inMemory({
@@ -96,6 +98,13 @@ const forking = everywhere({
     /behaves differently each time.*at.uuid/,
   ],
   'a variable of the module': [(machine) => machine.put('calls', ++calls), /behaves differently each time/],
+  'the day by performance.now()': [
+    () => Math.floor((performance.timeOrigin + performance.now()) / 86_400_000),
+    /behaves differently each time.*performance.now/,
+  ],
+  'the days by process.hrtime': [() => Math.floor(process.hrtime()[0] / 86_400), /behaves differently/],
+  'the days by process.hrtime.bigint': [() => process.hrtime.bigint() / 10n ** 14n, /behaves differently/],
+  'the days by process.uptime': [() => Math.floor(process.uptime() / 86_400), /behaves differently/],
   'state in another field': [(machine) => void machine.cache.set('key', 1), /changes the field cache/],
   'a reject that is dropped': [() => void reject('NO'), /called reject\('NO'\) and then succeeded/],
 });
