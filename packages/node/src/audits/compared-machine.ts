@@ -29,6 +29,8 @@ export class ComparedMachine {
   readonly replica: MachineReplica | undefined;
   /** Its state was too large for a round. It is tried again at the next checkpoint. */
   isLarge = false;
+  /** In some round, a majority has agreed with it, and has had the same source of its class. */
+  hadMajority = false;
   readonly #machine: StateMachine;
   readonly #parts: AuditParts;
   #code: string | undefined;

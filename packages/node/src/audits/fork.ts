@@ -8,6 +8,11 @@ export interface Fork extends Pick<ForkStatus, 'smId' | 'instanceId' | 'cause' |
   readonly name: string;
   /** For each aspect that differs, such as `replies` or `state`: the last round in which it did. */
   readonly aspects: Readonly<Record<string, number>>;
+  /**
+   * What speaks against a change of the class on this node. `same`: the majority had its outcomes with the same source.
+   * `earlier`: a majority had this node's source before.
+   */
+  readonly source?: 'same' | 'earlier' | undefined;
 }
 
 const CAUSES: readonly unknown[] = ['minority', 'code', 'repeated', 'replay', 'split'];
@@ -39,9 +44,16 @@ export const subjectOf = ({ smId, name, aspects }: Fork): string => {
 export const statusOf = (fork: Fork, nodeId: number, groupIdx: number): ForkStatus => {
   const { smId, instanceId, cause, reaction } = fork;
   const found = `${subjectOf(fork)} in group ${groupIdx}, since instance ${instanceId}`;
-  const resolve = `\`gaios fork resolve --group ${groupIdx} --keep NODE\``;
-  const text = `${FINDINGS[cause](nodeId, found)}. ${adviceOf(fork, resolve)}`;
+  const text = `${findingOf(fork, nodeId, found)}. ${adviceOf(fork, nodeId, groupIdx)}`;
   return { nodeId, smId, instanceId, cause, reaction, text };
+};
+
+const findingOf = ({ cause, source }: Fork, nodeId: number, found: string): string => {
+  if (source === 'earlier')
+    return `the code on the other nodes has changed, and node ${nodeId} has not followed: it differs from them in ${found}`;
+  if (source === 'same' && cause === 'replay')
+    return `old commands now have other results on node ${nodeId}, although the class is unchanged: its replay differs in ${found}`;
+  return FINDINGS[cause](nodeId, found);
 };
 
 const FINDINGS: { readonly [K in Fork['cause']]: (nodeId: number, found: string) => string } = {
@@ -55,9 +67,23 @@ const FINDINGS: { readonly [K in Fork['cause']]: (nodeId: number, found: string)
     `node ${nodeId} differs from other nodes in ${found}, and no state has a majority`,
 };
 
-const adviceOf = ({ cause, reaction }: Fork, resolve: string): string => {
+/** All that can differ between two runs of the same class. */
+const LIKELY_CAUSES =
+  'Likely causes: a changed helper function, constant or library; another version of Node.js; ' +
+  'or the clock or chance in the initial state or in a handler (docs/forks.md)';
+
+const adviceOf = ({ cause, reaction, source }: Fork, nodeId: number, groupIdx: number): string => {
+  const resolve = (keep = 'NODE'): string => `\`gaios fork resolve --group ${groupIdx} --keep ${keep}\``;
   if (reaction === 'reloads') return "It will serve again once it has loaded the other nodes' state";
-  if (cause === 'split') return `Choose the node whose state is right, and run ${resolve}`;
-  if (cause === 'minority') return `Remove the cause, and run ${resolve} with a node of the majority`;
-  return `Restart it with the previous code, and put the change into a new version of the class. To override this, give all nodes the state of one node: ${resolve}`;
+  if (cause === 'split') return `Choose the node whose state is right, and run ${resolve()}`;
+  if (source === 'earlier')
+    return (
+      `To keep their change, restart node ${nodeId} with their code. ` +
+      `To undo it, restart them with the code of node ${nodeId}, and run ${resolve(`${nodeId} --overrule-majority`)}`
+    );
+  if (cause === 'minority') return `Remove the cause, and run ${resolve()} with a node of the majority`;
+  const override = `To override this, give all nodes the state of one node: ${resolve()}`;
+  if (source === 'same' || cause === 'repeated')
+    return `${LIKELY_CAUSES}. Remove the cause, and restart the node. ${override}`;
+  return `Restart it with the previous code, and put the change into a new version of the class. ${override}`;
 };

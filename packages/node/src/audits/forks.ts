@@ -112,10 +112,11 @@ export class Forks implements Due {
     const hasReacted = known?.reaction !== 'serves' || machine?.isStrict !== true;
     if (known !== undefined && isOutvoted(known) && hasReacted) return this.#record(finding, known);
     const cause = this.#causeOf(finding, isReplayed);
-    if (machine?.isStrict !== true) return this.#record(finding, { cause, reaction: 'serves' });
+    const source = cause === 'code' || cause === 'replay' ? this.#sourceOf(finding) : undefined;
+    if (machine?.isStrict !== true) return this.#record(finding, { cause, source, reaction: 'serves' });
     // With the state of the others, code that differs would seem healthy until it has given the next wrong answer.
     const reaction = cause === 'minority' ? 'reloads' : 'waits';
-    this.#record(finding, { cause, reaction, code: machine.code });
+    this.#record(finding, { cause, source, reaction, code: machine.code });
     this.#stop(finding.smId, !machine.replays);
   }
 
@@ -164,9 +165,20 @@ export class Forks implements Due {
     return clock.monotonicMs() - this.#reloadedMs < REPEATED_WITHIN_MS ? 'repeated' : 'minority';
   }
 
+  #sourceOf({ smId, machine, verdicts }: Finding): Fork['source'] {
+    const majority = verdicts.flatMap((verdict) => verdict.majority);
+    const own = majority.filter(({ storageId }) => storageId === this.#parts.self.storageId);
+    if ((own.length > 0 ? own : majority).some(({ code }) => code[smId] === machine?.code)) return 'same';
+    if (own.length > 0) return undefined;
+    // After a restart, the log may no longer have the rounds from before the change.
+    const known = this.#own.get(smId);
+    const wasKnown = known?.source === 'earlier' && known.code === machine?.code;
+    return wasKnown || machine?.hadMajority === true ? 'earlier' : undefined;
+  }
+
   #record(
     { smId, machine, instanceId, verdicts }: Finding,
-    how: Pick<OwnFork, 'cause' | 'reaction' | 'isUndecided' | 'code'>,
+    how: Pick<OwnFork, 'cause' | 'source' | 'reaction' | 'isUndecided' | 'code'>,
   ): void {
     const known = this.#own.get(smId);
     const aspects = { ...known?.aspects };

@@ -66,16 +66,19 @@ export class Judge {
 
   #judgeMachine(smId: number, verdicts: readonly RowVerdict[], round: Round, occasion: Occasion): void {
     const { instanceId } = round;
+    const machine = this.#machines.get(smId);
     const those = (...kinds: RowVerdict['kind'][]): RowVerdict[] =>
       verdicts.filter(({ kind }) => kinds.includes(kind));
     if (those('outvoted', 'split', 'contested').length === 0) {
-      for (const { aspect } of those('agreed')) {
+      for (const { aspect, majority } of those('agreed')) {
+        if (machine?.hadMajority === false)
+          machine.hadMajority = round.isMajority(majority.filter(({ code }) => code[smId] === machine.code).length);
         this.#agreedAt.set(`${smId}/${aspect}`, instanceId);
         this.#forks.agreed(smId, aspect, instanceId);
       }
       return;
     }
-    const about = { smId, machine: this.#machines.get(smId), instanceId };
+    const about = { smId, machine, instanceId };
     const outvoted = those('outvoted');
     const split = occasion.isLate === true ? those('split', 'contested') : those('split');
     if (outvoted.length > 0)

@@ -48,7 +48,7 @@ export class Round {
   }
 
   get hasHeardMajority(): boolean {
-    return this.#isMajority(new Set(this.#heard.map(({ nodeId }) => nodeId)).size);
+    return this.isMajority(new Set(this.#heard.map(({ nodeId }) => nodeId)).size);
   }
 
   has(smId: number, aspect: string): boolean {
@@ -71,14 +71,14 @@ export class Round {
       sides.set(hash, [...(sides.get(hash) ?? []), testimony]);
     }
     for (const [hash, majority] of sides)
-      if (this.#isMajority(majority.length))
+      if (this.isMajority(majority.length))
         return { smId, aspect, kind: hash === own ? 'agreed' : 'outvoted', majority };
     if ([...sides.keys()].every((hash) => hash === own))
       return { smId, aspect, kind: 'unknown', majority: [] };
     return { smId, aspect, kind: counted.size === this.voters.length ? 'split' : 'contested', majority: [] };
   }
 
-  #isMajority(count: number): boolean {
+  isMajority(count: number): boolean {
     return 2 * count > this.voters.length;
   }
 }

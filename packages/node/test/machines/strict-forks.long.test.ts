@@ -40,6 +40,57 @@ describe('a damaged state', () => {
   });
 });
 
+describe('the advice', () => {
+  test('after a replay that differs under the same class names other causes', async () => {
+    let fee = 0;
+    class Imported extends StrictWallet {
+      fee() {
+        return fee;
+      }
+    }
+    const { cluster, at, done, deploy, group, forks } = await startWallets(() => Imported);
+    await done(at(2).pay(100));
+    await cluster.stop(3);
+    fee = 75;
+    await deploy(3);
+    await cluster.advance(10_000);
+    expect(forks()).toEqual(everywhere('3 replay waits'));
+    for (const text of [group(3).reason, group(1).forks[0].text]) {
+      expect(text).toMatch(/class is unchanged.*helper.*version of Node.js.*clock or chance in the initial state/);
+      expect(text).not.toMatch(/has changed|previous code/);
+    }
+  });
+
+  test.each([
+    ['keep', 1_725, ({ deploy }) => deploy(3, WithFee)],
+    [
+      'undo',
+      1_800,
+      async ({ deploy, resolve }) => {
+        for (const nodeId of [1, 2]) await deploy(nodeId, StrictWallet);
+        await resolve(3, [1, 2]);
+      },
+    ],
+  ])('for the only node with the old code works to %s the change', async (_, cents, follow) => {
+    const world = await start();
+    const { cluster, at, done, deploy, group, forks, balances } = world;
+    await done(at(2).pay(100));
+    await done(Promise.all(cluster.nodes.map((node) => node.checkpoint(0))));
+    for (const nodeId of [1, 2]) await deploy(nodeId, WithFee).then(() => cluster.advance(10_000));
+    await done(at(1).pay(100));
+    for (const next of [() => deploy(3), () => follow(world)]) {
+      await cluster.advance(10_000);
+      for (const text of [group(3).reason, group(1).forks[0].text]) {
+        expect(text).toMatch(/the code on the other nodes has changed.*restart node 3 with their code.*--keep 3/);
+        expect(text).not.toMatch(/previous code/);
+      }
+      await next();
+    }
+    await cluster.advance(30_000);
+    expect([balances(), forks()]).toEqual([[cents, cents, cents], NONE]);
+  });
+});
+
 describe('a fee without a new version', () => {
   /** Whether the node is ready at any time in the next half minute. */
   const getsReady = ({ cluster, isReady }, nodeId) => cluster.clock.runUntil(() => isReady(nodeId), 30_000);
