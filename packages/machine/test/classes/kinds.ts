@@ -88,6 +88,7 @@ export const start = async (Class, { node, ...options } = {}, where?) => {
     leader,
     follower,
     list: follower.machine(Class, where),
+    objectOn: (nodeId) => latest.get(`${nodeId}/0`),
     done: (promise) => cluster.complete(promise),
     /** The error of a call; its result if it has none, so that the comparison shows it. */
     failure: (promise) => cluster.complete(promise.catch((error) => error)),

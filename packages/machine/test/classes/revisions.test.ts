@@ -1,0 +1,154 @@
+/** Never change an expected format: users have these bytes. */
+
+import { decodeState } from '@gaios/codec';
+import { decodeEntry, encodeEntry, replicaOf } from '@gaios/machine';
+import { describe, expect, test } from '@jest/globals';
+import { byHand, random } from './by-hand.ts';
+import { newFolder, start } from './kinds.ts';
+import { MemoryNumbers, onEveryNode, SqliteNumbers, statusOn, strictKinds } from './strict.ts';
+
+const hex = (bytes) => Buffer.from(bytes).toString('hex');
+const SWITCH = { kind: 'deployed', commands: [], version: 1, revision: 2 };
+const NEWER = expect.objectContaining({ code: 'MACHINE_VERSION_NEWER' });
+
+const snapshotOf = async (machine) => {
+  const pieces = [];
+  for await (const piece of machine.beginSnapshot().bytes) pieces.push(Buffer.from(piece));
+  return Buffer.concat(pieces);
+};
+const loaded = async (snapshot) => {
+  const machine = new MemoryNumbers();
+  await machine.loadSnapshot(0, (async function* () { yield snapshot; })());
+  return machine;
+};
+
+describe('formats', () => {
+  test('an entry has format 3 only if it names a revision above 1', () => {
+    const upgrade = { kind: 'upgrade', from: 0, to: 1, fields: ['f'], commands: ['c'], version: 0, revision: 2 };
+    const values = [SWITCH, upgrade, { ...SWITCH, revision: 1 }].map((entry) => encodeEntry(entry, random));
+    const drawn = '11'.repeat(32);
+    expect(values.map(hex)).toEqual([
+      `ff474d0307${drawn}820102`,
+      `ff474d0306${drawn}8600020001816166816163`,
+      `ff474d0207${drawn}8101`,
+    ]);
+    expect(values.map(decodeEntry)).toEqual([SWITCH, upgrade, { ...SWITCH, revision: undefined }]);
+  });
+
+  test('a snapshot has format 3 from the switch on, and keeps the revision', async () => {
+    const log = byHand(new MemoryNumbers());
+    log.upgrade(1);
+    const before = await snapshotOf(log.machine);
+    log.execute(SWITCH);
+    const after = await snapshotOf(log.machine);
+    expect([before, after].map((each) => decodeState(each)[0])).toEqual([2, 3]);
+    expect([byHand(await loaded(before)).revision(), byHand(await loaded(after)).revision()]).toEqual([1, 2]);
+    after[1] = 4;
+    await expect(loaded(after)).rejects.toEqual(NEWER);
+  });
+
+  test('a database has format 3 from the switch on, and keeps the revision', () => {
+    const directory = newFolder();
+    const log = byHand(new SqliteNumbers({ directory }));
+    const format = () => log.machine.read(0, (database) => database.value('SELECT format FROM gaios_header'));
+    log.upgrade(1);
+    expect(format()).toBe(2);
+    log.execute(SWITCH);
+    expect(format()).toBe(3);
+    log.machine.close();
+    const reopened = byHand(new SqliteNumbers({ directory }));
+    expect(reopened.revision()).toBe(2);
+    reopened.machine.close();
+  });
+});
+
+describe('an entry', () => {
+  test('with a later revision stalls, and one with an impossible revision is rejected', () => {
+    const log = byHand(new MemoryNumbers());
+    log.upgrade(1);
+    expect(log.execute({ ...SWITCH, revision: 0 }).status).toBe('undecodable');
+    expect(() => log.execute({ ...SWITCH, revision: 3 })).toThrow(NEWER);
+  });
+
+  test('raises the revision unless it is void, and never lowers it', () => {
+    const log = byHand(new MemoryNumbers());
+    log.upgrade(1);
+    const after = (entry) => (log.execute(entry), log.revision());
+    expect([{ ...SWITCH, version: 7 }, SWITCH, { ...SWITCH, revision: 1 }].map(after)).toEqual([1, 2, 2]);
+  });
+});
+
+const HOLD = { holdUpgrades: true };
+const rulesOn = (run, nodeId) => statusOn(run, nodeId).machines[0].rulesUpgrade;
+
+describe.each(strictKinds)('a %s', (_kind, Numbers) => {
+  const startCounter = async (options) => {
+    class Counter extends Numbers {
+      count = this.command(() => void this.put('count', this.numberOf('count') + 1));
+    }
+    const run = await start(Counter, options);
+    await run.done(run.list.count());
+    const restart = async (nodeId, given) => {
+      if (run.cluster.isRunning(nodeId)) await run.cluster.stop(nodeId);
+      await run.done(run.cluster.boot(nodeId, given));
+      await run.cluster.advance(3_000);
+    };
+    const revisions = () => [1, 2, 3].map((nodeId) => replicaOf(run.objectOn(nodeId)).header(0).revision ?? 1);
+    return { ...run, restart, revisions };
+  };
+
+  test('begins with the newest revision', async () => {
+    const run = await startCounter();
+    await run.cluster.waitForConvergence();
+    expect([run.revisions(), rulesOn(run, 1)]).toEqual([[2, 2, 2], undefined]);
+  });
+
+  test('keeps revision 1 under holdUpgrades, until an operator releases the upgrade', async () => {
+    const run = await startCounter({ node: HOLD });
+    await run.cluster.advance(60_000);
+    expect([run.revisions(), rulesOn(run, 1)]).toEqual([[1, 1, 1], { to: 2, waitsFor: [], isHeld: true }]);
+    expect(await run.done(run.follower.machineAdmin(1).upgrade())).toBe(1);
+    await run.cluster.waitForConvergence();
+    expect([run.revisions(), rulesOn(run, 1)]).toEqual([[2, 2, 2], undefined]);
+  });
+
+  test('switches by itself once no voter holds or is down', async () => {
+    const run = await startCounter({ node: HOLD });
+    const { cluster, restart } = run;
+    for (const nodeId of [1, 2]) await restart(nodeId, { holdUpgrades: false });
+    await restart(3, HOLD);
+    expect([run.revisions(), rulesOn(run, 1)]).toEqual([[1, 1, 1], { to: 2, waitsFor: [], isHeld: true }]);
+    await cluster.stop(3);
+    await cluster.advance(60_000);
+    expect(rulesOn(run, 1)).toEqual({ to: 2, waitsFor: [3], isHeld: false });
+    expect(await run.failure(cluster.node(1).machineAdmin(1).upgrade())).toMatchObject({
+      code: 'NOT_DEPLOYED',
+      facts: { nodeIds: [3] },
+    });
+    await restart(3, { holdUpgrades: false });
+    expect([run.revisions(), rulesOn(run, 1)]).toEqual([[2, 2, 2], undefined]);
+    expect(await onEveryNode(run)).toEqual([{ count: 1 }, { count: 1 }, { count: 1 }]);
+  });
+});
+
+test('a replay gives each entry the rules that it had', async () => {
+  const versionWith = (version, previous, fields) =>
+    class Shop extends MemoryNumbers {
+      static version = version;
+      static previous = previous;
+      state = { a: { b: { c: fields } } };
+      all = this.view(() => this.state.a.b.c);
+    };
+  class First extends versionWith(1, undefined, {}) {}
+  const Third = versionWith(3, versionWith(2, First, { missed: 1 }), { missed: 1, added: 1 });
+  const values = [];
+  const log = byHand(new Third(), values);
+  log.upgrade(1);
+  log.upgrade(1);
+  log.execute({ ...SWITCH, version: 2 });
+  log.upgrade(1);
+  const replay = byHand(new Third());
+  for (const value of values) replay.bytes(value);
+  expect(replay.machine.state.a.b.c).toEqual({ added: 1 });
+  expect(replicaOf(replay.machine).history(0).map(({ revision }) => revision)).toEqual([undefined, undefined, 2]);
+});
