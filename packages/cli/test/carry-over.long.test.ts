@@ -84,7 +84,9 @@ describe('a state in memory', () => {
   const STATE = { count: 5, limits: { daily: 9 }, users: { ann: 2 } };
   const strict = written(inMemory(INITIAL), STATE);
   const plain = written(inMemory(INITIAL, Machine), STATE);
-  const nested = written(inMemory({ plans: { free: { limits: { calls: 1 } } } }), { plans: { free: { limits: { calls: 9 } } } });
+  const nested = written(inMemory({ plans: { free: { limits: { calls: 1 } } } }), {
+    plans: { free: { limits: { calls: 9 } } },
+  });
 
   test.each([
     ['nothing', inMemory(INITIAL)],

@@ -44,7 +44,10 @@ export const registerCall: Register = (parent, io) => {
         const headers = headersOf(flags);
         const body = (await argumentOf(json, io)) ?? '';
         const { members, requestFor } = await findMachine(ports, wanted, flags);
-        const member = members.find((each) => each.name === name);
+        // A release may have renamed a command whose key still has an answer. Only the node can tell.
+        const mayBeFormer = flags.idempotencyKey !== undefined && members.some((each) => each.isStrict);
+        const former = mayBeFormer ? { kind: 'command', isStrict: true } : undefined;
+        const member = members.find((each) => each.name === name) ?? former;
         if (member?.kind === 'feed' || name === 'watch')
           throw usage(`${name} is a feed: use \`gaios watch\``);
         if (member === undefined) {

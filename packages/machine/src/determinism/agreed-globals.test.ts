@@ -129,8 +129,9 @@ test('fake timers and spies are overruled inside, and stay in place outside', ()
 
 test('a formatter without a date tells the agreed time, and afterwards the real one', () => {
   const years = new Intl.DateTimeFormat('en', { timeZone: 'UTC', year: 'numeric' });
-  const read = () => [years.format(), years.formatToParts()[0]?.value, [undefined, 0].map(years.format)];
+  const bound = () => Reflect.get(years, 'format');
+  const read = () => [years.format(), years.formatToParts()[0]?.value, [undefined, 0].map(bound())];
   expect(agreed(read)).toEqual(['2001', '2001', ['2001', '1970']]);
   expect(Number(years.format())).toBeGreaterThan(2_020);
-  expect(new Set([years.format, years.format]).size).toBe(1);
+  expect(bound()).toBe(bound());
 });

@@ -174,14 +174,15 @@ export class Stub {
       const [oldestStarting = Infinity] = this.#startingWatchers;
       if (oldestStarting < call.watchersBefore) return;
       if (!groupCounts.isConfirmed(target.smId, call.binding.groups)) return void this.#confirm(call.binding);
-      const member = this.#members?.get(call.name);
-      if (this.#members === undefined || (member === undefined && !call.hasFreshNames)) {
+      const known = this.#members?.get(call.name);
+      if (this.#members === undefined || (known === undefined && !call.hasFreshNames)) {
         // The nodes may have been upgraded since they told their names.
         call.hasFreshNames = true;
         return void this.#describe();
       }
       this.#queue.shift();
       call.stopWaiting();
+      const member = known ?? formerCommand(call);
       if (member === undefined) call.fail(unknownName(call.name, [...this.#members.keys()]));
       else this.#start(call, member, true);
     }
@@ -280,6 +281,13 @@ export class Stub {
       );
   }
 }
+
+/** A release may have renamed or removed a command whose idempotency key still has an answer. Only a node can tell. */
+const formerCommand = ({ name, parameters }: NamedCall): MemberDescription | undefined => {
+  const options = parameters.at(-1) as MachineCallOptions | null | undefined;
+  const hasKey = options?.idempotencyKey !== undefined && whyNoCallOptions(options) === undefined;
+  return hasKey ? { name, kind: 'command', takesArgument: parameters.length > 1 } : undefined;
+};
 
 const unknownName = (name: string, known: readonly string[]): GaiosError => {
   const shown = printable(name.slice(0, 80));

@@ -104,6 +104,7 @@ const addUnrecorded = (
     if (!Object.hasOwn(value, key)) {
       Object.assign(value, { [key]: each });
       fitting.adapted(`${printable(inner)} was missing, so it was set to its initial value`, false);
-    } else if (isObject(found) && isObject(each)) addUnrecorded(found, each, inner, fitting, [...above, initial]);
+    } else if (isObject(found) && isObject(each))
+      addUnrecorded(found, each, inner, fitting, [...above, initial]);
   }
 };

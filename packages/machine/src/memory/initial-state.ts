@@ -20,6 +20,10 @@ export const initialStateVaries = (machineClass: Class): boolean => {
 
 const initialAt = (machineClass: Class, nowMs: number): Uint8Array => {
   const random = new SeededRandom(new Uint8Array(16), `initial state ${nowMs}`);
-  const { state } = withAgreedGlobals({ nowMs, random: () => random }, structuredClone, () => new machineClass());
+  const { state } = withAgreedGlobals(
+    { nowMs, random: () => random },
+    structuredClone,
+    () => new machineClass(),
+  );
   return encodeState(state, { exact: true });
 };

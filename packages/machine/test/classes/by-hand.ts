@@ -29,7 +29,14 @@ export const byHand = (machine, values = []) => {
     },
     /** The result, or else the status of the reply. */
     call: (name, value?) => {
-      const command = { kind: 'command', name, argument: encodeValue(value), session: '', number: 0, floor: 0 };
+      const command = {
+        kind: 'command',
+        name,
+        argument: encodeValue(value),
+        session: '',
+        number: 0,
+        floor: 0,
+      };
       const reply = execute({ kind: 'commands', commands: [command] });
       return reply.status === 'result' ? decodeValue(reply.value) : reply.status;
     },

@@ -14,7 +14,9 @@ const upgraded = (old, next, revision, change = (_state) => {}) => {
   class Old extends StrictMachine {
     static smId = 1;
     state = old;
-    change = this.command(() => void change(this.state));
+    change = this.command(() => {
+      change(this.state);
+    });
   }
   class Next extends Old {
     static version = 2;
@@ -44,7 +46,9 @@ test('what handlers have set, replaced or deleted stays so', () => {
   const old = deep(4, { set: 1, deleted: 1, replaced: {} });
   const next = deep(4, { set: 2, deleted: 2, replaced: { a: 2 }, early: 2, added: 2 });
   const change = (state) => (state.inner.inner.inner.inner = { set: 5, replaced: null, early: 5 });
-  expect(upgraded(old, next, 2, change).state).toEqual(deep(4, { set: 5, replaced: null, early: 5, added: 2 }));
+  expect(upgraded(old, next, 2, change).state).toEqual(
+    deep(4, { set: 5, replaced: null, early: 5, added: 2 }),
+  );
 });
 
 const ring = (more) => {

@@ -1,5 +1,6 @@
 /** Never change an expected format: users have these bytes. */
 
+import { Readable } from 'node:stream';
 import { decodeState } from '@gaios/codec';
 import { decodeEntry, encodeEntry, replicaOf } from '@gaios/machine';
 import { describe, expect, test } from '@jest/globals';
@@ -18,13 +19,21 @@ const snapshotOf = async (machine) => {
 };
 const loaded = async (snapshot) => {
   const machine = new MemoryNumbers();
-  await machine.loadSnapshot(0, (async function* () { yield snapshot; })());
+  await machine.loadSnapshot(0, Readable.from([snapshot]));
   return machine;
 };
 
 describe('formats', () => {
   test('an entry has format 3 only if it names a revision above 1', () => {
-    const upgrade = { kind: 'upgrade', from: 0, to: 1, fields: ['f'], commands: ['c'], version: 0, revision: 2 };
+    const upgrade = {
+      kind: 'upgrade',
+      from: 0,
+      to: 1,
+      fields: ['f'],
+      commands: ['c'],
+      version: 0,
+      revision: 2,
+    };
     const values = [SWITCH, upgrade, { ...SWITCH, revision: 1 }].map((entry) => encodeEntry(entry, random));
     const drawn = '11'.repeat(32);
     expect(values.map(hex)).toEqual([
@@ -93,7 +102,8 @@ describe.each(strictKinds)('a %s', (_kind, Numbers) => {
       await run.done(run.cluster.boot(nodeId, given));
       await run.cluster.advance(3_000);
     };
-    const revisions = () => [1, 2, 3].map((nodeId) => replicaOf(run.objectOn(nodeId)).header(0).revision ?? 1);
+    const revisions = () =>
+      [1, 2, 3].map((nodeId) => replicaOf(run.objectOn(nodeId)).header(0).revision ?? 1);
     return { ...run, restart, revisions };
   };
 
@@ -131,7 +141,7 @@ describe.each(strictKinds)('a %s', (_kind, Numbers) => {
   });
 });
 
-test('a replay gives each entry the rules that it had', async () => {
+test('a replay gives each entry the rules that it had', () => {
   const versionWith = (version, previous, fields) =>
     class Shop extends MemoryNumbers {
       static version = version;
@@ -150,5 +160,9 @@ test('a replay gives each entry the rules that it had', async () => {
   const replay = byHand(new Third());
   for (const value of values) replay.bytes(value);
   expect(replay.machine.state.a.b.c).toEqual({ added: 1 });
-  expect(replicaOf(replay.machine).history(0).map(({ revision }) => revision)).toEqual([undefined, undefined, 2]);
+  expect(
+    replicaOf(replay.machine)
+      .history(0)
+      .map(({ revision }) => revision),
+  ).toEqual([undefined, undefined, 2]);
 });

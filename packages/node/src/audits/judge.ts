@@ -72,7 +72,9 @@ export class Judge {
     if (those('outvoted', 'split', 'contested').length === 0) {
       for (const { aspect, majority } of those('agreed')) {
         if (machine?.hadMajority === false)
-          machine.hadMajority = round.isMajority(majority.filter(({ code }) => code[smId] === machine.code).length);
+          machine.hadMajority = round.isMajority(
+            majority.filter(({ code }) => code[smId] === machine.code).length,
+          );
         this.#agreedAt.set(`${smId}/${aspect}`, instanceId);
         this.#forks.agreed(smId, aspect, instanceId);
       }

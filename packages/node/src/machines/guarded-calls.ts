@@ -8,7 +8,7 @@ import { GaiosError, type Clock } from '@gaios/sm-base';
 import { notExecuted } from '../util/errors.ts';
 import { limited, timeLeft, type TimeLeft } from '../util/with-timeout.ts';
 import { CommandOrder } from './commands/order.ts';
-import { idempotencyOf, isRefusalOfSchema } from './idempotency.ts';
+import { idempotencyOf, isRefusalOfClass } from './idempotency.ts';
 import type { CallRequest, Guard, NodeAnswer, NodeService } from './requests.ts';
 
 export class GuardedCalls {
@@ -59,10 +59,10 @@ const allowed = async (
   try {
     checked = await peer.request({ kind: 'check', groupIdx, smId, of: kind, name, argument }, left());
   } catch (error) {
-    // Gaios 0.2.0 checks an argument only as it executes the call, and a key may have its answer whatever the schema says.
+    // Gaios 0.2.0 checks an argument only as it executes the call, and a key may have its answer whatever the class says.
     const goesOn =
       error instanceof GaiosError &&
-      (error.facts['isTooOld'] === true || (fingerprint !== undefined && isRefusalOfSchema(error)));
+      (error.facts['isTooOld'] === true || (fingerprint !== undefined && isRefusalOfClass(error)));
     if (!goesOn) throw error;
     // It passes only if it does not look at the argument.
     await guard(error);

@@ -23,12 +23,14 @@ export const checkTakesKeys = ({ replica, facts }: HostedMachine, { isStrict, na
   throw new GaiosError(isComing ? 'NOT_DEPLOYED' : 'INVALID_ARGUMENT', detail, { facts });
 };
 
-export const isRefusalOfSchema = (error: unknown): error is GaiosError =>
-  error instanceof GaiosError && error.code === 'INVALID_ARGUMENT' && 'issues' in error.facts;
+/** Whether the class has refused the name or the argument of a call. */
+export const isRefusalOfClass = (error: unknown): error is GaiosError =>
+  error instanceof GaiosError &&
+  (error.code === 'UNKNOWN_NAME' || (error.code === 'INVALID_ARGUMENT' && 'name' in error.facts));
 
 /**
- * A schema may refuse what it took the first time, such as a date that has passed since. The caller of a repeat must not
- * conclude that nothing has run. Rejects with `error` unless the key has an answer.
+ * A class may refuse what it took the first time: a date has passed since, or a release has renamed the command. The caller
+ * of a repeat must not conclude that nothing has run. Rejects with `error` unless the key has an answer.
  */
 export const firstAnswer = async (
   machine: HostedMachine,
@@ -37,7 +39,7 @@ export const firstAnswer = async (
   error: unknown,
   { guard, ...options }: RequestOptions,
 ): Promise<Reply> => {
-  if (!isRefusalOfSchema(error)) throw error;
+  if (!isRefusalOfClass(error)) throw error;
   await guard?.(error);
   await machine.read(options);
   const reply = machine.peek((replica, at) =>

@@ -128,6 +128,45 @@ test.each([
   },
 );
 
+test.each([
+  ['on a node of the group', 1, undefined],
+  ['on another node with authorize', 3, () => true],
+])('the key of a command that was renamed keeps its answer, %s', async (_, nodeId, authorize) => {
+  class Old extends MemoryNumbers {
+    hold = this.command(z.int(), (count) => count);
+    clear = this.command(() => 'cleared');
+  }
+  class Renamed extends MemoryNumbers {
+    static version = 2;
+    static previous = Old;
+    reserve = this.command(z.int(), (count) => -count);
+  }
+  const run = await startUsers(Old, { authenticate, authorize }, { groupCount: 2 });
+  const { cluster, done, failure, leader } = run;
+  await done(leader.removeMember(1, 3));
+  await cluster.advance(5_000);
+  for (const other of [1, 2, 3]) if (other !== nodeId) cluster.clientNetwork.block(other);
+  const connect = async (subject) =>
+    (await cluster.connect({ token: tokenOf(subject), via: [nodeId] })).machine(1, { groupIdx: 1 });
+  const repeat = (handle) => done(Promise.all([handle.hold(6, keyed('a')), handle.clear(keyed('b'))]));
+  const before = await connect('ann');
+  await repeat(before);
+  await deploy(run, Renamed, [1, 2]);
+  const after = await connect('ann');
+  expect(await done(after.reserve(1))).toBe(-1);
+  for (const handle of [before, after]) expect(await repeat(handle)).toEqual([6, 'cleared']);
+  expect(await failure(after.reserve(6, keyed('a')))).toMatchObject({ code: 'IDEMPOTENCY_KEY_REUSED' });
+  for (const [handle, key] of [
+    [after, 'c'],
+    [await connect('bob'), 'a'],
+  ])
+    expect(await failure(handle.hold(6, keyed(key)))).toMatchObject({
+      code: 'UNKNOWN_NAME',
+      outcome: 'not-executed',
+    });
+  expect(await done(after.reserve(2))).toBe(-2);
+});
+
 test('a full outbox does not use up a key', async () => {
   const { list, done, failure } = await startUsers(Memory);
   await done(list.limit({ effectsMax: 1 }));

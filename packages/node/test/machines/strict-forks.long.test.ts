@@ -56,7 +56,9 @@ describe('the advice', () => {
     await cluster.advance(10_000);
     expect(forks()).toEqual(everywhere('3 replay waits'));
     for (const text of [group(3).reason, group(1).forks[0].text]) {
-      expect(text).toMatch(/class is unchanged.*helper.*version of Node.js.*clock or chance in the initial state/);
+      expect(text).toMatch(
+        /class is unchanged.*helper.*version of Node.js.*clock or chance in the initial state/,
+      );
       expect(text).not.toMatch(/has changed|previous code/);
     }
   });
@@ -81,7 +83,9 @@ describe('the advice', () => {
     for (const next of [() => deploy(3), () => follow(world)]) {
       await cluster.advance(10_000);
       for (const text of [group(3).reason, group(1).forks[0].text]) {
-        expect(text).toMatch(/the code on the other nodes has changed.*restart node 3 with their code.*--keep 3/);
+        expect(text).toMatch(
+          /the code on the other nodes has changed.*restart node 3 with their code.*--keep 3/,
+        );
         expect(text).not.toMatch(/previous code/);
       }
       await next();
