@@ -1,6 +1,7 @@
 /** A container that is being decoded, and the rules by which an item enters it. */
 
 import type { Container } from './format.ts';
+import type { KeyBudget } from './key-budget.ts';
 import { stepOf } from './path.ts';
 
 type Properties = Record<string, unknown>;
@@ -36,8 +37,10 @@ export class Builder {
   private key: unknown;
   /** The keys in the order of the input, once that may differ from the order in which the object lists them. */
   private order: string[] | undefined;
+  private readonly budget: KeyBudget | undefined;
 
-  constructor(kind: Container, entries: number, start: number) {
+  constructor(kind: Container, entries: number, start: number, budget: KeyBudget | undefined) {
+    this.budget = budget;
     this.kind = kind;
     this.target = create(kind, entries);
     this.itemsPerEntry = kind === 'array' || kind === 'set' ? 1 : 2;
@@ -57,10 +60,17 @@ export class Builder {
     if (this.kind === 'array') (this.target as unknown[])[index] = item;
     else if (this.kind === 'set') {
       if ((this.target as Set<unknown>).add(item).size === index) return 'an element occurs twice in a set';
+      this.budget?.countKey(this.target as Set<unknown>, item);
     } else if (index % 2 === 0) return this.addKey(item);
-    else if (this.kind === 'map') (this.target as Map<unknown, unknown>).set(this.key, item);
+    else if (this.kind === 'map') this.setEntry(this.key, item);
     else this.setProperty(this.key as string, item);
     return undefined;
+  }
+
+  /** Returns the container, once it has all its items. */
+  finish(): object {
+    if (this.order !== undefined && this.kind !== 'map') this.budget?.countObject(this.order);
+    return this.target;
   }
 
   private addKey(key: unknown): string | undefined {
@@ -79,8 +89,14 @@ export class Builder {
   /** Other languages write a map with keys of any type without a tag. */
   private becomeMap(): void {
     const object = this.target as Properties;
-    this.target = new Map((this.order ?? Object.keys(object)).map((key) => [key, object[key]]));
+    this.target = new Map();
     this.kind = 'map';
+    for (const key of this.order ?? Object.keys(object)) this.setEntry(key, object[key]);
+  }
+
+  private setEntry(key: unknown, value: unknown): void {
+    const map = (this.target as Map<unknown, unknown>).set(key, value);
+    this.budget?.countKey(map, key);
   }
 
   private setProperty(key: string, value: unknown): void {

@@ -3,6 +3,7 @@
 import { GaiosError } from '@gaios/sm-base';
 import { Builder } from './builder.ts';
 import * as cbor from './format.ts';
+import { KeyBudget } from './key-budget.ts';
 import { isBytes } from './kinds.ts';
 import { pathOf } from './path.ts';
 import { Reader } from './reader.ts';
@@ -13,6 +14,8 @@ const OPENED = Symbol('opened');
 export class Decoder {
   /** Whether byte strings are views of the input, and not copies. */
   makesViews = false;
+  /** Only for an argument that enters the cluster. What is stored must always be read. */
+  budget: KeyBudget | undefined;
   private readonly reader: Reader;
   private readonly open: Builder[] = [];
   /** The items that references may name. Only a state has them. */
@@ -33,7 +36,7 @@ export class Decoder {
       let item: unknown;
       if (open.length > 0 && this.isComplete(open[open.length - 1]!)) {
         const builder = open.pop()!;
-        item = builder.target;
+        item = builder.finish();
         reader.start = builder.start;
       } else item = this.read();
       if (item === OPENED) continue;
@@ -138,7 +141,7 @@ export class Decoder {
         },
       );
     }
-    const builder = new Builder(kind, reader.count(initial), reader.start);
+    const builder = new Builder(kind, reader.count(initial), reader.start, this.budget);
     open.push(builder);
     this.made(builder.target);
     return OPENED;
@@ -150,11 +153,12 @@ export class Decoder {
   }
 }
 
-const decode = (bytes: Uint8Array, shared?: unknown[], makesViews = false): unknown => {
+const decode = (bytes: Uint8Array, shared?: unknown[], makesViews = false, budget?: KeyBudget): unknown => {
   if (!isBytes(bytes)) throw new GaiosError('INVALID_ARGUMENT', 'only a Uint8Array can be decoded');
   const reader = new Reader(bytes);
   const decoder = new Decoder(reader, shared);
   decoder.makesViews = makesViews;
+  decoder.budget = budget;
   const item = decoder.item();
   if (reader.remaining > 0) reader.refuse('more bytes follow the end', reader.offset);
   return item;
@@ -173,6 +177,13 @@ export function decodeValue(bytes: Uint8Array): unknown;
 export function decodeValue(bytes: Uint8Array, options?: { views?: boolean }): unknown {
   return decode(bytes, undefined, options?.views === true);
 }
+
+/**
+ * Like `decodeValue`, for the first look at what a caller has sent.
+ *
+ * @throws GaiosError `INVALID_ARGUMENT` if its keys would cost too much time or memory; as `decodeValue` does.
+ */
+export const decodeArgument = (bytes: Uint8Array): unknown => decode(bytes, undefined, false, new KeyBudget());
 
 /**
  * Decodes what `encodeState` wrote, at any depth and with its shared objects and cycles.

@@ -1,6 +1,7 @@
 /** Checks an argument where the call enters. The log holds the schema's output, so no schema runs at execution. */
 
-import { decodeValue, encodePooled } from '@gaios/codec';
+import { encodePooled } from '@gaios/codec';
+import { decodeArgument } from '@gaios/codec/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { Schema, SchemaIssue, SchemaResult } from '../protocol/members.ts';
 import { guardZodPromises } from './zod-promises.ts';
@@ -27,7 +28,7 @@ export const validate = (
   argument: Uint8Array,
   exact: boolean,
 ): Uint8Array | Promise<Uint8Array> => {
-  const value = decodeValue(argument);
+  const value = decodeArgument(argument);
   if (schema === undefined) {
     if (value === undefined) return argument;
     throw new GaiosError('INVALID_ARGUMENT', `${printable(name)} has no schema, so it takes no argument`, {

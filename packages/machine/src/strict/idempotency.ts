@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { decodeValue, encodeValue } from '@gaios/codec';
+import { decodeArgument } from '@gaios/codec/internal';
 import type { ErrorCode } from '@gaios/sm-base';
 import type { Caller } from '../protocol/callers.ts';
 import type { Idempotency } from '../protocol/entry-kinds.ts';
@@ -65,12 +66,12 @@ export const answerTo = (store: Store, command: KeyedCommand): Reply | undefined
 /**
  * It is stored, so it never changes. The order of an object's properties does not count, since a caller that encodes its
  * JSON again may not keep it.
- * @throws GaiosError NOT_DECODABLE
+ * @throws GaiosError NOT_DECODABLE, INVALID_ARGUMENT
  */
 export const fingerprintOfCall = (name: string, input: Uint8Array): string =>
   createHash('sha256')
     .update(encodeValue(name))
-    .update(encodeValue(sorted(decodeValue(input)), { exact: true, bytesMax: Infinity }))
+    .update(encodeValue(sorted(decodeArgument(input)), { exact: true, bytesMax: Infinity }))
     .digest('base64')
     .slice(0, 22);
 

@@ -1,6 +1,7 @@
 /** Values as tagged JSON and back, as the client port spells it (docs/clients.md). */
 
 import { VALUE_DEPTH_MAX } from '@gaios/codec';
+import { KeyBudget } from '@gaios/codec/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { malformed, strictTagReaders, tagOf, tagReaders, type TagReader } from '../util/tagged-json.ts';
 import { scanJson, tooDeep } from './json-scan.ts';
@@ -31,13 +32,13 @@ const readerOf = (object: object, isStrict: boolean): TagReader | undefined => {
   return keys.length === 1 && Object.hasOwn(known, keys[0] as string) ? known[keys[0] as string] : undefined;
 };
 
-const fromJson = (json: unknown, depth: number, isStrict: boolean): unknown => {
+const fromJson = (json: unknown, depth: number, isStrict: boolean, budget: KeyBudget): unknown => {
   if (typeof json !== 'object' || json === null) return json;
   if (depth > VALUE_DEPTH_MAX) throw tooDeep();
-  const read: Read = (each) => fromJson(each, depth + 1, isStrict);
+  const read: Read = (each) => fromJson(each, depth + 1, isStrict, budget);
   if (Array.isArray(json)) return json.map(read);
   const reader = readerOf(json, isStrict);
-  return reader === undefined ? mapValues(json, read) : reader(Object.values(json)[0], read);
+  return reader === undefined ? mapValues(json, read) : reader(Object.values(json)[0], read, budget);
 };
 
 /** No text is no argument. @throws GaiosError INVALID_ARGUMENT, VALUE_TOO_LARGE */
@@ -50,7 +51,7 @@ export const parseArgument = (text: string, isStrict = false): unknown => {
   } catch (error) {
     throw new GaiosError('INVALID_ARGUMENT', `the argument is not valid JSON: ${(error as Error).message}`);
   }
-  return mayHaveTags ? fromJson(json, 0, isStrict) : json;
+  return mayHaveTags ? fromJson(json, 0, isStrict, new KeyBudget()) : json;
 };
 
 /** The result is for `JSON.stringify`. */

@@ -9,6 +9,7 @@
 
 import { types } from 'node:util';
 import { dateOfText, textOfDate } from '@gaios/codec';
+import type { KeyBudget } from '@gaios/codec/internal';
 import { GaiosError } from '@gaios/sm-base';
 
 /** The content is a string, `true`, or a new array whose elements may need tags themselves. */
@@ -30,7 +31,7 @@ export const tagOf = (value: unknown, keepsBuffers = false): Tagged | undefined 
 };
 
 /** Makes the value from the content of a tag. `read` does that for the elements. @throws GaiosError INVALID_ARGUMENT */
-export type TagReader = (json: unknown, read: (json: unknown) => unknown) => unknown;
+export type TagReader = (json: unknown, read: (json: unknown) => unknown, budget: KeyBudget) => unknown;
 
 /** Converting digits takes more than linear time. */
 const BIGINT = /^-?\d{1,4096}$/;
@@ -59,11 +60,20 @@ export const tagReaders: Readonly<Record<string, TagReader>> = {
       ? BigInt(json)
       : malformed('$bigint', 'a string of at most 4096 digits'),
   $bytes: (json) => new Uint8Array(bufferOf('$bytes', json)),
-  $set: (json, read) => (Array.isArray(json) ? new Set(json.map(read)) : malformed('$set', 'an array')),
-  $map: (json, read) =>
-    Array.isArray(json) && json.every((pair) => Array.isArray(pair) && pair.length === 2)
-      ? new Map((json as unknown[][]).map(([key, value]) => [read(key), read(value)]))
-      : malformed('$map', 'an array of [key, value]'),
+  $set: (json, read, budget) => {
+    if (!Array.isArray(json)) return malformed('$set', 'an array');
+    const set = new Set();
+    for (const element of json.map(read)) budget.countKey(set.add(element), element);
+    return set;
+  },
+  $map: (json, read, budget) => {
+    if (!Array.isArray(json) || !json.every((pair) => Array.isArray(pair) && pair.length === 2))
+      return malformed('$map', 'an array of [key, value]');
+    const map = new Map();
+    for (const [key, value] of (json as unknown[][]).map((pair) => pair.map(read)))
+      budget.countKey(map.set(key, value), key);
+    return map;
+  },
 };
 
 /** The further tags of a strict machine. */

@@ -1,0 +1,3 @@
+/** `@gaios/codec/internal`: for the other packages of Gaios. It may change in any release. */
+export { decodeArgument } from './decode.ts';
+export { KeyBudget } from './key-budget.ts';
