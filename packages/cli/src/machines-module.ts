@@ -7,10 +7,10 @@ import { REPLICA, STRICT } from '@gaios/machine';
 import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { printable, StateMachine, type ClientsOptions, type Node, type NodeOptions } from 'gaios';
 import { CliError } from './failure.ts';
+import { exportsOf, type Exports } from './module-exports.ts';
 
 type MakeMachines = NonNullable<NodeOptions['stateMachines']>;
 type MachineClass = new (options: { readonly directory: string }) => StateMachine;
-type Exports = Readonly<Record<string, unknown>>;
 
 export interface MachinesModule {
   /** For messages: its path, as the user gave it. */
@@ -52,10 +52,7 @@ const importFile = async (path: string): Promise<Exports> => {
   try {
     isFile = statSync(file).isFile();
     if (!isFile) throw new Error('it is not a file');
-    const exports = (await import(pathToFileURL(file).href)) as Exports;
-    // TypeScript in a package without `"type": "module"` becomes CommonJS, whose exports Node.js puts into `default`.
-    const { default: inner } = exports as { readonly default?: Exports };
-    return inner?.['__esModule'] === true ? inner : exports;
+    return (await import(pathToFileURL(file).href)) as Exports;
   } catch (error) {
     const message = `the module ${printable(path)} cannot be loaded: ${whyNotLoaded(error)}`;
     const Failure = isFile && !isWrongCode(error) ? ModuleFailure : CliError;
@@ -85,8 +82,9 @@ const whyNotLoaded = (error: unknown): string => {
   return code === undefined ? stack : printable(message);
 };
 
-const moduleOf = (exports: Exports, name: string): MachinesModule => {
-  const [given, own, authenticate, authorize] = ['stateMachines', 'start', 'authenticate', 'authorize'].map(
+const moduleOf = (namespace: Exports, name: string): MachinesModule => {
+  const { named: exports, values } = exportsOf(namespace, name);
+  const [given, own, authenticate, authorize] = (['stateMachines', 'start', 'authenticate', 'authorize'] as const).map(
     (key) => {
       if (exports[key] === undefined || typeof exports[key] === 'function') return exports[key];
       throw usage(`${name}: the export \`${key}\` must be a function`);
@@ -98,10 +96,10 @@ const moduleOf = (exports: Exports, name: string): MachinesModule => {
     ClientsOptions['authorize'],
   ];
   const clients = { authenticate, authorize };
-  const start = withPerformers(exports['performers'], own, name);
+  const start = withPerformers(exports.performers, own, name);
   if (given !== undefined)
     return { name, names: [], groupCount: 1, clients, start, open: () => closable(given) };
-  const classes = classesOf(exports, name);
+  const classes = classesOf(values, name);
   return {
     name,
     names: classes.map((each) => each.name),
@@ -132,8 +130,8 @@ const withPerformers = (
   };
 };
 
-const classesOf = (exports: Exports, name: string): MachineClass[] => {
-  const exported = [...new Set(Object.values(exports))].filter(isMachineClass);
+const classesOf = (values: readonly unknown[], name: string): MachineClass[] => {
+  const exported = values.filter(isMachineClass);
   // The newest version of a machine makes the earlier ones itself.
   const earlier = new Set(exported.flatMap((each) => earlierVersionsOf(each, [each])));
   const classes = exported.filter((each) => !earlier.has(each));

@@ -1,0 +1,58 @@
+/** Finds what a module exports, whatever its form. A hook that went unnoticed would let everybody in. */
+
+import { CliError } from './failure.ts';
+
+export type Exports = Readonly<Record<string, unknown>>;
+
+const HOOKS = ['authenticate', 'authorize'] as const;
+const OTHERS = ['stateMachines', 'start', 'performers'] as const;
+
+const holdsProperties = (value: unknown): value is Exports =>
+  (typeof value === 'object' && value !== null) || typeof value === 'function';
+
+/**
+ * The namespace, and what lies below its `default`. Node.js puts `module.exports` there, and repeats in the namespace only
+ * the names that it can see in the source text. A transpiled `export default` is one level deeper.
+ */
+const layersOf = (layer: unknown, above: readonly Exports[] = []): readonly Exports[] =>
+  holdsProperties(layer) && !above.includes(layer) ? layersOf(layer['default'], [...above, layer]) : above;
+
+/** An instance has its methods in its prototype. The static methods of a class are not exports. */
+const read = (layer: Exports, key: string): unknown =>
+  typeof layer === 'function' && !Object.keys(layer).includes(key) ? undefined : layer[key];
+
+const hookOf = (layers: readonly Exports[], key: (typeof HOOKS)[number], name: string): unknown => {
+  const refuse = (why: string): never => {
+    throw new CliError(`${name}: ${why}`, { exit: 'usage' });
+  };
+  const owners = layers.filter((layer) => read(layer, key) !== undefined);
+  const [hook, other] = new Set(owners.map((layer) => layer[key]));
+  if (other !== undefined) refuse(`the module exports \`${key}\` twice, with different values; remove one`);
+  // The innermost owner is the object on which it was written, and a method may need that as `this`.
+  if (hook !== undefined) return typeof hook === 'function' ? hook.bind(owners.at(-1)) : hook;
+  const names = layers.flatMap((layer) => (typeof layer === 'function' ? [(layer as () => void).name] : []));
+  if (names.includes(key)) refuse(`\`${key}\` is the default export; export it by its name`);
+  const isMisspelt = key === 'authorize' && layers.some((layer) => typeof layer['authorise'] === 'function');
+  return isMisspelt ? refuse('the export `authorise` must be named `authorize`') : undefined;
+};
+
+export interface ModuleExports {
+  /** The exports that Gaios knows by name. Their types are not checked. */
+  readonly named: Readonly<Record<(typeof HOOKS | typeof OTHERS)[number], unknown>>;
+  /** All exports, each once. */
+  readonly values: readonly unknown[];
+}
+
+/** `name` is for messages. @throws CliError usage */
+export const exportsOf = (namespace: Exports, name: string): ModuleExports => {
+  const layers = layersOf(namespace);
+  // With `Node.run`, the hooks are fields of `clients`.
+  const withClients = [...layers, ...layers.map((layer) => read(layer, 'clients')).filter(holdsProperties)];
+  const first = (key: string): unknown =>
+    layers.find((layer) => Object.keys(layer).includes(key) && layer[key] !== undefined)?.[key];
+  const named = Object.fromEntries([
+    ...HOOKS.map((key) => [key, hookOf(withClients, key, name)]),
+    ...OTHERS.map((key) => [key, first(key)]),
+  ]) as ModuleExports['named'];
+  return { named, values: [...new Set(layers.flatMap((layer) => Object.values(layer)))] };
+};
