@@ -8,7 +8,8 @@ import { askEach } from './ask.ts';
 import { CliError } from './failure.ts';
 import type { CliIo } from './io.ts';
 import { clustersProblem, NAME_ONE_CLUSTER } from './one-cluster.ts';
-import { address } from './parse.ts';
+import { address, withoutCredentials } from './parse.ts';
+import { unreadable } from './unreadable.ts';
 
 /** Replaces `--admin`: `host:port,host:port`. */
 export const ADMIN_VARIABLE = 'GAIOS_ADMIN';
@@ -88,7 +89,7 @@ const addressOfVariable = (text: string): string => {
   try {
     return address(text);
   } catch (error) {
-    throw new CliError(`${ADMIN_VARIABLE}: "${text}": ${(error as Error).message}`, { exit: 'usage' });
+    throw new CliError(`${ADMIN_VARIABLE}: "${withoutCredentials(text)}": ${(error as Error).message}`, { exit: 'usage' });
   }
 };
 
@@ -157,6 +158,6 @@ export const fileOf = (what: string, path: string | undefined): Buffer | undefin
   try {
     return readFileSync(path);
   } catch (error) {
-    throw new CliError(`${what}: ${(error as Error).message}`, { exit: 'usage', cause: error });
+    throw unreadable(what, error);
   }
 };

@@ -31,6 +31,10 @@ export const address = (text: string): string => {
   throw new InvalidArgumentError('It must be host:port, ipv4:port or [ipv6]:port.');
 };
 
+/** An address for a message. Whatever stands before an @, or in a query, may be a secret. */
+export const withoutCredentials = (text: string): string =>
+  /[?#].*@/s.test(text) ? '…' : text.replace(/^(\w+:\/\/)?.*@/s, '$1').replace(/[?#].*/s, '');
+
 /** Returns milliseconds. */
 export const seconds = (text: string): number => integer(1, SECONDS_MAX)(text) * 1000;
 

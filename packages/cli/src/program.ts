@@ -5,6 +5,7 @@ import { version } from 'gaios';
 import { commands } from './commands.ts';
 import { CliError, exitCodes, tellFailure } from './failure.ts';
 import { textOnly, type CliIo } from './io.ts';
+import { withoutCredentials } from './parse.ts';
 
 const EXIT_CODES = `
 Exit codes: ${exitCodes.ok} done, ${exitCodes.failed} refused or failed, ${exitCodes.usage} invalid command line, \
@@ -17,7 +18,7 @@ export const run = (argv: readonly string[], io: CliIo): Promise<number> => runW
 const runWith = async (argv: readonly string[], io: CliIo): Promise<number> => {
   // What follows `--` is no option of this command.
   const json = argv.slice(0, argv.includes('--') ? argv.indexOf('--') : undefined).includes('--json');
-  const program = build(io, json);
+  const program = build(io, json, argv);
   try {
     await program.parseAsync([...argv], { from: 'user' });
     return exitCodes.ok;
@@ -25,19 +26,28 @@ const runWith = async (argv: readonly string[], io: CliIo): Promise<number> => {
     if (!(error instanceof CommanderError)) return tellFailure(error, io, json);
     if (error.exitCode === 0) return exitCodes.ok;
     // Without --json, commander has already printed the error.
-    if (json) tellFailure(new CliError(error.message.replace(/^error: /, '')), io, json);
+    if (json) tellFailure(new CliError(redacted(error.message, argv).replace(/^error: /, '')), io, json);
     return exitCodes.usage;
   }
 };
 
-const build = (io: CliIo, json: boolean): Command => {
+/** Commander quotes what it refuses, such as `--token=SECRET` or `--admin user:password@host`. */
+const redacted = (message: string, argv: readonly string[]): string =>
+  argv.reduce((text, arg) => {
+    const [, flag, value = arg] = /^(--[^=]+(?==)|-[^-])=?(.+)$/s.exec(arg) ?? [];
+    const shown = withoutCredentials(value);
+    const rest = flag === undefined ? text : text.replaceAll(`option '${arg}'`, () => `option '${flag}'`);
+    return rest.replaceAll(`'${value}'`, () => `'${shown}'`).replaceAll(`"${value}"`, () => `"${shown}"`);
+  }, message);
+
+const build = (io: CliIo, json: boolean, argv: readonly string[]): Command => {
   const program = new Command('gaios')
     .description('Runs, inspects and changes Gaios clusters.')
     .version(version)
     .addHelpText('after', EXIT_CODES)
     .showSuggestionAfterError();
   // Both settings must come before the sub-commands are created, because these inherit them.
-  program.configureOutput({ writeOut: (text) => io.out(text), writeErr: (text) => json || io.err(text) });
+  program.configureOutput({ writeOut: (text) => io.out(text), writeErr: (text) => json || io.err(text), outputError: (text, write) => write(redacted(text, argv)) });
   program.exitOverride();
   for (const register of commands) register(program, io);
   return program;

@@ -6,6 +6,7 @@ import type { S3Options } from 'gaios';
 import { isS3, s3Violations, withVariables } from 'gaios/internal';
 import { CliError } from './failure.ts';
 import type { CliIo } from './io.ts';
+import { unreadable } from './unreadable.ts';
 
 export interface S3Flags {
   readonly s3Endpoint?: string;
@@ -54,6 +55,6 @@ const secretIn = (file: string): string => {
   try {
     return readFileSync(file, 'utf8').trim();
   } catch (cause) {
-    throw new CliError(`--s3-secret-access-key-file: ${(cause as Error).message}`, { exit: 'usage', cause });
+    throw unreadable('--s3-secret-access-key-file', cause);
   }
 };

@@ -47,8 +47,9 @@ export const urlsOf = (addresses: unknown, hasTls: boolean, page?: string): stri
 
 /** @throws GaiosError INVALID_ADDRESS */
 export const urlOf = (text: string, hasTls: boolean, page?: string): string => {
-  // Whatever stands before an @ may be a password.
-  const shown = printable(text.replace(/[^/]*@|[?#].*/g, '').slice(0, 200));
+  // Whatever stands before an @, or in a query, may be a secret.
+  const bare = /[?#].*@/s.test(text) ? '…' : text.replace(/^(\w+:\/\/)?.*@/s, '$1').replace(/[?#].*/s, '');
+  const shown = printable(bare.slice(0, 200));
   const refuse = (why: string): GaiosError =>
     new GaiosError('INVALID_ADDRESS', `"${shown}" ${why}`, { facts: { address: shown } });
   const full = text.startsWith('/') && page !== undefined ? new URL(text, page).href : text;

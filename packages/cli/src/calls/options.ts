@@ -7,7 +7,7 @@ import { fileOf, listed, pemOf, tokenOf } from '../admin-options.ts';
 import { withJson } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { groupIdx, integer, timeoutOption } from '../parse.ts';
+import { groupIdx, integer, timeoutOption, withoutCredentials } from '../parse.ts';
 import { ClientPorts, type PortsParts } from './ports.ts';
 
 export const CLIENTS_VARIABLE = 'GAIOS_CLIENTS';
@@ -99,8 +99,7 @@ const urlOf = (address: string, hasTls: boolean): URL => {
     ? address.replace(/^ws/i, 'http')
     : `${hasTls ? 'https' : 'http'}://${address}`;
   const url = URL.canParse(text) ? new URL(text) : undefined;
-  // Whatever stands before an @, or in a query, may be a secret.
-  const shown = `"${address.replace(/[^/]*@|[?#].*/g, '')}"`;
+  const shown = `"${withoutCredentials(address)}"`;
   const hasPort = address.includes('://') || /^[^/]*:\d+(\/|$)/.test(address);
   if (url === undefined || !/^https?:$/.test(url.protocol) || !hasPort)
     throw usage(`${shown} is not a valid address: write host:port, or a URL with http, https, ws or wss`);
