@@ -52,13 +52,45 @@ test('leads a browser from / to the page, and nobody else', async () => {
   expect(await codesOf(node, ['/'], { accept: '*/*' })).toEqual([404]);
 });
 
-test('refuses a foreign Host on loopback, but not on the routes that proxies and probes use', async () => {
+test('refuses a foreign Host on loopback', async () => {
   const node = await runAlone({ adminShowsValues: true });
   const paths = ['/console', '/console/page.js', ...DATA, VALUES];
   for (const host of ['example.test', 'localhost.example.test:80', '127.0.0.1.example.test'])
-    expect(await codesOf(node, [...paths, '/status'], { host })).toEqual([...paths.map(() => 403), 200]);
+    expect(await codesOf(node, [...paths, '/status'], { host })).toEqual([...paths.map(() => 403), 403]);
   for (const host of ['localhost', 'LocalHost:9000', '127.0.0.1:1', '[::1]:7201', '[::1]'])
     expect(await codesOf(node, paths, { host })).toEqual(paths.map(() => 200));
+});
+
+const READS = ['/status', '/membership', '/master', '/machine/messages', '/ready?forRestart=1', '/metrics'];
+
+test('without a token, the port shows nothing to a web site whose name leads to loopback', async () => {
+  const node = await runAlone();
+  const site = { host: 'site.example:7201', 'user-agent': 'Mozilla/5.0' };
+  expect(await codesOf(node, READS, site)).toEqual(READS.map(() => 403));
+  expect(await codesOf(node, ['/status'], { ...site, 'user-agent': 'Prometheus/3.0' })).toEqual([403]);
+});
+
+test('probes, scrapers and private names need no token', async () => {
+  const node = await runAlone();
+  const host = 'gaios.example.com';
+  expect(await codesOf(node, ['/live', '/ready', '/ready?forTraffic=1'], { host })).toEqual([200, 200, 200]);
+  for (const agent of ['Prometheus/3.0', 'kube-probe/1.33']) {
+    const paths = ['/metrics?deprecated=0', '/ready?forRestart=1'];
+    expect(await codesOf(node, paths, { host, 'user-agent': agent })).toEqual(await codesOf(node, paths));
+  }
+  for (const name of ['node-1:7201', '10.0.0.1:80', '[fe80::1]:1', 'a.b.svc.cluster.local', 'host.docker.internal'])
+    expect(await codesOf(node, ['/status', '/metrics'], { host: name })).toEqual([200, 200]);
+});
+
+test('a token or a proof works under any name', async () => {
+  const host = 'gaios.example.com';
+  const withToken = await runAlone({ adminToken: TOKEN });
+  expect(await codesOf(withToken, ['/status'], { host, authorization: `Bearer ${TOKEN}` })).toEqual([200]);
+  const node = await runAlone({ secret: SECRET });
+  const { challenge } = JSON.parse((await ask(node, '/challenge', { host })).body);
+  const authorization = proveRequest(SECRET, challenge, { method: 'GET', path: '/status', body: '' });
+  expect(await codesOf(node, ['/status'], { host })).toEqual([401]);
+  expect(await codesOf(node, ['/status'], { host, authorization })).toEqual([200]);
 });
 
 test('only reads, and names what is wrong with a request', async () => {

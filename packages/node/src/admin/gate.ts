@@ -2,7 +2,7 @@
  * Decides who may send which requests to the admin port (docs/security.md, "The admin port").
  *
  * - `GET` requests: everybody on the machine, if the port is on loopback and has no `adminToken`. Otherwise the sender
- *   needs the token, or a proof as for `POST`.
+ *   needs the token, or a proof as for `POST`. A request that a web site may have sent (hosts.ts) needs one of them, too.
  * - `POST` requests: only senders that prove that they belong to the cluster. This holds on loopback, too, since not
  *   everybody on the machine is an operator. The proof is either based on the secret of the nodes (proof.ts) or, with
  *   `tls`, a certificate of their authority that names a node or `URI:gaios://admin`. The token is not enough, because
@@ -16,6 +16,7 @@ import { NO_BYTES, type Clock, type PeerAddress, type Random } from '@gaios/sm-b
 import { namesNode } from '@gaios/transport-ws';
 import type { NodeOptions } from '../api/types.ts';
 import { failure, type Answer } from './answer.ts';
+import { mayBeOfWebSite } from './hosts.ts';
 import { PROOF_SCHEME, ProofChecker, type ProofVerdict } from './proof.ts';
 
 export interface GateOptions {
@@ -24,6 +25,8 @@ export interface GateOptions {
   readonly secret?: NodeOptions['secret'];
   /** Whether the port speaks TLS, with the authority of the nodes. */
   readonly tls: boolean;
+  /** The host name of this machine. */
+  readonly ownName: string;
   /** The addresses by whose hosts a certificate may name a node. */
   readonly nodesOnRecord?: (() => readonly PeerAddress[]) | undefined;
 }
@@ -42,16 +45,18 @@ export class Gate {
   readonly #token: Buffer | undefined;
   readonly #checker: ProofChecker | undefined;
   readonly #tls: boolean;
+  readonly #ownName: string;
   readonly #nodesOnRecord: GateOptions['nodesOnRecord'];
 
   constructor(
-    { token, secret, tls, nodesOnRecord }: GateOptions,
+    { token, secret, tls, ownName, nodesOnRecord }: GateOptions,
     clock: Pick<Clock, 'monotonicMs'>,
     random: Random,
   ) {
     this.#token = token === undefined ? undefined : digest(token);
     this.#checker = secret === undefined ? undefined : new ProofChecker(secret, clock, random);
     this.#tls = tls;
+    this.#ownName = ownName;
     this.#nodesOnRecord = nodesOnRecord;
   }
 
@@ -62,7 +67,8 @@ export class Gate {
 
   /** Returns undefined if the request is allowed. */
   refusesQuery(request: IncomingMessage): Answer | undefined {
-    if (this.#token === undefined || this.#hasCertificate(request)) return undefined;
+    if (this.#token === undefined) return this.#refusesHost(request);
+    if (this.#hasCertificate(request)) return undefined;
     const { authorization } = request.headers;
     const [, token = ''] = /^Bearer (.+)$/i.exec(authorization ?? '') ?? [];
     // Node reads headers as Latin-1, which its own clients send. Most others send UTF-8.
@@ -84,6 +90,15 @@ export class Gate {
       );
     const verdict = this.#verdict(request, body);
     return verdict === 'proved' ? undefined : failure(401, REFUSALS[verdict]);
+  }
+
+  #refusesHost(request: IncomingMessage): Answer | undefined {
+    if (!mayBeOfWebSite(request, this.#ownName) || this.#verdict(request, NO_BYTES) === 'proved') return undefined;
+    // After a 401, the `gaios` command sends a proof.
+    return failure(
+      this.#checker === undefined ? 403 : 401,
+      'without adminToken, this port does not answer to a public host name: use localhost or an IP address, or set adminToken',
+    );
   }
 
   #hasCertificate({ socket }: IncomingMessage): boolean {

@@ -13,6 +13,7 @@ import {
 import { setMaxListeners } from 'node:events';
 import { createServer as createHttps } from 'node:https';
 import type { AddressInfo, Socket } from 'node:net';
+import { hostname } from 'node:os';
 import { formatAddress, GaiosError, parseAddress, type Clock, type Random } from '@gaios/sm-base';
 import { answerPlainHttp, isLoopbackIp, trustAnchors } from '@gaios/transport-ws';
 import type { TlsSource } from '../api/tls-source.ts';
@@ -76,7 +77,7 @@ export class AdminServer {
     this.#clock = ports.clock;
     const { nodesOnRecord } = ports;
     this.#gate = new Gate(
-      { token, secret, tls: tls !== undefined, nodesOnRecord },
+      { token, secret, tls: tls !== undefined, ownName: hostname(), nodesOnRecord },
       ports.clock,
       ports.random,
     );
