@@ -10,6 +10,7 @@ export {
   encodeClientFrame,
   encodeNodeFrame,
   TOKEN_EXPIRED,
+  TOKEN_RENEWAL_MS,
   type FrameHandlers,
   type FrameSocket,
   type NodeUrl,

@@ -53,7 +53,8 @@ test(
   async () => {
     const [own, other] = [await generateKeyPair('ES256'), await generateKeyPair('ES256')];
     const keys = JSON.stringify({ keys: [await exportJWK(own.publicKey)] });
-    const provider = createServer((_, response) => response.end(keys)).unref();
+    let status = 503;
+    const provider = createServer((_, response) => response.writeHead(status).end(keys)).unref();
     await once(provider.listen(0, '127.0.0.1'), 'listening');
     const issuer = `http://127.0.0.1:${provider.address().port}`;
     const sign = (claims, { privateKey } = own) =>
@@ -87,6 +88,8 @@ test(
       return response.ok ? (await response.json()).result : response.status;
     };
     const [ann, admin] = [sign({ sub: 'ann' }), sign({ sub: 'bob', admin: true })];
+    expect(await call(ann, '1/read')).toBe(503);
+    status = 200;
     await call(ann, '1/write', '"hello"');
     expect([await call(ann, '1/read'), await call(admin, '1/read')]).toEqual(['hello', undefined]);
     expect([await call(ann, '1/erase', '"ann"'), await call(admin, '1/erase', '"ann"')]).toEqual([403, true]);

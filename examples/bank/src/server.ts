@@ -1,6 +1,6 @@
 /** The module for `gaios serve`: the machines, who may call them, and how a card is charged. */
 
-import { groupOfKey, performer, type Authenticate, type ClientCall } from 'gaios';
+import { GaiosError, groupOfKey, performer, type Authenticate, type ClientCall } from 'gaios';
 import { createRemoteJWKSet, jwtVerify } from 'jose';
 import { Statement } from './statement.ts';
 import { Wallet } from './wallet-v1.ts';
@@ -11,7 +11,13 @@ export { Statement, Wallet };
 export const services = process.env['BANK_SERVICES'] ?? 'http://127.0.0.1:7500';
 const keys = createRemoteJWKSet(new URL('/jwks.json', services));
 
+/** While the provider is down, clients are told to try again, and not that their tokens are wrong. */
+const tryLater = (cause: unknown): never => {
+  throw new GaiosError('UNAVAILABLE', 'the keys cannot be fetched', { cause });
+};
+
 export const authenticate: Authenticate = async ({ token = '' }) => {
+  if (!keys.fresh) await keys.reload().catch(tryLater);
   const options = { issuer: services, audience: 'bank', requiredClaims: ['sub', 'exp'] };
   const { payload } = await jwtVerify<{ sub: string; exp: number }>(token, keys, options);
   return { subject: payload.sub, expiresMs: payload.exp * 1000 };

@@ -43,6 +43,8 @@ export class Connection {
   readonly #tokens: Tokens;
   /** That of the last hello. */
   #token: Token | undefined;
+  /** Empty until the hello is sent, and for a client without a token. */
+  #tokenText = '';
   /** It was obtained for an earlier connection, and may have expired since. */
   #isTokenOld = false;
   readonly #listener: ConnectionListener;
@@ -80,10 +82,13 @@ export class Connection {
         void (this.#socket === socket && this.end(isFinal ? 'CONNECTION_REFUSED' : 'UNAVAILABLE', reason)),
     });
     this.#socket = socket;
-    const greet = (token: string): void =>
+    this.#tokenText = '';
+    const greet = (token: string): void => {
+      this.#tokenText = token;
       socket.send(
         encodeClientFrame({ hello: { versionMin: CLIENT_VERSION, versionMax: CLIENT_VERSION, token } }),
       );
+    };
     const { text, isPending } = (this.#token = this.#tokens.get());
     this.#isTokenOld = !isPending && this.#tokens.isRenewable;
     if (typeof text === 'string') return greet(text);
@@ -130,9 +135,11 @@ export class Connection {
     const wasOpen = this.state === 'open';
     const awaited = this.#token?.isPending === true ? ', and the token function has not returned' : '';
     const detail = `${this.url}: ${printable(reason)}${awaited}`;
-    const wantsToken = code === 'UNAUTHENTICATED' ? this.#isTokenOld : facts['reason'] === TOKEN_EXPIRED;
+    const hasExpired = facts['reason'] === TOKEN_EXPIRED;
+    const wantsToken = code === 'UNAUTHENTICATED' ? this.#isTokenOld : hasExpired;
+    if (hasExpired && wasOpen) this.#tokens.noteExpiry(this.#tokenText);
     if (wantsToken || code === 'UNAUTHENTICATED') this.#tokens.drop(this.#token);
-    this.failure = new GaiosError(wantsToken ? 'UNAVAILABLE' : code, detail, {
+    this.failure = new GaiosError(this.#codeOf(code, hasExpired), detail, {
       facts: { ...facts, url: this.url },
     });
     this.state = 'closed';
@@ -146,6 +153,16 @@ export class Connection {
     this.#sent.clear();
     this.#unsent = [];
     this.#listener.closed(this, wasOpen);
+  }
+
+  /** UNAVAILABLE if the next hello may have a better token than the one that was refused. */
+  #codeOf(code: GaiosError['code'], hasExpired: boolean): GaiosError['code'] {
+    const tokens = this.#tokens;
+    if (code === 'UNAUTHENTICATED')
+      return this.#isTokenOld || tokens.awaitsRenewal(this.#tokenText) ? 'UNAVAILABLE' : code;
+    // Without a token, a browser may have a new cookie by then.
+    const isFixed = !tokens.isRenewable && this.#tokenText !== '';
+    return hasExpired && isFixed && this.state !== 'open' ? 'UNAUTHENTICATED' : code;
   }
 
   #flushSoon(): void {

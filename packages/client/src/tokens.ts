@@ -1,6 +1,6 @@
 /** The token of a client. One that comes from a function is kept until a node no longer takes it. */
 
-import { CLIENT_TOKEN_LENGTH_MAX } from '@gaios/proto/client';
+import { CLIENT_TOKEN_LENGTH_MAX, TOKEN_RENEWAL_MS } from '@gaios/proto/client';
 import { GaiosError } from '@gaios/sm-base';
 import type { ClientPorts, ConnectOptions } from './types.ts';
 
@@ -20,6 +20,8 @@ export class Tokens {
   readonly #source: ConnectOptions['token'];
   readonly #clock: ClientPorts['clock'];
   #current: Token | undefined;
+  /** The last token for whose expiry a node has closed a connection. */
+  #expired: { readonly text: string; readonly atMs: number } | undefined;
 
   constructor(source: ConnectOptions['token'], clock: ClientPorts['clock']) {
     this.#clock = clock;
@@ -41,6 +43,16 @@ export class Tokens {
     const token: Token = { text, askedMs, isPending: true };
     text.catch(() => this.drop(token));
     return (this.#current = token);
+  }
+
+  noteExpiry(text: string): void {
+    if (this.#expired?.text !== text) this.#expired = { text, atMs: this.#clock.monotonicMs() };
+  }
+
+  /** Whether the function has returned a token again that has just expired, and may soon have a new one. */
+  awaitsRenewal(text: string): boolean {
+    const expired = this.#expired;
+    return this.isRenewable && expired?.text === text && this.#clock.monotonicMs() < expired.atMs + TOKEN_RENEWAL_MS;
   }
 
   /** The next connection asks the function again, unless another has done so since. */

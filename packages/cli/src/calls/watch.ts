@@ -93,7 +93,7 @@ class Watcher {
           throw new CliError(
             `interrupted${this.#after === undefined ? '' : `; resume with --after ${printable(this.#after)}`}`,
           );
-        if (!(error instanceof PassingError) || this.#state === 'starting') throw error;
+        if (!mayPass(error) || this.#state === 'starting') throw error;
         if (this.#state === 'connected') this.#io.err(`${printable(error.message)}; connecting again\n`);
         this.#state = 'waiting';
       }
@@ -121,6 +121,10 @@ class Watcher {
     throw new PassingError('the node closed the connection');
   }
 }
+
+/** A node gives this reason for a short time after a token has expired. The token file may be renewed late. */
+const mayPass = (error: unknown): error is CliError =>
+  error instanceof PassingError || (error instanceof CliError && error.facts['reason'] === 'TOKEN_EXPIRED');
 
 /** A token that has expired gets another try, since its file may have a new one by now. */
 const failureOf = (data = ''): CliError => {

@@ -28,7 +28,10 @@ export interface ClientsOptions {
   readonly origins?: readonly string[] | undefined;
   /** Finds out who a client is, unless it has one of the tokens in `token`. */
   readonly authenticate?: Authenticate | undefined;
-  /** Decides each call. Anything but `true` refuses it with FORBIDDEN, and so does throwing. */
+  /**
+   * Decides each call. Anything but `true` refuses it with FORBIDDEN, and so does throwing. If you cannot decide now, throw
+   * a `GaiosError` with the code UNAVAILABLE.
+   */
   readonly authorize?: ((call: ClientCall) => boolean | Promise<boolean>) | undefined;
 }
 
@@ -72,8 +75,9 @@ type Authenticated<C> =
 
 /**
  * Turns a client's credentials into a caller. Return an object with a `subject`, and with `expiresMs` if the credentials
- * expire. To refuse the client with UNAUTHENTICATED, return nothing or throw. It is called for each WebSocket connection
- * and each HTTP request.
+ * expire. To refuse the client with UNAUTHENTICATED, return nothing or throw. If you cannot decide now, throw a
+ * `GaiosError` with the code UNAVAILABLE, and the client tries again. It is called for each WebSocket connection and each
+ * HTTP request.
  */
 export type Authenticate<C extends Caller = Caller> = (
   credentials: ClientCredentials,

@@ -3,13 +3,15 @@
 import { decodeValue, encodeValue } from '@gaios/codec';
 import type { MachineAnswer, MachineRequest, Reply } from '@gaios/machine/caller';
 import type { NodeUrl, Welcome } from '@gaios/proto/client';
-import { GaiosError, type ErrorCode } from '@gaios/sm-base';
+import { GaiosError, printable, type ErrorCode } from '@gaios/sm-base';
 import type { Guard } from '../machines/requests.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { reasonOf } from '../util/errors.ts';
 import { andThen } from '../util/thenable.ts';
 import type { Admitted, Hooks } from './hooks.ts';
 import { ALL_CALL_BYTES_MAX, ATTEMPT_MS_MAX, CALL_BYTES } from './limits.ts';
+import { Shares } from './shares.ts';
+import type { SparseLog } from './sparse-log.ts';
 
 export interface GroupRoute {
   readonly groupIdx: number;
@@ -28,6 +30,9 @@ const OF_THIS_NODE: ReadonlySet<ErrorCode> = new Set([
   'UNKNOWN_KIND',
 ]);
 
+/** A view may throw anything. */
+const TEXT_MAX = 4_096;
+
 export const bytesOf = (request: MachineRequest): number =>
   CALL_BYTES + ('argument' in request ? request.argument.length : 0);
 
@@ -36,6 +41,10 @@ export const overloaded = (detail: string): GaiosError =>
 
 /** The attempt has had its time, or the client will make another. */
 const isPassing = ({ code }: GaiosError): boolean => code === 'TIMEOUT' || code === 'NO_QUORUM';
+
+/** The reason of a stall is what a handler has thrown, during the call of any user. A proposal's timeout has it as its cause. */
+const quotesStall = ({ code, cause }: GaiosError): boolean =>
+  code === 'GROUP_STALLED' || (code === 'TIMEOUT' && cause !== undefined);
 
 /** The wire has only the status and the value of a reply. */
 const withCause = (answer: MachineAnswer): Reply => {
@@ -51,9 +60,11 @@ export class Backend {
   isClosing = false;
   readonly #runtime: Runtime;
   readonly #hooks: Hooks;
-  #callBytes = 0;
+  readonly #log: SparseLog;
+  readonly #callBytes = new Shares(ALL_CALL_BYTES_MAX);
 
-  constructor(runtime: Runtime, hooks: Hooks) {
+  constructor(runtime: Runtime, hooks: Hooks, log: SparseLog) {
+    this.#log = log;
     this.#runtime = runtime;
     this.#hooks = hooks;
   }
@@ -77,16 +88,14 @@ export class Backend {
     return this.#runtime.peers.clientUrls.all;
   }
 
-  /** Counts a call until `release`, unless the node has too many. */
-  admit(bytes: number): GaiosError | undefined {
-    if (this.#callBytes + bytes > ALL_CALL_BYTES_MAX)
-      return overloaded('too many client calls are waiting on this node');
-    this.#callBytes += bytes;
-    return undefined;
+  /** Counts a call until `release`, unless the node or the client's subject has too many. */
+  admit({ caller }: Admitted, bytes: number): GaiosError | undefined {
+    if (this.#callBytes.take(caller?.subject, bytes)) return undefined;
+    return overloaded('too many client calls are waiting on this node');
   }
 
-  release(bytes: number): void {
-    this.#callBytes -= bytes;
+  release({ caller }: Admitted, bytes: number): void {
+    this.#callBytes.release(caller?.subject, bytes);
   }
 
   /** Pass what it rejects with to `explain`. */
@@ -137,19 +146,37 @@ export class Backend {
     const { groups, machines, options } = this.#runtime;
     const { leader, nodeIds: members } = machines.locate(groupIdx);
     // Commands that were under way when the replica stalled would wait here until their time is over.
-    const obstacle = (groups.at(groupIdx)?.stall ?? this.withoutLeader(groupIdx))?.message ?? '';
+    const error = groups.at(groupIdx)?.stall ?? this.withoutLeader(groupIdx);
+    const obstacle = error === undefined ? '' : this.#textOf(error);
     return { groupIdx, leader, members: members.includes(options.nodeId) ? [] : [...members], obstacle };
   }
 
   /** The error for the client. It always has an outcome. */
-  explain(error: unknown, { kind, groupIdx }: MachineRequest): GaiosError {
+  explain(error: unknown, request: MachineRequest): GaiosError {
+    const { kind, groupIdx } = request;
     const known = error instanceof GaiosError ? error : undefined;
     const outcome = kind === 'command' ? (known?.outcome ?? 'unknown') : 'not-executed';
+    if (known?.code === 'MACHINE_QUERY_FAILED' && request.kind === 'view') return this.#viewFailed(known, request);
     if (known !== undefined && !this.#isOfThisNode(known))
-      return new GaiosError(known.code, known.message, { facts: known.facts, outcome });
+      return new GaiosError(known.code, this.#textOf(known), { facts: known.facts, outcome });
     const { nodeId } = this.#runtime.options;
     const facts = { groupIdx, nodeId, reason: known?.code };
-    return new GaiosError('UNAVAILABLE', `node ${nodeId}: ${reasonOf(error)}`, { facts, outcome });
+    return new GaiosError('UNAVAILABLE', `node ${nodeId}: ${this.#textOf(error)}`, { facts, outcome });
+  }
+
+  /** What a view has thrown may quote the data of other users. A command and a feed hide it by themselves. */
+  #viewFailed(error: GaiosError, { groupIdx, smId, name }: MachineRequest<'view'>): GaiosError {
+    // The view has run, so its name is not the client's invention.
+    const what = `the view ${printable(name)} of machine ${smId} failed`;
+    this.#log.write('error', what, () => ({ groupIdx, smId, name, reason: error.message.slice(0, TEXT_MAX), error: error.cause }));
+    const detail = this.#runtime.options.development ? error.message : `${what}; see the node's log for the cause`;
+    return new GaiosError(error.code, detail, { facts: error.facts, outcome: 'not-executed' });
+  }
+
+  #textOf(error: unknown): string {
+    return error instanceof GaiosError && quotesStall(error) && !this.#runtime.options.development
+      ? "the group is stalled; see `gaios status` or the nodes' logs for the cause"
+      : reasonOf(error);
   }
 
   #isOfThisNode({ code, facts }: GaiosError): boolean {

@@ -22,8 +22,8 @@ import { reasonOf } from '../util/errors.ts';
 import { isThenable } from '../util/thenable.ts';
 import type { Access, Peer } from './access.ts';
 import { bytesOf, overloaded, type Backend, type GroupRoute } from './backend.ts';
-import type { Admitted, Hooks } from './hooks.ts';
-import { CALL_BYTES_MAX, HELLO_MS, IDLE_MS, UNREAD_BYTES_MAX } from './limits.ts';
+import { hasJustExpired, type Admitted, type Hooks } from './hooks.ts';
+import { CALL_BYTES_MAX, EXPIRED_PAUSE_MS, HELLO_MS, IDLE_MS, UNREAD_BYTES_MAX } from './limits.ts';
 
 export interface ConnectionParts {
   readonly backend: Backend;
@@ -34,6 +34,9 @@ export interface ConnectionParts {
   readonly gather: (callback: () => void) => void;
   readonly ended: (connection: ClientConnection) => void;
 }
+
+/** Counts the connection as the subject's, or says why the subject can have no more. */
+export type Seat = (subject: string | undefined) => GaiosError | undefined;
 
 interface Call {
   readonly id: number;
@@ -57,7 +60,7 @@ export class ClientConnection implements FrameHandlers {
   readonly #socket: FrameSocket;
   readonly #peer: Peer;
   readonly #parts: ConnectionParts;
-  readonly #welcomed: (() => void) | undefined;
+  readonly #seat: Seat | undefined;
   #wasGreeted = false;
   #client: Admitted | undefined;
   #expiry: Timer | undefined;
@@ -74,8 +77,8 @@ export class ClientConnection implements FrameHandlers {
   #routes: GroupRoute[] = [];
   #isFlushDue = false;
 
-  constructor(socket: FrameSocket, peer: Peer, parts: ConnectionParts, welcomed?: () => void) {
-    this.#welcomed = welcomed;
+  constructor(socket: FrameSocket, peer: Peer, parts: ConnectionParts, seat?: Seat) {
+    this.#seat = seat;
     this.#socket = socket;
     this.#peer = peer;
     this.#parts = parts;
@@ -134,7 +137,7 @@ export class ClientConnection implements FrameHandlers {
         new GaiosError('CONNECTION_REFUSED', detail, { facts: { version: CLIENT_VERSION } }),
       );
     }
-    const refuse = (error: unknown): void => this.#refuse(error as GaiosError);
+    const refuse = (error: unknown): void => this.#turnAway(error as GaiosError);
     this.#wasGreeted = true;
     this.#timer.cancel();
     let client: Admitted | Promise<Admitted>;
@@ -147,10 +150,17 @@ export class ClientConnection implements FrameHandlers {
     else this.#welcome(client);
   }
 
+  #turnAway(error: GaiosError): void {
+    if (this.#isClosed || !hasJustExpired(error)) return this.#refuse(error);
+    this.#timer = this.#parts.clock.setTimer(EXPIRED_PAUSE_MS, () => this.#expire());
+  }
+
   #welcome(client: Admitted): void {
     if (this.#isClosed) return;
     const { backend, clock } = this.#parts;
     const { caller, expiresMs } = client;
+    const full = this.#seat?.(caller?.subject);
+    if (full !== undefined) return this.#refuse(full);
     this.#client = client;
     this.#checkIdle();
     if (expiresMs !== undefined)
@@ -160,7 +170,6 @@ export class ClientConnection implements FrameHandlers {
     const machines = Array.from(backend.staticGroups, ([smId, groups]) => ({ smId, groups }));
     const welcome = { version: CLIENT_VERSION, subject: caller?.subject ?? '', machines, ...backend.welcome };
     this.#socket.send(encodeNodeFrame({ welcome, nodes: this.#news() }));
-    this.#welcomed?.();
   }
 
   /** The client dials again, with a new token or cookie. Its sessions and cursors make that safe. */
@@ -203,7 +212,7 @@ export class ClientConnection implements FrameHandlers {
       return this.#fail(id, error as GaiosError);
     }
     const call = { id, request, timeoutMs, bytes: bytesOf(request) };
-    const refusal = this.#whyFull(call) ?? this.#parts.backend.admit(call.bytes);
+    const refusal = this.#whyFull(call) ?? this.#parts.backend.admit(client, call.bytes);
     if (refusal !== undefined) return this.#fail(id, refusal);
     this.#count(call, 1);
     this.#start(call, client);
@@ -222,7 +231,7 @@ export class ClientConnection implements FrameHandlers {
     this.#calls += by;
     this.#callBytes += by * bytes;
     if (isPoll(request)) this.#watchers += by;
-    if (by < 0) this.#parts.backend.release(bytes);
+    if (by < 0) this.#parts.backend.release(this.#client as Admitted, bytes);
     const use = this.#groups.get(groupIdx);
     if (use !== undefined) {
       use.calls += by;

@@ -2,6 +2,7 @@
 
 import { decodeValue } from '@gaios/codec';
 import { encodeCaller, type MachineRequest } from '@gaios/machine/caller';
+import { TOKEN_EXPIRED, TOKEN_RENEWAL_MS } from '@gaios/proto/client';
 import { GaiosError, printable, type Clock, type LogLevel } from '@gaios/sm-base';
 import type {
   Authenticate,
@@ -13,7 +14,10 @@ import type {
 import { reasonOf } from '../util/errors.ts';
 import { isThenable } from '../util/thenable.ts';
 import { limited } from '../util/with-timeout.ts';
+import { causesOf, expiryIn, isOutage } from './hook-errors.ts';
 import { AUTHENTICATE_MS, AUTHORIZE_MS } from './limits.ts';
+import { redactor, type Credentials } from './redact.ts';
+import type { SparseLog } from './sparse-log.ts';
 
 /** A client that was let in. */
 export interface Admitted {
@@ -24,10 +28,6 @@ export interface Admitted {
   readonly expiresMs?: number | undefined;
 }
 
-export type Log = (level: LogLevel, message: string, facts: Readonly<Record<string, unknown>>) => void;
-
-/** A hook that is broken fails every call, so each kind of line is logged once in this time, ms. */
-const LOG_EVERY_MS = 10_000;
 const TEXT_MAX = 4_096;
 /** In ms, this is in 1973. In seconds, it is in the year 5138. */
 const SECONDS_MAX = 1e11;
@@ -44,14 +44,15 @@ const CALL_KINDS: Partial<Record<MachineRequest['kind'], ClientCall['kind']>> = 
 export const unauthenticated = (detail: string): GaiosError =>
   new GaiosError('UNAUTHENTICATED', detail, { outcome: 'not-executed' });
 
+/** A new token may be on its way. */
+export const hasJustExpired = ({ facts }: GaiosError): boolean => facts['reason'] === TOKEN_EXPIRED;
+
 export class Hooks {
   readonly #authorize: ClientsOptions['authorize'];
   readonly #clock: Clock;
-  readonly #log: Log;
-  /** By message. */
-  readonly #loggedMs = new Map<string, number>();
+  readonly #log: SparseLog;
 
-  constructor({ authorize }: ClientsOptions, clock: Clock, log: Log) {
+  constructor({ authorize }: ClientsOptions, clock: Clock, log: SparseLog) {
     this.#authorize = authorize;
     this.#clock = clock;
     this.#log = log;
@@ -61,35 +62,33 @@ export class Hooks {
     return this.#authorize !== undefined;
   }
 
-  /** Rejects with UNAUTHENTICATED, or with UNAVAILABLE if the hook has not answered. */
+  /** Rejects with UNAUTHENTICATED, or with UNAVAILABLE if the hook cannot decide now. */
   async authenticate(hook: Authenticate, credentials: ClientCredentials): Promise<Admitted> {
-    const { headers, ...identity } = credentials;
-    const secrets = [identity.token, ...cookieValues(headers.cookie)];
-    const ask = async (): Promise<unknown> => {
+    const { headers: _headers, ...identity } = credentials;
+    const ask = async (): Promise<{ answer?: object | undefined; error?: unknown }> => {
       try {
-        return await hook(credentials);
+        return { answer: await hook(credentials) };
       } catch (error) {
-        // Libraries throw for a token that is forged or has expired, so this need not be a bug.
-        this.#failed('warn', 'clients.authenticate threw, and the client is refused', error, secrets);
-        return undefined;
+        return { error };
       }
     };
-    const answer = await limited(this.#clock, ask(), { timeoutMs: AUTHENTICATE_MS, facts: {} }).catch(() => {
+    const limits = { timeoutMs: AUTHENTICATE_MS, facts: {} };
+    const { answer, error } = await limited(this.#clock, ask(), limits).catch(() => {
       const detail = `clients.authenticate did not answer within ${AUTHENTICATE_MS} ms`;
-      this.#failed('error', detail, undefined, secrets);
+      this.#log.write('error', detail, () => ({}));
       throw new GaiosError('UNAVAILABLE', detail, { outcome: 'not-executed' });
     });
-    if (!answer) throw unauthenticated('clients.authenticate refused this client');
+    if (!answer) throw this.#refusal(error, credentials);
     let admitted: Admitted;
     try {
       admitted = { identity: Object.freeze(identity), ...callerOf(answer) };
-    } catch (error) {
-      this.#failed('error', 'clients.authenticate did not return a valid caller', error, secrets);
+    } catch (invalid) {
+      this.#failed('error', 'clients.authenticate did not return a valid caller', invalid, credentials);
       throw unauthenticated(
         "clients.authenticate did not return a valid caller; see the node's log for details",
       );
     }
-    if (this.hasExpired(admitted)) throw unauthenticated('the token has expired');
+    if (this.hasExpired(admitted)) throw this.#expired(admitted.expiresMs as number);
     return admitted;
   }
 
@@ -99,7 +98,7 @@ export class Hooks {
 
   /**
    * `checked` is the output of the schema, or why there is none. A hook that does not look at it decides all the same.
-   * Throws or rejects with FORBIDDEN, or with `checked`.
+   * Throws or rejects with FORBIDDEN, with UNAVAILABLE if the hook cannot decide now, or with `checked`.
    */
   authorize(
     client: Admitted,
@@ -119,9 +118,8 @@ export class Hooks {
     };
     const failed = (error: unknown): void => {
       if (checked instanceof GaiosError && error === checked) throw checked;
-      this.#failed('error', 'clients.authorize failed, and the call is refused', error, [
-        client.identity.token,
-      ]);
+      if (isOutage(error)) throw this.#undecided('authorize', error, client.identity);
+      this.#failed('error', 'clients.authorize failed, and the call is refused', error, client.identity);
       conclude(false);
     };
     let answer: unknown;
@@ -135,19 +133,38 @@ export class Hooks {
     return limited(this.#clock, Promise.resolve(answer), limits).then(conclude, failed);
   }
 
-  /** Logs a copy of the error, since its texts may quote a token, and its properties may hold anything. */
-  #failed(level: LogLevel, message: string, thrown: unknown, secrets: readonly (string | undefined)[]): void {
-    const nowMs = this.#clock.monotonicMs();
-    if (nowMs - (this.#loggedMs.get(message) ?? -Infinity) < LOG_EVERY_MS) return;
-    this.#loggedMs.set(message, nowMs);
-    if (thrown === undefined) return this.#log(level, message, {});
-    const hide = (text: string): string =>
-      secrets
-        .reduce<string>((rest, each) => (each ? rest.replaceAll(each, '[hidden]') : rest), text)
-        .slice(0, TEXT_MAX);
-    const { name = 'Error', stack = '' } = thrown instanceof Error ? thrown : {};
-    this.#log(level, message, {
-      error: Object.assign(new Error(hide(reasonOf(thrown))), { name, stack: hide(stack) }),
+  /** `thrown` is undefined if `authenticate` has returned nothing. */
+  #refusal(thrown: unknown, credentials: Credentials): GaiosError {
+    if (isOutage(thrown)) return this.#undecided('authenticate', thrown, credentials);
+    // Libraries throw for a token that is forged or has expired, so this need not be a bug.
+    if (thrown !== undefined)
+      this.#failed('warn', 'clients.authenticate threw, and the client is refused', thrown, credentials);
+    const expiredMs = expiryIn(thrown);
+    return expiredMs === undefined
+      ? unauthenticated('clients.authenticate refused this client')
+      : this.#expired(expiredMs);
+  }
+
+  #expired(expiredMs: number): GaiosError {
+    const facts = this.#clock.wallMs() - expiredMs < TOKEN_RENEWAL_MS ? { reason: TOKEN_EXPIRED } : {};
+    return new GaiosError('UNAUTHENTICATED', 'the token has expired', { facts, outcome: 'not-executed' });
+  }
+
+  #undecided(hook: 'authenticate' | 'authorize', thrown: unknown, credentials: Credentials): GaiosError {
+    this.#failed('error', `clients.${hook} cannot decide now, and the client may try again`, thrown, credentials);
+    const detail = `clients.${hook} cannot decide now; see the node's log for the cause`;
+    return new GaiosError('UNAVAILABLE', detail, { outcome: 'not-executed' });
+  }
+
+  /** Logs a copy of the error, since its texts may quote a credential, and its properties may hold anything. */
+  #failed(level: LogLevel, message: string, thrown: unknown, credentials: Credentials): void {
+    this.#log.write(level, message, () => {
+      const redact = redactor(credentials);
+      // Cut twice, so that the cut that shows cannot leave a piece of a credential that is too short to be found.
+      const shown = (text: unknown): string => redact(String(text).slice(0, 8 * TEXT_MAX)).slice(0, TEXT_MAX);
+      const { name = 'Error', stack = '' } = thrown instanceof Error ? thrown : {};
+      const reason = shown(causesOf(thrown).map(reasonOf).join(': '));
+      return { reason, error: Object.assign(new Error(reason), { name: shown(name), stack: shown(stack) }) };
     });
   }
 }
@@ -178,10 +195,3 @@ const callOf = (
   };
   return Object.defineProperty(call, 'argument', { get, enumerable: !(checked instanceof GaiosError) });
 };
-
-/** A short value is no secret, and hiding it would garble the text. */
-const cookieValues = (cookie = ''): string[] =>
-  cookie
-    .split(';')
-    .map((each) => each.slice(each.indexOf('=') + 1).trim())
-    .filter(({ length }) => length >= 8);

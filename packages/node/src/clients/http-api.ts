@@ -166,7 +166,7 @@ export class HttpApi {
     if (response.socket === null) await once(response, 'socket');
   }
 
-  /** Undefined for a preflight, which has no token. Rejects with FORBIDDEN, and as `Access.admit` does. */
+  /** Undefined for a preflight, which has no token. Rejects with FORBIDDEN, OVERLOADED, and as `Access.admit` does. */
   async #admit({ request, response }: HttpExchange, url: string): Promise<Admitted | undefined> {
     const { access, sockets } = this.#parts;
     const { socket, headers } = request;
@@ -182,7 +182,8 @@ export class HttpApi {
     const token = utf8?.includes('\uFFFD') === true ? sent : utf8;
     // An EventSource cannot send a header.
     const client = await access.admit(access.peerOf(request), token ?? tokenInQuery(url));
-    sockets.trust(socket);
+    const full = sockets.trust(socket, client.caller?.subject);
+    if (full !== undefined) throw full;
     return client;
   }
 
@@ -190,7 +191,7 @@ export class HttpApi {
     const { hooks, backend } = this.#parts;
     const ask = async (request: MachineRequest): Promise<MachineAnswer> => {
       const bytes = bytesOf(request);
-      const full = backend.admit(bytes);
+      const full = backend.admit(client, bytes);
       if (full !== undefined) throw full;
       try {
         const answer = await backend.request(request, timeoutMs, client);
@@ -205,7 +206,7 @@ export class HttpApi {
           ? new GaiosError('GROUP_STALLED', message, { facts, outcome })
           : explained;
       } finally {
-        backend.release(bytes);
+        backend.release(client, bytes);
       }
     };
     return ask as Ask;

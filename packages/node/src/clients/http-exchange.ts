@@ -5,6 +5,7 @@ import { CallError } from '@gaios/machine/caller';
 import { failureToWire } from '@gaios/proto/client';
 import { GaiosError, type Clock, type ErrorCode } from '@gaios/sm-base';
 import type { Buffers, Holder } from './buffers.ts';
+import { hasJustExpired } from './hooks.ts';
 import { BODY_BYTES_MAX, HELLO_MS, IDLE_MS } from './limits.ts';
 
 /** All other codes are 500. */
@@ -139,7 +140,7 @@ export class HttpExchange implements Holder {
     const { request, response } = this;
     // An EventSource dials again when its stream ends, but gives up for good at any status but 200.
     const isEventSource = request.method === 'GET' && request.headers.accept === 'text/event-stream';
-    if (isEventSource && PASSING_STATUSES.includes(status)) this.beginEvents();
+    if (isEventSource && (PASSING_STATUSES.includes(status) || hasJustExpired(error))) this.beginEvents();
     // Not `error`, which is the name of an EventSource's own event.
     if (response.headersSent)
       return this.#end(`event: failure\ndata: ${JSON.stringify(errorBody(error))}\n\n`);

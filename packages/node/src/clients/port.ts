@@ -14,12 +14,13 @@ import type { TlsReloader } from '../tls/tls-files.ts';
 import { Access, type Peer } from './access.ts';
 import { Backend } from './backend.ts';
 import { Buffers } from './buffers.ts';
-import { ClientConnection, type ConnectionParts } from './connection.ts';
+import { ClientConnection, type ConnectionParts, type Seat } from './connection.ts';
 import { Hooks } from './hooks.ts';
 import { HttpApi } from './http-api.ts';
 import { MachineList } from './machine-list.ts';
 import { attach, listen, makeServer, pathOf, tlsOf } from './server.ts';
 import { Sockets } from './sockets.ts';
+import { SparseLog } from './sparse-log.ts';
 import { WebSockets } from './websockets.ts';
 
 export class ClientPort {
@@ -39,11 +40,12 @@ export class ClientPort {
     this.#runtime = runtime;
     this.#options = options;
     this.#version = version;
-    const hooks = new Hooks(options, clock, (...line) => runtime.telemetry.log(...line));
+    const log = new SparseLog(clock, (...line) => runtime.telemetry.log(...line));
+    const hooks = new Hooks(options, clock, log);
     this.#parts = {
       clock,
       hooks,
-      backend: new Backend(runtime, hooks),
+      backend: new Backend(runtime, hooks, log),
       access: new Access(options, hooks),
       // The end of the turn may lie behind the next fsync.
       gather: clock === systemClock ? afterPromises : (callback) => clock.defer(callback),
@@ -87,8 +89,8 @@ export class ClientPort {
     await this.#stop?.();
   }
 
-  readonly #accept = (socket: FrameSocket, peer: Peer, welcomed?: () => void): ClientConnection => {
-    const connection = new ClientConnection(socket, peer, this.#parts, welcomed);
+  readonly #accept = (socket: FrameSocket, peer: Peer, seat?: Seat): ClientConnection => {
+    const connection = new ClientConnection(socket, peer, this.#parts, seat);
     this.#connections.add(connection);
     return connection;
   };

@@ -2,6 +2,9 @@
 
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import type { GaiosError } from '@gaios/sm-base';
+import { overloaded } from './backend.ts';
+import { Shares } from './shares.ts';
 
 /** The share of the process's file descriptors that clients may take. */
 const DESCRIPTORS_SHARE = 0.5;
@@ -12,6 +15,8 @@ type Key = string | Socket;
 interface Counted {
   readonly socket: Socket;
   readonly remove: () => void;
+  /** Set while it counts towards the share of a client. */
+  user: { readonly subject: string | undefined } | undefined;
 }
 
 export class Sockets {
@@ -22,10 +27,13 @@ export class Sockets {
   readonly #all = new Map<Key, Counted>();
   /** Those that have not shown a token yet, or are between two requests; oldest first. */
   readonly #dispensable = new Set<Key>();
+  /** Counts the others. */
+  readonly #shares: Shares;
 
   /** `isShared`: the server is the user's. */
   constructor(countMax: number, isShared: boolean, refused: () => void) {
     this.countMax = Math.min(countMax, Math.floor(descriptorsMax() * DESCRIPTORS_SHARE));
+    this.#shares = new Shares(this.countMax);
     this.#isShared = isShared;
     this.#refused = refused;
   }
@@ -50,29 +58,50 @@ export class Sockets {
     }
     const remove = (): void => {
       if (this.#all.get(key)?.remove !== remove) return;
+      this.#release(key);
       this.#all.delete(key);
       this.#dispensable.delete(key);
       if (!socket.destroyed) socket.off('close', remove);
     };
-    this.#all.set(key, { socket, remove });
+    this.#all.set(key, { socket, remove, user: undefined });
     this.#dispensable.add(key);
     socket.on('close', remove);
     return true;
   }
 
-  trust(socket: Socket): void {
-    this.#dispensable.delete(keyOf(socket));
+  /** Its client has been let in, so it no longer makes way. Returns the refusal if the subject has used up its share. */
+  trust(socket: Socket, subject: string | undefined): GaiosError | undefined {
+    const key = keyOf(socket);
+    const counted = this.#all.get(key);
+    if (counted === undefined) return undefined;
+    // The next request of a connection may arrive before the response to the last has closed.
+    this.#release(key);
+    if (!this.#shares.take(subject, 1)) {
+      this.#refused();
+      return overloaded('this subject has too many connections to this node');
+    }
+    counted.user = { subject };
+    this.#dispensable.delete(key);
+    return undefined;
   }
 
   /** Its request is answered. On the user's server the next one may be theirs, so the connection is theirs again. */
   idle(socket: Socket): void {
     const key = keyOf(socket);
     if (this.#isShared) this.#all.get(key)?.remove();
-    else if (this.#all.has(key)) this.#dispensable.add(key);
+    else this.#release(key);
   }
 
   destroyAll(): void {
     for (const { socket } of this.#all.values()) socket.destroy();
+  }
+
+  #release(key: Key): void {
+    const counted = this.#all.get(key);
+    if (counted?.user === undefined) return;
+    this.#shares.release(counted.user.subject, 1);
+    counted.user = undefined;
+    this.#dispensable.add(key);
   }
 }
 

@@ -7,7 +7,7 @@ import type { Clock } from '@gaios/sm-base';
 import { WebSocketServer, type WebSocket } from 'ws';
 import type { Access, Peer } from './access.ts';
 import type { Buffers, Holder } from './buffers.ts';
-import type { ClientConnection } from './connection.ts';
+import type { ClientConnection, Seat } from './connection.ts';
 import { HELLO_BYTES_MAX, UNREAD_BYTES_MAX } from './limits.ts';
 import type { Sockets } from './sockets.ts';
 
@@ -16,7 +16,7 @@ export interface WebSocketsParts {
   readonly buffers: Buffers;
   readonly sockets: Sockets;
   readonly clock: Pick<Clock, 'setTimer'>;
-  readonly accept: (socket: FrameSocket, peer: Peer, welcomed: () => void) => ClientConnection;
+  readonly accept: (socket: FrameSocket, peer: Peer, seat: Seat) => ClientConnection;
 }
 
 /** How long the other side has to read the last frame, ms. */
@@ -69,7 +69,7 @@ export class WebSockets {
         return socket.destroyed ? 0 : webSocket.bufferedAmount + partialBytes;
       },
     };
-    const connection = accept(frames, access.peerOf(request), () => sockets.trust(socket));
+    const connection = accept(frames, access.peerOf(request), (subject) => sockets.trust(socket, subject));
     socket.prependListener('data', ({ length }: Buffer) => {
       partialBytes += length;
       // The second bound is for pings of WebSocket itself, whose answers `ws` sends without asking.

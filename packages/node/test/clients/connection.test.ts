@@ -100,7 +100,6 @@ test('an asynchronous hook decides each call, and calls keep their order', async
   for (const call of [
     () => journal.echo(1),
     () => journal.mirror(1),
-    () => journal.zeros(1),
     () => journal.watch().next(),
   ])
     await expect(cluster.complete<unknown>(call())).rejects.toMatchObject({
@@ -108,6 +107,10 @@ test('an asynchronous hook decides each call, and calls keep their order', async
       outcome: 'not-executed',
       retryable: false,
     });
+  await expect(cluster.complete(journal.zeros(1, { timeoutMs: 7_000 }))).rejects.toMatchObject({
+    outcome: 'not-executed',
+    retryable: true,
+  });
   const [refused, next] = await cluster.complete(Promise.allSettled([journal.echo(1), journal.append(10)]));
   expect([refused.status, next]).toEqual(['rejected', { status: 'fulfilled', value: 11 }]);
   expect(await cluster.complete(journal.entries())).toEqual(upTo(11));

@@ -1,0 +1,58 @@
+/** Tells from its code what an error of `authenticate` or `authorize` means. Its text may quote the client, and never counts. */
+
+/**
+ * The hook could not decide. By code and not by class, since a module may import another copy of Gaios. A wrong guess
+ * lets nobody in: it only makes a refused client try again.
+ */
+const OUTAGES: ReadonlySet<unknown> = new Set([
+  // The hook's own word, or a call to a machine that has failed.
+  'UNAVAILABLE',
+  'NO_QUORUM',
+  'TIMEOUT',
+  'OVERLOADED',
+  // Sockets, DNS and `fetch`.
+  'ECONNREFUSED',
+  'ECONNRESET',
+  'EPIPE',
+  'ETIMEDOUT',
+  'EHOSTUNREACH',
+  'ENETUNREACH',
+  'ENOTFOUND',
+  'EAI_AGAIN',
+  'UND_ERR_SOCKET',
+  'UND_ERR_CONNECT_TIMEOUT',
+  'UND_ERR_HEADERS_TIMEOUT',
+  'UND_ERR_BODY_TIMEOUT',
+  DOMException.TIMEOUT_ERR,
+  // jose could not fetch the key set. It has other codes for everything that is wrong with a token.
+  'ERR_JOSE_GENERIC',
+  'ERR_JWKS_TIMEOUT',
+  'ERR_JWKS_INVALID',
+]);
+
+/** Also ends a cycle. */
+const CAUSES_MAX = 4;
+
+interface Thrown {
+  readonly code?: unknown;
+  readonly cause?: unknown;
+  readonly payload?: { readonly exp?: unknown } | null;
+}
+
+/** The error, its cause, and so on. */
+export const causesOf = (error: unknown, left = CAUSES_MAX): unknown[] =>
+  error === undefined || left === 0 ? [] : [error, ...causesOf((error as Thrown | null)?.cause, left - 1)];
+
+/** The outermost code counts, so a hook can wrap an outage in a refusal. */
+export const isOutage = (error: unknown): boolean =>
+  OUTAGES.has(
+    causesOf(error)
+      .map((each) => (each as Thrown | null)?.code)
+      .find((code) => code !== undefined),
+  );
+
+/** When the token expired, in ms, if jose has refused it for that. jose checks the signature first. */
+export const expiryIn = (error: unknown): number | undefined => {
+  const { code, payload } = (error ?? {}) as Thrown;
+  return code === 'ERR_JWT_EXPIRED' && typeof payload?.exp === 'number' ? payload.exp * 1000 : undefined;
+};
