@@ -17,8 +17,6 @@ export const CLIENT_WATCHERS_MAX = 1_024;
 export const CLIENT_TOKEN_LENGTH_MAX = 8_192;
 /** The `reason` among the facts of a refusal after which the client should get a new token, and try again. */
 export const TOKEN_EXPIRED = 'TOKEN_EXPIRED';
-/** How long a token that has expired is no final refusal, ms. Its source may renew it late, or have a slower clock. */
-export const TOKEN_RENEWAL_MS = 30_000;
 /** A request has fewer fields than this. */
 const REQUEST_FIELDS = 16;
 const NODE_FRAME_FIELDS_MAX = 2 ** 22;

@@ -10,7 +10,6 @@ export {
   encodeClientFrame,
   encodeNodeFrame,
   TOKEN_EXPIRED,
-  TOKEN_RENEWAL_MS,
   type FrameHandlers,
   type FrameSocket,
   type NodeUrl,

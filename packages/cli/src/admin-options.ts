@@ -89,7 +89,9 @@ const addressOfVariable = (text: string): string => {
   try {
     return address(text);
   } catch (error) {
-    throw new CliError(`${ADMIN_VARIABLE}: "${withoutCredentials(text)}": ${(error as Error).message}`, { exit: 'usage' });
+    throw new CliError(`${ADMIN_VARIABLE}: "${withoutCredentials(text)}": ${(error as Error).message}`, {
+      exit: 'usage',
+    });
   }
 };
 

@@ -84,12 +84,12 @@ const whyNotLoaded = (error: unknown): string => {
 
 const moduleOf = (namespace: Exports, name: string): MachinesModule => {
   const { named: exports, values } = exportsOf(namespace, name);
-  const [given, own, authenticate, authorize] = (['stateMachines', 'start', 'authenticate', 'authorize'] as const).map(
-    (key) => {
-      if (exports[key] === undefined || typeof exports[key] === 'function') return exports[key];
-      throw usage(`${name}: the export \`${key}\` must be a function`);
-    },
-  ) as [
+  const [given, own, authenticate, authorize] = (
+    ['stateMachines', 'start', 'authenticate', 'authorize'] as const
+  ).map((key) => {
+    if (exports[key] === undefined || typeof exports[key] === 'function') return exports[key];
+    throw usage(`${name}: the export \`${key}\` must be a function`);
+  }) as [
     MakeMachines | undefined,
     MachinesModule['start'],
     ClientsOptions['authenticate'],

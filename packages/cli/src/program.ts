@@ -47,7 +47,11 @@ const build = (io: CliIo, json: boolean, argv: readonly string[]): Command => {
     .addHelpText('after', EXIT_CODES)
     .showSuggestionAfterError();
   // Both settings must come before the sub-commands are created, because these inherit them.
-  program.configureOutput({ writeOut: (text) => io.out(text), writeErr: (text) => json || io.err(text), outputError: (text, write) => write(redacted(text, argv)) });
+  program.configureOutput({
+    writeOut: (text) => io.out(text),
+    writeErr: (text) => json || io.err(text),
+    outputError: (text, write) => write(redacted(text, argv)),
+  });
   program.exitOverride();
   for (const register of commands) register(program, io);
   return program;

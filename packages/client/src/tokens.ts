@@ -1,6 +1,6 @@
 /** The token of a client. One that comes from a function is kept until a node no longer takes it. */
 
-import { CLIENT_TOKEN_LENGTH_MAX, TOKEN_RENEWAL_MS } from '@gaios/proto/client';
+import { CLIENT_TOKEN_LENGTH_MAX } from '@gaios/proto/client';
 import { GaiosError } from '@gaios/sm-base';
 import type { ClientPorts, ConnectOptions } from './types.ts';
 
@@ -15,6 +15,8 @@ export interface Token {
 
 /** A function that has not answered for this long is called again, ms. */
 const TOKEN_TIMEOUT_MS = 4_000;
+/** How long the function may go on returning a token that has expired, ms. A node is as patient if it knows the expiry. */
+const TOKEN_RENEWAL_MS = 30_000;
 
 export class Tokens {
   readonly #source: ConnectOptions['token'];
@@ -52,7 +54,11 @@ export class Tokens {
   /** Whether the function has returned a token again that has just expired, and may soon have a new one. */
   awaitsRenewal(text: string): boolean {
     const expired = this.#expired;
-    return this.isRenewable && expired?.text === text && this.#clock.monotonicMs() < expired.atMs + TOKEN_RENEWAL_MS;
+    return (
+      this.isRenewable &&
+      expired?.text === text &&
+      this.#clock.monotonicMs() < expired.atMs + TOKEN_RENEWAL_MS
+    );
   }
 
   /** The next connection asks the function again, unless another has done so since. */

@@ -183,7 +183,8 @@ export function decodeValue(bytes: Uint8Array, options?: { views?: boolean }): u
  *
  * @throws GaiosError `INVALID_ARGUMENT` if its keys would cost too much time or memory; as `decodeValue` does.
  */
-export const decodeArgument = (bytes: Uint8Array): unknown => decode(bytes, undefined, false, new KeyBudget());
+export const decodeArgument = (bytes: Uint8Array): unknown =>
+  decode(bytes, undefined, false, new KeyBudget());
 
 /**
  * Decodes what `encodeState` wrote, at any depth and with its shared objects and cycles.

@@ -3,7 +3,8 @@ import { decodeState, decodeValue, encodeValue } from '../src/index.ts';
 import { decodeArgument, KeyBudget } from '../src/internal.ts';
 import { hashOf } from '../src/key-budget.ts';
 
-const times = <T>(length: number, make: (n: number) => T): T[] => Array.from({ length }, (_, n) => make(n + 1));
+const times = <T>(length: number, make: (n: number) => T): T[] =>
+  Array.from({ length }, (_, n) => make(n + 1));
 
 /** 250 keys for one of the 128 buckets that their table has. */
 const colliding = <T>(make: (n: number) => T): T[] => {
@@ -32,7 +33,9 @@ test.each([
 });
 
 test('a map without a tag counts the keys that came before it turned into a Map', () => {
-  const tagged = encodeValue(new Map<unknown, number>([...times(3_500, (n) => [`${n * 4_096}`, 0] as const), [null, 0]]));
+  const tagged = encodeValue(
+    new Map<unknown, number>([...times(3_500, (n) => [`${n * 4_096}`, 0] as const), [null, 0]]),
+  );
   expect(() => decodeArgument(tagged.subarray(3))).toThrow(refusal('the same hash'));
 });
 
@@ -57,7 +60,9 @@ test.each([
 test('objects whose copies would be huge are refused, unless they are few', () => {
   const bytesOf = (count: number, object: object) => encodeValue(times(count, () => object));
   expect(() => decodeArgument(bytesOf(17_000, { 1000: 0 }))).toThrow(refusal('integer keys'));
-  expect(() => decodeArgument(bytesOf(4_000, { 1000: 0, 2500: 0, 4700: 0 }))).toThrow(refusal('integer keys'));
+  expect(() => decodeArgument(bytesOf(4_000, { 1000: 0, 2500: 0, 4700: 0 }))).toThrow(
+    refusal('integer keys'),
+  );
   expect(decodeValue(bytesOf(17_000, { 1000: 0 }))).toHaveLength(17_000);
   expect(decodeArgument(bytesOf(17_000, { 2030: 0 }))).toHaveLength(17_000);
   expect(decodeArgument(bytesOf(10_000, { 200: 0, 404: 0 }))).toHaveLength(10_000);

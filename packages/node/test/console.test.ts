@@ -78,7 +78,13 @@ test('probes, scrapers and private names need no token', async () => {
     const paths = ['/metrics?deprecated=0', '/ready?forRestart=1'];
     expect(await codesOf(node, paths, { host, 'user-agent': agent })).toEqual(await codesOf(node, paths));
   }
-  for (const name of ['node-1:7201', '10.0.0.1:80', '[fe80::1]:1', 'a.b.svc.cluster.local', 'host.docker.internal'])
+  for (const name of [
+    'node-1:7201',
+    '10.0.0.1:80',
+    '[fe80::1]:1',
+    'a.b.svc.cluster.local',
+    'host.docker.internal',
+  ])
     expect(await codesOf(node, ['/status', '/metrics'], { host: name })).toEqual([200, 200]);
 });
 

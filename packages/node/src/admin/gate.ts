@@ -93,7 +93,8 @@ export class Gate {
   }
 
   #refusesHost(request: IncomingMessage): Answer | undefined {
-    if (!mayBeOfWebSite(request, this.#ownName) || this.#verdict(request, NO_BYTES) === 'proved') return undefined;
+    if (!mayBeOfWebSite(request, this.#ownName) || this.#verdict(request, NO_BYTES) === 'proved')
+      return undefined;
     // After a 401, the `gaios` command sends a proof.
     return failure(
       this.#checker === undefined ? 403 : 401,

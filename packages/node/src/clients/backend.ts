@@ -156,7 +156,8 @@ export class Backend {
     const { kind, groupIdx } = request;
     const known = error instanceof GaiosError ? error : undefined;
     const outcome = kind === 'command' ? (known?.outcome ?? 'unknown') : 'not-executed';
-    if (known?.code === 'MACHINE_QUERY_FAILED' && request.kind === 'view') return this.#viewFailed(known, request);
+    if (known?.code === 'MACHINE_QUERY_FAILED' && request.kind === 'view')
+      return this.#viewFailed(known, request);
     if (known !== undefined && !this.#isOfThisNode(known))
       return new GaiosError(known.code, this.#textOf(known), { facts: known.facts, outcome });
     const { nodeId } = this.#runtime.options;
@@ -168,8 +169,16 @@ export class Backend {
   #viewFailed(error: GaiosError, { groupIdx, smId, name }: MachineRequest<'view'>): GaiosError {
     // The view has run, so its name is not the client's invention.
     const what = `the view ${printable(name)} of machine ${smId} failed`;
-    this.#log.write('error', what, () => ({ groupIdx, smId, name, reason: error.message.slice(0, TEXT_MAX), error: error.cause }));
-    const detail = this.#runtime.options.development ? error.message : `${what}; see the node's log for the cause`;
+    this.#log.write('error', what, () => ({
+      groupIdx,
+      smId,
+      name,
+      reason: error.message.slice(0, TEXT_MAX),
+      error: error.cause,
+    }));
+    const detail = this.#runtime.options.development
+      ? error.message
+      : `${what}; see the node's log for the cause`;
     return new GaiosError(error.code, detail, { facts: error.facts, outcome: 'not-executed' });
   }
 

@@ -2,7 +2,7 @@
 
 import { decodeValue } from '@gaios/codec';
 import { encodeCaller, type MachineRequest } from '@gaios/machine/caller';
-import { TOKEN_EXPIRED, TOKEN_RENEWAL_MS } from '@gaios/proto/client';
+import { TOKEN_EXPIRED } from '@gaios/proto/client';
 import { GaiosError, printable, type Clock, type LogLevel } from '@gaios/sm-base';
 import type {
   Authenticate,
@@ -15,7 +15,7 @@ import { reasonOf } from '../util/errors.ts';
 import { isThenable } from '../util/thenable.ts';
 import { limited } from '../util/with-timeout.ts';
 import { causesOf, expiryIn, isOutage } from './hook-errors.ts';
-import { AUTHENTICATE_MS, AUTHORIZE_MS } from './limits.ts';
+import { AUTHENTICATE_MS, AUTHORIZE_MS, TOKEN_RENEWAL_MS } from './limits.ts';
 import { redactor, type Credentials } from './redact.ts';
 import type { SparseLog } from './sparse-log.ts';
 
@@ -151,7 +151,12 @@ export class Hooks {
   }
 
   #undecided(hook: 'authenticate' | 'authorize', thrown: unknown, credentials: Credentials): GaiosError {
-    this.#failed('error', `clients.${hook} cannot decide now, and the client may try again`, thrown, credentials);
+    this.#failed(
+      'error',
+      `clients.${hook} cannot decide now, and the client may try again`,
+      thrown,
+      credentials,
+    );
     const detail = `clients.${hook} cannot decide now; see the node's log for the cause`;
     return new GaiosError('UNAVAILABLE', detail, { outcome: 'not-executed' });
   }

@@ -97,11 +97,7 @@ test('an asynchronous hook decides each call, and calls keep their order', async
     name: 'append',
     argument: 0,
   });
-  for (const call of [
-    () => journal.echo(1),
-    () => journal.mirror(1),
-    () => journal.watch().next(),
-  ])
+  for (const call of [() => journal.echo(1), () => journal.mirror(1), () => journal.watch().next()])
     await expect(cluster.complete<unknown>(call())).rejects.toMatchObject({
       code: 'FORBIDDEN',
       outcome: 'not-executed',

@@ -18,7 +18,11 @@ const notesOn = (Base) =>
     spoil = this.command(() => BigInt('the note of ann'));
   };
 
-const serve = async ({ Base = StrictMachine, authenticate = ({ token }) => ({ subject: token }), ...more } = {}) => {
+const serve = async ({
+  Base = StrictMachine,
+  authenticate = ({ token }) => ({ subject: token }),
+  ...more
+} = {}) => {
   const lines = [];
   const Notes = notesOn(Base);
   const node = await runAlone({
@@ -42,17 +46,20 @@ const serve = async ({ Base = StrictMachine, authenticate = ({ token }) => ({ su
   return { node, ask, as, log: () => lines.join() };
 };
 
-test.each([StrictMachine, Machine])('the error of a view goes to the log, and not to the client', async (Base) => {
-  const { node, ask, as, log } = await serve({ Base });
-  const { text } = await ask('read');
-  const error = await (await as('bob')).machine(1).read().catch(inspect);
-  for (const told of [text, error]) {
-    expect(told).toContain('MACHINE_QUERY_FAILED');
-    expect(told).not.toContain('note of ann');
-  }
-  expect(log()).toContain('note of ann');
-  await expect(node.machine(1).read()).rejects.toThrow('note of ann');
-});
+test.each([StrictMachine, Machine])(
+  'the error of a view goes to the log, and not to the client',
+  async (Base) => {
+    const { node, ask, as, log } = await serve({ Base });
+    const { text } = await ask('read');
+    const error = await (await as('bob')).machine(1).read().catch(inspect);
+    for (const told of [text, error]) {
+      expect(told).toContain('MACHINE_QUERY_FAILED');
+      expect(told).not.toContain('note of ann');
+    }
+    expect(log()).toContain('note of ann');
+    await expect(node.machine(1).read()).rejects.toThrow('note of ann');
+  },
+);
 
 test('so does the error that has stalled a group', async () => {
   const { ask, log } = await serve({ Base: Machine });
@@ -95,7 +102,9 @@ test('colliding keys are refused on each way in', async () => {
 
 test('an outage of authenticate is a 503, and its log has no credential', async () => {
   const authenticate = ({ headers }) => {
-    throw new GaiosError('UNAVAILABLE', 'no store', { cause: new Error(`cannot look up ${headers['x-key']}`) });
+    throw new GaiosError('UNAVAILABLE', 'no store', {
+      cause: new Error(`cannot look up ${headers['x-key']}`),
+    });
   };
   const { ask, log } = await serve({ authenticate });
   expect((await ask('hello', { 'x-key': 'Zx81kQp0aVb7' })).status).toBe(503);
@@ -104,7 +113,9 @@ test('an outage of authenticate is a 503, and its log has no credential', async 
 });
 
 test('an EventSource is not turned away for good while its token has only just expired', async () => {
-  const { ask } = await serve({ authenticate: ({ token }) => ({ subject: 'a', expiresMs: Date.now() - Number(token) }) });
+  const { ask } = await serve({
+    authenticate: ({ token }) => ({ subject: 'a', expiresMs: Date.now() - Number(token) }),
+  });
   const watch = (agoMs) => ask('watch', { authorization: `Bearer ${agoMs}`, accept: 'text/event-stream' });
   expect(await watch(1)).toEqual({ status: 200, text: expect.stringMatching(/^event: failure/) });
   expect((await watch(60_000)).status).toBe(401);
