@@ -39,20 +39,22 @@ interface Thrown {
   readonly payload?: { readonly exp?: unknown } | null;
 }
 
+const fieldsOf = (error: unknown): Thrown => error ?? {};
+
 /** The error, its cause, and so on. */
 export const causesOf = (error: unknown, left = CAUSES_MAX): unknown[] =>
-  error === undefined || left === 0 ? [] : [error, ...causesOf((error as Thrown | null)?.cause, left - 1)];
+  error === undefined || left === 0 ? [] : [error, ...causesOf(fieldsOf(error).cause, left - 1)];
 
 /** The outermost code counts, so a hook can wrap an outage in a refusal. */
 export const isOutage = (error: unknown): boolean =>
   OUTAGES.has(
     causesOf(error)
-      .map((each) => (each as Thrown | null)?.code)
+      .map((each) => fieldsOf(each).code)
       .find((code) => code !== undefined),
   );
 
 /** When the token expired, in ms, if jose has refused it for that. jose checks the signature first. */
 export const expiryIn = (error: unknown): number | undefined => {
-  const { code, payload } = (error ?? {}) as Thrown;
+  const { code, payload } = fieldsOf(error);
   return code === 'ERR_JWT_EXPIRED' && typeof payload?.exp === 'number' ? payload.exp * 1000 : undefined;
 };
