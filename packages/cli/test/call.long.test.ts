@@ -175,6 +175,29 @@ describe('gaios call', () => {
     expect([again.out, Number(other.out)]).toEqual([first.out, Number(first.out) + 1]);
   });
 
+  test('repeats a command with an idempotency key after it was renamed', async () => {
+    class Old extends StrictMachine {
+      static smId = 1;
+      state = { held: 0 };
+      hold = this.command(unchecked(), (count) => (this.state.held += count));
+    }
+    class Renamed extends StrictMachine {
+      static smId = 1;
+      static version = 2;
+      static previous = Old;
+      state = { held: 0 };
+      reserve = this.command(unchecked(), (count) => (this.state.held += count));
+    }
+    const clients = { address: '127.0.0.1:0', token: TOKEN };
+    const node = await runAlone({ stateMachines: () => [new Renamed()], holdUpgrades: true, clients });
+    const hold = (key) =>
+      gaios(['call', 1, 'hold', '6', '--idempotency-key', key], { env: envOf({ all: [node] }) });
+    const first = await hold('a');
+    expect(await node.machineAdmin(1).upgrade()).toBe(2);
+    expect([first.out, await hold('a')]).toEqual(['6\n', first]);
+    expect(await hold('b')).toMatchObject({ code: 1, err: expect.stringContaining('has no command "hold"') });
+  });
+
   test("users' text stays text", async () => {
     const echoed = await call(1, 'mirror', JSON.stringify(HOSTILE));
     expect(JSON.parse(echoed.out)).toBe(HOSTILE);

@@ -94,7 +94,12 @@ export class HttpApi {
     const isPost = request.method === 'POST';
     const text = isPost ? await exchange.body() : target.argument;
     const members = await ask({ kind: 'describe', ...machine });
-    const member = members.find((each) => each.name === name);
+    // A release may have renamed a command whose key still has an answer. The machine's node looks that up.
+    const mayBeFormer =
+      isPost && name !== undefined && name !== 'watch' && 'idempotency-key' in request.headers;
+    const member =
+      members.find((each) => each.name === name) ??
+      (mayBeFormer ? ({ kind: 'command' } as const) : undefined);
     const allowed = { command: ['POST'], view: ['GET', 'POST'], feed: ['GET'], none: ['GET'] }[
       member?.kind ?? 'none'
     ];
