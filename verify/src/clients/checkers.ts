@@ -5,7 +5,7 @@ import type { LockMachine, StrictLockMachine } from '@gaios/recipes';
 import { violated } from '@gaios/testkit/internal';
 import { checkLinearizable, type Model } from '@gaios/testkit/sim';
 import { after, FOR_EVER, Leases, type Lifetime } from './lifetimes.ts';
-import type { Log, Machines } from './log.ts';
+import type { Log, Machines, Step } from './log.ts';
 import type { LifeSeen, MapCall, Seen } from './seen.ts';
 
 /** The results of the commands that have run, by id. @throws SimViolation if one has run twice */
@@ -32,6 +32,28 @@ export const checkCommands = (log: Log, { commands }: Seen): void => {
     } else if (end.outcome === (results.has(id) ? 'not-executed' : 'executed'))
       violated('commands', `the outcome of command ${id} was ${end.outcome}, which is false`);
   }
+};
+
+/**
+ * A command for a lease that another subject has opened emits nothing. Returns the log without such commands, so that the
+ * other checkers find whatever else they have changed.
+ */
+export const checkOwners = (log: Log): Log => {
+  const ofOwners = <Event>(steps: readonly Step<Event>[]): Step<Event>[] => {
+    const owners = new Map<string | undefined, string | undefined>();
+    return steps.filter(({ name, argument, subject, events }) => {
+      if (subject === undefined) return true;
+      if (name === 'openLease') owners.set(argument.lease, subject);
+      const lease = [argument.lease, argument.ticket, ...(argument.tickets ?? [])]
+        .map((each) => each?.split('/')[0])
+        .find((each) => (owners.get(each) ?? subject) !== subject);
+      if (lease === undefined) return true;
+      if (events.length > 0 || !['leave', 'closeLease', 'report'].includes(name))
+        violated('owners', `${subject} succeeds with ${name} for the lease ${lease} of ${owners.get(lease)}`);
+      return false;
+    });
+  };
+  return { ...log, map: ofOwners(log.map), lock: ofOwners(log.lock), queue: ofOwners(log.queue) };
 };
 
 /** The value and version of a key; both 0 while it does not exist. */

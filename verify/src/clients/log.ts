@@ -24,6 +24,8 @@ export interface Argument extends Outcome {
   readonly id: number;
   readonly visibilityMs?: number;
   readonly attemptsMax: number;
+  readonly priority?: number;
+  readonly deduplicationId?: string;
   readonly jobs: readonly Argument[];
   readonly changes: readonly MapChange<number>[];
   readonly lease: string;
@@ -39,6 +41,8 @@ export interface Step<Event> {
   readonly result: unknown;
   readonly events: readonly Event[];
   readonly version: number;
+  /** Of the caller. */
+  readonly subject: string | undefined;
   /** The agreed time, and the clock of durations. */
   readonly nowMs: number;
   readonly elapsedMs: number;
@@ -105,6 +109,7 @@ const recorderOf = (machine: StateMachine) => {
             result: structuredClone(result),
             events,
             version: definition.version,
+            subject: (at as { caller?: { subject: string } }).caller?.subject,
           });
         return result;
       };

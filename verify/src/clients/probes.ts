@@ -8,6 +8,7 @@ import {
   Queue,
   QueueMachine,
   ReplicatedMap,
+  StrictQueueMachine,
   type Lock,
 } from '@gaios/recipes';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
@@ -264,6 +265,31 @@ export const clientProbes = {
     await cluster.complete(queue.add('only once', { attemptsMax: 1 }));
     const taking = endOf(async () => (await queue.take({ timeoutMs: 6_000 })).body);
     expectEqual('a job that went to a waiter who had died', await cluster.complete(taking), 'only once');
+  }),
+
+  foreignWatcher: staged(
+    async ({ cluster }) => {
+      const [own, other] = [await cluster.connect({ token: 'own' }), await cluster.connect({ token: 'other' })];
+      const handOvers = other.machine(StrictQueueMachine).watch('handOvers', { argument: { client: '' } });
+      let overheard: unknown;
+      void handOvers.next().then(({ value }) => (overheard = value), () => {});
+      const queue = new Queue(own, 'jobs');
+      const taking = queue.take();
+      await cluster.advance(100);
+      await cluster.complete(Promise.all([queue.add('secret'), taking]));
+      await cluster.advance(100);
+      expectEqual('the hand-over that another subject gets', overheard, undefined);
+    },
+    { authenticate: ({ token = '' }) => ({ subject: token }) },
+  ),
+
+  revivedJob: staged(async ({ cluster, leader }) => {
+    const queue = new Queue(cluster.node(leader), 'jobs');
+    const add = (): Promise<number> => cluster.complete(queue.add(1, { deduplicationId: 'same', attemptsMax: 1 }));
+    const id = await add();
+    await cluster.complete((await cluster.complete(queue.take())).fail());
+    await cluster.complete(queue.revive(id));
+    expectEqual('a duplicate of a revived job', await add(), id);
   }),
 
   bulk: staged(async ({ cluster, leader }) => {

@@ -1,14 +1,17 @@
-/** Follows each job through the log (docs/internals/invariants.md, R8 and R10). */
+/** Follows each job through the log (docs/internals/invariants.md, R8, R10 and R12). */
 
 import { violated } from '@gaios/testkit/internal';
 import { after, Leases, type Lifetime } from './lifetimes.ts';
-import type { Log, QueueStep } from './log.ts';
+import type { Argument, Log, QueueStep } from './log.ts';
 import type { Seen } from './seen.ts';
 
 type Delivery = NonNullable<QueueStep['events'][number]['job']>;
 
 interface Followed {
   readonly attemptsMax: number;
+  readonly priority: number;
+  readonly deduplicationId: string | undefined;
+  isReady: boolean;
   /** The attempts that count. */
   attempts: number;
   /** The last one that was sent to a worker, while it counts. */
@@ -45,15 +48,16 @@ class Jobs {
   follow(step: QueueStep): void {
     const { name, argument, result, events } = step;
     this.#leases.follow(step);
-    if (name === 'add') this.#add(result as number, argument.attemptsMax);
+    if (name === 'add') this.#add(result as number, argument);
     if (name === 'addAll')
       for (const [at, id] of (result as number[]).entries())
-        this.#add(id, argument.jobs[at]?.attemptsMax ?? 0);
+        this.#add(id, argument.jobs[at] as Argument);
     if (name === 'take' && argument.ticket !== undefined)
       this.#visibilities.set(argument.ticket, argument.visibilityMs);
     const finished = this.#answer(step);
     for (const { id, type, ticket, job: delivery } of events) {
       const job = this.open.get(id) ?? violated('queue', `job ${id} is ${type} after its end`);
+      job.isReady = type === 'ready';
       if (type === 'finished' && job !== finished)
         violated('queue', `job ${id} is finished by an attempt that is over`);
       if (type === 'discarded' && name !== 'cancel') violated('queue', `job ${id} is lost`);
@@ -64,12 +68,25 @@ class Jobs {
     const taken =
       name === 'take' && (argument.ticket === undefined ? result : (result as { job?: Delivery }).job);
     if (taken) this.#delivered(step, taken as Delivery, argument.ticket);
+    for (const { id, type } of events) if (type === 'taken') this.#checkPriority(id);
   }
 
   /** A duplicate has the id of a job that is open. */
-  #add(id: number, attemptsMax: number): void {
-    if (!this.open.has(id))
-      this.open.set(id, { attemptsMax, attempts: 0, last: undefined, isOver: undefined, isDead: false });
+  #add(id: number, { attemptsMax, priority = 0, deduplicationId }: Argument): void {
+    if (this.open.has(id)) return;
+    for (const [twin, job] of this.open)
+      if (deduplicationId !== undefined && job.deduplicationId === deduplicationId && !job.isDead)
+        violated('queue', `job ${id} is added although job ${twin} has its deduplication id`);
+    const state = { attempts: 0, last: undefined, isOver: undefined, isReady: false, isDead: false };
+    this.open.set(id, { attemptsMax, priority, deduplicationId, ...state });
+  }
+
+  /** Called at the end of the step in which the job was taken. */
+  #checkPriority(id: number): void {
+    const { priority } = this.open.get(id) as Followed;
+    for (const [other, job] of this.open)
+      if (job.isReady && job.priority > priority)
+        violated('queue', `job ${id} is taken while job ${other} is ready with a higher priority`);
   }
 
   /** Applies what a worker says of its attempt. Returns the job if that finishes it. */

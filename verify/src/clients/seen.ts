@@ -34,6 +34,7 @@ export interface WatchSeen {
 /** One client, from its connection to its end. */
 export interface LifeSeen {
   readonly name: string;
+  readonly subject: string;
   readonly tickets: Set<string>;
   /** `died` also if it could not close in good time. */
   end?: 'died' | undefined;

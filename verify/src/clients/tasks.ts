@@ -2,7 +2,7 @@
 
 import { CallError } from '@gaios/client';
 import { parseCursor } from '@gaios/machine/caller';
-import { Locks, Queue, ReplicatedMap, type Caller } from '@gaios/recipes';
+import { Locks, Queue, ReplicatedMap, StrictLockMachine, StrictMapMachine, StrictQueueMachine, type Caller } from '@gaios/recipes';
 import type { SeededRandom } from '@gaios/testkit';
 import { violated } from '@gaios/testkit/internal';
 import { checkAlone, type Trust } from './checkers.ts';
@@ -10,6 +10,8 @@ import type { CommandSeen, LifeSeen, MapCallSeen, Seen, WatchSeen } from './seen
 
 export interface Task {
   readonly client: Caller;
+  /** The same client, whose tickets are not noted as its own. */
+  readonly intruder: Caller;
   readonly life: LifeSeen;
   readonly where: { readonly groupIdx: number };
   readonly seen: Seen;
@@ -192,6 +194,34 @@ const add = (task: Task): Promise<unknown> => {
   return command(task, id, (options) => queueOf(task).add(id, { ...options, delayMs, attemptsMax, ...more }));
 };
 
+const addAll = (task: Task): Promise<unknown> => {
+  const id = task.next();
+  const jobs = [0, 2].map((priority) => ({ body: id, priority, attemptsMax: 2 }));
+  return command(task, id, async (options) => (await queueOf(task).addAll(jobs, options))[0]);
+};
+
+/** Uses the latest tickets of another subject. */
+const intrude = async ({ intruder, life, where, seen, random, count }: Task): Promise<void> => {
+  const tickets = [...seen.lives.values()]
+    .filter(({ subject }) => subject !== life.subject)
+    .flatMap((each) => [...each.tickets].slice(-10));
+  if (tickets.length === 0) return;
+  const ticket = random.pick(tickets);
+  const lease = ticket.split('/')[0] as string;
+  const locks = intruder.machine<StrictLockMachine>(StrictLockMachine.smId, where);
+  const map = intruder.machine<StrictMapMachine>(StrictMapMachine.smId, where);
+  const queues = intruder.machine<StrictQueueMachine>(StrictQueueMachine.smId, where);
+  const toAll = (call: (machine: typeof locks) => Promise<unknown>): Promise<unknown> =>
+    Promise.all(([locks, map, queues] as (typeof locks)[]).map(call));
+  await random.pick([
+    () => toAll((machine) => machine.leave({ lease, seen: 0, tickets: tickets.slice(-100) })),
+    () => toAll((machine) => machine.closeLease({ lease })),
+    () => toAll((machine) => machine.renewLease({ lease, seen: 0 })),
+    () => queues.report({ ticket, seen: 0, receipt: 1 }),
+  ])();
+  count('intruded');
+};
+
 const cancel = async (task: Task): Promise<void> => {
   const [job] = await queueOf(task).jobs(task.random.pick(['delayed', 'ready', 'taken']), { limit: 1 });
   if (job !== undefined && (await queueOf(task).cancel(job.id))) task.count('cancelled');
@@ -250,7 +280,8 @@ const burst = (task: Task): Promise<unknown> => Promise.all([set(task), set(task
 export const tasks: readonly ((task: Task) => Promise<unknown>)[] = [
   [set, set, burst, setForAWhile, remove, get, get, watch],
   [setEphemeral, setPair, hold, hold, holdOwn],
-  [add, add, add, take, take, work, cancel],
+  [add, add, addAll, take, take, work, cancel],
+  [intrude],
 ].flat();
 
 /** Those that wait, or hold something. */

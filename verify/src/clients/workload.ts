@@ -32,6 +32,7 @@ import {
   checkHeld,
   checkLocks,
   checkMap,
+  checkOwners,
   checkWatchers,
   heldBy,
 } from './checkers.ts';
@@ -179,7 +180,7 @@ class Workload implements Outsiders {
     this.#groups = Array.from({ length: groups }, () => new Seen());
     this.#hosts = Array.from(
       { length: HOSTS },
-      (_, at) => new Host(`client ${at + 1}`, world, random.fork()),
+      (_, at) => new Host(`client ${at + 1}`, world, random.fork(), `client-${at + 1}`),
     );
     this.#failOver = new FailOver(world, this.#hosts);
     this.#ratesAreRight = !faults.some(({ kind }) => clockFaultsBeyond.includes(kind));
@@ -187,7 +188,7 @@ class Workload implements Outsiders {
     // For this host, most outages are longer than a call.
     (this.#hosts[0] as Host).timeoutMs = 1_000;
     for (const host of this.#hosts) host.onEnd = (life, isClean) => this.#ended(life, isClean);
-    openClientPorts(world, this.#hosts);
+    openClientPorts(world, this.#hosts, () => ({ authenticate: ({ token = '' }) => ({ subject: token }) }));
     const skewMs = tuning.maxClockSkewMs ?? optionRows.maxClockSkewMs.default;
     for (const { machineClock } of world.nodes)
       machineClock.setWallOffset(random.pick([-0.45, 0, 0.45]) * skewMs);
@@ -226,7 +227,7 @@ class Workload implements Outsiders {
   check(): void {
     for (const [groupIdx, seen] of this.#groups.entries()) {
       const history = this.#world.watcher.operations.history(groupIdx);
-      const log = logOf(history, groupIdx, (machines, executed) => checkClosed(machines, executed, seen));
+      const log = checkOwners(logOf(history, groupIdx, (machines, executed) => checkClosed(machines, executed, seen)));
       for (const check of [checkCommands, checkMap, checkWatchers, checkLocks, checkQueue]) check(log, seen);
       for (const { life } of this.#hosts) checkLiving(seen.lives.get(life), log.machines);
     }
@@ -276,9 +277,10 @@ class Workload implements Outsiders {
     const running = { life, what: `${run.name} #${++this.#last}` };
     const seen = this.#groups[groupIdx] as Seen;
     if (!seen.lives.has(life))
-      seen.lives.set(life, { name: `${host.name} since #${this.#last}`, tickets: new Set() });
+      seen.lives.set(life, { name: `${host.name} since #${this.#last}`, subject: host.name, tickets: new Set() });
     const task: Task = {
       client: this.#callerOf(client, life),
+      intruder: client,
       life: seen.lives.get(life) as LifeSeen,
       where: { groupIdx },
       seen,

@@ -1,6 +1,7 @@
 /** Holds back what a handler does to timers, events, effects, messages and limits, until it has succeeded. */
 
 import { encodeState } from '@gaios/codec';
+import { revisionOf } from '../protocol/revisions.ts';
 import type { MachineTarget } from '../protocol/service.ts';
 import { appendEvent } from '../replica/feed.ts';
 import { changedLimits, type MachineLimits } from '../replica/limits.ts';
@@ -32,6 +33,10 @@ export class PendingChanges implements Changes {
   constructor(operation: Operation) {
     this.#operation = operation;
     this.#limits = operation.header.limits;
+  }
+
+  get revision(): number {
+    return revisionOf(this.#operation.header);
   }
 
   get addsToOutbox(): boolean {

@@ -7,10 +7,11 @@
 
 import { reject, StrictMachine, type StrictContext } from 'gaios';
 import { checkLimit } from './parts/limits.ts';
+import { mayUse, ownedBy, subjectOf, type Called, type Owned } from './parts/owners.ts';
 import { PAGE_MAX, pageOf } from './parts/pages.ts';
 import { duration, integer, list, object, shortText } from './parts/schemas.ts';
 
-export interface Lease {
+export interface Lease extends Owned {
   readonly ttlMs: number;
   /** Counts its changes. A client that has seen a higher one knows a history that a restore has lost. */
   revision: number;
@@ -34,6 +35,28 @@ const REVOKED_PER_RENEWAL = 10_000;
 
 export const leaseOf = (ticket: string): string => ticket.slice(0, ticket.lastIndexOf('/'));
 
+/** The fields of an event for this ticket. */
+export const addressTo = (ticket: string, owner: string | undefined): Addressed =>
+  owner === undefined ? { ticket } : { ticket, owner };
+
+/** In an event: the waiter to which a lock or a job goes. */
+export interface Addressed extends Readonly<Owned> {
+  readonly ticket?: string;
+}
+
+/** A client's leases are its name and a number. Only that name, which is random, protects an event without an owner. */
+const isFor = ({ ticket = '', owner }: Addressed, { client }: { client: string }, at: Called): boolean =>
+  owner === undefined
+    ? at.caller === undefined || /^\d*$/.test(leaseOf(ticket).slice(client.length))
+    : owner === subjectOf(at);
+
+/** The rule of the feed `handOvers`. */
+export const toOwnTickets = {
+  by: ({ ticket }: Addressed): string | undefined => ticket,
+  prefix: ({ client }: { client: string }): string => client,
+  filter: isFor,
+};
+
 export abstract class LeasingMachine<
   Types extends { event: unknown } = { event: unknown },
 > extends StrictMachine<Types> {
@@ -42,33 +65,36 @@ export abstract class LeasingMachine<
   abstract override state: { leases: Map<string, Lease>; limits: { leasesMax: number } };
 
   /** A client opens each id only once. So a lease that can be renewed has never ended. */
-  openLease = this.command(object({ lease: id, ttlMs: duration(1) }), ({ lease, ttlMs }) => {
+  openLease = this.command(object({ lease: id, ttlMs: duration(1) }), ({ lease, ttlMs }, at) => {
     const { leases, limits } = this.state;
     if (leases.has(lease)) return reject('LEASE_GONE');
     checkLimit(limits, 'leasesMax', leases.size + 1);
-    leases.set(lease, { ttlMs, revision: 0, isOver: false, tickets: new Set(), revoked: new Set() });
+    leases.set(lease, { ttlMs, revision: 0, isOver: false, tickets: new Set(), revoked: new Set(), ...ownedBy(this, at) });
     this.endLease.after(lease, ttlMs, { lease, ending: 'expired' });
     return { revision: 0 };
   });
 
-  renewLease = this.command(object({ lease: id, seen }), (of) => {
-    const lease = this.#live(of.lease, of.seen);
+  renewLease = this.command(object({ lease: id, seen }), (of, at) => {
+    const lease = this.#live(of.lease, of.seen, at);
     if (lease === undefined) return reject('LEASE_GONE');
     this.endLease.after(of.lease, lease.ttlMs, { lease: of.lease, ending: 'expired' });
     return { revision: lease.revision, revoked: pageOf(lease.revoked, REVOKED_PER_RENEWAL).items };
   });
 
-  /** Gives up tickets, whether or not they exist, and even if their lease is over. */
+  /** Gives up tickets of the caller, whether or not they exist, and even if their lease is over. */
   leave = this.command(object({ lease: id, seen, tickets: list(id, PAGE_MAX) }), (of, at) => {
     for (const ticket of of.tickets) {
+      if (!mayUse(this.ownerOfTicket(ticket), at)) continue;
       this.detach(ticket);
       this.state.leases.get(leaseOf(ticket))?.revoked.delete(ticket);
       this.ended(ticket, 'left', at);
     }
-    return { revision: this.revise(of.lease, of.seen) };
+    return { revision: this.revise(of.lease, of.seen, at) };
   });
 
-  closeLease = this.command(object({ lease: id }), ({ lease }, at) => this.#end(lease, 'closed', at));
+  closeLease = this.command(object({ lease: id }), ({ lease }, at) => {
+ if (mayUse(this.state.leases.get(lease)?.owner, at)) this.#end(lease, 'closed', at);
+});
 
   endLease = this.timer<{ lease: string; ending: Ending }>(({ lease, ending }, at) =>
     this.#end(lease, ending, at),
@@ -77,9 +103,16 @@ export abstract class LeasingMachine<
   /** Ends what the ticket stands for, if that still exists. */
   protected abstract ended(ticket: string, ending: Ending, at: StrictContext): void;
 
-  /** Adds the ticket to its lease, and returns the new revision. Rejects the command if the lease is over. */
-  protected attach(ticket: string, seenRevision: number): number {
-    const lease = this.#live(leaseOf(ticket), seenRevision);
+  protected ownerOfTicket(ticket: string): string | undefined {
+    return this.state.leases.get(leaseOf(ticket))?.owner;
+  }
+
+  /**
+   * Adds the ticket to its lease, and returns the new revision. Rejects the command if the lease is over, or if `at` names
+   * another caller than its owner.
+   */
+  protected attach(ticket: string, seenRevision: number, at?: Called): number {
+    const lease = this.#live(leaseOf(ticket), seenRevision, at);
     // oxlint-disable-next-line typescript/only-throw-error -- a strict handler may throw its rejection
     if (lease === undefined) throw reject('LEASE_GONE');
     lease.tickets.add(ticket);
@@ -97,14 +130,18 @@ export abstract class LeasingMachine<
   }
 
   /** Counts a change that the client has made. Returns the new revision, or 0 if the lease is over. */
-  protected revise(name: string, seenRevision: number): number {
-    const lease = this.#live(name, seenRevision);
+  protected revise(name: string, seenRevision: number, at?: Called): number {
+    const lease = this.#live(name, seenRevision, at);
     return lease === undefined ? 0 : ++lease.revision;
   }
 
-  #live(name: string, seenRevision: number): Lease | undefined {
+  /** A lease without an owner goes to its next user. To anybody else, a lease looks as if it were over. */
+  #live(name: string, seenRevision: number, at: Called | undefined): Lease | undefined {
     const lease = this.state.leases.get(name);
-    return lease === undefined || lease.isOver || lease.revision < seenRevision ? undefined : lease;
+    if (lease === undefined || lease.isOver || lease.revision < seenRevision) return undefined;
+    if (at === undefined) return lease;
+    if (lease.owner === undefined) Object.assign(lease, ownedBy(this, at));
+    return mayUse(lease.owner, at) ? lease : undefined;
   }
 
   /** A lease with many tickets ends in several steps, so that no handler runs for long. */

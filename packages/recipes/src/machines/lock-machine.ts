@@ -2,15 +2,18 @@
 
 import { reject, type StrictContext } from 'gaios';
 import { LOCK_SM_ID } from '../shared/ids.ts';
-import { id, LEASES_DEFAULT, LeasingMachine, ticketFields, type Lease } from './leasing-machine.ts';
+import { addressTo, id, LEASES_DEFAULT, LeasingMachine, ticketFields, toOwnTickets } from './leasing-machine.ts';
+import type { Addressed, Lease } from './leasing-machine.ts';
 import { bytesLimit, changeLimits, countLimit, free, MIB, reserve } from './parts/limits.ts';
 import { append, emptyList, itemsOf, unlink, UNLINKED, type Linked, type List } from './parts/linked-list.ts';
+import { mayUse, ownedBy, type Called, type Owned } from './parts/owners.ts';
 import { pack, unpack, type Packed } from './parts/packed.ts';
 import { pageFields, pageOf, sortedNames } from './parts/pages.ts';
 import { data, duration, object, oneOf, optional, text, token as tokenField } from './parts/schemas.ts';
 import { LockMachine as LockMachineV1, type Holder, type LockEvent } from './v1/lock-machine.ts';
 
-interface Claim extends Linked<bigint> {
+/** A claim with a ticket has the owner of its lease. */
+interface Claim extends Linked<bigint>, Owned {
   readonly name: string;
   readonly token: bigint;
   readonly value: Packed;
@@ -18,8 +21,7 @@ interface Claim extends Linked<bigint> {
   readonly life: string | number;
 }
 
-/** `ticket` names the waiter to which the lock is handed over. */
-export type HandOver = LockEvent & { readonly ticket?: string };
+export type HandOver = LockEvent & Addressed;
 
 const claimId = object({ name: text, token: tokenField });
 const byName = object({ name: text });
@@ -69,7 +71,7 @@ export class LockMachine extends LeasingMachine<{ event: HandOver }> {
     object({ ...ticketFields, name: text, value: data, ifFree: optional(oneOf(true, false)) }),
     ({ ticket, seen, name, value, ifFree }, at) => {
       const { tokens, lines } = this.state;
-      const revision = this.attach(ticket, seen);
+      const revision = this.attach(ticket, seen, at);
       const known = tokens.get(ticket);
       if (known === undefined && ifFree === true && lines.has(name)) return reject('TAKEN');
       const token = known ?? this.#add(name, value, ticket, at);
@@ -88,16 +90,16 @@ export class LockMachine extends LeasingMachine<{ event: HandOver }> {
     },
   );
 
-  renew = this.command(claimId, ({ name, token }) => {
-    const claim = this.state.claims.get(token);
+  renew = this.command(claimId, ({ name, token }, at) => {
+    const claim = this.#claimFor(token, at);
     if (claim?.name !== name) return 'gone';
     if (typeof claim.life === 'number')
       this.expire.after(String(token), claim.life * DRIFT_MARGIN, { token });
     return claim.previous === undefined ? 'holder' : 'waiter';
   });
 
-  release = this.command(claimId, ({ name, token }) => {
-    if (this.state.claims.get(token)?.name !== name) return false;
+  release = this.command(claimId, ({ name, token }, at) => {
+    if (this.#claimFor(token, at)?.name !== name) return false;
     this.#remove(token);
     return true;
   });
@@ -141,10 +143,7 @@ export class LockMachine extends LeasingMachine<{ event: HandOver }> {
   });
 
   changes = this.feed(byName, { by: ({ name }) => name, key: ({ name }) => name });
-  handOvers = this.feed(object({ client: id }), {
-    by: ({ ticket }) => ticket,
-    prefix: ({ client }) => client,
-  });
+  handOvers = this.feed(object({ client: id }), toOwnTickets);
 
   expire = this.timer<{ token: bigint }>(({ token }) => this.#remove(token));
 
@@ -153,16 +152,23 @@ export class LockMachine extends LeasingMachine<{ event: HandOver }> {
     if (token !== undefined) this.#remove(token);
   }
 
+  /** Whoever may see a lock knows its token. A call without a caller may be an operator's, and may end any claim. */
+  #claimFor(token: bigint, at: Called): Claim | undefined {
+    const claim = this.state.claims.get(token);
+    const owner = typeof claim?.life === 'string' ? this.ownerOfTicket(claim.life) : claim?.owner;
+    return at.caller === undefined || mayUse(owner, at) ? claim : undefined;
+  }
+
   #line(name: string): Generator<Claim> {
     return itemsOf(this.state.claims, this.state.lines.get(name));
   }
 
-  #add(name: string, value: unknown, life: Claim['life'], at: StrictContext): bigint {
+  #add(name: string, value: unknown, life: Claim['life'], at: StrictContext & Called): bigint {
     const { state } = this;
     // With the time in it, a token is also higher than those of a history that a restore has lost.
     const [next, byTime] = [state.lastToken + 1n, BigInt(at.nowMs) * 1000n];
     const token = (state.lastToken = next > byTime ? next : byTime);
-    const claim = { name, token, value: pack(value), life, ...UNLINKED };
+    const claim = { name, token, value: pack(value), life, ...UNLINKED, ...(typeof life === 'number' && ownedBy(this, at)) };
     reserve(state.usage, { count: 1, bytes: bytesOf(claim) }, state.limits, ['claimsMax', 'bytesMax']);
     const line = state.lines.get(name) ?? emptyList();
     append(state.claims.set(token, claim), line, token);
@@ -190,7 +196,7 @@ export class LockMachine extends LeasingMachine<{ event: HandOver }> {
     this.emit({
       name,
       holder: heir && holderOf(heir),
-      ...(typeof heir?.life === 'string' && { ticket: heir.life }),
+      ...(typeof heir?.life === 'string' && addressTo(heir.life, this.ownerOfTicket(heir.life))),
     });
   }
 }

@@ -91,9 +91,9 @@ export class MapMachine extends LeasingMachine<{ event: MapEvent }> {
   /** Sets a key that lives as long as the lease of the ticket. A repeat with the same ticket changes nothing. */
   setEphemeral = this.command(
     object({ ...ticketFields, key: text, value: data, ifVersion: expected }),
-    ({ ticket, seen, key, value, ifVersion }) => {
+    ({ ticket, seen, key, value, ifVersion }, at) => {
       const { entries, ephemeralKeys } = this.state;
-      const revision = this.attach(ticket, seen);
+      const revision = this.attach(ticket, seen, at);
       const known = ephemeralKeys.get(ticket);
       if (known !== undefined) return { revision, version: (entries.get(known) as Entry).version };
       if (!this.#has(key, ifVersion)) return reject('VERSION_DIFFERS');

@@ -1,14 +1,17 @@
 /** Queues by name. A job is delayed, ready, taken or dead, and leaves only when it is finished or discarded. */
 
-import { isRejection, type StrictContext } from 'gaios';
+import { revisionInForce } from '@gaios/machine/internal';
+import { isRejection, reject, type StrictContext } from 'gaios';
 import { backoffAfter, WORK_BACKOFF_MS } from '../shared/backoff.ts';
 import { QUEUE_SM_ID } from '../shared/ids.ts';
-import { id as clientId, leaseOf, LeasingMachine, type Ending } from './leasing-machine.ts';
+import { addressTo, id as clientId, leaseOf, LeasingMachine, toOwnTickets } from './leasing-machine.ts';
+import type { Addressed, Ending } from './leasing-machine.ts';
 import { nextRunMs, type Offset } from './parts/cron.ts';
 import { changeLimits, checkLimit, free, reserve } from './parts/limits.ts';
 import { append, unlink, UNLINKED } from './parts/linked-list.ts';
+import { mayUse, ownedBy, type Called } from './parts/owners.ts';
 import { pack, unpack, type Packed } from './parts/packed.ts';
-import { pageFields, pageOf, sortedNames } from './parts/pages.ts';
+import { PAGE_MAX, pageFields, pageOf, sortedNames } from './parts/pages.ts';
 import * as is from './queue-arguments.ts';
 import {
   bytesOfJob,
@@ -17,7 +20,9 @@ import {
   dropIfEmpty,
   enlist,
   firstReady,
+  freeDeduplicationId,
   fromVersion1,
+  holdDeduplicationId,
 } from './queue-state.ts';
 import { initialState, jobsOf, queueIn } from './queue-state.ts';
 import type { Job, JobSettings, QueueState, Schedule, Take } from './queue-state.ts';
@@ -46,8 +51,8 @@ export interface Taken {
   readonly job: Delivery | undefined;
 }
 
-/** `ticket` names the waiter to which a job goes. Without `job` it is an offer, and the waiter must ask again. */
-export type HandOver = QueueEvent & { readonly ticket?: string; readonly job?: Delivery };
+/** With a ticket and without `job` it is an offer, and the waiter must ask again. */
+export type HandOver = QueueEvent & Addressed & { readonly job?: Delivery };
 
 const ATTEMPTS_DEFAULT = 5;
 const DEAD_LETTERS_MAX = 100;
@@ -93,17 +98,21 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
 
   // Producers
 
-  add = this.command(is.Add, ({ queue, body, delayMs, ...settings }, at) =>
-    this.#add(queue, pack(body), settings, delayMs, at),
-  );
+  add = this.command(is.Add, ({ queue, body, delayMs, ...settings }, at) => {
+    const id = this.#add(queue, pack(body), settings, delayMs, at);
+    this.#handOverReady(queue, at);
+    return id;
+  });
 
-  addAll = this.command(is.AddAll, ({ queue, jobs }, at) =>
-    jobs.map(({ body, delayMs, ...settings }) => this.#add(queue, pack(body), settings, delayMs, at)),
-  );
+  addAll = this.command(is.AddAll, ({ queue, jobs }, at) => {
+    const ids = jobs.map(({ body, delayMs, ...settings }) => this.#add(queue, pack(body), settings, delayMs, at));
+    this.#handOverReady(queue, at);
+    return ids;
+  });
 
   /** Adds or replaces a schedule. Returns the time of its first job. */
   repeat = this.command(is.Repeat, ({ queue, name, cron, timeZone, offsets, body, ...settings }, at) => {
-    this.#removeSchedule(queue, name);
+    this.#removeSchedule(queue, name, at);
     const schedule: Schedule = {
       cron,
       timeZone,
@@ -118,7 +127,7 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
     return schedule.nextMs;
   });
 
-  stopRepeating = this.command(is.BySchedule, ({ queue, name }) => this.#removeSchedule(queue, name));
+  stopRepeating = this.command(is.BySchedule, ({ queue, name }, at) => this.#removeSchedule(queue, name, at));
 
   // Workers
 
@@ -128,6 +137,7 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
    */
   take = this.command(is.Take, ({ queue, visibilityMs, ticket, seen = 0, previous }, at) => {
     if (previous !== undefined) this.#settle(previous, at);
+    if (ticket !== undefined && !mayUse(this.ownerOfTicket(ticket), at)) return reject('LEASE_GONE');
     if (ticket !== undefined) return this.#takeOrWait(ticket, seen, { queue, visibilityMs }, at);
     const job = this.#takeNow(queue, undefined);
     if (job !== undefined) this.#hideFor(job, visibilityMs as number);
@@ -137,7 +147,7 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
   /** Ends an attempt, and takes no other job. */
   report = this.command(is.Report, ({ seen, ...outcome }, at) => {
     this.#settle(outcome, at);
-    return { revision: this.revise(leaseOf(outcome.ticket), seen) };
+    return { revision: this.revise(leaseOf(outcome.ticket), seen, at) };
   });
 
   /** This and the next three return false if the attempt is over. */
@@ -226,10 +236,7 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
   });
 
   changes = this.feed(is.ByQueue, { by: ({ queue }) => queue, key: ({ queue }) => queue });
-  handOvers = this.feed(object({ client: clientId }), {
-    by: ({ ticket }) => ticket,
-    prefix: ({ client }) => client,
-  });
+  handOvers = this.feed(object({ client: clientId }), toOwnTickets);
 
   // Timers
 
@@ -243,15 +250,14 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
     this.#place(job, 0, at);
   });
 
-  /** Times that have passed during an outage give one job together. A time at which the queue is full gives none. */
+  /** It fires after all other timers that were due when it was set, so it sees all the jobs that they make ready. */
+  handOverReady = this.timer<{ queue: string }>(({ queue }, at) => this.#handOverReady(queue, at));
+
+  /** Times that have passed during an outage give one job together. */
   addScheduled = this.timer<{ queue: string; name: string }>(({ queue, name }, at) => {
     const schedule = this.state.queues.get(queue)?.schedules?.get(name) as Schedule;
     this.#plan(queue, name, schedule, at);
-    try {
-      this.#add(queue, schedule.body, schedule.settings, 0, at);
-    } catch (error) {
-      if (!isRejection(error)) throw error;
-    }
+    this.#addScheduled(queue, schedule, at);
   });
 
   /** Called within the command that finishes a job. A subclass may add an effect here. */
@@ -268,6 +274,15 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
       dropIfEmpty(state, take.queue);
     } else if (ending === 'left') this.#putBack(job, at);
     else if (take.isOffer || take.visibilityMs === undefined) this.#abandon(job, at);
+  }
+
+  protected override ownerOfTicket(ticket: string): string | undefined {
+    return this.state.takes.get(ticket)?.owner ?? super.ownerOfTicket(ticket);
+  }
+
+  /** Old entries replay by the rules of Gaios 0.3.0 (docs/internals/machines.md, "Revisions"). */
+  get #hasOldRules(): boolean {
+    return revisionInForce(this) === 1;
   }
 
   // The life of a job
@@ -296,22 +311,37 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
       attemptsMax,
     };
     state.jobs.set(job.id, job);
-    if (deduplicationId !== undefined)
-      (queueIn(state, queue).unique ??= new Map()).set(deduplicationId, job.id);
+    holdDeduplicationId(state, job);
     this.#place(job, delayMs ?? 0, at);
     return job.id;
   }
 
-  /** Puts a job that is in no list where it belongs. */
+  /** Puts a job that is in no list where it belongs. A waiter gets it later, since a higher priority may follow at once. */
   #place(job: Job, delayMs: number, at: StrictContext): void {
     const { id, queue } = job;
     const type = job.attempt >= job.attemptsMax ? 'dead' : delayMs > 0 ? 'delayed' : 'ready';
     this.emit({ queue, id, type });
-    const waiter = type === 'ready' ? queueIn(this.state, queue).waiters.first : undefined;
-    if (waiter !== undefined) return this.#handOver(job, waiter);
+    const { waiters, ready } = queueIn(this.state, queue);
+    if (type === 'ready' && waiters.first !== undefined) {
+      if (this.#hasOldRules) return this.#handOver(job, waiters.first);
+      if (ready.size === 0) this.handOverReady.set(queue, at.nowMs, { queue });
+    }
     enlist(this.state, job, type);
     if (type === 'delayed') this.becomeReady.set(String(id), at.nowMs + delayMs, { id });
-    if (type === 'dead') this.#allowTwins(job);
+    if (type === 'dead') freeDeduplicationId(this.state, job);
+    else if (job.deduplicationId !== undefined && !this.#hasOldRules) holdDeduplicationId(this.state, job);
+  }
+
+  /** Gives the first ready jobs to the first waiters, one page at a time. */
+  #handOverReady(queue: string, at: StrictContext): void {
+    for (let count = 0; count < PAGE_MAX; count++) {
+      const ticket = this.state.queues.get(queue)?.waiters.first;
+      const job = ticket === undefined ? undefined : firstReady(this.state, queue);
+      if (ticket === undefined || job === undefined) return void (count > 0 && this.handOverReady.cancel(queue));
+      delist(this.state, job);
+      this.#handOver(job, ticket);
+    }
+    this.handOverReady.set(queue, at.nowMs, { queue });
   }
 
   /** The waiter may have died. So only a first attempt that is not the last goes out at once, and any other is offered. */
@@ -331,7 +361,7 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
       queue: job.queue,
       id: job.id,
       type: 'taken',
-      ticket,
+      ...addressTo(ticket, this.ownerOfTicket(ticket)),
       ...(isDirect && { job: deliveryOf(job) }),
     });
   }
@@ -340,13 +370,13 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
     ticket: string,
     seen: number,
     terms: Pick<Take, 'queue' | 'visibilityMs'>,
-    at: StrictContext,
+    at: StrictContext & Called,
   ): Taken {
     const { state } = this;
     if (this.#jobOf(ticket)?.status === 'dead') this.ended(ticket, 'left', at);
-    const revision = this.attach(ticket, seen);
+    const revision = this.attach(ticket, seen, at);
     if (!state.takes.has(ticket)) {
-      state.takes.set(ticket, { jobId: undefined, isOffer: false, ...terms, ...UNLINKED });
+      state.takes.set(ticket, { jobId: undefined, isOffer: false, ...terms, ...UNLINKED, ...ownedBy(this, at) });
       if (this.#takeNow(terms.queue, ticket) === undefined) {
         checkLimit(state.limits, 'waitersMax', ++state.waiters);
         append(state.takes, queueIn(state, terms.queue).waiters, ticket);
@@ -387,9 +417,11 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
     this.timeOut.after(String(receipt), durationMs, { receipt });
   }
 
-  #settle({ ticket, receipt, error }: is.Outcome, at: StrictContext): void {
+  /** An outcome names no queue that `authorize` could check, and receipts are easy to guess. So the ticket must fit. */
+  #settle({ ticket, receipt, error }: is.Outcome, at: StrictContext & Called): void {
+    if (!mayUse(this.ownerOfTicket(ticket), at)) return;
     const job = this.#attempt(receipt);
-    if (job === undefined) {
+    if (job === undefined || (job.ticket !== ticket && !this.#hasOldRules)) {
       this.detach(ticket);
       // After a restore, the ticket may wait again, or have another job.
       if (this.#jobOf(ticket)?.status !== 'dead') this.ended(ticket, 'left', at);
@@ -437,7 +469,7 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
   #remove(job: Job, type: 'finished' | 'discarded'): void {
     const { id, queue } = job;
     this.#takeOut(job);
-    this.#allowTwins(job);
+    freeDeduplicationId(this.state, job);
     this.state.jobs.delete(id);
     this.#free(queue, bytesOfJob(job));
     this.emit({ queue, id, type });
@@ -457,12 +489,6 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
     state.takes.delete(ticket);
     this.detach(ticket);
     job.ticket = undefined;
-  }
-
-  #allowTwins({ id, queue, deduplicationId }: Job): void {
-    if (deduplicationId === undefined) return;
-    const { unique } = queueIn(this.state, queue);
-    if (unique?.get(deduplicationId) === id) unique.delete(deduplicationId);
   }
 
   #stopWaiting(take: Take): void {
@@ -506,10 +532,21 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
     if (nextMs !== undefined) this.addScheduled.set(JSON.stringify([queue, name]), nextMs, { queue, name });
   }
 
-  #removeSchedule(queue: string, name: string): boolean {
+  /** A time at which the queue is full gives no job. */
+  #addScheduled(queue: string, { body, settings }: Schedule, at: StrictContext): void {
+    try {
+      this.#add(queue, body, settings, 0, at);
+    } catch (error) {
+      if (!isRejection(error)) throw error;
+    }
+  }
+
+  /** Only so many timers fire before a command, so the schedule may still owe a job. */
+  #removeSchedule(queue: string, name: string, at: StrictContext): boolean {
     const schedules = this.state.queues.get(queue)?.schedules;
     const schedule = schedules?.get(name);
     if (schedule === undefined) return false;
+    if ((schedule.nextMs ?? Infinity) <= at.nowMs && !this.#hasOldRules) this.#addScheduled(queue, schedule, at);
     schedules?.delete(name);
     this.addScheduled.cancel(JSON.stringify([queue, name]));
     this.#free(queue, bytesOfSchedule(queue, name, schedule));

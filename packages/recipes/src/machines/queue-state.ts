@@ -4,6 +4,7 @@ import type { Backoff } from '../shared/backoff.ts';
 import { LEASES_DEFAULT, type Lease } from './leasing-machine.ts';
 import { MIB, type Usage } from './parts/limits.ts';
 import { append, emptyList, itemsOf, unlink, UNLINKED, type Linked, type List } from './parts/linked-list.ts';
+import type { Owned } from './parts/owners.ts';
 import { pack, type Packed } from './parts/packed.ts';
 import type { QueueMachine as QueueMachineV1 } from './v1/queue-machine.ts';
 
@@ -34,8 +35,8 @@ export interface Job extends JobSettings, Linked<number> {
   error?: string;
 }
 
-/** A worker's request for one job. It waits in its queue until it has one. */
-export interface Take extends Linked<string> {
+/** A worker's request for one job. It waits in its queue until it has one. With a job, it may outlast its lease. */
+export interface Take extends Linked<string>, Owned {
   readonly queue: string;
   /** Undefined: the attempt lasts as long as the lease. */
   readonly visibilityMs: number | undefined;
@@ -57,13 +58,15 @@ export interface Schedule {
 export interface Queue {
   readonly usage: Usage;
   readonly delayed: List<number>;
-  /** By priority. None of the lists is empty, and there is none while anybody waits. */
+  /** By priority. None of the lists is empty. If there is one while anybody waits, the timer `handOverReady` is due. */
   readonly ready: Map<number, List<number>>;
   readonly taken: List<number>;
   readonly dead: List<number>;
   readonly waiters: List<string>;
   /** The ids of jobs by their `deduplicationId`. */
   unique?: Map<string, number>;
+  /** Dead letters that came back while another job had their `deduplicationId`. They get it next. */
+  twins?: Map<string, Set<number>>;
   schedules?: Map<string, Schedule>;
 }
 
@@ -156,6 +159,31 @@ export const delist = (state: QueueState, job: Job): void => {
 
 const listOf = (queue: Queue, { status, priority = 0 }: Job): List<number> =>
   status === 'ready' ? (queue.ready.get(priority) as List<number>) : queue[status];
+
+/** From now on, no job with the `deduplicationId` of this one is added. */
+export const holdDeduplicationId = (state: QueueState, { id, queue: name, deduplicationId }: Job): void => {
+  if (deduplicationId === undefined) return;
+  const queue = queueIn(state, name);
+  const holder = (queue.unique ??= new Map()).get(deduplicationId);
+  if (holder === undefined) queue.unique.set(deduplicationId, id);
+  else if (holder !== id) {
+    const twins = (queue.twins ??= new Map()).get(deduplicationId) ?? new Set<number>();
+    queue.twins.set(deduplicationId, twins.add(id));
+  }
+};
+
+export const freeDeduplicationId = (state: QueueState, { id, queue, deduplicationId }: Job): void => {
+  if (deduplicationId === undefined) return;
+  const { unique, twins } = queueIn(state, queue);
+  const others = twins?.get(deduplicationId);
+  if (unique?.get(deduplicationId) === id) {
+    const [heir] = others ?? [];
+    if (heir === undefined) return void unique.delete(deduplicationId);
+    unique.set(deduplicationId, heir);
+    others?.delete(heir);
+  } else others?.delete(id);
+  if (others?.size === 0) twins?.delete(deduplicationId);
+};
 
 /** The oldest of those with the highest priority. */
 export const firstReady = ({ queues, jobs }: QueueState, name: string): Job | undefined => {
