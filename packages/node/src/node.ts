@@ -226,7 +226,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     machineClass: MachineClass<M>,
     name: Name,
     performer: Performer<EffectsOf<M>[Name], EffectResultOf<M[Name & keyof M]>>,
-    options: PerformOptions = {},
+    options: PerformOptions<EffectsOf<M>[Name]> = {},
   ): () => void {
     this.#checkCall(NO_OPTIONS);
     return this.#runtime.machines.perform(machineClass, name, performer, options);

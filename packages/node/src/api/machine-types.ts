@@ -46,11 +46,16 @@ export class GiveUp {
 /** Return or throw this from a performer to end its entry without a result. The outcome is `unknown`, with this reason. */
 export const giveUp = (reason: string): GiveUp => new GiveUp(reason);
 
-export interface PerformOptions {
+export interface PerformOptions<Payload = never> {
   /** How long one attempt may take, ms. Default 30,000. */
   readonly timeoutMs?: number | undefined;
   /** The most attempts at a time, in each group. Default 64. */
   readonly concurrency?: number | undefined;
+  /**
+   * Names the receiver of an entry, such as the host of a web hook. Receivers then take turns, and none gets more than
+   * half of `concurrency`. So a receiver that hangs does not delay the others.
+   */
+  readonly receiver?: ((payload: Payload) => string) | undefined;
   /** Give up after this many failed attempts. A new master starts counting again. Default: never. */
   readonly attemptsMax?: number | undefined;
   /** Give up instead of trying again, once the entry is older than this, in ms. Default: never. */
@@ -65,7 +70,7 @@ export const performer = <M extends AnyMachine, Name extends keyof EffectsOf<M> 
   machineClass: MachineClass<M>,
   name: Name,
   perform: Performer<EffectsOf<M>[Name], EffectResultOf<M[Name & keyof M]>>,
-  options: PerformOptions = {},
+  options: PerformOptions<EffectsOf<M>[Name]> = {},
 ): PerformerExport => [machineClass, name, perform, options];
 
 export interface MasterTaskContext {

@@ -41,7 +41,7 @@ interface Task {
   runner: MasterTaskRunner | undefined;
 }
 
-const PERFORM_DEFAULTS = { timeoutMs: 30_000, concurrency: 64, attemptsMax: Infinity, ageMsMax: Infinity };
+const PERFORM_DEFAULTS = { timeoutMs: 30_000, concurrency: 64, attemptsMax: Infinity, ageMsMax: Infinity, receiver: undefined };
 
 export class MachineHost {
   /** Serves all groups of the cluster, wherever they run. */
@@ -325,6 +325,10 @@ const registrationOf = (performer: Performer<never>, options: PerformOptions): R
         'INVALID_ARGUMENT',
         `${name} is not an option of perform; the options are ${Object.keys(PERFORM_DEFAULTS).join(', ')}`,
       );
+    if (name === 'receiver') {
+      if (typeof value === 'function') continue;
+      throw new GaiosError('INVALID_ARGUMENT', 'receiver must be a function that returns a string for a payload');
+    }
     const max = name === 'ageMsMax' ? Number.MAX_SAFE_INTEGER : TIMEOUT_MAX_MS;
     if (!Number.isInteger(value) || value < 1 || value > max)
       throw new GaiosError('INVALID_ARGUMENT', `${name} must be an integer from 1 to ${max}`);

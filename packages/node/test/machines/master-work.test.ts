@@ -77,6 +77,38 @@ test('a performer that hangs or throws holds up no other entry, and is tried aga
   expect(warnings(/effect failed/)).toHaveLength(1);
 });
 
+test('a new entry passes a pile of entries that hang, which are still tried in order', async () => {
+  const { cluster, leader, list, done } = await start(MemoryList);
+  await done(list.send(40));
+  const [healthy] = await done(list.send(1));
+  const tried = [];
+  const performer = (i, { id }) => (id === healthy ? tried.push('healthy') : new Promise(() => tried.push(i)));
+  leader.perform(MemoryList, 'mail', performer, { timeoutMs: 2_000, concurrency: 4 });
+  await cluster.advance(2_500);
+  expect(new Set(tried)).toEqual(new Set([0, 1, 2, 3, 'healthy', 39, 38, 4, 5]));
+});
+
+test('named receivers that hang leave room for the others, within the concurrency', async () => {
+  const { cluster, leader, list, done, status } = await start(MemoryList);
+  const hanging = [];
+  // The entries of the healthy receiver are neither the first nor the last.
+  const receiver = (i) => (i < 30 ? 'a' : i < 60 ? 'healthy' : 'b');
+  const performer = (i) => receiver(i) === 'healthy' || new Promise(() => hanging.push(receiver(i)));
+  leader.perform(MemoryList, 'mail', performer, { concurrency: 9, receiver });
+  await done(list.send(90));
+  await cluster.advance(1_000);
+  expect([status().effects, hanging.toSorted().join('')]).toEqual([60, 'aaabbb']);
+});
+
+test('entries are performed even if the function that names their receiver fails', async () => {
+  const { cluster, leader, list, done, status, warnings } = await start(MemoryList);
+  expect(() => leader.perform(MemoryList, 'mail', () => {}, { receiver: 'host' })).toThrow('must be a function');
+  leader.perform(MemoryList, 'mail', () => {}, { receiver: (i) => (i === 0 ? i : i.no.host) });
+  await done(list.send(3));
+  await cluster.advance(1_000);
+  expect([status().effects, warnings(/option receiver/).length]).toEqual([0, 1]);
+});
+
 test('a master that is cut off aborts its attempts, and the next one repeats them under their ids', async () => {
   const { cluster, leader, follower, list, done, status } = await start(MemoryList);
   const attempts = [];

@@ -9,6 +9,7 @@ import type { EffectOutcome } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
 import { GiveUp, type Performer } from '../../api/machine-types.ts';
 import type { Due } from '../../util/deadlines.ts';
+import { EffectLine, type Turn } from './effect-line.ts';
 import { Mastership } from './mastership.ts';
 import type { ServedMachine } from '../served-machine.ts';
 
@@ -19,21 +20,13 @@ export interface Registration {
   readonly concurrency: number;
   readonly attemptsMax: number;
   readonly ageMsMax: number;
-}
-
-/** The entries of one effect. */
-interface Line {
-  /** Those that may be attempted now, by position, each with the number of its failed attempts. */
-  readonly ready: Map<number, number>;
-  running: number;
-  /** When to warn that the effect has no performer. Infinity: that was done. */
-  warnAtMs?: number | undefined;
+  readonly receiver: ((payload: never) => unknown) | undefined;
 }
 
 /** What belongs to one mastership. */
 interface Term {
   readonly signal: AbortSignal;
-  readonly lines: Map<string, Line>;
+  readonly lines: Map<string, EffectLine>;
   readonly attempts: Set<AbortController>;
   /** The position of the last entry that is in a line. */
   seen: number;
@@ -82,9 +75,9 @@ export class EffectRunner implements Due {
     if (term === undefined) return;
     for (const { position, name } of machine.peek((replica, at) => replica.effectsAfter(at, term.seen)) ??
       []) {
-      const line = term.lines.get(name) ?? { ready: new Map<number, number>(), running: 0 };
+      const line = term.lines.get(name) ?? new EffectLine();
       term.lines.set(name, line);
-      line.ready.set(position, 0);
+      line.arrived.push({ position, failures: 0 });
       term.seen = position;
     }
     for (const [name, line] of term.lines) this.#start(term, name, line);
@@ -117,9 +110,9 @@ export class EffectRunner implements Due {
     this.#machine.shared.telemetry.log('warn', message, this.#machine.facts);
   }
 
-  #warnOfPerformer(name: string, line: Line): void {
+  #warnOfPerformer(name: string, line: EffectLine): void {
     const { clock, telemetry } = this.#machine.shared;
-    if (line.ready.size === 0) return;
+    if (!line.isAnyWaiting) return;
     line.warnAtMs ??= clock.monotonicMs() + PERFORMER_GRACE_MS;
     if (clock.monotonicMs() < line.warnAtMs) return;
     line.warnAtMs = Infinity;
@@ -127,31 +120,60 @@ export class EffectRunner implements Due {
     telemetry.log('warn', message, { ...this.#machine.facts, name });
   }
 
-  #start(term: Term, name: string, line: Line): void {
+  #start(term: Term, name: string, line: EffectLine): void {
     const registration = this.#registrationOf(name);
     if (registration === undefined) return this.#warnOfPerformer(name, line);
     line.warnAtMs = undefined;
-    for (const [position, failures] of line.ready) {
+    this.#sortArrivals(line, registration);
+    for (;;) {
       if (line.running >= registration.concurrency) return;
-      // In a list, to tell an entry that is gone from a state that cannot be read now.
-      const found = this.#machine.peek((replica, groupIdx) => [replica.effectAt(groupIdx, position)]);
-      if (found === undefined) return;
-      line.ready.delete(position);
-      if (found[0] !== undefined)
-        void this.#attempt(term, line, { effect: found[0], registration, failures });
+      const turn = line.next(registration.concurrency);
+      if (turn === undefined) return;
+      const found = this.#find(turn.position);
+      if (found?.effect !== undefined) {
+        void this.#attempt(term, line, turn, { effect: found.effect, registration, failures: turn.failures });
+        continue;
+      }
+      line.end(turn, false);
+      if (found === undefined) return void line.arrived.push(turn);
     }
   }
 
-  async #attempt(term: Term, line: Line, attempt: Attempt): Promise<void> {
+  #sortArrivals(line: EffectLine, registration: Registration): void {
+    for (const entry of line.arrived.splice(0)) {
+      const effect = registration.receiver && this.#find(entry.position)?.effect;
+      line.add(entry, effect && this.#receiverOf({ effect, registration, failures: entry.failures }));
+    }
+  }
+
+  /** Entries whose receiver is unknown are still performed. They count as those of one receiver. */
+  #receiverOf(attempt: Attempt): string {
+    try {
+      const name = attempt.registration.receiver?.(decodeState(attempt.effect.payload) as never);
+      if (typeof name === 'string') return name;
+      throw new TypeError('it must return a string');
+    } catch (error) {
+      this.#warn('the option receiver of a performer failed', attempt, { error });
+      return '';
+    }
+  }
+
+  /** Undefined if the state cannot be read now. Without `effect`, the entry is gone. */
+  #find(position: number): { readonly effect: StoredEffect | undefined } | undefined {
+    return this.#machine.peek((replica, groupIdx) => ({ effect: replica.effectAt(groupIdx, position) }));
+  }
+
+  async #attempt(term: Term, line: EffectLine, turn: Turn, attempt: Attempt): Promise<void> {
     const controller = new AbortController();
-    line.running++;
+    let hasFailed = false;
     term.attempts.add(controller);
     try {
       this.#conclude(attempt, await this.#perform(attempt, controller));
     } catch (error) {
+      hasFailed = true;
       if (!term.signal.aborted) this.#failed(line, attempt, error);
     }
-    line.running--;
+    line.end(turn, hasFailed);
     term.attempts.delete(controller);
     // Not at once: performers that never wait would keep the event loop from sending heartbeats until all are done.
     const { clock, deadlines } = this.#machine.shared;
@@ -224,7 +246,7 @@ export class EffectRunner implements Due {
     telemetry.log('warn', message, { ...this.#machine.facts, name, id, attempt: failures + 1, ...more });
   }
 
-  #failed(line: Line, attempt: Attempt, error: unknown): void {
+  #failed(line: EffectLine, attempt: Attempt, error: unknown): void {
     const { clock, random } = this.#machine.shared;
     const {
       effect: { position },
@@ -237,7 +259,7 @@ export class EffectRunner implements Due {
     this.#warn('an effect failed, and will be retried', attempt, { error });
     const backoffMs = Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** failures) * (0.5 + random.next() / 2);
     clock.setTimer(backoffMs, () => {
-      line.ready.set(position, failures + 1);
+      line.arrived.push({ position, failures: failures + 1 });
       this.review();
     });
   }
