@@ -11,7 +11,10 @@ describe.each([1, 2])('under revision %d', (revision) => {
     return { ...stage, queue: new Queue(stage.cluster.node(1), 'q') };
   };
   const lowAndHigh = (settings, lows = 1) =>
-    [...upTo(lows).map(() => ({ body: 'low' })), { body: 'high', priority: 1 }].map((job) => ({ ...job, ...settings }));
+    [...upTo(lows).map(() => ({ body: 'low' })), { body: 'high', priority: 1 }].map((job) => ({
+      ...job,
+      ...settings,
+    }));
 
   test.each([
     ['are added together', lowAndHigh({})],

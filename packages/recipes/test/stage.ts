@@ -1,6 +1,13 @@
 /** A cluster with the recipes, in virtual time. */
 
-import { LockMachine, MapMachine, QueueMachine, StrictLockMachine, StrictMapMachine, StrictQueueMachine } from '@gaios/recipes';
+import {
+  LockMachine,
+  MapMachine,
+  QueueMachine,
+  StrictLockMachine,
+  StrictMapMachine,
+  StrictQueueMachine,
+} from '@gaios/recipes';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 
 export const recipes = () => [new LockMachine(), new QueueMachine(), new MapMachine()];
@@ -43,7 +50,9 @@ export const start = async (options: TestClusterOptions = {}) => {
 /** Version 2 under this revision of the rules. Each token is its own subject. */
 export const startUnder = async (revision: number, clients = {}) => {
   // Without `previous`, they begin with version 2 even while upgrades are held.
-  const classes = [StrictLockMachine, StrictQueueMachine, StrictMapMachine].map((Recipe) => class extends Recipe {});
+  const classes = [StrictLockMachine, StrictQueueMachine, StrictMapMachine].map(
+    (Recipe) => class extends Recipe {},
+  );
   const stage = await start({
     stateMachines: () => classes.map((Recipe) => new Recipe()),
     clients: { authenticate: ({ token }) => ({ subject: token }), ...clients },

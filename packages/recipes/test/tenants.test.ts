@@ -14,7 +14,10 @@ const leave = { ...lease, tickets: [ticket.ticket] };
 /** Ann has a lease, and Bob knows its id. */
 const startWith = async (Recipe, revision = 2) => {
   const stage = await startUnder(revision);
-  const [ann, bob] = [(await stage.signIn('ann')).machine(Recipe), (await stage.signIn('bob')).machine(Recipe)];
+  const [ann, bob] = [
+    (await stage.signIn('ann')).machine(Recipe),
+    (await stage.signIn('bob')).machine(Recipe),
+  ];
   await stage.run(ann.openLease({ lease: lease.lease, ttlMs: 60_000 }));
   /** The events that the feed has for a watcher so far. */
   const handOvers = async (machine, client, after) => {
@@ -31,7 +34,10 @@ const startWith = async (Recipe, revision = 2) => {
 
 test('only its owner can renew or end a claim, and the node can release it', async () => {
   const { cluster, run, ann, bob } = await startWith(StrictLockMachine);
-  const claims = [await run(ann.claim({ ...ticket, name: 'a' })), await run(ann.acquire({ name: 'a', ttlMs: 9_000 }))];
+  const claims = [
+    await run(ann.claim({ ...ticket, name: 'a' })),
+    await run(ann.acquire({ name: 'a', ttlMs: 9_000 })),
+  ];
   expect(await run(bob.renewLease(lease))).toMatchObject(GONE);
   expect(await run(bob.claim({ ...ticket, name: 'b' }))).toMatchObject(GONE);
   await run(bob.leave(leave));
@@ -116,7 +122,9 @@ test('workers and waiters go on when the new rules begin', async () => {
   const [queue, locks, worked] = [new Queue(client, 'q'), new Locks(client), []];
   const lock = await run(locks.acquire('a', { ttlMs: 60_000 }));
   const next = locks.acquire('a', { ttlMs: 60_000 });
-  void queue.work(({ body, attempt }) => sleep(5_000).then(() => worked.push([body, attempt])), { concurrency: 2 });
+  void queue.work(({ body, attempt }) => sleep(5_000).then(() => worked.push([body, attempt])), {
+    concurrency: 2,
+  });
   await run(queue.add('before'));
   await cluster.advance(100);
   await restart();
@@ -130,7 +138,12 @@ test("the manual's `authorize` allows a tenant all of its own, and nothing else"
   const manual = readFileSync('docs/recipes.md', 'utf8');
   const [code] = /^const common = .*?(?=^```)/ms.exec(manual);
   // oxlint-disable-next-line typescript/no-implied-eval -- the manual's code is what is tested
-  const load = new Function('LockMachine', 'MapMachine', 'QueueMachine', `${code.replace('export ', '')} return authorize;`);
+  const load = new Function(
+    'LockMachine',
+    'MapMachine',
+    'QueueMachine',
+    `${code.replace('export ', '')} return authorize;`,
+  );
   const { run, signIn } = await startUnder(2, { authorize: load(LockMachine, MapMachine, QueueMachine) });
   const client = await signIn('ann');
   const [locks, map] = [new Locks(client), new ReplicatedMap(client)];
@@ -138,7 +151,12 @@ test("the manual's `authorize` allows a tenant all of its own, and nothing else"
     const queue = new Queue(client, name);
     return [
       [queue.watch().next(), map.watch(name).next(), locks.observe(name).next()],
-      [queue.take().then((job) => job.finish()), queue.add(1), queue.repeat('ann/', '@daily', 1), queue.jobs('ready')],
+      [
+        queue.take().then((job) => job.finish()),
+        queue.add(1),
+        queue.repeat('ann/', '@daily', 1),
+        queue.jobs('ready'),
+      ],
       [locks.acquire(name), locks.list(name), new Queues(client).list(name)],
       [map.set(name, 1, { ephemeral: true }), map.range(name), map.deletePrefix(name)],
       [map.transaction({ conditions: [{ key: name, version: 0 }], changes: [] })],

@@ -269,10 +269,16 @@ export const clientProbes = {
 
   foreignWatcher: staged(
     async ({ cluster }) => {
-      const [own, other] = [await cluster.connect({ token: 'own' }), await cluster.connect({ token: 'other' })];
+      const [own, other] = [
+        await cluster.connect({ token: 'own' }),
+        await cluster.connect({ token: 'other' }),
+      ];
       const handOvers = other.machine(StrictQueueMachine).watch('handOvers', { argument: { client: '' } });
       let overheard: unknown;
-      void handOvers.next().then(({ value }) => (overheard = value), () => {});
+      void handOvers.next().then(
+        ({ value }) => (overheard = value),
+        () => {},
+      );
       const queue = new Queue(own, 'jobs');
       const taking = queue.take();
       await cluster.advance(100);
@@ -285,7 +291,8 @@ export const clientProbes = {
 
   revivedJob: staged(async ({ cluster, leader }) => {
     const queue = new Queue(cluster.node(leader), 'jobs');
-    const add = (): Promise<number> => cluster.complete(queue.add(1, { deduplicationId: 'same', attemptsMax: 1 }));
+    const add = (): Promise<number> =>
+      cluster.complete(queue.add(1, { deduplicationId: 'same', attemptsMax: 1 }));
     const id = await add();
     await cluster.complete((await cluster.complete(queue.take())).fail());
     await cluster.complete(queue.revive(id));

@@ -50,8 +50,7 @@ class Jobs {
     this.#leases.follow(step);
     if (name === 'add') this.#add(result as number, argument);
     if (name === 'addAll')
-      for (const [at, id] of (result as number[]).entries())
-        this.#add(id, argument.jobs[at] as Argument);
+      for (const [at, id] of (result as number[]).entries()) this.#add(id, argument.jobs[at] as Argument);
     if (name === 'take' && argument.ticket !== undefined)
       this.#visibilities.set(argument.ticket, argument.visibilityMs);
     const finished = this.#answer(step);

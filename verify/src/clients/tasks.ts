@@ -2,7 +2,15 @@
 
 import { CallError } from '@gaios/client';
 import { parseCursor } from '@gaios/machine/caller';
-import { Locks, Queue, ReplicatedMap, StrictLockMachine, StrictMapMachine, StrictQueueMachine, type Caller } from '@gaios/recipes';
+import {
+  Locks,
+  Queue,
+  ReplicatedMap,
+  StrictLockMachine,
+  StrictMapMachine,
+  StrictQueueMachine,
+  type Caller,
+} from '@gaios/recipes';
 import type { SeededRandom } from '@gaios/testkit';
 import { violated } from '@gaios/testkit/internal';
 import { checkAlone, type Trust } from './checkers.ts';

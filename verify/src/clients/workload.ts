@@ -227,7 +227,9 @@ class Workload implements Outsiders {
   check(): void {
     for (const [groupIdx, seen] of this.#groups.entries()) {
       const history = this.#world.watcher.operations.history(groupIdx);
-      const log = checkOwners(logOf(history, groupIdx, (machines, executed) => checkClosed(machines, executed, seen)));
+      const log = checkOwners(
+        logOf(history, groupIdx, (machines, executed) => checkClosed(machines, executed, seen)),
+      );
       for (const check of [checkCommands, checkMap, checkWatchers, checkLocks, checkQueue]) check(log, seen);
       for (const { life } of this.#hosts) checkLiving(seen.lives.get(life), log.machines);
     }
@@ -277,7 +279,11 @@ class Workload implements Outsiders {
     const running = { life, what: `${run.name} #${++this.#last}` };
     const seen = this.#groups[groupIdx] as Seen;
     if (!seen.lives.has(life))
-      seen.lives.set(life, { name: `${host.name} since #${this.#last}`, subject: host.name, tickets: new Set() });
+      seen.lives.set(life, {
+        name: `${host.name} since #${this.#last}`,
+        subject: host.name,
+        tickets: new Set(),
+      });
     const task: Task = {
       client: this.#callerOf(client, life),
       intruder: client,

@@ -273,19 +273,34 @@ export const clientBugs = {
     find: '{ owner: subjectOf(at) }',
     replace: '{}',
   }),
-  'hand-over-to-anybody': bug('recipes', 'a subject can watch the hand-overs of another', probe('foreignWatcher'), {
-    file: recipe('machines/leasing-machine'),
-    find: ': owner === subjectOf(at);',
-    replace: ': true;',
-  }),
-  'idle-worker-skips-priority': bug('recipes', 'a waiting worker gets the first of the jobs that become ready together', recipes, {
-    file: recipe('machines/queue-machine'),
-    find: 'if (this.#hasOldRules) return this.#handOver(',
-    replace: 'if (ready.size === 0) return this.#handOver(',
-  }),
-  'revived-job-without-id': bug('recipes', 'a revived job no longer keeps out its duplicates', probe('revivedJob'), {
-    file: recipe('machines/queue-machine'),
-    find: 'job.deduplicationId !== undefined && !this.#hasOldRules',
-    replace: 'job.deduplicationId !== undefined && this.#hasOldRules',
-  }),
+  'hand-over-to-anybody': bug(
+    'recipes',
+    'a subject can watch the hand-overs of another',
+    probe('foreignWatcher'),
+    {
+      file: recipe('machines/leasing-machine'),
+      find: ': owner === subjectOf(at);',
+      replace: ': true;',
+    },
+  ),
+  'idle-worker-skips-priority': bug(
+    'recipes',
+    'a waiting worker gets the first of the jobs that become ready together',
+    recipes,
+    {
+      file: recipe('machines/queue-machine'),
+      find: 'if (this.#hasOldRules) return this.#handOver(',
+      replace: 'if (ready.size === 0) return this.#handOver(',
+    },
+  ),
+  'revived-job-without-id': bug(
+    'recipes',
+    'a revived job no longer keeps out its duplicates',
+    probe('revivedJob'),
+    {
+      file: recipe('machines/queue-machine'),
+      find: 'job.deduplicationId !== undefined && !this.#hasOldRules',
+      replace: 'job.deduplicationId !== undefined && this.#hasOldRules',
+    },
+  ),
 } as const satisfies Record<string, PlantedBug>;

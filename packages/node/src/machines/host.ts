@@ -41,7 +41,13 @@ interface Task {
   runner: MasterTaskRunner | undefined;
 }
 
-const PERFORM_DEFAULTS = { timeoutMs: 30_000, concurrency: 64, attemptsMax: Infinity, ageMsMax: Infinity, receiver: undefined };
+const PERFORM_DEFAULTS = {
+  timeoutMs: 30_000,
+  concurrency: 64,
+  attemptsMax: Infinity,
+  ageMsMax: Infinity,
+  receiver: undefined,
+};
 
 export class MachineHost {
   /** Serves all groups of the cluster, wherever they run. */
@@ -327,7 +333,10 @@ const registrationOf = (performer: Performer<never>, options: PerformOptions): R
       );
     if (name === 'receiver') {
       if (typeof value === 'function') continue;
-      throw new GaiosError('INVALID_ARGUMENT', 'receiver must be a function that returns a string for a payload');
+      throw new GaiosError(
+        'INVALID_ARGUMENT',
+        'receiver must be a function that returns a string for a payload',
+      );
     }
     const max = name === 'ageMsMax' ? Number.MAX_SAFE_INTEGER : TIMEOUT_MAX_MS;
     if (!Number.isInteger(value) || value < 1 || value > max)

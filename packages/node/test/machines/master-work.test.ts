@@ -82,7 +82,8 @@ test('a new entry passes a pile of entries that hang, which are still tried in o
   await done(list.send(40));
   const [healthy] = await done(list.send(1));
   const tried = [];
-  const performer = (i, { id }) => (id === healthy ? tried.push('healthy') : new Promise(() => tried.push(i)));
+  const performer = (i, { id }) =>
+    id === healthy ? tried.push('healthy') : new Promise(() => tried.push(i));
   leader.perform(MemoryList, 'mail', performer, { timeoutMs: 2_000, concurrency: 4 });
   await cluster.advance(2_500);
   expect(new Set(tried)).toEqual(new Set([0, 1, 2, 3, 'healthy', 39, 38, 4, 5]));
@@ -102,7 +103,9 @@ test('named receivers that hang leave room for the others, within the concurrenc
 
 test('entries are performed even if the function that names their receiver fails', async () => {
   const { cluster, leader, list, done, status, warnings } = await start(MemoryList);
-  expect(() => leader.perform(MemoryList, 'mail', () => {}, { receiver: 'host' })).toThrow('must be a function');
+  expect(() => leader.perform(MemoryList, 'mail', () => {}, { receiver: 'host' })).toThrow(
+    'must be a function',
+  );
   leader.perform(MemoryList, 'mail', () => {}, { receiver: (i) => (i === 0 ? i : i.no.host) });
   await done(list.send(3));
   await cluster.advance(1_000);

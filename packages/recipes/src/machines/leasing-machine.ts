@@ -69,7 +69,14 @@ export abstract class LeasingMachine<
     const { leases, limits } = this.state;
     if (leases.has(lease)) return reject('LEASE_GONE');
     checkLimit(limits, 'leasesMax', leases.size + 1);
-    leases.set(lease, { ttlMs, revision: 0, isOver: false, tickets: new Set(), revoked: new Set(), ...ownedBy(this, at) });
+    leases.set(lease, {
+      ttlMs,
+      revision: 0,
+      isOver: false,
+      tickets: new Set(),
+      revoked: new Set(),
+      ...ownedBy(this, at),
+    });
     this.endLease.after(lease, ttlMs, { lease, ending: 'expired' });
     return { revision: 0 };
   });
@@ -93,8 +100,8 @@ export abstract class LeasingMachine<
   });
 
   closeLease = this.command(object({ lease: id }), ({ lease }, at) => {
- if (mayUse(this.state.leases.get(lease)?.owner, at)) this.#end(lease, 'closed', at);
-});
+    if (mayUse(this.state.leases.get(lease)?.owner, at)) this.#end(lease, 'closed', at);
+  });
 
   endLease = this.timer<{ lease: string; ending: Ending }>(({ lease, ending }, at) =>
     this.#end(lease, ending, at),

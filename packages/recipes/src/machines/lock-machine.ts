@@ -2,7 +2,14 @@
 
 import { reject, type StrictContext } from 'gaios';
 import { LOCK_SM_ID } from '../shared/ids.ts';
-import { addressTo, id, LEASES_DEFAULT, LeasingMachine, ticketFields, toOwnTickets } from './leasing-machine.ts';
+import {
+  addressTo,
+  id,
+  LEASES_DEFAULT,
+  LeasingMachine,
+  ticketFields,
+  toOwnTickets,
+} from './leasing-machine.ts';
 import type { Addressed, Lease } from './leasing-machine.ts';
 import { bytesLimit, changeLimits, countLimit, free, MIB, reserve } from './parts/limits.ts';
 import { append, emptyList, itemsOf, unlink, UNLINKED, type Linked, type List } from './parts/linked-list.ts';
@@ -168,7 +175,14 @@ export class LockMachine extends LeasingMachine<{ event: HandOver }> {
     // With the time in it, a token is also higher than those of a history that a restore has lost.
     const [next, byTime] = [state.lastToken + 1n, BigInt(at.nowMs) * 1000n];
     const token = (state.lastToken = next > byTime ? next : byTime);
-    const claim = { name, token, value: pack(value), life, ...UNLINKED, ...(typeof life === 'number' && ownedBy(this, at)) };
+    const claim = {
+      name,
+      token,
+      value: pack(value),
+      life,
+      ...UNLINKED,
+      ...(typeof life === 'number' && ownedBy(this, at)),
+    };
     reserve(state.usage, { count: 1, bytes: bytesOf(claim) }, state.limits, ['claimsMax', 'bytesMax']);
     const line = state.lines.get(name) ?? emptyList();
     append(state.claims.set(token, claim), line, token);

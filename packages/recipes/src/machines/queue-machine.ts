@@ -105,7 +105,9 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
   });
 
   addAll = this.command(is.AddAll, ({ queue, jobs }, at) => {
-    const ids = jobs.map(({ body, delayMs, ...settings }) => this.#add(queue, pack(body), settings, delayMs, at));
+    const ids = jobs.map(({ body, delayMs, ...settings }) =>
+      this.#add(queue, pack(body), settings, delayMs, at),
+    );
     this.#handOverReady(queue, at);
     return ids;
   });
@@ -337,7 +339,8 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
     for (let count = 0; count < PAGE_MAX; count++) {
       const ticket = this.state.queues.get(queue)?.waiters.first;
       const job = ticket === undefined ? undefined : firstReady(this.state, queue);
-      if (ticket === undefined || job === undefined) return void (count > 0 && this.handOverReady.cancel(queue));
+      if (ticket === undefined || job === undefined)
+        return void (count > 0 && this.handOverReady.cancel(queue));
       delist(this.state, job);
       this.#handOver(job, ticket);
     }
@@ -376,7 +379,13 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
     if (this.#jobOf(ticket)?.status === 'dead') this.ended(ticket, 'left', at);
     const revision = this.attach(ticket, seen, at);
     if (!state.takes.has(ticket)) {
-      state.takes.set(ticket, { jobId: undefined, isOffer: false, ...terms, ...UNLINKED, ...ownedBy(this, at) });
+      state.takes.set(ticket, {
+        jobId: undefined,
+        isOffer: false,
+        ...terms,
+        ...UNLINKED,
+        ...ownedBy(this, at),
+      });
       if (this.#takeNow(terms.queue, ticket) === undefined) {
         checkLimit(state.limits, 'waitersMax', ++state.waiters);
         append(state.takes, queueIn(state, terms.queue).waiters, ticket);
@@ -546,7 +555,8 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
     const schedules = this.state.queues.get(queue)?.schedules;
     const schedule = schedules?.get(name);
     if (schedule === undefined) return false;
-    if ((schedule.nextMs ?? Infinity) <= at.nowMs && !this.#hasOldRules) this.#addScheduled(queue, schedule, at);
+    if ((schedule.nextMs ?? Infinity) <= at.nowMs && !this.#hasOldRules)
+      this.#addScheduled(queue, schedule, at);
     schedules?.delete(name);
     this.addScheduled.cancel(JSON.stringify([queue, name]));
     this.#free(queue, bytesOfSchedule(queue, name, schedule));

@@ -12,7 +12,8 @@ export interface Called {
   readonly caller?: unknown;
 }
 
-export const subjectOf = ({ caller }: Called): string => (caller as { readonly subject: string } | undefined)?.subject ?? '';
+export const subjectOf = ({ caller }: Called): string =>
+  (caller as { readonly subject: string } | undefined)?.subject ?? '';
 
 /** To be spread into what a command makes. */
 export const ownedBy = (machine: object, at: Called): Owned =>
