@@ -157,6 +157,7 @@ test('a waiter gets a large job, and the watchers of the queue get none of it', 
     queue: 'q',
     id: 1,
     type: 'taken',
+    owner: '',
     ticket: expect.any(String),
   });
 });

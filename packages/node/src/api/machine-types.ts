@@ -46,7 +46,7 @@ export class GiveUp {
 /** Return or throw this from a performer to end its entry without a result. The outcome is `unknown`, with this reason. */
 export const giveUp = (reason: string): GiveUp => new GiveUp(reason);
 
-export interface PerformOptions<Payload = never> {
+export interface PerformOptions<Payload = unknown> {
   /** How long one attempt may take, ms. Default 30,000. */
   readonly timeoutMs?: number | undefined;
   /** The most attempts at a time, in each group. Default 64. */
@@ -63,7 +63,7 @@ export interface PerformOptions<Payload = never> {
 }
 
 /** The parameters of `node.perform`. */
-export type PerformerExport = readonly [MachineClass, string, Performer<never>, PerformOptions];
+export type PerformerExport = readonly [MachineClass, string, Performer<never>, PerformOptions<never>];
 
 /** Makes an element of `performers`, which the module of `gaios serve` may export. It takes what `node.perform` takes. */
 export const performer = <M extends AnyMachine, Name extends keyof EffectsOf<M> & string>(

@@ -145,7 +145,7 @@ export class MachineHost {
     machineClass: unknown,
     name: string,
     performer: Performer<never>,
-    options: PerformOptions,
+    options: PerformOptions<never>,
   ): () => void {
     const smId = smIdOf(machineClass);
     if (typeof name !== 'string')
@@ -321,7 +321,7 @@ const review = ({ machine, workers }: Running): void => {
 };
 
 /** @throws GaiosError INVALID_ARGUMENT */
-const registrationOf = (performer: Performer<never>, options: PerformOptions): Registration => {
+const registrationOf = (performer: Performer<never>, options: PerformOptions<never>): Registration => {
   if (typeof performer !== 'function')
     throw new GaiosError('INVALID_ARGUMENT', 'the performer must be a function');
   const given = Object.entries(options ?? {}).filter(([, value]) => value !== undefined);

@@ -91,7 +91,7 @@ test('a new entry passes a pile of entries that hang, which are still tried in o
 
 test('named receivers that hang leave room for the others, within the concurrency', async () => {
   const { cluster, leader, list, done, status } = await start(MemoryList);
-  const hanging = [];
+  const hanging: string[] = [];
   // The entries of the healthy receiver are neither the first nor the last.
   const receiver = (i) => (i < 30 ? 'a' : i < 60 ? 'healthy' : 'b');
   const performer = (i) => receiver(i) === 'healthy' || new Promise(() => hanging.push(receiver(i)));

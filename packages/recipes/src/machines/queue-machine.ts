@@ -139,7 +139,6 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
    */
   take = this.command(is.Take, ({ queue, visibilityMs, ticket, seen = 0, previous }, at) => {
     if (previous !== undefined) this.#settle(previous, at);
-    if (ticket !== undefined && !mayUse(this.ownerOfTicket(ticket), at)) return reject('LEASE_GONE');
     if (ticket !== undefined) return this.#takeOrWait(ticket, seen, { queue, visibilityMs }, at);
     const job = this.#takeNow(queue, undefined);
     if (job !== undefined) this.#hideFor(job, visibilityMs as number);
@@ -376,6 +375,8 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
     at: StrictContext & Called,
   ): Taken {
     const { state } = this;
+    // oxlint-disable-next-line typescript/only-throw-error -- a strict handler may throw its rejection
+    if (!mayUse(this.ownerOfTicket(ticket), at)) throw reject('LEASE_GONE');
     if (this.#jobOf(ticket)?.status === 'dead') this.ended(ticket, 'left', at);
     const revision = this.attach(ticket, seen, at);
     if (!state.takes.has(ticket)) {
