@@ -9,6 +9,7 @@
 import { types } from 'node:util';
 
 const CAUSES_MAX = 8;
+const MESSAGES = ['Maximum call stack size exceeded', 'Array buffer allocation failed', 'Failed to allocate memory'];
 const CONSTRUCTORS = ['Error', 'RangeError', 'SyntaxError'] as const;
 
 /**
@@ -33,15 +34,10 @@ const looksLikeEngine = (error: NodeJS.ErrnoException): boolean => {
   const { name } = (Object.getPrototypeOf(error) as object | null)?.constructor ?? {};
   const { message, code } = error;
   if (typeof message !== 'string') return false;
-  if (name === 'RangeError')
-    return /^(Maximum call stack size exceeded|Array buffer allocation failed)$/.test(message);
   if (name === 'SyntaxError')
     return message.startsWith('Invalid regular expression: /') && message.endsWith(': Stack overflow');
-  return (
-    name === 'Error' &&
-    code === 'ERR_MEMORY_ALLOCATION_FAILED' &&
-    /^(Failed to allocate memory|Array buffer allocation failed)$/.test(message)
-  );
+  const isOfNode = code === 'ERR_MEMORY_ALLOCATION_FAILED';
+  return (name === 'RangeError' || (name === 'Error' && isOfNode)) && MESSAGES.includes(message);
 };
 
 /** Runs `body`, and adds to `made` each error that it constructs. */

@@ -45,7 +45,13 @@ const quoting = {
 
 let runs = 0;
 
+/** As Node.js makes it, with a constructor that it has kept from its start. */
+const failingBuffer = (Kept) => () =>
+  fail(Object.assign(new Kept('Failed to allocate memory'), { code: 'ERR_MEMORY_ALLOCATION_FAILED' }));
+
 const real = {
+  'the RangeError of a Buffer': failingBuffer(RangeError),
+  'the Error of a Buffer': failingBuffer(Error),
   recursion: recurse,
   'too many arguments': () => Math.max(...Array.from({ length: 1e6 }, () => 0)),
   'an allocation': () => new ArrayBuffer(2 ** 52),
