@@ -9,7 +9,11 @@
 import { types } from 'node:util';
 
 const CAUSES_MAX = 8;
-const MESSAGES = ['Maximum call stack size exceeded', 'Array buffer allocation failed', 'Failed to allocate memory'];
+const MESSAGES = [
+  'Maximum call stack size exceeded',
+  'Array buffer allocation failed',
+  'Failed to allocate memory',
+];
 const CONSTRUCTORS = ['Error', 'RangeError', 'SyntaxError'] as const;
 
 /**

@@ -38,3 +38,12 @@ test('a fixed date is no mistake, nor is a constructor that needs arguments', as
     expect(await done(shop.sell())).toBe(1);
   }
 });
+
+test('in production, the replicas are found to differ, and the message names the initial state', async () => {
+  const run = await start(shopWith(randomUUID), { node: { development: false } });
+  await run.done(run.list.sell());
+  await run.cluster.advance(10_000);
+  expect(run.leader.status().groups[0].forks[0].text).toMatch(
+    /no state has a majority.*chance in the initial state/,
+  );
+});

@@ -72,18 +72,21 @@ const LIKELY_CAUSES =
   'Likely causes: a changed helper function, constant or library; another version of Node.js; ' +
   'or the clock or chance in the initial state or in a handler (docs/forks.md)';
 
-const adviceOf = ({ cause, reaction, source }: Fork, nodeId: number, groupIdx: number): string => {
+const adviceOf = ({ cause, reaction, source, name }: Fork, nodeId: number, groupIdx: number): string => {
   const resolve = (keep = 'NODE'): string => `\`gaios fork resolve --group ${groupIdx} --keep ${keep}\``;
   if (reaction === 'reloads') return "It will serve again once it has loaded the other nodes' state";
-  if (cause === 'split') return `Choose the node whose state is right, and run ${resolve()}`;
+  // Only the classes of users have a name.
+  const causes = name === '' ? '' : `${LIKELY_CAUSES}. `;
+  if (cause === 'split') return `${causes}Choose the node whose state is right, and run ${resolve()}`;
   if (source === 'earlier')
     return (
       `To keep their change, restart node ${nodeId} with their code. ` +
       `To undo it, restart them with the code of node ${nodeId}, and run ${resolve(`${nodeId} --overrule-majority`)}`
     );
-  if (cause === 'minority') return `Remove the cause, and run ${resolve()} with a node of the majority`;
+  if (cause === 'minority')
+    return `${causes}Remove the cause, and run ${resolve()} with a node of the majority`;
   const override = `To override this, give all nodes the state of one node: ${resolve()}`;
   if (source === 'same' || cause === 'repeated')
-    return `${LIKELY_CAUSES}. Remove the cause, and restart the node. ${override}`;
+    return `${causes}Remove the cause, and restart the node. ${override}`;
   return `Restart it with the previous code, and put the change into a new version of the class. ${override}`;
 };
