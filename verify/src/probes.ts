@@ -6,12 +6,14 @@ import { nodeProbes } from './machines/node-probes.ts';
 import { replicaProbes } from './machines/replica-probes.ts';
 import { strictNodeProbes } from './strict/node-probes.ts';
 import { strictReplicaProbes } from './strict/replica-probes.ts';
+import { sqliteProbes } from './strict/sqlite-probes.ts';
 
 export const probes = {
   ...replicaProbes,
   ...nodeProbes,
   ...strictReplicaProbes,
   ...strictNodeProbes,
+  ...sqliteProbes,
   ...forkProbes,
   ...clientProbes,
 } as const;

@@ -18,7 +18,7 @@ import { checkOwner, createOwnTable, isFresh, migrate, PositionRow } from './sch
 import { openUnlessDamaged } from './damage.ts';
 import { PAGE_BYTES } from './settings.ts';
 import { hasStrictTables } from './sqlite-store.ts';
-import { OpenDatabase, ReadOnlyDatabase, Statements } from './statements.ts';
+import { OpenDatabase, Statements } from './statements.ts';
 
 export interface Connection {
   readonly raw: Database.Database;
@@ -84,7 +84,7 @@ const setUp = (
   const writes = new OpenDatabase(raw, statements, rules);
   const isStrict = rules.ownsPrefix && hasStrictTables(writes);
   if (migrations !== undefined && !isStrict) migrate(raw, writes, migrations, facts);
-  return { raw, writes, reads: new ReadOnlyDatabase(statements), position: new PositionRow(raw) };
+  return { raw, writes, reads: writes.reads, position: new PositionRow(raw) };
 };
 
 const set = (raw: Database.Database, name: string, value: number | string): void => {

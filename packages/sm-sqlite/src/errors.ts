@@ -1,5 +1,6 @@
 /** Converts errors of SQLite, the file system and the user's code to `GaiosError`. */
 
+import { types } from 'node:util';
 import { GaiosError, InvariantViolation, type ErrorCode } from '@gaios/sm-base';
 
 export type Facts = Readonly<Record<string, unknown>>;
@@ -14,6 +15,8 @@ export const messageOf = (error: unknown): string => (error instanceof Error ? e
 
 /** The code for an error of the disk or the database file; undefined for other errors. */
 const storageCodeOf = (code: string): ErrorCode | undefined => {
+  // A full-text index that does not match its table, or an R-tree that is changed while it is read. The SQL causes these.
+  if (/^SQLITE_(CORRUPT|LOCKED)_VTAB$/.test(code)) return undefined;
   if (/^(SQLITE_FULL|ENOSPC|EDQUOT)$/.test(code)) return 'STORAGE_FULL';
   if (/^SQLITE_(BUSY|LOCKED)/.test(code)) return 'STORAGE_LOCKED';
   // SQLite also reports this if it could not read the file, so the database may be intact (damage.ts).
@@ -23,8 +26,27 @@ const storageCodeOf = (code: string): ErrorCode | undefined => {
   return undefined;
 };
 
-/** Whether the disk or the database file caused the error, and not the SQL. */
-export const isOfStorage = (error: unknown): boolean => storageCodeOf(codeOf(error)) !== undefined;
+/** Whether the disk, the database file or the memory caused the error of a statement, and not the SQL. */
+export const isOfStorage = (error: unknown): boolean => {
+  const code = codeOf(error);
+  return code.startsWith('SQLITE_') && storageCodeOf(code) !== undefined;
+};
+
+/**
+ * For what better-sqlite3 throws. Its `SqliteError` only imitates an `Error`, so Node.js and Gaios would not show its
+ * stack. The copy has the same class. And if it lacks the memory to bind a value, it gives no code but this message.
+ */
+export const toNativeError = (error: unknown): unknown => {
+  const code = codeOf(error);
+  if (types.isNativeError(error))
+    return code === 'unknown' && error.message === 'Out of memory'
+      ? Object.assign(error, { code: 'SQLITE_NOMEM' })
+      : error;
+  if (!code.startsWith('SQLITE_')) return error;
+  const { message, stack } = error as Error;
+  const native = Object.assign(new Error(message), { code, stack });
+  return Object.setPrototypeOf(native, Object.getPrototypeOf(error) as object);
+};
 
 /** Converts an error. The code is `otherwise` unless the disk or the database file caused the error. */
 export const toGaiosError = (error: unknown, otherwise: ErrorCode, facts: Facts): Error => {

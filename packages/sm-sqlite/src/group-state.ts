@@ -25,6 +25,7 @@ import { prepareIncoming, type Received } from './checkpoints/installing.ts';
 import type { MachineDatabase, ReadDatabase } from './machine-database.ts';
 import { PinnedFile, type Pin } from './checkpoints/pinned-file.ts';
 import type { Position } from './schema.ts';
+import type { StrictBatches } from './strict-batches.ts';
 
 export class GroupState {
   readonly #options: ConnectionOptions;
@@ -92,15 +93,23 @@ export class GroupState {
     return results;
   }
 
-  /** Runs `body` as an operation, and rolls it back. */
+  get batches(): StrictBatches {
+    return this.#connection.writes.batches;
+  }
+
+  /** Runs a migration as an operation, and rolls it back. */
   rehearse(body: (database: MachineDatabase) => void): void {
     const { raw, writes } = this.#connection;
-    raw.exec('BEGIN IMMEDIATE');
-    try {
-      writes.step(body);
-    } finally {
-      if (raw.inTransaction) raw.exec('ROLLBACK');
-    }
+    writes.migrating(() => {
+      raw.exec('BEGIN IMMEDIATE');
+      try {
+        // Only after a change of the schema does a rollback drop the statistics that ANALYZE has loaded.
+        raw.exec('CREATE TEMP TABLE gaios_trial (id); DROP TABLE temp.gaios_trial');
+        writes.step(body);
+      } finally {
+        if (raw.inTransaction) raw.exec('ROLLBACK');
+      }
+    });
   }
 
   read<T>(body: (database: ReadDatabase) => T): T {

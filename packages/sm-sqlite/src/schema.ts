@@ -4,11 +4,13 @@
  */
 
 import type Database from 'better-sqlite3';
+import { REVISION } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 
 import type { Owner } from './connection-options.ts';
 import { toGaiosError, type Facts } from './errors.ts';
 import type { Migration } from './machine-database.ts';
+import { MigrationSteps } from './migration-steps.ts';
 import type { OpenDatabase } from './statements.ts';
 
 /** "GaSM" */
@@ -87,7 +89,7 @@ const foreign = (detail: string, facts: Facts): GaiosError =>
   new GaiosError('MACHINE_DATABASE_FOREIGN', detail, { facts });
 
 /**
- * Executes all missing steps of the schema in one transaction.
+ * Executes all missing steps of the schema in one transaction. Only `gaios dev` runs those of a strict class in this way.
  * @throws GaiosError `MACHINE_DATABASE_NEWER`, `MACHINE_SCHEMA_FAILED`, `STORAGE_FULL`
  */
 export const migrate = (
@@ -95,6 +97,7 @@ export const migrate = (
   writes: OpenDatabase,
   migrations: readonly Migration[],
   facts: Facts,
+  isStrict = false,
 ): void => {
   const version = Number(raw.pragma('user_version', { simple: true }));
   const known = migrations.length;
@@ -104,20 +107,22 @@ export const migrate = (
     throw new GaiosError('MACHINE_DATABASE_NEWER', detail, { facts: newer });
   }
   if (version === known) return;
-  raw.transaction(() => {
+  const transaction = raw.transaction(() => {
+    const isNew = version === 0 && new PositionRow(raw).read().instanceId === 0;
+    const rules = { revision: isStrict ? REVISION : 1, isNew, isChosen: false };
+    const steps = new MigrationSteps(rules);
     for (const [index, migration] of migrations.entries()) {
       if (index < version) continue;
       try {
-        writes.step(
-          (database) => (typeof migration === 'string' ? database.exec(migration) : migration(database)),
-          'migration',
-        );
+        writes.step((database) => steps.run(database, migration, isStrict), 'migration');
+        if (isStrict && index === known - 1) steps.checkKeys(writes);
       } catch (error) {
         throw toGaiosError(error, 'MACHINE_SCHEMA_FAILED', { ...facts, step: index + 1 });
       }
     }
     raw.pragma(`user_version = ${known}`);
-  })();
+  });
+  writes.migrating(transaction);
 };
 
 /** Reads and writes the position, within the current transaction. */

@@ -19,10 +19,12 @@ import { GroupState } from './group-state.ts';
 import type { MachineDatabase, Migration, ReadDatabase } from './machine-database.ts';
 import { findSqlite } from './checkpoints/quick-check.ts';
 import { toSettings, type Settings, type SqliteMachineOptions } from './settings.ts';
+import type { StrictBatches } from './strict-batches.ts';
 
 // Symbols, since a name could be that of a field in a user's subclass.
 export const MIGRATIONS_AT_OPEN: unique symbol = Symbol('migrations at open');
 export const CONNECTION_OPTIONS: unique symbol = Symbol('connection options');
+export const BATCHES: unique symbol = Symbol('batches');
 export const REHEARSE: unique symbol = Symbol('rehearse');
 
 /**
@@ -176,6 +178,11 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
     return { settings: this.#settings, owner, migrations: this[MIGRATIONS_AT_OPEN](), rules };
   }
 
+  /** For `StrictSqliteMachine`. It is private to keep its type out of the declarations. */
+  private [BATCHES](groupIdx: number): StrictBatches {
+    return this.#group(groupIdx).batches;
+  }
+
   /** @internal Runs `body` in a transaction, which it then rolls back. */
   [REHEARSE](groupIdx: number, body: (database: MachineDatabase) => void): void {
     this.#group(groupIdx).rehearse(body);
@@ -187,6 +194,8 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
     try {
       const result = this.apply(database, value, context);
       if (!isThenable(result)) return result;
+      // Its next write is refused, which must not end the process.
+      Promise.resolve(result).catch(() => {});
       throw new GaiosError('INVALID_ARGUMENT', 'apply must be synchronous, but returned a promise');
     } catch (error) {
       throw toGaiosError(error, 'MACHINE_APPLY_FAILED', facts);

@@ -6,8 +6,9 @@
 import type Database from 'better-sqlite3';
 import { GaiosError } from '@gaios/sm-base';
 
+import { violationDetector } from './deferred-keys.ts';
 import { forgetter } from './determinism.ts';
-import { codeOf, isOfStorage, messageOf } from './errors.ts';
+import { codeOf, isOfStorage, messageOf, toNativeError } from './errors.ts';
 import type {
   MachineDatabase,
   ReadDatabase,
@@ -16,12 +17,20 @@ import type {
   SqlParameters,
   SqlValue,
 } from './machine-database.ts';
+import { hasIntegerBinding, withIntegers } from './parameters.ts';
 import { ROLLS_BACK, type SqlRules } from './sql/rules.ts';
 import { summarize, type Summary } from './sql/summary.ts';
 import { refused, UserDatabase, type OwnDatabase } from './sql/user-database.ts';
+import { StrictBatches } from './strict-batches.ts';
 
 /** Longer SQL is a script, which is rarely repeated. Its summary is not cached. */
 const SUMMARIZED_LENGTH_MAX = 16 * 1024;
+
+/** What the PRAGMAs of a migration can change. A rollback does not undo them. */
+const SET_BY_MIGRATIONS = ['foreign_keys', 'legacy_alter_table', 'cache_size', 'busy_timeout'];
+
+/** The highest `max_page_count`. */
+const PAGES_MAX = 2 ** 32 - 2;
 
 export class Statements {
   readonly #database: Database.Database;
@@ -63,14 +72,37 @@ export class OpenDatabase implements OwnDatabase {
   readonly #database: Database.Database;
   readonly #statements: Statements;
   readonly forget: () => void;
+  readonly hasDeferredViolations: () => boolean;
+  readonly reads: ReadDatabase;
+  readonly batches: StrictBatches = new StrictBatches(this);
+  bindsIntegers = false;
   readonly #user: UserDatabase;
+  readonly #ownsPrefix: boolean;
   #fault: { readonly error: unknown } | undefined;
+  #isInStep = false;
+  #keys: 'on' | 'to turn off' | 'off' = 'on';
+  /** Set during a dry run. Throwing it rolls the transaction back. */
+  #endOfDryRun: Error | undefined;
 
   constructor(database: Database.Database, statements: Statements, rules: SqlRules) {
     this.#database = database;
     this.#statements = statements;
     this.#user = new UserDatabase(this, rules);
+    this.#ownsPrefix = rules.ownsPrefix;
     this.forget = forgetter(database);
+    // In a machine on bytes, the name of the detector's table may be the user's.
+    const detect = rules.ownsPrefix ? violationDetector(database) : (): boolean => false;
+    this.hasDeferredViolations = () => this.#do(detect);
+    this.reads = new ReadOnlyDatabase(statements, (parameters) => this.bound(parameters));
+    this.#readBinding();
+  }
+
+  get fault(): { readonly error: unknown } | undefined {
+    return this.#fault;
+  }
+
+  get enforcesKeys(): boolean {
+    return this.#keys !== 'off';
   }
 
   /**
@@ -81,14 +113,66 @@ export class OpenDatabase implements OwnDatabase {
    * the replicas would get different results, and later statements would be committed separately.
    */
   step<T>(body: (database: MachineDatabase) => T, kind: 'operation' | 'migration' = 'operation'): T {
-    this.#fault = undefined;
     this.forget();
     UserDatabase.begin(this.#user, kind);
-    const result = body(this.#user);
-    this.#check();
-    if (!this.#database.inTransaction)
-      throw new GaiosError('INVALID_ARGUMENT', 'the code of the state machine has ended the transaction');
-    return result;
+    this.#isInStep = true;
+    try {
+      const result = body(this.#user);
+      this.#check();
+      if (!this.#database.inTransaction)
+        throw new GaiosError('INVALID_ARGUMENT', 'the code of the state machine has ended the transaction');
+      if (this.#endOfDryRun !== undefined) throw this.#endOfDryRun;
+      return result;
+    } finally {
+      this.#fault = undefined;
+      this.#isInStep = false;
+      UserDatabase.end(this.#user);
+    }
+  }
+
+  migrating<T>(transaction: () => T): T {
+    try {
+      return this.#restoring(SET_BY_MIGRATIONS, transaction);
+    } catch (error) {
+      if (this.#keys === 'on') throw error;
+      return this.#restoring(SET_BY_MIGRATIONS, () => {
+        this.#database.pragma('foreign_keys = 0');
+        this.#keys = 'off';
+        return transaction();
+      });
+    } finally {
+      this.#keys = 'on';
+      this.#readBinding();
+    }
+  }
+
+  requireKeysOff(): void {
+    if (this.#keys === 'off') return;
+    this.#keys = 'to turn off';
+    this.abort(new GaiosError('INVALID_ARGUMENT', 'foreign keys cannot be turned off within a transaction'));
+  }
+
+  dryRun(transaction: () => unknown): void {
+    const end = (this.#endOfDryRun = new GaiosError('INVALID_ARGUMENT', 'the dry run has ended'));
+    try {
+      this.#restoring(['max_page_count'], () => {
+        this.#database.exec(`PRAGMA cache_spill = off; PRAGMA max_page_count = ${PAGES_MAX}`);
+        transaction();
+      });
+    } catch (error) {
+      if (error !== end) throw error;
+    } finally {
+      this.#endOfDryRun = undefined;
+      this.#database.exec('PRAGMA cache_spill = on');
+    }
+  }
+
+  hasAutoincrement(): boolean {
+    return this.value("SELECT 1 FROM sqlite_schema WHERE name = 'sqlite_sequence'") !== undefined;
+  }
+
+  bound(parameters: SqlParameters): SqlParameters {
+    return this.bindsIntegers ? withIntegers(parameters) : parameters;
   }
 
   get(sql: string, ...parameters: SqlParameters): Row | undefined {
@@ -120,6 +204,21 @@ export class OpenDatabase implements OwnDatabase {
     throw error;
   }
 
+  #readBinding(): void {
+    this.bindsIntegers = this.#ownsPrefix && hasIntegerBinding(this);
+  }
+
+  #restoring<T>(pragmas: readonly string[], body: () => T): T {
+    const settings = pragmas.map(
+      (name) => `PRAGMA ${name} = ${String(this.#database.pragma(name, { simple: true }))}`,
+    );
+    try {
+      return body();
+    } finally {
+      this.#database.exec(settings.join(';'));
+    }
+  }
+
   #check(): void {
     if (this.#fault !== undefined) throw this.#fault.error;
   }
@@ -128,7 +227,9 @@ export class OpenDatabase implements OwnDatabase {
     this.#check();
     try {
       return statement();
-    } catch (error) {
+    } catch (thrown) {
+      const error = toNativeError(thrown);
+      if (!this.#isInStep) throw error;
       if (isOfStorage(error)) this.abort(error);
       if (!this.#database.inTransaction) this.abort(withAdvice(error));
       throw error;
@@ -144,23 +245,33 @@ const withAdvice = (cause: unknown): unknown => {
 };
 
 /** Only reads. */
-export class ReadOnlyDatabase implements ReadDatabase {
+class ReadOnlyDatabase implements ReadDatabase {
   readonly #statements: Statements;
+  readonly #bound: OwnDatabase['bound'];
 
-  constructor(statements: Statements) {
+  constructor(statements: Statements, bound: OwnDatabase['bound']) {
     this.#statements = statements;
+    this.#bound = bound;
   }
 
   get(sql: string, ...parameters: SqlParameters): Row | undefined {
-    return this.#reading(sql).get(...parameters) as Row | undefined;
+    return this.#do(() => this.#reading(sql).get(...this.#bound(parameters)) as Row | undefined);
   }
 
   all(sql: string, ...parameters: SqlParameters): Row[] {
-    return this.#reading(sql).all(...parameters) as Row[];
+    return this.#do(() => this.#reading(sql).all(...this.#bound(parameters)) as Row[]);
   }
 
   value(sql: string, ...parameters: SqlParameters): SqlValue | undefined {
-    return firstColumn(this.#reading(sql), parameters);
+    return this.#do(() => firstColumn(this.#reading(sql), this.#bound(parameters)));
+  }
+
+  #do<T>(statement: () => T): T {
+    try {
+      return statement();
+    } catch (error) {
+      throw toNativeError(error);
+    }
   }
 
   #reading(sql: string): Database.Statement {

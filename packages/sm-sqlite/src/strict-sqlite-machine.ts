@@ -16,11 +16,13 @@ import type {
   ViewContext,
 } from '@gaios/machine/caller';
 import type { MachineTypes, StrictContext, StrictTimer, TimerHandler } from '@gaios/machine/caller';
+import type { ExecuteContext } from '@gaios/sm-base';
 
 import type { Migration, StrictDatabase } from './machine-database.ts';
 import type { SqliteMachineOptions } from './settings.ts';
 import { LENT, SqliteMachine } from './sqlite-machine.ts';
-import { MIGRATIONS_AT_OPEN } from './sqlite-state-machine.ts';
+import { BATCHES, MIGRATIONS_AT_OPEN } from './sqlite-state-machine.ts';
+import type { BatchParts } from './strict-batches.ts';
 import { StrictTables, type Lent } from './strict-tables.ts';
 
 /**
@@ -136,6 +138,25 @@ export abstract class StrictSqliteMachine<Types extends MachineTypes = MachineTy
       },
     });
     return new StrictRules(definition, tables);
+  }
+
+  override executeBatch(values: readonly Uint8Array[], contexts: readonly ExecuteContext[]): unknown[] {
+    const [first] = contexts;
+    if (first === undefined) return [];
+    const replica = this[REPLICA]();
+    const parts: BatchParts = {
+      execute: (...part) => super.executeBatch(...part),
+      unreported: (body) => {
+        const { observer } = replica;
+        replica.observer = { ...observer, isChecking: false, failed: () => {} };
+        try {
+          body();
+        } finally {
+          replica.observer = observer;
+        }
+      },
+    };
+    return this[BATCHES](first.groupIdx).execute(parts, values, contexts);
   }
 
   /** Those of a strict version run at its entry of the log. */

@@ -4,9 +4,12 @@ import { createHash } from 'node:crypto';
 import { fingerprintOf, replicaOf, STRICT, type Transaction, type UserState } from '@gaios/machine';
 import { GaiosError } from '@gaios/sm-base';
 
-import { messageOf, toGaiosError } from './errors.ts';
+import { isOfStorage, messageOf, toGaiosError } from './errors.ts';
+import { brokenKey, tableWithBrokenKey } from './foreign-keys.ts';
 import type { MachineDatabase, Migration } from './machine-database.ts';
-import { UserDatabase } from './sql/user-database.ts';
+import { MigrationSteps } from './migration-steps.ts';
+import { recordIntegerBinding } from './parameters.ts';
+import { UserDatabase, type OwnDatabase } from './sql/user-database.ts';
 import { createStrictTables } from './sqlite-store.ts';
 
 /** What the object that a node runs, which alone opens the database, shares with its previous versions. */
@@ -55,22 +58,30 @@ export class StrictTables implements UserState {
     );
   }
 
-  begin(isTrial: boolean): Transaction {
+  begin(isTrial: boolean, revision: number): Transaction {
     const { lent } = this.#parts;
     const user = lent.database as MachineDatabase;
     const own = UserDatabase.unrestricted(user);
     const calls: unknown[] = [];
     own.run('SAVEPOINT gaios_handler');
-    UserDatabase.beginPart(user, 'operation', true);
+    const watch = own.batches.watch(isTrial);
+    UserDatabase.beginPart(user, 'operation', true, watch.beforeStatement);
     if (isTrial) lent.database = recording(user, calls);
     // After an error of the disk, each further statement throws that error. So these do, even if the handler caught it.
     return {
       commit: () => {
+        UserDatabase.end(user);
+        watch.beforeCommit();
+        if (revision === 1) scanDeferredKeys(own);
         checkDeferredKeys(own);
+        // A new savepoint makes a full-text index write its changes. If that fails, it has to fail this handler.
+        own.run('SAVEPOINT gaios_flush');
         own.run('RELEASE gaios_handler');
       },
       rollback: () => {
         lent.database = user;
+        UserDatabase.end(user);
+        watch.beforeRollback();
         own.run('ROLLBACK TO gaios_handler');
         own.run('RELEASE gaios_handler');
       },
@@ -78,37 +89,47 @@ export class StrictTables implements UserState {
     };
   }
 
-  migrate(): void {
-    this.#migrate(this.#parts.lent.database as MachineDatabase);
+  migrate(previous: object | undefined, revision: number): void {
+    this.#migrate(this.#parts.lent.database as MachineDatabase, previous, { revision, isChosen: true });
   }
 
-  rehearse(groupIdx: number): void {
-    this.#parts.lent.rehearse(groupIdx, (database) => this.#migrate(database));
+  rehearse(groupIdx: number, previous: object | undefined, revision: number): void {
+    this.#parts.lent.rehearse(groupIdx, (user) =>
+      this.#migrate(user, previous, { revision, isChosen: false }),
+    );
   }
 
-  #migrate(user: MachineDatabase): void {
-    const { migrations } = this.#parts;
+  #migrate(
+    user: MachineDatabase,
+    previous: object | undefined,
+    rules: { readonly revision: number; readonly isChosen: boolean },
+  ): void {
+    const { migrations, lent } = this.#parts;
     const own = UserDatabase.unrestricted(user);
     const done = Number(own.value('SELECT user_version FROM pragma_user_version'));
+    const steps = new MigrationSteps({ isNew: previous === undefined, ...rules });
+    const beginsWithIntegers = previous === undefined && done === 0 && rules.revision > 1;
+    if (done === 0 && previous === undefined) own.bindsIntegers = beginsWithIntegers;
     for (const [index, migration] of migrations.entries()) {
       if (index < done) continue;
       try {
-        UserDatabase.beginPart(user, 'migration', index >= this.#parts.lent.plainSteps);
-        if (typeof migration === 'string') user.exec(migration);
-        else migration(user);
+        steps.run(user, migration, index >= lent.plainSteps);
+        if (own.fault !== undefined) throw own.fault.error;
       } catch (error) {
-        const known = toGaiosError(error, 'MACHINE_SCHEMA_FAILED', { step: index + 1 });
-        if (known instanceof GaiosError && known.code.startsWith('STORAGE_')) throw known;
+        // Not by what the step throws, which may have any code.
+        const fault = own.fault?.error;
+        if (isOfStorage(fault)) throw toGaiosError(fault, 'MACHINE_SCHEMA_FAILED', { step: index + 1 });
         throw new GaiosError('MACHINE_SCHEMA_FAILED', `step ${index + 1}: ${messageOf(error)}`, {
           cause: error,
         });
+      } finally {
+        UserDatabase.end(user);
       }
     }
-    // A step may have deferred all foreign keys, which would last for the other operations of this transaction.
-    const isDeferred = Number(own.value('SELECT defer_foreign_keys FROM pragma_defer_foreign_keys')) === 1;
-    checkDeferredKeys(own, isDeferred);
-    own.exec(`PRAGMA defer_foreign_keys = 0; PRAGMA user_version = ${migrations.length}`);
+    steps.checkKeys(own);
+    own.exec(`PRAGMA user_version = ${migrations.length}`);
     createStrictTables(own);
+    if (beginsWithIntegers) recordIntegerBinding(own);
   }
 }
 
@@ -120,16 +141,14 @@ const fieldsOf = (migrations: readonly Migration[]): string[] =>
     return `migration ${index + 1} (SQL ${hash.slice(0, 8)})`;
   });
 
-/**
- * SQLite checks a deferred foreign key only when the whole batch commits, which is too late to fail one call. This reads
- * each table that has such a key.
- */
-const checkDeferredKeys = (own: MachineDatabase, areAllDeferred = false): void => {
-  const sql = "SELECT name FROM sqlite_schema WHERE type = 'table' AND sql LIKE ?";
-  for (const { name = '' } of own.all(sql, areAllDeferred ? '%references%' : '%initially%deferred%')) {
-    if (own.get('SELECT 1 FROM pragma_foreign_key_check(?)', name) !== undefined)
-      throw invalid(`FOREIGN KEY constraint failed in the table ${String(name)}`);
-  }
+const checkDeferredKeys = (own: OwnDatabase): void => {
+  if (own.hasDeferredViolations()) throw invalid(brokenKey(tableWithBrokenKey(own, 'deferred')));
+};
+
+/** Revision 1 reads the tables every time, and so also fails a handler for a key that was broken before it. */
+const scanDeferredKeys = (own: OwnDatabase): void => {
+  const table = tableWithBrokenKey(own, 'deferred');
+  if (table !== undefined) throw invalid(brokenKey(table));
 };
 
 const recording = (database: MachineDatabase, calls: unknown[]): MachineDatabase =>

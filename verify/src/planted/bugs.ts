@@ -14,6 +14,7 @@ import { quorumBugs } from './bugs-quorum.ts';
 import { readBugs } from './bugs-reads.ts';
 import { readmissionBugs } from './bugs-readmission.ts';
 import { messageBugs } from './bugs-messages.ts';
+import { sqliteBugs } from './bugs-sqlite.ts';
 import { strictBugs } from './bugs-strict.ts';
 import { timeBugs } from './bugs-time.ts';
 import { core, type PlantedBug } from './bug.ts';
@@ -33,6 +34,7 @@ export const plantedBugs = {
   ...readmissionBugs,
   ...machineBugs,
   ...strictBugs,
+  ...sqliteBugs,
   ...messageBugs,
   ...forkBugs,
   ...clientBugs,

@@ -45,9 +45,9 @@ export const adaptCheckpoint = (
   const target = targetOf(versions, old.header);
   const { migrations } = target.machine as { readonly migrations: readonly Migration[] };
   // A machine that has executed nothing gets its schema as every new one does.
-  const steps = isNew(old.header) ? [] : migrations.map((step) => asStepOf(target.isStrict, step));
+  const steps = isNew(old.header) ? [] : migrations;
   const run = ({ raw, writes }: Connection, count = steps.length): void =>
-    migrate(raw, writes, steps.slice(0, count), { ...given.owner });
+    migrate(raw, writes, steps.slice(0, count), { ...given.owner }, target.isStrict);
   const isRebuilt = using(rebuiltPath, (rebuilt) => {
     run(rebuilt, old.done);
     if (old.done <= steps.length && schemaOf(rebuilt.raw) === old.schema) return false;
@@ -73,14 +73,6 @@ export const adaptCheckpoint = (
 
 const inTransaction = <T>({ raw, writes }: Connection, body: (database: MachineDatabase) => T): T =>
   raw.transaction(() => writes.step(body))();
-
-const asStepOf =
-  (isStrict: boolean, step: Migration): Migration =>
-  (database) => {
-    UserDatabase.beginPart(database, 'migration', isStrict);
-    if (typeof step === 'string') database.exec(step);
-    else step(database);
-  };
 
 const OF_THE_USER = "name NOT GLOB 'sqlite_*' AND name NOT GLOB 'gaios_*'";
 

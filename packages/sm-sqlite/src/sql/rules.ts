@@ -22,7 +22,7 @@ export interface Use extends SqlRules {
 const POSITION_TABLE = 'gaios_machine';
 const BASE_TABLES = new Set([POSITION_TABLE, 'gaios_forget']);
 
-/** These only read, change only the speed, or change nothing within a transaction. `exec` returns no rows. */
+/** These only read, change only the speed, or change nothing within a transaction. migration-steps.ts gives some an effect. */
 const HARMLESS_PRAGMA =
   /^(foreign_key_(check|list)|(integrity|quick)_check|table_(x?info|list)|index_(x?info|list)|busy_timeout|synchronous|cache_size|foreign_keys|page_size|encoding)$/;
 /** These repeat what connection.ts has set. */

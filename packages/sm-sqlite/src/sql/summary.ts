@@ -22,6 +22,8 @@ export interface Summary {
   readonly named: readonly string[];
   /** The tables with `OWN_PREFIX` that it selects from. */
   readonly read: readonly string[];
+  /** The table of a DROP TABLE or a DELETE. */
+  readonly deletesFrom: string | undefined;
   /** It has `OR ROLLBACK`, `ON CONFLICT ROLLBACK` or `RAISE(ROLLBACK, …)`. */
   readonly mayRollBack: boolean;
 }
@@ -42,6 +44,7 @@ const summaryOf = ({ sql, tokens: all }: SqlStatement): Summary => {
     changed: [...tables, ...targetsOf(tokens)].filter(isOwn),
     named: others.filter(isOwn),
     read: sources.filter(isOwn),
+    deletesFrom: headOf(tokens).startsWith('drop table ') ? tables[0] : deletedFrom(tokens),
     mayRollBack: tokens.some((_, index) => isRollbackClause(tokens, index)),
   };
 };
@@ -104,6 +107,11 @@ const targetsOf = (tokens: readonly Token[]): string[] =>
     if (keyword === 'update') return nameAt(tokens, index + (next === 'or' ? 3 : 1));
     return keyword === 'delete' && next === 'from' ? nameAt(tokens, index + 2) : [];
   });
+
+const deletedFrom = (tokens: readonly Token[]): string | undefined => {
+  const at = ['delete', 'with'].includes(keywordAt(tokens, 0)) ? indexOf(tokens, 'delete') : -1;
+  return at < 0 ? undefined : nameAt(tokens, at + 2);
+};
 
 const ENDS_FROM = new Set([
   'select',

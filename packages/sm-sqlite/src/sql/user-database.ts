@@ -2,18 +2,41 @@
 
 import { GaiosError, printable } from '@gaios/sm-base';
 
-import type { MachineDatabase, Row, RunResult, SqlParameters, SqlValue } from '../machine-database.ts';
+import type {
+  MachineDatabase,
+  ReadDatabase,
+  Row,
+  RunResult,
+  SqlParameters,
+  SqlValue,
+} from '../machine-database.ts';
+import type { BatchDatabase, StrictBatches } from '../strict-batches.ts';
 import { objectionTo, type SqlRules } from './rules.ts';
 import type { Summary } from './summary.ts';
 
 /** The database as Gaios's own code uses it. It executes any SQL. */
-export interface OwnDatabase extends MachineDatabase {
+export interface OwnDatabase extends MachineDatabase, BatchDatabase {
   summarize(sql: string): readonly Summary[];
   /** Fails the operation or migration with this error, even if the user's code catches it. */
   abort(error: unknown): never;
   /** Resets `changes()` and the last rowid. */
   forget(): void;
+  /** The same connection, for use outside a transaction. */
+  readonly reads: ReadDatabase;
+  /** Whether users' whole numbers are bound as INTEGER (parameters.ts). */
+  bindsIntegers: boolean;
+  /** Users' parameters as they are to be bound. */
+  bound(parameters: SqlParameters): SqlParameters;
+  /** Whether a deferred foreign key would fail the commit. It reads none of the user's tables. */
+  hasDeferredViolations(): boolean;
+  readonly batches: StrictBatches;
+  /** Only within `migrating`. */
+  requireKeysOff(): void;
+  readonly enforcesKeys: boolean;
 }
+
+/** Called before each statement that the rules allow. It may throw. */
+export type StatementListener = (summary: Summary) => void;
 
 /** Called when the user sets a savepoint. What it returns is called after each rollback to that savepoint. */
 export type SavepointListener = () => () => void;
@@ -29,6 +52,9 @@ const CONTROL = /^\s*(?:BEGIN|COMMIT|END|ROLLBACK|SAVEPOINT|RELEASE|ATTACH|DETAC
 export class UserDatabase implements MachineDatabase {
   readonly #own: OwnDatabase;
   readonly #rules: SqlRules;
+  /** Code may keep this object, for example across an `await`. It can write only while this is set. */
+  #isInTransaction = false;
+  #before: StatementListener | undefined;
   #isMigration = false;
   #isStrict = false;
   #savepoints: Savepoint[] = [];
@@ -40,8 +66,8 @@ export class UserDatabase implements MachineDatabase {
   }
 
   /** The same database without the checks, for Gaios's own SQL. Its savepoints need names that begin with `gaios_`. */
-  static unrestricted(database: MachineDatabase): MachineDatabase {
-    return #own in database ? database.#own : database;
+  static unrestricted(database: MachineDatabase): OwnDatabase {
+    return (#own in database ? database.#own : database) as OwnDatabase;
   }
 
   /** Lets state outside the database follow the user's rollbacks, until the operation ends. */
@@ -54,6 +80,8 @@ export class UserDatabase implements MachineDatabase {
    * has batched them, so these are out of reach.
    */
   static begin(database: UserDatabase, kind: 'operation' | 'migration'): void {
+    database.#isInTransaction = true;
+    database.#before = undefined;
     database.#isMigration = kind === 'migration';
     database.#isStrict = false;
     database.#savepoints = [];
@@ -61,37 +89,54 @@ export class UserDatabase implements MachineDatabase {
   }
 
   /** Begins a handler or a migration of a strict class. One operation may have several. */
-  static beginPart(database: MachineDatabase, kind: 'operation' | 'migration', isStrict: boolean): void {
+  static beginPart(
+    database: MachineDatabase,
+    kind: 'operation' | 'migration',
+    isStrict: boolean,
+    before?: StatementListener,
+  ): void {
     if (!(#own in database)) return;
     UserDatabase.begin(database, kind);
     database.#isStrict = isStrict;
+    database.#before = before;
     database.#own.forget();
   }
 
+  /** Ends an operation, a handler or a migration. */
+  static end(database: MachineDatabase): void {
+    if (#own in database) database.#isInTransaction = false;
+  }
+
   get(sql: string, ...parameters: SqlParameters): Row | undefined {
+    if (!this.#isInTransaction) return this.#own.reads.get(sql, ...parameters);
     this.#checkFirst(sql);
-    return this.#own.get(sql, ...parameters);
+    return this.#own.get(sql, ...this.#own.bound(parameters));
   }
 
   all(sql: string, ...parameters: SqlParameters): Row[] {
+    if (!this.#isInTransaction) return this.#own.reads.all(sql, ...parameters);
     this.#checkFirst(sql);
-    return this.#own.all(sql, ...parameters);
+    return this.#own.all(sql, ...this.#own.bound(parameters));
   }
 
   value(sql: string, ...parameters: SqlParameters): SqlValue | undefined {
+    if (!this.#isInTransaction) return this.#own.reads.value(sql, ...parameters);
     this.#checkFirst(sql);
-    return this.#own.value(sql, ...parameters);
+    return this.#own.value(sql, ...this.#own.bound(parameters));
   }
 
   run(sql: string, ...parameters: SqlParameters): RunResult {
+    if (!this.#isInTransaction) throw ended();
     this.#checkFirst(sql);
-    return this.#own.run(sql, ...parameters);
+    return this.#own.run(sql, ...this.#own.bound(parameters));
   }
 
   /** Each statement is checked at its turn, so a failure leaves the same changes as one of SQLite does. */
   exec(sql: string): void {
+    if (!this.#isInTransaction) throw ended();
     for (const summary of this.#own.summarize(sql)) {
       this.#check(summary, true);
+      this.#before?.(summary);
       this.#execute(summary);
     }
   }
@@ -113,7 +158,9 @@ export class UserDatabase implements MachineDatabase {
   /** better-sqlite3 compiles the first statement, and throws if there is another. */
   #checkFirst(sql: string): void {
     const first = this.#own.summarize(sql)[0];
-    if (first !== undefined) this.#check(first, false);
+    if (first === undefined) return;
+    this.#check(first, false);
+    this.#before?.(first);
   }
 
   #check(summary: Summary, isExec: boolean): void {
@@ -130,6 +177,13 @@ export class UserDatabase implements MachineDatabase {
     throw error;
   }
 }
+
+const ended = (): GaiosError =>
+  new GaiosError(
+    'TRANSACTION_ENDED',
+    'the database can be changed only while a handler or a migration runs, and not in a view or after an await',
+    { facts: { path: 'database' } },
+  );
 
 /** The maximum length of SQL in error messages. */
 const QUOTED_MAX = 80;

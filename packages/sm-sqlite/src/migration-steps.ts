@@ -1,0 +1,113 @@
+/** Runs the steps of a schema within one transaction, and gives effect to their PRAGMAs (README.md, "Schema migrations"). */
+
+import { inspect, types } from 'node:util';
+import { GaiosError, printable } from '@gaios/sm-base';
+
+import { brokenKey, dependentTable, tableWithBrokenKey } from './foreign-keys.ts';
+import type { MachineDatabase, Migration } from './machine-database.ts';
+import type { Summary } from './sql/summary.ts';
+import { refused, UserDatabase, type OwnDatabase } from './sql/user-database.ts';
+
+export interface StepRules {
+  /** That of a strict machine. The other classes keep the rules of revision 1. */
+  readonly revision: number;
+  /** No step has run on this database. It gets steps that others have run long ago, and that cannot change any more. */
+  readonly isNew: boolean;
+  /** The log has the entry already, so whatever revision 1 allows has to run. */
+  readonly isChosen: boolean;
+}
+
+/** What SQLite takes as true. Any other value is false. */
+const TRUE = /^(on|yes|true|\+|0*[1-9]\d*)$/;
+/** `exec` drops rows, Gaios has fixed the format of the file, and it counts the steps in `user_version`. */
+const WITHOUT_EFFECT =
+  /^(foreign_key_list|table_(x?info|list)|index_(x?info|list)|page_size|encoding|user_version)$/;
+
+export class MigrationSteps {
+  readonly #rules: StepRules;
+  /** SQLite may have let a broken key pass, and does not count it. */
+  #mustCheckKeys = false;
+
+  constructor(rules: StepRules) {
+    this.#rules = rules;
+  }
+
+  run(user: MachineDatabase, step: Migration, isStrict: boolean): void {
+    const own = UserDatabase.unrestricted(user);
+    const { revision, isNew, isChosen } = this.#rules;
+    const isRevised = isStrict && revision > 1;
+    const guard = isNew || (isChosen && revision === 1) ? undefined : lossGuard(own, isStrict);
+    const before = isRevised ? (summary: Summary): void => this.#obey(own, summary) : guard;
+    UserDatabase.beginPart(user, 'migration', isStrict, before);
+    const result: unknown = typeof step === 'string' ? user.exec(step) : step(user);
+    if (isUnfinished(result) && !(isChosen && revision === 1))
+      throw invalid('a step must be synchronous, but it returned a promise; remove async and await');
+    // The next step must do the same, whether it runs now or in a later upgrade.
+    if (isRevised) own.exec('PRAGMA legacy_alter_table = 0');
+  }
+
+  /** For a strict class, after its last step. @throws GaiosError INVALID_ARGUMENT */
+  checkKeys(own: OwnDatabase): void {
+    const isDeferred = Number(own.value('SELECT defer_foreign_keys FROM pragma_defer_foreign_keys')) === 1;
+    const isRevised = this.#rules.revision > 1;
+    const areAllInDoubt = isDeferred || (isRevised && (this.#mustCheckKeys || !own.enforcesKeys));
+    const table = tableWithBrokenKey(own, areAllInDoubt ? 'all' : 'deferred');
+    if (table !== undefined) throw invalid(brokenKey(table) + (own.enforcesKeys ? '' : KEYS_WERE_OFF));
+    own.exec('PRAGMA defer_foreign_keys = 0');
+  }
+
+  #obey(own: OwnDatabase, summary: Summary): void {
+    const { sql, control } = summary;
+    if (control?.kind !== 'pragma') return;
+    const { name } = control;
+    if (turnsKeysOff(summary)) own.requireKeysOff();
+    // Turning it off makes SQLite forget the violations.
+    else if (name === 'defer_foreign_keys') this.#mustCheckKeys = true;
+    else if (name === 'foreign_key_check') {
+      const table = own.value(sql);
+      if (table !== undefined) throw invalid(brokenKey(String(table)));
+    } else if (name === 'integrity_check' || name === 'quick_check') {
+      const verdict = own.value(sql);
+      if (verdict !== 'ok') throw invalid(`PRAGMA ${name} has found: ${printable(String(verdict))}`);
+    } else if (WITHOUT_EFFECT.test(name) && !this.#rules.isNew)
+      throw refused(sql, 'this PRAGMA would have no effect; remove it');
+  }
+}
+
+const KEYS_WERE_OFF =
+  '. Foreign keys were off for all new steps, so ON DELETE and ON UPDATE did nothing; change or delete those rows yourself';
+
+const turnsKeysOff = ({ control }: Summary): boolean =>
+  control?.kind === 'pragma' &&
+  control.name === 'foreign_keys' &&
+  control.value !== undefined &&
+  !TRUE.test(control.value);
+
+/**
+ * Under revision 1, foreign keys stay on. This refuses a statement that would then reach the rows of other tables. Only
+ * the schema counts, since replicas and trials see different rows. It goes on after `PRAGMA foreign_keys = ON`, which
+ * Drizzle may write before the last table is rebuilt.
+ */
+const lossGuard = (own: OwnDatabase, isStrict: boolean): ((summary: Summary) => void) => {
+  let expectsKeysOff = false;
+  return (summary) => {
+    expectsKeysOff ||= turnsKeysOff(summary);
+    if (!expectsKeysOff || summary.deletesFrom === undefined) return;
+    const child = dependentTable(own, summary.deletesFrom);
+    if (child === undefined) return;
+    const why = isStrict
+      ? 'until every voter runs Gaios 0.4.0 or later; finish that upgrade first'
+      : 'in this class; run the step in a StrictSqliteMachine';
+    const loss = `it would delete or change rows of ${printable(child)}`;
+    own.abort(refused(summary.sql, `${loss}, because PRAGMA foreign_keys = OFF has no effect ${why}`));
+  };
+};
+
+/** An async function without `await` has done all its work. Only `inspect` tells that without waiting. */
+const isUnfinished = (result: unknown): boolean => {
+  if (!types.isPromise(result)) return false;
+  result.catch(() => {});
+  return /^[^{]*\{\s*<(pending|rejected)>/.test(inspect(result, { depth: 0, colors: false }));
+};
+
+const invalid = (detail: string): GaiosError => new GaiosError('INVALID_ARGUMENT', detail);

@@ -1,0 +1,50 @@
+/** Planted bugs in strict machines on SQLite (docs/internals/invariants.md, "Strict machines"). */
+
+import { probe, type PlantedBug } from './bug.ts';
+
+const sqlite = (name: string): string => `packages/sm-sqlite/src/${name}.ts`;
+
+export const sqliteBugs = {
+  'full-autoincrement-stalls': {
+    rule: 'transactions',
+    does: 'a full AUTOINCREMENT counts as a full disk',
+    change: [
+      {
+        file: sqlite('strict-batches'),
+        find: 'return this.#own.hasAutoincrement();',
+        replace: 'return false;',
+      },
+    ],
+    detectors: [probe('sharedErrors')],
+  },
+  'kept-database-writes': {
+    rule: 'transactions',
+    does: 'a database that a handler has kept can write later',
+    change: [
+      {
+        file: sqlite('sql/user-database'),
+        find: 'if (#own in database) database.#isInTransaction = false;',
+        replace: '',
+      },
+    ],
+    detectors: [probe('keptDatabase')],
+  },
+  'keys-stay-on': {
+    rule: 'versions',
+    does: 'a migration cannot turn foreign keys off',
+    change: [{ file: sqlite('migration-steps'), find: 'own.requireKeysOff();', replace: 'return;' }],
+    detectors: [probe('rebuiltTable')],
+  },
+  'keys-stay-off': {
+    rule: 'versions',
+    does: 'foreign keys stay off after a migration',
+    change: [{ file: sqlite('statements'), find: "['foreign_keys', ", replace: '[' }],
+    detectors: [probe('rebuiltTable')],
+  },
+  'keys-unchecked': {
+    rule: 'versions',
+    does: 'a migration without foreign keys may leave them broken',
+    change: [{ file: sqlite('migration-steps'), find: ' || !own.enforcesKeys', replace: '' }],
+    detectors: [probe('rebuiltTable')],
+  },
+} as const satisfies Record<string, PlantedBug>;

@@ -1,0 +1,69 @@
+/** Rules of strict machines on SQLite, checked on one replica. */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { StrictSqliteMachine, type MachineDatabase } from '@gaios/sm-sqlite';
+import { endOf, expectEqual } from '../machines/subject.ts';
+import { StrictLog } from './subject.ts';
+
+const SCHEMA = `CREATE TABLE parents (id INTEGER PRIMARY KEY AUTOINCREMENT);
+  CREATE TABLE children (parent REFERENCES parents ON DELETE CASCADE);
+  INSERT INTO parents VALUES (1), (9223372036854775807); INSERT INTO children VALUES (1)`;
+const REBUILD = `PRAGMA foreign_keys = OFF; CREATE TABLE copy (id INTEGER PRIMARY KEY);
+  INSERT INTO copy SELECT * FROM parents; DROP TABLE parents; ALTER TABLE copy RENAME TO parents`;
+
+class Family extends StrictSqliteMachine {
+  static readonly smId = 1;
+  migrations = [SCHEMA];
+  kept: MachineDatabase | undefined;
+  keep = this.command(() => void (this.kept = this.database));
+  addParent = this.command(() => this.database.run('INSERT INTO parents VALUES (NULL)'));
+  addOrphan = this.command(() => this.database.run('INSERT INTO children VALUES (2)'));
+  children = this.view(() => this.database.value('SELECT count(*) FROM children'));
+}
+
+/** The second version of the machine adds this step. */
+const withFamily = async (
+  step: string,
+  act: (log: StrictLog, family: Family) => unknown,
+): Promise<unknown> => {
+  class Next extends Family {
+    static readonly version = 2;
+    static readonly previous = Family;
+    override migrations = [SCHEMA, step];
+  }
+  const directory = mkdtempSync(join(tmpdir(), 'gaios-probe-'));
+  const family = new Next({ directory });
+  try {
+    return await endOf(() => act(new StrictLog(family), family));
+  } finally {
+    family.close();
+    rmSync(directory, { recursive: true, force: true });
+  }
+};
+
+export const sqliteProbes = {
+  rebuiltTable: async (): Promise<void> => {
+    const after = await withFamily(REBUILD, (log) => {
+      log.upgrade(1);
+      return [log.view('children'), log.call('addOrphan')];
+    });
+    expectEqual('the children of a rebuilt table, and a new orphan', after, [1, 'failed']);
+    const broken = await withFamily(`${REBUILD}; DELETE FROM parents`, (log) => log.upgrade(1));
+    expectEqual('a migration that leaves an orphan', broken, 'MACHINE_MIGRATION_FAILED');
+  },
+
+  sharedErrors: async (): Promise<void> => {
+    expectEqual('a full AUTOINCREMENT', await withFamily('', (log) => log.call('addParent')), 'failed');
+  },
+
+  keptDatabase: async (): Promise<void> => {
+    const late = await withFamily('', (log, family) => {
+      log.upgrade(1);
+      log.call('keep');
+      return family.kept?.run('DELETE FROM children');
+    });
+    expectEqual('a write after its handler', late, 'TRANSACTION_ENDED');
+  },
+} as const;
