@@ -327,12 +327,15 @@ describe('gaios watch', () => {
     });
   });
 
-  test('reads the token file again when its token has expired', async () => {
+  test('reads the token file again when its token has expired, until it is renewed', async () => {
     let expiresMs;
-    const authenticate = ({ token }) =>
-      token === 'second'
-        ? { subject: 'ann' }
-        : { subject: 'ann', expiresMs: (expiresMs ??= Date.now() + 3_000) };
+    let refusals = 0;
+    const authenticate = ({ token }) => {
+      if (token === 'second') return { subject: 'ann' };
+      expiresMs ??= Date.now() + 3_000;
+      if (Date.now() >= expiresMs) refusals++;
+      return { subject: 'ann', expiresMs };
+    };
     const node = await runAlone({
       stateMachines: () => [new Journal()],
       clients: { address: '127.0.0.1:0', authenticate },
@@ -340,8 +343,9 @@ describe('gaios watch', () => {
     const { ended, said } = await watch(['1', '--count', '1', '--token-file', file('jwt', 'first')], {
       GAIOS_CLIENTS: node.clientUrl,
     });
+    while (refusals === 0) await new Promise((resolve) => setTimeout(resolve, 20));
     file('jwt', 'second');
-    while (!said.err.includes('expired')) await new Promise((resolve) => setTimeout(resolve, 20));
+    expect(said.err).toContain('expired');
     await node.machine(Journal).append('later');
     expect(await ended).toMatchObject({ code: 0, out: '"later"\n' });
   });
