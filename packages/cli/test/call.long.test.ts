@@ -329,11 +329,12 @@ describe('gaios watch', () => {
 
   test('reads the token file again when its token has expired, until it is renewed', async () => {
     let expiresMs;
-    let refusals = 0;
+    let refuse;
+    const refused = new Promise((resolve) => (refuse = resolve));
     const authenticate = ({ token }) => {
       if (token === 'second') return { subject: 'ann' };
       expiresMs ??= Date.now() + 3_000;
-      if (Date.now() >= expiresMs) refusals++;
+      if (Date.now() >= expiresMs) refuse();
       return { subject: 'ann', expiresMs };
     };
     const node = await runAlone({
@@ -343,7 +344,7 @@ describe('gaios watch', () => {
     const { ended, said } = await watch(['1', '--count', '1', '--token-file', file('jwt', 'first')], {
       GAIOS_CLIENTS: node.clientUrl,
     });
-    while (refusals === 0) await new Promise((resolve) => setTimeout(resolve, 20));
+    await refused;
     file('jwt', 'second');
     expect(said.err).toContain('expired');
     await node.machine(Journal).append('later');
