@@ -108,7 +108,7 @@ their own, and so do [its calls for state machines on bytes](engine.md). ${NOTE}
         heading: 'Backups and checkpoints',
         nodeMembers: words('backup checkpoint listCheckpoints verifyCheckpoint keepState reloadState'),
         from: 'gaios',
-        names: words('BackupOptions BackupSchedule S3Options'),
+        names: words('BackupOptions BackupSchedule BackupStatus S3Options'),
       },
       {
         heading: 'Members and groups',

@@ -122,7 +122,7 @@ test('a schedule keeps its folder tidy, touches nothing else in it, and its newe
 test('a node whose turn has come waits for a peer that is at work, also just after its start', async () => {
   const requests: string[] = [];
   const s3 = createServer(({ method, headers }, response) => {
-    requests.push(`${/Credential=(\w+)/.exec(headers.authorization!)![1]} ${method}`);
+    requests.push(`${/Credential=(\w+)/.exec(String(headers.authorization))![1]} ${method}`);
     // An upload never gets its answer.
     if (method === 'GET') response.end('<ListBucketResult></ListBucketResult>');
     if (method === 'HEAD') response.writeHead(404).end();
@@ -146,4 +146,27 @@ test('a node whose turn has come waits for a peer that is at work, also just aft
   } finally {
     s3.close().closeAllConnections();
   }
+});
+
+test('status and console show the last good backup, also after a restart, and a schedule that fails', async () => {
+  const backups = { to: at('all'), everyMs: 366 * 86_400_000 };
+  live = await LiveNodes.start({ ids: [1], options: () => ({ stateMachines: () => [new List()], backups }) });
+  const lastOf = () => live.node(1).status().backups!.last;
+  await until('a backup', () => lastOf() !== undefined);
+  const to = at('all', fs.readdirSync(at('all'))[0]);
+  await live.restart(1);
+  await until('it is found again', () => lastOf() !== undefined);
+  const line = expect.stringMatching(new RegExp(`The last good backup is \\d+ s old: ${to}$`, 'm'));
+  expect((await live.run(['status'])).out).toEqual(line);
+  const [node] = JSON.parse((await live.run(['status', '--json'])).out).nodes;
+  expect(node.backups).toMatchObject({ ...backups, last: { to, nodeId: 1 } });
+  const overview = await fetch(`http://${live.adminOf(1)}/console/overview`);
+  expect(await overview.json()).toMatchObject({ backups: { text: line, isOverdue: false } });
+
+  fs.writeFileSync((backups.to = at('file')), '');
+  await live.restart(1);
+  await until('a failure', () => live.node(1).status().backups!.failure !== undefined);
+  expect((await live.run(['status'])).out).toMatch(
+    /No complete backup is known.*the scheduled backup failed/s,
+  );
 });

@@ -32,7 +32,7 @@ const Banner = (props: {
   </section>
 );
 
-export const HealthCard = ({ health, notices }: Overview): VNode => (
+export const HealthCard = ({ health, notices, backups }: Overview): VNode => (
   <Banner state={health.level} sentence={health.sentence}>
     {health.findings.map(({ text, groupIdx, remedy }, at) => (
       <>
@@ -52,6 +52,7 @@ export const HealthCard = ({ health, notices }: Overview): VNode => (
     {notices.map((notice) => (
       <p class="warn">{capital(notice)}</p>
     ))}
+    {backups && <p class={backups.isOverdue ? 'warn' : 'muted'}>{backups.text}</p>}
   </Banner>
 );
 

@@ -210,4 +210,10 @@ export type {
   ClientsOptions,
   ClientsTls,
 } from './api/client-types.ts';
-export type { BackupOptions, BackupResult, BackupSchedule, S3Options } from './api/backup-types.ts';
+export type {
+  BackupOptions,
+  BackupResult,
+  BackupSchedule,
+  BackupStatus,
+  S3Options,
+} from './api/backup-types.ts';

@@ -25,6 +25,7 @@ export { readTar } from './backups/tar.ts';
 export { fillTarget, followed, targetPath } from './backups/target.ts';
 export { folderWriter } from './backups/folder-writer.ts';
 export type { LogPage } from './admin/log.ts';
+export { summarizeBackups } from './console/backups.ts';
 export { entryText } from './console/entry-text.ts';
 export { summarizeMachines } from './console/machines.ts';
 export type { FailureText, MachineSummary, WaitingUpgrade } from './console/data.ts';

@@ -810,6 +810,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   status(): NodeStatus {
     const { ports, options, groups } = this.#runtime;
     const { nodeId, storageId, boot } = ports.storage.identity;
+    const { backups, notices } = this.#own;
     return {
       nodeId,
       storageId,
@@ -820,7 +821,8 @@ export class Node extends GuardedEmitter implements NodeApi {
       state: this.#state,
       peers: ports.transport.peers(),
       groups: groups.all.map((group) => groupStatus(group, this.#runtime)),
-      notices: this.#own.notices,
+      ...(backups && { backups }),
+      notices,
     };
   }
 
@@ -1007,7 +1009,8 @@ export class Node extends GuardedEmitter implements NodeApi {
       ...(this.#clients?.notices ?? []),
       ...(this.#backups.schedule?.notices ?? []),
     ];
-    return { state: this.#state, version: gaiosVersion, notices };
+    const backups = this.#backups.schedule?.status;
+    return { state: this.#state, version: gaiosVersion, notices, ...(backups && { backups }) };
   }
 
   get #state(): NodeStatus['state'] {

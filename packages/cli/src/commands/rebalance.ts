@@ -1,7 +1,6 @@
 /** `gaios rebalance` and `gaios drain`: move replicas and masters between the nodes (docs/scaling.md). */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { setMaxListeners } from 'node:events';
 import { printable } from '@gaios/sm-base';
 import type { Command } from 'commander';
 import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
@@ -91,8 +90,6 @@ const carryOut = async (
     return io.out(flags.json ? jsonLine({ moves: listed, nodes }) : text);
   }
   if (!flags.json) io.err(summaryText(moves));
-  // Each request under way listens to the signal.
-  setMaxListeners(0, io.signal);
   const { layout } = await execute(before, planOf, {
     concurrency: flags.concurrency,
     timeoutMs: flags.timeout,

@@ -2,6 +2,7 @@
 
 import { printable } from '@gaios/sm-base';
 import type { GroupStatus, NodeStatus } from 'gaios';
+import { summarizeBackups } from 'gaios/internal';
 import type { AdminClient } from '../admin-client.ts';
 import { namedClients, withAdmin, type AdminFlags } from '../admin-options.ts';
 import { askAll, type Heard } from '../ask.ts';
@@ -104,7 +105,11 @@ const toText = (heard: readonly HeardStatus[]): string => {
       '',
     );
   const versions = versionsText(versionsOf(answers));
-  return [nodes, ...failures, '\n', groupsTable(answers), '\n', versions, ...remarks(answers)].join('');
+  const summary = summarizeBackups(answers.map((each) => each.backups));
+  const backups = summary === undefined ? '' : `${summary.text}\n`;
+  return [nodes, ...failures, '\n', groupsTable(answers), '\n', versions, backups, ...remarks(answers)].join(
+    '',
+  );
 };
 
 const nodeRow = (client: AdminClient, status: NodeStatus): (string | number)[] => {

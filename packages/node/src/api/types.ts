@@ -3,7 +3,7 @@
  * its base classes. The bounds and defaults of all numeric options are in `tuning.ts`.
  */
 
-import type { BackupEvents, BackupSchedule } from './backup-types.ts';
+import type { BackupEvents, BackupSchedule, BackupStatus } from './backup-types.ts';
 import type { ClientListener, ClientsOptions } from './client-types.ts';
 import type { ForkStatus } from './fork-types.ts';
 import type { StallStatus } from './stall-types.ts';
@@ -454,6 +454,8 @@ export interface NodeStatus {
   readonly state: 'running' | 'storage-failed' | 'closing';
   readonly peers: readonly PeerStatus[];
   readonly groups: readonly GroupStatus[];
+  /** Absent without the option `backups`. */
+  readonly backups?: BackupStatus;
   /** Problems, for people: a replaced disk, damage to the log, peers that refuse this node. */
   readonly notices: readonly string[];
 }

@@ -6,6 +6,7 @@ import { printable } from '@gaios/sm-base';
 import type { NodeStatus } from '../api/types.ts';
 import type { Group } from '../group/group.ts';
 import type { Runtime } from '../runtime/runtime.ts';
+import { summarizeBackups } from './backups.ts';
 import type { Condition, Entry, Grid, GroupDetail, MemberRow, NodeRow, Overview } from './data.ts';
 import { newestEntries } from './entries.ts';
 import { RecentEvents } from './events.ts';
@@ -19,7 +20,7 @@ const SLICE_GROUPS = 250;
 /** All pages share an overview for this many times as long as it took to make, within these bounds. */
 const SHARED = { factor: 20, minMs: 400, maxMs: 4_000 };
 
-export type OwnStatus = Pick<NodeStatus, 'state' | 'version' | 'notices'>;
+export type OwnStatus = Pick<NodeStatus, 'state' | 'version' | 'notices' | 'backups'>;
 
 export class NodeConsole {
   readonly #runtime: Runtime;
@@ -91,7 +92,7 @@ export class NodeConsole {
   async #overview(): Promise<Overview> {
     const { options, ports } = this.#runtime;
     const { all } = this.#runtime.groups;
-    const { state, version, notices } = this.#own();
+    const { state, version, notices, backups } = this.#own();
     const here: GroupHealth[] = [];
     const seen: SeenGroup[] = [];
     const reaches = this.#reaches();
@@ -115,6 +116,7 @@ export class NodeConsole {
       version,
       health: healthOf({ nodeId, state, nodes, links, groups: [...here, ...this.#elsewhere(reaches)] }),
       notices: notices.map(printable),
+      backups: summarizeBackups([backups]),
       nodes,
       links,
       grid: gridOf(here),

@@ -133,6 +133,11 @@ export interface FailureText {
   readonly wallMs: number;
 }
 
+export interface BackupSummary {
+  readonly text: string;
+  readonly isOverdue: boolean;
+}
+
 /** `GET /console/overview` */
 export interface Overview {
   readonly nodeId: number;
@@ -140,6 +145,7 @@ export interface Overview {
   readonly version: string;
   readonly health: Health;
   readonly notices: readonly string[];
+  readonly backups: BackupSummary | undefined;
   readonly nodes: readonly NodeRow[];
   readonly links: readonly Link[];
   readonly grid: Grid;

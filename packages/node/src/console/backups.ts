@@ -1,0 +1,34 @@
+/** The last good backup in a sentence, for the console and for `gaios status`. */
+
+import { printable } from '@gaios/sm-base';
+import type { BackupStatus } from '../api/backup-types.ts';
+import type { BackupSummary } from './data.ts';
+
+/** As for the alert GaiosBackupOverdue. */
+const OVERDUE_INTERVALS = 1.5;
+
+const UNITS = [
+  ['days', 86_400_000],
+  ['hours', 3_600_000],
+  ['minutes', 60_000],
+] as const;
+
+/** A node learns of the backups of its peers with a delay, so the newest counts. Undefined if no node has a schedule. */
+export const summarizeBackups = (
+  ofNodes: readonly (BackupStatus | undefined)[],
+): BackupSummary | undefined => {
+  const [newest] = ofNodes
+    .filter((each) => each !== undefined)
+    .toSorted((a, b) => (b.last?.atMs ?? 0) - (a.last?.atMs ?? 0));
+  if (newest === undefined) return undefined;
+  const { to, everyMs, last } = newest;
+  if (last === undefined) return { text: `No complete backup is known at ${printable(to)}`, isOverdue: true };
+  const isOverdue = last.ageMs > OVERDUE_INTERVALS * everyMs;
+  const age = `${ageText(last.ageMs)} old${isOverdue ? ', and the next is overdue' : ''}`;
+  return { text: `The last good backup is ${age}: ${printable(last.to)}`, isOverdue };
+};
+
+const ageText = (ageMs: number): string => {
+  const [unit, unitMs] = UNITS.find(([, each]) => ageMs >= 2 * each) ?? ['s', 1_000];
+  return `${Math.floor(ageMs / unitMs)} ${unit}`;
+};
