@@ -117,7 +117,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
   'packages/machine/src': {
     protocol: [],
     determinism: [],
-    transaction: [],
+    transaction: ['protocol'],
     hashes: [],
     replica: ['protocol', 'hashes'],
     strict: ['protocol', 'determinism', 'transaction', 'replica'],

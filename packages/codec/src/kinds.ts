@@ -17,6 +17,9 @@ const BUILT_IN = new Map<string, Kind>([
   ['Date', 'date'],
 ]);
 
+/** Marks the prototype of objects that serve all methods of the class above it, as the maps and sets of a transaction do. */
+const STAND_IN = Symbol.for('gaios.standIn');
+
 /** Only a cache: reading the source of a constructor takes longer than encoding a small value. */
 const kindsByPrototype = new WeakMap<object, Kind>();
 
@@ -30,6 +33,7 @@ const classOf = (prototype: object | null): { readonly name: string } | undefine
 };
 
 const kindOfPrototype = (prototype: object | null): Kind | undefined => {
+  if (prototype !== null && Object.hasOwn(prototype, STAND_IN)) return kindOfPrototype(prototypeOf(prototype));
   const type = classOf(prototype);
   if (prototype === null || type === undefined) return undefined;
   if (type.name === 'Buffer')

@@ -272,8 +272,12 @@ describe('a commit', () => {
       'state.date',
       'Date with properties',
     ],
-    ['Object.freeze', (state) => Object.freeze(state.object), 'state.object', 'frozen'],
-    ['Object.seal', (state) => Object.seal(state.list), 'state.list', 'sealed'],
+    [
+      'a native method on a map',
+      (state) => Map.prototype.set.call(state.map, 1, 2),
+      'state.map',
+      'call the methods of the map itself',
+    ],
     ['defineProperty', (state) => Object.defineProperty(state, 'a', { value: 1 }), 'state.a', 'assign it'],
     [
       'a defined getter',

@@ -13,11 +13,13 @@ import {
   type Methods,
   type Scope,
 } from './draft.ts';
-import { Elements } from './elements.ts';
+import { Elements, lengthen } from './elements.ts';
 import { DraftIterator } from './iterator.ts';
 import { checkCount, notEncodable, reasons, type Place } from './place.ts';
 
 const LENGTH_MAX = 2 ** 32 - 1;
+/** So many elements may be moved one by one, besides twice the length, before the handler gets an `ArrayCopy`. */
+const MOVES_MAX = 10_000;
 
 /** -1 if the key is no index. */
 const indexOf = (key: Key): number => {
@@ -29,6 +31,7 @@ const indexOf = (key: Key): number => {
 export class ArrayDraft extends Draft {
   readonly base: unknown[];
   readonly elements: Elements;
+  #assignments = 0;
 
   constructor(scope: Scope, base: object, parent: Place | undefined, at: unknown) {
     super(scope, 'array', parent, at);
@@ -60,12 +63,10 @@ export class ArrayDraft extends Draft {
 
   slice(start: number, count: number): unknown[] {
     const part: unknown[] = [];
-    for (let index = 0; index < count; index++) {
-      const stored = this.elements.get(start + index);
-      if (stored !== ABSENT) part[index] = this.scope.show(stored, this, start + index);
-    }
-    if (part.length < count) part.length = count;
-    return part;
+    this.elements.forEach(start, start + count, (stored, index) => {
+      part[index - start] = this.scope.show(stored, this, index);
+    });
+    return lengthen(part, count);
   }
 
   /** Returns the new length. */
@@ -107,8 +108,7 @@ export class ArrayDraft extends Draft {
 
   protected override keys(): Key[] {
     const keys: Key[] = [];
-    for (let index = 0; index < this.elements.length; index++)
-      if (this.elements.get(index) !== ABSENT) keys.push(String(index));
+    this.elements.forEach(0, this.elements.length, (_, index) => keys.push(String(index)));
     keys.push('length');
     return keys;
   }
@@ -117,10 +117,19 @@ export class ArrayDraft extends Draft {
     const index = indexOf(key);
     if (index < 0 && key !== 'length') this.refuse(reasons.namedProperty('array'));
     this.touch();
-    if (index >= 0) return this.elements.set(index, this.scope.store(visible));
-    const length = (visible as number) >>> 0;
-    if (length !== Number(visible)) throw new RangeError('Invalid array length');
-    this.elements.resize(length);
+    const { elements, scope } = this;
+    const length = index >= 0 ? index + 1 : (visible as number) >>> 0;
+    if (index < 0 && length !== Number(visible)) throw new RangeError('Invalid array length');
+    // At once, since a scan of all those holes would take minutes.
+    if (scope.revision >= 2) checkCount(this, length);
+    if (index >= 0) {
+      this.#assignments++;
+      return elements.set(index, scope.store(visible));
+    }
+    elements.resize(length);
+    // A native `splice`, as lodash calls it, assigns each element that moves, and then the length.
+    if (scope.revision >= 2 && this.#assignments > 2 * length + MOVES_MAX)
+      scope.restart({ kind: 'slow', length: this.base.length });
   }
 
   protected override erase(key: Key): boolean {
@@ -186,6 +195,32 @@ const values = (draft: ArrayDraft): DraftIterator => {
   );
 };
 
+/** Moves stored values, so the elements need no drafts. */
+const reverse = (draft: ArrayDraft): unknown => {
+  const { elements, visible } = draft;
+  if (elements.length < 2 || elements.isSparse) return Array.prototype.reverse.call(visible);
+  draft.touch();
+  // oxlint-disable-next-line unicorn/no-array-reverse
+  elements.join().reverse();
+  return visible;
+};
+
+/** Like the native method, it reads all elements, sorts them, and then writes them back. */
+const sort = (draft: ArrayDraft, given: unknown[]): unknown => {
+  const { elements, scope, visible } = draft;
+  const { length } = elements;
+  const compare = given[0] as undefined;
+  if (length < 2 || elements.isSparse) return Array.prototype.sort.call(visible, compare);
+  // oxlint-disable-next-line unicorn/no-array-sort
+  const sorted = draft.slice(0, length).sort(compare);
+  draft.touch();
+  if (!elements.isSparse) elements.join();
+  for (let index = 0; index < length; index++)
+    if (index in sorted) elements.set(index, scope.store(sorted[index]));
+    else if (index < elements.length) elements.set(index, ABSENT);
+  return visible;
+};
+
 const methods = methodsOf(Array.prototype, {
   values,
   [Symbol.iterator]: values,
@@ -204,6 +239,8 @@ const methods = methodsOf(Array.prototype, {
     });
     return kept;
   },
+  reverse,
+  sort,
   push: (draft, items) => draft.replace(draft.elements.length, 0, items),
   unshift: (draft, items) => draft.replace(0, 0, items),
   pop: (draft) => draft.take(draft.elements.length - 1),

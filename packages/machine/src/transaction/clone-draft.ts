@@ -2,6 +2,7 @@
 
 import { types } from 'node:util';
 import { draftOf, isObject } from './draft.ts';
+import { lengthen } from './elements.ts';
 import { setProperty, type Properties } from './object-draft.ts';
 
 /** Taken now, since the global is replaced while a handler runs. */
@@ -9,7 +10,7 @@ const nativeClone = structuredClone;
 
 /** An empty object of the kind that the clone will have, or `undefined` if the object cannot hold a proxy. */
 const emptyLike = (object: object): object | undefined => {
-  if (Array.isArray(object)) return Object.assign([], { length: object.length });
+  if (Array.isArray(object)) return lengthen([], object.length);
   if (types.isMap(object)) return new Map();
   if (types.isSet(object)) return new Set();
   return Object.prototype.toString.call(object) === '[object Object]' ? {} : undefined;
@@ -39,6 +40,17 @@ const withoutProxies = (root: unknown): unknown => {
       for (const [key, value] of Object.entries(source)) setProperty(copy as Properties, key, begin(value));
   }
   return result;
+};
+
+/** Runs `body` with `cloneDraft` as the global `structuredClone`. */
+export const withCloneDraft = <T>(body: () => T): T => {
+  const { structuredClone } = globalThis;
+  globalThis.structuredClone = cloneDraft;
+  try {
+    return body();
+  } finally {
+    globalThis.structuredClone = structuredClone;
+  }
 };
 
 /** `structuredClone` for values that may contain what a handler sees. */

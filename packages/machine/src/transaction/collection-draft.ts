@@ -14,6 +14,7 @@ import { DraftIterator, type Iterated } from './iterator.ts';
 import { KeyedDraft } from './keyed-draft.ts';
 import { checkCount, KeyPosition, type Place } from './place.ts';
 import { setOperations } from './set-operations.ts';
+import { standIns } from './stand-in.ts';
 
 export type Collection = Map<unknown, unknown> | Set<unknown>;
 
@@ -28,6 +29,11 @@ export class CollectionDraft extends KeyedDraft {
   constructor(scope: Scope, kind: 'map' | 'set', base: object, parent: Place | undefined, at: unknown) {
     super(scope, kind, parent, at);
     this.base = base as Collection;
+  }
+
+  protected override createVisible(): object {
+    if (this.scope.revision < 2) return super.createVisible();
+    return this.kind === 'map' ? mapStandIn(this) : setStandIn(this);
   }
 
   get size(): number {
@@ -169,7 +175,7 @@ const sharedMethods: Methods<CollectionDraft> = {
   },
 };
 
-const mapMethods = methodsOf(Map.prototype, {
+const mapTable: Methods<CollectionDraft> = {
   ...sharedMethods,
   get,
   set: (draft, given) => {
@@ -182,13 +188,19 @@ const mapMethods = methodsOf(Map.prototype, {
     const key = given[0] === 0 ? 0 : given[0];
     return has(draft, given) ? get(draft, given) : put(draft, key, compute(key));
   },
-} satisfies Methods<CollectionDraft>);
+};
 
-const setMethods = methodsOf(Set.prototype, {
+const setTable: Methods<CollectionDraft> = {
   ...sharedMethods,
   ...setOperations,
   add: (draft, [member]) => {
     put(draft, member, undefined);
     return draft.visible;
   },
-} satisfies Methods<CollectionDraft>);
+};
+
+const mapStandIn = standIns(Map, mapTable);
+const setStandIn = standIns(Set, setTable);
+// For the proxies of revision 1.
+const mapMethods = methodsOf(Map.prototype, mapTable);
+const setMethods = methodsOf(Set.prototype, setTable);

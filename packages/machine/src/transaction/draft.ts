@@ -22,9 +22,14 @@ export interface Change {
   apply(): void;
 }
 
+/** `frozen`: a view has frozen or sealed an object that is to be changed. `slow`: this array needs an `ArrayCopy`. */
+export type Obstacle = { readonly kind: 'frozen' } | { readonly kind: 'slow'; readonly length: number };
+
 /** What a draft needs of its transaction. */
 export interface Scope {
-  readonly status: 'open' | 'committing' | 'ended';
+  readonly status: 'open' | 'read-only' | 'ended';
+  /** Of the rules in force. */
+  readonly revision: number;
   readonly changes: Change[];
   writes: number;
   /** Fails the commit, even if the handler has caught it. */
@@ -35,12 +40,14 @@ export interface Scope {
   store(visible: unknown): unknown;
   /** Like `store`, for a key that is only looked up. */
   keyOf(visible: unknown): unknown;
+  /** Abandons this run of the handler by throwing, if the transaction can run it again. Otherwise it does nothing. */
+  restart(obstacle: Obstacle): void;
 }
 
 /** In place of the value of a key or an index that does not exist. */
 export const ABSENT = Symbol('absent');
 
-const DRAFT = Symbol('draft');
+export const DRAFT = Symbol('draft');
 
 export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
@@ -58,17 +65,38 @@ export const transactionEnded = (path: string): GaiosError =>
     { facts: { path } },
   );
 
+export const changedLate = (path: string): GaiosError =>
+  new GaiosError(
+    'TRANSACTION_ENDED',
+    `${path} cannot be changed after its handler has returned; change it before any \`await\`, or in a timer of the machine`,
+    { facts: { path } },
+  );
+
 /**
  * `console.log` bypasses the traps of a proxy and looks at its target. So the target is not the base, which would show
- * what is no longer so, but has only this hook.
+ * what is no longer so, but is empty and inherits this hook. Each proxy has its own target, since freezing locks the target.
  */
-const inspectable = {
-  [inspect.custom](this: unknown): unknown {
-    return draftOf(this)?.inspect() ?? '[state]';
-  },
-};
-const OBJECT_TARGET = { ...inspectable };
-const ARRAY_TARGET = Object.assign([], inspectable);
+export function inspectDraft(this: unknown): unknown {
+  return draftOf(this)?.inspect() ?? '[state]';
+}
+
+class ArrayTarget extends Array {
+  // The default constructor would spread its arguments.
+  // oxlint-disable-next-line no-useless-constructor
+  constructor() {
+    super();
+  }
+
+  [inspect.custom](): unknown {
+    return inspectDraft.call(this);
+  }
+}
+
+class ObjectTarget {
+  [inspect.custom](): unknown {
+    return inspectDraft.call(this);
+  }
+}
 
 export type Key = string | symbol;
 export type Methods<D> = Record<Key, (draft: D, given: unknown[]) => unknown>;
@@ -76,7 +104,7 @@ type Method = (this: unknown, ...given: unknown[]) => unknown;
 
 /**
  * Replaces those methods of `prototype` that this version of Node.js has. The result gives the method for a draft and a
- * name, if there is one. On any object that is no such draft, the method does what the native one does.
+ * name, if there is one. On any object that is no such draft, or is locked, the method does what the native one does.
  */
 export const methodsOf = (
   prototype: object,
@@ -91,7 +119,7 @@ export const methodsOf = (
       function (...given) {
         // A closure for each call is cheaper than asking the proxy for its draft.
         const draft = this === asked.visible ? asked : draftOf(this);
-        if (draft?.kind !== asked.kind) return (Reflect.get(prototype, key) as Method).apply(this, given);
+        if (draft?.kind !== asked.kind || draft.isLocked) return (Reflect.get(prototype, key) as Method).apply(this, given);
         draft.checkOpen();
         return method(draft as never, given);
       }
@@ -120,6 +148,11 @@ export abstract class Draft implements ProxyHandler<object>, Change, Place {
   readonly parent: Place | undefined;
   readonly at: unknown;
   readonly visible: object;
+  /**
+   * The handler has frozen or sealed the proxy, or prevented extensions, which lasts until the transaction ends. The target
+   * then holds the visible values, as the language demands, and each change is tried on the target first.
+   */
+  isLocked = false;
   #isChanged = false;
   #inspected: { readonly writes: number; readonly copy: object } | undefined;
 
@@ -128,7 +161,12 @@ export abstract class Draft implements ProxyHandler<object>, Change, Place {
     this.kind = kind;
     this.parent = parent;
     this.at = at;
-    this.visible = new Proxy(kind === 'array' ? ARRAY_TARGET : OBJECT_TARGET, this);
+    this.visible = this.createVisible();
+  }
+
+  /** Called before the fields of a subclass exist. */
+  protected createVisible(): object {
+    return new Proxy(this.kind === 'array' ? new ArrayTarget() : new ObjectTarget(), this);
   }
 
   abstract prepare(adopt: Adopt): void;
@@ -163,9 +201,11 @@ export abstract class Draft implements ProxyHandler<object>, Change, Place {
   /** To be called before each change. */
   touch(): void {
     const { scope } = this;
-    if (scope.status !== 'open') throw transactionEnded(pathTo(this.parent, this.at));
+    if (scope.status !== 'open') throw changedLate(pathTo(this.parent, this.at));
     scope.writes++;
-    if (!this.#isChanged) scope.changes.push(this);
+    if (this.#isChanged) return;
+    if (!Object.isExtensible(this.base)) scope.restart({ kind: 'frozen' });
+    scope.changes.push(this);
     this.#isChanged = true;
   }
 
@@ -187,8 +227,9 @@ export abstract class Draft implements ProxyHandler<object>, Change, Place {
 
   // The other traps
 
-  set(_: object, key: Key, value: unknown, receiver: unknown): boolean {
+  set(target: object, key: Key, value: unknown, receiver: unknown): boolean {
     this.checkOpen();
+    if (this.isLocked) return Reflect.set(target, key, value, receiver);
     // The language's own rules then find the receiver's property, or the setter of `__proto__`.
     if (receiver !== this.visible || (key === '__proto__' && this.ownValue(key) === ABSENT))
       return Reflect.set(Object.create(this.prototype()) as object, key, value, receiver);
@@ -202,9 +243,9 @@ export abstract class Draft implements ProxyHandler<object>, Change, Place {
     return this.ownValue(key) !== ABSENT || (prototype !== null && key in prototype);
   }
 
-  deleteProperty(_: object, key: Key): boolean {
+  deleteProperty(target: object, key: Key): boolean {
     this.checkOpen();
-    return this.erase(key);
+    return (!this.isLocked || Reflect.deleteProperty(target, key)) && this.erase(key);
   }
 
   ownKeys(): Key[] {
@@ -212,8 +253,9 @@ export abstract class Draft implements ProxyHandler<object>, Change, Place {
     return this.keys();
   }
 
-  getOwnPropertyDescriptor(_: object, key: Key): PropertyDescriptor | undefined {
+  getOwnPropertyDescriptor(target: object, key: Key): PropertyDescriptor | undefined {
     this.checkOpen();
+    if (this.isLocked) return Reflect.getOwnPropertyDescriptor(target, key);
     if (this.ownValue(key) === ABSENT) return undefined;
     const isOrdinary = this.kind !== 'array' || key !== 'length';
     return {
@@ -224,21 +266,24 @@ export abstract class Draft implements ProxyHandler<object>, Change, Place {
     };
   }
 
-  /** Takes only what an assignment could do as well. */
+  /** Takes only what an assignment, `Object.freeze` or `Object.seal` could do as well. */
   defineProperty(target: object, key: Key, given: PropertyDescriptor): boolean {
     const present = this.getOwnPropertyDescriptor(target, key);
     const wanted = { ...present, ...given };
     const isOrdinary = present?.enumerable ?? true;
-    if (
-      wanted.writable !== true ||
-      wanted.enumerable !== isOrdinary ||
-      wanted.configurable !== isOrdinary ||
-      'get' in given ||
-      'set' in given
-    )
+    if (this.isLocked && present === undefined) return false;
+    const isRestricted = wanted.writable !== true || wanted.configurable !== isOrdinary;
+    if ((isRestricted && !this.isLocked) || wanted.enumerable !== isOrdinary || 'get' in given || 'set' in given)
       this.refuse('it would not be an ordinary property; assign it instead of defining it', this, key);
-    this.write(key, wanted.value);
-    return true;
+    if (!this.isLocked) {
+      this.write(key, wanted.value);
+      return true;
+    }
+    // Even an attempt that fails may shorten an array.
+    const isDefined = Reflect.defineProperty(target, key, given);
+    const value: unknown = Reflect.get(target, key);
+    if (!Object.is(value, present!.value)) this.write(key, value);
+    return isDefined;
   }
 
   getPrototypeOf(): object | null {
@@ -252,7 +297,16 @@ export abstract class Draft implements ProxyHandler<object>, Change, Place {
     return true;
   }
 
-  preventExtensions(): boolean {
-    return this.refuse('a snapshot does not keep it frozen or sealed; freeze a copy instead');
+  preventExtensions(target: object): boolean {
+    if (this.scope.revision < 2)
+      this.refuse('a snapshot does not keep it frozen or sealed; freeze a copy instead');
+    this.checkOpen();
+    if (this.isLocked) return true;
+    // Without a prototype, `__proto__` is a key like any other.
+    Object.setPrototypeOf(target, null);
+    for (const key of this.keys()) Reflect.set(target, key, this.read(key, this.visible));
+    Object.setPrototypeOf(target, this.prototype());
+    this.isLocked = true;
+    return Reflect.preventExtensions(target);
   }
 }

@@ -2,13 +2,15 @@
 
 import { kindOf } from '@gaios/codec';
 import type { GaiosError } from '@gaios/sm-base';
+import { ArrayCopy } from './array-copy.ts';
 import { ArrayDraft } from './array-draft.ts';
 import { CollectionDraft } from './collection-draft.ts';
 import { checkPrimitive, Copier } from './copier.ts';
-import { draftOf, isObject, transactionEnded, type Change, type Draft, type Scope } from './draft.ts';
+import { draftOf, isObject, transactionEnded, type Change, type Draft, type Obstacle, type Scope } from './draft.ts';
 import { checkWithCodec, LeafDraft } from './leaf-draft.ts';
 import { ObjectDraft } from './object-draft.ts';
 import { pathTo, type Place } from './place.ts';
+import { checkStandIn } from './stand-in.ts';
 
 /** An object that the handler has made. It needs no draft, since the state does not hold it before the commit. */
 const NEW = Symbol('new');
@@ -18,9 +20,23 @@ export class Drafts implements Scope {
   readonly changes: Change[] = [];
   writes = 0;
   refusal: GaiosError | undefined;
-  /** By stored object. The copy that a `LeafDraft` hands out is a key, too. */
-  readonly #known = new Map<object, Draft | LeafDraft | typeof NEW>();
+  readonly revision: number;
+  canRestart = false;
+  /** Why this run of the handler was abandoned. */
+  obstacle: Obstacle | undefined;
+  /** Arrays that are shorter get an `ArrayCopy`. */
+  readonly copiedBelow: number;
+  /** By stored object. The copy that a `LeafDraft` or an `ArrayCopy` hands out is a key, too. */
+  readonly #known = new Map<object, Draft | LeafDraft | ArrayCopy | typeof NEW>();
+  readonly #standIns: Draft[] = [];
+  /** In place of recursion, since arrays may be nested to any depth. */
+  #unfilled: ArrayCopy[] | undefined;
   #copier: Copier | undefined;
+
+  constructor(revision: number, copiedBelow = 0) {
+    this.revision = revision;
+    this.copiedBelow = copiedBelow;
+  }
 
   show(stored: unknown, parent: Place | undefined, at: unknown): unknown {
     if (!isObject(stored)) return stored;
@@ -28,7 +44,15 @@ export class Drafts implements Scope {
     if (known !== undefined) return known === NEW ? stored : known.visible;
     const draft = this.#create(stored, parent, at);
     this.#known.set(stored, draft);
+    if (draft instanceof ArrayCopy) this.#fill(draft);
     return draft.visible;
+  }
+
+  restart(obstacle: Obstacle): void {
+    if (!this.canRestart) return;
+    this.obstacle = obstacle;
+    this.status = 'ended';
+    throw new Error('Gaios has abandoned this run of the handler, and runs it again');
   }
 
   store(visible: unknown): unknown {
@@ -56,6 +80,7 @@ export class Drafts implements Scope {
   /** Checks and copies all that is to be written. */
   prepare(root: unknown): unknown {
     if (this.refusal !== undefined) throw this.refusal;
+    for (const draft of this.#standIns) checkStandIn(draft);
     const adopt = (stored: unknown, parent: Place | undefined, at: unknown): unknown => {
       if (!isObject(stored)) checkPrimitive(stored, parent, at);
       else if (this.#known.get(stored) === NEW)
@@ -77,13 +102,26 @@ export class Drafts implements Scope {
     return draft.base;
   }
 
-  #create(base: object, parent: Place | undefined, at: unknown): Draft | LeafDraft {
+  #fill(copy: ArrayCopy): void {
+    if (this.#unfilled !== undefined) return void this.#unfilled.push(copy);
+    const unfilled = (this.#unfilled = [copy]);
+    for (const each of unfilled) each.fill();
+    this.#unfilled = undefined;
+  }
+
+  #create(base: object, parent: Place | undefined, at: unknown): Draft | LeafDraft | ArrayCopy {
     const kind = kindOf(base);
     if (kind === 'object' || kind === 'dictionary') return new ObjectDraft(this, kind, base, parent, at);
-    if (kind === 'map' || kind === 'set') return new CollectionDraft(this, kind, base, parent, at);
-    if (kind === 'array') return new ArrayDraft(this, base, parent, at);
+    if (kind === 'map' || kind === 'set') {
+      const draft = new CollectionDraft(this, kind, base, parent, at);
+      if (this.revision >= 2) this.#standIns.push(draft);
+      return draft;
+    }
+    if (kind === 'array' && (base as unknown[]).length >= this.copiedBelow)
+      return new ArrayDraft(this, base, parent, at);
     if (kind === undefined) checkWithCodec(base, parent, at);
-    const draft = new LeafDraft(kind!, base, parent, at);
+    const draft =
+      kind === 'array' ? new ArrayCopy(this, base, parent, at) : new LeafDraft(kind!, base, parent, at);
     this.#known.set(draft.visible, draft);
     this.changes.push(draft);
     return draft;

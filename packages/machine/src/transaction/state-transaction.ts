@@ -1,7 +1,19 @@
 /** Lets a handler change the state as if it were plain data, and then makes all of its changes or none. */
 
+import { decodeState, encodeState } from '@gaios/codec';
 import { InvariantViolation } from '@gaios/sm-base';
+import { REVISION } from '../protocol/revisions.ts';
 import { Drafts } from './drafts.ts';
+
+/** Shares no object with the state, and has nothing frozen. */
+export const copyState = (state: unknown): unknown => decodeState(encodeState(state, { exact: true }));
+
+/** Reads like the state. Each change throws `TRANSACTION_ENDED`, or reaches only a copy of bytes or of a date. */
+export const readOnly = (state: unknown): unknown => {
+  const drafts = new Drafts(REVISION);
+  drafts.status = 'read-only';
+  return drafts.show(state, undefined, undefined);
+};
 
 /**
  * A transaction costs in proportion to what the handler touches; bytes count with their length. Until the commit, the
@@ -9,21 +21,46 @@ import { Drafts } from './drafts.ts';
  * handler has read throws `TRANSACTION_ENDED`.
  *
  * Native code that looks inside a map or a set, such as `v8.serialize` or `util.isDeepStrictEqual`, does not see
- * through its proxy. Such code needs a copy from `cloneDraft`.
+ * its entries. Such code needs a copy from `cloneDraft`.
  */
 export class StateTransaction {
   /** What the handler sees as `this.state`. It may be assigned, and may be a primitive. */
   state: unknown;
-  readonly #drafts = new Drafts();
-  readonly #before: unknown;
+  #drafts: Drafts;
+  #plain: unknown;
+  #before: unknown;
   #isCommitted = false;
 
   /**
    * `state` must come from a commit or from `decodeState`, since a commit writes to it. To check and copy any other, such
    * as the initial state of a class, begin with `undefined`, assign it to `state`, and commit.
    */
-  constructor(state: unknown) {
+  constructor(state: unknown, revision = REVISION) {
+    this.#drafts = new Drafts(revision);
+    this.#plain = state;
     this.state = this.#before = this.#drafts.show(state, undefined, undefined);
+  }
+
+  /**
+   * Calls `handler`. If its drafts meet an `Obstacle`, the transaction begins anew without that, and calls `handler`
+   * again. So each call must read `state` afresh, and must undo whatever else the call before it did.
+   */
+  run<T>(handler: () => T): T {
+    for (;;) {
+      const drafts = this.#drafts;
+      drafts.canRestart = true;
+      try {
+        this.state = this.#before = drafts.show(this.#plain, undefined, undefined);
+        const result = handler();
+        if (drafts.obstacle === undefined) return result;
+      } catch (error) {
+        if (drafts.obstacle === undefined) throw error;
+      }
+      const { obstacle, revision, copiedBelow } = drafts;
+      if (obstacle.kind === 'frozen') this.#plain = copyState(this.#plain);
+      // The bound at least doubles, so many arrays cause only a few runs.
+      this.#drafts = new Drafts(revision, obstacle.kind === 'slow' ? 2 * obstacle.length + 1 : copiedBelow);
+    }
   }
 
   /**
@@ -38,7 +75,7 @@ export class StateTransaction {
   commit(): unknown {
     const drafts = this.#drafts;
     if (drafts.status !== 'open') throw new InvariantViolation('only an open transaction is committed');
-    drafts.status = 'committing';
+    drafts.status = 'read-only';
     try {
       const state = drafts.commit(this.state);
       this.#isCommitted = true;
@@ -55,7 +92,7 @@ export class StateTransaction {
 
   /** Throws what `commit` would, and changes nothing. Only `rollback` may follow. */
   check(): void {
-    this.#drafts.status = 'committing';
+    this.#drafts.status = 'read-only';
     this.#drafts.prepare(this.state);
   }
 
