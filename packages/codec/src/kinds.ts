@@ -33,7 +33,8 @@ const classOf = (prototype: object | null): { readonly name: string } | undefine
 };
 
 const kindOfPrototype = (prototype: object | null): Kind | undefined => {
-  if (prototype !== null && Object.hasOwn(prototype, STAND_IN)) return kindOfPrototype(prototypeOf(prototype));
+  if (prototype !== null && Object.hasOwn(prototype, STAND_IN))
+    return kindOfPrototype(prototypeOf(prototype));
   const type = classOf(prototype);
   if (prototype === null || type === undefined) return undefined;
   if (type.name === 'Buffer')

@@ -13,6 +13,7 @@ import { adaptSnapshot } from './memory/adapt.ts';
 import { MemoryStore } from './memory/memory-store.ts';
 import { migratedState, versionOf } from './memory/migration.ts';
 import { hashSnapshot, readSnapshot, writeSnapshot, type SnapshotContents } from './memory/snapshot.ts';
+import { unguarded } from './memory/state-field.ts';
 import { STRICT } from './protocol/classes.ts';
 import type { AnyMachine, CommandContext, DefineCallable, ViewContext } from './protocol/members.ts';
 import type { MachineEffect, MachineTimer, TimerHandler } from './protocol/members.ts';
@@ -146,7 +147,8 @@ export abstract class Machine<Event = never> extends SnapshotStateMachine implem
   #contents(): SnapshotContents {
     const store = this.#soundStore();
     const inForce = this.#replica.versions.inForce(store, store.readHeader());
-    return { version: inForce?.version ?? 0, state: (inForce?.machine as Machine | undefined)?.state, store };
+    const state = inForce && unguarded(inForce.machine as Machine).state;
+    return { version: inForce?.version ?? 0, state, store };
   }
 
   /** @throws GaiosError if this process has no class for the contents, and what `migrate` throws */
@@ -155,7 +157,8 @@ export abstract class Machine<Event = never> extends SnapshotStateMachine implem
     const inForce = this.#replica.versions.inForce(store, store.readHeader());
     const machine = inForce?.machine as Machine | undefined;
     if (machine !== undefined && version > 0)
-      machine.state = inForce?.isStrict === true ? state : migratedState(machine.constructor, contents);
+      unguarded(machine).state =
+        inForce?.isStrict === true ? state : migratedState(machine.constructor, contents);
     this.#store = store;
     this.#failure = undefined;
     this.#replica.replaced();

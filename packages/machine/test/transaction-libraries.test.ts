@@ -89,7 +89,10 @@ describe('lodash', () => {
       'concat difference eq includes intersection isEqual isMatch union unionWith without xor zip',
       [(part, _state, twin) => [part, twin], (part, state) => [state.users, part]],
     ],
-    ['at get has omit pick unset', [(part) => [{ part }, 'part.id'], (part) => [{ part }, 'part.inner.list']]],
+    [
+      'at get has omit pick unset',
+      [(part) => [{ part }, 'part.id'], (part) => [{ part }, 'part.inner.list']],
+    ],
     ['chunk drop fill nth pull pullAt slice take', [(part) => [Array.isArray(part) ? part : [part], 1]]],
     ['assign defaults defaultsDeep merge', [(part, state) => [state.object, { inner: { part }, part }]]],
     ['set', [(part, state) => [state, 'object.made[0].part', part]]],
@@ -98,7 +101,8 @@ describe('lodash', () => {
   });
 
   test('a deep clone that is stored has all entries', () => {
-    const handler = (state) => (state.copy = _.cloneDeep(_.omit(state, 'bytes'))).map.get('id').stock.set(3, 4);
+    const handler = (state) =>
+      (state.copy = _.cloneDeep(_.omit(state, 'bytes'))).map.get('id').stock.set(3, 4);
     expect(onDrafts(handler)).toEqual(onPlain(handler));
   });
 });
@@ -109,7 +113,10 @@ describe('Ramda', () => {
       'clone empty flatten head isEmpty keys last length reverse tail toPairs toString type uniq values',
       [(part) => [part]],
     ],
-    ['all filter find groupBy map partition pickBy reject sortBy takeWhile uniqBy', [(part) => [hasId, part]]],
+    [
+      'all filter find groupBy map partition pickBy reject sortBy takeWhile uniqBy',
+      [(part) => [hasId, part]],
+    ],
     [
       'append concat difference equals identical includes mergeDeepRight mergeRight union without zip',
       [(part, _state, twin) => [part, twin], (part, state) => [part, state.users]],

@@ -109,6 +109,34 @@ export const strictReplicaProbes = {
     expectEqual('the count after the checks', machine.state.count, 1);
   },
 
+  lateWork: async (): Promise<void> => {
+    const works: Promise<unknown>[] = [];
+    const later = (work: () => unknown): void => void works.push(Promise.resolve().then(work));
+    class Late extends First {
+      writesLater = this.command(() => later(() => this.state.count++));
+      keepsForLater = this.view(() => {
+        const { state } = this;
+        later(() => state.count++);
+      });
+    }
+    const machine = new Late();
+    const log = new StrictLog(machine);
+    log.call('writesLater');
+    log.view('keepsForLater');
+    await Promise.allSettled(works);
+    expectEqual('the count after the late work of a command and a view', machine.state.count, 0);
+  },
+
+  frozenDrafts: (): void => {
+    class Freezing extends First {
+      freezes = this.command(() => void Object.freeze(this.state.kept));
+    }
+    const results = [1, 2].map((revision) =>
+      new StrictLog(new Freezing(), undefined, revision).call('freezes'),
+    );
+    expectEqual('Object.freeze in revisions 1 and 2', results, ['failed', undefined]);
+  },
+
   continuations: (): void => {
     const machine = new First();
     const log = new StrictLog(machine);

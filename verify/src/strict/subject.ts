@@ -75,18 +75,24 @@ export class Orders extends Machine {
 /** A replica of a strict machine that gets its entries by hand. */
 export class StrictLog extends Stepped {
   readonly #machine: StateMachine;
+  readonly #revision: { readonly revision?: number };
 
-  /** Begins the machine with its oldest version. */
-  constructor(machine: StateMachine, seed?: number) {
+  /** Begins the machine with its oldest version, and by default with the newest rules. */
+  constructor(machine: StateMachine, seed?: number, revision?: number) {
     super(machine, seed);
     this.#machine = machine;
+    this.#revision = revision === undefined ? {} : { revision };
     this.upgrade(0);
   }
 
   /** To the class at this position of the chain. The trial is that of a new machine, so it migrates nothing. */
   upgrade(position: number): void {
     const { rules } = replicaOf(this.#machine)?.versions.all[position] ?? {};
-    const entry = rules?.prepareUpgrade?.({ groupIdx: 0, nowMs: this.nowMs }, 0, []) as UpgradeEntry;
+    const entry = rules?.prepareUpgrade?.(
+      { groupIdx: 0, nowMs: this.nowMs, ...this.#revision },
+      0,
+      [],
+    ) as UpgradeEntry;
     this.bytes(this.encode({ ...entry, from: this.version ?? 0, version: this.version ?? 0 }));
     this.version = entry.to;
   }

@@ -8,7 +8,7 @@ import { adaptStore, recordedFields, targetOf } from '../strict/adapt.ts';
 import { migratedState } from './migration.ts';
 import { isObject, kindOf, shapeOf, type Shape } from './shape.ts';
 import type { SnapshotContents } from './snapshot.ts';
-import type { WithState } from './strict-state.ts';
+import type { WithState } from './state-field.ts';
 
 /** The classes of `versions` still have their initial states. @throws what `migrate` throws */
 export const adaptSnapshot = (

@@ -7,19 +7,17 @@ import { synchronous } from '../replica/handlers.ts';
 import { replicaOf } from '../replica/replica.ts';
 import { fingerprintOf } from '../strict/checks.ts';
 import type { Transaction, UserState } from '../strict/user-state.ts';
-import { StateTransaction } from '../transaction/state-transaction.ts';
+import { copyState, StateTransaction } from '../transaction/state-transaction.ts';
 import { initialStateVaries } from './initial-state.ts';
 import { addNewFields, outlineOf, type Outline } from './new-fields.ts';
 import { addFieldsOfShape, fieldsOf, isObject, shapeOf, type Shape } from './shape.ts';
-
-export interface WithState {
-  state: unknown;
-}
+import { guardState, unguarded, type WithState } from './state-field.ts';
 
 export class StrictState implements UserState {
   readonly fields: readonly string[];
   readonly entryFields: readonly string[];
-  readonly #machine: WithState;
+  readonly #class: new () => WithState;
+  readonly #holder: WithState;
   readonly #name: string;
   /** Encoded, so that each use gets a copy that shares nothing with a constant of the user's module. */
   readonly #initial: Uint8Array;
@@ -32,7 +30,8 @@ export class StrictState implements UserState {
   /** @throws GaiosError NOT_ENCODABLE */
   constructor(machine: WithState) {
     const { constructor } = machine;
-    this.#machine = machine;
+    this.#class = constructor as new () => WithState;
+    this.#holder = guardState(machine);
     this.#name = constructor.name;
     this.#initial = encodeState(machine.state, { exact: true });
     this.#shape = shapeOf(machine.state);
@@ -53,7 +52,7 @@ export class StrictState implements UserState {
     if (this.#migrate !== undefined) return previous;
     this.#previousShape = shapeOf(previous.state);
     this.#previousOutline = outlineOf(previous.state);
-    const kept = new Set(fieldsOf(shapeOf(this.#machine.state, Infinity)));
+    const kept = new Set(fieldsOf(shapeOf(this.#holder.state, Infinity)));
     const lost = fieldsOf(this.#previousShape).filter((field) => !kept.has(field));
     if (lost.length === 0) return previous;
     throw invalid(
@@ -61,60 +60,68 @@ export class StrictState implements UserState {
     );
   }
 
-  begin(): Transaction {
-    const machine = this.#machine;
-    const before = machine.state;
-    const transaction = new StateTransaction(before);
-    machine.state = transaction.state;
+  begin(_isTrial: boolean, revision: number): Transaction {
+    const holder = this.#holder;
+    const before = holder.state;
+    const transaction = new StateTransaction(before, revision);
     return {
+      run: (handler) =>
+        transaction.run(() => {
+          holder.state = transaction.state;
+          return handler();
+        }),
       commit: () => {
-        transaction.state = machine.state;
-        machine.state = transaction.commit();
+        transaction.state = holder.state;
+        holder.state = transaction.commit();
       },
       rollback: () => {
         transaction.rollback();
-        machine.state = before;
+        holder.state = before;
       },
-      fingerprint: () => fingerprintOf(machine.state),
+      fingerprint: () => fingerprintOf(holder.state),
     };
   }
 
   changes(view: () => void): boolean {
-    const machine = this.#machine;
-    const before = machine.state;
+    const holder = this.#holder;
+    const before = holder.state;
     const transaction = new StateTransaction(before);
-    machine.state = transaction.state;
+    holder.state = transaction.state;
     try {
       view();
-      transaction.state = machine.state;
+      transaction.state = holder.state;
       return transaction.isChanged;
     } finally {
       transaction.rollback();
-      machine.state = before;
+      holder.state = before;
     }
   }
 
+  detach(): void {
+    this.#holder.state = copyState(this.#holder.state);
+  }
+
   initialStateVaries(): boolean {
-    return initialStateVaries(this.#machine.constructor as new () => WithState);
+    return initialStateVaries(this.#class);
   }
 
   migrate(previous: object | undefined, revision: number): void {
-    if (previous === undefined) return void (this.#machine.state = decodeState(this.#initial));
+    if (previous === undefined) return void (this.#holder.state = decodeState(this.#initial));
     const old = previous as WithState;
-    const transaction = transactionOn(old);
+    const transaction = transactionOn(old, revision);
     try {
       this.#build(transaction, revision);
-      this.#machine.state = transaction.commit();
+      this.#holder.state = transaction.commit();
     } catch (error) {
       transaction.rollback();
       throw error;
     }
-    old.state = undefined;
+    unguarded(old).state = undefined;
   }
 
   rehearse(_groupIdx: number, previous: object | undefined, revision: number): void {
     if (previous === undefined) return;
-    const transaction = transactionOn(previous as WithState);
+    const transaction = transactionOn(previous as WithState, revision);
     try {
       this.#build(transaction, revision);
       transaction.check();
@@ -141,8 +148,8 @@ export class StrictState implements UserState {
 }
 
 /** The state of a `Machine` may be frozen in part, or share objects with constants, unless it was loaded. So it is copied. */
-const transactionOn = (previous: WithState): StateTransaction =>
-  new StateTransaction(STRICT in previous ? previous.state : copyOf(previous.state));
+const transactionOn = (previous: WithState, revision: number): StateTransaction =>
+  new StateTransaction(STRICT in previous ? unguarded(previous).state : copyOf(previous.state), revision);
 
 /**
  * A replica that has loaded a snapshot of 0.2.0 has a `Uint8Array` where others have a `Buffer`, so all get the former. A
@@ -153,7 +160,7 @@ const copyOf = (state: unknown): unknown => {
     return decodeState(encodeState(state));
   } catch (error) {
     if (!(error instanceof GaiosError)) throw error;
-    return decodeState(encodeState(state, { exact: true }));
+    return copyState(state);
   }
 };
 

@@ -6,6 +6,7 @@ import type { Definition } from '../replica/definition.ts';
 import { reasonOf, synchronous } from '../replica/handlers.ts';
 import type { FeedMember } from '../replica/members.ts';
 import type { Failure } from '../replica/rules.ts';
+import { followLateWork } from './late-work.ts';
 
 /** A feed without an index has all its events and watchers under this key. */
 const ALL = '';
@@ -65,11 +66,11 @@ export class Feed {
 
   /** The watcher does not get the message, which may quote an event that is not meant for it. */
   #run<T>(body: () => T): T {
+    const { name: className, smId } = this.#definition;
+    const name = this.#name;
     try {
-      return body();
+      return followLateWork({ member: ['feed', className, name], observer: { failed: this.#failed } }, body);
     } catch (cause) {
-      const { name: className, smId } = this.#definition;
-      const name = this.#name;
       this.#failed({ name, message: `the feed ${className}.${name} threw: ${reasonOf(cause)}`, cause });
       const detail = `the feed ${className}.${name} failed; see the node's log for the cause`;
       throw new GaiosError('MACHINE_QUERY_FAILED', detail, { facts: { smId, name }, cause });

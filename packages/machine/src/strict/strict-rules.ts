@@ -20,14 +20,16 @@ import { reasonOf, replyOfAll, synchronous } from '../replica/handlers.ts';
 import { isBacklogFull } from '../replica/outbox.ts';
 import { replicaOf, type MachineReplica } from '../replica/replica.ts';
 import { DONE, resultReply, statusReply, viewReply } from '../replica/replies.ts';
-import type { Observer, Operation, Rules } from '../replica/rules.ts';
+import { NO_OBSERVER, type Observer, type Operation, type Rules } from '../replica/rules.ts';
 import { runOnce } from '../replica/sessions.ts';
 import type { Header, Store } from '../replica/store.ts';
 import { checkFields, groupsFields, versionRecords } from '../replica/versions.ts';
+import { withCloneDraft } from '../transaction/clone-draft.ts';
 import { stepChannel } from './channels.ts';
 import { advance, firstDuration } from './durations.ts';
 import { runKeyed } from './idempotency.ts';
 import { pause, receive } from './inbox.ts';
+import { followLateWork } from './late-work.ts';
 import { report, Transactions, withContext, type Verdict } from './transactions.ts';
 import { Unattended } from './unattended.ts';
 import { migrating, previousClassOf, recordCommands, recordUpgrade, retireNames } from './upgrade.ts';
@@ -45,6 +47,8 @@ export class StrictRules implements Rules {
   readonly #state: UserState;
   readonly #transactions: Transactions;
   readonly #unattended: Unattended;
+  /** These run on drafts, since their late work could change any object of the plain state that they have read. */
+  readonly #viewsWithLateWork = new Set<string>();
 
   /** @throws GaiosError INVALID_ARGUMENT */
   constructor(definition: Definition, state: UserState) {
@@ -83,7 +87,8 @@ export class StrictRules implements Rules {
     caller?: Uint8Array,
   ): Reply {
     const at = withCaller({ nowMs: context.nowMs, cursor: context.cursor }, caller);
-    if (!observer.isChecking || !this.#wouldChange(name, argument, at)) return this.#view(name, argument, at);
+    if (!observer.isChecking || !this.#wouldChange(name, argument, at))
+      return this.#guardedView(name, argument, at, observer);
     const { name: className, smId } = this.#definition;
     const message =
       `the view ${className}.${name} changes the state, so replicas would differ. ` +
@@ -108,7 +113,9 @@ export class StrictRules implements Rules {
     commands: readonly string[],
   ): UpgradeEntry {
     const rehearse = (): void =>
-      this.#state.rehearse(groupIdx, from === 0 ? undefined : this.previous, revision);
+      this.#migration(NO_OBSERVER, () =>
+        this.#state.rehearse(groupIdx, from === 0 ? undefined : this.previous, revision),
+      );
     migrating(this.#definition, () => withContext({ value: NO_ENTRY, header: { nowMs } }, 0, rehearse));
     return { ...this.upgradeEntry(from, commands), revision };
   }
@@ -122,20 +129,33 @@ export class StrictRules implements Rules {
     const trial = (): void => {
       const copy = decodeState(encodeState(argument, { exact: true }));
       try {
-        withContext({ value: NO_ENTRY, header: at }, 0, () => this.#view(name, copy, at));
+        withContext({ value: NO_ENTRY, header: at }, 0, () => this.#view(name, copy, at, NO_OBSERVER));
       } catch {}
     };
     return this.#state.changes?.(trial) === true;
   }
 
-  #view(name: string, argument: unknown, at: ViewContext): Reply {
+  #guardedView(name: string, argument: unknown, at: ViewContext, observer: Observer): Reply {
+    let reply: Reply | undefined;
+    if (this.#viewsWithLateWork.has(name))
+      this.#state.changes?.(() => (reply = withCloneDraft(() => this.#view(name, argument, at, observer))));
+    const leftWork = (): void => {
+      this.#state.detach?.();
+      this.#viewsWithLateWork.add(name);
+    };
+    return reply ?? this.#view(name, argument, at, observer, leftWork);
+  }
+
+  #view(name: string, argument: unknown, at: ViewContext, observer: Observer, leftWork?: () => void): Reply {
+    const { name: className, smId } = this.#definition;
     const { handler } = this.#definition.member('view', name);
     let result: unknown;
     try {
-      result = synchronous(handler(argument, at));
+      result = followLateWork({ member: ['view', className, name], observer, leftWork }, () =>
+        synchronous(handler(argument, at)),
+      );
     } catch (cause) {
       if (isRejection(cause)) return viewReply(cause, true);
-      const { name: className, smId } = this.#definition;
       const detail = `the view ${className}.${name} threw: ${reasonOf(cause)}`;
       throw new GaiosError('MACHINE_QUERY_FAILED', detail, { facts: { smId, name }, cause });
     }
@@ -225,10 +245,15 @@ export class StrictRules implements Rules {
     return counts;
   }
 
+  #migration(observer: Observer, migrate: () => void): void {
+    followLateWork({ member: ['migration', this.#definition.name, 'migrate'], observer }, migrate);
+  }
+
   #upgrade(operation: Operation, entry: UpgradeEntry): void {
     checkFields(this.#definition, this.#entryFields, entry.fields);
     const previous = entry.from === 0 ? undefined : this.previous;
-    const migrate = (): void => this.#state.migrate(previous, revisionOf(operation.header));
+    const migrate = (): void =>
+      this.#migration(operation.observer, () => this.#state.migrate(previous, revisionOf(operation.header)));
     migrating(this.#definition, () => withContext(operation, 0, migrate));
     recordUpgrade(operation, { ...entry, fields: this.fields });
     if (previous !== undefined)

@@ -14,12 +14,13 @@ import type { Definition } from '../replica/definition.ts';
 import { reasonOf, synchronous } from '../replica/handlers.ts';
 import { isBacklogFull } from '../replica/outbox.ts';
 import { DONE, resultReply } from '../replica/replies.ts';
-import type { Failure, Observer, Operation } from '../replica/rules.ts';
+import { NO_OBSERVER, type Failure, type Observer, type Operation } from '../replica/rules.ts';
 import { cloneDraft } from '../transaction/clone-draft.ts';
 import { HandlerChecks } from './checks.ts';
+import { followLateWork } from './late-work.ts';
 import { isOutOfResources } from './out-of-resources.ts';
 import { PendingChanges } from './pending-changes.ts';
-import type { UserState } from './user-state.ts';
+import type { Transaction, UserState } from './user-state.ts';
 
 export interface HandlerCall {
   /** What the handler is, for messages. */
@@ -38,6 +39,12 @@ export type Verdict = (
   | { readonly status: 'failed'; readonly failure: Failure }
   | { readonly status: 'backlog-full' }
 ) & { readonly mistake?: Failure };
+
+interface Attempt {
+  readonly transaction: Transaction;
+  readonly changes: PendingChanges;
+  readonly verdict: Verdict;
+}
 
 export class Transactions {
   readonly #definition: Definition;
@@ -62,9 +69,9 @@ export class Transactions {
   }
 
   #commit(operation: Operation, call: HandlerCall, number: number): Verdict {
-    const changes = new PendingChanges(operation);
-    const transaction = this.#state.begin(false, revisionOf(operation.header));
-    let verdict = this.#attempt(operation, call, number, changes);
+    const attempt = this.#begin(operation, call, number, false);
+    const { transaction, changes } = attempt;
+    let { verdict } = attempt;
     if (verdict.status === 'done') {
       try {
         transaction.commit();
@@ -81,9 +88,7 @@ export class Transactions {
   /** @throws GaiosError MACHINE_APPLY_FAILED if another replica might not have had the failure */
   #checkFailure(operation: Operation, call: HandlerCall, number: number, { message, cause }: Failure): void {
     const again = (): unknown => {
-      const copy = { ...operation };
-      const transaction = this.#state.begin(true, revisionOf(operation.header));
-      const verdict = this.#attempt(copy, call, number, new PendingChanges(copy));
+      const { transaction, verdict } = this.#begin(operation, call, number, true);
       transaction.rollback();
       return verdict.status === 'failed' ? verdict.failure.cause : undefined;
     };
@@ -94,21 +99,34 @@ export class Transactions {
 
   /** Runs the handler and undoes it. Returns all that it would have led to. */
   #trial(operation: Operation, call: HandlerCall, number: number): readonly Uint8Array[] {
-    const copy = { ...operation };
-    const changes = new PendingChanges(copy);
-    const transaction = this.#state.begin(true, revisionOf(operation.header));
-    const verdict = this.#attempt(copy, call, number, changes);
+    const { transaction, changes, verdict } = this.#begin(operation, call, number, true);
     const outcome = verdict.status === 'done' ? [changes.fingerprint(), transaction.fingerprint()] : [];
     transaction.rollback();
     return 'reply' in verdict ? [verdict.reply.value, ...outcome] : [];
   }
 
+  /** Runs the handler in a transaction, which the caller ends. A trial leaves no trace in the operation. */
+  #begin(given: Operation, call: HandlerCall, number: number, isTrial: boolean): Attempt {
+    const operation = isTrial ? { ...given, observer: NO_OBSERVER } : given;
+    const { effects, header } = operation;
+    const transaction = this.#state.begin(isTrial, revisionOf(header));
+    const attempt = (): Attempt => {
+      operation.effects = effects;
+      const changes = new PendingChanges(operation);
+      return { transaction, changes, verdict: this.#attempt(operation, call, number, changes) };
+    };
+    return transaction.run?.(attempt) ?? attempt();
+  }
+
   /** The result is encoded while the transaction is open, since it may hold parts of the state that a rollback undoes. */
   #attempt(operation: Operation, call: HandlerCall, number: number, changes: PendingChanges): Verdict {
     let result: unknown;
+    const member = [kindOf(call), this.#definition.name, call.name] as const;
     this.#definition.changes = changes;
     try {
-      result = synchronous(withContext(operation, number, call.invoke));
+      result = followLateWork({ member, observer: operation.observer }, () =>
+        synchronous(withContext(operation, number, call.invoke)),
+      );
     } catch (thrown) {
       if (!isRejection(thrown)) return this.#failed(call, 'threw', thrown);
       result = thrown;
@@ -135,11 +153,12 @@ export class Transactions {
     return { status: 'failed', failure };
   }
 
-  #failure({ kind, name }: HandlerCall, what: string): Failure {
-    const member = `${kind === 'continuation' ? 'continuation of' : kind} ${this.#definition.name}.${name}`;
-    return { name, message: `the ${member} ${what}` };
+  #failure(call: HandlerCall, what: string): Failure {
+    return { name: call.name, message: `the ${kindOf(call)} ${this.#definition.name}.${call.name} ${what}` };
   }
 }
+
+const kindOf = ({ kind }: HandlerCall): string => (kind === 'continuation' ? 'continuation of' : kind);
 
 /** The receiver of a message keeps the reply until the sender confirms it, so that has a lower limit. */
 const replyTo = ({ kind }: HandlerCall, result: unknown): Reply =>

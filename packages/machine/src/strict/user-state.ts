@@ -1,6 +1,8 @@
 /** What the strict rules need of the place where the user's state is: an object's `state`, or a database. */
 
 export interface Transaction {
+  /** Calls the handler. It may undo that call and make another, whose result counts. Absent if one call is always enough. */
+  run?<T>(handler: () => T): T;
   /** @throws if the handler has left something that cannot be stored. Call `rollback` then. */
   commit(): void;
   /** @throws an error that this replica had during the transaction and others might not, even if the handler caught it */
@@ -19,10 +21,12 @@ export interface UserState {
   /** `isTrial`: it is going to be rolled back, and asked for its fingerprint. `revision`: that of the rules in force. */
   begin(isTrial: boolean, revision: number): Transaction;
   /**
-   * For checks: runs a view, undoes what it changes, and returns whether it has changed anything. Absent if a view
+   * Runs a view, undoes what it changes, and returns whether it has changed anything. Absent if a view
    * cannot.
    */
   changes?(view: () => void): boolean;
+  /** Replaces the state by a copy, so that the objects that views have read are no part of it. Absent if they never are. */
+  detach?(): void;
   /** For checks: whether the initial state depends on the clock or on chance. Absent if there is none. */
   initialStateVaries?(): boolean;
   /** Builds this version's state from that of the object `previous`; without one, from nothing. */

@@ -119,7 +119,8 @@ export const methodsOf = (
       function (...given) {
         // A closure for each call is cheaper than asking the proxy for its draft.
         const draft = this === asked.visible ? asked : draftOf(this);
-        if (draft?.kind !== asked.kind || draft.isLocked) return (Reflect.get(prototype, key) as Method).apply(this, given);
+        if (draft?.kind !== asked.kind || draft.isLocked)
+          return (Reflect.get(prototype, key) as Method).apply(this, given);
         draft.checkOpen();
         return method(draft as never, given);
       }
@@ -273,7 +274,12 @@ export abstract class Draft implements ProxyHandler<object>, Change, Place {
     const isOrdinary = present?.enumerable ?? true;
     if (this.isLocked && present === undefined) return false;
     const isRestricted = wanted.writable !== true || wanted.configurable !== isOrdinary;
-    if ((isRestricted && !this.isLocked) || wanted.enumerable !== isOrdinary || 'get' in given || 'set' in given)
+    if (
+      (isRestricted && !this.isLocked) ||
+      wanted.enumerable !== isOrdinary ||
+      'get' in given ||
+      'set' in given
+    )
       this.refuse('it would not be an ordinary property; assign it instead of defining it', this, key);
     if (!this.isLocked) {
       this.write(key, wanted.value);

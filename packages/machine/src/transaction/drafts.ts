@@ -6,7 +6,15 @@ import { ArrayCopy } from './array-copy.ts';
 import { ArrayDraft } from './array-draft.ts';
 import { CollectionDraft } from './collection-draft.ts';
 import { checkPrimitive, Copier } from './copier.ts';
-import { draftOf, isObject, transactionEnded, type Change, type Draft, type Obstacle, type Scope } from './draft.ts';
+import {
+  draftOf,
+  isObject,
+  transactionEnded,
+  type Change,
+  type Draft,
+  type Obstacle,
+  type Scope,
+} from './draft.ts';
 import { checkWithCodec, LeafDraft } from './leaf-draft.ts';
 import { ObjectDraft } from './object-draft.ts';
 import { pathTo, type Place } from './place.ts';

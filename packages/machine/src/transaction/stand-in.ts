@@ -72,5 +72,9 @@ export const standIns = <D extends Sized>(
 export const checkStandIn = ({ visible, kind, parent, at }: Draft): void => {
   if (Reflect.ownKeys(visible).length > 0) throw notEncodable(parent, at, reasons.namedProperty(kind));
   if (Reflect.get(kind === 'map' ? Map.prototype : Set.prototype, 'size', visible) !== 1)
-    throw notEncodable(parent, at, `it was changed through the prototype; call the methods of the ${kind} itself`);
+    throw notEncodable(
+      parent,
+      at,
+      `it was changed through the prototype; call the methods of the ${kind} itself`,
+    );
 };

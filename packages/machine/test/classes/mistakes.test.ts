@@ -36,7 +36,11 @@ const failing = [
       /cannot be stored: state.kept\[0\].error.*Error/,
     ],
     'a hole in an array': [({ state }) => void (state.kept[5] = 1), /cannot be stored: state.kept/],
-    'a frozen state': [({ state }) => void Object.freeze(state.kept), /state.kept.*frozen/],
+    'a far index': [({ state }) => void (state.kept[3e7] = 1), /state.kept is too large/],
+    'a great length': [({ state }) => void (state.kept.length = 1e9), /state.kept is too large/],
+    'a new array of holes': [({ state }) => void (state.kept = Array(1e9)), /state.kept is too large/],
+    'an array of holes as result': [() => Array(1e9), /result is too large/],
+    'an array of holes as event': [(machine) => machine.emit(Array(1e9)), /hole|too large/],
     'a thrown part of the state': [({ state }) => fail(state.kept), /threw: a value that is not an Error/],
   }),
   onSqlite({

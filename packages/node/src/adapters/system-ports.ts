@@ -5,6 +5,8 @@
 
 import { randomBytes } from 'node:crypto';
 import { uptime } from 'node:os';
+// Not the globals: if a handler calls the node, Gaios must not take all that follows for the late work of that handler.
+import { setImmediate, setTimeout } from 'node:timers';
 import type { Clock, Random } from '@gaios/sm-base';
 import { uptimeOf } from './uptime.ts';
 
