@@ -1,5 +1,7 @@
 /** Common libraries, and the rarer operations of the language, do on drafts what they do on plain data. */
 
+/* oxlint-disable unicorn/no-array-sort, unicorn/no-array-reverse */
+
 import { inspect } from 'node:util';
 import { serialize } from 'node:v8';
 import { describe, expect, jest, test } from '@jest/globals';
@@ -59,18 +61,21 @@ const words = (text) => text.trim().split(/\s+/);
 const hasId = (value) => value?.id === 1 || value === 3;
 const PARTS = Object.keys(shop());
 
-/** Calls the function with each part of the state, in each of the forms. */
-const compareAll = (call, forms) => {
-  let compared = 0;
-  for (const part of PARTS)
-    for (const form of forms) {
-      const handler = (state) => call(...form(state[part], state, shop()[part]));
-      const expected = onPlain(handler);
-      if (expected === undefined) continue;
-      compared++;
-      expect([part, String(form), ...onDrafts(handler)]).toEqual([part, String(form), ...expected]);
-    }
-  expect(compared).toBeGreaterThan(0);
+/** Calls each of the functions with each part of the state, in each of the forms. Returns the rows of both kinds of state. */
+const callAll = (library, names, forms) => {
+  const rows = { onDrafts: [], onPlain: [] };
+  for (const name of words(names)) {
+    if (typeof library[name] !== 'function') throw new Error(`there is no function ${name}`);
+    for (const part of PARTS)
+      for (const form of forms) {
+        const handler = (state) => library[name](...form(state[part], state, shop()[part]));
+        const expected = onPlain(handler);
+        if (expected === undefined) continue;
+        rows.onPlain.push([name, part, ...expected]);
+        rows.onDrafts.push([name, part, ...onDrafts(handler)]);
+      }
+  }
+  return rows;
 };
 
 describe('lodash', () => {
@@ -97,7 +102,8 @@ describe('lodash', () => {
     ['assign defaults defaultsDeep merge', [(part, state) => [state.object, { inner: { part }, part }]]],
     ['set', [(part, state) => [state, 'object.made[0].part', part]]],
   ])('%s', (names, forms) => {
-    for (const name of words(names)) compareAll((...given) => [name, _[name](...given)], forms);
+    const rows = callAll(_, names, forms);
+    expect(rows.onDrafts).toEqual(rows.onPlain);
   });
 
   test('a deep clone that is stored has all entries', () => {
@@ -124,7 +130,8 @@ describe('Ramda', () => {
     ['dissoc has pluck prop', [(part) => ['id', part]]],
     ['assocPath', [(part, state) => [['users', 0, 'part'], part, state]]],
   ])('%s', (names, forms) => {
-    for (const name of words(names)) compareAll((...given) => [name, R[name](...given)], forms);
+    const rows = callAll(R, names, forms);
+    expect(rows.onDrafts).toEqual(rows.onPlain);
   });
 });
 
@@ -137,7 +144,7 @@ test.each([
   ['max min', (state) => [state.users.map(({ since }) => since)]],
 ])('date-fns: %s', (names, form) => {
   for (const name of words(names)) {
-    const handler = (state) => (state.result = dateFns[name](...form(state)));
+    const handler = (state) => (state.result = Reflect.get(dateFns, name)(...form(state)));
     expect(onDrafts(handler)).toEqual(onPlain(handler));
   }
 });

@@ -113,10 +113,10 @@ export class StrictRules implements Rules {
     commands: readonly string[],
   ): UpgradeEntry {
     const rehearse = (): void =>
-      this.#migration(NO_OBSERVER, () =>
-        this.#state.rehearse(groupIdx, from === 0 ? undefined : this.previous, revision),
-      );
-    migrating(this.#definition, () => withContext({ value: NO_ENTRY, header: { nowMs } }, 0, rehearse));
+      this.#state.rehearse(groupIdx, from === 0 ? undefined : this.previous, revision);
+    migrating(this.#definition, () =>
+      withContext({ value: NO_ENTRY, header: { nowMs } }, 0, () => this.#migration(NO_OBSERVER, rehearse)),
+    );
     return { ...this.upgradeEntry(from, commands), revision };
   }
 

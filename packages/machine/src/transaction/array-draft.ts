@@ -200,7 +200,6 @@ const reverse = (draft: ArrayDraft): unknown => {
   const { elements, visible } = draft;
   if (elements.length < 2 || elements.isSparse) return Array.prototype.reverse.call(visible);
   draft.touch();
-  // oxlint-disable-next-line unicorn/no-array-reverse
   elements.join().reverse();
   return visible;
 };

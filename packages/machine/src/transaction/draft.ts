@@ -76,9 +76,7 @@ export const changedLate = (path: string): GaiosError =>
  * `console.log` bypasses the traps of a proxy and looks at its target. So the target is not the base, which would show
  * what is no longer so, but is empty and inherits this hook. Each proxy has its own target, since freezing locks the target.
  */
-export function inspectDraft(this: unknown): unknown {
-  return draftOf(this)?.inspect() ?? '[state]';
-}
+export const inspectDraft = (visible: unknown): unknown => draftOf(visible)?.inspect() ?? '[state]';
 
 class ArrayTarget extends Array {
   // The default constructor would spread its arguments.
@@ -88,13 +86,13 @@ class ArrayTarget extends Array {
   }
 
   [inspect.custom](): unknown {
-    return inspectDraft.call(this);
+    return inspectDraft(this);
   }
 }
 
 class ObjectTarget {
   [inspect.custom](): unknown {
-    return inspectDraft.call(this);
+    return inspectDraft(this);
   }
 }
 

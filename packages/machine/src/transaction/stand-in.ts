@@ -50,6 +50,10 @@ export const standIns = <D extends Sized>(
       return StandIn.draftOf(this);
     }
 
+    [inspect.custom](): unknown {
+      return inspectDraft(this);
+    }
+
     get size(): number {
       this.#draft.checkOpen();
       return this.#draft.size;
@@ -60,7 +64,6 @@ export const standIns = <D extends Sized>(
     Object.defineProperty(StandIn.prototype, key, { value, writable: true, configurable: true });
   for (const key of Reflect.ownKeys(table)) if (key in native) define(key, methodOf(key));
   define('constructor', type);
-  define(inspect.custom, inspectDraft);
   define(STAND_IN, true);
   return (draft) => new StandIn(draft);
 };

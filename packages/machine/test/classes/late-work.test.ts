@@ -15,7 +15,7 @@ const fail = () => {
 };
 
 const afterAwait = async (work) => {
-  await null;
+  await Promise.resolve();
   work();
 };
 
@@ -23,12 +23,12 @@ const afterAwait = async (work) => {
 const ways = {
   await: afterAwait,
   'several awaits': (work) => afterAwait(() => void afterAwait(work)),
-  then: (work) => Promise.resolve().then(work),
-  setTimeout: (work) => setTimeout(work),
+  'a callback of a promise': (work) => Promise.resolve().then(work),
+  setTimeout: (work) => setTimeout(() => work()),
   setInterval: (work) => {
     const interval = setInterval(() => (clearInterval(interval), work()));
   },
-  setImmediate: (work) => setImmediate(work),
+  setImmediate: (work) => setImmediate(() => work()),
   queueMicrotask: (work) => queueMicrotask(work),
   nextTick: (work) => process.nextTick(work),
   'await in a timeout after await': (work) => afterAwait(() => setTimeout(() => void afterAwait(work))),
@@ -40,7 +40,7 @@ const lateWork = (way = afterAwait) => {
   return {
     leave: (work) => {
       running++;
-      way(() => (running--, work()));
+      void way(() => (running--, work()));
     },
     ended: async () => {
       do await new Promise((resolve) => setImmediate(resolve));
@@ -128,7 +128,7 @@ describe.each(strictKinds)('%s', (_kind, Numbers) => {
     const { leave, ended } = lateWork();
     class Shop extends Numbers {
       order = this.command((at) => {
-        void [1].map(async () => fail());
+        void Promise.reject(new Error('late'));
         this.put('order', 1);
         this.alarm.set('key', at.nowMs);
         this.mail.add();
