@@ -15,6 +15,7 @@ import { frameworkPieces, type FrameworkState } from '@gaios/proto';
 import type { CheckpointHashes } from '../audits/checkpoint-rounds.ts';
 import { comparablePieces } from '../execution/framework-state.ts';
 import type { SlicedWork } from '../execution/sliced-work.ts';
+import { withoutFrames } from '../util/errors.ts';
 import type { GroupReplay } from './replay.ts';
 import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
 import { differences, markerOf, type MadeReport, type MarkerValue } from './marker.ts';
@@ -23,6 +24,8 @@ import { differences, markerOf, type MadeReport, type MarkerValue } from './mark
 const RETRY_CHECK_MS = 5_000;
 /** Markers whose results are remembered. */
 const MARKERS_MAX = 16;
+
+const nothing = (): void => {};
 
 interface Frozen {
   readonly making: Making;
@@ -47,8 +50,11 @@ export class CheckpointCreation {
   #isDue = false;
   /** The last checkpoint failed, or the newest one was lost. */
   #isOwed = false;
+  /** A checkpoint below this instance does not pay the debt. One may have been under way when it arose. */
+  #owedAt = 0;
   #underWay: Making | undefined;
-  #last: Promise<unknown> = Promise.resolve();
+  /** The end of the last write, without its error, which would keep that write and all before it alive. */
+  #last: Promise<void> = Promise.resolve();
   #saidWithout = false;
   #stopped = false;
   readonly #markers = new Map<number, Promise<StoredCheckpoint>>();
@@ -93,11 +99,15 @@ export class CheckpointCreation {
    * one.
    */
   wanted(above: number): void {
-    if (this.#group.executor.executedUpTo > above) this.owe();
+    if (this.#group.executor.executedUpTo > above) this.owe(above + 1);
   }
 
-  /** A new checkpoint is due as soon as possible, for example because the newest one was damaged, and is removed. */
-  owe(): void {
+  /**
+   * A new checkpoint of this instance or a later one is due as soon as possible, for example because the newest one was
+   * damaged, and is removed.
+   */
+  owe(instanceId = 0): void {
+    this.#owedAt = Math.max(this.#owedAt, instanceId);
     const left = this.#shared.store.newest(this.#group.groupIdx);
     this.#policy?.owe(left?.manifest.instanceId ?? 0);
     this.#isOwed = true;
@@ -162,7 +172,7 @@ export class CheckpointCreation {
 
   /** Resolves when nothing is being written any more. */
   async idle(): Promise<void> {
-    await this.#last.catch(() => {});
+    await this.#last;
   }
 
   #check(): void {
@@ -227,12 +237,14 @@ export class CheckpointCreation {
       this.#policy?.made(made.manifest.instanceId, time.nowMs());
       telemetry.emit('checkpointMade', { groupIdx, durationMs: time.nowMs() - sinceMs, ...infoOf(made) });
       this.#made();
+      if (made.manifest.instanceId < this.#owedAt) this.owe();
       // An automatic checkpoint may have become due meanwhile.
       if (at > 0) this.#check();
       return made;
     } catch (error) {
       this.#failed(error);
-      throw error;
+      // A marker remembers its error.
+      throw withoutFrames(error);
     }
   }
 
@@ -295,7 +307,7 @@ export class CheckpointCreation {
     const { store, writing } = this.#shared;
     const before = this.#last;
     const writes = async (): Promise<StoredCheckpoint> => {
-      await before.catch(() => {});
+      await before;
       const { replayer } = this.#replay;
       const pace = (bytes: number): Promise<void> =>
         work.isHolding ? Promise.resolve() : writing.pace(bytes);
@@ -303,7 +315,7 @@ export class CheckpointCreation {
       return making.run({ store, chosenUpTo, ...(replayer === undefined ? {} : { replayer }) }, { pace });
     };
     const written = writes();
-    this.#last = written;
+    this.#last = written.then(nothing, nothing);
     const silence = this.#watch(frozen, pass);
     try {
       const made = await written;

@@ -1,6 +1,7 @@
 /** A hosted machine together with the parts that decide about its calls. */
 
 import type { MachineReplica, MachineStatus } from '@gaios/machine';
+import { NO_OBSERVER } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { smNameOf } from '../catalog/names.ts';
 import type { Group } from '../group/group.ts';
@@ -45,6 +46,8 @@ export class ServedMachine extends HostedMachine {
   ended(): void {
     this.subscriptions.clear();
     this.wakeWatchers();
+    // The node keeps the replica until it closes, which must not keep the whole group alive.
+    if (this.group.isStopped) this.replica.observer = NO_OBSERVER;
   }
 
   status(): MachineStatus | undefined {

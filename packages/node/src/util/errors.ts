@@ -23,3 +23,15 @@ export const notExecuted = (error: unknown): unknown => {
     ...(cause === undefined ? {} : { cause }),
   });
 };
+
+const CAUSES_MAX = 8;
+
+/**
+ * For an error that is kept. Until its `stack` is first read, V8 keeps the frames, and so every object and closure that was at
+ * work in them, such as a whole snapshot.
+ */
+export const withoutFrames = <T>(error: T): T => {
+  let each: unknown = error;
+  for (let depth = 0; depth < CAUSES_MAX && each instanceof Error; depth++, each = each.cause) void each.stack;
+  return error;
+};
