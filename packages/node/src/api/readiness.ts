@@ -73,6 +73,8 @@ export interface GroupFacts {
   /** After a start or a reload: a strict machine has yet to agree with the other replicas. */
   readonly isOnTrial?: boolean;
   readonly stall?: StallFacts | undefined;
+  /** This node is a learner that lacks the version in force. It passes calls on, and needs the restart. */
+  readonly isOutdated?: boolean;
 }
 
 export interface NodeFacts {
@@ -118,7 +120,7 @@ export const whyNoTraffic = ({ state, groups }: NodeFacts): Reason[] => {
   // Every node is a member of group 0. So a node that reaches its quorum is not the one that is cut off.
   const isConnected = groups.some(({ groupIdx, hasQuorum }) => groupIdx === 0 && hasQuorum);
   for (const group of groups) {
-    if (sharesStall(group) || !addGroupState(reasons, group)) continue;
+    if (group.isOutdated === true || sharesStall(group) || !addGroupState(reasons, group)) continue;
     const { groupIdx, hasQuorum } = group;
     if (hasQuorum) addNotServing(reasons, group);
     else if (!isConnected)
@@ -132,6 +134,7 @@ export const whyNotRestart = (facts: NodeFacts): Reason[] => {
   const reasons = new Reasons();
   addNodeState(reasons, facts.state);
   for (const group of facts.groups) {
+    if (group.isOutdated === true) continue;
     // A replica that has stopped for its code needs the restart, which brings other code.
     const waits = group.forks?.some(
       ({ nodeId, reaction }) => nodeId === facts.nodeId && reaction === 'waits',

@@ -71,6 +71,8 @@ export class Forwarder implements NodeService {
   readonly #local: NodeService;
   readonly #locator: Locator;
   readonly #waiting = new Map<number, Waiting>();
+  /** By group: ends the calls that wait at a learner on this node. */
+  readonly #atLearners = new Map<number, Set<(error: GaiosError) => void>>();
   readonly #guarded: GuardedCalls;
   #bytes = 0;
   #lastId: number | undefined;
@@ -89,7 +91,10 @@ export class Forwarder implements NodeService {
   ): Promise<NodeAnswer<K>> {
     const { groupIdx } = request;
     const to = this.#isClosed || this.#locator.serves(groupIdx) ? undefined : this.#locator.peerFor(groupIdx);
-    if (to === undefined) return this.#local.request(request, options);
+    if (to === undefined) {
+      const answer = this.#local.request(request, options);
+      return this.#context.groups.at(groupIdx)?.view.votes === false ? this.#atLearner(request, answer) : answer;
+    }
     if (options.guard === undefined) return this.ask(to, request, options);
     const peer: NodeService = { request: (each, attempt) => this.ask(to, each, attempt) };
     return this.#guarded.forward(peer, request as CallRequest, options.guard, options) as Promise<
@@ -118,6 +123,13 @@ export class Forwarder implements NodeService {
     call.resolve(decodeValue(body));
   }
 
+  /** If that has left an outdated learner, its calls would only time out. Their handles repeat them, to a voter. */
+  stalled(groupIdx: number): void {
+    if (this.#locator.serves(groupIdx)) return;
+    const error = new GaiosError('UNAVAILABLE', `this node lacks the code that group ${groupIdx} now runs`);
+    for (const end of this.#atLearners.get(groupIdx) ?? []) end(error);
+  }
+
   peerDown(nodeId: number): void {
     for (const call of this.#waiting.values())
       if (call.to === nodeId) this.#fail(call, new GaiosError('UNAVAILABLE', `node ${nodeId} has gone down`));
@@ -127,6 +139,19 @@ export class Forwarder implements NodeService {
     this.#isClosed = true;
     for (const { reject, outcome } of this.#waiting.values())
       reject(new GaiosError('CLOSED', undefined, { outcome }));
+  }
+
+  #atLearner<Answer>({ groupIdx, kind }: NodeRequest, answer: Promise<Answer>): Promise<Answer> {
+    const calls = this.#atLearners.get(groupIdx) ?? new Set();
+    return new Promise((resolve, reject) => {
+      const end = ({ code, message }: GaiosError): void =>
+        reject(new GaiosError(code, message, { facts: { groupIdx }, outcome: outcomeOf(kind) }));
+      this.#atLearners.set(groupIdx, calls.add(end));
+      void answer.then(resolve, reject).finally(() => {
+        calls.delete(end);
+        if (calls.size === 0) this.#atLearners.delete(groupIdx);
+      });
+    });
   }
 
   #forward(to: number, request: NodeRequest, { timeoutMs, signal }: AttemptOptions): Promise<unknown> {
@@ -144,7 +169,7 @@ export class Forwarder implements NodeService {
       });
     const id = this.#nextId();
     const attemptMs = attemptMsOf(request, timeoutMs);
-    const outcome = READS.has(kind) ? 'not-executed' : 'unknown';
+    const outcome = outcomeOf(kind);
     return new Promise((resolve, reject) => {
       const abort = (): void =>
         call.reject(new GaiosError('ABORTED', undefined, { outcome, cause: signal?.reason }));
@@ -206,6 +231,9 @@ export class Forwarder implements NodeService {
     return this.#lastId;
   }
 }
+
+/** Of a request whose answer is missing. */
+const outcomeOf = (kind: NodeKind): Outcome => (READS.has(kind) ? 'not-executed' : 'unknown');
 
 const attemptMsOf = (request: NodeRequest, timeoutMs: number): number => {
   const isRepeatable =

@@ -252,6 +252,10 @@ export class MachineHost {
     if (tasks !== undefined) for (const { runner } of tasks) runner?.review();
   }
 
+  stalled(groupIdx: number): void {
+    this.#forwarder.stalled(groupIdx);
+  }
+
   /** The directory has a new entry for some group of the cluster. */
   listed({ state, life }: { readonly state: string; readonly life: number }): void {
     // A node that loads a checkpoint of the directory may see only the successor of a destroyed group.

@@ -1,6 +1,7 @@
 /** Where the groups run, as far as this node knows, and which node to ask for a group that it does not serve itself. */
 
 import type { TargetMember } from '@gaios/config-sm';
+import { isOutdatedLearner } from '../group/outdated-learner.ts';
 import type { MachinesContext } from './context.ts';
 
 /** A hint, which may be out of date. */
@@ -25,12 +26,12 @@ export class Locator {
     this.#context = context;
   }
 
-  /** Whether this node has a replica of the group that is neither on its way in nor on its way out. */
+  /** Whether this node has a replica of the group that is neither on its way in nor on its way out, nor outdated. */
   serves(groupIdx: number): boolean {
     const { groups, nodeId } = this.#context;
     const group = groups.at(groupIdx);
     if (group === undefined) return false;
-    if (group.view.bound) return true;
+    if (group.view.bound) return !isOutdatedLearner(group);
     // Calls wait at a founder until the group is founded.
     const own = group.bootstrap.members.find((member) => member.nodeId === nodeId);
     return group.gid === 0 && own?.role === 'voter';

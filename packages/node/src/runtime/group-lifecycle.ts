@@ -195,6 +195,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
 
   stallChanged(groupIdx: number, isStalled: boolean): void {
     this.#components.stalls.changed(groupIdx, isStalled);
+    if (isStalled) this.#components.machines.stalled(groupIdx);
   }
 
   differs(groupIdx: number): void {

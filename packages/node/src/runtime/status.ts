@@ -1,6 +1,7 @@
 /** The status of a group for `status()` and `readiness()`: plain data, made on request. */
 
 import type { Group } from '../group/group.ts';
+import { isOutdatedLearner } from '../group/outdated-learner.ts';
 import type { GroupFacts } from '../api/readiness.ts';
 import type { GroupStatus } from '../api/types.ts';
 import type { Components } from './components.ts';
@@ -48,5 +49,6 @@ export const groupFacts = (group: Group): GroupFacts => {
   const compared = { forks: forks.status, isOnTrial: comparison.schedule.isOnTrial };
   const hasLeader = group.leadership.isKnown;
   const hasQuorum = quorum.waitsFor === undefined;
-  return { groupIdx, ...state, hasLeader, hasQuorum, leads, configuration, down, behind, ...compared };
+  const isOutdated = isOutdatedLearner(group);
+  return { groupIdx, ...state, hasLeader, hasQuorum, leads, configuration, down, behind, isOutdated, ...compared };
 };
