@@ -93,14 +93,14 @@ test(
         `Orders: version 2 and the new rules are in force in group ${groupIdx}.\n`,
       );
     await prints(['machine', 'list'], /keep the class of version 1\. It was never called in group 2/);
-    expect((await live.run(['status'])).out).not.toContain('old class');
+    expect((await live.run(['status'])).out).not.toContain('You can delete');
     expect(JSON.parse((await live.run(['machine', 'upgrade', '--json'])).out)).toEqual({
       groups: [{ machine: 'Orders', smId: 1, groupIdx: 2, version: 2 }],
     });
     await prints(['status'], 'Orders: no replica needs version 1 any more. You can delete the old class.');
 
     const two = ['--admin', `${live.adminOf(1)},${live.adminOf(2)}`];
-    expect((await live.run(['status', ...two])).out).not.toContain('old class');
+    expect((await live.run(['status', ...two])).out).not.toContain('You can delete');
     expect(JSON.parse((await live.run(['machine', 'list', '--json', ...two])).out).machines).toMatchObject([
       {
         name: 'Orders',

@@ -11,7 +11,7 @@ import type { CliIo } from '../io.ts';
 import { timeText } from '../log/decode.ts';
 import { checkAllKnown, choose, clientsFor, gapsText, VALUES_HIDDEN } from '../machine/choose.ts';
 import type { Chosen, MachineFlags } from '../machine/choose.ts';
-import { machineLines, oldClassLines, rulesText, upgradeText } from '../machine/report.ts';
+import { machineLines, rulesText, upgradeText } from '../machine/report.ts';
 import { groupIdx as parseGroup, timeoutOption } from '../parse.ts';
 import { counted, groupsText, ranges, table } from '../table.ts';
 import { registerDeadLetters } from '../machine/dead-letters.ts';
@@ -65,7 +65,7 @@ const list = async (wanted: string | undefined, flags: MachineFlags, io: CliIo):
       groups.length === 0 ? '?' : count,
     ),
   ]);
-  const lines = machines.flatMap((each) => [...machineLines(each), ...oldClassLines(each)]);
+  const lines = machines.flatMap(machineLines);
   const remarks = lines.map((line) => `${line}\n`).join('') + gapsText(chosen);
   io.out(
     `${rows.length === 0 ? 'The nodes serve no machines.\n' : table(head, rows)}${remarks && `\n${remarks}`}`,

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { NodeStatus } from 'gaios';
-import { machinesOf } from './report.ts';
+import { machineLines, machinesOf } from './report.ts';
 
 const members = [1, 2].map((nodeId) => ({ nodeId }));
 const group = (groupIdx: number, machine: object = {}, more: object = {}) => ({
@@ -42,4 +42,21 @@ test('a class stays while a group runs it under its old name', () => {
   const old = { name: 'OldWallet', version: 1, versions: undefined, oldestVersionNeeded: undefined };
   const second = node(2, group(0), group(1), group(2, old, { members: [{ nodeId: 2 }] }));
   expect(machinesOf([first, second]).map(({ oldClasses }) => oldClasses)).toEqual([undefined, undefined]);
+});
+
+test.each([
+  ['has not made a checkpoint since the upgrade', { stored: [{ instanceId: 6 }] }],
+  ['once no other replica is still reading it', { stored: [{ instanceId: 7 }] }],
+  ['its log cleaner is paused', { cleanerPaused: true }],
+  ['cannot make checkpoints', { notOfferedBy: [5] }],
+])('status names the node that keeps an old log, and says: %s', (reason, facts) => {
+  const checkpoints = { stored: [], notOfferedBy: [], cleanerPaused: false, ...facts };
+  const replica = group(1, { oldestVersionNeeded: 1, oldestVersionNeededUpTo: 7 }, { checkpoints });
+  const text = machinesOf([first, node(2, group(0), replica)])
+    .flatMap(machineLines)
+    .join('\n');
+  expect(text).toContain(
+    'Wallet: keep the class of version 1-2. The log of group 1 still needs it. In group 1, node 2',
+  );
+  expect(text).toContain(reason);
 });

@@ -1,7 +1,9 @@
 /** Whether the old classes of a machine can be deleted. A wrong yes would stall a replica, so each doubt is a no. */
 
-import type { MachineStatus, NodeStatus } from 'gaios';
+import type { GroupStatus, MachineStatus, NodeStatus } from 'gaios';
 import type { MachineSummary } from 'gaios/internal';
+
+export type LogKept = 'no-checkpoints' | 'cleaner-paused' | 'checkpoint-due' | 'in-use';
 
 export interface OldClasses {
   /** With `canGo`, those that no replica needs. Otherwise, all that are in force nowhere. */
@@ -9,6 +11,8 @@ export interface OldClasses {
   readonly canGo: boolean;
   /** The groups in which some replica needs the oldest of them to replay its log. */
   readonly neededBy: readonly number[];
+  /** Why the first of these replicas still has that log. */
+  readonly logKept?: { readonly nodeId: number; readonly groupIdx: number; readonly because: LogKept };
   /** The groups in which the machine has no version yet. While a voter is down, it would begin with the oldest. */
   readonly neverCalled: readonly number[];
   /** The members that have not answered, or whose replica of some group does not serve. */
@@ -57,7 +61,28 @@ export const oldClassesOf = (
   };
   const canGo =
     all.some(({ groupIdx }) => groupIdx === 0) && Object.values(doubts).every(({ length }) => length === 0);
-  return { versions: canGo ? below(sorted(replicas.map(({ needed }) => needed))) : old, canGo, ...doubts };
+  const versions = canGo ? below(sorted(replicas.map(({ needed }) => needed))) : old;
+  const logKept = logKeptIn(doubts.neededBy, smId, statuses);
+  return { versions, canGo, ...doubts, ...(logKept && { logKept }) };
+};
+
+const logKeptIn = (
+  groupIdxs: readonly number[],
+  smId: number,
+  statuses: readonly NodeStatus[],
+): OldClasses['logKept'] =>
+  statuses.flatMap(({ nodeId, groups }) =>
+    groups.flatMap(({ groupIdx, machines, checkpoints }) => {
+      const upTo = machines?.find((each) => each.smId === smId)?.oldestVersionNeededUpTo;
+      if (upTo === undefined || !groupIdxs.includes(groupIdx)) return [];
+      return { nodeId, groupIdx, because: whyKept(upTo, checkpoints) };
+    }),
+  )[0];
+
+const whyKept = (upTo: number, checkpoints: GroupStatus['checkpoints']): LogKept => {
+  if (checkpoints === undefined || checkpoints.notOfferedBy.length > 0) return 'no-checkpoints';
+  if (checkpoints.cleanerPaused) return 'cleaner-paused';
+  return checkpoints.stored.some(({ instanceId }) => instanceId >= upTo) ? 'in-use' : 'checkpoint-due';
 };
 
 /** Every group has a voter in group 0. So if all members of the known groups have answered, all groups are known. */

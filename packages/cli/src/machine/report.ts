@@ -4,7 +4,7 @@ import { printable } from '@gaios/sm-base';
 import type { NodeStatus } from 'gaios';
 import { summarizeMachines, type MachineSummary, type WaitingUpgrade } from 'gaios/internal';
 import { counted, groupsText, nodesText, ranges } from '../table.ts';
-import { oldClassesOf, type OldClasses } from './old-classes.ts';
+import { oldClassesOf, type LogKept, type OldClasses } from './old-classes.ts';
 
 export interface MachineReport extends MachineSummary {
   /** Only if some node has a class that is no longer in force in any group. */
@@ -49,6 +49,7 @@ export const machineLines = (machine: MachineReport): string[] => {
       `messages from ${groupsText(machine.withStuckMessages)} have waited for more than 30 seconds. See ${commandFor('messages', machine)}.`,
     oldClasses?.canGo === true &&
       `no replica needs version ${ranges(oldClasses.versions)} any more. You can delete the old class.`,
+    oldClasses?.canGo === false && keepText(oldClasses, machine),
   ];
   return lines.filter((line) => line !== false).map((line) => printable(`${machine.name}: ${line}`));
 };
@@ -79,17 +80,24 @@ export const rulesText = (
     : `${what} is under way.`;
 };
 
-/** Why an old class has to stay. `gaios status` leaves this out, since it needs nobody. */
-export const oldClassLines = (machine: MachineReport): string[] => {
-  const { oldClasses } = machine;
-  if (oldClasses === undefined || oldClasses.canGo) return [];
-  const { versions, neededBy, neverCalled, unheard } = oldClasses;
+const LOG_KEPT: Readonly<Record<LogKept, string>> = {
+  'no-checkpoints': 'cannot make checkpoints, so it deletes no log',
+  'cleaner-paused': 'deletes no log, because its log cleaner is paused',
+  'checkpoint-due': 'has not made a checkpoint since the upgrade. Its log says why if that fails',
+  'in-use': 'deletes that log 30 seconds after its start, and once no other replica is still reading it',
+};
+
+/** Why an old class has to stay. */
+const keepText = (oldClasses: OldClasses, machine: MachineSummary): string => {
+  const { versions, neededBy, logKept, neverCalled, unheard } = oldClasses;
   const reasons = [
     neededBy.length > 0 && `The log of ${groupsText(neededBy)} still needs it.`,
+    logKept !== undefined &&
+      `In group ${logKept.groupIdx}, node ${logKept.nodeId} ${LOG_KEPT[logKept.because]}.`,
     neverCalled.length > 0 &&
       `It was never called in ${groupsText(neverCalled)}, and might begin there with the old class: run ${commandFor('upgrade', machine)}.`,
     unheard.length > 0 &&
       `Not all groups on ${nodesText(unheard)} have answered: name all nodes with --admin.`,
   ].filter((reason) => reason !== false);
-  return [printable(`${machine.name}: keep the class of version ${ranges(versions)}. ${reasons.join(' ')}`)];
+  return `keep the class of version ${ranges(versions)}. ${reasons.join(' ')}`;
 };

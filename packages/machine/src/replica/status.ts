@@ -37,6 +37,8 @@ export interface MachineStatus {
   readonly versions?: readonly number[];
   /** With `versions`: the oldest that this replica needs for its log. An older class can go once no replica needs it. */
   readonly oldestVersionNeeded?: number;
+  /** If that version is no longer in force: the instance up to which this replica has to delete its log first. */
+  readonly oldestVersionNeededUpTo?: number;
   /** This node has a later version than the one in force. */
   readonly upgrade?: PendingUpgrade;
   /** The machine still runs under the rules of an earlier Gaios. `to` is the revision of the rules that this node has. */

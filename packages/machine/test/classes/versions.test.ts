@@ -181,12 +181,48 @@ describe.each(kinds)('%s', (_kind, PlainBase, StrictBase, addField) => {
     expect(statusOn(run, 3).state).toBe('running');
   });
 
-  test('a machine that was never called and whose upgrade is held waits for the operator', async () => {
+  test('a machine that was never called and whose class holds its upgrade has no version until an operator or a call gives it one', async () => {
     const run = await start(Object.assign(withFee(Plain), { holdUpgrade: true }));
     await run.cluster.advance(5_000);
-    expect(run.status()).toMatchObject({ oldestVersionNeeded: 1, upgrade: { isHeld: true } });
+    expect(run.status()).toMatchObject({ version: 0, oldestVersionNeeded: 1 });
+    expect(run.status().upgrade).toBeUndefined();
     expect(await run.done(run.leader.machineAdmin(1).upgrade())).toBe(2);
     expect(run.status().oldestVersionNeeded).toBe(2);
+  });
+
+  test('a checkpoint of a machine that was never called does not give it its old version', async () => {
+    const run = await start(Object.assign(withFee(Plain), { holdUpgrade: true }));
+    await run.done(run.leader.checkpoint(0));
+    await deploy(run, run.code.Class);
+    expect(await run.done(run.cluster.node(1).machine(1).pay(1))).toBe(1_001);
+  });
+
+  test('a learner that is last in a rolling restart stays ready, and none of its calls fails', async () => {
+    const run = await start(V1, { learners: 1 });
+    const learner = run.cluster.node(4);
+    const wallet = learner.machine(1);
+    await run.done(wallet.pay(0));
+    const calls = { isOn: true, paid: [] };
+    const keepCalling = async (call) => {
+      while (calls.isOn) await call();
+    };
+    const callers = Promise.all([
+      keepCalling(async () => calls.paid.push(await wallet.pay(1))),
+      keepCalling(() => wallet.all()),
+    ]);
+    callers.catch(() => {});
+    run.code.Class = V2;
+    for (const nodeId of [1, 2, 3]) {
+      await run.cluster.restart(nodeId);
+      await run.cluster.advance(nodeId === 3 ? 1_500 : 200);
+    }
+    calls.isOn = false;
+    await run.done(callers);
+    expect(statusOn(run, 4).state).toBe('stalled');
+    const steps = calls.paid.map((paid, index) => paid - (calls.paid[index - 1] ?? 0));
+    expect([...new Set(steps)]).toEqual([1, 1_001]);
+    expect(learner.readiness({ forRestart: true }).reasons).toEqual([]);
+    expect(learner.readiness({ forTraffic: true }).reasons).toEqual([]);
   });
 
   test('a new command is not executed, whatever becomes of the entry that is to record it', async () => {
@@ -389,4 +425,18 @@ describe('the state of a new version', () => {
     }
     await expect(start(Edited)).rejects.toThrow(/step 1 differs. Add new steps at the end/);
   });
+});
+
+test('an upgrade that comes while a checkpoint is being written gets a checkpoint of its own', async () => {
+  class V1 extends inMemory(StrictMachine) {
+    touch = this.command(() => this.put('touched', 1));
+  }
+  const after = (previous, version) => Object.assign(class extends previous {}, { version, previous });
+  const run = await start(V1);
+  await run.done(run.list.touch());
+  for (const nodeId of [1, 2, 3])
+    Object.assign(run.cluster.volume(nodeId).options, { clock: run.cluster.clock, delayMs: () => 50 });
+  await deploy(run, after(after(V1, 2), 3));
+  await run.cluster.advance(60_000);
+  expect([1, 2, 3].map((nodeId) => statusOn(run, nodeId).machines[0].oldestVersionNeeded)).toEqual([3, 3, 3]);
 });

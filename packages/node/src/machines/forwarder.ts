@@ -93,7 +93,9 @@ export class Forwarder implements NodeService {
     const to = this.#isClosed || this.#locator.serves(groupIdx) ? undefined : this.#locator.peerFor(groupIdx);
     if (to === undefined) {
       const answer = this.#local.request(request, options);
-      return this.#context.groups.at(groupIdx)?.view.votes === false ? this.#atLearner(request, answer) : answer;
+      return this.#context.groups.at(groupIdx)?.view.votes === false
+        ? this.#atLearner(request, answer)
+        : answer;
     }
     if (options.guard === undefined) return this.ask(to, request, options);
     const peer: NodeService = { request: (each, attempt) => this.ask(to, each, attempt) };

@@ -118,7 +118,7 @@ export class Upgrades implements Due {
       await this.#upgrade(next, survey, options);
     }
     if (this.#hasOldRules) {
-      const { waitsFor } = this.#judgeRules(await this.#survey());
+      const { waitsFor } = this.#judgeRules(await this.#withLearners(await this.#survey()));
       if (waitsFor.length > 0)
         throw this.#notDeployed(
           `the rules of this version of Gaios cannot take effect until it is running on ${nodesText(waitsFor)}`,
@@ -167,12 +167,12 @@ export class Upgrades implements Due {
     this.#machine.shared.deadlines.remove(this);
   }
 
-  status(): Pick<MachineStatus, 'versions' | 'oldestVersionNeeded' | 'upgrade' | 'rulesUpgrade'> {
+  status(): Partial<MachineStatus> {
     if (!this.#hasOldRules) return this.#versionsStatus();
     return { ...this.#versionsStatus(), rulesUpgrade: this.#foundForRules ?? this.#judgeRules(new Map()) };
   }
 
-  #versionsStatus(): Pick<MachineStatus, 'versions' | 'oldestVersionNeeded' | 'upgrade'> {
+  #versionsStatus(): Partial<MachineStatus> {
     const { replica, group } = this.#machine;
     const versions = replica.versions.all.map(({ version }) => version);
     if (versions.length === 1) return {};
@@ -181,13 +181,17 @@ export class Upgrades implements Due {
       .history(groupIdx)
       .find((each) => each.from > 0 && each.instanceId >= view.minChosen);
     // A new machine may begin with any version. A replica that has not loaded its state yet looks new, too.
-    const oldestVersionNeeded = this.isBegun
-      ? (replayed?.from ?? replica.version(groupIdx))
-      : (versions[0] as number);
+    const own = this.isBegun
+      ? {
+          versions,
+          oldestVersionNeeded: replayed?.from ?? replica.version(groupIdx),
+          ...(replayed && { oldestVersionNeededUpTo: replayed.instanceId }),
+        }
+      : { version: 0, versions, oldestVersionNeeded: versions[0] as number };
     const next = this.#next;
-    if (next === undefined) return { versions, oldestVersionNeeded };
-    const upgrade = this.#found?.to === next.version ? this.#found : this.#judge(next, new Map());
-    return { versions, oldestVersionNeeded, upgrade };
+    // The hold of a class keeps the leader from beginning a new machine, but its first call gives it the newest version.
+    if (next === undefined || (!this.isBegun && replica.versions.all.some(holdsUpgrade))) return own;
+    return { ...own, upgrade: this.#found?.to === next.version ? this.#found : this.#judge(next, new Map()) };
   }
 
   async #advance(): Promise<void> {
@@ -222,7 +226,9 @@ export class Upgrades implements Due {
 
   async #advanceRules(): Promise<void> {
     if (!this.#hasOldRules || this.#judgeRules(new Map()).isHeld) return;
-    const { waitsFor, isHeld } = (this.#foundForRules = this.#judgeRules(await this.#survey()));
+    const { waitsFor, isHeld } = (this.#foundForRules = this.#judgeRules(
+      await this.#withLearners(await this.#survey()),
+    ));
     if (this.#machine.group.leads && !isHeld && waitsFor.length === 0) await this.#revise(OWN_WORK);
   }
 
@@ -256,9 +262,10 @@ export class Upgrades implements Due {
     }
     await confirmGroupsIfPossible(this.#machine, first);
     if (first === plain) return;
+    const running = [...(await this.#withLearners(survey)).values()].filter((code) => code !== undefined);
     const common = {
       commands: commonCommands(answers, first),
-      revision: isHeld ? 1 : commonRevision(answers),
+      revision: isHeld ? 1 : commonRevision(running),
     };
     await this.#propose(first, undefined, common, OWN_WORK);
   }
@@ -267,11 +274,11 @@ export class Upgrades implements Due {
     const { all } = this.#machine.replica.versions;
     const from = this.isBegun ? all[all.indexOf(next) - 1] : undefined;
     if (next.groups !== (from?.groups ?? 0)) await confirmGroups(this.#machine, next, options);
-    const codes = [...survey.values()];
+    const revision = commonRevision([...(await this.#withLearners(survey)).values()]);
     await this.#propose(
       next,
       from,
-      { commands: commonCommands(codes, next), revision: commonRevision(codes) },
+      { commands: commonCommands([...survey.values()], next), revision },
       options,
     );
   }
@@ -311,6 +318,17 @@ export class Upgrades implements Due {
   #survey(): Promise<Survey> {
     const { shared, replica, facts, group } = this.#machine;
     return shared.peerCode.survey(replica, facts, votersOf(group.view.configuration));
+  }
+
+  /** Adds the learners that are up. One with an older Gaios would stall at a new revision, and fail its callers. */
+  async #withLearners(voters: Survey): Promise<Survey> {
+    const { shared, replica, facts, group } = this.#machine;
+    const learners = group.members
+      .map(({ nodeId }) => nodeId)
+      .filter((nodeId) => !voters.has(nodeId) && shared.peers.liveness.isUp(nodeId));
+    return learners.length === 0
+      ? voters
+      : new Map([...voters, ...(await shared.peerCode.survey(replica, facts, learners))]);
   }
 
   #judge(next: Definition, survey: Survey): PendingUpgrade {

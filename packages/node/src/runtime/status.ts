@@ -50,5 +50,16 @@ export const groupFacts = (group: Group): GroupFacts => {
   const hasLeader = group.leadership.isKnown;
   const hasQuorum = quorum.waitsFor === undefined;
   const isOutdated = isOutdatedLearner(group);
-  return { groupIdx, ...state, hasLeader, hasQuorum, leads, configuration, down, behind, isOutdated, ...compared };
+  return {
+    groupIdx,
+    ...state,
+    hasLeader,
+    hasQuorum,
+    leads,
+    configuration,
+    down,
+    behind,
+    isOutdated,
+    ...compared,
+  };
 };

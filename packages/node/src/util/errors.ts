@@ -32,6 +32,7 @@ const CAUSES_MAX = 8;
  */
 export const withoutFrames = <T>(error: T): T => {
   let each: unknown = error;
-  for (let depth = 0; depth < CAUSES_MAX && each instanceof Error; depth++, each = each.cause) void each.stack;
+  for (let depth = 0; depth < CAUSES_MAX && each instanceof Error; depth++, each = each.cause)
+    void each.stack;
   return error;
 };
