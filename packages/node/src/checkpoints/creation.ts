@@ -106,7 +106,7 @@ export class CheckpointCreation {
    * A new checkpoint of this instance or a later one is due as soon as possible, for example because the newest one was
    * damaged, and is removed.
    */
-  owe(instanceId = 0): void {
+  owe(instanceId = this.#group.executor.executedUpTo): void {
     this.#owedAt = Math.max(this.#owedAt, instanceId);
     const left = this.#shared.store.newest(this.#group.groupIdx);
     this.#policy?.owe(left?.manifest.instanceId ?? 0);

@@ -147,7 +147,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     const instanceId = this.#upgradedAt;
     if (this.#group.executor.executedUpTo < instanceId) return;
     this.#upgradedAt = 0;
-    if (this.#newest < instanceId) this.creation.owe(instanceId);
+    if (this.#newest < instanceId) this.creation.owe();
     this.cleaning.release(instanceId);
   }
 

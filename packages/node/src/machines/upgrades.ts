@@ -181,13 +181,15 @@ export class Upgrades implements Due {
       .history(groupIdx)
       .find((each) => each.from > 0 && each.instanceId >= view.minChosen);
     // A new machine may begin with any version. A replica that has not loaded its state yet looks new, too.
-    const own = this.isBegun
-      ? {
-          versions,
-          oldestVersionNeeded: replayed?.from ?? replica.version(groupIdx),
-          ...(replayed && { oldestVersionNeededUpTo: replayed.instanceId }),
-        }
-      : { version: 0, versions, oldestVersionNeeded: versions[0] as number };
+    const oldestVersionNeeded = this.isBegun
+      ? (replayed?.from ?? replica.version(groupIdx))
+      : (versions[0] as number);
+    const own = {
+      versions,
+      oldestVersionNeeded,
+      ...(replayed && { oldestVersionNeededUpTo: replayed.instanceId }),
+      ...(!this.isBegun && { version: 0 }),
+    };
     const next = this.#next;
     // The hold of a class keeps the leader from beginning a new machine, but its first call gives it the newest version.
     if (next === undefined || (!this.isBegun && replica.versions.all.some(holdsUpgrade))) return own;
