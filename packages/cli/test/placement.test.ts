@@ -45,6 +45,41 @@ test('a replica that returns does not vote as the member that it once was, not e
   expect(((await world.logAt(1, 1)) as string[]).slice(6)).toEqual(['without node 1', 'back']);
 });
 
+test('a node stays ready while a replica returns to it, but not while it rebuilds a voter', async () => {
+  world = await PlacementCluster.start({ voters: 3 });
+  const { cluster } = world;
+  const { signal } = new AbortController();
+  const place = (voters: number[], learners: number[] = []): Promise<unknown> =>
+    world.complete(
+      world.admin(2).post('/placement/members', { group: 1, voters, learners }, { signal, timeoutMs: 0 }),
+    );
+  const state = () => cluster.node(1).status().groups[1]?.state;
+  const reasons = () =>
+    [{}, { forTraffic: true }, { forRestart: true }].flatMap(
+      (options) => cluster.node(1).readiness(options).reasons,
+    );
+  await world.complete(cluster.node(1).createGroup({ groupIdx: 1, members: [1, 2, 3], kind: '' }));
+  await place([2, 3]);
+  await cluster.until('node 1 has left', () => state() === undefined);
+
+  // A move that is interrupted after its first step leaves this behind.
+  await place([2, 3], [1]);
+  for (const isRestarted of [false, true]) {
+    if (isRestarted) await cluster.restart(1);
+    await cluster.advance(5_000);
+    expect([state(), reasons()]).toEqual(['joining', []]);
+  }
+
+  await place([1, 2, 3]);
+  cluster.loseDisk(1);
+  await world.complete(cluster.boot(1));
+  await cluster.until(
+    'node 1 rebuilds group 1 alone',
+    () => state() === 'joining' && cluster.node(1).status().groups[0].state === 'running',
+  );
+  expect(reasons()).toContainEqual(expect.objectContaining({ code: 'GROUP_NOT_RUNNING', groupIdx: 1 }));
+});
+
 test('a move turns to another node if the one that it asks lags', async () => {
   let release;
   const held = new Promise((resolve) => (release = resolve));

@@ -833,12 +833,14 @@ export class Node extends GuardedEmitter implements NodeApi {
    * replicas of a group share does not count for that. `reasons` says why not.
    */
   readiness({ forRestart = false, forTraffic = false }: ReadinessOptions = {}): Readiness {
-    const { options, groups, ports, stalls } = this.#runtime;
+    const { options, groups, ports, stalls, directory } = this.#runtime;
     const own = { nodeId: options.nodeId, certificateExpiresMs: this.#certificate?.expiresMs };
     const facts = {
       nodeId: options.nodeId,
       state: this.#state,
-      groups: groups.all.map((group) => ({ stall: stalls.facts(group), ...groupFacts(group) })),
+      groups: groups.all
+        .filter((group) => !directory.isIncoming(group))
+        .map((group) => ({ stall: stalls.facts(group), ...groupFacts(group) })),
       certificates: [own, ...ports.transport.peers()].flatMap(({ nodeId, certificateExpiresMs: endMs }) =>
         endMs === undefined ? [] : { nodeId, leftMs: endMs - ports.clock.wallMs() },
       ),

@@ -96,6 +96,16 @@ export class DirectoryManager {
     return table.at(groupIdx) !== undefined || (groupIdx >= 0 && groupIdx < options.groupCount);
   }
 
+  /**
+   * Whether this replica is on its way to this node: it is a learner, and its disk is not bound yet. Calls are passed on
+   * meanwhile, and the group does not need it. The replica's own log may be too old to tell its role.
+   */
+  isIncoming(group: Group): boolean {
+    if (group.groupIdx === 0 || group.view.bound || group.state.state !== 'joining') return false;
+    const members = this.machine.get(group.groupIdx)?.members ?? [];
+    return members.some(({ nodeId, role }) => nodeId === this.#context.nodeId && role === 'learner');
+  }
+
   /** Why a group does not run here. */
   absence(groupIdx: number): GaiosError {
     return this.reconciler.absence(groupIdx);
