@@ -31,6 +31,21 @@ const release = (name: string): string => {
 const against = (name: string, ...more: string[]) =>
   live.run(['log', 'replay', release('Tree'), '--against', release(name), ...more]);
 
+test('the machines of the stalled group are listed, and found by name', async () => {
+  const line =
+    'Tree: its version and counts in group 1 are unknown, because the replicas that answered are stalled or stopped.';
+  expect((await live.run(['status'])).out).toContain(line);
+  const { out } = await live.run(['machine', 'list']);
+  expect(out).toMatch(/\nTree +4 +0-1 +none yet \(0\), unknown \(1\) +0 +0 +0 +0\n/);
+  expect(out).toContain(`${line}\nNo node that answered serves group 1: all voters are stalled`);
+  expect(await live.run(['machine', 'upgrade', 'tree', '--group', 1])).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('nothing was changed. No node that answered serves group 1'),
+  });
+  const overview = await (await fetch(`http://${live.adminOf(1)}/console/overview`)).json();
+  expect(overview).toMatchObject({ machines: [{ name: 'Tree', unreadableGroups: { first: 1, count: 1 } }] });
+});
+
 test(
   'the replay accepts a fix in place',
   async () => {

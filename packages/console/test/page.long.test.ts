@@ -157,6 +157,27 @@ needs('chromium')(
   TEST_MS,
 );
 
+class Thrower extends Machine {
+  static smId = 1;
+  state = {};
+  fail = this.command(() => JSON.parse('{'));
+}
+
+needs('chromium')(
+  'shows the machines of a stalled group',
+  async () => {
+    const node = await runAlone({ stateMachines: () => [new Thrower()] });
+    void node
+      .machine(Thrower)
+      .fail()
+      .catch(() => {});
+    const machines = card(await openConsole(node.adminAddress), 'Machines');
+    await expectText(machines.getByRole('row'), /^Thrower id 1unknown1\?{4}$/);
+    await expectText(machines, 'Thrower is stalled or stopped on this node in group 0');
+  },
+  TEST_MS,
+);
+
 needs('chromium')(
   'charts the calls, in the colours of the scheme',
   async () => {

@@ -7,7 +7,9 @@ import { GaiosError, printable, type StateMachine } from '@gaios/sm-base';
 import type { BackupAnswer, BackupRequest, MessagePause } from '../backups/requests.ts';
 import { TIMEOUT_MAX_MS } from '../api/limits.ts';
 import type { MasterTask, Performer, PerformOptions } from '../api/machine-types.ts';
+import type { GroupStatus } from '../api/types.ts';
 import { Catalog } from '../catalog/catalog.ts';
+import { smNameOf } from '../catalog/names.ts';
 import type { Group } from '../group/group.ts';
 import { noMachine } from '../requests/validate-proposal.ts';
 import { Courier } from './leader/courier.ts';
@@ -202,12 +204,17 @@ export class MachineHost {
     return `${group.bootstrap.life}/${counts.reduce((sum, count) => sum + count, 0)}`;
   }
 
-  status(groupIdx: number): { readonly machines?: readonly MachineStatus[] } {
-    const machines = this.#running.get(groupIdx)?.flatMap(({ machine, courier }) => {
+  status(groupIdx: number): Pick<GroupStatus, 'machines' | 'unreadableMachines'> {
+    const running = this.#running.get(groupIdx);
+    if (running === undefined) return {};
+    const machines: MachineStatus[] = [];
+    const unreadableMachines = [];
+    for (const { machine, courier } of running) {
       const status = machine.status();
-      return status === undefined ? [] : { ...status, ...courier.status() };
-    });
-    return machines === undefined ? {} : { machines };
+      if (status === undefined) unreadableMachines.push(namesOf(machine.replica));
+      else machines.push({ ...status, ...courier.status() });
+    }
+    return unreadableMachines.length === 0 ? { machines } : { machines, unreadableMachines };
   }
 
   // What becomes of the groups
@@ -318,6 +325,14 @@ export class MachineHost {
     throw new GaiosError('UNKNOWN_STATE_MACHINE', detail, { facts: { groupIdx, smId } });
   }
 }
+
+/** What is known of a machine without its state. */
+const namesOf = (replica: MachineReplica): NonNullable<GroupStatus['unreadableMachines']>[number] => {
+  const { smId, name } = replica;
+  const smName = smNameOf(replica);
+  const versions = replica.versions.all.map(({ version }) => version);
+  return { smId, name, ...(smName !== undefined && { smName }), ...(versions.length > 1 && { versions }) };
+};
 
 const review = ({ machine, workers }: Running): void => {
   machine.executed();
