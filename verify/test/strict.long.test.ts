@@ -11,6 +11,7 @@ const HANDLERS = [
   ['several commands'],
 ].flat();
 const UPGRADES = ['upgrade from 1 to 2', 'upgrade from 2 to 3'];
+const SWITCH = ['old rule in revision 1', 'revision 2 by deployed', 'fault'];
 
 const calm = {
   voters: 1,
@@ -31,6 +32,8 @@ test.each([
   ['strict', 'versions are deployed under faults', faulty, 'deployed', [...UPGRADES, 'fault']],
   ['sqlite-strict', 'versions are deployed under faults', faulty, 'deployed', [...UPGRADES, 'fault']],
   ['strict', 'versions are deployed while replicas move', moving, 'deployed', [...UPGRADES, 'move']],
+  ['strict', 'the rules switch under faults', faulty, 'alone', [...SWITCH, 'new rule in revision 2']],
+  ['sqlite-strict', 'the rules switch under faults', faulty, 'alone', [...SWITCH, 'old rule in revision 2']],
 ] as const)(
   '%s: %s',
   async (name, _, given, versions, kinds) => {

@@ -24,6 +24,7 @@ const deployment: ByStrict = {
 };
 const deploymentOnSqlite: ByStrict = { ...deployment, name: 'sqlite-strict' };
 const rollingDeployment: ByStrict = { ...deployment, given: { ...deployment.given, voters: 3 } };
+const switchOfRules: ByStrict = { ...deployment, versions: 'alone', given: { ...calm, simulatedMs: 2_000 } };
 const withCheckpoints: ByStrict = { ...handlers, given: { ...calm, mix: 'checkpoints' } };
 
 const sqlite = (name: string): string => `packages/sm-sqlite/src/${name}.ts`;
@@ -416,6 +417,45 @@ export const strictBugs = {
       replace: '',
     },
     probe('migrations'),
+  ),
+
+  // V10, V11
+
+  'new-rule-before-its-entry': bug(
+    'versions',
+    'a handler runs under the newest rules, whatever revision is in force',
+    {
+      file: TRANSACTIONS,
+      find: 'begin(isTrial, revisionOf(header))',
+      replace: 'begin(isTrial, 2)',
+    },
+    switchOfRules,
+  ),
+  'revision-goes-down': bug(
+    'versions',
+    'an entry without a revision puts revision 1 back in force',
+    {
+      file: machine('replica/replica'),
+      find: 'revisionOf(entry) > revisionOf(header)',
+      replace: 'revisionOf(entry) !== revisionOf(header)',
+    },
+    switchOfRules,
+  ),
+  'revision-without-voters': bug(
+    'versions',
+    'the leader switches to a revision that a voter lacks',
+    {
+      file: UPGRADES,
+      find: 'nodesWhere(survey, (code) => commonRevision([code]) < REVISION)',
+      replace: 'nodesWhere(survey, (code) => code === undefined)',
+    },
+    probe('oldRules'),
+  ),
+  'upgrade-names-own-revision': bug(
+    'versions',
+    'a new version of a class brings a revision that a voter lacks',
+    { file: UPGRADES, find: 'next), revision },', replace: 'next), revision: REVISION },' },
+    probe('oldRules'),
   ),
 
   // E1, E2

@@ -11,7 +11,7 @@ import { runOrder, runTask, UNSTORABLE, VERSIONS } from './tasks.ts';
 import type { EffectName, Line, Order, Parts, Payload, TimerName } from './tasks.ts';
 
 /** What the kinds of machine do differently. */
-type Journal = Pick<Parts, 'length' | 'write' | 'spoil'>;
+type Journal = Pick<Parts, 'length' | 'write' | 'meetsNewRule' | 'spoil'>;
 
 /** The methods of a machine that `defineMembers` uses. Most are protected. */
 type Self = Record<TimerName, MachineTimer<Payload>> &
@@ -73,6 +73,9 @@ interface Text {
 /** When each kind of line was last written, in that order. A rollback must restore the order of its keys. */
 type Latest = Map<string, unknown>;
 
+/** Under revision 1, a handler that freezes an object of the state cannot commit. */
+const withConstant = (): Latest => new Map([['constant', {}]]);
+
 const appendTo = (journal: Text, line: Line): void => {
   journal.length++;
   journal.text += `${JSON.stringify(line)}\n`;
@@ -84,6 +87,13 @@ const inMemory = (text: () => Text, latest?: () => Latest): Journal => ({
     appendTo(text(), line);
     latest?.().delete(line.kind);
     latest?.().set(line.kind, new Date());
+  },
+  meetsNewRule: () => {
+    try {
+      return Object.isFrozen(Object.freeze(latest?.().get('constant')));
+    } catch {
+      return false;
+    }
   },
   spoil: () => void latest?.().set('spoiled', UNSTORABLE),
 });
@@ -106,7 +116,7 @@ class MemoryV2 extends StrictMachine {
   static readonly smId = 1;
   static readonly version = 2;
   static readonly previous = MemoryV1;
-  state = { length: 0, text: '', latest: new Map() as Latest };
+  state = { length: 0, text: '', latest: withConstant() };
 
   constructor() {
     super();
@@ -125,7 +135,7 @@ class MemoryV3 extends StrictMachine {
   static readonly smId = 1;
   static readonly version = 3;
   static readonly previous = MemoryV2;
-  state = { journal: { length: 0, text: '' }, latest: new Map() as Latest };
+  state = { journal: { length: 0, text: '' }, latest: withConstant() };
 
   /** It changes the old state, which a rehearsal has to undo. */
   static migrate(old: MemoryV2['state']): MemoryV3['state'] {
@@ -154,6 +164,7 @@ const insertInto = (database: MachineDatabase, line: Line): void =>
 const onSqlite = (database: () => MachineDatabase): Journal => ({
   length: () => Number(database().value('SELECT max(rowid) FROM journal')),
   write: (line) => insertInto(database(), line),
+  meetsNewRule: () => database().value('SELECT typeof(?)', 8) === 'integer',
   spoil: () => void database().run('INSERT INTO links VALUES (1, 2)'),
 });
 
@@ -214,7 +225,11 @@ class SqliteV3 extends StrictSqliteMachine {
   }
 }
 
+// Without `previous`. Under `holdUpgrades`, a machine begins with its oldest class.
+class MemoryAlone extends MemoryV2 {}
+class SqliteAlone extends SqliteV2 {}
+
 export const strictJournals = {
-  strict: { oldest: MemoryV1, newest: MemoryV3 },
-  'sqlite-strict': { oldest: SqliteV1, newest: SqliteV3 },
+  strict: { oldest: MemoryV1, newest: MemoryV3, alone: MemoryAlone },
+  'sqlite-strict': { oldest: SqliteV1, newest: SqliteV3, alone: SqliteAlone },
 } as const;

@@ -63,13 +63,18 @@ export class Model {
   readonly removals: Removal[] = [];
   contents: Contents = { timers: [], waiting: [], outbox: [], effectsAdded: 0, effectsMax: Infinity };
   readonly #count: (what: string) => void;
+  readonly #isOnSqlite: boolean;
   /** By session and number. */
   readonly #replies = new Map<string, string>();
   #version: number = VERSIONS.plain;
   #nowMs = 0;
   #wasFull = false;
+  #revision = 1;
+  /** The revision of the first entry. */
+  #firstRevision: number | undefined;
 
-  constructor(count: (what: string) => void) {
+  constructor(count: (what: string) => void, isOnSqlite: boolean) {
+    this.#isOnSqlite = isOnSqlite;
     this.#count = count;
   }
 
@@ -83,6 +88,7 @@ export class Model {
     if (this.#isVoid(entry)) this.#count(`void ${entry.kind}`);
     else {
       this.#nowMs = nowMs;
+      this.#revise(entry);
       expected = this.#apply(entry, result);
     }
     this.#wasFull ||= this.#isFull;
@@ -101,6 +107,20 @@ export class Model {
   #isVoid(entry: Entry): boolean {
     if ((entry.version ?? 0) !== (this.#isStrict ? this.#version : 0)) return true;
     return entry.kind === 'upgrade' && entry.from === 0 && this.#nowMs > 0;
+  }
+
+  #revise({ kind, revision = 1 }: Entry): void {
+    if (revision > this.#revision) this.#count(`revision ${revision} by ${kind}`);
+    this.#revision = Math.max(this.#revision, revision);
+    this.#firstRevision ??= this.#revision;
+  }
+
+  /** A database binds whole numbers for good as it did at its first entry. In memory, the old rule fails the handler. */
+  #meetsNewRule(spoil: () => void): boolean {
+    const isNew = (this.#isOnSqlite ? this.#firstRevision : this.#revision) !== 1;
+    this.#count(`${isNew ? 'new' : 'old'} rule in revision ${this.#revision}`);
+    if (!isNew && !this.#isOnSqlite) spoil();
+    return isNew;
   }
 
   /** Returns the reply. Sessions have their own checker, so their verdicts are taken from `result`. */
@@ -258,6 +278,7 @@ export class Model {
       emit: (event) => void encodeValue(event),
       setLimits: ({ effectsMax = contents.effectsMax }) => void (contents.effectsMax = effectsMax),
       draw: () => ({ dateMs: nowMs, values: [] }),
+      meetsNewRule: () => this.#meetsNewRule(spoil),
       spoil,
     };
   }

@@ -117,6 +117,35 @@ export const strictNodeProbes = {
     expectEqual('later, the oldest version needed', stage.status?.oldestVersionNeeded, 2);
   }),
 
+  oldRules: async (): Promise<void> => {
+    const revisions = new Set<unknown>();
+    class Watched extends First {
+      override execute(...operation: Parameters<First['execute']>): unknown {
+        revisions.add(decodeEntry(operation[0])?.revision ?? 1);
+        return super.execute(...operation);
+      }
+    }
+    class Next extends Watched {
+      static readonly version = 2;
+      static readonly previous = Watched;
+    }
+    const probe = async (stage: Stage): Promise<void> => {
+      const { cluster } = stage;
+      const stopPosing = poseAsRevision1(cluster);
+      await stage.call((first) => first.count());
+      await stage.deploy(Next, [3, 2, 1]);
+      expectEqual(
+        'beside voters of 0.3.0',
+        [stage.status?.version, stage.status?.rulesUpgrade?.waitsFor, [...revisions]],
+        [2, [2, 3], [1]],
+      );
+      stopPosing();
+      await stage.deploy(Next, [3]);
+      expectEqual('after their upgrade', [stage.status?.rulesUpgrade, [...revisions]], [undefined, [1, 2]]);
+    };
+    await staged(Watched, probe)();
+  },
+
   newCommand: staged(First, async (stage) => {
     await stage.call((first) => first.count());
     await stage.deploy(More, [1, 2]);
@@ -193,6 +222,20 @@ const poseAsOldRelease = ({ network }: TestCluster, nodeId: number): (() => void
   network.filter = ({ to, payload }) => {
     const at = to === nodeId ? Buffer.from(payload).indexOf(name) : -1;
     if (at >= 0) payload.set(encodeValue('none'), at);
+    return true;
+  };
+  return () => (network.filter = undefined);
+};
+
+/**
+ * Gaios 0.3.0 names no revision in its answer to `code`. With this, each node takes the others for 0.3.0, whichever leads.
+ * Returns a function that ends that.
+ */
+const poseAsRevision1 = ({ network }: TestCluster): (() => void) => {
+  const name = encodeValue('revision');
+  network.filter = ({ payload }) => {
+    const at = Buffer.from(payload).indexOf(name);
+    if (at >= 0) payload.set(encodeValue('whatever'), at);
     return true;
   };
   return () => (network.filter = undefined);

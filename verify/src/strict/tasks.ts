@@ -49,6 +49,7 @@ export type Line =
   | { readonly kind: 'cancel'; readonly existed: boolean }
   | { readonly kind: 'add'; readonly id: string }
   | { readonly kind: 'draw'; readonly dateMs: number; readonly values: readonly unknown[] }
+  | { readonly kind: 'rule'; readonly isNew: boolean }
   | { readonly kind: 'migrate'; readonly dateMs: number };
 
 export interface Parts {
@@ -63,6 +64,8 @@ export interface Parts {
   setLimits(limits: Partial<MachineLimits>): void;
   /** What the agreed clock and chance say. */
   draw(): { readonly dateMs: number; readonly values: readonly unknown[] };
+  /** Tries something whose outcome differs between the revisions of the rules. True for the outcome of revision 2. */
+  meetsNewRule(): boolean;
   /** Leaves something in the state that cannot be committed. */
   spoil(): void;
 }
@@ -73,6 +76,7 @@ interface StepFields {
   add: { readonly isOld: boolean; readonly books: boolean; readonly task: Task };
   emit: object;
   draw: object;
+  rule: object;
 }
 
 type Step = { [K in keyof StepFields]: StepFields[K] & { readonly kind: K } }[keyof StepFields];
@@ -135,6 +139,11 @@ const steps: { readonly [K in keyof StepFields]: StepRow<StepFields[K]> } = {
       kind: 'draw',
       ...(parts.version === VERSIONS.plain ? { dateMs: parts.nowMs, values: [] } : parts.draw()),
     }),
+  },
+  rule: {
+    weight: 1,
+    draw: () => ({}),
+    run: (parts) => ({ kind: 'rule', isNew: parts.version > VERSIONS.plain && parts.meetsNewRule() }),
   },
 };
 

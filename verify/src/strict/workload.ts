@@ -18,18 +18,22 @@ import { ATTEMPTS_MAX, checkDraws, checkJournal, checkListed, checkOutcomes } fr
 import { checkPending, type Attempt } from './checkers.ts';
 import { strictJournals } from './classes.ts';
 import { Model } from './model.ts';
+import { switchRules } from './rules-switch.ts';
 import { drawTask, type Line, type Order, type Payload } from './tasks.ts';
 
 export type StrictName = keyof typeof strictJournals;
 
-/** Which versions a run has: all three, one after the other; only the newest; or only the `Machine`. */
-type Versions = 'deployed' | 'newest' | 'oldest';
+/**
+ * Which versions a run has: all three, one after the other; only the newest; only the `Machine`; or one strict version alone,
+ * under one revision of the rules after the other.
+ */
+type Versions = 'deployed' | 'newest' | 'oldest' | 'alone';
 
 /** About as long as a deployment takes, and so busy that calls race with its upgrades. */
 const SIZE = { simulatedMs: 4_000, operationsPerSecond: 60 };
 
 const versionsOf = (seed: number): Versions =>
-  seed % 8 === 0 ? 'oldest' : seed % 8 === 7 ? 'newest' : 'deployed';
+  seed % 8 === 0 ? 'oldest' : seed % 8 === 7 ? 'newest' : seed % 4 === 1 ? 'alone' : 'deployed';
 
 /**
  * With checkpoints all the time, unless another mix is asked for. The full outbox of a `Machine` drains only if every
@@ -48,14 +52,14 @@ export const runStrict = async (
   options: Pick<RunOptions, 'print'> & { readonly versions?: Versions | undefined } = {},
 ): Promise<JournalReport> => {
   const { versions = versionsOf(scenario.seed), ...others } = options;
-  const workload = new Workload(scenario);
+  const workload = new Workload(scenario, name === 'sqlite-strict');
   const { burst, look, watch, happened } = workload.clients;
   let world!: World;
   const report = await runWithOutsiders(
     scenario,
     {
       ...others,
-      machines: [strictJournals[name][versions === 'oldest' ? 'oldest' : 'newest']],
+      machines: [strictJournals[name][versions === 'deployed' ? 'newest' : versions]],
       deploy: versions === 'deployed',
       mayFail: ['run', 'alarm', 'oldAlarm', 'notify', 'oldNotify'],
       clients: [burst, burst, burst, look, watch, workload.operate],
@@ -65,6 +69,7 @@ export const runStrict = async (
     },
     (made) => {
       world = made;
+      if (versions === 'alone') return switchRules(world, scenario.seed);
       return { heal: () => {}, phases: [], check: () => {} };
     },
   );
@@ -77,9 +82,11 @@ class Workload {
   readonly clients: JournalClients;
   readonly #limits: Partial<MachineLimits> & Pick<MachineLimits, 'eventsMax' | 'effectsMax'>;
   readonly #failingShare: number;
+  readonly #isOnSqlite: boolean;
   readonly #groups: readonly { readonly attempts: Attempt[]; readonly listed: DeadLetter[] }[];
 
-  constructor({ seed, groups }: Scenario) {
+  constructor({ seed, groups }: Scenario, isOnSqlite: boolean) {
+    this.#isOnSqlite = isOnSqlite;
     const random = new SeededRandom(seed);
     this.clients = new JournalClients(groups, (id, stream) => this.#orderOf(id, stream, false));
     this.#groups = Array.from({ length: groups }, () => ({ attempts: [], listed: [] }));
@@ -120,7 +127,7 @@ class Workload {
     const journal = lines as unknown as readonly Line[];
     const { attempts = [], listed = [] } = this.#groups[groupIdx] ?? {};
     const seen = this.clients.seenIn(groupIdx);
-    const model = new Model((what) => this.clients.count(what));
+    const model = new Model((what) => this.clients.count(what), this.#isOnSqlite);
     for (const operation of world.watcher.operations.history(groupIdx)) model.execute(operation);
     checkJournal(model, journal);
     checkDraws(journal);

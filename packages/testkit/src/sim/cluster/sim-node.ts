@@ -82,6 +82,8 @@ export class SimNode {
   readonly checkpoints: CheckpointVolume;
   /** How long its processes support a peer, ms, if that differs from the other nodes. */
   supportMs: number | undefined;
+  /** The option `holdUpgrades` of its next process. */
+  holdsUpgrades = false;
   /** Set in runs with clients outside the cluster. */
   clientPort:
     | { readonly options: ClientsOptions; listener(process: Process): ClientListener; crash(): void }
@@ -277,6 +279,7 @@ export class SimNode {
       leaseReads,
       balanceMasters,
       development: true,
+      holdUpgrades: this.holdsUpgrades,
       stateMachines: (groupIdx) => {
         const made = stateMachines(this, groupIdx);
         for (const recorder of made) recorder.works = () => this.#work(process);
