@@ -25,7 +25,9 @@ export const switchRules = (world: World, seed: number): Outsiders => {
   for (const node of nodes) node.holdsUpgrades = true;
   clock.setTimer(random.between(...FIRST_STEP_MS), step);
   const lacks = (): string | undefined =>
-    waiting(world).map(({ node, groupIdx }) => `group ${groupIdx} on node ${node.nodeId} has the old rules`)[0];
+    waiting(world).map(
+      ({ node, groupIdx }) => `group ${groupIdx} on node ${node.nodeId} has the old rules`,
+    )[0];
   const goOn = (): void => {
     if (nodes.some((node) => node.holdsUpgrades)) release(world);
   };
@@ -39,7 +41,9 @@ export const switchRules = (world: World, seed: number): Outsiders => {
 const waiting = ({ living, roster }: World): { node: SimNode; groupIdx: number }[] =>
   living.flatMap((node) =>
     ((node.isUp ? node.node?.status().groups : undefined) ?? [])
-      .filter(({ groupIdx, machines }) => machines?.[0]?.rulesUpgrade && roster.isMember(node.nodeId, groupIdx))
+      .filter(
+        ({ groupIdx, machines }) => machines?.[0]?.rulesUpgrade && roster.isMember(node.nodeId, groupIdx),
+      )
       .map(({ groupIdx }) => ({ node, groupIdx })),
   );
 
