@@ -9,7 +9,7 @@ import { answerParent } from './parent.mjs';
 import { sent, shown } from './values.mjs';
 
 const [checkout, optionsJson] = process.argv.slice(2);
-const { name, addresses, feeds } = JSON.parse(optionsJson);
+const { name, addresses, feeds, token } = JSON.parse(optionsJson);
 
 const load = (path) => import(pathToFileURL(join(checkout, 'packages', path)).href);
 const { connect, isRejection } = await load('client/dist/index.js');
@@ -19,7 +19,7 @@ const { Election, Locks, Queue, ReplicatedMap } = await load('recipes/dist/clien
 const LONG_MS = 120_000;
 const PAUSE_MS = 150;
 
-const client = await connect(addresses, { timeoutMs: LONG_MS });
+const client = await connect(addresses, { token, timeoutMs: LONG_MS });
 const [map, locks, queue] = [new ReplicatedMap(client), new Locks(client), new Queue(client, 'jobs')];
 
 const record = { name, steps: {}, feeds: {}, bookings: { memory: [], sqlite: [] } };

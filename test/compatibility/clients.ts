@@ -12,10 +12,11 @@ const upTo = (count) => Array.from({ length: count }, (_, index) => index);
 const by = (key) => (a, b) => (a[key] < b[key] ? -1 : 1);
 
 export class Clients {
-  /** `checkouts` are by the names of the clients. Nothing may have been written to the machines yet. */
-  static async start(node, addresses, checkouts) {
+  /** `checkouts` are by the names of the clients, which are their tokens if they sign in. Nothing may have been written to the machines yet. */
+  static async start(node, addresses, checkouts, { signsIn = false } = {}) {
     const feeds = await feedsOf(node);
-    const start = ([name, checkout]) => Service.start(checkout, { name, addresses, feeds }, 'client.mjs');
+    const start = ([name, checkout]) =>
+      Service.start(checkout, { name, addresses, feeds, ...(signsIn && { token: name }) }, 'client.mjs');
     return Object.assign(new Clients(), {
       feeds,
       all: await Promise.all(Object.entries(checkouts).map(start)),

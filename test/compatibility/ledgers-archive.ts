@@ -8,7 +8,7 @@ import { alone, EAGER_CLEANING, gaios, Service, until } from './processes.ts';
 import { sent } from './values.mjs';
 
 /** Some 70 years. */
-const FAR_MS = 2 ** 41;
+export const FAR_MS = 2 ** 41;
 /** Enough to send each kind of value. */
 const NUMBERS = [0, 1, 2, 3, 4, 5, 6, 7];
 
@@ -93,7 +93,7 @@ export const writeLedgers = async (checkout: string, dataDir: string, checkpoint
   return { kind: 'ledgers', killed: true, checkpoints, ...seen };
 };
 
-const credentials = (folder: string, admins: readonly string[]): string[] => {
+export const credentials = (folder: string, admins: readonly string[]): string[] => {
   writeFileSync(`${folder}-secret`, SECRET, { mode: 0o600 });
   return ['--admin', admins.join(','), '--secret-file', `${folder}-secret`];
 };

@@ -28,13 +28,13 @@ export class Cluster {
   /** Including those that have ended. */
   services = [];
 
-  /** With `mailbox`, the nodes have ledgers, perform their effects, and take clients. */
-  static async start(folder, checkout, mailbox) {
+  /** With `mailbox`, the nodes have ledgers, perform their effects, and take clients. `options` go to each node. */
+  static async start(folder, checkout, mailbox, options = {}) {
     const port = await freePorts(3 * NODES.length);
     const [peers, admins, clients] = [0, 1, 2].map((kind) =>
       NODES.map((nodeId) => `127.0.0.1:${port + kind * NODES.length + nodeId - 1}`),
     );
-    const cluster = Object.assign(new Cluster(), { folder, mailbox, peers, admins, clients });
+    const cluster = Object.assign(new Cluster(), { folder, mailbox, options, peers, admins, clients });
     const [first] = await Promise.all(NODES.map((nodeId) => cluster.start(nodeId, checkout)));
     await cluster.mayRestart();
     await first.call('createGroup', { groupIdx: 2, members: NODES, kind: 'created' });
@@ -53,8 +53,10 @@ export class Cluster {
       timeoutMs: 30_000,
       tuning: { ...EAGER_CLEANING, auditInterval: 50 },
       ...(hasLedgers && { hasLedgers, clients: { address: this.clients[nodeId - 1] } }),
+      ...this.options,
     });
     if (hasLedgers) await service.call('perform', this.mailbox);
+    if (this.options.walletCode !== undefined) await service.call('performMail');
     this.services.push(service);
     this.running.set(nodeId, service);
     return service;
@@ -127,6 +129,16 @@ export const replace = async (cluster, nodeId, checkout, progress) => {
   await progress();
   // All replicas make this checkpoint at the same instance, and compare it.
   for (const groupIdx of GROUPS) await service.checkpoint(groupIdx);
+  await progress();
+};
+
+/** A shorter `replace`, without checkpoints. The node stops while calls are under way, and then leads group 0. */
+export const restart = async (cluster, nodeId, checkout, progress) => {
+  await cluster.mayRestart();
+  await Promise.all([progress(), cluster.stop(nodeId, nodeId === 2 ? 'kill' : 'close')]);
+  await cluster.start(nodeId, checkout);
+  await cluster.mayRestart();
+  await makeMaster(cluster, 0, nodeId);
   await progress();
 };
 

@@ -3,7 +3,8 @@
  * Each group has two lists, one in memory (smId 1) and one in SQLite (smId 2). An operation appends its value and returns
  * the new length, so a lost or repeated operation shows. The parent calls the node by messages (`processes.ts`).
  *
- * Beside those of `Node.run`, the options may have `hasLedgers`, which adds `ledgers.mjs` and needs 0.2.0.
+ * Beside those of `Node.run`, the options may have `hasLedgers`, which adds `ledgers.mjs` and needs 0.2.0. With it,
+ * `walletCode` adds `wallets.mjs`, authenticates the clients, and needs 0.3.0.
  */
 import { createHash } from 'node:crypto';
 import { createRequire } from 'node:module';
@@ -13,7 +14,7 @@ import { pathToFileURL } from 'node:url';
 import { serveParent } from './parent.mjs';
 
 const [checkout, optionsJson] = process.argv.slice(2);
-const { hasLedgers, ...options } = JSON.parse(optionsJson);
+const { hasLedgers, walletCode, ...options } = JSON.parse(optionsJson);
 
 // The example depends on both packages, so they are found wherever a checkout keeps them.
 const require = createRequire(join(checkout, 'examples/kv/package.json'));
@@ -74,11 +75,21 @@ class SqliteList extends SqliteStateMachine {
 
 const sqliteList = new SqliteList({ directory: join(options.dataDir, 'machines') });
 const ledgers = hasLedgers ? await import('./ledgers.mjs') : undefined;
-const more = () => ledgers?.machinesIn(join(options.dataDir, 'ledgers')) ?? [];
+const wallets = walletCode ? (await import('./wallets.mjs')).walletsOf(walletCode) : undefined;
+if (wallets) options.clients.authenticate = wallets.authenticate;
+const more = () => [
+  ...(ledgers?.machinesIn(join(options.dataDir, 'ledgers')) ?? []),
+  ...(wallets?.machinesIn(join(options.dataDir, 'wallets')) ?? []),
+];
 const node = await Node.run({ ...options, stateMachines: () => [new MemoryList(), sqliteList, ...more()] });
 
 const close = async () => {
   await node.close();
   sqliteList.close();
 };
-serveParent(node, { close, executed: () => executed, ...ledgers?.methodsOf(node) });
+serveParent(node, {
+  close,
+  executed: () => executed,
+  ...ledgers?.methodsOf(node),
+  ...wallets?.methodsOf(node, options.clients.address),
+});

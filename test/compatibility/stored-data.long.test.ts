@@ -9,6 +9,7 @@ import { expectContinued, expectReadmitted, expectSeen } from './ledgers-checks.
 import { upgradeRecipes } from './ledgers-service.ts';
 import { expectMachines } from './machines-checks.ts';
 import { alone, gaios, killAll, run, Service, startKv, thisCheckout } from './processes.ts';
+import { expectFork, expectWallets } from './wallets-checks.ts';
 
 const DATA = fileURLToPath(new URL('data', import.meta.url));
 const archives = readdirSync(DATA, { recursive: true, encoding: 'utf8' }).filter((path) =>
@@ -32,7 +33,7 @@ const adopt = async (folder, { killed }) => {
 
 /** Returns the options of the restored node. */
 const restore = async (backup) => {
-  const out = join(scratch, 'restored');
+  const out = mkdtempSync(join(scratch, 'restored-'));
   const options = alone(join(out, 'node-1'));
   await gaios(
     thisCheckout,
@@ -132,6 +133,26 @@ const expectByKind = {
     const service = await Service.start(thisCheckout, { ...(await restore(folder)), hasLedgers: true });
     await expectSeen(service, written);
     await expectContinued(service, join(scratch, 'mailbox'));
+  },
+
+  async wallets(folder, written) {
+    await adopt(folder, written);
+    await expectWallets(folder, written);
+  },
+
+  async walletsBackup(folder, written) {
+    for (const backup of ['folder', 'stream.tar'].map((name) => join(folder, name))) {
+      await gaios(thisCheckout, 'checkpoint', 'verify', backup);
+      await expectWallets((await restore(backup)).dataDir, written);
+    }
+    // Only `backup.json` tells that a group is missing.
+    rmSync(join(folder, 'folder', '1'), { recursive: true });
+    await expect(restore(join(folder, 'folder'))).rejects.toThrow('group 1');
+  },
+
+  async fork(folder, written) {
+    await adopt(folder, written);
+    await expectFork(folder, written);
   },
 
   async readmitted(folder, written) {

@@ -29,6 +29,7 @@ export const shown = (value) => {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'bigint') return `${value}n`;
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? '-0' : String(value);
+  if (value instanceof Date) return `Date(${value.getTime()})`;
   const items =
     Symbol.iterator in value
       ? Array.from(value, shown)

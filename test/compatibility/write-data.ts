@@ -10,6 +10,7 @@ import { writeLedgers, writeLedgersBackup, writeReadmitted } from './ledgers-arc
 import { writeMachines } from './machines-archive.ts';
 import { alone, EAGER_CLEANING, gaios, killAll, run, Service, startKv } from './processes.ts';
 import { buildRelease } from './release.ts';
+import { writeFork, writeWallets, writeWalletsBackup } from './wallets-archive.ts';
 
 const commit = process.argv[2] ?? '';
 if (!/^[\da-f]{7,40}$/.test(commit))
@@ -195,6 +196,10 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'ledgers-checkpoints': (folder) => writeLedgers(checkout, folder, true),
   'ledgers-backup': (folder) => writeLedgersBackup(checkout, folder),
   readmitted: (folder) => writeReadmitted(checkout, folder),
+  'wallets-log': (folder) => writeWallets(checkout, folder, false),
+  'wallets-checkpoints': (folder) => writeWallets(checkout, folder, true),
+  'wallets-backup': (folder) => writeWalletsBackup(checkout, folder),
+  fork: (folder) => writeFork(checkout, folder),
 };
 const names = process.argv.length > 3 ? process.argv.slice(3) : Object.keys(writers);
 
