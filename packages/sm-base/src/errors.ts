@@ -407,10 +407,10 @@ export const errorCodes = {
   MACHINE_VERSION_NEWER: 'the data was written by a newer version of the machine',
   /**
    * Code kept a part of the state after its handler had returned, for example in a field or a closure, and used it
-   * later. Or it kept `this.database`, and wrote to it while no handler was running, for example after an `await`.
+   * later. Or it wrote to the state or the database while no handler was running, for example after an `await`.
    *
    * What to do: Read the part that `facts.path` names from `this.state` in each handler. If you need it for longer,
-   * copy it with `structuredClone`.
+   * copy it with `structuredClone`. For work that waits, use an effect or a timer.
    */
   TRANSACTION_ENDED: 'a part of the state was used outside of the handler that read it',
   /**

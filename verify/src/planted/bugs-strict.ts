@@ -54,6 +54,28 @@ export const strictBugs = {
     },
     handlers,
   ),
+  'late-work-writes': bug(
+    'transactions',
+    'the late work of a handler gets the plain state',
+    { file: machine('memory/state-field'), find: 'readOnly(holder.state)', replace: 'holder.state' },
+    probe('lateWork'),
+  ),
+  'late-work-of-a-view-writes': bug(
+    'transactions',
+    'the late work of a view keeps objects of the state',
+    { file: RULES, find: 'this.#state.detach?.();', replace: '' },
+    probe('lateWork'),
+  ),
+  'drafts-ignore-the-revision': bug(
+    'transactions',
+    'an entry that failed for Object.freeze in revision 1 succeeds in a replay',
+    {
+      file: machine('memory/strict-state'),
+      find: 'new StateTransaction(before, revision)',
+      replace: 'new StateTransaction(before)',
+    },
+    probe('frozenDrafts'),
+  ),
   'one-reply-for-a-batch': bug(
     'transactions',
     'all commands of an entry get the reply of the first',
