@@ -107,6 +107,7 @@ export class Upgrades implements Due {
     await machine.read(options);
     // Otherwise its first call might still give it an old version.
     await this.begin(options);
+    const before = machine.inForce();
     for (let next = this.#next; next !== undefined && this.isBegun; next = this.#next) {
       const survey = await this.#survey();
       const { waitsFor } = this.#judge(next, survey);
@@ -119,12 +120,13 @@ export class Upgrades implements Due {
     }
     if (this.#hasOldRules) {
       const { waitsFor } = this.#judgeRules(await this.#withLearners(await this.#survey()));
-      if (waitsFor.length > 0)
+      if (waitsFor.length === 0) await this.#revise(options);
+      // After an upgrade of the class, an error would look as if nothing had changed.
+      else if (machine.inForce() === before)
         throw this.#notDeployed(
           `the rules of this version of Gaios cannot take effect until it is running on ${nodesText(waitsFor)}`,
           waitsFor,
         );
-      await this.#revise(options);
     }
     return machine.inForce()?.version ?? 0;
   }
