@@ -121,7 +121,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     hashes: [],
     replica: ['protocol', 'hashes'],
     strict: ['protocol', 'determinism', 'transaction', 'replica'],
-    memory: ['protocol', 'transaction', 'replica', 'strict'],
+    memory: ['protocol', 'determinism', 'transaction', 'replica', 'strict'],
     handle: ['protocol'],
     '.': ['protocol', 'hashes', 'replica', 'strict', 'memory', 'handle'],
   },

@@ -79,7 +79,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/node': impure('gaios', ...BELOW_RUNTIME, '@gaios/storage-sqlite', '@gaios/transport-ws'),
   // The page runs in a browser. It takes only the types of the node's answers.
   'packages/console': impure('@gaios/console', 'gaios/console-data'),
-  'packages/recipes': impure('@gaios/recipes', 'gaios', '@gaios/machine/caller'),
+  'packages/recipes': impure('@gaios/recipes', 'gaios', '@gaios/machine/caller', '@gaios/machine/internal'),
   // The simulator corrupts frames, so it frames payloads as production does.
   'packages/testkit': impure(
     '@gaios/testkit',
@@ -164,7 +164,7 @@ export const everyFolderIsKnown: Rule = ({ files }) =>
     .map(({ path }) => `${path}: its package has no row in the table of layers`);
 
 /** Whoever may import a package may also import its `internal` entry. */
-const mayImport = (layer: Layer | undefined, specifier: string): boolean =>
+const allows = (layer: Layer | undefined, specifier: string): boolean =>
   layer?.mayImport.includes(specifier.replace(/^(@gaios\/[^/]+)\/internal$/, '$1')) === true ||
   layer?.mayImport.includes(specifier) === true;
 
@@ -172,7 +172,7 @@ export const importsPointDownwards: Rule = ({ files }) =>
   files.flatMap((file) => {
     const layer = layers[folderOf(file.path)];
     return file.imports
-      .filter(({ specifier }) => inWorkspace(specifier) && !mayImport(layer, specifier))
+      .filter(({ specifier }) => inWorkspace(specifier) && !allows(layer, specifier))
       .map(({ specifier }) => `${file.path} imports ${specifier}`);
   });
 
