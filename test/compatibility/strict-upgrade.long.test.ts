@@ -12,6 +12,7 @@ import { ListWriters } from './list-writers.ts';
 import { killAll, thisCheckout, until } from './processes.ts';
 import { buildRelease, COMMITS } from './release.ts';
 import { Cluster, NODES, replace, restart } from './rolling.ts';
+import { expectProbes } from './wallets-checks.ts';
 import { IN_SQLITE, RECIPES, statusesOf, untilHold, WALLETS } from './wallets-service.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'gaios-strict-upgrade-'));
@@ -101,6 +102,7 @@ needs('git')(
     });
     for (const nodeId of NODES) await untilRules(cluster, nodeId, undefined);
     await progress();
+    await expectProbes(cluster.running.get(1));
 
     await writers.finish();
     await Promise.all([clients.finish(nodes(), mailbox), callers.finish(nodes())]);

@@ -6,7 +6,15 @@ import { expect } from '@jest/globals';
 import { credentials } from './ledgers-archive.ts';
 import { MACHINES } from './ledgers-service.ts';
 import { gaios, thisCheckout, until } from './processes.ts';
-import { IN_MEMORY, kindsInLog, RECIPES, startWallets, statusesOf, survey } from './wallets-service.ts';
+import {
+  IN_MEMORY,
+  IN_SQLITE,
+  kindsInLog,
+  RECIPES,
+  startWallets,
+  statusesOf,
+  survey,
+} from './wallets-service.ts';
 import { untilHold, WALLETS } from './wallets-service.ts';
 
 const STRICT = [...WALLETS, ...RECIPES];
@@ -79,11 +87,22 @@ const expectContinued = async (service, { keyed }) => {
     expect(await use('queues', 'stopRepeating', { queue: 'yearly', name })).toBe(true);
 };
 
+/** Under the new rules, what failed under the old ones succeeds. A database of 0.3.0 goes on binding numbers as it did. */
+export const expectProbes = async (service) => {
+  const probe = (smId, name) => service.call('use', { groupIdx: 0, smId }, 'probe', name);
+  expect(await probe(IN_MEMORY, 'typeOfMap')).toBe('[object Map]');
+  expect(await probe(IN_MEMORY, 'freeze')).toBe(true);
+  expect(await probe(IN_SQLITE, 'bindInteger')).toEqual(['8.0', 12.5]);
+};
+
 /** Group 0 was migrated under the old rules, and stays as it was. Group 1 is migrated under the new ones. */
 const expectNewRules = async (service) => {
   const use = (groupIdx, smId, ...call) => service.call('use', { groupIdx, smId }, ...call);
   expect(await use(0, IN_MEMORY, 'afterMigration')).toEqual({ top: 1, deep: undefined, wide: undefined });
   expect(await use(1, IN_MEMORY, 'afterMigration')).toEqual({ top: 1, deep: 3, wide: 2 });
+  expect(await use(0, IN_SQLITE, 'afterMigration')).toEqual({ orders: 0 });
+  expect(await use(1, IN_SQLITE, 'afterMigration')).toEqual({ orders: 2 });
+  await expectProbes(service);
 };
 
 export const expectWallets = async (dataDir, written) => {
