@@ -27,7 +27,7 @@ const HASHED_LENGTH_MAX = 16_383;
 
 /** About 200 MB. */
 const SLOTS_MAX = 2 ** 24;
-/** V8 keeps the integer keys of an object in an array if the first is below this. */
+/** V8 keeps the integer keys of an object in an array until one is this far beyond its capacity. */
 const GAP_MAX = 1_024;
 /** Beyond this length, it gives up an array that is mostly empty. */
 const SPARSE_LENGTH_MAX = 5_000;
@@ -75,6 +75,17 @@ const tableOf = (collection: Collection): Table => {
   return { buckets, size };
 };
 
+/** A copy gets its integer keys in ascending order, and its array grows as in `JSObject::NewElementsCapacity`. */
+const highestInArray = (indexes: readonly number[]): number => {
+  let [highest, capacity] = [0, 0];
+  for (const index of indexes.toSorted((a, b) => a - b)) {
+    if (index - capacity >= GAP_MAX) break;
+    if (index >= capacity) capacity = (index + 1) * 1.5 + 16;
+    highest = index;
+  }
+  return highest;
+};
+
 const tooCostly = (why: string): GaiosError =>
   new GaiosError('INVALID_ARGUMENT', `the argument has too many ${why}`);
 
@@ -111,9 +122,7 @@ export class KeyBudget {
    */
   countObject(keys: readonly string[]): void {
     const indexes = keys.filter((key) => INDEX.test(key)).map(Number);
-    if (!indexes.some((index) => index < GAP_MAX)) return;
-    const highest = indexes.reduce((most, index) => Math.max(most, index));
-    this.#slots += Math.min(highest, SPARSE_LENGTH_MAX);
+    this.#slots += Math.min(highestInArray(indexes), SPARSE_LENGTH_MAX);
     if (this.#slots > SLOTS_MAX)
       throw tooCostly('objects with integer keys, which would exhaust the memory; send them as Maps');
   }

@@ -67,3 +67,8 @@ test('objects whose copies would be huge are refused, unless they are few', () =
   expect(decodeArgument(bytesOf(17_000, { 2030: 0 }))).toHaveLength(17_000);
   expect(decodeArgument(bytesOf(10_000, { 200: 0, 404: 0 }))).toHaveLength(10_000);
 });
+
+test('integer keys beyond a wide gap cost nothing, as the ids of products in orders', () => {
+  const orders = times(5_000, (n) => ({ [n % 900]: 1, [40_000 + n]: 2 }));
+  expect(decodeArgument(encodeValue(orders))).toEqual(orders);
+});
