@@ -56,10 +56,10 @@ test('--check finds two machines with one id', async () => {
   expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('DUPLICATE_STATE_MACHINE') });
 });
 
-test('a cluster is not founded with fewer groups than a class needs, but one that exists only gets a warning', async () => {
+test('--check refuses a new cluster with fewer groups than a class needs, and warns one that exists', async () => {
   const serve = (...args: (string | number)[]) => gaios(['serve', moduleAt('spread'), ...args], { env });
   const problem = 'has a class with `static groups = 4`, but groupCount is';
-  for (const args of [['--check'], ['--check', '--group-count', 3], []])
+  for (const args of [['--check'], ['--check', '--group-count', 3]])
     expect(await serve(...args)).toEqual({ code: 2, out: '', err: expect.stringContaining(problem) });
   expect(existsSync(join(folder, 'data'))).toBe(false);
   expect(await serve('--check', '--group-count', 4)).toMatchObject({ code: 0, err: '' });
@@ -77,6 +77,19 @@ test('a cluster is not founded with fewer groups than a class needs, but one tha
   } finally {
     await live.close();
   }
+});
+
+test('a node without data starts with too few groups, since its cluster may have created the others', async () => {
+  const free = createServer().listen(0, '127.0.0.1');
+  await once(free, 'listening');
+  const nodes = `1=127.0.0.1:${(free.address() as AddressInfo).port}`;
+  await once(free.close(), 'close');
+  const [dataDir, stop] = [join(folder, 'new-disk'), new AbortController()];
+  const args = ['serve', moduleAt('spread'), '--node-id', 1, '--nodes', nodes, '--data-dir', dataDir];
+  const ran = gaios(args, { signal: stop.signal }).finally(() => stop.abort());
+  await until('the node has data', () => stop.signal.aborted || existsSync(join(dataDir, 'gaios.db')));
+  stop.abort();
+  expect(await ran).toMatchObject({ code: 0, out: expect.stringContaining('but groupCount is 1') });
 });
 
 test('dev names the flag that helps against a port in use', async () => {

@@ -49,7 +49,7 @@ export const registerServe: Register = (parent, io) => {
     const module = await Promise.race([loading, whenAborted(io.signal)]);
     if (module === undefined) return;
     const options = optionsOf({ ...sources, clients: module.clients, writeLog: (line) => io.out(line) });
-    const warning = checkGroupCount(options, module);
+    const warning = checkGroupCount(options, module, flags.check !== undefined);
     if (flags.check === undefined) {
       if (warning !== undefined) options.logger?.log('warn', warning, {});
       let hasStarted = false;

@@ -11,17 +11,23 @@ import { CliError } from '../failure.ts';
 import type { MachinesModule } from '../machines-module.ts';
 
 /**
- * Refuses to found a cluster with fewer groups than a class needs. A cluster that exists may have more groups than
- * `groupCount` says, so for its nodes this returns only a warning. @throws CliError usage
+ * Returns a warning if a class needs more groups than `groupCount`. A cluster that exists may have created the others, and
+ * a node that has lost its disk looks like a founder. So only `--check` refuses a founder. @throws CliError usage
  */
-export const checkGroupCount = (options: NodeOptions, module: MachinesModule): string | undefined => {
+export const checkGroupCount = (
+  options: NodeOptions,
+  module: MachinesModule,
+  refusesFounder: boolean,
+): string | undefined => {
   const { nodeId, nodes, groupCount = 1, bootstrap = true, dataDir = '' } = options;
   const needed = module.groupCount;
   if (groupCount >= needed) return undefined;
   const problem = `${module.name} has a class with \`static groups = ${needed}\`, but groupCount is ${groupCount}`;
   const isFounder = bootstrap && nodes.some((node) => node.nodeId === nodeId && node.role !== 'learner');
-  if (isFounder && !existsSync(join(dataDir, 'gaios.db')))
-    throw new CliError(`${problem}. Start every node with --group-count ${needed}`, { exit: 'usage' });
+  if (refusesFounder && isFounder && !existsSync(join(dataDir, 'gaios.db')))
+    throw new CliError(`${problem}. Start every node of a new cluster with --group-count ${needed}`, {
+      exit: 'usage',
+    });
   return `${problem}. Its calls fail unless the cluster already has groups 0-${needed - 1}; see "groupCount" in docs/operating.md`;
 };
 
