@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { QueueMachine } from '@gaios/recipes';
 import type { NodeStatus } from 'gaios';
 import { machineLines, machinesOf } from './report.ts';
 
@@ -36,6 +37,15 @@ test.each([
   ],
 ])('old classes, if %s', (_, replica, expected) => {
   expect(machinesOf([first, node(2, group(0), replica)])[0]?.oldClasses).toMatchObject(expected);
+});
+
+test.each([
+  ['QueueMachine', 1, []],
+  ['QueueMachine', 3, []],
+  ['Jobs', 3, [expect.stringContaining('You can delete the old class')]],
+])('advice on old classes is only for those of the user: %s, needing version %d', (name, needed, lines) => {
+  const replica = group(0, { smId: QueueMachine.smId, name, oldestVersionNeeded: needed });
+  expect(machinesOf([node(1, replica), node(2, replica)]).flatMap(machineLines)).toEqual(lines);
 });
 
 test('a class stays while a group runs it under its old name', () => {

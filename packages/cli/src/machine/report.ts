@@ -1,5 +1,6 @@
 /** What `gaios status` and `gaios machine list` say about each machine. */
 
+import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { printable } from '@gaios/sm-base';
 import type { NodeStatus } from 'gaios';
 import { summarizeMachines, type MachineSummary, type WaitingUpgrade } from 'gaios/internal';
@@ -25,14 +26,18 @@ export const machinesOf = (answers: readonly NodeStatus[]): MachineReport[] => {
   });
 };
 
+/** The old classes of the recipes are part of Gaios, so a user can neither delete nor keep them. */
+const isRecipe = ({ smId, name }: MachineSummary): boolean =>
+  [LockMachine, MapMachine, QueueMachine].some((each) => each.smId === smId && each.name === name);
+
 /** A command of `gaios machine` for this machine, as one can paste it into a shell. */
 export const commandFor = (verb: string, { name, smId }: Pick<MachineSummary, 'name' | 'smId'>): string =>
   `\`gaios machine ${verb} ${/^[A-Za-z_]\w*$/.test(name) ? name : smId}\``;
 
 /** One line for each thing that needs the operator. */
 export const machineLines = (machine: MachineReport): string[] => {
-  const { upgrades, counts, failures, withDeadLetters, withFullOutbox, withStoppedMessages, oldClasses } =
-    machine;
+  const { upgrades, counts, failures, withDeadLetters, withFullOutbox, withStoppedMessages } = machine;
+  const oldClasses = isRecipe(machine) ? undefined : machine.oldClasses;
   const failed = failures.map(({ name, count }) => `${name} (${counted(count, 'time')})`).join(', ');
   const lines = [
     machine.unreadableGroups.length > 0 &&
