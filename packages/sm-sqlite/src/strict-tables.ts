@@ -108,8 +108,9 @@ export class StrictTables implements UserState {
     const own = UserDatabase.unrestricted(user);
     const done = Number(own.value('SELECT user_version FROM pragma_user_version'));
     const steps = new MigrationSteps({ isNew: previous === undefined, ...rules });
-    const beginsWithIntegers = previous === undefined && done === 0 && rules.revision > 1;
-    if (done === 0 && previous === undefined) own.bindsIntegers = beginsWithIntegers;
+    // Not by `done`: a node that still has a `SqliteMachine` as its oldest class has run that class's steps at its start.
+    const beginsWithIntegers = previous === undefined && rules.revision > 1;
+    if (previous === undefined) own.bindsIntegers = beginsWithIntegers;
     for (const [index, migration] of migrations.entries()) {
       if (index < done) continue;
       try {

@@ -165,6 +165,12 @@ describe('a whole number as a parameter', () => {
     expect(everywhere(log)).toEqual(fourTimes([12, 'integer', 'realreal', '8']));
   });
 
+  test('is an INTEGER in such a machine also on a node that still has a class that is not strict', () => {
+    const log = new StrictLog(bench, [[NOTES, SEED]], { Plain: plainWith([NOTES]) });
+    log.batch([{ ...log.upgradeEntry(2), from: 0 }]);
+    expect(everywhere(log)).toEqual(fourTimes([12, 'integer', 'realreal', '8']));
+  });
+
   test('stays a REAL in a machine that began under revision 1', () => {
     const log = new StrictLog(bench, [[NOTES, SEED], []]);
     log.rehearse(2);
