@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { LATER_S, redirectCalendars, withLaterStopwatches } from './other-clocks.ts';
 
 const READINGS = ['instant', 'zonedDateTimeISO', 'plainDateTimeISO', 'plainDateISO', 'plainTimeISO'];
@@ -12,6 +12,17 @@ const instant = (ms) => ({
     toPlainDate: () => ({ text: `${ms} ${zone} date` }),
     toPlainTime: () => ({ text: `${ms} ${zone} time` }),
   }),
+});
+
+test('Intl is redirected even if the first handler runs under fake timers', () => {
+  const years = new Intl.DateTimeFormat('en', { timeZone: 'UTC', year: 'numeric' });
+  jest.useFakeTimers();
+  try {
+    redirectCalendars(() => 0);
+  } finally {
+    jest.useRealTimers();
+  }
+  expect([years.format(), years.formatToParts()[0]?.value]).toEqual(['1970', '1970']);
 });
 
 test('Temporal.Now tells the agreed time while there is one', () => {

@@ -21,7 +21,11 @@ export const redirectCalendars = (agreedMs: AgreedMs): void => {
   if (temporal !== undefined) redirectTemporal(temporal, agreedMs);
 };
 
-const redirectIntl = (prototype: Methods, agreedMs: AgreedMs): void => {
+const redirectIntl = (prototype: Methods | null, agreedMs: AgreedMs): void => {
+  if (prototype === null) return;
+  // Fake timers exchange the class for one that only inherits from it.
+  if (!Object.hasOwn(prototype, 'format'))
+    return redirectIntl(Object.getPrototypeOf(prototype) as Methods | null, agreedMs);
   const withDefault = (real: Method): Method =>
     function (date) {
       return real.call(this, date === undefined ? agreedMs() : date);
