@@ -405,7 +405,7 @@ export const strictBugs = {
     'a version takes effect although its migration has thrown',
     {
       file: RULES,
-      find: 'migrating(this.#definition, () => withContext(operation, 0, migrate));',
+      find: "if (withContext(operation, 0, migrate) === 'again') withContext(operation, 0, migrate);",
       replace: 'try { withContext(operation, 0, migrate); } catch {}',
     },
     probe('migrations'),

@@ -105,12 +105,17 @@ export class StrictState implements UserState {
     return initialStateVaries(this.#class);
   }
 
-  migrate(previous: object | undefined, revision: number): void {
+  migrate(previous: object | undefined, revision: number): 'again' | void {
     if (previous === undefined) return void (this.#holder.state = decodeState(this.#initial));
     const old = previous as WithState;
     const transaction = transactionOn(old, revision);
     try {
       this.#build(transaction, revision);
+      if (transaction.changesFrozen) {
+        transaction.rollback();
+        unguarded(old).state = copyState(unguarded(old).state);
+        return 'again';
+      }
       this.#holder.state = transaction.commit();
     } catch (error) {
       transaction.rollback();

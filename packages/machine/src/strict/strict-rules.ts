@@ -245,16 +245,18 @@ export class StrictRules implements Rules {
     return counts;
   }
 
-  #migration(observer: Observer, migrate: () => void): void {
-    followLateWork({ member: ['migration', this.#definition.name, 'migrate'], observer }, migrate);
+  #migration<T>(observer: Observer, migrate: () => T): T {
+    return followLateWork({ member: ['migration', this.#definition.name, 'migrate'], observer }, migrate);
   }
 
   #upgrade(operation: Operation, entry: UpgradeEntry): void {
     checkFields(this.#definition, this.#entryFields, entry.fields);
     const previous = entry.from === 0 ? undefined : this.previous;
-    const migrate = (): void =>
+    const migrate = (): 'again' | void =>
       this.#migration(operation.observer, () => this.#state.migrate(previous, revisionOf(operation.header)));
-    migrating(this.#definition, () => withContext(operation, 0, migrate));
+    migrating(this.#definition, () => {
+      if (withContext(operation, 0, migrate) === 'again') withContext(operation, 0, migrate);
+    });
     recordUpgrade(operation, { ...entry, fields: this.fields });
     if (previous !== undefined)
       retireNames(operation, (replicaOf(previous) as MachineReplica).definition, this.#definition);

@@ -29,8 +29,11 @@ export interface UserState {
   detach?(): void;
   /** For checks: whether the initial state depends on the clock or on chance. Absent if there is none. */
   initialStateVaries?(): boolean;
-  /** Builds this version's state from that of the object `previous`; without one, from nothing. */
-  migrate(previous: object | undefined, revision: number): void;
+  /**
+   * Builds this version's state from that of the object `previous`; without one, from nothing. After `'again'` it has built
+   * nothing, and needs one more call with the same time and random numbers.
+   */
+  migrate(previous: object | undefined, revision: number): 'again' | void;
   /** Throws what `migrate` would, and changes nothing. */
   rehearse(groupIdx: number, previous: object | undefined, revision: number): void;
 }

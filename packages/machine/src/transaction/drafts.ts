@@ -7,11 +7,11 @@ import { ArrayDraft } from './array-draft.ts';
 import { CollectionDraft } from './collection-draft.ts';
 import { checkPrimitive, Copier } from './copier.ts';
 import {
+  Draft,
   draftOf,
   isObject,
   transactionEnded,
   type Change,
-  type Draft,
   type Obstacle,
   type Scope,
 } from './draft.ts';
@@ -83,6 +83,10 @@ export class Drafts implements Scope {
 
   get isChanged(): boolean {
     return this.writes > 0 || this.changes.some((each) => each instanceof LeafDraft && each.isChanged);
+  }
+
+  get changesFrozen(): boolean {
+    return this.changes.some((each) => each instanceof Draft && !Object.isExtensible(each.base));
   }
 
   /** Checks and copies all that is to be written. */

@@ -90,6 +90,11 @@ export class StateTransaction {
     return !Object.is(this.state, this.#before) || this.#drafts.isChanged;
   }
 
+  /** Whether the commit would write to an object that a view has frozen or sealed. It never would after `run`. */
+  get changesFrozen(): boolean {
+    return this.#drafts.changesFrozen;
+  }
+
   /** Throws what `commit` would, and changes nothing. Only `rollback` may follow. */
   check(): void {
     this.#drafts.status = 'read-only';

@@ -51,6 +51,40 @@ test('what handlers have set, replaced or deleted stays so', () => {
   );
 });
 
+test.each([1, 2])(
+  'under revision %i, a replica where a view has frozen the state migrates as others do',
+  (revision) => {
+    class Old extends StrictMachine {
+      static smId = 1;
+      state = { settings: { a: 1 } };
+    }
+    class Filled extends Old {
+      static version = 2;
+      static previous = Old;
+      state = { settings: { a: 1, b: 2 } };
+    }
+    class Drawn extends Filled {
+      static version = 2;
+      static previous = Old;
+      static migrate(old) {
+        old.settings.b = Math.random();
+        return old;
+      }
+    }
+    for (const Next of [Filled, Drawn]) {
+      const [frozen, plain] = [Object.freeze, Object].map((view) => {
+        const log = byHand(new Next());
+        log.upgrade(revision);
+        view(replicaOf(log.machine).versions.all[0].machine.state.settings);
+        log.upgrade(revision);
+        return log.machine.state;
+      });
+      expect(plain.settings.b).toBeGreaterThan(0);
+      expect(frozen).toEqual(plain);
+    }
+  },
+);
+
 const ring = (more) => {
   const head = { ...more };
   head.next = { head };
