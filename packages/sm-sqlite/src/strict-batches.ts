@@ -13,9 +13,11 @@ import { EXECUTED_BEFORE, type ExecuteContext } from '@gaios/sm-base';
 
 import { codeOf } from './errors.ts';
 
-/** The error of a handler's statement that has failed the whole transaction. Both are counted from 1. */
+/** The error of a handler's statement that has failed the whole transaction. */
 interface Fault {
+  /** Its number within the entry. */
   readonly handler: number;
+  /** Counted from 1. */
   readonly statement: number;
   readonly error: unknown;
 }
@@ -51,8 +53,6 @@ export interface BatchParts {
 
 export class StrictBatches {
   readonly #own: BatchDatabase;
-  /** The handlers that the transaction has had, without trials. */
-  #handlers = 0;
   /** What has failed the last transaction, if the cause may lie in the SQL. */
   #suspected: Fault | undefined;
   /** The faults that every replica has in the entry that is being executed, by handler. */
@@ -85,9 +85,8 @@ export class StrictBatches {
     return results;
   }
 
-  watch(isTrial: boolean): HandlerWatch {
+  watch(handler: number): HandlerWatch {
     const own = this.#own;
-    const handler = isTrial ? this.#handlers + 1 : ++this.#handlers;
     const known = this.#known.get(handler);
     let statement = 0;
     const throwKnown = (): void => {
@@ -132,7 +131,6 @@ export class StrictBatches {
   }
 
   #attempt<T>(transaction: () => T): T {
-    this.#handlers = 0;
     this.#suspected = undefined;
     return transaction();
   }

@@ -58,13 +58,13 @@ export class StrictTables implements UserState {
     );
   }
 
-  begin(isTrial: boolean, revision: number): Transaction {
+  begin(isTrial: boolean, revision: number, handler: number): Transaction {
     const { lent } = this.#parts;
     const user = lent.database as MachineDatabase;
     const own = UserDatabase.unrestricted(user);
     const calls: unknown[] = [];
     own.run('SAVEPOINT gaios_handler');
-    const watch = own.batches.watch(isTrial);
+    const watch = own.batches.watch(handler);
     UserDatabase.beginPart(user, 'operation', true, watch.beforeStatement);
     if (isTrial) lent.database = recording(user, calls);
     // After an error of the disk, each further statement throws that error. So these do, even if the handler caught it.

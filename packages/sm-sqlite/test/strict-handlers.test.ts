@@ -81,6 +81,16 @@ test('a handler cannot go on after a full AUTOINCREMENT', () => {
   ]);
 });
 
+test('beside a full AUTOINCREMENT, an error that reads like a stack overflow fails only its call', () => {
+  const log = begun([IDS, LAST_ID]);
+  const quoting = (database) => {
+    note(database);
+    throw new RangeError('Maximum call stack size exceeded');
+  };
+  const entry = log.entry(quoting, 'INSERT INTO ids (data) VALUES (1)', note);
+  expect(log.batch([entry])).toEqual(['failed', 'failed', 1]);
+});
+
 test('a full disk stalls, also beside a full AUTOINCREMENT', () => {
   const log = begun([IDS, LAST_ID], 2, { databaseBytesMax: 500_000 });
   const large = (database) => errorOf(() => database.run('INSERT INTO ids VALUES (1, zeroblob(1000000))'));

@@ -448,8 +448,8 @@ export const strictBugs = {
     'a handler runs under the newest rules, whatever revision is in force',
     {
       file: TRANSACTIONS,
-      find: 'begin(isTrial, revisionOf(header))',
-      replace: 'begin(isTrial, 2)',
+      find: 'begin(isTrial, revisionOf(header), number)',
+      replace: 'begin(isTrial, 2, number)',
     },
     switchOfRules,
   ),

@@ -18,8 +18,11 @@ export interface UserState {
   readonly entryFields: readonly string[];
   /** Makes an object of the class `previous`. @throws GaiosError INVALID_ARGUMENT if no upgrade from it is possible */
   construct(previous: new () => object): object;
-  /** `isTrial`: it is going to be rolled back, and asked for its fingerprint. `revision`: that of the rules in force. */
-  begin(isTrial: boolean, revision: number): Transaction;
+  /**
+   * `isTrial`: it is going to be rolled back, and asked for its fingerprint. `revision`: that of the rules in force.
+   * `handler`: its number within the entry, which is the same for all its runs.
+   */
+  begin(isTrial: boolean, revision: number, handler: number): Transaction;
   /**
    * Runs a view, undoes what it changes, and returns whether it has changed anything. Absent if a view
    * cannot.
