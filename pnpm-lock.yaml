@@ -385,6 +385,34 @@ importers:
         specifier: workspace:*
         version: link:../sm-base
 
+  packages/engine:
+    dependencies:
+      '@gaios/checkpoint':
+        specifier: workspace:*
+        version: link:../checkpoint
+      '@gaios/config-sm':
+        specifier: workspace:*
+        version: link:../config-sm
+      '@gaios/core':
+        specifier: workspace:*
+        version: link:../core
+      '@gaios/master':
+        specifier: workspace:*
+        version: link:../master
+      '@gaios/proto':
+        specifier: workspace:*
+        version: link:../../proto
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
+      '@gaios/transport-ws':
+        specifier: workspace:*
+        version: link:../transport-ws
+    devDependencies:
+      eventemitter3:
+        specifier: 'catalog:'
+        version: 5.0.4
+
   packages/machine:
     dependencies:
       '@gaios/codec':
@@ -427,6 +455,46 @@ importers:
 
   packages/node:
     dependencies:
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../codec
+      '@gaios/config-sm':
+        specifier: workspace:*
+        version: link:../config-sm
+      '@gaios/core':
+        specifier: workspace:*
+        version: link:../core
+      '@gaios/engine':
+        specifier: workspace:*
+        version: link:../engine
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@gaios/operations':
+        specifier: workspace:*
+        version: link:../operations
+      '@gaios/services':
+        specifier: workspace:*
+        version: link:../services
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
+      '@gaios/storage-sqlite':
+        specifier: workspace:*
+        version: link:../storage-sqlite
+      '@gaios/transport-ws':
+        specifier: workspace:*
+        version: link:../transport-ws
+      eventemitter3:
+        specifier: 'catalog:'
+        version: 5.0.4
+    devDependencies:
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
+
+  packages/operations:
+    dependencies:
       '@gaios/checkpoint':
         specifier: workspace:*
         version: link:../checkpoint
@@ -439,21 +507,21 @@ importers:
       '@gaios/core':
         specifier: workspace:*
         version: link:../core
+      '@gaios/engine':
+        specifier: workspace:*
+        version: link:../engine
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
-      '@gaios/master':
-        specifier: workspace:*
-        version: link:../master
       '@gaios/proto':
         specifier: workspace:*
         version: link:../../proto
+      '@gaios/services':
+        specifier: workspace:*
+        version: link:../services
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
-      '@gaios/storage-sqlite':
-        specifier: workspace:*
-        version: link:../storage-sqlite
       '@gaios/transport-ws':
         specifier: workspace:*
         version: link:../transport-ws
@@ -466,12 +534,58 @@ importers:
       modern-tar:
         specifier: 'catalog:'
         version: 0.8.7
-      ws:
-        specifier: 'catalog:'
-        version: 8.23.0
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
+    devDependencies:
+      pino:
+        specifier: ^10.4.0
+        version: 10.4.0
+      prom-client:
+        specifier: ^15.1.3
+        version: 15.1.3
+
+  packages/recipes:
+    dependencies:
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      croner:
+        specifier: 'catalog:'
+        version: 11.2.0
+      gaios:
+        specifier: workspace:*
+        version: link:../node
+
+  packages/services:
+    dependencies:
+      '@gaios/codec':
+        specifier: workspace:*
+        version: link:../codec
+      '@gaios/config-sm':
+        specifier: workspace:*
+        version: link:../config-sm
+      '@gaios/core':
+        specifier: workspace:*
+        version: link:../core
+      '@gaios/engine':
+        specifier: workspace:*
+        version: link:../engine
+      '@gaios/machine':
+        specifier: workspace:*
+        version: link:../machine
+      '@gaios/proto':
+        specifier: workspace:*
+        version: link:../../proto
+      '@gaios/sm-base':
+        specifier: workspace:*
+        version: link:../sm-base
+      '@gaios/transport-ws':
+        specifier: workspace:*
+        version: link:../transport-ws
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
     devDependencies:
       '@readme/openapi-parser':
         specifier: ^10.0.0
@@ -488,12 +602,6 @@ importers:
       openapi-typescript:
         specifier: ^7.13.0
         version: 7.13.0(typescript@6.0.3)
-      pino:
-        specifier: ^10.4.0
-        version: 10.4.0
-      prom-client:
-        specifier: ^15.1.3
-        version: 15.1.3
       typescript:
         specifier: 6.0.3
         version: 6.0.3
@@ -503,18 +611,6 @@ importers:
       zod:
         specifier: ^4.6.7
         version: 4.6.7
-
-  packages/recipes:
-    dependencies:
-      '@gaios/machine':
-        specifier: workspace:*
-        version: link:../machine
-      croner:
-        specifier: 'catalog:'
-        version: 11.2.0
-      gaios:
-        specifier: workspace:*
-        version: link:../node
 
   packages/sm-base: {}
 

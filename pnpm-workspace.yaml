@@ -25,7 +25,7 @@ allowBuilds:
 overrides:
   '@types/node': ^20.19.43
 
-# openapi-typescript needs the compiler's JavaScript API, which TypeScript 7 does not have. So `packages/node` has
+# openapi-typescript needs the compiler's JavaScript API, which TypeScript 7 does not have. So `packages/services` has
 # TypeScript 6 for its tests.
 peerDependencyRules:
   allowedVersions:

@@ -13,7 +13,10 @@ const folder = join(root, 'api');
 
 /** `@gaios/testkit/sim` is reported in `@gaios.testkit.sim.txt`. */
 const fileOf = (entry) => `${entry.replaceAll('/', '.')}.txt`;
-const wanted = new Map([...apiReports(declarationFiles())].map(([entry, report]) => [fileOf(entry), report]));
+const files = declarationFiles();
+// A package that has only an `internal` entry is a part of `gaios`, whose reports show what users get of it.
+const entries = new Map([...files].filter(([entry]) => files.has(entry.replace(/\/internal$/, ''))));
+const wanted = new Map([...apiReports(entries)].map(([entry, report]) => [fileOf(entry), report]));
 
 const present = existsSync(folder) ? readdirSync(folder).filter((file) => file.endsWith('.txt')) : [];
 const read = (file) => (present.includes(file) ? readFileSync(join(folder, file), 'utf8') : undefined);

@@ -1,6 +1,6 @@
 /**
  * Calls of machines that a node passes to one that runs their group (docs/scaling.md). The bodies are encoded and
- * checked by packages/node/src/machines/forward-codec.ts.
+ * checked by packages/services/src/machines/forward-codec.ts.
  */
 
 export interface ForwardMessageMap {

@@ -1,6 +1,6 @@
 /**
  * Encodes and decodes the replicated state of a group except that of the users' state machines (see
- * packages/node/src/execution/framework-state.ts). It is part of a checkpoint, which may come from another node, so decoding
+ * packages/engine/src/execution/framework-state.ts). It is part of a checkpoint, which may come from another node, so decoding
  * validates everything. Equal states have equal bytes.
  */
 

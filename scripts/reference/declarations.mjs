@@ -4,6 +4,14 @@ import ts from 'typescript6';
 import { subpathEntries } from '../assemble.mjs';
 import { declarationFiles } from '../workspace.mjs';
 
+/** Options and events are declared by package, but listed by subject. These follow the one that is their key. */
+const FOLLOWERS = new Map([
+  ['listenAddress', ['adminAddress', 'adminToken', 'clients', 'backups', 'adminShowsValues']],
+  ['balanceMasters', ['holdUpgrades', 'development']],
+  ['metrics', ['ports']],
+  ['paused', ['handlerFailed']],
+]);
+
 export class Declarations {
   checker;
   /** For each entry, its exports as they are written. */
@@ -56,7 +64,11 @@ export class Declarations {
     const type = isInterface
       ? this.checker.getDeclaredTypeOfSymbol(symbol)
       : this.checker.getTypeOfSymbol(symbol);
-    return type.getProperties();
+    const followers = [...FOLLOWERS.values()].flat();
+    return type
+      .getProperties()
+      .filter((each) => !followers.includes(each.name))
+      .flatMap((each) => [each, ...(FOLLOWERS.get(each.name) ?? []).map((next) => type.getProperty(next))]);
   }
 
   commentOf(symbol) {

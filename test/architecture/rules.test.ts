@@ -14,7 +14,7 @@ const violations = (rule: string, sources: Sources): string[] => {
 
 const core = (text: string): Sources => ({ 'packages/core/src/x.ts': text });
 const base = (text: string): Sources => ({ 'packages/sm-base/src/x.ts': text });
-const runtime = (text: string): Sources => ({ 'packages/node/src/x.ts': text });
+const runtime = (text: string): Sources => ({ 'packages/engine/src/x.ts': text });
 const checkpoint = (text: string): Sources => ({ 'packages/checkpoint/src/x.ts': text });
 const transport = (text: string): Sources => ({ 'packages/transport-ws/src/x.ts': text });
 
@@ -25,8 +25,7 @@ const MEMBERSHIP = 'config-sm takes only types from core';
 const LIBRARIES = 'libraries are declared, and the pure layers have none';
 const INSIDE = 'relative imports stay inside their package';
 const FOLDERS = 'folders import only the folders that they may';
-const BORDER = 'the node imports nothing that stands on it';
-const ON_TOP = 'what stands on the node takes only its types';
+const HTTP = 'the engine knows nothing of HTTP';
 const CROWDED = 'no folder is crowded';
 const CIRCLES = 'there are no import cycles';
 const FORMS = 'named exports only, no enums, no namespaces';
@@ -55,10 +54,12 @@ const broken: readonly (readonly [string, Sources])[] = [
   [FOLDERS, { 'packages/core/src/acceptor/x.ts': `import { x } from '../replica.ts';` }],
   [FOLDERS, { 'packages/core/src/novel/x.ts': '' }],
   [FOLDERS, { 'packages/master/src/novel/x.ts': '' }],
-  [BORDER, { 'packages/node/src/runtime/x.ts': `import type { X } from '../admin/x.ts';` }],
-  [BORDER, { 'packages/node/src/machines/leader/x.ts': `import { x } from '../../console/gen/x.ts';` }],
-  [ON_TOP, { 'packages/node/src/clients/x.ts': `import { Runtime } from '../runtime/runtime.ts';` }],
-  [ON_TOP, { 'packages/node/src/admin/x.ts': `import { x } from '../membership/membership.ts';` }],
+  [DOWNWARDS, runtime(`import type { X } from '@gaios/machine';`)],
+  [DOWNWARDS, runtime(`import type { X } from '@gaios/services/internal';`)],
+  [DOWNWARDS, { 'packages/services/src/x.ts': `import { x } from '@gaios/operations/internal';` }],
+  [DOWNWARDS, { 'packages/operations/src/x.ts': `import type { Node } from 'gaios';` }],
+  [HTTP, runtime(`import type { Server } from 'node:http';`)],
+  [HTTP, runtime(`fetch(url);`)],
   [CROWDED, Object.fromEntries(Array.from({ length: 23 }, (_, at) => [`packages/core/src/x${at}.ts`, '']))],
   [INSIDE, transport(`import { x } from '../../core/src/x.ts';`)],
   [INSIDE, transport(`import { x } from '../test/x.ts';`)],
@@ -107,10 +108,8 @@ const kept: readonly (readonly [string, Sources])[] = [
     LIBRARIES,
     transport(`import { WebSocket } from 'ws'; import net from 'node:net'; import { x } from '#proto';`),
   ],
-  [BORDER, runtime(`import { x } from './admin/x.ts';`)],
-  [BORDER, { 'packages/node/src/admin/x.ts': `import { x } from '../console/x.ts';` }],
-  [ON_TOP, { 'packages/node/src/clients/x.ts': `import type { Runtime } from '../runtime/runtime.ts';` }],
-  [ON_TOP, { 'packages/node/src/config/x.ts': `import { x } from '../tls/x.ts'; import '../clients/x.ts';` }],
+  [DOWNWARDS, { 'packages/services/src/x.ts': `import { x } from '@gaios/engine/internal';` }],
+  [HTTP, { 'packages/services/src/x.ts': `import { createServer } from 'node:http';` }],
   [INSIDE, { 'packages/core/src/deep/x.ts': `import { x } from '../y.ts';` }],
   [
     CIRCLES,
@@ -131,7 +130,7 @@ const kept: readonly (readonly [string, Sources])[] = [
   ],
   [PURE, base(`export interface X { f(): Promise<void> }`)],
   [PROMISES, base(`export interface X { f(): Promise<void> }`)],
-  [PORTS, { 'packages/node/src/adapters/system-ports.ts': `setImmediate(f);` }],
+  [PORTS, { 'packages/engine/src/adapters/system-ports.ts': `setImmediate(f);` }],
   [FILES, { 'packages/checkpoint/src/adapters/node-files.ts': `import { open } from 'node:fs/promises';` }],
   [FILES, checkpoint(`import { createHash } from 'node:crypto';`)],
   [PORTS, runtime(`clock.setTimer(1, f); process.on('exit', f);`)],

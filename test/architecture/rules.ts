@@ -28,11 +28,9 @@ interface Layer {
 const impure = (name: string, ...mayImport: string[]): Layer => ({ name, mayImport, pure: false });
 const pure = (name: string, ...mayImport: string[]): Layer => ({ name, mayImport, pure: true });
 
-const BELOW_RUNTIME = [
+const BELOW_ENGINE = [
   '@gaios/sm-base',
   '@gaios/codec',
-  '@gaios/machine',
-  '@gaios/machine/caller',
   '@gaios/core',
   '@gaios/master',
   '@gaios/config-sm',
@@ -40,6 +38,8 @@ const BELOW_RUNTIME = [
   '@gaios/proto',
   '@gaios/proto/client',
 ];
+
+const BELOW_RUNTIME = [...BELOW_ENGINE, '@gaios/machine', '@gaios/machine/caller'];
 
 /** Every folder with a package, and the packages that it may import. Imports only point downwards. */
 export const layers: Readonly<Record<string, Layer>> = {
@@ -76,7 +76,24 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/storage-sqlite',
   ),
   'packages/transport-ws': impure('@gaios/transport-ws', '@gaios/sm-base'),
-  'packages/node': impure('gaios', ...BELOW_RUNTIME, '@gaios/storage-sqlite', '@gaios/transport-ws'),
+  'packages/engine': impure('@gaios/engine', ...BELOW_ENGINE, '@gaios/transport-ws'),
+  'packages/services': impure('@gaios/services', ...BELOW_RUNTIME, '@gaios/transport-ws', '@gaios/engine'),
+  'packages/operations': impure(
+    '@gaios/operations',
+    ...BELOW_RUNTIME,
+    '@gaios/transport-ws',
+    '@gaios/engine',
+    '@gaios/services',
+  ),
+  'packages/node': impure(
+    'gaios',
+    ...BELOW_RUNTIME,
+    '@gaios/storage-sqlite',
+    '@gaios/transport-ws',
+    '@gaios/engine',
+    '@gaios/services',
+    '@gaios/operations',
+  ),
   // The page runs in a browser. It takes only the types of the node's answers.
   'packages/console': impure('@gaios/console', 'gaios/console-data'),
   'packages/recipes': impure('@gaios/recipes', 'gaios', '@gaios/machine/caller', '@gaios/machine/internal'),
@@ -234,39 +251,14 @@ export const foldersImportWhatTheyMay: Rule = ({ files }) =>
       .map(({ specifier }) => `${file.path} imports ${specifier}, from a folder that it may not import`);
   });
 
-const NODE = 'packages/node/src/';
-
-/** What only stands on the node: the client port, the configuration, the console and the admin port. */
-const ON_THE_NODE = ['clients/', 'config/', 'console/', 'admin/'];
-
-/** Code that both sides may run, because it holds nothing of a running node. */
-const SHARED_WITH_THE_NODE = ['util/', 'api/', 'adapters/', 'tls/', 'catalog/', 'membership/rollout.ts'];
-
-const isAmong = (path: string, prefixes: readonly string[]): boolean =>
-  prefixes.some((prefix) => path.startsWith(NODE + prefix));
-
-/** Only the files at the top of the package put the two sides together. */
-export const nodeKnowsNothingAboveIt: Rule = ({ files }) =>
+/** HTTP belongs to the services and to operations. `layers` keeps those, and `@gaios/machine`, out of the engine. */
+export const engineKnowsNoHttp: Rule = ({ files }) =>
   files
-    .filter(({ path }) => path.startsWith(NODE) && subjectOf(path) !== '.' && !isAmong(path, ON_THE_NODE))
-    .flatMap((file) =>
-      file.imports
-        .filter(({ specifier }) => isRelative(specifier) && isAmong(resolve(file, specifier), ON_THE_NODE))
-        .map(({ specifier }) => `${file.path} imports ${specifier}, which only stands on the node`),
-    );
-
-/** These folders are given the running node. They create no part of it. */
-export const outerFoldersTakeTypesOfNode: Rule = ({ files }) =>
-  files
-    .filter(({ path }) => isAmong(path, ON_THE_NODE))
-    .flatMap((file) =>
-      file.imports
-        .filter(({ specifier, typeOnly }) => isRelative(specifier) && !typeOnly)
-        .filter(
-          ({ specifier }) => !isAmong(resolve(file, specifier), [...ON_THE_NODE, ...SHARED_WITH_THE_NODE]),
-        )
-        .map(({ specifier }) => `${file.path} imports ${specifier}, and not only its types`),
-    );
+    .filter(({ path }) => folderOf(path) === 'packages/engine')
+    .flatMap((file) => [
+      ...using(file, ['fetch']),
+      ...nodeModules(file, (specifier) => /^(node:)?http/.test(specifier)),
+    ]);
 
 /** A folder with more files has more than one subject. Tests do not count. */
 const FOLDER_FILES_MAX = 22;
@@ -352,13 +344,13 @@ export const coreKnowsNoPromises: Rule = ({ files }) =>
     .filter(({ path }) => folderOf(path) === 'packages/core')
     .flatMap((file) => using(file, ['type Promise', 'type PromiseLike', 'type AsyncIterable']));
 
-/** Files of the runtime that may use the system directly, because they implement the ports. */
-const RUNTIME_EDGE = 'packages/node/src/adapters/';
+/** Only the adapters may use the system directly, because they implement the ports. */
+const RUNTIME = /^packages\/(engine|services|operations|node)\/src\/(?!adapters\/)/;
 
 /** This allows the simulator to run the whole runtime as in production. */
 export const runtimeUsesItsPorts: Rule = ({ files }) =>
   files
-    .filter(({ path }) => path.startsWith('packages/node/src/') && !path.startsWith(RUNTIME_EDGE))
+    .filter(({ path }) => RUNTIME.test(path))
     .flatMap((file) => [
       ...using(file, [...CLOCKS, ...DICE, 'process.nextTick', 'process.hrtime', 'process.uptime']),
       ...nodeModules(file, (specifier) => /^(node:)?(timers|perf_hooks)/.test(specifier)),
@@ -387,8 +379,7 @@ export const rules: Readonly<Record<string, Rule>> = {
   'libraries are declared, and the pure layers have none': librariesAreDeclared,
   'relative imports stay inside their package': relativeImportsStayInside,
   'folders import only the folders that they may': foldersImportWhatTheyMay,
-  'the node imports nothing that stands on it': nodeKnowsNothingAboveIt,
-  'what stands on the node takes only its types': outerFoldersTakeTypesOfNode,
+  'the engine knows nothing of HTTP': engineKnowsNoHttp,
   'no folder is crowded': foldersAreSmall,
   'there are no import cycles': noCycles,
   'named exports only, no enums, no namespaces': namedExportsAndNoEnums,

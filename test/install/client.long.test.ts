@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import { closeAll, closesLater, runAlone } from '../../packages/node/test/alone.ts';
-import { Journal, stateMachines, TOKEN } from '../../packages/node/test/clients/journal.ts';
+import { Journal, stateMachines, TOKEN } from '../../packages/services/test/clients/journal.ts';
 import { Authority } from '../../packages/transport-ws/test/certificates.ts';
 import { launchBrowser } from '../support/browser.ts';
 import { needs } from '../support/needs.ts';

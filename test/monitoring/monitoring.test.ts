@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { metricRows, type MetricRow } from '../../packages/node/src/api/metrics.ts';
+import { metricRows } from '../../packages/operations/src/api/metric-rows.ts';
+import type { MetricRow } from '../../packages/engine/src/api/metrics.ts';
 import { root } from '../../scripts/workspace.mjs';
 import { needs } from '../support/needs.ts';
 

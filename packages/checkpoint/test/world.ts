@@ -23,7 +23,7 @@ export const ROOT = '/data/checkpoints';
 export const GROUP = 3;
 export const GID = 77;
 
-/** Like `Deadlines` of packages/node, but with one timer per deadline. */
+/** Like `Deadlines` of packages/engine, but with one timer per deadline. */
 export const timeOf = (clock: Clock): Time => {
   const versions = new WeakMap<Due, number>();
   const next = (due: Due): number => {

@@ -1,4 +1,4 @@
-/** The answers of a node's admin port, as far as the commands use them (packages/node/src/admin). */
+/** The answers of a node's admin port, as far as the commands use them (packages/operations/src/admin). */
 
 import type { ChangedMembership, GroupStatus, Membership, Plan, ProgressEvent } from 'gaios';
 

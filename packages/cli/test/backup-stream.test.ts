@@ -10,7 +10,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { GaiosError } from 'gaios';
 import { backUpTo, readTar } from 'gaios/internal';
-import { writeTar } from '../../node/src/backups/tar.ts';
+import { writeTar } from '../../operations/src/backups/tar.ts';
 import { needs } from '../../../test/support/needs.ts';
 import { folderSource } from '../src/checkpoint/folder-source.ts';
 import { openStore, writeCheckpoint } from './checkpoint-folders.ts';

@@ -9,8 +9,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@j
 import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { reject, StrictMachine, unchecked } from 'gaios';
 import { closeAll, closesLater, runAlone } from '../../node/test/alone.ts';
-import { Journal, TOKEN } from '../../node/test/clients/journal.ts';
-import { Wallet } from '../../node/test/clients/wallet.ts';
+import { Journal, TOKEN } from '../../services/test/clients/journal.ts';
+import { Wallet } from '../../services/test/clients/wallet.ts';
 import { Authority } from '../../transport-ws/test/certificates.ts';
 import { run } from '../src/index.ts';
 import { LiveNodes } from './nodes.ts';

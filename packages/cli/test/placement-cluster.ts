@@ -3,9 +3,9 @@
 import { setMaxListeners } from 'node:events';
 import { jest } from '@jest/globals';
 import { GaiosError, type NodeOptions } from 'gaios';
-import { toJson, wireError } from '../../node/src/admin/answer.ts';
-import { actions, queries } from '../../node/src/admin/routes.ts';
-import { AdminServer, type AdminPorts } from '../../node/src/admin/server.ts';
+import { toJson, wireError } from '../../operations/src/admin/answer.ts';
+import { actions, queries } from '../../operations/src/admin/routes.ts';
+import { AdminServer, type AdminPorts } from '../../operations/src/admin/server.ts';
 import { LOG, LogMachine } from '../../node/test/checkpoint-cluster.ts';
 import { text } from '../../node/test/machines.ts';
 import { TestCluster, type TestClusterOptions } from '../../testkit/src/cluster.ts';

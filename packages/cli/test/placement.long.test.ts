@@ -1,7 +1,7 @@
 /** `gaios rebalance` and `gaios drain` on virtual time, also while commands are interrupted and nodes crash. */
 
 import { afterEach, expect, test } from '@jest/globals';
-import { Queue } from '../../node/test/machines/queue.ts';
+import { Queue } from '../../node/test/queue.ts';
 import { tuning } from '../../node/test/checkpoint-cluster.ts';
 import { PlacementCluster, upTo } from './placement-cluster.ts';
 

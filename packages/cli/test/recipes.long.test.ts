@@ -7,7 +7,7 @@ import { Readable } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { LockMachine, Locks, MapMachine, Queue, QueueMachine, ReplicatedMap } from '@gaios/recipes';
 import { closeAll, closesLater, runAlone } from '../../node/test/alone.ts';
-import { TOKEN } from '../../node/test/clients/journal.ts';
+import { TOKEN } from '../../services/test/clients/journal.ts';
 import { freePort, until } from '../../node/test/sockets.ts';
 import { Authority } from '../../transport-ws/test/certificates.ts';
 import { run } from '../src/index.ts';

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort } from '../../node/test/sockets.ts';
 import { ServerProcess } from './server-process.ts';
 
-const { AwsClient } = createRequire(new URL('../../node/package.json', import.meta.url))('aws4fetch');
+const { AwsClient } = createRequire(new URL('../../operations/package.json', import.meta.url))('aws4fetch');
 
 export const BUCKET = 'backups';
 export const KEYS = { accessKeyId: 'tester', secretAccessKey: 'a/secret+of-this-test' };

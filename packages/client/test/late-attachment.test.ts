@@ -8,7 +8,7 @@ import { WebSocketServer } from 'ws';
 import { connect } from '../src/index.ts';
 import { closeAll, closesLater, runAlone } from '../../node/test/alone.ts';
 import { until } from '../../node/test/sockets.ts';
-import { Journal, stateMachines } from '../../node/test/clients/journal.ts';
+import { Journal, stateMachines } from '../../services/test/clients/journal.ts';
 
 afterEach(closeAll);
 

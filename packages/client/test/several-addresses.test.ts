@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { connect } from '../src/index.ts';
 import { closeAll, closesLater, runAlone } from '../../node/test/alone.ts';
-import { Journal, stateMachines, TOKEN } from '../../node/test/clients/journal.ts';
+import { Journal, stateMachines, TOKEN } from '../../services/test/clients/journal.ts';
 
 afterEach(closeAll);
 

@@ -1,5 +1,5 @@
 /**
- * Bundles the page into one module of packages/node, which is checked in. So a node needs no build step but `tsc`, and
+ * Bundles the page into one module of packages/operations, which is checked in. So a node needs no build step but `tsc`, and
  * looks for no file at run time, which a user's bundle would lack. With --check, it writes nothing, and fails if that
  * module is outdated.
  */
@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const TARGET = join(root, '../node/src/console/gen/files.ts');
+const TARGET = join(root, '../operations/src/console/gen/files.ts');
 
 const read = (...path) => readFileSync(join(root, ...path), 'utf8');
 
@@ -56,6 +56,6 @@ if (!process.argv.includes('--check')) {
   mkdirSync(dirname(TARGET), { recursive: true });
   writeFileSync(TARGET, text);
 } else if (!existsSync(TARGET) || readFileSync(TARGET, 'utf8') !== text) {
-  console.error('packages/node/src/console/gen does not match packages/console. Run: pnpm console');
+  console.error('packages/operations/src/console/gen does not match packages/console. Run: pnpm console');
   process.exitCode = 1;
 }

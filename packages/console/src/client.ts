@@ -32,7 +32,7 @@ export class Client {
     return get(path, this.#authorization);
   }
 
-  /** With a key, the request carries the proof that changes need (packages/node/src/admin/proof.ts). */
+  /** With a key, the request carries the proof that changes need (packages/operations/src/admin/access/proof.ts). */
   async json<T>(path: string, key?: CryptoKey): Promise<T> {
     return JSON.parse(await get(path, key ? await prove(path, key) : this.#authorization)) as T;
   }

@@ -1,7 +1,7 @@
 /**
  * The steady-state step of a settled group: its leader proposes the next instance, a follower accepts it, and the
  * leader counts the vote. A node takes this step for many groups at once, with one message in each direction
- * (packages/node/src/driver/coalescing.ts).
+ * (packages/engine/src/driver/coalescing.ts).
  *
  * Each method does exactly what the replica would do with the same proposals, `Accept` or `AcceptReply`
  * (steady-state.long.test.ts compares them). If anything else is under way in the group, it returns undefined and

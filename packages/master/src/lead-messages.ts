@@ -1,5 +1,5 @@
 /**
- * Messages between nodes about who should lead a group, sent with the option `balanceMasters` (packages/node,
+ * Messages between nodes about who should lead a group, sent with the option `balanceMasters` (packages/engine,
  * leadership/balancer.ts).
  */
 

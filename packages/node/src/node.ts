@@ -16,70 +16,99 @@ import type {
   StrictClass,
   Timing,
 } from '@gaios/machine/caller';
-import { systemClock } from './adapters/system-ports.ts';
-import { openAdmin, type AdminServer } from './admin/server.ts';
-import type { BackupOptions, BackupResult } from './api/backup-types.ts';
-import { checkCallOptions, checkTarget, NO_OPTIONS } from './api/call-options.ts';
-import type { CheckpointInfo } from './api/checkpoint-types.ts';
-import { checkConsistency } from './api/consistency.ts';
-import { callHook, GuardedEmitter, guardLogger, guardMetrics } from './api/hooks.ts';
-import { checkpointInstanceOf } from './api/machine-results.ts';
-import { readableLog } from './runtime/readable-log.ts';
-import { machineAdmin } from './machines/machine-admin.ts';
-import type { MachineAdmin, MasterTask, Performer, PerformOptions } from './api/machine-types.ts';
-import { checkOptions, checkRow, type CheckedOptions } from './api/options.ts';
 import {
-  whyNotRestart,
-  whyNotServing,
-  whyNoTraffic,
+  callHook,
+  type CallOptions,
+  type ChangedMembership,
+  type ChangeOptions,
+  checkCallOptions,
+  checkConsistency,
+  checkLeaving,
+  type CheckpointInfo,
+  checkpointInstanceOf,
+  checkRow,
+  checkTarget,
+  contextsOf,
+  type Group,
+  type GroupChange,
+  type GroupCheckpoints,
+  groupFacts,
+  type GroupInfo,
+  type GroupMaster,
+  groupStatus,
+  guardLogger,
+  guardMetrics,
+  type KnownMaster,
+  type LoggedInstance,
+  type LoggedProposal,
+  type Membership,
+  type NewGroup,
+  NO_OPTIONS,
+  noMachine,
+  notExecuted,
+  openCheckpoints,
+  OwnCertificate,
+  Placement,
+  type ProposeCall,
+  type ProposeOptions,
+  type ProposeResult,
+  readableLog,
+  readGauges,
   type Readiness,
   type ReadinessOptions,
-} from './api/readiness.ts';
-import { Telemetry } from './api/telemetry.ts';
-import type {
-  CallOptions,
-  ChangedMembership,
-  ChangeOptions,
-  GroupChange,
-  GroupInfo,
-  KnownMaster,
-  LoggedInstance,
-  LoggedProposal,
-  Membership,
-  NewGroup,
-  NodeApi,
-  NodeOptions,
-  NodeStatus,
-  ProposeOptions,
-  ProposeResult,
-  ReadOptions,
-  ReadResult,
-  RequestOutcome,
-  TargetMember,
-  WaitTarget,
-} from './api/types.ts';
-import { NodeBackups, type NodeBackupsParts } from './backups/node-backups.ts';
-import type { GroupCheckpoints } from './checkpoints/group-checkpoints.ts';
-import { openCheckpoints } from './checkpoints/manager.ts';
-import { NodeConsole, type OwnStatus } from './console/console.ts';
-import type { RuntimePorts } from './context/node-context.ts';
-import { checkLeaving } from './directory/leaving.ts';
-import type { Group } from './group/group.ts';
-import type { GroupMaster } from './leadership/master.ts';
-import { rollOut } from './membership/rollout.ts';
-import { readGauges } from './metrics/gauges.ts';
-import { NodeMetrics } from './metrics/node-metrics.ts';
-import { readNodeRecord, readStored } from './recovery/stored-state.ts';
-import { readInstances } from './requests/log-reader.ts';
-import type { ProposeCall } from './requests/proposals.ts';
-import { contextsOf, noMachine, requestOf, requestsOf, targetsOf } from './requests/validate-proposal.ts';
-import { OwnCertificate } from './tls/certificates.ts';
-import { closePorts, openPorts } from './runtime/open-ports.ts';
-import { Placement } from './runtime/placement.ts';
-import { ClientPort } from './clients/port.ts';
-import { Runtime } from './runtime/runtime.ts';
-import { groupFacts, groupStatus } from './runtime/status.ts';
-import { notExecuted } from './util/errors.ts';
+  readInstances,
+  readNodeRecord,
+  type ReadOptions,
+  type ReadResult,
+  readStored,
+  requestOf,
+  type RequestOutcome,
+  requestsOf,
+  rollOut,
+  Runtime,
+  type RuntimePorts,
+  systemClock,
+  type TargetMember,
+  targetsOf,
+  Telemetry,
+  type WaitTarget,
+  whyNoTraffic,
+  whyNotRestart,
+  whyNotServing,
+} from '@gaios/engine/internal';
+import {
+  type AdminServer,
+  BACKUP_TOPIC,
+  type BackupAnswer,
+  type BackupOptions,
+  type BackupRequest,
+  type BackupResult,
+  type CheckedNodeOptions,
+  checkOptions,
+  isBackupRequest,
+  type NodeApi,
+  NodeBackups,
+  type NodeBackupsParts,
+  NodeConsole,
+  NodeMetrics,
+  type NodeOptions,
+  type NodeStatus,
+  openAdmin,
+  type OwnStatus,
+} from '@gaios/operations/internal';
+import {
+  ClientPort,
+  machineAdmin,
+  type MachineAdmin,
+  machineGauges,
+  MachineHost,
+  type MasterTask,
+  type Performer,
+  type PerformOptions,
+  typedMachines,
+} from '@gaios/services/internal';
+import { GuardedEmitter } from './guarded-emitter.ts';
+import { closePorts, openPorts } from './open-ports.ts';
 import { version as gaiosVersion } from './version.ts';
 
 /**
@@ -94,7 +123,7 @@ import { version as gaiosVersion } from './version.ts';
 export class Node extends GuardedEmitter implements NodeApi {
   readonly #telemetry: Telemetry;
   readonly #metrics: NodeMetrics;
-  #runtime!: Runtime;
+  #runtime!: Runtime<MachineHost>;
   #backups!: NodeBackups;
   #admin: AdminServer | undefined;
   #clients: ClientPort | undefined;
@@ -181,7 +210,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   ): Handle<Class['prototype']>;
   machine(classOrSmId: MachineClass | number, options?: object): unknown {
     if (typeof classOrSmId !== 'number') smIdOf(classOrSmId);
-    return this.#runtime.machines.handles(() => this.#timeoutMs).handle(classOrSmId, options);
+    return this.#runtime.services.handles(() => this.#timeoutMs).handle(classOrSmId, options);
   }
 
   /**
@@ -193,7 +222,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     { groupIdx = 0 }: { readonly groupIdx?: number | undefined } = {},
   ): MachineAdmin {
     const smId = typeof classOrSmId === 'number' ? classOrSmId : smIdOf(classOrSmId);
-    return machineAdmin(this.#runtime.machines.service, { groupIdx, smId }, (options) => {
+    return machineAdmin(this.#runtime.services.service, { groupIdx, smId }, (options) => {
       this.#checkCall(options);
       return { timeoutMs: options.timeoutMs ?? this.#timeoutMs, signal: options.signal };
     });
@@ -206,7 +235,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * @throws GaiosError INVALID_ARGUMENT
    */
   onClose(cleanUp: CleanUp): () => void {
-    return this.#runtime.machines.handles(() => this.#timeoutMs).onClose(cleanUp);
+    return this.#runtime.services.handles(() => this.#timeoutMs).onClose(cleanUp);
   }
 
   /** The node's clock, and how far the cluster's clocks may be off. The recipes use it to count a time to live. */
@@ -229,7 +258,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     options: PerformOptions<EffectsOf<M>[Name]> = {},
   ): () => void {
     this.#checkCall(NO_OPTIONS);
-    return this.#runtime.machines.perform(machineClass, name, performer, options);
+    return this.#runtime.services.perform(machineClass, name, performer, options);
   }
 
   /**
@@ -240,7 +269,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    */
   whileMaster(groupIdx: number, task: MasterTask): () => void {
     this.#checkCall(NO_OPTIONS);
-    return this.#runtime.machines.whileMaster(groupIdx, task);
+    return this.#runtime.services.whileMaster(groupIdx, task);
   }
 
   // Proposals and reads
@@ -421,7 +450,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     // A value that is no machine at all is refused by `add`.
     if (typeof machine?.getCheckpointInstanceId === 'function') checkpointInstanceOf(machine, groupIdx);
     this.#runtime.checkpoints.checkAdded(group, machine);
-    if (replica !== undefined) this.#runtime.machines.catalog.names.add(replica);
+    if (replica !== undefined) this.#runtime.services.catalog.names.add(replica);
     replica?.take(groupIdx);
     try {
       group.machines.add(machine);
@@ -431,7 +460,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     }
     group.audit.comparison.machines.changed();
     group.executor.machineAdded(machine);
-    this.#runtime.machines.added(group, machine);
+    this.#runtime.services.added(group, machine);
     this.#runtime.checkpoints.at(groupIdx)?.machineAdded();
   }
 
@@ -820,7 +849,9 @@ export class Node extends GuardedEmitter implements NodeApi {
       ...(options.zone === undefined ? {} : { zone: options.zone }),
       state: this.#state,
       peers: ports.transport.peers(),
-      groups: groups.all.map((group) => groupStatus(group, this.#runtime)),
+      groups: groups.all.map((group) =>
+        groupStatus(group, this.#runtime, this.#runtime.services.status(group.groupIdx)),
+      ),
       ...(backups && { backups }),
       notices,
     };
@@ -900,7 +931,7 @@ export class Node extends GuardedEmitter implements NodeApi {
 
   // Internals
 
-  async #start(options: NodeOptions, checked: CheckedOptions, ports: RuntimePorts): Promise<void> {
+  async #start(options: NodeOptions, checked: CheckedNodeOptions, ports: RuntimePorts): Promise<void> {
     const { identity } = ports.storage;
     if (identity.nodeId !== checked.nodeId) {
       const facts = { nodeId: checked.nodeId, storedNodeId: identity.nodeId };
@@ -934,7 +965,8 @@ export class Node extends GuardedEmitter implements NodeApi {
       checkpoints,
       version: gaiosVersion,
       filesAreGiven: options.ports?.files !== undefined,
-      lend: (request, timeoutMs) => this.#backups.lender.answer(request, timeoutMs),
+      typedMachines,
+      services: (context) => new MachineHost({ ...context, options: checked }),
     });
     this.#backups = this.#makeBackups(options);
     this.#admin = await openAdmin(this, options, this.#certificate?.tls, {
@@ -942,7 +974,7 @@ export class Node extends GuardedEmitter implements NodeApi {
       ...ports,
       checkpoints,
       checkSound: (groupIdx, instanceId) => this.#runtime.checkpoints.checkSound(groupIdx, instanceId),
-      pauseMessages: (...call) => this.#runtime.machines.pauseMessages(...call),
+      pauseMessages: (...call) => this.#runtime.services.pauseMessages(...call),
       logOf: (groupIdx) => readableLog(this.#group(groupIdx), checkpoints),
       metrics: (which) => this.#metrics.text(which),
       placement: new Placement(this, this.#runtime, (call) => this.#checkCall(call)),
@@ -954,6 +986,7 @@ export class Node extends GuardedEmitter implements NodeApi {
       ...ports,
       readGauges: () => [
         ...readGauges(this.#runtime, this.#certificate?.expiresMs),
+        ...machineGauges(this.#runtime.services, this.#runtime.groups.all),
         ...(this.#backups.schedule?.gauges ?? []),
         ...(this.#certificate?.gauges ?? []),
         ...(this.#clients?.gauges ?? []),
@@ -972,7 +1005,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   }
 
   #makeBackups({ nodeId, backups }: NodeOptions): NodeBackups {
-    const { ports, checkpoints, liveness, machines } = this.#runtime;
+    const { ports, checkpoints, liveness, services } = this.#runtime;
     const parts: NodeBackupsParts = {
       nodeId,
       clock: ports.clock,
@@ -980,14 +1013,19 @@ export class Node extends GuardedEmitter implements NodeApi {
       checkpoints,
       status: () => this.status(),
       checkpoint: (groupIdx, options) => this.checkpoint(groupIdx, options),
-      pauseMessages: (...call) => machines.pauseMessages(...call),
+      pauseMessages: (...call) => services.pauseMessages(...call),
       group0: () => {
         const { gid, state, members } = this.#group(0);
         return { gid, state: state.state, nodeIds: members.map((member) => member.nodeId) };
       },
       isUp: (peer) => liveness.isUp(peer),
-      askPeer: (peer, request, options) => machines.borrow(peer, request, options),
+      askPeer: (peer, request, options) =>
+        services.askPeer(peer, BACKUP_TOPIC, request, options) as Promise<BackupAnswer>,
     };
+    services.answerPeers(BACKUP_TOPIC, {
+      accepts: isBackupRequest,
+      answer: (request: BackupRequest, timeoutMs) => this.#backups.lender.answer(request, timeoutMs),
+    });
     return new NodeBackups(parts, backups);
   }
 

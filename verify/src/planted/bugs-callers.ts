@@ -1,6 +1,6 @@
 /** Planted bugs in callers, feeds and idempotency keys (docs/internals/invariants.md, "Callers"). */
 
-import { machine, node, type ByCallers, type PlantedBug } from './bug.ts';
+import { machine, services, type ByCallers, type PlantedBug } from './bug.ts';
 import type { Mutation } from './loader.ts';
 
 /** These bugs need only the faults of clients, so the run is short. */
@@ -21,7 +21,7 @@ const withCheckpoints: ByCallers = { ...inMemory, given: { ...calm, mix: 'checkp
 
 const SESSIONS = machine('replica/sessions');
 const KEYS = machine('strict/idempotency');
-const SUBSCRIPTIONS = node('machines/watchers/subscriptions');
+const SUBSCRIPTIONS = services('machines/watchers/subscriptions');
 
 const bug = (rule: PlantedBug['rule'], does: string, detector: ByCallers, change: Mutation): PlantedBug => ({
   rule,
@@ -38,7 +38,7 @@ export const callerBugs = {
     replace: '|| owner !== undefined ? session',
   }),
   'port-names-no-owner': bug('callers', 'the sessions of all subjects have the same owner', onSqlite, {
-    file: node('clients/backend'),
+    file: services('clients/backend'),
     find: 'owner: caller.subject',
     replace: "owner: ''",
   }),
@@ -67,7 +67,7 @@ export const callerBugs = {
     },
   ),
   'search-skips-filter': bug('feeds', 'a watcher that catches up gets the events of others', onSqlite, {
-    file: node('machines/watchers/feed-index'),
+    file: services('machines/watchers/feed-index'),
     find: 'keys.some(isOwn) && feed.passes(event, watcher)',
     replace: 'keys.some(isOwn) && watcher.length > 0',
   }),

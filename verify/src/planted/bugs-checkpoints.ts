@@ -6,7 +6,7 @@
 import {
   checkpoint,
   core,
-  node,
+  engine,
   scheduled,
   type ByLaboratory,
   type BySimulator,
@@ -166,7 +166,7 @@ export const checkpointBugs = {
     does: 'a checkpoint does not contain the table of executed proposals',
     change: [
       {
-        file: node('execution/framework-state'),
+        file: engine('execution/framework-state'),
         find: 'executions: executions.map(([nodeId, { storageId, boot, last }]) =>',
         replace: 'executions: executions.slice(0, 0).map(([nodeId, { storageId, boot, last }]) =>',
       },
@@ -221,7 +221,7 @@ export const checkpointBugs = {
         replace: 'if (this.#stopped) return;',
       },
       {
-        file: node('checkpoints/manager'),
+        file: engine('checkpoints/manager'),
         find: 'this.#groups.get(groupIdx)?.transfer.mayNeed === true',
         replace: 'this.#groups.has(groupIdx)',
       },

@@ -157,7 +157,7 @@ export const choiceBugs = {
     does: 'each checksum covers only one value, on all nodes',
     change: [
       {
-        file: 'packages/node/src/adapters/checksum.ts',
+        file: 'packages/engine/src/adapters/checksum.ts',
         find: 'crc32(value, checksum);',
         replace: 'crc32(value, 0 * checksum);',
       },

@@ -1,6 +1,15 @@
 /** Planted bugs in the client, its port and the recipes (docs/internals/invariants.md, "Clients and recipes"). */
 
-import { machine, node, probe, type ByRecipes, type Detector, type PlantedBug, type Rule } from './bug.ts';
+import {
+  machine,
+  node,
+  services,
+  probe,
+  type ByRecipes,
+  type Detector,
+  type PlantedBug,
+  type Rule,
+} from './bug.ts';
 import type { Mutation } from './loader.ts';
 
 const client = (name: string): string => `packages/client/src/${name}.ts`;
@@ -81,7 +90,7 @@ export const clientBugs = {
     },
   ),
   'port-hides-outcome': bug('clients', 'the port reports every failure as not executed', probe('undecided'), {
-    file: node('clients/backend'),
+    file: services('clients/backend'),
     find: "kind === 'command' ? (known?.outcome",
     replace: "kind === 'open' ? (known?.outcome",
   }),
@@ -91,22 +100,22 @@ export const clientBugs = {
     replace: 'options.ports?.clients && new ClientPort(this.#runtime, options.clients ?? {}, gaiosVersion);',
   }),
   'port-exposed': bug('clients', 'a port beyond loopback needs no token', probe('exposure'), {
-    file: node('api/client-options'),
+    file: services('api/client-options'),
     find: '!isLocalHost(parsed.host) && token === undefined',
     replace: '!isLocalHost(parsed.host) && token === null',
   }),
   'any-token': bug('clients', 'any token is accepted', probe('token'), {
-    file: node('clients/access'),
+    file: services('clients/access'),
     find: 'timingSafeEqual(each, given)',
     replace: 'token !== undefined || timingSafeEqual(each, given)',
   }),
   'command-not-authorized': bug('clients', 'the hook is not asked about commands', probe('authorize'), {
-    file: node('clients/hooks'),
+    file: services('clients/hooks'),
     find: "  command: 'command',\n",
     replace: '',
   }),
   'watchers-unbounded': bug('clients', 'a connection may have any number of watchers', probe('watchersMax'), {
-    file: node('clients/connection'),
+    file: services('clients/connection'),
     find: 'if (isPoll(request)) this.#watchers += by;',
     replace: '',
   }),

@@ -3,7 +3,7 @@
  * and restarts that forget something (rules 1, 2 and 6).
  */
 
-import { core, node, scheduled, simulator, type PlantedBug } from './bug.ts';
+import { core, engine, scheduled, simulator, type PlantedBug } from './bug.ts';
 
 export const durabilityBugs = {
   'vote-before-write': {
@@ -36,7 +36,7 @@ export const durabilityBugs = {
     does: 'a follower answers for many groups before their acceptances are durable',
     change: [
       {
-        file: node('driver/coalescing'),
+        file: engine('driver/coalescing'),
         find: 'if (accepted.length > 0) commits.whenDurable(() => this.#answer(from, accepted, groups));',
         replace: 'if (accepted.length > 0) this.#answer(from, accepted, groups);',
       },
@@ -48,7 +48,7 @@ export const durabilityBugs = {
     does: 'a leader of many groups counts its own acceptances before they are durable',
     change: [
       {
-        file: node('driver/coalescing'),
+        file: engine('driver/coalescing'),
         find: 'commits.whenDurable(() => this.#voted(',
         replace: 'queueMicrotask(() => this.#voted(',
       },
@@ -104,7 +104,7 @@ export const durabilityBugs = {
     does: 'a node restarts without what it has accepted but does not know to be chosen',
     change: [
       {
-        file: node('recovery/stored-state'),
+        file: engine('recovery/stored-state'),
         find: 'tail: await readTail(storage, row)',
         replace: 'tail: (await readTail(storage, row)).slice(0, 0)',
       },
@@ -116,7 +116,7 @@ export const durabilityBugs = {
     does: 'the runtime treats writes as durable when their commit begins',
     change: [
       {
-        file: node('driver/group-commit'),
+        file: engine('driver/group-commit'),
         find: '    this.#underWay.push({ gathered,',
         replace:
           '    for (const { group, seq } of gathered) group.persisted(seq);\n    this.#underWay.push({ gathered,',
@@ -129,7 +129,7 @@ export const durabilityBugs = {
     does: 'the runtime treats a failed commit as successful',
     change: [
       {
-        file: node('driver/group-commit'),
+        file: engine('driver/group-commit'),
         find: '(error: unknown) => this.#fail(error)',
         replace: 'this.#committed',
       },
@@ -140,7 +140,11 @@ export const durabilityBugs = {
     rule: '1',
     does: 'when the first of several commits ends, the runtime treats the last one as durable',
     change: [
-      { file: node('driver/group-commit'), find: 'this.#underWay.shift()', replace: 'this.#underWay.pop()' },
+      {
+        file: engine('driver/group-commit'),
+        find: 'this.#underWay.shift()',
+        replace: 'this.#underWay.pop()',
+      },
     ],
     // Only a slow disk has several commits under way.
     detectors: [

@@ -3,7 +3,7 @@
  * docs/internals/protocol.md, "Exactly once").
  */
 
-import { core, node, scheduled, simulator, type PlantedBug } from './bug.ts';
+import { core, engine, scheduled, simulator, type PlantedBug } from './bug.ts';
 
 export const executionBugs = {
   'executed-out-of-order': {
@@ -11,7 +11,7 @@ export const executionBugs = {
     does: 'machines execute the latest chosen value while earlier ones still have to be read from the log',
     change: [
       {
-        file: node('execution/execution-queue'),
+        file: engine('execution/execution-queue'),
         find: 'if (isNext && this.#bytes < this.#bytesMax)',
         replace: 'if ((isNext || this.#bytes === 0) && this.#bytes < this.#bytesMax)',
       },
@@ -37,7 +37,7 @@ export const executionBugs = {
     does: 'after a restart, a machine executes values that its state already includes',
     change: [
       {
-        file: node('execution/executor'),
+        file: engine('execution/executor'),
         find: 'return instanceId <= this.#records.of(smId).heldUpTo;',
         replace: 'return instanceId < 0;',
       },
@@ -62,7 +62,7 @@ export const executionBugs = {
     does: 'a node restarts without the table of executed proposals',
     change: [
       {
-        file: node('execution/executor'),
+        file: engine('execution/executor'),
         find: 'const instance = this.#parts.state.open(next.instanceId, next.value, next.ballot, next.checksum);',
         replace:
           'if (next.instanceId === this.#parts.chosenUpTo + 1) this.#parts.state.table.clear();\n    const instance = this.#parts.state.open(next.instanceId, next.value, next.ballot, next.checksum);',
@@ -151,7 +151,7 @@ export const executionBugs = {
     does: 'a proposer receives the result of a proposal from an earlier life of its node',
     change: [
       {
-        file: node('execution/replay-state'),
+        file: engine('execution/replay-state'),
         find: 'return nodeId === this.#self.nodeId && boot === this.#self.boot && storageId',
         replace: 'return nodeId === this.#self.nodeId && boot <= this.#self.boot && storageId',
       },
@@ -192,7 +192,7 @@ export const executionBugs = {
     does: 'when proposals share an instance, each receives the result of the previous one',
     change: [
       {
-        file: node('requests/proposals'),
+        file: engine('requests/proposals'),
         find: 'const own: ProposeResult = { instanceId, batchIndex, result };',
         replace:
           'const own: ProposeResult = { instanceId, batchIndex, result: index > 0 ? pending.results?.[index - 1]?.result : result };',

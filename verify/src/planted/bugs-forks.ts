@@ -1,7 +1,7 @@
 /** Planted bugs in the comparison of replicas (docs/internals/invariants.md, "Forks"). */
 
 import type { ProbeName } from '../probes.ts';
-import { machine, node, probe, type ByForks, type Detector, type PlantedBug } from './bug.ts';
+import { machine, engine, probe, type ByForks, type Detector, type PlantedBug } from './bug.ts';
 
 const simulated: ByForks = {
   by: 'forks',
@@ -33,44 +33,44 @@ export const forkBugs = {
   ),
   'idle-group-compared': bug(
     'rounds go on in an idle group',
-    [node('audits/round-schedule'), 'this.#isOwed = owesAnother;', 'this.#isOwed = owesAnother || true;'],
+    [engine('audits/round-schedule'), 'this.#isOwed = owesAnother;', 'this.#isOwed = owesAnother || true;'],
     'oddEvent',
   ),
   'versions-compared': bug(
     'different versions of a class are compared',
-    [node('audits/compared-machine'), 'this.replica?.version(this.#groupIdx) ?? 0', '0'],
+    [engine('audits/compared-machine'), 'this.replica?.version(this.#groupIdx) ?? 0', '0'],
     'unlikeVersions',
   ),
   'partial-span-compared': bug(
     'a span that was executed in part is compared with whole ones',
-    [node('audits/compared-machine'), '`${this.scheme}/${entries}`', '`${this.scheme}/${0 * entries}`'],
+    [engine('audits/compared-machine'), '`${this.scheme}/${entries}`', '`${this.scheme}/${0 * entries}`'],
     'partialSpan',
   ),
   'fork-forgotten': bug(
     'a restart ends the report of a fork',
-    [node('audits/forks'), 'this.#checkpoints?.writeNote(note);', 'void note;'],
+    [engine('audits/forks'), 'this.#checkpoints?.writeNote(note);', 'void note;'],
     'oddEvent',
   ),
   'odd-replica-sends': bug(
     'a replica that differs gives its checkpoint to another node',
-    [node('checkpoints/group-checkpoints'), ' && !group.audit.forks.isSuspect', ''],
+    [engine('checkpoints/group-checkpoints'), ' && !group.audit.forks.isSuspect', ''],
     'oddState',
   ),
   'strict-replica-serves-on': bug(
     'a strict replica that differs does not reload',
-    [node('audits/forks'), 'this.#stop(finding.smId, !machine.replays);', 'void this.#stop;'],
+    [engine('audits/forks'), 'this.#stop(finding.smId, !machine.replays);', 'void this.#stop;'],
     'damagedState',
     simulated,
   ),
   'reloads-for-ever': bug(
     'a replica reloads each time that it differs',
-    [node('audits/forks'), 'this.#reloadedMs = clock.monotonicMs();', 'void clock;'],
+    [engine('audits/forks'), 'this.#reloadedMs = clock.monotonicMs();', 'void clock;'],
     'damagedState',
   ),
   'reload-hides-code': bug(
     'a replica with other code reloads',
     [
-      node('audits/forks'),
+      engine('audits/forks'),
       "code[smId] !== machine.code)) return 'code';",
       "code[smId] === '')) return 'code';",
     ],
@@ -78,23 +78,23 @@ export const forkBugs = {
   ),
   'ready-before-compared': bug(
     'a node is ready before it has been compared',
-    [node('audits/round-schedule'), 'if (replayTo > 0) this.beginTrial(0);', ''],
+    [engine('audits/round-schedule'), 'if (replayTo > 0) this.beginTrial(0);', ''],
     'changedCode',
   ),
   'reload-from-any-node': bug(
     'a replica takes another state than the one that the operator has chosen',
-    [node('checkpoints/transfer'), 'if (source !== undefined) return [source];', 'void source;'],
+    [engine('checkpoints/transfer'), 'if (source !== undefined) return [source];', 'void source;'],
     'noMajority',
   ),
   'no-round-at-stop': bug(
     'the last commands before a clean stop are not confirmed',
-    [node('runtime/shutdown'), 'audit.comparison.finish()', 'Promise.resolve(audit)'],
+    [engine('runtime/shutdown'), 'audit.comparison.finish()', 'Promise.resolve(audit)'],
     'changedPast',
   ),
   'replay-makes-checkpoint': bug(
     'a replay makes a checkpoint before it has been checked',
     [
-      node('audits/round-schedule'),
+      engine('audits/round-schedule'),
       'if (group.executor.executedUpTo < replayTo) return true;',
       'void replayTo;',
     ],
@@ -103,7 +103,7 @@ export const forkBugs = {
   'repair-keeps-hashes': bug(
     'a replay is checked against hashes from before a repair',
     [
-      node('audits/comparison'),
+      engine('audits/comparison'),
       'if (round?.checksum !== hashes.checksum) return;',
       'if (round === undefined) return;',
     ],

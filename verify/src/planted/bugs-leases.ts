@@ -4,7 +4,7 @@
  * (leases/nemeses.ts).
  */
 
-import { node, core, leases, master, type PlantedBug } from './bug.ts';
+import { engine, core, leases, master, type PlantedBug } from './bug.ts';
 
 export const leaseBugs = {
   'own-ballot-while-bound': {
@@ -351,7 +351,7 @@ export const masterBugs = {
     does: 'a leader proposes the record of its first reign again at a later ballot',
     change: [
       {
-        file: node('group/replica-options'),
+        file: engine('group/replica-options'),
         find: 'payload: encodeMasterRecord({ nodeId, boot, ballot, reign, leaseMs })',
         replace:
           'payload: ((lease as { kept?: Uint8Array }).kept ??= encodeMasterRecord({ nodeId, boot, ballot, reign, leaseMs }))',

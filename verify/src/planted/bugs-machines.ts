@@ -1,6 +1,6 @@
 /** Planted bugs in machines (docs/internals/invariants.md, "Machines"). */
 
-import { machine, node, probe, type ByJournal, type PlantedBug } from './bug.ts';
+import { machine, engine, services, probe, type ByJournal, type PlantedBug } from './bug.ts';
 
 /** These bugs need no fault, so the run is short. */
 const journal: ByJournal = {
@@ -144,7 +144,7 @@ export const machineBugs = {
     does: 'a view does not wait for a read index',
     change: [
       {
-        file: node('machines/hosted-machine'),
+        file: services('machines/hosted-machine'),
         find: 'this.replica.smId, query, options });',
         replace: "this.replica.smId, query, options: { ...options, consistency: 'local' } });",
       },
@@ -192,7 +192,7 @@ export const machineBugs = {
     does: 'a group goes on executing while its snapshot is read in slices',
     change: [
       {
-        file: node('execution/executor'),
+        file: engine('execution/executor'),
         find: 'this.#works.some(({ isHolding }) => isHolding);',
         replace: 'false;',
       },
@@ -272,7 +272,7 @@ export const machineBugs = {
     does: 'the leader proposes ticks before a timer is due',
     change: [
       {
-        file: node('machines/leader/ticker'),
+        file: services('machines/leader/ticker'),
         find: 'this.#untilMs(timerMs) === 0',
         replace: 'this.#untilMs(timerMs) <= 3_000',
       },
@@ -308,7 +308,7 @@ export const machineBugs = {
     does: 'a node judges a cursor without a read barrier',
     change: [
       {
-        file: node('machines/watchers/feed'),
+        file: services('machines/watchers/feed'),
         find: "if (typeof found === 'string' || isNothing(found)) {",
         replace: 'if (isNothing(found)) {',
       },
@@ -320,7 +320,7 @@ export const machineBugs = {
     does: 'a node tells a watcher that nothing has happened, without making sure that it is not cut off',
     change: [
       {
-        file: node('machines/watchers/feed'),
+        file: services('machines/watchers/feed'),
         find: "if (typeof found === 'string' || isNothing(found)) {",
         replace: "if (typeof found === 'string') {",
       },
@@ -332,7 +332,7 @@ export const machineBugs = {
     does: 'a cursor of another history is served',
     change: [
       {
-        file: node('machines/watchers/feed'),
+        file: services('machines/watchers/feed'),
         find: 'gid !== group.gid || groupIdx',
         replace: 'gid === 0 || groupIdx',
       },
@@ -344,12 +344,12 @@ export const machineBugs = {
     does: 'every replica performs the effects that it executes, also in a replay',
     change: [
       {
-        file: node('machines/leader/effect-runner'),
+        file: services('machines/leader/effect-runner'),
         find: 'if (this.#term === undefined && !machine.group.leads) return;',
         replace: '',
       },
       {
-        file: node('machines/leader/mastership'),
+        file: services('machines/leader/mastership'),
         find: 'master.isMine ? master.known.version : 0;',
         replace: 'master.isMine ? master.known.version : -1;',
       },
@@ -361,7 +361,7 @@ export const machineBugs = {
     does: 'a master performs only what is added while it is the master',
     change: [
       {
-        file: node('machines/leader/effect-runner'),
+        file: services('machines/leader/effect-runner'),
         find: 'attempts: new Set(), seen: 0 }',
         replace: 'attempts: new Set(), seen: this.#machine.replica.header(0).effectsAdded }',
       },
@@ -385,7 +385,7 @@ export const machineBugs = {
     does: 'a performer that hangs is not aborted',
     change: [
       {
-        file: node('machines/leader/effect-runner'),
+        file: services('machines/leader/effect-runner'),
         find: 'clock.setTimer(timeoutMs, () =>',
         replace: 'clock.setTimer(Infinity, () =>',
       },
@@ -397,7 +397,7 @@ export const machineBugs = {
     does: 'an entry is removed although its performer threw',
     change: [
       {
-        file: node('machines/leader/effect-runner'),
+        file: services('machines/leader/effect-runner'),
         find: 'await this.#perform(attempt, controller)',
         replace:
           "await this.#perform(attempt, controller).catch(() => ({ status: 'done', value: undefined }))",

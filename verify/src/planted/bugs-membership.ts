@@ -4,7 +4,7 @@
  */
 
 import { changeKinds } from '@gaios/testkit/sim';
-import { core, node, scheduled, type ByLaboratory, type BySimulator, type PlantedBug } from './bug.ts';
+import { core, engine, scheduled, type ByLaboratory, type BySimulator, type PlantedBug } from './bug.ts';
 
 const configSm = (name: string): string => `packages/config-sm/src/${name}.ts`;
 
@@ -137,7 +137,7 @@ export const membershipBugs = {
     does: 'peers accept an old copy of a disk, which has forgotten votes and votes again',
     change: [
       {
-        file: node('peers/rollback-detector'),
+        file: engine('peers/rollback-detector'),
         find: 'if (seen !== undefined && (peer.boot < seen.boot || commits < seen.commits)) {',
         replace: 'if (seen !== undefined && peer.boot < 0) {',
       },

@@ -1,7 +1,7 @@
 /** Planted bugs in messages, their backups, and durations (docs/internals/invariants.md, "Messages and durations"). */
 
 import type { Fault } from '@gaios/testkit/sim';
-import { machine, node, type ByBank, type PlantedBug } from './bug.ts';
+import { machine, operations, services, type ByBank, type PlantedBug } from './bug.ts';
 import type { Mutation } from './loader.ts';
 
 /** For bugs that need no fault, so the run is short. */
@@ -53,7 +53,7 @@ const lateAdvances = under(
 const CHANNELS = machine('strict/channels');
 const INBOX = machine('strict/inbox');
 const DURATIONS = machine('strict/durations');
-const STOPWATCH = node('machines/leader/stopwatch');
+const STOPWATCH = services('machines/leader/stopwatch');
 
 const bug = (rule: PlantedBug['rule'], does: string, change: Mutation, detector: ByBank): PlantedBug => ({
   rule,
@@ -124,7 +124,7 @@ export const messageBugs = {
     'messages',
     'a backup makes its checkpoints while deliveries go on',
     {
-      file: node('backups/cut'),
+      file: operations('backups/cut'),
       find: 'if (all.some(({ hasMessages }) => hasMessages))',
       replace: 'if (all.length === 0)',
     },
@@ -140,7 +140,7 @@ export const messageBugs = {
         replace: 'if (forMs < 0) pauses(store).put(',
       },
       {
-        file: node('backups/pause'),
+        file: operations('backups/pause'),
         find: 'last === undefined || last !== mark',
         replace: 'last === undefined || mark === undefined',
       },

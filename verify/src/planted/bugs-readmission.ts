@@ -1,7 +1,7 @@
 /** Planted bugs in the return of a replica to a disk that has left its group (invariants M3, M8 and M9). */
 
 import type { Fault } from '@gaios/testkit/sim';
-import { core, node, type ByModel, type BySimulator, type PlantedBug } from './bug.ts';
+import { core, engine, type ByModel, type BySimulator, type PlantedBug } from './bug.ts';
 
 const configSm = (name: string): string => `packages/config-sm/src/${name}.ts`;
 
@@ -84,7 +84,7 @@ export const readmissionBugs = {
     does: 'the node does not tell an empty replica at which version it joins',
     change: [
       {
-        file: node('directory/reconciler'),
+        file: engine('directory/reconciler'),
         find: 'const empty = version === 0 ? NOTHING',
         replace: 'const empty = version >= 0 ? NOTHING',
       },
@@ -206,7 +206,7 @@ export const readmissionBugs = {
     does: 'a returning replica numbers its proposals like the deleted one, so they count as repeats',
     change: [
       {
-        file: node('directory/reconciler'),
+        file: engine('directory/reconciler'),
         find: '    this.#numbers.set(groupIdx, group.view.numbers);\n',
         replace: '',
       },

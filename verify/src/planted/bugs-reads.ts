@@ -1,6 +1,6 @@
 /** Planted bugs in reads that miss something (docs/requests.md, "What a read sees"), and in keeping groups apart. */
 
-import { core, node, scheduled, simulator, type PlantedBug } from './bug.ts';
+import { core, engine, scheduled, simulator, type PlantedBug } from './bug.ts';
 
 /** A busy group. Faults isolate, pause and slow down its leader. */
 const leased = { voters: 3, learners: 0, groups: 1, simulatedMs: 6_000, operationsPerSecond: 200 } as const;
@@ -34,7 +34,7 @@ export const readBugs = {
     does: 'a read is answered before the node has executed up to its index',
     change: [
       {
-        file: node('requests/reads'),
+        file: engine('requests/reads'),
         find: 'if (group.executor.executedUpTo >= instanceId) this.#query(read);',
         replace: 'if (instanceId > 0) this.#query(read);',
       },
@@ -59,7 +59,7 @@ export const readBugs = {
     does: 'a query runs between two operations of one instance',
     change: [
       {
-        file: node('execution/executor'),
+        file: engine('execution/executor'),
         find: 'if (this.#next === 0 && this.#queries.waiting > 0)',
         replace: 'if (this.#queries.waiting > 0)',
       },
@@ -82,7 +82,7 @@ export const readBugs = {
     does: 'a read names the last instance that its node has executed, although the state of its machine is ahead',
     change: [
       {
-        file: node('execution/executor'),
+        file: engine('execution/executor'),
         find: 'return Math.max(this.#executedUpTo, this.#records.of(smId).heldUpTo);',
         replace: 'return this.#executedUpTo + 0 * smId;',
       },
@@ -123,7 +123,7 @@ export const readBugs = {
     does: 'a lease read is answered before its node has executed everything that it knows to be chosen',
     change: [
       {
-        file: node('requests/reads'),
+        file: engine('requests/reads'),
         find: 'else this.#serveAt(read, index);',
         replace: 'else this.#query(read);',
       },
@@ -168,12 +168,12 @@ export const readBugs = {
     does: 'the lease is checked with a clock reading from before the read arrived',
     change: [
       {
-        file: node('group/group'),
+        file: engine('group/group'),
         find: 'this.#inTurn = true;',
         replace: 'this.#inTurn = true;\n    Object.assign(this, { lookedMs: this.clock.monotonicMs() });',
       },
       {
-        file: node('requests/reads'),
+        file: engine('requests/reads'),
         find: 'replica.leaseIndex(liveness.leaseReading())',
         replace:
           'replica.leaseIndex(Math.min(liveness.leaseReading(), (this.#parts.group as unknown as { lookedMs: number }).lookedMs))',
@@ -196,7 +196,7 @@ export const readBugs = {
     does: 'a machine that slept serves reads by the lease that it held before',
     change: [
       {
-        file: node('peers/liveness'),
+        file: engine('peers/liveness'),
         find: 'leaseReading(): number {\n    this.#noticeSleep();',
         replace: 'leaseReading(): number {',
       },
@@ -213,7 +213,7 @@ export const readBugs = {
     does: 'the age of an index is counted from its answer, not from its request',
     change: [
       {
-        file: node('requests/reads'),
+        file: engine('requests/reads'),
         find: 'else this.#last = { index: instanceId, asked: round.asked };',
         replace: 'else this.#last = { index: instanceId, asked: this.#parts.leaseClock.moment() };',
       },
@@ -234,7 +234,7 @@ export const readBugs = {
     does: 'a bounded read is served at the last known index, however old it is',
     change: [
       {
-        file: node('requests/reads'),
+        file: engine('requests/reads'),
         find: 'if (ageMs > ms * (1 - limits.maxClockDriftPpm / 1_000_000)) return false;',
         replace: 'if (ageMs * ms < 0 * limits.maxClockDriftPpm) return false;',
       },
@@ -247,7 +247,7 @@ export const readBugs = {
     does: 'the age of an index does not include the time that the machine slept',
     change: [
       {
-        file: node('requests/reads'),
+        file: engine('requests/reads'),
         find: 'return uptimeMs - asked.uptimeMs - ageMs <= SLEEP_SLACK_MS;',
         replace: 'return uptimeMs >= asked.uptimeMs - SLEEP_SLACK_MS;',
       },
@@ -259,7 +259,7 @@ export const readBugs = {
     does: 'a session read is answered before the node has executed what the session saw',
     change: [
       {
-        file: node('requests/reads'),
+        file: engine('requests/reads'),
         find: 'return this.#serveAt(read, seen);',
         replace: 'return this.#query(read);',
       },
@@ -271,12 +271,12 @@ export const readBugs = {
     does: 'a session read is answered by another life of the group',
     change: [
       {
-        file: node('api/consistency'),
+        file: engine('api/consistency'),
         find: 'if (group.gid === 0 || gid === group.gid) return;',
         replace: 'if (group.gid >= 0 || gid === group.gid) return;',
       },
       {
-        file: node('requests/reads'),
+        file: engine('requests/reads'),
         find: 'if (read.gid !== 0 && read.gid !== group.view.gid)',
         replace: 'if (read.gid < 0)',
       },
@@ -288,7 +288,7 @@ export const readBugs = {
     does: 'a node whose disk hangs continues to send heartbeats',
     change: [
       {
-        file: node('peers/liveness'),
+        file: engine('peers/liveness'),
         find: 'if (connected.length === 0 || !this.#lendsLife(readingMs)) return;',
         replace: 'if (connected.length === 0 || !this.#lendsLife(-Infinity)) return;',
       },
@@ -329,7 +329,7 @@ export const readBugs = {
     does: 'one clock reading is used for reads that arrive after it',
     change: [
       {
-        file: node('peers/lease-clock'),
+        file: engine('peers/lease-clock'),
         find: 'this.#readingMs ??= this.#read();',
         replace: 'this.#readingMs = (this as { keptMs?: number }).keptMs ??= this.#read();',
       },

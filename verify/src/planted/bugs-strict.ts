@@ -1,6 +1,6 @@
 /** Planted bugs in strict machines and full outboxes (docs/internals/invariants.md, "Strict machines"). */
 
-import { machine, node, probe, type ByStrict, type Detector, type PlantedBug } from './bug.ts';
+import { machine, engine, services, probe, type ByStrict, type Detector, type PlantedBug } from './bug.ts';
 import type { Mutation } from './loader.ts';
 
 /** These bugs need no fault, so the run is short. */
@@ -31,8 +31,8 @@ const sqlite = (name: string): string => `packages/sm-sqlite/src/${name}.ts`;
 const TRANSACTIONS = machine('strict/transactions');
 const RULES = machine('strict/strict-rules');
 const UNATTENDED = machine('strict/unattended');
-const UPGRADES = node('machines/upgrades');
-const BACKLOG = node('machines/backlog');
+const UPGRADES = services('machines/upgrades');
+const BACKLOG = services('machines/backlog');
 
 const bug = (rule: PlantedBug['rule'], does: string, change: Mutation, detector: Detector): PlantedBug => ({
   rule,
@@ -80,7 +80,7 @@ export const strictBugs = {
     'transactions',
     'all commands of an entry get the reply of the first',
     {
-      file: node('machines/commands/batches'),
+      file: services('machines/commands/batches'),
       find: 'reply.replies?.[index]',
       replace: 'reply.replies?.[0]',
     },
@@ -348,7 +348,7 @@ export const strictBugs = {
     'versions',
     'no checkpoint follows an upgrade',
     {
-      file: node('checkpoints/group-checkpoints'),
+      file: engine('checkpoints/group-checkpoints'),
       find: 'if (this.#newest < instanceId) this.creation.owe();',
       replace: '',
     },
@@ -496,7 +496,7 @@ export const strictBugs = {
     'effects',
     'an effect that has used up its attempts counts as done',
     {
-      file: node('machines/leader/effect-runner'),
+      file: services('machines/leader/effect-runner'),
       find: "{ status: 'unknown', reason: 'attempts' }",
       replace: "{ status: 'done', value: undefined }",
     },
@@ -532,7 +532,7 @@ export const strictBugs = {
     'backlog',
     'an effect that hangs holds up the other kinds',
     {
-      file: node('machines/leader/effect-runner'),
+      file: services('machines/leader/effect-runner'),
       find: 'if (line.running >= registration.concurrency) return;',
       replace: 'if (term.attempts.size >= registration.concurrency) return;',
     },
@@ -566,7 +566,7 @@ export const strictBugs = {
   'reader-for-ever': bug(
     'backlog',
     'a member that has gone back to 0.2.0 still counts as able to read format 2',
-    { file: node('machines/peer-code'), find: 'this.#readers.delete(nodeId);', replace: 'void nodeId;' },
+    { file: services('machines/peer-code'), find: 'this.#readers.delete(nodeId);', replace: 'void nodeId;' },
     probe('oldMember'),
   ),
 } as const satisfies Readonly<Record<string, PlantedBug>>;

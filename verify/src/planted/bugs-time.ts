@@ -1,7 +1,7 @@
 /** Planted bugs in the agreed time (docs/internals/protocol.md, "Agreed time"). */
 
 import type { Fault, FaultKind } from '@gaios/testkit/sim';
-import { node, scheduled, type BySimulator, type Call, type PlantedBug } from './bug.ts';
+import { engine, scheduled, type BySimulator, type Call, type PlantedBug } from './bug.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -47,21 +47,25 @@ export const timeBugs = {
     rule: 'time',
     does: 'a leader stamps its own clock, however far it is from those of the voters',
     change: [
-      { file: node('peers/timestamps'), find: 'return estimate.timeMs;', replace: 'return own.wallMs;' },
+      { file: engine('peers/timestamps'), find: 'return estimate.timeMs;', replace: 'return own.wallMs;' },
     ],
     detectors: [wrongLeader(3)],
   },
   'half-confirm-a-clock': {
     rule: 'time',
     does: 'half of the voters are enough to put the time ahead',
-    change: [{ file: node('peers/peer-clocks'), find: 'return lead > 0;', replace: 'return lead >= 0;' }],
+    change: [{ file: engine('peers/peer-clocks'), find: 'return lead > 0;', replace: 'return lead >= 0;' }],
     detectors: [wrongLeader(2)],
   },
   'time-stands-still': {
     rule: 'time',
     does: 'a time that is ahead waits for the clocks',
     change: [
-      { file: node('peers/timestamps'), find: 'const SLOW_RATE = 9 / 10;', replace: 'const SLOW_RATE = 0;' },
+      {
+        file: engine('peers/timestamps'),
+        find: 'const SLOW_RATE = 9 / 10;',
+        replace: 'const SLOW_RATE = 0;',
+      },
     ],
     detectors: [wrongLeader(1)],
   },
@@ -70,7 +74,7 @@ export const timeBugs = {
     does: "a new leader that has not heard a majority's clocks goes on from the time of the log",
     change: [
       {
-        file: node('peers/timestamps'),
+        file: engine('peers/timestamps'),
         find: 'if (estimate === undefined) return undefined;',
         replace: 'if (estimate === undefined) return logMs;',
       },
@@ -90,7 +94,7 @@ export const timeBugs = {
     does: 'of two clocks that disagree, the earlier one counts',
     change: [
       {
-        file: node('peers/cluster-clock'),
+        file: engine('peers/cluster-clock'),
         find: 'timeMs: clamp(bestMs, possibleRange(sides, exactly(bestMs))),',
         replace: 'timeMs: possibleRange(sides, exactly(bestMs)).earliestMs,',
       },
@@ -102,7 +106,7 @@ export const timeBugs = {
     does: 'a node continues the agreed reading by a wall clock that was set',
     change: [
       {
-        file: node('peers/cluster-clock'),
+        file: engine('peers/cluster-clock'),
         find: '(wasSet ? passedMs : wallPassedMs)',
         replace: '(wasSet ? wallPassedMs : passedMs)',
       },
@@ -114,7 +118,7 @@ export const timeBugs = {
     does: 'a node that has restarted does not learn the agreed reading from its peers',
     change: [
       {
-        file: node('peers/liveness'),
+        file: engine('peers/liveness'),
         find: 'sendable(own.wallMs), agreed);',
         replace: 'sendable(own.wallMs), agreed && undefined);',
       },
@@ -136,7 +140,7 @@ export const timeBugs = {
     does: 'the clock in a heartbeat that was delayed counts as the present time',
     change: [
       {
-        file: node('peers/peer-clocks'),
+        file: engine('peers/peer-clocks'),
         find: 'Math.max(0, atMs - answeredMs - echoAgeMs);',
         replace: 'Math.min(0, echoAgeMs);',
       },
@@ -147,7 +151,7 @@ export const timeBugs = {
     rule: 'time',
     does: 'a leader whose computer has just woken trusts the clocks that it heard before',
     change: [
-      { file: node('peers/timestamps'), find: 'if (liveness.hasSlept) return undefined;', replace: '' },
+      { file: engine('peers/timestamps'), find: 'if (liveness.hasSlept) return undefined;', replace: '' },
     ],
     detectors: [quietUntil(4_000, [1, 2, 3], [fault('suspend', [1, 2, 3], [2_000, 5_000])])],
   },

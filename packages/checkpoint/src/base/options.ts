@@ -1,4 +1,4 @@
-/** The options of transfers and their defaults. packages/node defines which of them users can set. */
+/** The options of transfers and their defaults. packages/engine defines which of them users can set. */
 
 import { GaiosError } from '@gaios/sm-base';
 import { BLOCK_BYTES, CHUNK_BYTES_MAX } from './limits.ts';

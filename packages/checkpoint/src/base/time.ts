@@ -1,5 +1,5 @@
 /**
- * The port for time. packages/node implements it with `Deadlines`, which keeps all deadlines in one heap with one
+ * The port for time. packages/engine implements it with `Deadlines`, which keeps all deadlines in one heap with one
  * timer.
  */
 

@@ -7,7 +7,7 @@ import type { GroupLayout, Layout } from './plan.ts';
 
 export type Admin = Pick<AdminClient, 'address' | 'get' | 'post'>;
 
-/** The answer to `GET /placement` (packages/node/src/admin/placement.ts). */
+/** The answer to `GET /placement` (packages/operations/src/admin/placement.ts). */
 export interface NodeReport {
   readonly nodeId: number;
   readonly zone?: string;

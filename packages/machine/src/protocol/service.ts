@@ -5,7 +5,7 @@
  * A request has two forms on the wire, and Gaios 0.2.0 speaks both. So neither can go while it may be a peer or a client.
  * - From a client it is a protobuf message (proto/src/client-calls.ts). That form has no place for what only a node may
  *   claim, such as the caller.
- * - Between nodes it is this data itself as CBOR (packages/node/src/machines/forward-codec.ts). A new field or kind that
+ * - Between nodes it is this data itself as CBOR (packages/services/src/machines/forward-codec.ts). A new field or kind that
  *   only nodes use needs no codec.
  */
 

@@ -2,7 +2,7 @@
 
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { isRejection, reject, unchecked } from '../../../node/src/index.ts';
-import { HostedMachine } from '../../../node/src/machines/hosted-machine.ts';
+import { HostedMachine } from '../../../services/src/machines/hosted-machine.ts';
 import { commandsOf, decodeEntry } from '../../src/index.ts';
 import { range, start } from './kinds.ts';
 import { onEveryNode, strictKinds } from './strict.ts';

@@ -1,5 +1,5 @@
 /**
- * Membership in a transcript, as in a real node (membership.ts of packages/node). Each node has the real membership
+ * Membership in a transcript, as in a real node (membership.ts of packages/engine). Each node has the real membership
  * machine, the real duties of a leader and, during a change that was requested there, the real changer. The node
  * proposes whatever these want. Only the facts that they rely on are simulated: the `facts` command collects them from
  * all nodes that the asking node hears of. How facts travel is up to the real node, and safety never depends on them.

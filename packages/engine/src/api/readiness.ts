@@ -1,0 +1,228 @@
+/**
+ * Whether this node serves, and whether it can be stopped without an interruption of service, for the admin port. Pure
+ * functions from facts to reasons. A node judges by what it knows: which peers are up, with which disks, and how far
+ * the members of the groups that it leads are. Groups led by other nodes are checked by their leaders when it is their
+ * turn to be stopped.
+ */
+
+import { quorumSystem, votersOf, type Configuration } from '@gaios/core';
+import type { ForkStatus } from './fork-types.ts';
+import type { GroupState, EngineStatus } from './types.ts';
+
+export interface Reason {
+  readonly code:
+    | 'NODE_NOT_RUNNING'
+    | 'GROUP_NOT_RUNNING'
+    | 'NO_LEADER'
+    | 'PEER_DOWN'
+    | 'PEER_BEHIND'
+    | 'PEER_DIFFERS'
+    | 'PEER_STALLED'
+    | 'NOT_COMPARED'
+    | 'NO_QUORUM'
+    | 'NO_QUORUM_WITHOUT'
+    | 'NO_SUCCESSOR'
+    | 'CERTIFICATE_EXPIRED';
+  /** For people. */
+  readonly text: string;
+  readonly nodeId?: number;
+  /** The first group with this reason, and the number of such groups. */
+  readonly groupIdx?: number;
+  readonly groups?: number;
+}
+
+export interface Readiness {
+  readonly ready: boolean;
+  readonly reasons: readonly Reason[];
+}
+
+export interface ReadinessOptions {
+  /** Whether this node may be stopped without loss of service. */
+  readonly forRestart?: boolean;
+  /** Whether this node should get calls. A fault that all replicas of a group share does not count. */
+  readonly forTraffic?: boolean;
+}
+
+export interface StallFacts {
+  /** The members whose replica is stalled. */
+  readonly nodeIds: readonly number[];
+  /** Those of them whose stall the voters have never shared. */
+  readonly alone: readonly number[];
+  /** All voters that are up are stalled for the same cause. */
+  readonly isEverywhere: boolean;
+  /** This node is stalled, and not alone. */
+  readonly isSharedHere: boolean;
+}
+
+export interface GroupFacts {
+  readonly groupIdx: number;
+  readonly state: GroupState;
+  readonly reason?: string;
+  readonly hasLeader: boolean;
+  readonly hasQuorum: boolean;
+  readonly leads: boolean;
+  readonly configuration: Configuration;
+  /** Other voters that are not up. */
+  readonly down: readonly number[];
+  /**
+   * Other voters that are up but could not replace this node: their disk is not the bound one, or they have not caught
+   * up.
+   */
+  readonly behind: readonly number[];
+  readonly forks?: readonly Pick<ForkStatus, 'nodeId' | 'reaction'>[];
+  /** After a start or a reload: a strict machine has yet to agree with the other replicas. */
+  readonly isOnTrial?: boolean;
+  readonly stall?: StallFacts | undefined;
+  /** This node is a learner that lacks the version in force. It passes calls on, and needs the restart. */
+  readonly isOutdated?: boolean;
+}
+
+export interface NodeFacts {
+  readonly nodeId: number;
+  readonly state: EngineStatus['state'];
+  readonly groups: readonly GroupFacts[];
+  /** With TLS: how long the certificates of this node and of its connected peers are still valid. */
+  readonly certificates: readonly { readonly nodeId: number; readonly leftMs: number }[];
+}
+
+/** A certificate must outlast a restart, which may take this long. */
+const RESTART_MS = 60_000;
+
+/** Merges equal reasons of several groups into one. */
+class Reasons {
+  readonly #found = new Map<string, Reason>();
+
+  add(reason: Reason): void {
+    const key = `${reason.code}/${reason.nodeId ?? ''}`;
+    const known = this.#found.get(key);
+    this.#found.set(key, known === undefined ? reason : { ...known, groups: (known.groups ?? 1) + 1 });
+  }
+
+  get all(): Reason[] {
+    return [...this.#found.values()].map(({ groups, ...reason }) =>
+      groups === undefined || groups === 1 ? reason : { ...reason, groups },
+    );
+  }
+}
+
+/** Why this node would not serve calls now. Empty: it would. */
+export const whyNotServing = ({ state, groups }: NodeFacts): Reason[] => {
+  const reasons = new Reasons();
+  addNodeState(reasons, state);
+  for (const group of groups) if (addGroupState(reasons, group)) addNotServing(reasons, group);
+  return reasons.all;
+};
+
+/** Why calls should go to other nodes. Empty: no node is known to serve better, so a deployment may go on, too. */
+export const whyNoTraffic = ({ state, groups }: NodeFacts): Reason[] => {
+  const reasons = new Reasons();
+  addNodeState(reasons, state);
+  // Every node is a member of group 0. So a node that reaches its quorum is not the one that is cut off.
+  const isConnected = groups.some(({ groupIdx, hasQuorum }) => groupIdx === 0 && hasQuorum);
+  for (const group of groups) {
+    if (group.isOutdated === true || sharesStall(group) || !addGroupState(reasons, group)) continue;
+    const { groupIdx, hasQuorum } = group;
+    if (hasQuorum) addNotServing(reasons, group);
+    else if (!isConnected)
+      reasons.add({ code: 'NO_QUORUM', groupIdx, groups: 1, text: `group ${groupIdx} has no quorum` });
+  }
+  return reasons.all;
+};
+
+/** Why this node should not be stopped now. Empty: the others go on after a short handover. */
+export const whyNotRestart = (facts: NodeFacts): Reason[] => {
+  const reasons = new Reasons();
+  addNodeState(reasons, facts.state);
+  for (const group of facts.groups) {
+    if (group.isOutdated === true) continue;
+    // A replica that has stopped for its code needs the restart, which brings other code.
+    const waits = group.forks?.some(
+      ({ nodeId, reaction }) => nodeId === facts.nodeId && reaction === 'waits',
+    );
+    // No stalled replica leads. The others still need the votes of this one.
+    if (sharesStall(group)) addMissed(reasons, facts.nodeId, { ...group, hasLeader: true });
+    else if (waits === true) {
+      if (group.hasLeader) addMissed(reasons, facts.nodeId, { ...group, forks: [], stall: undefined });
+    } else if (addGroupState(reasons, group)) addMissed(reasons, facts.nodeId, group);
+  }
+  for (const { nodeId, leftMs } of facts.certificates) {
+    if (leftMs > RESTART_MS) continue;
+    const when = leftMs < 0 ? 'has expired' : 'expires within a minute';
+    const text = `the certificate that node ${nodeId} runs with ${when}: no new connection can be opened with it`;
+    reasons.add({ code: 'CERTIFICATE_EXPIRED', nodeId, text });
+  }
+  return reasons.all;
+};
+
+const addNodeState = (reasons: Reasons, state: EngineStatus['state']): void => {
+  if (state !== 'running') reasons.add({ code: 'NODE_NOT_RUNNING', text: `this node is ${state}` });
+};
+
+/** Also a learner that has not got as far as the stall, since the group has no leader to tell it. */
+const sharesStall = ({ stall, state }: GroupFacts): boolean =>
+  stall !== undefined && (stall.isSharedHere || (stall.isEverywhere && state === 'running'));
+
+const addNotServing = (reasons: Reasons, { groupIdx, hasLeader, isOnTrial }: GroupFacts): void => {
+  const at = { groupIdx, groups: 1 };
+  if (!hasLeader) reasons.add({ code: 'NO_LEADER', ...at, text: `group ${groupIdx} has no known leader` });
+  else if (isOnTrial === true) {
+    const text = `the machines of group ${groupIdx} are being compared with those of the other nodes`;
+    reasons.add({ code: 'NOT_COMPARED', ...at, text });
+  }
+};
+
+/** Returns whether the group runs. */
+const addGroupState = (reasons: Reasons, { groupIdx, state, reason }: GroupFacts): boolean => {
+  if (state === 'running' || state === 'draining') return true;
+  const because = reason === undefined ? '' : `: ${reason}`;
+  const text = `group ${groupIdx} is ${state}${because}`;
+  reasons.add({ code: 'GROUP_NOT_RUNNING', groupIdx, groups: 1, text });
+  return false;
+};
+
+/** Adds the reasons for which the group needs this node. No group needs a learner or a former member. */
+const addMissed = (reasons: Reasons, nodeId: number, group: GroupFacts): void => {
+  const { groupIdx, configuration, down, behind, leads, hasLeader } = group;
+  const voters = votersOf(configuration);
+  if (!voters.includes(nodeId)) return;
+  const at = { groupIdx, groups: 1 };
+  if (!hasLeader) reasons.add({ code: 'NO_LEADER', ...at, text: `group ${groupIdx} has no known leader` });
+  for (const peer of down)
+    reasons.add({ code: 'PEER_DOWN', nodeId: peer, ...at, text: `node ${peer} is down` });
+  for (const peer of behind) {
+    const text = `node ${peer} has not caught up, or its disk is not bound yet`;
+    reasons.add({ code: 'PEER_BEHIND', nodeId: peer, ...at, text });
+  }
+  for (const reason of stoppedPeers(group, voters)) reasons.add({ ...reason, ...at });
+  const able = voters.filter((id) => id !== nodeId && !down.includes(id) && !behind.includes(id));
+  if (!quorumSystem(configuration).isQuorum(new Set(able))) {
+    const text = `without this node group ${groupIdx} has no quorum of live voters that have caught up`;
+    reasons.add({ code: 'NO_QUORUM_WITHOUT', ...at, text });
+  }
+  if (leads && able.length === 0) {
+    const text = `no other voter can take over group ${groupIdx} from this node`;
+    reasons.add({ code: 'NO_SUCCESSOR', ...at, text });
+  }
+};
+
+/** Peers that have stopped for a fault of their own. Those with a shared one wait for their turn in a rolling restart. */
+const stoppedPeers = ({ forks = [], stall }: GroupFacts, voters: readonly number[]): Reason[] => {
+  const { nodeIds = [], alone = [] } = stall ?? {};
+  const differing = forks
+    .filter(
+      ({ nodeId, reaction }) =>
+        reaction !== 'serves' && (alone.includes(nodeId) || !nodeIds.includes(nodeId)),
+    )
+    .map(({ nodeId }) => nodeId);
+  const stalled = alone.filter((nodeId) => voters.includes(nodeId) && !differing.includes(nodeId));
+  return [
+    ...differing.map((nodeId): Reason => {
+      const text = `node ${nodeId} differs from the others, and has stopped serving`;
+      return { code: 'PEER_DIFFERS', nodeId, text };
+    }),
+    ...stalled.map((nodeId): Reason => {
+      const text = `node ${nodeId} is stalled by a local fault; fix that node first`;
+      return { code: 'PEER_STALLED', nodeId, text };
+    }),
+  ];
+};

@@ -1,0 +1,189 @@
+/**
+ * Sends each event to its listeners, to the logger at the event's level, and to the metrics. All three are guarded
+ * (hooks.ts). An event that a peer can cause as often as it likes does not fill the log.
+ */
+
+import type { Clock, Logger, LogLevel, Metrics } from '@gaios/sm-base';
+import type { EngineEvents } from './types.ts';
+import type { EngineMetricName } from './metrics.ts';
+
+type EventName = keyof EngineEvents;
+type RejectedMessage = EngineEvents['messageRejected'][0];
+
+interface EventRow {
+  readonly message: string;
+  /** Events without a level are not logged, since they come with every proposal. */
+  readonly level?: LogLevel;
+  readonly counter?: EngineMetricName;
+}
+
+export type EventRows<Events> = { readonly [K in keyof Events]: EventRow };
+
+/** Emits the events of a package above the engine. */
+export interface Emitter<Events extends Record<keyof Events, [object]>> {
+  emit<K extends keyof Events & string>(name: K, ...event: Events[K]): void;
+}
+
+interface Listeners {
+  emit(name: string, event: object): unknown;
+  listenerCount(name: string): number;
+}
+
+const eventRows: EventRows<EngineEvents> = {
+  leaderChange: { message: 'leader changed', level: 'info', counter: 'gaios_leader_changes_total' },
+  masterChange: { message: 'master changed', level: 'info', counter: 'gaios_master_changes_total' },
+  membershipChange: { message: 'membership changed', level: 'info' },
+  membershipProgress: { message: 'membership is being changed', level: 'info' },
+  membershipDuty: { message: 'the leader maintains the membership', level: 'info' },
+  groupChange: { message: 'group changed', level: 'info', counter: 'gaios_group_changes_total' },
+  groupProgress: { message: 'group waits for its voters', level: 'info' },
+  peerUp: { message: 'peer is up', level: 'info' },
+  peerRefused: { message: 'a peer refuses this node', level: 'warn' },
+  copyRefused: {
+    message: 'a peer connected with an older copy of its disk, and was refused',
+    level: 'error',
+  },
+  diskReplaced: { message: 'the disk counts as lost', level: 'error' },
+  diskStep: { message: "the state of this node's disk has changed", level: 'warn' },
+  peerDown: { message: 'peer is down', level: 'warn' },
+  chosen: { message: 'chosen' },
+  executed: { message: 'executed' },
+  learned: { message: 'learned', level: 'debug' },
+  campaign: { message: 'campaign', level: 'debug', counter: 'gaios_campaigns_total' },
+  steppedDown: { message: 'stepped down', level: 'info' },
+  stalled: { message: 'state machine cannot execute', level: 'error', counter: 'gaios_stalls_total' },
+  resumed: { message: 'state machine is executing again', level: 'info' },
+  notVoting: { message: 'not voting', level: 'warn' },
+  divergence: { message: 'replica differs from the others', level: 'error' },
+  auditDivergence: { message: 'the machines of replicas differ', level: 'error' },
+  groupStopped: { message: 'group stopped', level: 'error' },
+  storageError: { message: 'storage failed', level: 'error' },
+  commit: { message: 'commit' },
+  messageRejected: { message: 'message rejected', level: 'warn', counter: 'gaios_rejected_messages_total' },
+  overload: { message: 'overload', level: 'warn' },
+  needsCheckpoint: {
+    message: 'the missing part of the log was deleted: a checkpoint is needed',
+    level: 'warn',
+  },
+  checkpointMade: {
+    message: 'checkpoint made',
+    level: 'info',
+    counter: 'gaios_checkpoints_made_total',
+  },
+  checkpointFailed: {
+    message: 'checkpoint failed',
+    level: 'warn',
+    counter: 'gaios_checkpoints_failed_total',
+  },
+  checkpointProgress: { message: 'checkpoint is being transferred', level: 'debug' },
+  checkpointSent: { message: 'checkpoint sent', level: 'info', counter: 'gaios_checkpoints_sent_total' },
+  checkpointInstalled: {
+    message: 'checkpoint installed',
+    level: 'info',
+    counter: 'gaios_checkpoints_installed_total',
+  },
+  checkpointCaughtUp: { message: 'caught up after a checkpoint', level: 'info' },
+  checkpointRemoved: { message: 'a checkpoint was removed', level: 'warn' },
+  checkpointDivergence: { message: 'checkpoints of one instance differ', level: 'error' },
+  checkpointNotOffered: {
+    message: 'the log is never cleaned: a machine offers no checkpoint',
+    level: 'info',
+  },
+  machineSetAside: { message: 'a state that was ahead of its log was set aside', level: 'error' },
+  logCleaned: { message: 'log cleaned', level: 'debug' },
+  logRepaired: { message: 'damaged log values were restored from a peer', level: 'warn' },
+  logDamaged: { message: 'a value of the log is damaged', level: 'error' },
+  paused: { message: 'this process did not run for a while', level: 'warn', counter: 'gaios_pauses_total' },
+};
+
+/**
+ * Interval between two log lines about rejected messages of the same peer, ms. A peer that is broken, or of a later
+ * version, may send such messages in each turn.
+ */
+const REJECTED_EVERY_MS = 10_000;
+
+export class Telemetry {
+  /** Hears each event that is logged. It is no listener, since users may count and remove those. */
+  onLogged: ((name: string, event: object) => void) | undefined;
+  readonly #emitter: Listeners;
+  readonly #logger: Logger | undefined;
+  readonly #metrics: Metrics | undefined;
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  /** For each peer: when a rejected message was last logged, and how many have not been logged since. */
+  readonly #rejected = new Map<number, { readonly atMs: number; unlogged: number }>();
+
+  constructor(emitter: Listeners, clock: Pick<Clock, 'monotonicMs'>, logger?: Logger, metrics?: Metrics) {
+    this.#emitter = emitter;
+    this.#logger = logger;
+    this.#metrics = metrics;
+    this.#clock = clock;
+  }
+
+  /** Whether the event has listeners. Events that come with every proposal are not created otherwise. */
+  wants(name: EventName): boolean {
+    return this.#emitter.listenerCount(name) > 0;
+  }
+
+  emit<K extends EventName>(name: K, ...[event]: EngineEvents[K]): void {
+    this.#emit(name, eventRows[name], event);
+  }
+
+  emitterOf<Events extends Record<keyof Events, [object]>>(rows: EventRows<Events>): Emitter<Events> {
+    return { emit: (name, ...[event]) => this.#emit(name, rows[name], event) };
+  }
+
+  /** Reaches only the listeners: no log line and no counter. */
+  emitUnlogged(name: string, event: object): void {
+    if (this.#emitter.listenerCount(name) > 0) this.#emitter.emit(name, event);
+  }
+
+  #emit(name: string, { level, message, counter }: EventRow, event: object): void {
+    const more = name === 'messageRejected' ? this.#rejectedOf(event as RejectedMessage) : {};
+    if (level !== undefined && more !== undefined) {
+      this.#logger?.log(level, message, { ...event, ...more });
+      this.onLogged?.(name, event);
+    }
+    if (counter !== undefined) this.#metrics?.count(counter);
+    this.emitUnlogged(name, event);
+  }
+
+  /** Additional facts for the log line. Undefined: do not log, since there was a line about that peer a moment ago. */
+  #rejectedOf({ peer }: RejectedMessage): { readonly unlogged?: number } | undefined {
+    const last = this.#rejected.get(peer);
+    const atMs = this.#clock.monotonicMs();
+    if (last !== undefined && atMs - last.atMs < REJECTED_EVERY_MS) {
+      last.unlogged++;
+      return undefined;
+    }
+    this.#rejected.set(peer, { atMs, unlogged: 0 });
+    return last === undefined || last.unlogged === 0 ? {} : { unlogged: last.unlogged };
+  }
+
+  log(level: LogLevel, message: string, facts?: Readonly<Record<string, unknown>>): void {
+    this.#logger?.log(level, message, facts);
+  }
+
+  get logs(): boolean {
+    return this.#logger !== undefined;
+  }
+
+  get measures(): boolean {
+    return this.#metrics !== undefined;
+  }
+
+  count<Name extends string = EngineMetricName>(
+    name: NoInfer<Name>,
+    by?: number,
+    labels?: Readonly<Record<string, string>>,
+  ): void {
+    this.#metrics?.count(name, by, labels);
+  }
+
+  gauge(name: EngineMetricName, value: number): void {
+    this.#metrics?.gauge(name, value);
+  }
+
+  observe(name: EngineMetricName, value: number, labels?: Readonly<Record<string, string>>): void {
+    this.#metrics?.observe(name, value, labels);
+  }
+}

@@ -1,0 +1,715 @@
+/**
+ * The public types of the engine: what a user passes in and gets back. The calls are documented on `Node`, in
+ * packages/node. The bounds and defaults of all numeric options are in `tuning.ts`.
+ */
+
+import type { ForkStatus } from './fork-types.ts';
+import type { StallStatus } from './stall-types.ts';
+import type {
+  DutyEvent,
+  GroupEntry,
+  MembershipOperation,
+  Plan,
+  ProgressEvent,
+  StepKind,
+  TargetMember,
+} from '@gaios/config-sm';
+import type { Member } from '@gaios/core';
+import type {
+  Clock,
+  FileSystem,
+  Identity,
+  Logger,
+  LogStorage,
+  Metrics,
+  PeerStatus,
+  RefusalKind,
+  Random,
+  RequestId,
+  SMCtx,
+  StateMachine,
+  Transport,
+} from '@gaios/sm-base';
+import type { CheckpointEvents, CheckpointsApi, CheckpointStatus } from './checkpoint-types.ts';
+import type { OptionName } from './tuning.ts';
+
+/** A node of the cluster, as the operator names it. */
+export interface NodeAddress {
+  /** 1 … 65535. */
+  readonly nodeId: number;
+  /** Where the other nodes reach this one: `host:port`, `ipv4:port` or `[ipv6]:port`. */
+  readonly address: string;
+  /** Default `voter`. A learner follows the log and counts in no quorum. */
+  readonly role?: 'voter' | 'learner' | undefined;
+}
+
+export interface TlsOptions {
+  /**
+   * PEM texts. `ca` must have signed the certificates of all peers. Each certificate names its node as
+   * `URI:gaios://node/<nodeId>`, or by the host of its address (docs/security.md).
+   */
+  readonly ca: string | Buffer;
+  readonly cert: string | Buffer;
+  readonly key: string | Buffer;
+}
+
+/** Paths of the PEM files. The node reads them again while it runs, and uses what has changed (docs/security.md). */
+export interface TlsFiles {
+  readonly caFile: string;
+  readonly certFile: string;
+  readonly keyFile: string;
+}
+
+export interface EnginePorts {
+  readonly storage?: LogStorage | undefined;
+  readonly transport?: Transport | undefined;
+  readonly clock?: Clock | undefined;
+  readonly random?: Random | undefined;
+  /** Where checkpoints are stored. */
+  readonly files?: FileSystem | undefined;
+}
+
+export interface EngineOptions {
+  /** The id of this node in `nodes`. */
+  readonly nodeId: number;
+  /** All initial members, including this node. The same on every node. */
+  readonly nodes: readonly NodeAddress[];
+  /** Folder of this node's data. Created with mode 0700 if it is missing. Required unless `ports.storage` is given. */
+  readonly dataDir?: string | undefined;
+  /**
+   * What to do if the data folder looks moved or copied, and so may lack votes (docs/recovery.md).
+   * - `rebuild` (default): set its contents aside and learn from the others. If a majority does so, nothing is served
+   *   until their folders are adopted.
+   * - `refuse`: reject with STORAGE_MOVED. The node is down until its folder is adopted or emptied.
+   * - `trust`: go on with it. If it is an old copy, or one of two, acknowledged writes may be lost.
+   */
+  readonly ifMoved?: 'rebuild' | 'refuse' | 'trust' | undefined;
+  /** Names the cluster in handshakes, so that nodes of different clusters never talk to each other. Default `gaios`. */
+  readonly clusterName?: string | undefined;
+  /**
+   * The rack or availability zone of this node, 1 to 128 characters. `gaios rebalance` spreads the replicas of each
+   * group over the zones (docs/scaling.md). Default: the node is a zone of its own.
+   */
+  readonly zone?: string | undefined;
+  /**
+   * How many groups the first start founds: groups 0 … groupCount-1. Default 1. With a lower number, a later start
+   * still runs every group that the disk, the peers or the directory of groups name.
+   */
+  readonly groupCount?: number | undefined;
+  /**
+   * Makes the state machines of a group. Must return a fresh array of fresh machines at each call.
+   *
+   * - `kind`: the kind that was passed to `createGroup`; '' for the groups of `groupCount`. Throw for an unknown kind:
+   *   this node then does not run the group.
+   * - `life`: counts the groups that were created under this index, from 1; 0 for the groups of `groupCount`. A machine
+   *   with files of its own should include it in their names, so that a new group does not find the files of an old
+   *   one.
+   */
+  readonly stateMachines?: ((groupIdx: number, kind: string, life: number) => StateMachine[]) | undefined;
+  /**
+   * The kinds that `stateMachines` knows, besides ''. Each node announces its kinds to the others through group 0, and
+   * `createGroup` refuses a member that does not know the kind. Default: every kind is passed to `stateMachines`.
+   */
+  readonly groupKinds?: readonly string[] | undefined;
+  /**
+   * Secret that all nodes share, at least 16 bytes. While it is being changed, a list of up to 4: the first signs, and
+   * all are accepted (docs/security.md). Without `secret` or `tls`, only loopback addresses are allowed.
+   */
+  readonly secret?: string | Uint8Array | readonly (string | Uint8Array)[] | undefined;
+  /**
+   * Authority, certificate and key for mutual TLS: `{ caFile, certFile, keyFile }`, which are reloaded when they
+   * change, or the PEM texts `{ ca, cert, key }`. With `secret` as well, the node accepts either, so that a cluster can
+   * move from one to the other (docs/security.md).
+   */
+  readonly tls?: TlsOptions | TlsFiles | undefined;
+  /** Address to listen on. Default: the address of this node in `nodes`. */
+  readonly listenAddress?: string | undefined;
+  /** Timeout of all calls that name none, ms. Default 10,000. */
+  readonly timeoutMs?: number | undefined;
+  /** Allows values of up to 50 MiB instead of 10 MiB, and lengthens internal timeouts. Default false. */
+  readonly largeValueMode?: boolean | undefined;
+  /**
+   * `full` (default): fsync at each commit. `extra`: also sync the directory. `off`: no fsync; for tests only, because
+   * a power failure may lose promises.
+   */
+  readonly synchronous?: 'full' | 'extra' | 'off' | undefined;
+  /** Lets state machines rewrite values at the leader with `beforePropose`. Default false. */
+  readonly changeValueBeforePropose?: boolean | undefined;
+  /**
+   * Whether a leader that holds a lease answers linearizable reads without asking a quorum. Default true. If false,
+   * reads of level `lease` fail with NO_LEASE.
+   *
+   * Leases rely on clocks that keep `tuning.maxClockDriftPpm`, and on a machine uptime that includes the time that the
+   * machine was suspended. Set this to false where that may not hold. Then each round of reads asks a quorum.
+   */
+  readonly leaseReads?: boolean | undefined;
+  /**
+   * Whether this node may found the groups that the options name when its folder is empty. Default true. Founding a
+   * group takes all voters in `nodes`. If false, a node with an empty folder waits for members of an existing group.
+   *
+   * A node that is the only voter in `nodes` founds its groups at once and asks nobody, even if the cluster has grown
+   * and only this node's folder was lost. Once there are other nodes, set this to false on it, or name them in `nodes`.
+   */
+  readonly bootstrap?: boolean | undefined;
+  /**
+   * How much this node should lead, and so be master: 0 … 10, higher is preferred. Default 10. A function is called
+   * once for each group, at the start or when the group appears.
+   *
+   * Each node knows only its own priority. With a lower one it waits longer before it stands for election
+   * (`tuning.electionPriorityMs` for each step), so it leads only what no better node takes in time. A current leader
+   * is replaced only with `balanceMasters`.
+   */
+  readonly masterPriority?: number | ((groupIdx: number) => number) | undefined;
+  /**
+   * Whether this node asks other leaders for the groups that it should lead: those for which its `masterPriority` is
+   * higher than the leader's, or equal and this node comes first in an order that spreads the groups evenly. Leaders
+   * hand over one group at a time with `transferMaster`, and no operation is lost. Set it alike on all nodes. Default
+   * false.
+   */
+  readonly balanceMasters?: boolean | undefined;
+  /**
+   * For learners: the node to learn the log from. This saves the leader from sending it. The node learns from others
+   * while this one is down, does not answer, or no longer has what is needed. Ignored in groups in which this node is a
+   * voter. Default: any node that has the log.
+   */
+  readonly followNodeId?: number | undefined;
+  /**
+   * Whether the leader of a group records itself as master; a function decides for each group. Default true. This costs
+   * no message and no timer, and only the one instance that each new leader needs anyway. Set it alike on every node.
+   */
+  readonly useMaster?: boolean | ((groupIdx: number) => boolean) | undefined;
+  /**
+   * Called for each version of the master, in order, and once per version in the life of this process. After a start,
+   * it first reports the stored version, once the log on disk is replayed. The callback reports history: another node
+   * may be master already. Use `isMaster` to find out. Runs synchronously and must not throw.
+   */
+  readonly onMasterChange?: ((groupIdx: number, node: number, version: number) => void) | undefined;
+  /**
+   * Called for each membership that is executed, in order, and once per version in the life of this process. After a
+   * start, it first reports the stored membership, once the log on disk is replayed. Never called for a membership that
+   * is not on this node's disk. Runs synchronously and must not throw.
+   */
+  readonly onMembershipChange?:
+    ((groupIdx: number, members: readonly NodeAddress[], version: number) => void) | undefined;
+  /**
+   * Called for each group that is created, drained or destroyed, and when its members change, as this node executes
+   * group 0. At the start it is called for all known groups. Not called before the first `createGroup` or
+   * `destroyGroup` of the cluster, because there is no directory of groups until then.
+   */
+  readonly onGroupChange?: ((group: GroupInfo) => void) | undefined;
+  /**
+   * Whether this node makes checkpoints, sends them to others, and deletes the log that they cover
+   * (docs/checkpoints.md). Applies to groups whose machines all support checkpoints. Default true. Checkpoints are in
+   * `<dataDir>/checkpoints`.
+   */
+  readonly checkpoints?: boolean | undefined;
+  /**
+   * Whether machines with `executeForCheckpoint` build their checkpoints from the start on. Default true. If false,
+   * they begin after `continueCheckpointReplayer`.
+   */
+  readonly useCheckpointReplayer?: boolean | undefined;
+  /** Gets the log lines, see `pinoLogger`. Default: nothing is logged. */
+  readonly logger?: Logger | undefined;
+  /** Sends the metrics to a registry of your own; see `promMetrics`. The admin port serves them without this option. */
+  readonly metrics?: Metrics | undefined;
+  /** Replacements for storage, transport, clock and others, as the testkit passes them. */
+  readonly ports?: EnginePorts | undefined;
+  /** Timeouts, sizes and limits, such as `electionTimeoutMs`. Most clusters need none of them (docs/reference/tuning.md). */
+  readonly tuning?: Readonly<Partial<Record<OptionName, number | undefined>>> | undefined;
+}
+
+export interface CallOptions {
+  /** Covers the whole call, including all waits, ms. Default: `timeoutMs` of the node. */
+  readonly timeoutMs?: number | undefined;
+  /** Ends the call with ABORTED. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface ProposeOptions extends CallOptions {
+  /** Wait until there is room instead of failing with OVERLOADED. Default false. */
+  readonly waitForRoom?: boolean | undefined;
+  /**
+   * The client's own name for this request, which makes it safe to repeat, also on another node. The request is
+   * executed once, and a repeat returns the first result. When a repeat fails, `outcome` describes the repeat alone: an
+   * earlier copy may still have been executed.
+   *
+   * A group remembers the last 64 results of each client, for the 10,000 clients that it heard from last. A repeat of
+   * an older request fails with REQUEST_EXPIRED. A repeat from a forgotten client is executed again. Not for
+   * `batchPropose`.
+   */
+  readonly requestId?: RequestId | undefined;
+  /**
+   * Execute the operation only if the group's master has this version when the turn of the operation comes, whichever
+   * node that master is. Otherwise the call fails with MASTER_CHANGED (outcome `not-executed`), and may be repeated
+   * with the same `requestId`.
+   */
+  readonly ifMasterVersion?: number | undefined;
+  /**
+   * Resolve only when a majority has executed the operation with the same result as this node. The voters report their
+   * results through the log, so this costs a second round. Rejects with NOT_CONFIRMED if no majority can agree with
+   * this node any more; the operation is executed all the same.
+   */
+  readonly confirm?: 'majority' | undefined;
+}
+
+/** What became of a request, according to a linearizable read of the replicated table of clients. */
+export type RequestOutcome<R = unknown> =
+  /** The request was executed. `isLost`: its result is no longer known, and `result` is undefined. */
+  | ({ readonly state: 'executed'; readonly isLost?: true } & ProposeResult<R>)
+  /** Not executed so far. A copy of the request may still be under way. */
+  | { readonly state: 'not-executed' }
+  /**
+   * The request may have been executed. It is older than what is remembered of its client, or the client may have been
+   * forgotten.
+   */
+  | { readonly state: 'expired' };
+
+export interface ProposeResult<R = unknown> {
+  readonly instanceId: number;
+  /** Position in the instance, from 0. */
+  readonly batchIndex: number;
+  /** What `execute` returned on this node; undefined for smId 0. */
+  readonly result: R;
+}
+
+/**
+ * What a read sees. All levels but `lease` work on every node.
+ * - `linearizable` (default): every operation that was acknowledged anywhere before the call.
+ * - `lease`: the same, but only at a leader that holds a lease. Other nodes reject with NO_LEASE instead of asking the
+ *   leader.
+ * - `bounded(ms)`: every operation that was acknowledged anywhere at least `ms` before the call.
+ * - `session(gid, groupIdx, instanceId)`: at least everything up to that instance.
+ * - `local`: what this node has executed, however old that is.
+ */
+export type Consistency = 'linearizable' | 'lease' | 'local' | BoundedRead | SessionRead;
+
+export interface BoundedRead {
+  readonly level: 'bounded';
+  readonly ms: number;
+}
+
+export interface SessionRead {
+  readonly level: 'session';
+  /** `gid` of the group's status. A read in another group under the same index fails with FOREIGN_SESSION. */
+  readonly gid: number;
+  readonly groupIdx: number;
+  /** The highest `instanceId` that the session has received from a read or a proposal. */
+  readonly instanceId: number;
+}
+
+export interface ReadOptions extends CallOptions {
+  /** Default `linearizable`. */
+  readonly consistency?: Consistency | undefined;
+}
+
+export interface ReadResult<T = unknown> {
+  /** The read saw exactly the instances up to this one. */
+  readonly instanceId: number;
+  readonly result: T;
+}
+
+export interface WaitTarget {
+  readonly groupIdx: number;
+  /** Wait until this node has executed this instance. */
+  readonly executedUpTo?: number | undefined;
+  /** Wait until this node knows a live leader: any (`true`), or the node with this id. */
+  readonly leader?: true | number | undefined;
+  /**
+   * Wait until this node knows a master: any (`true`), or the node with this id. For this node's own id, wait until
+   * `isMaster` is true.
+   */
+  readonly master?: true | number | undefined;
+}
+
+/** The master as far as this node knows. A hint. */
+export interface KnownMaster {
+  /** 0: none is known. */
+  readonly node: number;
+  /** A fencing token, comparable only under the same `gid` of the group. 0 if `node` is 0. */
+  readonly version: number;
+}
+
+export interface MasterStatus extends KnownMaster {
+  /** The answer of `isMaster`. */
+  readonly isMine: boolean;
+  /** The last master that the log records, even if that node is down; 0: there was none yet. */
+  readonly recordedNode: number;
+  readonly recordedVersion: number;
+}
+
+export interface LoggedProposal {
+  readonly smId: number;
+  readonly value: Uint8Array;
+}
+
+export interface LoggedInstance {
+  readonly instanceId: number;
+  readonly values: readonly LoggedProposal[];
+}
+
+export type GroupState = 'running' | 'joining' | 'draining' | 'stalled' | 'stopped';
+
+export interface EngineGroupStatus {
+  readonly groupIdx: number;
+  /** The kind that was passed to `createGroup`; '' for the initial groups. */
+  readonly kind: string;
+  readonly state: GroupState;
+  /** Why the group is not `running`. For people. */
+  readonly reason?: string;
+  /** Node id of the leader, as far as this node knows; 0: none. */
+  readonly leader: number;
+  readonly ballot: number;
+  /** Absent without `useMaster`. */
+  readonly master?: MasterStatus;
+  /** Whether this node leads the group with a lease at this moment. */
+  readonly holdsLease: boolean;
+  /**
+   * The longest time for which this node, as the leader, relies on the support of a voter, ms. See `setMasterLease`.
+   */
+  readonly leaseMs: number;
+  readonly gid: number;
+  /** The next instance that this node would propose or learn. */
+  readonly nowInstanceId: number;
+  readonly chosenUpTo: number;
+  readonly executedUpTo: number;
+  /** The first instance that is still in the log. */
+  readonly minChosen: number;
+  readonly members: readonly NodeAddress[];
+  /** The instance that made this membership; 0: the group is not founded, or this node has not learned it yet. */
+  readonly membershipVersion: number;
+  /**
+   * At the leader: what it does about disks that are not bound. At every node: what happens to its own disk. For
+   * people.
+   */
+  readonly membershipSteps: readonly string[];
+  readonly pendingProposals: number;
+  /** Checksum over all values up to `executedUpTo`, 8 hex digits. */
+  readonly checksum: string;
+  /** Absent if this node keeps no checkpoints (`checkpoints: false`, or no folder). */
+  readonly checkpoints?: CheckpointStatus;
+  /** The replicas that are known to differ, on this node and on others. Absent if there are none. */
+  readonly forks?: readonly ForkStatus[];
+  /** The replicas that are known to be stalled, on this node and on others. Absent if there are none. */
+  readonly stall?: StallStatus;
+  /** Absent if the group has a quorum. Otherwise the voters that this node does not reach, or that have lost their disk. */
+  readonly quorumWaitsFor?: readonly number[];
+}
+
+export interface EngineStatus {
+  readonly nodeId: number;
+  /** Id of this node's disk. A new data folder has a new one. */
+  readonly storageId: string;
+  /** How often this node's storage was opened, from 1. */
+  readonly boot: number;
+  readonly version: string;
+  readonly clusterName: string;
+  /** Absent without the option `zone`. */
+  readonly zone?: string;
+  /** `storage-failed`: the node acknowledges nothing any more, and an operator has to look at it. */
+  readonly state: 'running' | 'storage-failed' | 'closing';
+  readonly peers: readonly PeerStatus[];
+  readonly groups: readonly EngineGroupStatus[];
+  /** Problems, for people: a replaced disk, damage to the log, peers that refuse this node. */
+  readonly notices: readonly string[];
+}
+
+export interface EngineEvents extends CheckpointEvents {
+  /** This node knows of another leader; 0 is none. */
+  leaderChange: [event: { groupIdx: number; leader: number; ballot: number }];
+  /** The group has a new version of its master (see `onMasterChange`). */
+  masterChange: [event: { groupIdx: number; node: number; version: number }];
+  /** A membership was executed (see `onMembershipChange`). */
+  membershipChange: [event: { groupIdx: number; members: readonly NodeAddress[]; version: number }];
+  /** Progress of a membership change that this node was asked for. */
+  membershipProgress: [event: { readonly groupIdx: number } & ProgressEvent];
+  /**
+   * What a leader does about the membership on its own, such as binding disks and leaving joint configurations. `line`
+   * is for people.
+   */
+  membershipDuty: [event: { readonly groupIdx: number; readonly line: string } & DutyEvent];
+  /** A group was created, drained or destroyed, or its members changed (see `onGroupChange`). */
+  groupChange: [event: GroupInfo];
+  /** A group that this node was asked to create waits for these voters, which are down. */
+  groupProgress: [event: { groupIdx: number; gid: number; waitsFor: readonly number[] }];
+  /** A peer is reachable. */
+  peerUp: [event: { peer: Identity }];
+  /**
+   * A peer refuses connections of this node, because this node was removed, runs twice, or has an older copy of its
+   * disk. Reported once for each reason.
+   */
+  peerRefused: [event: { nodeId: number; reason: string; kind: RefusalKind }];
+  /**
+   * This node refuses connections of a peer, because it has seen a later state of that peer's disk. Reported once for
+   * each reason.
+   */
+  copyRefused: [event: { peer: Identity; reason: string }];
+  /**
+   * At the start: the data folder is a copy or was moved, so it counts as lost. This node has a new disk. The old data
+   * is in `keptIn`.
+   */
+  diskReplaced: [event: { storageId: string; why: string; keptIn: string; line: string }];
+  /** What happens to this node's disk in a group whenever it is not simply bound. `line` is for people. */
+  diskStep: [event: { groupIdx: number; step: DiskStep; line: string }];
+  /**
+   * Damaged values of chosen instances on this node's disk were repaired: `count` values in the range `from` … `to`.
+   */
+  logRepaired: [event: { groupIdx: number; from: number; to: number; count: number; peer: number }];
+  /**
+   * A damaged value could not be repaired yet. `truncated`: no live peer has it any more, so a checkpoint has to
+   * replace it. `unanswered`: no peer could provide it; this node asks again.
+   */
+  logDamaged: [
+    event: { groupIdx: number; instanceId: number; why: 'truncated' | 'unanswered'; line: string },
+  ];
+  /** A peer is no longer reachable. */
+  peerDown: [event: { nodeId: number; reason: string }];
+  /** This node knows that an instance is chosen. */
+  chosen: [event: { groupIdx: number; instanceId: number }];
+  /** This node has executed everything up to `executedUpTo`. */
+  executed: [event: { groupIdx: number; executedUpTo: number }];
+  /** This node was behind and has learned the instances `from` … `to` from a peer. */
+  learned: [event: { groupIdx: number; from: number; to: number; peer: number }];
+  /** This node tries to become the leader. */
+  campaign: [event: { groupIdx: number; ballot: number; phase: 'dry-run' | 'prepare' }];
+  /** This node has stopped leading. */
+  steppedDown: [event: { groupIdx: number; ballot: number; reason: string }];
+  /** A state machine failed or does not answer. This node executes nothing else in the group until it succeeds. */
+  stalled: [event: { groupIdx: number; instanceId: number; smId: number; error: unknown; attempt: number }];
+  /** A stalled group executes again. */
+  resumed: [event: { groupIdx: number }];
+  /**
+   * This node does not vote in the group. This ends with the step `bound` of `diskStep`. Also emitted with
+   * `needsCheckpoint`: such a node keeps its vote, but may be too far behind to accept new values.
+   */
+  notVoting: [event: { groupIdx: number; reason: string }];
+  /** The log of this node differs from that of a peer: their checksums at `instanceId` are not equal. */
+  divergence: [event: { groupIdx: number; instanceId: number; mine: number; theirs: number; peer: number }];
+  /**
+   * The state machines differ between nodes. `nodeId` is the node that differs from a majority; 0: no majority agrees.
+   * The code differs, a machine is not deterministic, or a state is damaged. `status().groups[i].forks` says what
+   * follows.
+   */
+  auditDivergence: [
+    event: { groupIdx: number; instanceId: number; nodeId: number; differences: readonly string[] },
+  ];
+  /** The group has stopped on this node. Other groups go on. */
+  groupStopped: [event: { groupIdx: number; error: unknown }];
+  /** The log store has failed. The node serves nothing until it is restarted. */
+  storageError: [event: { error: unknown }];
+  /** A write to the log is durable. */
+  commit: [event: { groups: number; records: number; bytes: number; durationMs: number }];
+  /** A message of a peer was invalid, and is ignored. */
+  messageRejected: [event: { peer: number; reason: string }];
+  /** The share of new proposals that this node refuses has changed. */
+  overload: [event: { groupIdx: number; ratePercent: number }];
+  /** This process was paused for so long that it does not know any more which peers are alive. */
+  paused: [event: { durationMs: number }];
+}
+
+export type {
+  CheckpointEvents,
+  CheckpointFailure,
+  CheckpointInfo,
+  CheckpointOptions,
+  CheckpointProgress,
+  CheckpointsApi,
+  CheckpointStatus,
+} from './checkpoint-types.ts';
+
+export type { MembershipOperation, Plan, ProgressEvent, StepKind, TargetMember } from '@gaios/config-sm';
+
+export interface ChangeOptions extends CallOptions {
+  /**
+   * Make the change even if no quorum may be live afterwards, and do not wait for one. Invalid changes are still
+   * refused. Default false.
+   */
+  readonly force?: boolean | undefined;
+  /**
+   * The `version` of the membership that the change was planned for (`showMembership`). Fails with VERSION_CONFLICT if
+   * the membership has changed since.
+   */
+  readonly version?: number | undefined;
+}
+
+/** The members of a group. `storageId` of a member is the disk that is bound to it; '' if none is. */
+export interface Membership {
+  readonly groupIdx: number;
+  readonly gid: number;
+  /**
+   * The instance that made this membership. 0: the group is not founded yet, and these are the members that the options
+   * name.
+   */
+  readonly version: number;
+  readonly members: readonly Member[];
+  /** During a joint change: the members of the old configuration. */
+  readonly outgoing?: readonly Member[];
+  /** Disks that have lost their binding. Only `gaios rebalance` and `gaios drain` bind one again. */
+  readonly formerDisks: readonly string[];
+}
+
+/** Result of a change. A quorum of the new membership has executed it. */
+export interface ChangedMembership {
+  readonly groupIdx: number;
+  readonly version: number;
+  readonly members: readonly Member[];
+  /** The steps that this node saw. Empty: there was nothing to do. */
+  readonly steps: readonly StepKind[];
+}
+
+export type GroupChange =
+  | { readonly groupIdx: number; readonly changed: ChangedMembership }
+  | { readonly groupIdx: number; readonly error: unknown };
+
+/**
+ * Changes of membership. Call them at any member of the group.
+ *
+ * All of them reject with INVALID_NODE_ID, INVALID_ADDRESS, INVALID_ARGUMENT, ADDRESS_IN_USE, DUPLICATE_MEMBER,
+ * UNKNOWN_MEMBER, NO_VOTERS, LAST_VOTER, LEARNER_BEHIND, QUORUM_AT_RISK, VERSION_CONFLICT, CHANGE_UNDER_WAY,
+ * NOTHING_UNDER_WAY, NOT_A_MEMBER, UNKNOWN_GROUP, TIMEOUT, ABORTED, CLOSED or GROUP_STOPPED. Steps that were completed
+ * before a rejection stay in effect. Repeat the call to continue.
+ */
+export interface MembershipApi {
+  showMembership(groupIdx: number): Membership;
+  planMembership(groupIdx: number, wanted: MembershipOperation | readonly TargetMember[]): Promise<Plan>;
+  addMember(
+    groupIdx: number,
+    nodeId: number,
+    address: string,
+    options?: ChangeOptions,
+  ): Promise<ChangedMembership>;
+  /** Adds a node that follows the log and counts in no quorum. */
+  addLearner(
+    groupIdx: number,
+    nodeId: number,
+    address: string,
+    options?: ChangeOptions,
+  ): Promise<ChangedMembership>;
+  removeMember(groupIdx: number, nodeId: number, options?: ChangeOptions): Promise<ChangedMembership>;
+  leave(groupIdx: number, options?: ChangeOptions): Promise<ChangedMembership>;
+  changeMember(
+    groupIdx: number,
+    from: number,
+    to: { readonly nodeId: number; readonly address: string },
+    options?: ChangeOptions,
+  ): Promise<ChangedMembership>;
+  promote(groupIdx: number, nodeId: number, options?: ChangeOptions): Promise<ChangedMembership>;
+  /** Makes a voter a learner. */
+  demote(groupIdx: number, nodeId: number, options?: ChangeOptions): Promise<ChangedMembership>;
+  changeAddress(
+    groupIdx: number,
+    nodeId: number,
+    address: string,
+    options?: ChangeOptions,
+  ): Promise<ChangedMembership>;
+  changeMembership(
+    groupIdx: number,
+    target: readonly TargetMember[],
+    options?: ChangeOptions,
+  ): Promise<ChangedMembership>;
+  takeBack(groupIdx: number, options?: ChangeOptions): Promise<ChangedMembership>;
+  changeAllGroups(operation: MembershipOperation, options?: ChangeOptions): Promise<readonly GroupChange[]>;
+}
+
+/** A group in the directory of groups. The directory is in group 0, so it is the same on every node. */
+export interface GroupInfo extends GroupEntry {
+  /** Whether this node runs a replica of the group. */
+  readonly runsHere: boolean;
+}
+
+export interface NewGroup {
+  /** 1 … 65535. */
+  readonly groupIdx: number;
+  /** Nodes of group 0. A plain node id stands for a voter. */
+  readonly members: readonly (number | NewGroupMember)[];
+  /** Passed to `stateMachines` to choose the machines of the group. At most 64 characters. */
+  readonly kind: string;
+}
+
+export interface NewGroupMember {
+  readonly nodeId: number;
+  /** Need not be given. Must be the node's address in group 0. */
+  readonly address?: string | undefined;
+  /** Default `voter`. */
+  readonly role?: 'voter' | 'learner' | undefined;
+}
+
+/** Creating and destroying groups at run time. Call these at any member of group 0. */
+export interface GroupsApi {
+  createGroup(group: NewGroup, options?: CallOptions): Promise<GroupInfo>;
+  destroyGroup(groupIdx: number, options?: CallOptions): Promise<void>;
+  showGroups(): readonly GroupInfo[];
+}
+
+export interface EngineApi extends MembershipApi, GroupsApi, CheckpointsApi {
+  readonly nodeId: number;
+  /**
+   * Puts a value through the log and resolves with the result of `execute` on this node. With smId 0, which is the
+   * default, no machine executes it. @throws GaiosError, with `outcome`
+   */
+  propose<R = unknown>(
+    groupIdx: number,
+    value: Uint8Array,
+    smIdOrSMCtx?: number | SMCtx<never, R> | SMCtx,
+    options?: ProposeOptions,
+  ): Promise<ProposeResult<R>>;
+  /** Puts several values into one instance. The results are in the same order. */
+  batchPropose<R = unknown>(
+    groupIdx: number,
+    values: readonly Uint8Array[],
+    smIdOrSMCtxs?: number | readonly (number | SMCtx)[],
+    options?: ProposeOptions,
+  ): Promise<ProposeResult<R>[]>;
+  read<T = unknown>(
+    groupIdx: number,
+    smId: number,
+    query: unknown,
+    options?: ReadOptions,
+  ): Promise<ReadResult<T>>;
+  /** Waits as a linearizable read does. Resolves with the instance up to which this node has executed. */
+  readBarrier(groupIdx: number, options?: ReadOptions): Promise<number>;
+  /** Starts the proposals and reads made so far, without waiting for more in this round of the event loop. */
+  flush(): void;
+  /** Whether a request was executed, and with what result, whichever node proposed it. */
+  outcome<R = unknown>(
+    groupIdx: number,
+    requestId: RequestId,
+    options?: CallOptions,
+  ): Promise<RequestOutcome<R>>;
+  waitFor(target: WaitTarget, options?: CallOptions): Promise<void>;
+  getMaster(groupIdx: number): number;
+  getMasterWithVersion(groupIdx: number): KnownMaster;
+  isMaster(groupIdx: number): boolean;
+  setMasterLease(groupIdx: number, leaseMs: number): void;
+  dropMaster(groupIdx: number): void;
+  transferMaster(groupIdx: number, nodeId: number, options?: CallOptions): Promise<void>;
+  readLog(groupIdx: number, from: number, to: number): Promise<LoggedInstance[]>;
+  /** The values that users proposed in one instance. Rejects as `readLog` does. */
+  getInstanceValue(groupIdx: number, instanceId: number): Promise<readonly LoggedProposal[]>;
+  getNowInstanceId(groupIdx: number): number;
+  /** The first instance that is still in this node's log. */
+  getMinChosenInstanceId(groupIdx: number): number;
+  getMyNodeId(): number;
+  /** Whether this node holds the lease of the group at this moment. */
+  holdsLease(groupIdx: number): boolean;
+  addStateMachine(groupIdx: number, machine: StateMachine): void;
+  setTimeoutMs(timeoutMs: number): void;
+  setMaxPending(groupIdx: number, maxPending: number): void;
+  setProposeWaitTimeThresholdMs(groupIdx: number, thresholdMs: number): void;
+  /** Sets the most proposals in a batch of the group. */
+  setBatchCount(groupIdx: number, count: number): void;
+  /** Sets how long a batch of the group may wait for more proposals, ms; 0: not at all. */
+  setBatchDelayMs(groupIdx: number, delayMs: number): void;
+  /**
+   * Refuses new calls, lets those under way finish, hands over what this node leads, and closes transport and storage.
+   * Idempotent.
+   */
+  close(): Promise<void>;
+}
+
+/**
+ * - `rebuilding`: another disk is bound to this node, or none. This disk learns the log and does not vote.
+ * - `caughtUp`: it waits for the leader to bind it.
+ * - `bound`: it votes.
+ * - `former`: it has lost its binding and never gets it back.
+ */
+export type DiskStep = 'rebuilding' | 'caughtUp' | 'bound' | 'former';

@@ -1,0 +1,221 @@
+/** Takes the hashes of a group's machines for the default comparison. */
+
+import { createHash } from 'node:crypto';
+import {
+  contentsOf,
+  GaiosError,
+  inSlices,
+  type Clock,
+  type Contents,
+  type Hashing,
+  type Slices,
+  type StateMachine,
+} from '@gaios/sm-base';
+import { checkStateHash } from '../api/machine-results.ts';
+import type { HashRow } from './comparison-values.ts';
+import { STATE, type Round } from './round.ts';
+import type { AuditedCheckpoints, AuditParts, TypedMachine } from './types.ts';
+
+/** Raise this when equal outcomes or states get other hashes than in the last release. */
+const SCHEME = 1;
+/** How much of a large state is hashed in one turn of the event loop: some 5 ms. */
+const SLICE_WORK = 50_000;
+
+/** A machine that cannot be read stalls its group when it executes. Here it is only left out, so nothing throws. */
+export class ComparedMachine {
+  readonly smId: number;
+  /** Undefined for a machine on bytes, of which only checkpoints are compared. */
+  readonly replica: TypedMachine | undefined;
+  /** Its state was too large for a round. It is tried again at the next checkpoint. */
+  isLarge = false;
+  /** In some round, a majority has agreed with it, and has had the same source of its class. */
+  hadMajority = false;
+  readonly #machine: StateMachine;
+  readonly #parts: AuditParts;
+  #code: string | undefined;
+  /** The hash of its state in the last round that took one. */
+  #lastState: string | undefined;
+
+  constructor(machine: StateMachine, parts: AuditParts) {
+    this.smId = machine.smId;
+    this.replica = parts.typedMachines.replicaOf(machine);
+    this.#machine = machine;
+    this.#parts = parts;
+  }
+
+  get name(): string {
+    return this.replica?.name ?? '';
+  }
+
+  get isStrict(): boolean {
+    return this.#safely(() => this.replica?.isStrict(this.#groupIdx)) === true;
+  }
+
+  /** Whether a start executes its log again. */
+  get replays(): boolean {
+    return this.replica?.hasFiles === false;
+  }
+
+  /** Whether there is a hash of its state that can tell a fork from files that only differ in their bytes. */
+  get hashesState(): boolean {
+    return this.#machine.stateHash !== undefined || this.#contents !== undefined;
+  }
+
+  get hashesCheckpoints(): boolean {
+    return this.#contents?.inCheckpoint !== undefined;
+  }
+
+  /** A hash of the source of its class. */
+  get code(): string {
+    return (this.#code ??= short(this.#parts.typedMachines.sourcesOf(this.#machine).join()));
+  }
+
+  get scheme(): string {
+    const version = this.#safely(() => this.replica?.version(this.#groupIdx) ?? 0);
+    return `${SCHEME}/${version}.${this.#contents?.schemaVersion ?? 0}`;
+  }
+
+  /** Since the last call. The log is the same everywhere, so equally many entries up to here are the same entries. */
+  takeOutcomes(): HashRow[] {
+    if (this.replica === undefined) return [];
+    const { entries, hashes } = this.replica.outcomes.take();
+    const scheme = `${this.scheme}/${entries}`;
+    return Object.entries(hashes).map(([aspect, hash]) => [this.smId, aspect, scheme, hash]);
+  }
+
+  /** No row if that takes more than `workMax`. */
+  smallState(workMax: number): HashRow[] {
+    this.#lastState = this.#smallHash(workMax);
+    return this.#lastState === undefined ? [] : [[this.smId, STATE, this.scheme, this.#lastState]];
+  }
+
+  /** Whether a small state in memory is not known to be that of the last round. SQLite refuses the writes of a view. */
+  mayHaveChanged(workMax: number): boolean {
+    const hash = this.replays ? this.#smallHash(workMax) : undefined;
+    return hash !== undefined && hash !== this.#lastState;
+  }
+
+  #smallHash(workMax: number): string | undefined {
+    const hashing = this.isLarge ? undefined : this.#contents?.present();
+    if (hashing === undefined) return undefined;
+    const hash = this.#safely(() => advance(hashing, workMax));
+    if (hash !== undefined) return hash;
+    hashing.return('');
+    this.isLarge = true;
+    return undefined;
+  }
+
+  /** Call this from an operation. It is taken within an instance, and so is unlike `smallState`. */
+  wholeState(): Promise<HashRow[]> {
+    const { groupIdx, executor } = this.#parts.group;
+    const hash = async (slices: Slices): Promise<string> => {
+      const hashing = this.#contents?.present();
+      if (hashing !== undefined) return inSlices(hashing, slices);
+      const bytes = await this.#machine.stateHash?.(groupIdx, slices);
+      return short(checkStateHash(bytes, { groupIdx, smId: this.smId }));
+    };
+    return this.#stateRow(`${this.scheme}/whole`, () => executor.inSlices(hash));
+  }
+
+  /** Execution goes on meanwhile. `scheme`: as of the checkpoint. */
+  stateInCheckpoint(checkpoints: AuditedCheckpoints, round: Round, scheme: string): Promise<HashRow[]> {
+    const hash = (directory: string): Promise<string> =>
+      inBackground(this.#contents?.inCheckpoint?.(directory) as Hashing, this.#parts.clock, round);
+    return this.#stateRow(scheme, () => checkpoints.withFolder(round.instanceId, this.smId, hash));
+  }
+
+  async #stateRow(scheme: string, hash: () => string | Promise<string>): Promise<HashRow[]> {
+    try {
+      return [[this.smId, STATE, scheme, await hash()]];
+    } catch (error) {
+      this.#failed(error);
+      return [];
+    }
+  }
+
+  get #groupIdx(): number {
+    return this.#parts.group.groupIdx;
+  }
+
+  get #contents(): Contents | undefined {
+    return this.#safely(() => contentsOf(this.#machine, this.#groupIdx));
+  }
+
+  #safely<T>(read: () => T): T | undefined {
+    try {
+      return read();
+    } catch (error) {
+      this.#failed(error);
+      return undefined;
+    }
+  }
+
+  #failed(error: unknown): void {
+    if (error instanceof GaiosError && (error.code === 'ABORTED' || error.code === 'CLOSED')) return;
+    const facts = { groupIdx: this.#groupIdx, smId: this.smId, error };
+    this.#parts.telemetry.log(
+      'warn',
+      'a machine could not be hashed, and is left out of this comparison',
+      facts,
+    );
+  }
+}
+
+/** The users' machines of one group. */
+export class ComparedMachines {
+  all: readonly ComparedMachine[] = [];
+  /** Those that are `Machine`s; none if the comparison is turned off. */
+  typed: readonly ComparedMachine[] = [];
+  readonly #parts: AuditParts;
+
+  constructor(parts: AuditParts) {
+    this.#parts = parts;
+  }
+
+  /** Call when the group has its machines, and when one is added. */
+  changed(): void {
+    const { machines, tuning } = this.#parts.group;
+    const isOn = tuning.compareIntervalMs > 0;
+    this.all = machines.users().map((each) => this.get(each.smId) ?? new ComparedMachine(each, this.#parts));
+    this.typed = isOn ? this.all.filter(({ replica }) => replica) : [];
+    for (const { replica } of this.all) if (replica !== undefined) replica.outcomes.isOn = isOn;
+  }
+
+  get(smId: number): ComparedMachine | undefined {
+    return this.all.find((each) => each.smId === smId);
+  }
+
+  /** A machine that never had an entry has nothing that could differ. */
+  get used(): readonly ComparedMachine[] {
+    const { lastOperations } = this.#parts.group.executor;
+    return this.typed.filter(({ smId }) => lastOperations.has(smId));
+  }
+
+  /** Whether one has executed an entry since the last round. */
+  get haveOutcomes(): boolean {
+    for (const { replica } of this.typed) if (replica?.outcomes.entries !== 0) return true;
+    return false;
+  }
+}
+
+/** Undefined: it has not ended within `workMax`. */
+const advance = (hashing: Hashing, workMax: number): string | undefined => {
+  for (let work = 0; work <= workMax;) {
+    const step = hashing.next();
+    if (step.done === true) return step.value;
+    work += step.value;
+  }
+  return undefined;
+};
+
+const inBackground = async (hashing: Hashing, clock: Clock, round: Round): Promise<string> => {
+  for (;;) {
+    const hash = advance(hashing, SLICE_WORK);
+    if (hash !== undefined) return hash;
+    await new Promise<void>((resolve) => clock.defer(resolve));
+    if (round.isOver) hashing.throw(new GaiosError('ABORTED'));
+  }
+};
+
+const short = (data: string | Uint8Array): string =>
+  createHash('sha256').update(data).digest('base64url').slice(0, 12);

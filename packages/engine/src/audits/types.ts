@@ -1,0 +1,75 @@
+/** What the default comparison needs of its group and its node. */
+
+import type { Clock, GaiosError, Identity, SMFac, StateMachine } from '@gaios/sm-base';
+import type { Telemetry } from '../api/telemetry.ts';
+import type { Executor } from '../execution/executor.ts';
+import type { Reads } from '../requests/reads.ts';
+import type { Deadlines } from '../util/deadlines.ts';
+import type { ConfirmingGroup } from './confirmations.ts';
+
+export interface AuditedGroup extends ConfirmingGroup {
+  readonly tuning: { readonly auditInterval: number; readonly compareIntervalMs: number };
+  readonly machines: SMFac;
+  readonly executor: Executor;
+  readonly reads: Pick<Reads, 'start'>;
+  readonly leads: boolean;
+  readonly leadership: { readonly isKnown: boolean };
+  refusal(forProposal: boolean): GaiosError | undefined;
+}
+
+/** What an audit sees of a state machine that is more than one on bytes. */
+export interface TypedMachine {
+  readonly name: string;
+  readonly hasFiles: boolean;
+  /** Hashes of what its entries have led to, by aspect. `take` starts them anew. */
+  readonly outcomes: {
+    isOn: boolean;
+    readonly entries: number;
+    take(): { readonly entries: number; readonly hashes: Readonly<Record<string, string>> };
+  };
+  isStrict(groupIdx: number): boolean;
+  version(groupIdx: number): number;
+}
+
+/** The services supply this. */
+export interface TypedMachines {
+  /** Undefined for a machine on bytes. Throws if the class is invalid. */
+  replicaOf(machine: StateMachine): TypedMachine | undefined;
+  /** The source text of its classes. */
+  sourcesOf(machine: StateMachine): readonly string[];
+}
+
+export interface AuditParts {
+  readonly typedMachines: TypedMachines;
+  readonly group: AuditedGroup;
+  readonly self: Identity;
+  readonly telemetry: Telemetry;
+  readonly clock: Clock;
+  readonly deadlines: Deadlines;
+  /** The log on disk is executed again up to this instance at the start. Nothing in it is reported again. */
+  readonly replayTo: number;
+  /** The process that answers as that node, while it is up. */
+  readonly speaker: (nodeId: number) => Identity | undefined;
+  /** How many groups run on this node. */
+  readonly groupCount: () => number;
+}
+
+/** The checkpoints of the group, if this node keeps any. */
+export interface AuditedCheckpoints {
+  /** Whether every machine offers checkpoints. */
+  readonly areOffered: boolean;
+  /** Whether this process has made one, or is about to. */
+  readonly hasMade: boolean;
+  /** What `writeNote` was last given, also by an earlier process. */
+  readonly note: unknown;
+  /** `isSuspect`: tools that read the folder must not take its checkpoints. Undefined removes the note. */
+  writeNote(note: { readonly isSuspect: boolean } | undefined): void;
+  /** No later start may use a checkpoint below this instance. */
+  distrust(instanceId: number): void;
+  /** Undoes `distrust`. Resolves when the machines have the state of this node. */
+  trust(): Promise<void>;
+  /** Has all replicas make a checkpoint at the same instance. */
+  request(): void;
+  /** Lends a machine's folder in the checkpoint that was made at a marker. */
+  withFolder<T>(instanceId: number, smId: number, use: (directory: string) => Promise<T>): Promise<T>;
+}

@@ -1,0 +1,435 @@
+/** The checkpoints of a node: its store, what all groups share, and one `GroupCheckpoints` for each running group. */
+
+import { resolve } from 'node:path';
+import { GaiosError, type FileSystem, type Identity, type SMFac, type StateMachine } from '@gaios/sm-base';
+import type { FactMessageOf } from '@gaios/config-sm';
+import type { StoredReplica } from '@gaios/core';
+import {
+  Alarm,
+  CheckpointStore,
+  directCompression,
+  nodeFiles,
+  threadCompression,
+  TokenBucket,
+  transferOptions,
+  POLICY_DEFAULTS,
+  type CheckpointMessage,
+  type Time,
+} from '@gaios/checkpoint';
+import { manifestCodec } from '@gaios/proto';
+import { systemClock } from '../adapters/system-ports.ts';
+import type { CallOptions, EngineOptions, ProposeResult } from '../api/types.ts';
+import type { FrameworkMachine } from '../execution/framework-state.ts';
+import { limited, type Limits } from '../util/with-timeout.ts';
+import type { Telemetry } from '../api/telemetry.ts';
+import { checkAdded, endOf, machinesAhead, setAsideAhead } from './ahead-of-log.ts';
+import type { CheckpointInfo, CheckpointStatus } from '../api/checkpoint-types.ts';
+import { GroupCheckpoints } from './group-checkpoints.ts';
+import { CheckpointMarker, markerOf } from './marker.ts';
+import { PatientFiles } from './retrying-files.ts';
+import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
+import { Semaphore } from '../util/semaphore.ts';
+import type { NodeContext } from '../context/node-context.ts';
+import type { Peers } from '../peers/peers.ts';
+
+/** How often groups that wait for their turn to ask check whether there is room. */
+const WAITING_CHECK_MS = 1_000;
+/** How long the deletion of a group waits for what it is still writing, ms. */
+const LAST_WORK_MS = 2_000;
+/** How long the start of a node waits for a shortage to pass. Later work waits until the node stops. */
+const OPENING_PATIENCE_MS = 10_000;
+/** What may be written or sent at once after a pause: a few chunks, and no more than in a quarter of a second. */
+const BURST_BYTES_MAX = 1024 * 1024;
+const BURST_PER_SECOND = 4;
+
+export interface CheckpointFiles {
+  /** Undefined: this node keeps no checkpoints. */
+  readonly checkpoints: CheckpointStore | undefined;
+  /** A test has passed the file system. This thread compresses then, so that every run is the same. */
+  readonly filesAreGiven: boolean;
+  /** That of Gaios, which each manifest names. */
+  readonly version: string;
+}
+
+/**
+ * Rejects with STORAGE_IO, STORAGE_FULL. Returns undefined if there is no place for checkpoints, or none are wanted.
+ */
+export const openCheckpoints = async (
+  { checkpoints = true, dataDir, ports = {} }: EngineOptions,
+  keep: number,
+  telemetry: Telemetry,
+): Promise<CheckpointStore | undefined> => {
+  const given: FileSystem | undefined = ports.files ?? (dataDir === undefined ? undefined : nodeFiles);
+  if (!checkpoints || given === undefined) return undefined;
+  const files = new PatientFiles(given, {
+    clock: ports.clock ?? systemClock,
+    patienceMs: OPENING_PATIENCE_MS,
+    warn: (error) =>
+      telemetry.log('warn', 'checkpoints are postponed until resources are available again', { error }),
+  });
+  const root =
+    dataDir === undefined ? '/checkpoints' : `${resolve(dataDir).replaceAll('\\', '/')}/checkpoints`;
+  const onDamaged = (groupIdx: number, id: string, error: unknown): void =>
+    telemetry.emit('checkpointRemoved', { groupIdx, id, error });
+  return CheckpointStore.open({ files, codec: manifestCodec, onDamaged }, { root, keep });
+};
+
+const bucketOf = (time: Time, perSecond: number): TokenBucket =>
+  new TokenBucket(time, perSecond, Math.min(BURST_BYTES_MAX, perSecond / BURST_PER_SECOND));
+
+const noCheckpoint = (): undefined => undefined;
+
+export class CheckpointManager {
+  readonly #node: NodeContext;
+  readonly #peers: Peers;
+  readonly #store: CheckpointStore | undefined;
+  readonly #machinesOf: (groupIdx: number) => readonly StateMachine[];
+  readonly #shared: CheckpointShared | undefined;
+  readonly #groups = new Map<number, GroupCheckpoints>();
+  /** For each group that runs or is being ended: its machines, and the end of its log when it began. */
+  readonly #begun = new Map<number, { readonly machines: Pick<SMFac, 'users'>; readonly end: number }>();
+  /** Groups that need a checkpoint and wait for room. */
+  readonly #waiting = new Set<number>();
+  readonly #alarm: Alarm;
+  readonly #ending = new Map<number, GroupCheckpoints>();
+  /** Groups that have left this node. A peer may still take up an offer of theirs. */
+  readonly #left = new Set<number>();
+
+  /** `machinesOf` creates the machines that the directory names for a group, and may throw. */
+  constructor(
+    node: NodeContext,
+    peers: Peers,
+    { checkpoints: store, filesAreGiven, version }: CheckpointFiles,
+    machinesOf: (groupIdx: number) => readonly StateMachine[],
+  ) {
+    this.#node = node;
+    this.#peers = peers;
+    this.#store = store;
+    this.#machinesOf = machinesOf;
+    const time: Time = { nowMs: () => node.clock.monotonicMs(), deadlines: node.deadlines };
+    this.#alarm = new Alarm(time, () => this.#admit());
+    const compression = filesAreGiven ? directCompression : threadCompression;
+    this.#shared = store && this.#share({ store, time, version, compression });
+    this.#setPatience(Infinity);
+  }
+
+  get isOn(): boolean {
+    return this.#shared !== undefined;
+  }
+
+  get store(): CheckpointStore {
+    if (this.#store !== undefined) return this.#store;
+    throw new GaiosError('CHECKPOINT_NOT_OFFERED', 'this node keeps no checkpoints');
+  }
+
+  /** The built-in machine for a new group. */
+  builtIn(): StateMachine & FrameworkMachine {
+    return new CheckpointMarker();
+  }
+
+  /** Call when a group begins to run, before it executes anything. */
+  add(group: CheckpointedGroup, stored: StoredReplica): void {
+    const { groupIdx, machines } = group;
+    this.#left.delete(groupIdx);
+    this.#begun.set(groupIdx, { machines, end: endOf(stored) });
+    if (this.#shared !== undefined) {
+      this.#groups.set(groupIdx, new GroupCheckpoints(this.#shared, group, stored));
+      return;
+    }
+    const ahead = machinesAhead(group, stored, []);
+    const prepared = setAsideAhead(group, ahead, this.#node.telemetry);
+    prepared.catch((error: unknown) => group.stop(error));
+    if (ahead.length > 0) void group.installations.begin(prepared.then(noCheckpoint, noCheckpoint));
+    const minChosen = stored.stored?.meta.minChosen ?? 1;
+    if (minChosen <= 1) return;
+    const facts = { groupIdx, instanceId: 1, minChosen };
+    const detail =
+      'its log begins after a checkpoint, and with `checkpoints: false` the node does not read it';
+    group.stop(new GaiosError('STORAGE_DAMAGED', detail, { facts }));
+  }
+
+  /** Call before a machine is added. @throws GaiosError MACHINE_AHEAD_OF_LOG, and what the machine throws */
+  checkAdded({ groupIdx, view }: Pick<CheckpointedGroup, 'groupIdx' | 'view'>, machine: StateMachine): void {
+    const end = Math.max(view.chosenUpTo, this.#begun.get(groupIdx)?.end ?? 0);
+    checkAdded(groupIdx, machine, end, this.#store?.list(groupIdx) ?? []);
+  }
+
+  /** Call when a group has left this node. Its receivers are told, so that they turn to another sender at once. */
+  remove(groupIdx: number): void {
+    this.#left.add(groupIdx);
+    this.#groups.get(groupIdx)?.transfer.withdraw();
+    this.#end(groupIdx);
+  }
+
+  #end(groupIdx: number): void {
+    const group = this.#groups.get(groupIdx);
+    if (group === undefined) return;
+    this.#groups.delete(groupIdx);
+    this.#waiting.delete(groupIdx);
+    this.#ending.set(groupIdx, group);
+    void group.stop().finally(() => {
+      if (this.#ending.get(groupIdx) === group) this.#ending.delete(groupIdx);
+    });
+  }
+
+  /** The group has stopped. It remains visible, but does nothing for its checkpoints any more. */
+  groupStopped(groupIdx: number): void {
+    this.#waiting.delete(groupIdx);
+    void this.#groups.get(groupIdx)?.stop();
+  }
+
+  /** Deletes everything that is kept of a destroyed group, before its log is deleted. */
+  async forget(groupIdx: number): Promise<void> {
+    // Waits only for a limited time for a machine that is giving its checkpoint, since it may never finish. A replay
+    // must have ended.
+    const group = this.#ending.get(groupIdx);
+    const ended = group?.stop() ?? Promise.resolve();
+    await this.limited(ended, { timeoutMs: LAST_WORK_MS, facts: { groupIdx } }).catch(() => {});
+    await group?.replay.stop();
+    await this.removeStates(groupIdx, async () => {
+      await this.#store?.removeGroup(groupIdx);
+      // If the group has not run since the start, an earlier process had begun to delete it.
+      return this.#begun.get(groupIdx)?.machines.users() ?? this.#machinesOf(groupIdx);
+    });
+    this.#begun.delete(groupIdx);
+  }
+
+  /** Lets these machines delete what they keep of a group that is gone. */
+  async removeStates(
+    groupIdx: number,
+    machinesOf: () => readonly StateMachine[] | Promise<readonly StateMachine[]>,
+  ): Promise<void> {
+    try {
+      for (const machine of await machinesOf()) await machine.removeGroup?.(groupIdx);
+    } catch (error) {
+      const detail = 'the remaining files of a destroyed group could not be deleted';
+      this.#node.telemetry.log('error', detail, { groupIdx, error });
+    }
+  }
+
+  at(groupIdx: number): GroupCheckpoints | undefined {
+    return this.#groups.get(groupIdx);
+  }
+
+  /** Like `at`, for a call of the user. @throws GaiosError CLOSED, CHECKPOINT_NOT_OFFERED */
+  of(groupIdx: number): GroupCheckpoints {
+    const found = this.at(groupIdx);
+    if (found !== undefined) return found;
+    const facts = { groupIdx };
+    // A node that is closing ends its checkpoints before its groups.
+    if (this.isOn) throw new GaiosError('CLOSED', undefined, { facts });
+    throw new GaiosError('CHECKPOINT_NOT_OFFERED', 'this node keeps no checkpoints', { facts });
+  }
+
+  /** @throws GaiosError CHECKPOINT_NOT_OFFERED, and why the group refuses proposals */
+  checkCanTake(group: CheckpointedGroup): void {
+    const { groupIdx } = group;
+    const { without: smIds } = this.of(groupIdx).creation;
+    if (smIds.length > 0) {
+      throw new GaiosError('CHECKPOINT_NOT_OFFERED', undefined, { facts: { groupIdx, smIds } });
+    }
+    const refusal = group.refusal(true);
+    if (refusal !== undefined) throw refusal;
+  }
+
+  /** Proposes a marker, and resolves with this node's checkpoint at its instance. Call `checkCanTake` first. */
+  async take(group: CheckpointedGroup, options: CallOptions): Promise<CheckpointInfo> {
+    const { groupIdx } = group;
+    const { clock } = this.#node;
+    const checkpoints = this.of(groupIdx);
+    const call = {
+      requests: markerOf({ kind: 'take' }),
+      contexts: [undefined],
+      single: true,
+      options: { ...options, waitForRoom: true },
+    };
+    const { timeoutMs = 0, signal } = options;
+    const untilMs = clock.monotonicMs() + timeoutMs;
+    const { instanceId } = (await group.proposals.start(call)) as ProposeResult;
+    const leftMs = Math.max(0, untilMs - clock.monotonicMs());
+    const facts = { groupIdx, instanceId };
+    const made = checkpoints.creation.at(instanceId);
+    return infoOf(await this.limited(made, { timeoutMs: leftMs, signal, facts }));
+  }
+
+  /**
+   * Resolves when a checkpoint may go into a backup. One that was just made is first compared with those of the others.
+   * Rejects with REPLICA_DIFFERS.
+   */
+  async checkSound(groupIdx: number, instanceId: number): Promise<void> {
+    const audit = this.#groups.get(groupIdx)?.audit;
+    await audit?.comparison.checkpointRounds.decided(instanceId);
+    if (instanceId >= this.store.differsAt(groupIdx) && audit?.forks.isSuspect !== true) return;
+    const detail = `node ${this.#node.self.nodeId} differs from the majority in group ${groupIdx}: name the other nodes, too`;
+    throw new GaiosError('REPLICA_DIFFERS', detail, { facts: { groupIdx, instanceId } });
+  }
+
+  list(groupIdx: number): readonly CheckpointInfo[] {
+    return this.isOn ? this.store.list(groupIdx).map(infoOf) : [];
+  }
+
+  async verify(groupIdx: number, id: string): Promise<void> {
+    const { store } = this;
+    const pin = store.pin(groupIdx, id);
+    try {
+      await store.verify(pin.checkpoint);
+    } finally {
+      pin.release();
+    }
+  }
+
+  get all(): readonly GroupCheckpoints[] {
+    return [...this.#groups.values()];
+  }
+
+  status(groupIdx: number): { readonly checkpoints?: CheckpointStatus } {
+    const group = this.#groups.get(groupIdx);
+    return group === undefined ? {} : { checkpoints: group.status };
+  }
+
+  receive(from: number, message: CheckpointMessage): void {
+    const { groupIdx } = message;
+    if (message.kind === 'TakeCheckpoint' && this.#left.has(groupIdx)) {
+      const { transfer } = message;
+      this.#peers.sender.checkpoint(from, { kind: 'RefuseCheckpoint', groupIdx, transfer, reason: 'gone' });
+    } else this.#groups.get(groupIdx)?.receive(from, message);
+  }
+
+  /** Call when a peer reports how far it is in a group. */
+  heard(from: Identity, facts: FactMessageOf<'Facts'>): void {
+    const group = this.#groups.get(facts.groupIdx);
+    group?.cleaning.heard(from, facts);
+    group?.transfer.heard(from.nodeId, facts);
+  }
+
+  executed(groupIdx: number): void {
+    this.#groups.get(groupIdx)?.executed();
+  }
+
+  upgraded(groupIdx: number, instanceId: number): void {
+    this.#groups.get(groupIdx)?.upgraded(instanceId);
+  }
+
+  peerUp(peer: number): void {
+    for (const group of this.#groups.values()) group.transfer.reconnected(peer);
+  }
+
+  membersChanged(groupIdx: number): void {
+    this.#groups.get(groupIdx)?.membersChanged();
+  }
+
+  /** A group lacks log, from this instance on, that nobody has any more. */
+  needed(groupIdx: number, from: number): void {
+    this.#node.telemetry.emit('needsCheckpoint', { groupIdx, from });
+    if (this.#groups.get(groupIdx)?.transfer.awaitsSender() === true) return;
+    if (this.isOn) return this.#need(groupIdx);
+    const detail =
+      'the group cannot continue on this node: it needs a checkpoint, and `checkpoints: false` refuses them';
+    this.#node.telemetry.log('error', detail, { groupIdx, from });
+  }
+
+  /** The machines of the group differ from those of the others, and need their state. */
+  differs(groupIdx: number): void {
+    this.#groups.get(groupIdx)?.differs();
+  }
+
+  /**
+   * Damaged values in the log of a group cannot be repaired any more. The group needs a checkpoint if it still has to
+   * execute them. Otherwise the log up to them may be deleted, since nobody can learn it.
+   */
+  rowsGone(groupIdx: number): void {
+    const group = this.#groups.get(groupIdx);
+    if (group?.isLost === true) this.#need(groupIdx);
+    else group?.cleaning.check();
+  }
+
+  /** Rejects with TIMEOUT or ABORTED if the caller no longer waits. The work continues. */
+  limited<T>(work: Promise<T>, limits: Limits): Promise<T> {
+    return limited(this.#node.clock, work, limits);
+  }
+
+  async stop(): Promise<void> {
+    this.#alarm.cancel();
+    this.#setPatience(0);
+    for (const groupIdx of this.#groups.keys()) this.#end(groupIdx);
+    await Promise.all([...this.#ending.values()].map((group) => group.stop()));
+  }
+
+  #setPatience(patienceMs: number): void {
+    const files = this.#store?.files;
+    if (files instanceof PatientFiles) files.patienceMs = patienceMs;
+  }
+
+  #need(groupIdx: number): void {
+    // A group that is already getting a checkpoint would otherwise be sent a second one.
+    if (this.#groups.get(groupIdx)?.transfer.mayNeed === true) this.#waiting.add(groupIdx);
+    this.#admit();
+  }
+
+  /** Lets waiting groups ask for a checkpoint, as far as there is room. They share memory and disk. */
+  #admit(): void {
+    const { checkpointReceivesMax } = this.#node.options.tuning;
+    let busy = this.all.filter(({ transfer }) => transfer.isBusy).length;
+    for (const groupIdx of this.#waiting) {
+      if (busy >= checkpointReceivesMax) break;
+      this.#waiting.delete(groupIdx);
+      this.#groups.get(groupIdx)?.transfer.need();
+      busy++;
+    }
+    if (this.#waiting.size > 0) this.#alarm.in(WAITING_CHECK_MS);
+  }
+
+  #share(given: Pick<CheckpointShared, 'store' | 'time' | 'version' | 'compression'>): CheckpointShared {
+    const { self, random, telemetry, options } = this.#node;
+    const { liveness, sender } = this.#peers;
+    const { tuning } = options;
+    const { store, time, version, compression } = given;
+    return {
+      self,
+      version,
+      store,
+      time,
+      random,
+      telemetry,
+      compression,
+      sending: bucketOf(time, tuning.checkpointSendBytes),
+      writing: bucketOf(time, tuning.checkpointWriteBytes),
+      load: { transfers: 0 },
+      writers: new Semaphore(tuning.checkpointMakingsMax),
+      transfer: transferOptions({
+        rateBytesPerSecond: tuning.checkpointSendBytes,
+        transfersMax: tuning.checkpointSendsMax,
+        holdMs: tuning.checkpointHoldMs,
+      }),
+      policy: {
+        ...POLICY_DEFAULTS,
+        everyInstances: tuning.checkpointEveryInstances,
+        everyBytes: tuning.checkpointEveryBytes,
+        everyMs: tuning.checkpointEveryMs,
+        restMs: tuning.checkpointRestMs,
+      },
+      cleaner: {
+        holdCount: tuning.holdLogCount,
+        rowsPerTurn: tuning.cleanRowsPerTurn,
+        intervalMs: tuning.cleanIntervalMs,
+        lagCountMax: tuning.cleanLagMax,
+        settleMs: tuning.cleanSettleMs,
+      },
+      logBytes: {
+        hold: tuning.holdLogBytes,
+        lag: tuning.cleanLagBytes,
+        transfer: tuning.checkpointHoldBytes,
+      },
+      valueBytesMax: tuning.valueBytesMax,
+      useReplayer: options.useCheckpointReplayer,
+      timeoutMs: tuning.timeoutMs,
+      silenceMs: tuning.executeSilenceMs,
+      send: (to, message) => sender.checkpoint(to, message),
+      isUp: (nodeId) => liveness.isUp(nodeId),
+      speaker: (nodeId) => liveness.speaker(nodeId),
+      sendFacts: (to, message) => sender.facts(to, message),
+      needs: (groupIdx) => this.#need(groupIdx),
+      received: () => this.#admit(),
+    };
+  }
+}

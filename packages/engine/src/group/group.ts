@@ -1,0 +1,611 @@
+/**
+ * One group of a node: connects its replica, machines, proposals and reads. An error thrown by an input of the replica
+ * stops this group and no other.
+ */
+
+import { errorCodes, GaiosError, SMFac, type Clock, type ErrorCode, type Identity } from '@gaios/sm-base';
+import {
+  memberOf,
+  Replica,
+  type ChosenInstance,
+  type Effects,
+  type Load,
+  type Member,
+  type Message,
+  type ReplicaEvent,
+  type ReplicaView,
+  type Send,
+  type Speaker,
+} from '@gaios/core';
+import { GroupAudit } from '../audits/group-audit.ts';
+import { DiskBinding } from '../membership/disk-binding.ts';
+import type { Driven } from '../driver/driver.ts';
+import type { ExecutorHost } from '../execution/types.ts';
+import { Executor } from '../execution/executor.ts';
+import { GuardedReplica } from '../driver/guarded-replica.ts';
+import { reasonOf } from '../util/errors.ts';
+import type { DrivenGroup, EndCode, GroupParts, GroupShared } from './types.ts';
+import type { GroupBootstrap } from '../recovery/bootstrap.ts';
+import { eventHandlers, type EventHandlers } from './events.ts';
+import { GroupLeadership } from './leadership.ts';
+import { GroupQuorum } from './quorum.ts';
+import { GroupSender } from './sender.ts';
+import { stallsHost } from './stalls-host.ts';
+import { describeState, type StateAndReason } from './state.ts';
+import { OtherVoters, whyNoLeader, type WhyNoLeader } from '../requests/no-leader.ts';
+import { DurabilityGate } from '../driver/durability-gate.ts';
+import { GroupSteadyState, TICK_MIN_MS } from './steady-state.ts';
+import { Installations } from '../execution/installation.ts';
+import { GroupMaster } from '../leadership/master.ts';
+import { GroupMembership } from '../membership/membership.ts';
+import { membershipHost } from '../membership/membership-host.ts';
+import type { Tuning } from '../api/tuning.ts';
+import type { GroupView } from '../requests/group-view.ts';
+import { Overload } from '../requests/overload.ts';
+import { Proposals } from '../requests/proposals.ts';
+import type { Query } from '../execution/queries.ts';
+import { Reads } from '../requests/reads.ts';
+import { replicaOptions } from './replica-options.ts';
+import { ReplayState } from '../execution/replay-state.ts';
+import { LogRepair, logRepairHost } from '../recovery/log-repair.ts';
+import { Timestamps } from '../peers/timestamps.ts';
+import { Waiters } from '../requests/waiters.ts';
+
+export class Group implements DrivenGroup, GroupView, ExecutorHost {
+  dueMs = Infinity;
+  heapIndex = -1;
+  marked = false;
+  gathered: Driven['gathered'] = undefined;
+  /** The group is being destroyed: it finishes what is under way and accepts nothing new. */
+  draining = false;
+  readonly groupIdx: number;
+  readonly bootstrap: GroupBootstrap;
+  readonly tuning: Tuning;
+  readonly clock: Clock;
+  readonly gate: DurabilityGate;
+  readonly machines: SMFac;
+  readonly replica: GuardedReplica;
+  readonly executor: Executor;
+  readonly proposals: Proposals;
+  readonly reads: Reads;
+  readonly waiters: Waiters;
+  readonly leadership: GroupLeadership;
+  readonly quorum: GroupQuorum;
+  readonly master: GroupMaster;
+  readonly membership: GroupMembership;
+  readonly audit: GroupAudit;
+  readonly installations: Installations;
+  readonly disk: DiskBinding;
+  readonly logRepair: LogRepair;
+  readonly steadyState: GroupSteadyState;
+  readonly timestamps: Timestamps;
+  readonly #shared: GroupShared;
+  readonly #others: OtherVoters;
+  readonly #sender: GroupSender;
+  readonly #eventHandlers: EventHandlers;
+  readonly #readLeaseClock = (): number => this.#shared.leaseClock.reading();
+  /**
+   * The last instance that the log on disk knew to be chosen at the start. The group is joining until it has executed
+   * it.
+   */
+  readonly #replayTo: number;
+  #hasStarted = false;
+  /** Whether `turn` is running. It takes the effects at its end, so the group need not be marked. */
+  #inTurn = false;
+  /** Whether the reads or the executor have asked for a turn. */
+  #isWoken = true;
+  /** Whether there may be something to execute. */
+  #mayExecute = true;
+  /** Whether the replica had an input that may lead to effects. Its start counts as one. */
+  #hasEntered = true;
+  #stopped: { readonly error: unknown; readonly code: EndCode } | undefined;
+  #notVoting: string | undefined;
+  /** Whether this disk is the one bound to this node, or none is bound yet. */
+  #mayPropose = true;
+  #isRemoved = false;
+  #onReplayed: (() => void) | undefined;
+  readonly #foundsNothing: boolean;
+
+  constructor({ groupIdx, shared, bootstrap, tuning, machines, stored }: GroupParts) {
+    const { deadlines, telemetry, clock, random, self, driver, liveness, leaseClock, options } = shared;
+    this.groupIdx = groupIdx;
+    this.bootstrap = bootstrap;
+    this.tuning = tuning;
+    this.clock = clock;
+    this.#shared = shared;
+    this.#sender = new GroupSender(groupIdx, bootstrap.life, shared);
+    this.#foundsNothing = stored.hadLog === true;
+    const replayTo = stored.stored?.meta.chosenUpTo ?? 0;
+    this.#replayTo = replayTo;
+    this.leadership = new GroupLeadership(this, shared);
+    this.master = new GroupMaster(shared, this.leadership, replayTo);
+    this.membership = new GroupMembership({
+      host: membershipHost(this, shared),
+      deadlines,
+      bootstrap,
+      replayTo,
+      limits: tuning,
+    });
+    this.disk = new DiskBinding(self, (step, line) => telemetry.emit('diskStep', { groupIdx, step, line }), {
+      groupIdx,
+      isPlaced: stored.joinsAt !== undefined,
+    });
+    this.logRepair = new LogRepair(logRepairHost(this, shared, () => this.#repairDelayed()));
+    this.audit = new GroupAudit({
+      group: this,
+      self,
+      telemetry,
+      clock,
+      deadlines,
+      replayTo,
+      speaker: (nodeId) => liveness.speaker(nodeId),
+      groupCount: shared.groupCount,
+      typedMachines: shared.typedMachines,
+    });
+    const builtIn = [
+      this.master.machine,
+      this.membership.machine,
+      this.audit.machine,
+      ...shared.builtIn(groupIdx),
+    ];
+    this.machines = new SMFac(groupIdx, machines, builtIn);
+    this.audit.comparison.machines.changed();
+    const state = new ReplayState(self, bootstrap);
+    this.timestamps = new Timestamps({
+      group: this,
+      log: state,
+      clock,
+      liveness,
+      retry: () => this.replica.tick(),
+      warnings: shared.clockWarnings,
+      limits: tuning,
+    });
+    this.replica = new GuardedReplica(new Replica(replicaOptions(this, shared), stored), this);
+    const { replica } = this;
+    this.#others = new OtherVoters(self, replica, liveness);
+    this.quorum = new GroupQuorum(this, shared, this.#others, () => this.#mayPropose);
+    this.gate = new DurabilityGate(this);
+    const overload = new Overload(tuning, random, (ratePercent) =>
+      telemetry.emit('overload', { groupIdx, ratePercent }),
+    );
+    // Without spreads, because V8 keeps what comes from a spread in a second object.
+    this.proposals = new Proposals({
+      group: this,
+      replica,
+      driver,
+      gate: shared.proposalGate,
+      limits: tuning,
+      deadlines,
+      telemetry,
+      overload,
+      clock,
+      slowProposals: shared.slowProposals,
+    });
+    this.reads = new Reads({
+      group: this,
+      replica,
+      clock,
+      leaseClock,
+      liveness,
+      leaseReads: options.leaseReads,
+      limits: tuning,
+      deadlines,
+      telemetry,
+    });
+    this.waiters = new Waiters(this, deadlines, clock);
+    this.executor = new Executor({
+      machines: this.machines,
+      state,
+      builtIn,
+      audit: this.audit,
+      master: this.master.machine,
+      chosenUpTo: replayTo,
+      minChosen: stored.stored?.meta.minChosen ?? 1,
+      host: this,
+      stallsHost: stallsHost(this, shared, () => this.#onReplayed?.()),
+      proposals: this.proposals,
+      limits: tuning,
+      deadlines,
+      slice: driver.slice,
+    });
+    this.steadyState = new GroupSteadyState(this, this.replica, shared);
+    this.installations = new Installations(this);
+    this.#eventHandlers = eventHandlers(this, shared, {
+      checkBinding: () => {
+        this.#checkBinding();
+        // Reads that wait are refused then.
+        if (this.#isRemoved) this.wake();
+      },
+      leadershipChanged: () => this.leadership.changed(),
+      notVotes: (reason) => void (this.#notVoting = reason),
+    });
+    this.#checkBinding();
+  }
+
+  get view(): ReplicaView {
+    return this.replica.view;
+  }
+
+  /** All nodes that follow the log. During a joint change, these are the members of both sides. */
+  get members(): readonly Member[] {
+    const { members, outgoing = [] } = this.view.configuration;
+    const leaving = outgoing.filter((old) => !members.some(({ nodeId }) => nodeId === old.nodeId));
+    return [...members, ...leaving];
+  }
+
+  /**
+   * The nodes that this node talks to because of this group: its members and, until this disk is bound, the nodes that
+   * the group is to be learned from. The log may begin with members that are all gone, and only the present ones have
+   * the rest.
+   */
+  get peers(): readonly Member[] {
+    const { members, view, bootstrap } = this;
+    const { formerDisks = [] } = view.configuration;
+    if (view.bound || formerDisks.includes(this.#shared.self.storageId)) return members;
+    const isNew = ({ nodeId }: Member): boolean => members.every((member) => member.nodeId !== nodeId);
+    return [...members, ...bootstrap.members.filter(isNew)];
+  }
+
+  /** The number of waiting calls. */
+  get calls(): number {
+    return this.proposals.calls + this.reads.pending + this.audit.confirmations.waiting;
+  }
+
+  get isStopped(): boolean {
+    return this.#stopped !== undefined;
+  }
+
+  /** Whether the log that was on disk at the start is executed, or cannot be executed now. */
+  get hasReplayed(): boolean {
+    const { isStalled, lacksLog, executedUpTo } = this.executor;
+    return this.isStopped || isStalled || lacksLog || executedUpTo >= this.#replayTo;
+  }
+
+  /** The next value to execute is damaged in the log, and no peer has it any more. */
+  get lacksRow(): boolean {
+    return this.logRepair.isGone(this.executor.executedUpTo + 1);
+  }
+
+  get stopError(): unknown {
+    return this.#stopped?.error;
+  }
+
+  /** Resolves when `hasReplayed` is true. */
+  replayed(): Promise<void> {
+    if (this.hasReplayed) return Promise.resolve();
+    return new Promise((resolve) => {
+      this.#onReplayed = resolve;
+    });
+  }
+
+  get stall(): GaiosError | undefined {
+    return this.executor.isStalled ? this.executor.stalledError() : undefined;
+  }
+
+  /** The error with which every call would fail now; undefined if calls are accepted. */
+  refusal(forProposal: boolean): GaiosError | undefined {
+    const { groupIdx } = this;
+    if (this.#stopped !== undefined) {
+      const { code, error } = this.#stopped;
+      const detail = code === 'GROUP_STOPPED' ? `${errorCodes[code]}: ${reasonOf(error)}` : undefined;
+      return new GaiosError(code, detail, { facts: { groupIdx }, cause: error });
+    }
+    if (this.draining) return new GaiosError('GROUP_DRAINING', undefined, { facts: { groupIdx } });
+    if (this.stall !== undefined) return this.stall;
+    return forProposal && !this.#mayPropose
+      ? new GaiosError('NOT_A_MEMBER', undefined, { facts: { groupIdx } })
+      : undefined;
+  }
+
+  get state(): StateAndReason {
+    const { executor, draining } = this;
+    const stopReason = this.#stopped === undefined ? this.view.stopped : reasonOf(this.#stopped.error);
+    const [replayTo, notVoting, { self }] = [this.#replayTo, this.#notVoting, this.#shared];
+    const { isPlaced } = this.disk;
+    return describeState({
+      view: this.view,
+      self,
+      executor,
+      draining,
+      stopReason,
+      replayTo,
+      notVoting,
+      groupIdx: this.groupIdx,
+      isPlaced,
+      silent: this.#others.silent,
+      foundsNothing: this.#foundsNothing,
+    });
+  }
+
+  get isRemoved(): boolean {
+    return this.#isRemoved;
+  }
+
+  /** The explanation for a call that found no leader. */
+  get whyNoLeader(): WhyNoLeader {
+    const beginning = { isInitial: this.bootstrap.life === 0, foundsNothing: this.#foundsNothing };
+    return whyNoLeader(this.#others.facts, beginning);
+  }
+
+  // ---------------------------------------------------------------- inputs of the replica
+
+  get turnTime(): { readonly turn: number; readonly nowMs: number; readonly wallMs: number } {
+    return this.#shared.driver;
+  }
+
+  beginning(): void {
+    this.#shared.driver.begin();
+  }
+
+  entering(): void {
+    this.#hasEntered = true;
+    if (!this.#inTurn) this.#shared.driver.mark(this);
+  }
+
+  broke(error: unknown): void {
+    this.stop(error);
+  }
+
+  receive(from: Speaker, message: Message, gid: number): void {
+    this.#others.hear(from.nodeId);
+    if (this.#stopped !== undefined) return this.#sender.answerStopped(from, message, this.view);
+    this.replica.receive(from, message, gid);
+    if (message.kind === 'SendNewValue') this.membership.proposedBy(from);
+  }
+
+  get gid(): number {
+    return this.view.gid;
+  }
+
+  get leads(): boolean {
+    return this.view.role === 'leader';
+  }
+
+  /** A peer's support for this node has changed, which matters to the groups that this node leads. */
+  supportChanged(nodeId: number): void {
+    if (this.view.leader !== this.#shared.self.nodeId) return;
+    this.replica.supportChanged(nodeId);
+    this.membership.supportChanged();
+  }
+
+  peerUp(peer: Identity): void {
+    this.replica.peerUp(peer);
+    this.membership.peerUp(peer);
+    this.audit.comparison.peerUp();
+    this.leadership.changed();
+    this.waiters.check();
+  }
+
+  peerDown(nodeId: number): void {
+    this.replica.peerDown(nodeId);
+    this.membership.peerDown(nodeId);
+    this.leadership.changed();
+  }
+
+  /** The deadline of the replica has passed, unless it has moved. */
+  onDue(nowMs: number): void {
+    const { deadlineMs } = this.replica;
+    if (deadlineMs > nowMs) this.#shared.deadlines.set(this, deadlineMs);
+    else this.replica.tick();
+  }
+
+  // ---------------------------------------------------------------- the turn
+
+  markDirty(): void {
+    if (this.#stopped === undefined && !this.#inTurn) this.#shared.driver.mark(this);
+  }
+
+  /**
+   * The executor or the reads have more to do. They run at the end of this turn or, if they have already run, of the
+   * next one.
+   */
+  wake(): void {
+    this.#isWoken = true;
+    if (this.#inTurn) this.#shared.driver.markLater(this);
+    else this.markDirty();
+  }
+
+  turn(): Effects | undefined {
+    if (this.#stopped !== undefined) return undefined;
+    this.#inTurn = true;
+    const isWoken = this.#isWoken;
+    this.#isWoken = false;
+    if (isWoken) this.reads.flush();
+    if (isWoken || this.#mayExecute) {
+      this.#mayExecute = false;
+      this.executor.run();
+    }
+    if (isWoken) this.leadership.review();
+    if (this.#hasEntered && this.#shared.coalescing.propose(this.steadyState)) this.#hasEntered = false;
+    // Most executions have no effects.
+    const effects = this.#hasEntered ? this.replica.take(this.#readLeaseClock) : undefined;
+    this.#hasEntered = false;
+    this.#inTurn = false;
+    if (effects === undefined) this.#turned();
+    else if (this.view.holdsBack) this.#shared.coalescing.hurry();
+    return effects;
+  }
+
+  handleEvents({ reads, events }: Effects): void {
+    if (this.#stopped !== undefined) return;
+    for (const { readId, instanceId } of reads) this.reads.verdict(readId, instanceId);
+    for (const event of events) this.#handleEvent(event);
+    // The effects were just taken. Whatever is due and still not done waits for something else, so do not tick again at
+    // once.
+    const { deadlines, driver } = this.#shared;
+    deadlines.set(this, Math.max(this.replica.deadlineMs, driver.nowMs + TICK_MIN_MS));
+    if (events.length > 0) this.membership.turned();
+    this.#turned();
+  }
+
+  #turned(): void {
+    if (this.#stopped !== undefined) return;
+    this.proposals.turned();
+    this.master.turned();
+    if (this.waiters.needsTurns) this.waiters.check();
+  }
+
+  persisted(upTo: number): void {
+    if (this.#stopped === undefined) this.gate.persisted(upTo);
+  }
+
+  // ---------------------------------------------------------------- what is released by its write
+
+  send({ to, gid, message }: Send): void {
+    const { self } = this.#shared;
+    if (to === self.nodeId) this.receive(self, message, gid);
+    else this.#sender.add(to, gid, message);
+  }
+
+  chosen(instances: readonly ChosenInstance[]): void {
+    const { telemetry } = this.#shared;
+    this.#mayExecute = true;
+    for (const instance of instances) this.executor.add(instance);
+    this.proposals.chosen(instances);
+    if (telemetry.wants('chosen')) {
+      for (const { instanceId } of instances)
+        telemetry.emit('chosen', { groupIdx: this.groupIdx, instanceId });
+    }
+    // A follower first writes its vote, because the leader waits for it, and executes in the next turn. At the leader,
+    // callers wait for the execution.
+    if (this.#shared.driver.commits.isGathering && !this.leads) this.#shared.driver.markLater(this);
+    else this.markDirty();
+  }
+
+  load(load: Load): void {
+    const { from, to, bytesMax } = load;
+    this.logRepair.serve({ from, to, bytesMax }).then(
+      (records) => this.replica.loaded(load, records),
+      (error: unknown) => this.#readFailed(error),
+    );
+  }
+
+  query(query: Query): void {
+    this.executor.query(query);
+    this.#mayExecute = true;
+    this.markDirty();
+  }
+
+  // ---------------------------------------------------------------- the executor's host
+
+  progressed(
+    upTo: number,
+    own: { readonly done: readonly number[]; readonly early: readonly number[] },
+    instances: number,
+  ): void {
+    if (this.#stopped !== undefined) return;
+    const { telemetry } = this.#shared;
+    telemetry.count('gaios_executed_total', instances);
+    this.replica.executed(upTo, own);
+    this.reads.executed(upTo);
+    this.master.executed(upTo);
+    this.waiters.check();
+    // Of the memberships that are replayed at the start, only the last one is reported.
+    if (!this.#hasStarted && upTo >= this.#replayTo) {
+      this.#hasStarted = true;
+      this.membership.machine.started();
+    }
+    this.audit.progressed();
+    if (!this.#mayPropose) this.#executedUnbound(upTo);
+    this.#shared.listener.executed(this.groupIdx, upTo);
+    if (this.#onReplayed !== undefined && this.hasReplayed) this.#onReplayed();
+    if (telemetry.wants('executed'))
+      telemetry.emit('executed', { groupIdx: this.groupIdx, executedUpTo: upTo });
+  }
+
+  /** The replay cannot finish without other nodes, so callers of `replayed` need not wait any longer. */
+  waitsForCheckpoint(): void {
+    this.#onReplayed?.();
+    this.leadership.changed();
+  }
+
+  // ---------------------------------------------------------------- the end
+
+  /**
+   * Stops this group and no other, because a rule is broken or the log cannot be read. The group no longer votes, leads
+   * or executes, and every waiting call ends. `release`: the replica is sound, and may still say that it no longer
+   * leads.
+   */
+  stop(error: unknown, release = false): void {
+    if (this.#stopped !== undefined) return;
+    this.#end('GROUP_STOPPED', error, release);
+    this.#shared.telemetry.emit('groupStopped', { groupIdx: this.groupIdx, error });
+    this.#shared.listener.stopped(this.groupIdx);
+  }
+
+  /** This node has no part in the group any more. Every waiting call ends with this error. */
+  retire(error: GaiosError, code: EndCode): void {
+    if (this.#stopped === undefined) this.#end(code, error, true);
+  }
+
+  #end(code: EndCode, error: unknown, release: boolean): void {
+    this.#stopped = { error, code };
+    this.executor.stop();
+    this.logRepair.stop();
+    this.gate.clear();
+    this.installations.stop();
+    this.#shared.deadlines.remove(this);
+    const last = this.replica.stop(reasonOf(error));
+    if (release && last !== undefined) this.#sender.releases(last.sends);
+    this.#endCalls(code, error);
+    this.leadership.changed();
+    this.#onReplayed?.();
+  }
+
+  /** The node closes. Ends every waiting call, gives up leadership, and has the replica write what it knows. */
+  close(): void {
+    this.#endCalls('CLOSED');
+    this.leadership.resign('the node is closing');
+    this.replica.tick();
+  }
+
+  #endCalls(code: ErrorCode, cause?: unknown): void {
+    this.proposals.endAll(code, cause);
+    this.reads.endAll(code, cause);
+    this.waiters.endAll(code, cause);
+    this.master.endAll(code, cause);
+    this.membership.endAll(code, cause);
+    this.audit.confirmations.endAll(code, cause);
+    this.audit.comparison.stop();
+  }
+
+  // ---------------------------------------------------------------- inside
+
+  /** Damaged values in the log could not be repaired yet. */
+  #repairDelayed(): void {
+    if (this.lacksRow) return this.waitsForCheckpoint();
+    this.#onReplayed?.();
+    this.leadership.review();
+  }
+
+  #readFailed(error: unknown): void {
+    if (this.#stopped !== undefined) return;
+    if (error instanceof GaiosError && error.code === 'STORAGE_DAMAGED') this.stop(error);
+    else this.#shared.listener.storageFailed(error);
+  }
+
+  #handleEvent(event: ReplicaEvent): void {
+    const handler = this.#eventHandlers[event.kind] as (event: ReplicaEvent) => void;
+    handler(event);
+  }
+
+  /** Calls end only when the loss of the binding is executed, so that those before it get their results. */
+  #executedUnbound(upTo: number): void {
+    this.disk.check(this.view);
+    const { version, formerDisks } = this.membership.machine.configuration;
+    if (upTo < version || formerDisks?.includes(this.#shared.self.storageId) !== true) return;
+    this.proposals.bindingLost();
+    if (this.#isRemoved) this.audit.confirmations.endAll('NOT_A_MEMBER');
+  }
+
+  #checkBinding(): void {
+    const { view } = this;
+    const { gid, bound } = view;
+    this.#mayPropose = gid === 0 || bound;
+    this.disk.check(view);
+    const { nodeId, storageId } = this.#shared.self;
+    const isMember = memberOf(view.configuration, nodeId) !== undefined;
+    this.#isRemoved = !isMember && view.configuration.formerDisks?.includes(storageId) === true;
+    if (gid !== 0 && (bound || !isMember)) this.#notVoting = undefined;
+  }
+}

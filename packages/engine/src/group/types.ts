@@ -1,0 +1,95 @@
+/** What a group is made from, and what it shares with the other groups of its node. */
+
+import type { StateMachine } from '@gaios/sm-base';
+import type { Member, StoredReplica } from '@gaios/core';
+import type { TargetMember } from '@gaios/config-sm';
+import type { EngineEvents } from '../api/types.ts';
+import type { NodeContext } from '../context/node-context.ts';
+import type { Balanced } from '../leadership/balancer.ts';
+import type { ClockWarnings } from '../peers/clock-warnings.ts';
+import type { Coalescing } from '../driver/coalescing.ts';
+import type { Due } from '../util/deadlines.ts';
+import type { Driven, Driver } from '../driver/driver.ts';
+import type { Candidate } from '../leadership/elections.ts';
+import type { FrameworkMachine } from '../execution/framework-state.ts';
+import type { GroupBootstrap } from '../recovery/bootstrap.ts';
+import type { ReplicaGuard } from '../driver/guarded-replica.ts';
+import type { GateTarget } from '../driver/durability-gate.ts';
+import type { PeerLiveness } from '../peers/liveness.ts';
+import type { LeaseClock } from '../peers/lease-clock.ts';
+import type { Tuning } from '../api/tuning.ts';
+import type { TypedMachines } from '../audits/types.ts';
+import type { PeerSender } from '../peers/peer-sender.ts';
+import type { ProposalGate } from '../requests/proposal-gate.ts';
+import type { SlowProposals } from '../requests/slow-proposals.ts';
+
+/** A group as driver/ sees it: its turns, its deadline, the inputs of its replica, and its durable effects. */
+export interface DrivenGroup extends Driven, Due, ReplicaGuard, GateTarget {}
+
+/** What a group reports to its node. */
+export interface GroupListener {
+  /** The group may have lost or found its leader. */
+  leadershipChanged(group: Candidate & Balanced): void;
+  /** The user made this node give up the group. */
+  gaveUp(group: Balanced): void;
+  /** Tells the user. */
+  masterChanged(change: EngineEvents['masterChange'][0]): void;
+  /** Tells the user. */
+  membershipChanged(change: EngineEvents['membershipChange'][0]): void;
+  /** The configuration of the group has changed. */
+  membersChanged(groupIdx: number, peers: readonly Member[]): void;
+  /** The group has executed everything up to this instance. */
+  executed(groupIdx: number, upTo: number): void;
+  /** No peer has the log of the group from this instance on any more. */
+  needsCheckpoint(groupIdx: number, from: number): void;
+  /** A state machine of the group cannot execute, or executes again. */
+  stallChanged(groupIdx: number, isStalled: boolean): void;
+  /** The machines of the group differ from those of a majority, and need their state. */
+  differs(groupIdx: number): void;
+  /** A peer sent a message of another cluster's group. */
+  strangerMet(nodeId: number, groupIdx: number): void;
+  /** Damaged values in the log of the group cannot be repaired any more. */
+  rowsGone(groupIdx: number): void;
+  /** The group has stopped. */
+  stopped(groupIdx: number): void;
+  /** A read of the log has failed. */
+  storageFailed(error: unknown): void;
+}
+
+/** What a group shares with the other groups of its node. */
+export interface GroupShared extends NodeContext {
+  readonly driver: Driver;
+  readonly coalescing: Coalescing;
+  readonly proposalGate: ProposalGate;
+  /** Undefined: there is neither a logger nor metrics, and proposals are not timed. */
+  readonly slowProposals: SlowProposals | undefined;
+  /** How many groups run on this node. */
+  readonly groupCount: () => number;
+  readonly liveness: Pick<
+    PeerLiveness,
+    'isUp' | 'speaker' | 'leaseReading' | 'hasSlept' | 'support' | 'clocks' | 'clusterClock'
+  >;
+  readonly sender: Pick<PeerSender, 'facts' | 'rows'>;
+  readonly listener: GroupListener;
+  readonly typedMachines: TypedMachines;
+  /** @throws GaiosError LAST_VOTER if none of the members could tell group 0 about later members */
+  readonly checkMembers: (groupIdx: number, members: readonly TargetMember[]) => void;
+  /** The clock for lease checks that wait until the end of the turn. */
+  readonly leaseClock: LeaseClock;
+  readonly clockWarnings: ClockWarnings;
+  /** Gaios's own machines of a group, besides those that every group has. */
+  readonly builtIn: (groupIdx: number) => readonly (StateMachine & FrameworkMachine)[];
+}
+
+export interface GroupParts {
+  readonly groupIdx: number;
+  readonly shared: GroupShared;
+  readonly bootstrap: GroupBootstrap;
+  /** The group's own copy, which the setters of `Node` change. */
+  readonly tuning: Tuning;
+  readonly machines: readonly StateMachine[];
+  readonly stored: StoredReplica;
+}
+
+/** The error code with which the waiting calls of a group end. */
+export type EndCode = 'GROUP_STOPPED' | 'GROUP_DESTROYED' | 'NOT_A_MEMBER';

@@ -1,0 +1,127 @@
+/** For the services, operations and `gaios`. Users get their part of it from `gaios`. */
+export { chainChecksum } from './adapters/checksum.ts';
+export { formatDate, parseDate } from './adapters/dates.ts';
+export { systemClock, systemRandom } from './adapters/system-ports.ts';
+export { checkCallOptions, checkTarget, NO_OPTIONS } from './api/call-options.ts';
+export type {
+  CheckpointEvents,
+  CheckpointFailure,
+  CheckpointInfo,
+  CheckpointOptions,
+  CheckpointProgress,
+  CheckpointsApi,
+  CheckpointStatus,
+} from './api/checkpoint-types.ts';
+export { bounded, checkConsistency, session } from './api/consistency.ts';
+export type { ForkStatus } from './api/fork-types.ts';
+export { callHook, guardLogger, guardMetrics } from './api/hooks.ts';
+export { GROUP_COUNT_MAX, GROUP_MAX, INSTANCE_MAX, NODE_ID_MAX, TIMEOUT_MAX_MS } from './api/limits.ts';
+export { checkpointInstanceOf } from './api/machine-results.ts';
+export {
+  certificateMetricRows,
+  engineMetricRows,
+  eventLoopMetricRows,
+  type MetricRow,
+  type Reading,
+} from './api/metrics.ts';
+export {
+  boolShape,
+  isObject,
+  objectShape,
+  type Shapes,
+  textShape,
+  type Violation,
+  whatIs,
+} from './api/option-shapes.ts';
+export {
+  type CheckedOptions,
+  checkEngineOptions,
+  checkRow,
+  invalidOptions,
+  SECRET_BYTES_MIN,
+} from './api/options.ts';
+export {
+  type Readiness,
+  type ReadinessOptions,
+  type Reason,
+  whyNoTraffic,
+  whyNotRestart,
+  whyNotServing,
+} from './api/readiness.ts';
+export type { StallStatus } from './api/stall-types.ts';
+export { type Emitter, type EventRows, Telemetry } from './api/telemetry.ts';
+export type { TlsSource } from './api/tls-source.ts';
+export { transportTuning } from './api/transport-tuning.ts';
+export { type OptionName, type OptionRow, optionRows } from './api/tuning.ts';
+export type {
+  BoundedRead,
+  CallOptions,
+  ChangedMembership,
+  ChangeOptions,
+  Consistency,
+  EngineApi,
+  EngineEvents,
+  EngineGroupStatus,
+  EngineOptions,
+  EnginePorts,
+  EngineStatus,
+  GroupChange,
+  GroupInfo,
+  GroupsApi,
+  GroupState,
+  KnownMaster,
+  LoggedInstance,
+  LoggedProposal,
+  MasterStatus,
+  Membership,
+  MembershipApi,
+  MembershipOperation,
+  NewGroup,
+  NewGroupMember,
+  NodeAddress,
+  Plan,
+  ProgressEvent,
+  ProposeOptions,
+  ProposeResult,
+  ReadOptions,
+  ReadResult,
+  RequestOutcome,
+  SessionRead,
+  StepKind,
+  TargetMember,
+  TlsFiles,
+  TlsOptions,
+  WaitTarget,
+} from './api/types.ts';
+export type { TypedMachines } from './audits/types.ts';
+export type { GroupCheckpoints } from './checkpoints/group-checkpoints.ts';
+export { openCheckpoints } from './checkpoints/manager.ts';
+export {
+  executeOne,
+  OfflineDirectory,
+  OfflineState,
+  usableCheckpoints,
+} from './checkpoints/offline-replay.ts';
+export type { NodeContext, RuntimePorts } from './context/node-context.ts';
+export { checkLeaving } from './directory/leaving.ts';
+export { encodeResult } from './execution/result-bytes.ts';
+export type { Group } from './group/group.ts';
+export { isOutdatedLearner } from './group/outdated-learner.ts';
+export type { GroupMaster } from './leadership/master.ts';
+export { inStages, rollOut, whyNotLeave } from './membership/rollout.ts';
+export { readNodeRecord, readStored } from './recovery/stored-state.ts';
+export { readInstances } from './requests/log-reader.ts';
+export type { ProposeCall } from './requests/proposals.ts';
+export { contextsOf, noMachine, requestOf, requestsOf, targetsOf } from './requests/validate-proposal.ts';
+export { readGauges } from './runtime/gauges.ts';
+export { Placement, placementOf } from './runtime/placement.ts';
+export { type ReadableLog, readableLog } from './runtime/readable-log.ts';
+export { Runtime } from './runtime/runtime.ts';
+export type { Services, ServicesContext } from './runtime/services.ts';
+export { groupFacts, groupStatus } from './runtime/status.ts';
+export { OwnCertificate } from './tls/certificates.ts';
+export { TlsReloader } from './tls/tls-files.ts';
+export { delay, type Due } from './util/deadlines.ts';
+export { notExecuted, reasonOf } from './util/errors.ts';
+export { andThen, isThenable } from './util/thenable.ts';
+export { limited, timeLeft, type TimeLeft } from './util/with-timeout.ts';

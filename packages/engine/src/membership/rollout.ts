@@ -1,0 +1,169 @@
+/**
+ * The order in which a change of membership is made in all groups of a node. A node has to be in group 0 as long as it
+ * is in any other group, because it cannot start groups with an empty disk otherwise. So a new node joins group 0
+ * first, and a node that leaves leaves group 0 last.
+ */
+
+import type { MembershipOperation } from '@gaios/config-sm';
+import { GaiosError } from '@gaios/sm-base';
+import type { ChangeOptions, EngineApi } from '../api/types.ts';
+
+type Api = Pick<EngineApi, 'showMembership' | 'showGroups' | 'addLearner' | 'readBarrier'>;
+
+export interface GroupFailure {
+  readonly groupIdx: number;
+  readonly error: unknown;
+}
+
+/** How many groups to change at the same time. Each change asks all members of its group. */
+const GROUPS_AT_A_TIME = 16;
+
+/** The stages, which run one after the other. The groups of one stage may be changed at the same time. */
+export const rolloutStages = (
+  { kind }: MembershipOperation,
+  groupIdxs: readonly number[],
+): (readonly number[])[] => {
+  const others = groupIdxs.filter((groupIdx) => groupIdx !== 0);
+  const directory = groupIdxs.filter((groupIdx) => groupIdx === 0);
+  const stages: (readonly number[])[] = [];
+  for (let from = 0; from < others.length; from += GROUPS_AT_A_TIME)
+    stages.push(others.slice(from, from + GROUPS_AT_A_TIME));
+  return kind === 'removeMember' || kind === 'changeMember' ? [...stages, directory] : [directory, ...stages];
+};
+
+/**
+ * If a node replaces another one in all groups, makes it a learner of group 0 first. The old node stays in group 0
+ * until the end, because it may be the only one that can tell the directory about the new member.
+ */
+const introduce = async (
+  api: Api,
+  operation: MembershipOperation,
+  groupIdxs: readonly number[],
+  options: ChangeOptions,
+): Promise<void> => {
+  if (operation.kind !== 'changeMember' || groupIdxs.length === 1 || !groupIdxs.includes(0)) return;
+  const { from, to } = operation;
+  const has = (id: number): boolean => api.showMembership(0).members.some(({ nodeId }) => nodeId === id);
+  if (!has(from) || has(to?.nodeId)) return;
+  // If the operation is invalid, each group rejects it itself.
+  await api.addLearner(0, to?.nodeId, to?.address, options).catch(() => {});
+};
+
+/** Runs `work` stage by stage. Returns the result or the error of each group, ordered by index. */
+export const inStages = async <T extends { readonly groupIdx: number }>(
+  operation: MembershipOperation,
+  groupIdxs: readonly number[],
+  work: (groupIdx: number) => Promise<T>,
+): Promise<(T | GroupFailure)[]> => {
+  const ends: (T | GroupFailure)[] = [];
+  for (const groups of rolloutStages(operation, groupIdxs)) {
+    const some = groups.map((groupIdx) => work(groupIdx).catch((error: unknown) => ({ groupIdx, error })));
+    ends.push(...(await Promise.all(some)));
+  }
+  return ends.toSorted((a, b) => a.groupIdx - b.groupIdx);
+};
+
+/**
+ * Changes `groupIdxs`, which are all groups of this node. Whoever removes a node from all groups will delete its folder
+ * next. So a node leaves group 0 only when it has left the others, and each group in which it stays is a failure, also
+ * one that does not run here.
+ */
+export const rollOut = async <T extends { readonly groupIdx: number }>(
+  api: Api,
+  operation: MembershipOperation,
+  groupIdxs: readonly number[],
+  options: ChangeOptions,
+  change: (groupIdx: number) => Promise<T>,
+): Promise<(T | GroupFailure)[]> => {
+  const leaving = leavers(api, operation);
+  const isChecked = options.force !== true && leaving.length > 0;
+  const error = isChecked ? await whyNotLeave(api, operation, options) : undefined;
+  if (error !== undefined) return groupIdxs.map((groupIdx) => ({ groupIdx, error }));
+  await introduce(api, operation, groupIdxs, options);
+  // The replica of a node that leaves may hear of its own removal after the call has ended.
+  const changed = new Set<number>();
+  const ends = await inStages(operation, groupIdxs, async (groupIdx) => {
+    if (groupIdx === 0 && isChecked) {
+      await api.readBarrier(0, options);
+      // A whole new membership begins with group 0, so the groups of this node are still to come.
+      const isFirst = operation.kind === 'changeMembership';
+      const stays = staysOf(api, inGroup0(api, leaving)).filter(
+        (stay) => !changed.has(stay.groupIdx) && !(isFirst && stay.runsHere),
+      );
+      if (stays.length > 0) throw stillMember(stays);
+    }
+    const end = await change(groupIdx);
+    // A group that only looked right from here may have gained the node since.
+    if ('changed' in end) changed.add(groupIdx);
+    return end;
+  });
+  const elsewhere = staysOf(api, leaving).filter(({ groupIdx }) => !groupIdxs.includes(groupIdx));
+  const failures = elsewhere.map(({ groupIdx, nodeId }) => {
+    const detail = `node ${nodeId} is still a member: repeat the change at a node that runs the group`;
+    return {
+      groupIdx,
+      error: new GaiosError('STILL_A_MEMBER', detail, { facts: { nodeId, memberOf: [groupIdx] } }),
+    };
+  });
+  return [...ends, ...failures].toSorted((a, b) => a.groupIdx - b.groupIdx);
+};
+
+/** Why a change of all groups cannot be made here: it would take a node out of group 0, but not out of all others. */
+export const whyNotLeave = async (
+  api: Api,
+  operation: MembershipOperation,
+  options: ChangeOptions,
+): Promise<GaiosError | undefined> => {
+  const elsewhere = (): Stay[] =>
+    staysOf(api, inGroup0(api, leavers(api, operation))).filter(({ runsHere }) => !runsHere);
+  if (elsewhere().length === 0) return undefined;
+  // This node may not have heard yet that the other one was drained.
+  await api.readBarrier(0, options).catch(() => {});
+  const stays = elsewhere();
+  return stays.length === 0 ? undefined : stillMember(stays);
+};
+
+const leavers = (api: Api, operation: MembershipOperation): number[] => {
+  if (operation.kind === 'removeMember') return [operation.nodeId];
+  if (operation.kind === 'changeMember') return [operation.from];
+  if (operation.kind !== 'changeMembership' || !Array.isArray(operation.target)) return [];
+  const nodeIds = api.showMembership(0).members.map(({ nodeId }) => nodeId);
+  return nodeIds.filter((nodeId) => operation.target.every((member) => member?.nodeId !== nodeId));
+};
+
+const inGroup0 = (api: Api, nodeIds: readonly number[]): number[] =>
+  nodeIds.filter((nodeId) => api.showMembership(0).members.some((member) => member.nodeId === nodeId));
+
+interface Stay {
+  readonly nodeId: number;
+  readonly groupIdx: number;
+  readonly runsHere: boolean;
+  readonly isLastVoter: boolean;
+}
+
+/** The groups besides group 0 of which these nodes are members. A group's own log knows of a change before the directory. */
+const staysOf = (api: Api, nodeIds: readonly number[]): Stay[] =>
+  (nodeIds.length === 0 ? [] : api.showGroups()).flatMap((entry) => {
+    const { groupIdx, state, runsHere } = entry;
+    if (groupIdx === 0 || state !== 'live') return [];
+    const own = runsHere ? api.showMembership(groupIdx) : undefined;
+    const members =
+      own && own.version >= entry.version ? [...own.members, ...(own.outgoing ?? [])] : entry.members;
+    const isLastVoter = members.every(({ nodeId, role }) => role !== 'voter' || nodeIds.includes(nodeId));
+    return nodeIds
+      .filter((nodeId) => members.some((member) => member.nodeId === nodeId))
+      .map((nodeId) => ({ nodeId, groupIdx, runsHere, isLastVoter }));
+  });
+
+const NAMED_MAX = 10;
+
+const stillMember = (stays: readonly Stay[]): GaiosError => {
+  const { nodeId, runsHere } = stays[0]!;
+  const own = stays.filter((stay) => stay.nodeId === nodeId);
+  const memberOf = own.map(({ groupIdx }) => groupIdx);
+  const more = memberOf.length > NAMED_MAX ? ` and ${memberOf.length - NAMED_MAX} more` : '';
+  const advice = runsHere ? 'remove it from there first' : `run \`gaios drain ${nodeId}\` first`;
+  const detail = `node ${nodeId} is still a member of group ${memberOf.slice(0, NAMED_MAX).join(', ')}${more}: keep its folder, and ${advice}`;
+  const code = own.some(({ isLastVoter }) => isLastVoter) ? 'LAST_VOTER' : 'STILL_A_MEMBER';
+  return new GaiosError(code, detail, { facts: { nodeId, memberOf }, outcome: 'not-executed' });
+};

@@ -1,0 +1,35 @@
+/** The components of a node, for the few classes that work with most of them. `Runtime` makes them. */
+
+import type { CheckpointManager } from '../checkpoints/manager.ts';
+import type { NodeContext } from '../context/node-context.ts';
+import type { DirectoryManager } from '../directory/manager.ts';
+import type { Coalescing } from '../driver/coalescing.ts';
+import type { Driver } from '../driver/driver.ts';
+import type { StalledReplicas } from '../group/stalled-replicas.ts';
+import type { GroupTable } from '../group/table.ts';
+import type { Balancer } from '../leadership/balancer.ts';
+import type { Elections } from '../leadership/elections.ts';
+import type { Peers } from '../peers/peers.ts';
+import type { ProposalGate } from '../requests/proposal-gate.ts';
+import type { SlowProposals } from '../requests/slow-proposals.ts';
+import type { Services } from './services.ts';
+
+export interface Components {
+  readonly node: NodeContext;
+  /** The groups that run now. */
+  readonly groups: GroupTable;
+  readonly driver: Driver;
+  readonly coalescing: Coalescing;
+  readonly proposalGate: ProposalGate;
+  /** Undefined: there is neither a logger nor metrics, and proposals are not timed. */
+  readonly slowProposals: SlowProposals | undefined;
+  readonly peers: Peers;
+  readonly elections: Elections;
+  readonly balancer: Balancer;
+  readonly stalls: StalledReplicas;
+  readonly directory: DirectoryManager;
+  readonly checkpoints: CheckpointManager;
+  readonly services: Services;
+  /** A write or read of the log has failed. */
+  storageFailed(error: unknown): void;
+}

@@ -1,0 +1,119 @@
+/** Reads the gauges from the state of a node. Nothing keeps them up to date in between, so they cost a proposal nothing. */
+
+import type { Clock, Transport } from '@gaios/sm-base';
+import { memberOf, quorumSystem } from '@gaios/core';
+import type { EngineMetricName, Reading } from '../api/metrics.ts';
+import type { CheckpointManager } from '../checkpoints/manager.ts';
+import type { Group } from '../group/group.ts';
+import type { StalledReplicas } from '../group/stalled-replicas.ts';
+import type { PeerLiveness } from '../peers/liveness.ts';
+
+export interface GaugeSource {
+  readonly options: { readonly nodeId: number };
+  readonly ports: { readonly clock: Clock; readonly transport: Pick<Transport, 'peers'> };
+  readonly groups: { readonly all: readonly Group[] };
+  readonly checkpoints: Pick<CheckpointManager, 'all'>;
+  readonly stalls: Pick<StalledReplicas, 'facts'>;
+  readonly liveness: Pick<PeerLiveness, 'nodeIds' | 'isUp' | 'clockOffsetMs'>;
+}
+
+/** `certificateExpiresMs`: of this node; undefined without TLS. */
+export const readGauges = (source: GaugeSource, certificateExpiresMs: number | undefined): Reading[] => {
+  const { options, liveness, groups } = source;
+  const up = new Set([options.nodeId, ...liveness.nodeIds.filter((nodeId) => liveness.isUp(nodeId))]);
+  const lags = new Map<number, number>();
+  const totals = { ...NO_GROUPS };
+  for (const group of groups.all) {
+    addGroup(totals, group, up);
+    if (source.stalls.facts(group)?.isEverywhere === true) totals.gaios_groups_stalled_everywhere++;
+    if (group.leads) addFollowers(lags, group);
+  }
+  return [
+    ...(Object.entries(totals) as [EngineMetricName, number][]),
+    ['gaios_peers_up', up.size - 1],
+    ...peerGauges(source, lags),
+    ...checkpointGauges(source),
+    ...(certificateExpiresMs === undefined ? [] : [certificateGauge(options.nodeId, certificateExpiresMs)]),
+  ];
+};
+
+const NO_GROUPS = {
+  gaios_groups_led: 0,
+  gaios_groups_without_leader: 0,
+  gaios_groups_stalled: 0,
+  gaios_groups_stalled_everywhere: 0,
+  gaios_groups_joining: 0,
+  gaios_groups_forked: 0,
+  gaios_execution_lag_instances: 0,
+  gaios_proposals_waiting: 0,
+  gaios_reads_waiting: 0,
+  gaios_log_instances: 0,
+} satisfies Partial<Record<EngineMetricName, number>>;
+
+const addGroup = (totals: typeof NO_GROUPS, group: Group, up: ReadonlySet<number>): void => {
+  const { chosenUpTo, minChosen } = group.view;
+  totals.gaios_log_instances += Math.max(0, chosenUpTo + 1 - minChosen);
+  if (group.isStopped) return;
+  const { executor, proposals, reads } = group;
+  if (group.leads) totals.gaios_groups_led++;
+  if (!hasLeader(group, up)) totals.gaios_groups_without_leader++;
+  if (executor.isStalled) totals.gaios_groups_stalled++;
+  if (group.state.state === 'joining') totals.gaios_groups_joining++;
+  if (group.audit.forks.isForked) totals.gaios_groups_forked++;
+  const lag = chosenUpTo - executor.executedUpTo;
+  if (lag > totals.gaios_execution_lag_instances) totals.gaios_execution_lag_instances = lag;
+  totals.gaios_proposals_waiting += proposals.calls;
+  totals.gaios_reads_waiting += reads.pending;
+};
+
+/** A leader that has lost its quorum may still take itself for one. It is of no use to anybody. */
+const hasLeader = ({ leads, leadership, view }: Group, up: ReadonlySet<number>): boolean =>
+  leads ? quorumSystem(view.configuration).isQuorum(up) : leadership.isKnown;
+
+const peerGauges = ({ ports, liveness }: GaugeSource, lags: ReadonlyMap<number, number>): Reading[] => {
+  const expiries = new Map(ports.transport.peers().map((peer) => [peer.nodeId, peer.certificateExpiresMs]));
+  const readings: Reading[] = [];
+  for (const nodeId of liveness.nodeIds) {
+    const labels = { peer: String(nodeId) };
+    const isUp = liveness.isUp(nodeId);
+    readings.push(['gaios_peer_up', Number(isUp), labels]);
+    if (!isUp) continue;
+    readings.push(['gaios_follower_lag_instances', lags.get(nodeId) ?? 0, labels]);
+    const offsetMs = liveness.clockOffsetMs(nodeId);
+    if (offsetMs !== undefined) readings.push(['gaios_peer_clock_offset_seconds', offsetMs / 1000, labels]);
+    const expiresMs = expiries.get(nodeId);
+    if (expiresMs !== undefined) readings.push(certificateGauge(nodeId, expiresMs));
+  }
+  return readings;
+};
+
+/** Keeps the largest lag of each peer. */
+const addFollowers = (lags: Map<number, number>, { replica, view }: Group): void => {
+  for (const [nodeId, upTo] of replica.peersAt()) {
+    const lag = view.chosenUpTo - upTo;
+    if (lag > (lags.get(nodeId) ?? 0) && memberOf(view.configuration, nodeId) !== undefined)
+      lags.set(nodeId, lag);
+  }
+};
+
+const certificateGauge = (nodeId: number, expiresMs: number): Reading => [
+  'gaios_certificate_expiry_timestamp_seconds',
+  expiresMs / 1000,
+  { node_id: String(nodeId) },
+];
+
+const checkpointGauges = ({ checkpoints, ports }: GaugeSource): Reading[] => {
+  const nowMs = ports.clock.monotonicMs();
+  let [ageMs, lag] = [0, 0];
+  for (const { creation } of checkpoints.all) {
+    const { uncovered } = creation;
+    // A group that has executed nothing since its checkpoint needs no new one, however old that is.
+    if (uncovered === undefined) continue;
+    ageMs = Math.max(ageMs, nowMs - uncovered.sinceMs);
+    lag = Math.max(lag, uncovered.instances);
+  }
+  return [
+    ['gaios_checkpoint_age_seconds', ageMs / 1000],
+    ['gaios_checkpoint_lag_instances', lag],
+  ];
+};

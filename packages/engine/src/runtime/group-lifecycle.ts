@@ -1,0 +1,255 @@
+/** Makes the groups that the directory wants on this node, and tells the other components what becomes of them. */
+
+import type { CheckpointStore } from '@gaios/checkpoint';
+import type { Member, StoredReplica } from '@gaios/core';
+import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import { abandon } from '../api/hooks.ts';
+import { whatIs } from '../api/option-shapes.ts';
+import { invalidOptions } from '../api/options.ts';
+import type { GroupInfo } from '../api/types.ts';
+import type { GroupHost } from '../directory/context.ts';
+import { Group } from '../group/group.ts';
+import type { GroupListener, GroupShared } from '../group/types.ts';
+import type { Balanced } from '../leadership/balancer.ts';
+import type { Candidate } from '../leadership/elections.ts';
+import { ClockWarnings } from '../peers/clock-warnings.ts';
+import { foundedCount, storedIncarnation, type GroupBootstrap } from '../recovery/bootstrap.ts';
+import type { Components } from './components.ts';
+import { LAST_WORK_MS, type Shutdown } from './shutdown.ts';
+
+/** The functions of the user and of the services that concern groups. */
+export interface GroupCallbacks
+  extends Pick<GroupListener, 'masterChanged' | 'membershipChanged'>, Pick<GroupShared, 'typedMachines'> {
+  readonly stateMachines: (groupIdx: number, kind: string, life: number) => readonly StateMachine[];
+  readonly groupChanged: (group: GroupInfo) => void;
+}
+
+/** What the disk held at the start. */
+export interface StoredGroups {
+  readonly stored: ReadonlyMap<number, StoredReplica>;
+  /** Undefined: this node keeps no checkpoints. */
+  readonly checkpoints: CheckpointStore | undefined;
+}
+
+export class GroupLifecycle implements GroupHost, GroupListener {
+  readonly masterChanged: GroupListener['masterChanged'];
+  readonly membershipChanged: GroupListener['membershipChanged'];
+  readonly #components: Components;
+  readonly #shutdown: Shutdown;
+  readonly #user: GroupCallbacks;
+  readonly #store: CheckpointStore | undefined;
+  readonly #shared: GroupShared;
+  /** How many groups the cluster was founded with. */
+  readonly #founded: number;
+  /** A start that is repeated takes the same machines, since some of them may have locked their files already. */
+  readonly #unstarted = new Map<
+    number,
+    { readonly life: number; readonly machines: readonly StateMachine[] }
+  >();
+  /** Until the node has started, its groups take no part in elections. */
+  #started = false;
+
+  /** The directory, the checkpoints and the services need not be there yet. */
+  constructor(components: Components, shutdown: Shutdown, user: GroupCallbacks, disk: StoredGroups) {
+    const { node, groups, driver, coalescing, proposalGate, slowProposals, peers } = components;
+    const zero = disk.stored.get(0);
+    this.masterChanged = user.masterChanged;
+    this.membershipChanged = user.membershipChanged;
+    this.#components = components;
+    this.#shutdown = shutdown;
+    this.#user = user;
+    this.#store = disk.checkpoints;
+    this.#founded = foundedCount(zero && storedIncarnation(zero).configuration) ?? Infinity;
+    // Without a spread, because V8 keeps what comes from a spread in a second object.
+    this.#shared = {
+      nodeId: node.nodeId,
+      self: node.self,
+      options: node.options,
+      storage: node.storage,
+      transport: node.transport,
+      clock: node.clock,
+      random: node.random,
+      deadlines: node.deadlines,
+      telemetry: node.telemetry,
+      driver,
+      coalescing,
+      proposalGate,
+      slowProposals,
+      liveness: peers.liveness,
+      sender: peers.sender,
+      leaseClock: peers.leaseClock,
+      clockWarnings: new ClockWarnings(node.telemetry, node.clock),
+      listener: this,
+      typedMachines: user.typedMachines,
+      groupCount: () => groups.size,
+      checkMembers: (groupIdx, members) => components.directory.checkMembers(groupIdx, members),
+      builtIn: (groupIdx) => [...components.directory.builtIn(groupIdx), components.checkpoints.builtIn()],
+    };
+  }
+
+  /** The node has started its transport. */
+  nodeStarted(): void {
+    this.#started = true;
+  }
+
+  /** New machines for a group that the directory names. @throws GaiosError UNKNOWN_KIND, and what the user's function throws */
+  machinesFor(groupIdx: number): readonly StateMachine[] {
+    const entry = this.#components.directory.entryOf(groupIdx);
+    return entry === undefined ? [] : this.#machinesOf(groupIdx, entry);
+  }
+
+  // ---------------------------------------------------------------- what the directory decides
+
+  make(groupIdx: number, bootstrap: GroupBootstrap, stored: StoredReplica): Group {
+    const { node, checkpoints, services } = this.#components;
+    const earlier = this.#unstarted.get(groupIdx);
+    const machines =
+      earlier?.life === bootstrap.life
+        ? earlier.machines
+        : services.take(groupIdx, this.#machinesOf(groupIdx, bootstrap));
+    this.#unstarted.set(groupIdx, { life: bootstrap.life, machines });
+    const tuning = { ...node.options.tuning };
+    const group = new Group({ groupIdx, shared: this.#shared, bootstrap, tuning, machines, stored });
+    checkpoints.add(group, stored);
+    // An older checkpoint of group 0 does not name this group. A failing disk shows at the next checkpoint.
+    if (bootstrap.life > 0 || groupIdx >= this.#founded) this.#store?.addGroup(groupIdx).catch(() => {});
+    this.#unstarted.delete(groupIdx);
+    return group;
+  }
+
+  started(group: Group): void {
+    const { node, groups, peers, services } = this.#components;
+    peers.setMembers(group.groupIdx, group.peers);
+    services.started(group);
+    node.telemetry.gauge('gaios_groups', groups.size);
+    if (!this.#started) return;
+    for (const peer of peers.speakers) group.peerUp(peer);
+    group.markDirty();
+    this.leadershipChanged(group.leadership);
+  }
+
+  ended({ groupIdx, leadership }: Group): void {
+    const { checkpoints, services, elections, balancer, peers } = this.#components;
+    checkpoints.remove(groupIdx);
+    services.ended(groupIdx);
+    elections.consider(leadership);
+    balancer.forget(leadership);
+    peers.setMembers(groupIdx, undefined);
+    this.#countGroups();
+    this.#shutdown.check();
+  }
+
+  async idle({ executor }: Group): Promise<boolean> {
+    await this.#shutdown.limited(executor.whenIdle(), LAST_WORK_MS);
+    return executor.idle;
+  }
+
+  async outlast({ groupIdx, executor, machines }: Group): Promise<void> {
+    await executor.whenIdle();
+    await this.#components.checkpoints.removeStates(groupIdx, () => machines.users());
+  }
+
+  async drop(groupIdx: number, dropped: () => void): Promise<void> {
+    const { checkpoints, driver } = this.#components;
+    await checkpoints.forget(groupIdx);
+    driver.commits.gatherDrop(groupIdx, dropped);
+    driver.begin();
+  }
+
+  listed(group: GroupInfo): void {
+    this.#components.services.listed(group);
+    this.#user.groupChanged(group);
+  }
+
+  // ---------------------------------------------------------------- what groups report
+
+  leadershipChanged(group: Candidate & Balanced): void {
+    if (!this.#started) return;
+    const { elections, balancer, directory, services } = this.#components;
+    elections.consider(group);
+    balancer.consider(group);
+    directory.check(group);
+    services.changed(group.groupIdx);
+  }
+
+  gaveUp(group: Balanced): void {
+    this.#components.balancer.gaveUp(group);
+  }
+
+  membersChanged(groupIdx: number, members: readonly Member[]): void {
+    const { peers, checkpoints, directory } = this.#components;
+    peers.setMembers(groupIdx, members);
+    checkpoints.membersChanged(groupIdx);
+    directory.check({ groupIdx });
+  }
+
+  executed(groupIdx: number, upTo: number): void {
+    const { directory, checkpoints, services } = this.#components;
+    directory.executed(groupIdx, upTo);
+    checkpoints.executed(groupIdx);
+    services.changed(groupIdx);
+  }
+
+  needsCheckpoint(groupIdx: number, from: number): void {
+    this.#components.checkpoints.needed(groupIdx, from);
+  }
+
+  stallChanged(groupIdx: number, isStalled: boolean): void {
+    this.#components.stalls.changed(groupIdx, isStalled);
+    if (isStalled) this.#components.services.stalled(groupIdx);
+  }
+
+  differs(groupIdx: number): void {
+    this.#components.checkpoints.differs(groupIdx);
+  }
+
+  strangerMet(nodeId: number, groupIdx: number): void {
+    this.#components.peers.strangers.met(nodeId, groupIdx);
+  }
+
+  rowsGone(groupIdx: number): void {
+    this.#components.checkpoints.rowsGone(groupIdx);
+  }
+
+  stopped(groupIdx: number): void {
+    const { groups, directory, checkpoints } = this.#components;
+    this.#countGroups();
+    const { isStopped, stopError } = groups.at(0) ?? {};
+    if (isStopped === true) directory.end('GROUP_STOPPED', stopError);
+    checkpoints.groupStopped(groupIdx);
+  }
+
+  storageFailed(error: unknown): void {
+    this.#components.storageFailed(error);
+  }
+
+  // ---------------------------------------------------------------- inside
+
+  #countGroups(): void {
+    const { groups, node } = this.#components;
+    node.telemetry.gauge('gaios_groups', groups.size);
+    node.telemetry.gauge('gaios_groups_stopped', groups.all.filter((group) => group.isStopped).length);
+  }
+
+  /** @throws GaiosError UNKNOWN_KIND, and what the user's function throws */
+  #machinesOf(
+    groupIdx: number,
+    { kind, life }: Pick<GroupBootstrap, 'kind' | 'life'>,
+  ): readonly StateMachine[] {
+    const known = this.#components.node.options.groupKinds;
+    if (kind !== '' && known !== undefined && !known.includes(kind))
+      throw new GaiosError('UNKNOWN_KIND', `this node does not know the kind ${kind}`, {
+        facts: { groupIdx, kind, known },
+      });
+    const { stateMachines } = this.#user;
+    const machines: unknown = stateMachines(groupIdx, kind, life);
+    if (Array.isArray(machines)) {
+      // A member with a reserved name must be refused before Gaios takes it for one of its own methods.
+      for (const machine of machines) this.#user.typedMachines.replicaOf(machine);
+      return machines;
+    }
+    abandon(machines);
+    const problem = `must return an array of machines; it did not for group ${groupIdx}`;
+    throw invalidOptions([{ option: 'stateMachines', value: whatIs(machines), problem }]);
+  }
+}

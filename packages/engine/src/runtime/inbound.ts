@@ -1,0 +1,107 @@
+/**
+ * Passes each message of a peer to its receiver: peer liveness, the balancer, the checkpoints, or the group that it
+ * names. A group only gets messages of its own incarnation.
+ */
+
+import type { Channel, Identity } from '@gaios/sm-base';
+import type { GroupMessage } from '@gaios/core';
+import { decodePayload, WireError } from '@gaios/proto';
+import type { Group } from '../group/group.ts';
+import { stoppedAnswer } from '../group/sender.ts';
+import { reasonOf } from '../util/errors.ts';
+import type { Components } from './components.ts';
+
+export class Inbound {
+  readonly #components: Components;
+
+  constructor(components: Components) {
+    this.#components = components;
+  }
+
+  receive(from: Identity, payload: Uint8Array, channel: Channel): void {
+    // The transport refuses all others, too. But the replicas must not depend on the transport alone.
+    if (!this.#components.peers.has(from.nodeId)) return this.#rejected(from, 'not a member');
+    try {
+      this.#take(from, payload);
+    } catch (error) {
+      const what = error instanceof WireError ? 'cannot be decoded' : 'cannot be handled';
+      this.#rejected(from, `${payload.length} bytes on ${channel}: ${what}: ${reasonOf(error)}`);
+    }
+  }
+
+  #take(from: Identity, payload: Uint8Array): void {
+    const { liveness } = this.#components.peers;
+    const { balancer, coalescing, checkpoints, groups } = this.#components;
+    const decoded = decodePayload(payload);
+    if (decoded.kind === 'pair') return liveness.received(from, decoded.message);
+    if (decoded.kind === 'coalesced') return coalescing.receive(from, decoded.message);
+    if (decoded.kind === 'lead') return balancer.received(from.nodeId, decoded.message);
+    if (decoded.kind === 'checkpoint') return checkpoints.receive(from.nodeId, decoded.message);
+    if (decoded.kind === 'forward') return this.#components.services.received(from.nodeId, decoded.message);
+    if (decoded.kind === 'clients')
+      return this.#components.peers.clientUrls.heard(from.nodeId, decoded.message.url);
+    if (decoded.kind === 'stalls') return this.#components.stalls.heard(from, decoded.message.reports);
+    if (decoded.kind === 'facts') {
+      const { message } = decoded;
+      const group = groups.at(message.groupIdx);
+      if (group === undefined) this.#unknown(from, message.groupIdx);
+      else if (!group.isStopped) group.membership.receive(from, message);
+      if (message.kind === 'Facts') checkpoints.heard(from, message);
+      return;
+    }
+    if (decoded.kind === 'rows') {
+      const { message } = decoded;
+      groups.at(message.groupIdx)?.logRepair.receive(from, message);
+      return;
+    }
+    coalescing.hurry();
+    for (const groupMessage of decoded.messages) this.single(from, groupMessage);
+  }
+
+  /** Handles a message of one group. */
+  single(from: Identity, groupMessage: GroupMessage): void {
+    const { groupIdx, life = 0, gid, message } = groupMessage;
+    const group = this.#components.groups.at(groupIdx);
+    if (group?.bootstrap.life !== life) this.#answerLeft(from, groupMessage);
+    if (group === undefined) {
+      if (life === 0) this.#initialMet(groupIdx, gid !== 0);
+      this.#unknown(from, groupIdx);
+    } else if (group.bootstrap.life !== life) this.#foreign(from, group, life);
+    else group.receive(from, message, gid);
+  }
+
+  /** A peer sent a message of an initial group that does not run here. */
+  #initialMet(groupIdx: number, isFounded: boolean): void {
+    const { reconciler } = this.#components.directory;
+    if (isFounded) reconciler.met(groupIdx);
+    else reconciler.missed(groupIdx);
+  }
+
+  /** This node may have led the group, and a member may not know that it no longer does. */
+  #answerLeft({ nodeId }: Identity, asked: GroupMessage): void {
+    const { self } = this.#components.node;
+    const message = stoppedAnswer(self, { ballot: 0 }, asked.message);
+    if (
+      message !== undefined &&
+      this.#components.directory.reconciler.isOver(asked.groupIdx, asked.life ?? 0)
+    )
+      this.#components.driver.outbox.add(nodeId, { ...asked, message });
+  }
+
+  /** The group was destroyed and created again. Either this node or the peer does not know it yet. */
+  #foreign(from: Identity, { groupIdx, bootstrap }: Group, life: number): void {
+    this.#components.node.telemetry.count('gaios_foreign_lives_total');
+    this.#rejected(from, `group ${groupIdx} is in its life ${bootstrap.life} here, not ${life}`);
+  }
+
+  #unknown(from: Identity, groupIdx: number): void {
+    // If the directory has the group, the message is only late.
+    if (this.#components.directory.entryOf(groupIdx) !== undefined)
+      this.#components.node.telemetry.count('gaios_foreign_lives_total');
+    else this.#rejected(from, `there is no group ${groupIdx} here`);
+  }
+
+  #rejected({ nodeId }: Identity, reason: string): void {
+    this.#components.node.telemetry.emit('messageRejected', { peer: nodeId, reason });
+  }
+}

@@ -1,0 +1,292 @@
+/** Creates and connects the components of a node, starts them, and closes them. `Node` is the public class around it. */
+
+import type { Configuration, StoredReplica } from '@gaios/core';
+import type { NodeRecord } from '@gaios/master';
+import { GaiosError, type Channel, type Identity } from '@gaios/sm-base';
+import type { CheckedOptions } from '../api/options.ts';
+import type { Telemetry } from '../api/telemetry.ts';
+import { CheckpointManager, type CheckpointFiles } from '../checkpoints/manager.ts';
+import { nodeContext, type NodeContext, type RuntimePorts } from '../context/node-context.ts';
+import { DirectoryManager } from '../directory/manager.ts';
+import { Coalescing } from '../driver/coalescing.ts';
+import { Driver } from '../driver/driver.ts';
+import { GroupCommit } from '../driver/group-commit.ts';
+import { Outbox } from '../driver/outbox.ts';
+import { StalledReplicas } from '../group/stalled-replicas.ts';
+import { GroupTable } from '../group/table.ts';
+import { Balancer } from '../leadership/balancer.ts';
+import { Elections } from '../leadership/elections.ts';
+import { skewLines } from '../peers/clock-warnings.ts';
+import type { PeerLiveness } from '../peers/liveness.ts';
+import { movedLines, replacedLine, whyRemoved } from '../peers/notices.ts';
+import { Peers, type PeersHost } from '../peers/peers.ts';
+import { initialMembers } from '../recovery/bootstrap.ts';
+import { memberMismatch } from '../recovery/stored-state.ts';
+import { ProposalGate } from '../requests/proposal-gate.ts';
+import { SlowProposals } from '../requests/slow-proposals.ts';
+import type { Components } from './components.ts';
+import { GroupLifecycle, type GroupCallbacks, type StoredGroups } from './group-lifecycle.ts';
+import { Inbound } from './inbound.ts';
+import type { Services, ServicesContext } from './services.ts';
+import { Shutdown } from './shutdown.ts';
+
+export interface RuntimeParts<S extends Services> extends GroupCallbacks, StoredGroups, CheckpointFiles {
+  readonly options: CheckedOptions;
+  readonly ports: RuntimePorts;
+  readonly telemetry: Telemetry;
+  /** The stored record of the support that was granted in the past, and of peers' disks. */
+  readonly nodeRecord: NodeRecord;
+  readonly services: (context: ServicesContext) => S;
+}
+
+export class Runtime<S extends Services = Services> implements Components, PeersHost {
+  readonly options: CheckedOptions;
+  readonly ports: RuntimePorts;
+  readonly telemetry: Telemetry;
+  readonly node: NodeContext;
+  readonly groups = new GroupTable();
+  readonly driver: Driver;
+  readonly coalescing: Coalescing;
+  readonly proposalGate: ProposalGate;
+  readonly slowProposals: SlowProposals | undefined;
+  readonly peers: Peers;
+  readonly elections: Elections;
+  readonly balancer: Balancer;
+  readonly stalls: StalledReplicas;
+  readonly directory: DirectoryManager;
+  readonly checkpoints: CheckpointManager;
+  readonly services: S;
+  readonly #inbound = new Inbound(this);
+  readonly #shutdown = new Shutdown(this);
+  readonly #lifecycle: GroupLifecycle;
+  #storageError: { readonly error: unknown } | undefined;
+
+  constructor(parts: RuntimeParts<S>) {
+    const { options, ports, telemetry, stored } = parts;
+    const { clock, storage, transport } = ports;
+    const { tuning } = options;
+    const { groups } = this;
+    const node = nodeContext(options, ports, telemetry);
+    this.options = options;
+    this.ports = ports;
+    this.telemetry = telemetry;
+    this.node = node;
+
+    const isWatched = telemetry.logs || telemetry.measures;
+    const slow = isWatched ? new SlowProposals(node, () => commits.underWaySinceMs) : undefined;
+    this.slowProposals = slow;
+    this.proposalGate = new ProposalGate({ clock, deadlines: node.deadlines, tuning });
+    const commits: GroupCommit = new GroupCommit({
+      storage,
+      clock,
+      telemetry,
+      timed: slow && ((fromMs, toMs) => slow.wrote(fromMs, toMs)),
+      alongside: () => this.peers.rollbackDetector.takeDue(),
+      done: () => this.driver.flush(),
+      failed: (error) => this.storageFailed(error),
+    });
+    this.coalescing = new Coalescing({
+      self: node.self,
+      commits,
+      limits: tuning,
+      groupAt: (groupIdx) => groups.at(groupIdx)?.steadyState,
+      send: (to, message) => this.peers.sender.coalesced(to, message),
+      receive: (from, message) => this.#inbound.single(from, message),
+      flush: () => this.driver.flush(),
+    });
+    const outbox = new Outbox(transport, clock, tuning);
+    const turnEnded = (nowMs: number): void => this.#turnEnded(nowMs);
+    this.driver = new Driver(clock, outbox, commits, this.coalescing, turnEnded, tuning.executeSliceMs);
+
+    const peers = new Peers(node, parts.nodeRecord, this.driver, this);
+    this.peers = peers;
+    this.elections = new Elections(node, peers.liveness);
+    this.balancer = new Balancer(node, peers.sender, (groupIdx) => groups.at(groupIdx)?.leadership);
+    this.stalls = new StalledReplicas(node, peers, groups);
+
+    const lifecycle = new GroupLifecycle(this, this.#shutdown, parts, parts);
+    const directory = new DirectoryManager(node, peers.liveness, groups, stored, lifecycle);
+    this.#lifecycle = lifecycle;
+    this.directory = directory;
+    this.checkpoints = new CheckpointManager(node, peers, parts, (groupIdx) =>
+      lifecycle.machinesFor(groupIdx),
+    );
+    const upgraded = (groupIdx: number, instanceId: number): void =>
+      this.checkpoints.upgraded(groupIdx, instanceId);
+    this.services = parts.services({ peers, groups, directory, upgraded, ...node });
+    try {
+      directory.reconciler.begin();
+    } catch (error) {
+      // The caller gets no runtime that it could abandon.
+      this.services.release();
+      throw error;
+    }
+    this.#reportMismatches(stored);
+  }
+
+  get liveness(): Pick<PeerLiveness, 'nodeIds' | 'isUp' | 'speaker' | 'support' | 'clockOffsetMs'> {
+    return this.peers.liveness;
+  }
+
+  get storageError(): unknown {
+    return this.#storageError?.error;
+  }
+
+  /** Messages for people about the node as a whole. */
+  get notices(): readonly string[] {
+    const { replaced } = this.ports.storage;
+    const damage = this.groups.all.flatMap(({ logRepair }) => logRepair.line ?? []);
+    const self = this.options.nodes.find(({ nodeId }) => nodeId === this.options.nodeId);
+    return [
+      ...(replaced === undefined ? [] : [replacedLine(this.options.nodeId, replaced)]),
+      ...damage,
+      ...this.peers.lines,
+      ...this.#clockLines,
+      ...(self === undefined ? [] : movedLines(self, this.configurations)),
+    ];
+  }
+
+  get #clockLines(): readonly string[] {
+    const { clock } = this.ports;
+    const own = { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
+    return skewLines(this.groups.all.flatMap(({ timestamps }) => timestamps.skews(own)));
+  }
+
+  /** The reason that is given to a node that is not a peer. */
+  whyUnknown(peer: { readonly nodeId: number; readonly storageId: string }): string | undefined {
+    return whyRemoved(this.configurations, peer);
+  }
+
+  get configurations(): readonly Configuration[] {
+    return this.groups.all.map(({ view }) => view.configuration);
+  }
+
+  /** Connects to the peers and takes part in all groups, while the log is still being replayed. */
+  async start(): Promise<void> {
+    await this.peers.listen();
+    this.#lifecycle.nodeStarted();
+    const { replaced } = this.ports.storage;
+    if (replaced !== undefined)
+      this.telemetry.emit('diskReplaced', { ...replaced, line: replacedLine(this.options.nodeId, replaced) });
+    this.balancer.start();
+    this.peers.start();
+    for (const group of this.groups.all) {
+      group.markDirty();
+      this.elections.consider(group.leadership);
+    }
+  }
+
+  flush(): void {
+    this.proposalGate.open();
+    this.driver.flushSoon();
+  }
+
+  /**
+   * Resolves when every group has executed what its log on disk held at the start, or cannot. Rejects if a log is
+   * damaged.
+   */
+  async replayed(): Promise<void> {
+    // Executing group 0 shows which other groups there are.
+    await this.groups.at(0)?.replayed();
+    await Promise.all(this.groups.all.map((group) => group.replayed()));
+    for (const { stopError } of this.groups.all) {
+      if (stopError instanceof GaiosError && stopError.code.startsWith('STORAGE_')) throw stopError;
+    }
+  }
+
+  /**
+   * After a failed write, this node sends nothing that would need to be on disk. It keeps running so that it can be
+   * examined (docs/internals/invariants.md, "Ordering rules").
+   */
+  storageFailed(error: unknown): void {
+    if (this.#storageError !== undefined) return;
+    this.#storageError = { error };
+    this.peers.liveness.silence();
+    this.driver.commits.stop();
+    this.telemetry.emit('storageError', { error });
+    for (const group of this.groups.all) group.stop(error, true);
+    this.directory.end('GROUP_STOPPED', error);
+  }
+
+  /** Waits for calls under way, ends the rest, and closes everything. `Node` admits no new calls from then on. */
+  async close(): Promise<void> {
+    const draining = this.services.drain(this.options.tuning.closeDrainMs);
+    if (draining !== undefined) await draining;
+    await this.services.close(() => this.#shutdown.close());
+  }
+
+  /** Closes everything at once, after a failed start. */
+  abandon(): Promise<void> {
+    return this.services.close(() => this.#shutdown.abandon());
+  }
+
+  // ---------------------------------------------------------------- what the peers report
+
+  receive(from: Identity, payload: Uint8Array, channel: Channel): void {
+    if (this.#storageError !== undefined) return;
+    this.peers.leaseClock.arrived();
+    this.driver.begin();
+    this.#inbound.receive(from, payload, channel);
+  }
+
+  peerUp(peer: Identity): void {
+    this.balancer.peerUp(peer.nodeId);
+    this.checkpoints.peerUp(peer.nodeId);
+    this.peers.clientUrls.peerUp(peer.nodeId);
+    this.stalls.peerUp(peer.nodeId);
+    this.services.peerUp(peer.nodeId);
+    for (const group of this.groups.all) {
+      group.peerUp(peer);
+      this.elections.hurry(group.leadership);
+    }
+  }
+
+  peerDown(nodeId: number): void {
+    this.balancer.peerDown(nodeId);
+    this.services.peerDown(nodeId);
+    for (const group of this.groups.all) group.peerDown(nodeId);
+  }
+
+  supportChanged(nodeId: number): void {
+    for (const group of this.groups.all) group.supportChanged(nodeId);
+  }
+
+  supportersChanged(): void {
+    this.elections.hurryAll();
+  }
+
+  // ---------------------------------------------------------------- inside
+
+  #turnEnded(nowMs: number): void {
+    this.peers.leaseClock.arrived();
+    this.peers.liveness.observe(nowMs);
+    this.slowProposals?.turned(nowMs, this.ports.clock.monotonicMs());
+    this.proposalGate.turnEnded();
+    this.#shutdown.check();
+  }
+
+  /** Logs each mismatch once for all groups that have it. */
+  #reportMismatches(stored: ReadonlyMap<number, StoredReplica>): void {
+    const initial = initialMembers(this.options);
+    const groups = new Map<string, number[]>();
+    for (const [groupIdx, each] of stored) {
+      if (this.groups.at(groupIdx)?.bootstrap.life !== 0) continue;
+      const mismatch = memberMismatch(each, initial);
+      if (mismatch === undefined) continue;
+      const alike = groups.get(mismatch) ?? [];
+      alike.push(groupIdx);
+      groups.set(mismatch, alike);
+    }
+    for (const [mismatch, alike] of groups) {
+      this.telemetry.log(
+        'warn',
+        'the members in the options differ from the members in the log; the log takes precedence',
+        {
+          groupIdx: alike[0],
+          groups: alike.length,
+          mismatch,
+        },
+      );
+    }
+  }
+}

@@ -1,0 +1,41 @@
+/** What the engine tells the services above it (packages/services). It knows nothing else of them. */
+
+import type { ForwardMessage } from '@gaios/proto';
+import type { StateMachine } from '@gaios/sm-base';
+import type { GroupInfo } from '../api/types.ts';
+import type { NodeContext } from '../context/node-context.ts';
+import type { DirectoryManager } from '../directory/manager.ts';
+import type { Group } from '../group/group.ts';
+import type { GroupTable } from '../group/table.ts';
+import type { Peers } from '../peers/peers.ts';
+
+/** What the services are made from. */
+export interface ServicesContext extends NodeContext {
+  readonly peers: Pick<Peers, 'liveness' | 'sender'>;
+  /** Those that run here. */
+  readonly groups: Pick<GroupTable, 'at' | 'all'>;
+  readonly directory: Pick<DirectoryManager, 'entryOf' | 'exists' | 'absence'>;
+  /** A machine has a new version from this instance on, so its group needs a checkpoint. */
+  readonly upgraded: (groupIdx: number, instanceId: number) => void;
+}
+
+export interface Services {
+  /** Called with the machines of a group that is about to start. Throws to refuse them. */
+  take(groupIdx: number, machines: readonly StateMachine[]): readonly StateMachine[];
+  started(group: Group): void;
+  /** The group has executed something, or its leader may have changed. */
+  changed(groupIdx: number): void;
+  stalled(groupIdx: number): void;
+  ended(groupIdx: number): void;
+  /** The directory has a new entry for some group of the cluster. */
+  listed(group: GroupInfo): void;
+  peerUp(nodeId: number): void;
+  peerDown(nodeId: number): void;
+  received(from: number, message: ForwardMessage): void;
+  /** Lets the calls under way finish. Undefined if there is nothing to wait for. */
+  drain(drainMs: number): Promise<void> | undefined;
+  /** Refuses further requests, and calls `shutdown`, which closes the engine. */
+  close(shutdown: () => Promise<void>): Promise<void>;
+  /** Closes the files of the machines that were taken. */
+  release(): void;
+}

@@ -1,0 +1,69 @@
+/** The status of a group for `status()` and `readiness()`: plain data, made on request. */
+
+import type { Group } from '../group/group.ts';
+import { isOutdatedLearner } from '../group/outdated-learner.ts';
+import type { GroupFacts } from '../api/readiness.ts';
+import type { EngineGroupStatus } from '../api/types.ts';
+import type { Components } from './components.ts';
+
+export const groupStatus = <Machines>(
+  group: Group,
+  { checkpoints, stalls }: Components,
+  machines: Machines,
+): EngineGroupStatus & Machines => {
+  const { view, state, executor, proposals } = group;
+  const quorumWaitsFor = group.quorum.waitsFor;
+  const stall = stalls.status(group);
+  const master = group.master.status;
+  const forks = group.audit.forks.status;
+  return {
+    groupIdx: group.groupIdx,
+    kind: group.bootstrap.kind,
+    ...state,
+    leader: view.leader,
+    ballot: view.ballot,
+    ...(master === undefined ? {} : { master }),
+    holdsLease: group.leadership.holdsLease(),
+    leaseMs: group.leadership.leaseMs,
+    gid: view.gid,
+    nowInstanceId: view.chosenUpTo + 1,
+    chosenUpTo: view.chosenUpTo,
+    executedUpTo: executor.executedUpTo,
+    minChosen: view.minChosen,
+    members: view.configuration.members.map(({ nodeId, address, role }) => ({ nodeId, address, role })),
+    membershipVersion: view.configuration.version,
+    membershipSteps: [...group.membership.steps.values(), ...group.disk.lines],
+    pendingProposals: proposals.pending,
+    ...checkpoints.status(group.groupIdx),
+    ...machines,
+    ...(forks.length === 0 ? {} : { forks }),
+    ...(stall === undefined ? {} : { stall }),
+    ...(quorumWaitsFor === undefined ? {} : { quorumWaitsFor }),
+    checksum: executor.checksum.toString(16).padStart(8, '0'),
+  };
+};
+
+/** What matters to somebody who wants to stop this node. */
+export const groupFacts = (group: Group): GroupFacts => {
+  const { groupIdx, state, leads, quorum } = group;
+  const { configuration } = group.view;
+  const { down } = quorum;
+  const behind = group.replica.laggards().filter((nodeId) => !down.includes(nodeId));
+  const { forks, comparison } = group.audit;
+  const compared = { forks: forks.status, isOnTrial: comparison.schedule.isOnTrial };
+  const hasLeader = group.leadership.isKnown;
+  const hasQuorum = quorum.waitsFor === undefined;
+  const isOutdated = isOutdatedLearner(group);
+  return {
+    groupIdx,
+    ...state,
+    hasLeader,
+    hasQuorum,
+    leads,
+    configuration,
+    down,
+    behind,
+    isOutdated,
+    ...compared,
+  };
+};

@@ -1,0 +1,183 @@
+/**
+ * Checks the TLS certificate of this node at the start and when its files change, and warns before it expires.
+ * Connections outlive their certificates, so an expiry would otherwise show only at the next restart, as an outage.
+ */
+
+import type { X509Certificate } from 'node:crypto';
+import type { Clock, Timer } from '@gaios/sm-base';
+import { namesNode } from '@gaios/transport-ws';
+import { formatDate, parseDate } from '../adapters/dates.ts';
+import type { Reading } from '../api/metrics.ts';
+import type { TlsSource } from '../api/tls-source.ts';
+import type { NodeAddress, EngineOptions, TlsOptions } from '../api/types.ts';
+import { invalidOptions } from '../api/options.ts';
+import { certificatesOf } from './pem.ts';
+import { TlsReloader, type Log } from './tls-files.ts';
+
+const DAY_MS = 86_400_000;
+/** The warning begins this long before the end, or with the last quarter of a shorter life; tools renew before that. */
+const WARN_MS = 30 * DAY_MS;
+const WARN_SHARE = 1 / 4;
+const CHECK_EVERY_MS = 60_000;
+/** The extended key usages `serverAuth` and `clientAuth` (RFC 5280 section 4.2.1.12). */
+const USAGES = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
+
+interface Chain {
+  /** The certificate of this node, and those of its issuers as far as they are known. */
+  readonly certificates: readonly [X509Certificate, ...X509Certificate[]];
+  readonly isTrusted: boolean;
+}
+
+export class OwnCertificate {
+  readonly #reloader: TlsReloader;
+  readonly #node: NodeAddress | undefined;
+  readonly #hasSecret: boolean;
+  readonly #clock: Clock;
+  #chain: Chain;
+  #timer: Timer | undefined;
+
+  /** @throws GaiosError INVALID_OPTIONS if it cannot be read or used, has expired, or does not name the node */
+  constructor(
+    tls: NonNullable<EngineOptions['tls']>,
+    { nodeId, nodes, secret, ports }: Pick<EngineOptions, 'nodeId' | 'nodes' | 'secret' | 'ports'>,
+    clock: Clock,
+  ) {
+    // With a transport of the user, no peer sees the certificate.
+    this.#node = ports?.transport === undefined ? nodes.find((node) => node.nodeId === nodeId) : undefined;
+    this.#hasSecret = secret !== undefined;
+    this.#clock = clock;
+    this.#reloader = new TlsReloader(tls, clock, (next) => this.#checkRenewal(next));
+    this.#chain = this.#checked(this.#reloader.current);
+    this.#reloader.onChange((next) => (this.#chain = chainOf(next)));
+  }
+
+  get tls(): TlsSource {
+    return this.#reloader;
+  }
+
+  /** When the first certificate of the chain expires, ms since 1970. */
+  get expiresMs(): number {
+    return Math.min(...this.#chain.certificates.map(endOf));
+  }
+
+  /** For people. What is listed here does not prevent a start: the peers may have other clocks and authorities. */
+  get notices(): string[] {
+    const { notice } = this.#reloader;
+    return notice === undefined ? this.#warnings : [...this.#warnings, notice];
+  }
+
+  get gauges(): Reading[] {
+    return this.#reloader.gauges('peers');
+  }
+
+  /** Follows the files. Logs each warning when it appears, and again every day. */
+  watch(log: Log): void {
+    this.#reloader.watch(log);
+    this.#warn(log, new Map());
+  }
+
+  stop(): void {
+    this.#reloader.stop();
+    this.#timer?.cancel();
+  }
+
+  get #warnings(): string[] {
+    const nowMs = this.#clock.wallMs();
+    const remedy = this.#reloader.hasFiles ? 'renew it' : 'renew it and restart this node';
+    const lines = this.#chain.certificates.flatMap((each, at) => {
+      const [startMs, endMs] = [parseDate(each.validFrom), endOf(each)];
+      if (endMs - nowMs > Math.min(WARN_MS, (endMs - startMs) * WARN_SHARE)) return [];
+      return `${this.#expiry(each, at)}: ${remedy}, since no connection can be opened with an expired one`;
+    });
+    if (this.#hasSecret)
+      lines.push('this node accepts the secret in place of TLS: remove `secret` when all nodes have `tls`');
+    return [...lines, ...this.#doubts(this.#chain)];
+  }
+
+  #warn(log: Log, warnedMs: ReadonlyMap<string, number>): void {
+    const nowMs = this.#clock.monotonicMs();
+    const next = new Map<string, number>();
+    for (const warning of this.#warnings) {
+      const lastMs = warnedMs.get(warning) ?? -Infinity;
+      const isDue = nowMs - lastMs >= DAY_MS;
+      if (isDue) log('warn', warning);
+      next.set(warning, isDue ? nowMs : lastMs);
+    }
+    this.#timer = this.#clock.setTimer(CHECK_EVERY_MS, () => this.#warn(log, next));
+  }
+
+  #checked(tls: TlsOptions): Chain {
+    const chain = chainOf(tls);
+    const [own] = chain.certificates;
+    const problems = chain.certificates.flatMap((each, at) =>
+      endOf(each) < this.#clock.wallMs() ? this.#expiry(each, at) : [],
+    );
+    const node = this.#node;
+    if (node !== undefined && !namesNode(own, { nodeId: node.nodeId, addresses: [node.address] })) {
+      const byHost = `or have no gaios:// URI and name the host of ${node.address}, without a wildcard`;
+      problems.unshift(`must name this node as URI:gaios://node/${node.nodeId}, ${byHost}`);
+    }
+    const value = own.subjectAltName ?? '';
+    if (problems.length > 0)
+      throw invalidOptions(problems.map((problem) => ({ option: 'tls.cert', value, problem })));
+    return chain;
+  }
+
+  /** Stricter than the start, since there is something to fall back on: a renewal must not bring a new doubt. */
+  #checkRenewal(next: TlsOptions): void {
+    const known = this.#doubts(this.#chain);
+    const doubts = this.#doubts(this.#checked(next)).filter((doubt) => !known.includes(doubt));
+    if (doubts.length > 0) throw new Error(doubts.join('; '));
+  }
+
+  /** Why peers will probably refuse the certificate. */
+  #doubts({ certificates, isTrusted }: Chain): string[] {
+    const lines = certificates.flatMap((each, at) => {
+      const startMs = parseDate(each.validFrom);
+      return this.#clock.wallMs() < startMs
+        ? `${nameOf(each, at)} is not valid before ${formatDate(startMs)}`
+        : [];
+    });
+    if (!isTrusted)
+      lines.push(
+        'the certificate of this node is not signed by `tls.ca`: peers with the same `ca` refuse it',
+      );
+    // Despite its name, this is the extended key usage. A certificate without one may be used for anything.
+    const usages = certificates[0].keyUsage ?? USAGES;
+    if (this.#node !== undefined && !USAGES.every((usage) => usages.includes(usage)))
+      lines.push(
+        'the certificate of this node needs the usages serverAuth and clientAuth, since nodes dial each other',
+      );
+    return lines;
+  }
+
+  #expiry(certificate: X509Certificate, at: number): string {
+    const endMs = endOf(certificate);
+    const verb = endMs < this.#clock.wallMs() ? 'expired' : 'expires';
+    return `${nameOf(certificate, at)} ${verb} at ${formatDate(endMs)}`;
+  }
+}
+
+/** @param at its position in the chain */
+const nameOf = ({ subject }: X509Certificate, at: number): string =>
+  at === 0 ? 'the certificate of this node' : `the certificate of the authority ${JSON.stringify(subject)}`;
+
+const endOf = ({ validTo }: X509Certificate): number => parseDate(validTo);
+
+const chainOf = (tls: TlsOptions): Chain => {
+  const [own, ...intermediates] = certificatesOf(tls, 'cert');
+  const authorities = certificatesOf(tls, 'ca');
+  const certificates = [own, ...issuersOf(own, [...authorities, ...intermediates])] as const;
+  const isTrusted = certificates.some((each) => authorities.some(({ raw }) => raw.equals(each.raw)));
+  return { certificates, isTrusted };
+};
+
+/** An authority that was renewed may be there twice. The later one counts. */
+const issuersOf = (certificate: X509Certificate, others: readonly X509Certificate[]): X509Certificate[] => {
+  const hasIssued = (issuer: X509Certificate): boolean =>
+    certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
+  const [issuer] = others.filter(hasIssued).toSorted((a, b) => endOf(b) - endOf(a));
+  if (issuer === undefined || hasIssued(certificate)) return [];
+  const rest = others.filter((each) => each !== issuer);
+  return [issuer, ...issuersOf(issuer, rest)];
+};

@@ -1,0 +1,69 @@
+/**
+ * Opens the ports of a node: clock, randomness, transport and storage. Those that the user passed in `ports` are used
+ * as they are.
+ */
+
+import { SqliteLogStorage } from '@gaios/storage-sqlite';
+import { WebSocketTransport } from '@gaios/transport-ws';
+import {
+  type CheckedOptions,
+  type Runtime,
+  type RuntimePorts,
+  systemClock,
+  systemRandom,
+  type TlsSource,
+  transportTuning,
+} from '@gaios/engine/internal';
+import type { NodeOptions } from '@gaios/operations/internal';
+
+export const openPorts = async (
+  options: NodeOptions,
+  checked: CheckedOptions,
+  whyUnknown: Runtime['whyUnknown'],
+  tls: TlsSource | undefined,
+): Promise<RuntimePorts> => {
+  const { ports = {}, dataDir = '', synchronous = 'full', largeValueMode = false } = options;
+  const { nodeId } = checked;
+  const clock = ports.clock ?? systemClock;
+  const random = ports.random ?? systemRandom();
+  // Created before the storage opens the folder, since its options may be wrong.
+  const transport = ports.transport ?? makeTransport(options, checked, { clock, random, whyUnknown }, tls);
+  const thread = largeValueMode ? 'worker' : 'main';
+  const ifMoved = options.ifMoved === 'rebuild' ? 'replace' : (options.ifMoved ?? 'replace');
+  const storage =
+    ports.storage ?? (await SqliteLogStorage.open({ dataDir, nodeId, synchronous, thread, ifMoved }));
+  return { clock, random, transport, storage };
+};
+
+const makeTransport = (
+  { listenAddress, secret, logger, metrics }: NodeOptions,
+  { nodeId, nodes, clusterName, tuning }: CheckedOptions,
+  parts: Pick<RuntimePorts, 'clock' | 'random'> & Pick<Runtime, 'whyUnknown'>,
+  tls: TlsSource | undefined,
+): WebSocketTransport => {
+  const { clock, random, whyUnknown } = parts;
+  const own = nodes.find((node) => node.nodeId === nodeId);
+  const transport = new WebSocketTransport(
+    {
+      clusterName,
+      listenAddress: listenAddress ?? own?.address ?? '',
+      peers: nodes,
+      whyUnknown,
+      tuning: transportTuning(tuning),
+      ...(secret === undefined ? {} : { secret }),
+      ...(tls === undefined ? {} : { tls: tls.current, acceptsEither: secret !== undefined }),
+    },
+    {
+      clock,
+      random,
+      ...(logger === undefined ? {} : { logger }),
+      ...(metrics === undefined ? {} : { metrics }),
+    },
+  );
+  tls?.onChange((next) => transport.setTls(next));
+  return transport;
+};
+
+export const closePorts = async ({ transport, storage }: RuntimePorts): Promise<void> => {
+  await Promise.allSettled([transport.close(), storage.close()]);
+};

@@ -1,0 +1,125 @@
+/**
+ * Decides who may send which requests to the admin port (docs/security.md, "The admin port").
+ *
+ * - `GET` requests: everybody on the machine, if the port is on loopback and has no `adminToken`. Otherwise the sender
+ *   needs the token, or a proof as for `POST`. A request that a web site may have sent (hosts.ts) needs one of them, too.
+ * - `POST` requests: only senders that prove that they belong to the cluster. This holds on loopback, too, since not
+ *   everybody on the machine is an operator. The proof is either based on the secret of the nodes (proof.ts) or, with
+ *   `tls`, a certificate of their authority that names a node or `URI:gaios://admin`. The token is not enough, because
+ *   it is sent in the clear, and monitoring systems know it.
+ */
+
+import { createHash, timingSafeEqual, X509Certificate } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
+import { TLSSocket } from 'node:tls';
+import { NO_BYTES, type Clock, type PeerAddress, type Random } from '@gaios/sm-base';
+import { namesNode } from '@gaios/transport-ws';
+import type { NodeOptions } from '../../api/node-types.ts';
+import { failure, type Answer } from '../answer.ts';
+import { mayBeOfWebSite } from './hosts.ts';
+import { PROOF_SCHEME, ProofChecker, type ProofVerdict } from './proof.ts';
+
+export interface GateOptions {
+  readonly token?: string | undefined;
+  /** The secret that the nodes share. */
+  readonly secret?: NodeOptions['secret'];
+  /** Whether the port speaks TLS, with the authority of the nodes. */
+  readonly tls: boolean;
+  /** The host name of this machine. */
+  readonly ownName: string;
+  /** The addresses by whose hosts a certificate may name a node. */
+  readonly nodesOnRecord?: (() => readonly PeerAddress[]) | undefined;
+}
+
+const NAMED = /^URI:gaios:\/\/(admin|node\/[1-9]\d{0,4})$/;
+
+const REFUSALS: Readonly<Record<Exclude<ProofVerdict, 'proved'>, string>> = {
+  absent: `a change needs \`authorization: ${PROOF_SCHEME} <challenge> <proof>\`, made with the secret of the nodes`,
+  wrong:
+    "the proof is wrong: it was made with a different secret, for a different request, or with another node's challenge",
+  expired: 'the challenge has expired',
+  used: 'the challenge has already been used',
+};
+
+export class Gate {
+  readonly #token: Buffer | undefined;
+  readonly #checker: ProofChecker | undefined;
+  readonly #tls: boolean;
+  readonly #ownName: string;
+  readonly #nodesOnRecord: GateOptions['nodesOnRecord'];
+
+  constructor(
+    { token, secret, tls, ownName, nodesOnRecord }: GateOptions,
+    clock: Pick<Clock, 'monotonicMs'>,
+    random: Random,
+  ) {
+    this.#token = token === undefined ? undefined : digest(token);
+    this.#checker = secret === undefined ? undefined : new ProofChecker(secret, clock, random);
+    this.#tls = tls;
+    this.#ownName = ownName;
+    this.#nodesOnRecord = nodesOnRecord;
+  }
+
+  /** Returns undefined if this node accepts no proofs. */
+  challenge(): string | undefined {
+    return this.#checker?.challenge();
+  }
+
+  /** Returns undefined if the request is allowed. */
+  refusesQuery(request: IncomingMessage): Answer | undefined {
+    if (this.#token === undefined) return this.#refusesHost(request);
+    if (this.#hasCertificate(request)) return undefined;
+    const { authorization } = request.headers;
+    const [, token = ''] = /^Bearer (.+)$/i.exec(authorization ?? '') ?? [];
+    // Node reads headers as Latin-1, which its own clients send. Most others send UTF-8.
+    for (const text of [token, Buffer.from(token, 'latin1').toString()])
+      if (text.trim() !== '' && timingSafeEqual(digest(text), this.#token)) return undefined;
+    if (this.#verdict(request, NO_BYTES) === 'proved') return undefined;
+    return failure(401, 'this request needs `authorization: Bearer <adminToken>`');
+  }
+
+  /** Returns undefined if the request is allowed. */
+  refusesChange(request: IncomingMessage, body: Uint8Array): Answer | undefined {
+    if (this.#hasCertificate(request)) return undefined;
+    if (this.#tls && this.#checker === undefined)
+      return failure(403, 'a change needs a certificate that names a node or gaios://admin');
+    if (this.#checker === undefined)
+      return failure(
+        403,
+        'this node has neither `secret` nor `tls`, so it cannot authenticate anyone, and refuses all changes',
+      );
+    const verdict = this.#verdict(request, body);
+    return verdict === 'proved' ? undefined : failure(401, REFUSALS[verdict]);
+  }
+
+  #refusesHost(request: IncomingMessage): Answer | undefined {
+    if (!mayBeOfWebSite(request, this.#ownName) || this.#verdict(request, NO_BYTES) === 'proved')
+      return undefined;
+    // After a 401, the `gaios` command sends a proof.
+    return failure(
+      this.#checker === undefined ? 403 : 401,
+      'without adminToken, this port does not answer to a public host name: use localhost or an IP address, or set adminToken',
+    );
+  }
+
+  #hasCertificate({ socket }: IncomingMessage): boolean {
+    if (!(socket instanceof TLSSocket) || !socket.authorized) return false;
+    const { raw, subjectaltname = '' } = socket.getPeerCertificate() ?? {};
+    if (raw === undefined) return false;
+    // Node quotes names that contain a comma. None of ours does.
+    if (subjectaltname.split(', ').some((name) => NAMED.test(name))) return true;
+    const certificate = new X509Certificate(raw);
+    const nodes = this.#nodesOnRecord?.() ?? [];
+    return nodes.some(({ nodeId, address }) => namesNode(certificate, { nodeId, addresses: [address] }));
+  }
+
+  #verdict({ method = '', url = '', headers }: IncomingMessage, body: Uint8Array): ProofVerdict {
+    return this.#checker?.check(headers.authorization, { method, path: url, body }) ?? 'absent';
+  }
+}
+
+/**
+ * Digests have equal lengths, as `timingSafeEqual` requires. A header cannot carry the newline or the byte order mark of
+ * a token's file, so they do not count.
+ */
+const digest = (token: string): Buffer => createHash('sha256').update(token.trim()).digest();

@@ -1,0 +1,75 @@
+/** `/checkpoint`: lets all replicas of a group make a checkpoint at the same instance, and sends one for a backup. */
+
+import { GaiosError } from '@gaios/sm-base';
+import { isCheckpointId, piecesOf, type CheckpointStore, type StoredCheckpoint } from '@gaios/checkpoint';
+import { GROUP_MAX } from '@gaios/engine/internal';
+import { integerField, invalid, onlyFields, requiredInteger, type Fields } from './body.ts';
+import { Download } from './download.ts';
+import { timeoutOf, type Action } from './source.ts';
+
+const groupOf = (fields: Fields): number => {
+  const groupIdx = integerField(fields, 'group', 0, GROUP_MAX);
+  if (groupIdx === undefined) throw invalid('group is missing');
+  return groupIdx;
+};
+
+export const createCheckpoint: Action = async ({ source, fields, signal }) => {
+  onlyFields(fields, ['group', 'timeoutMs'], 'a checkpoint');
+  const groupIdx = groupOf(fields);
+  return { groupIdx, ...(await source.checkpoint(groupIdx, { ...timeoutOf(fields), signal })) };
+};
+
+const PAUSE_MS_MAX = 60_000;
+const PAUSE_ID_LENGTH_MAX = 64;
+
+/** A backup holds back the messages to a group while it makes its checkpoints. */
+export const pauseForBackup: Action = async ({ pauseMessages, fields }) => {
+  onlyFields(fields, ['group', 'id', 'forMs', 'timeoutMs'], 'a pause');
+  const groupIdx = groupOf(fields);
+  const { id } = fields;
+  if (typeof id !== 'string' || id.length > PAUSE_ID_LENGTH_MAX)
+    throw invalid(`id must be a string of up to ${PAUSE_ID_LENGTH_MAX} characters`);
+  const forMs = requiredInteger(fields, 'forMs', 0, PAUSE_MS_MAX);
+  return {
+    mark: await pauseMessages?.(groupIdx, { id, forMs }, { timeoutMs: PAUSE_MS_MAX, ...timeoutOf(fields) }),
+  };
+};
+
+/**
+ * Sends the sealed manifest, and then the files in its order. It is one answer, so that the checkpoint is pinned for
+ * exactly as long as the connection lasts, and the client never names a file.
+ */
+export const fetchCheckpoint: Action = async ({ checkpoints: store, checkSound, fields }) => {
+  onlyFields(fields, ['group', 'id'], 'a download');
+  const groupIdx = groupOf(fields);
+  const { id } = fields;
+  if (typeof id !== 'string' || !isCheckpointId(id)) throw invalid('id is not a valid checkpoint id');
+  const facts = { groupIdx, id };
+  if (store === undefined)
+    throw new GaiosError('CHECKPOINT_NOT_OFFERED', 'this node keeps no checkpoints', { facts });
+  const pin = store.pin(groupIdx, id);
+  const { sealed, manifest } = pin.checkpoint;
+  await checkSound?.(groupIdx, manifest.instanceId).catch((error: unknown) => {
+    pin.release();
+    throw error;
+  });
+  return new Download({
+    bytes: sealed.length + manifest.bytesTotal,
+    headers: { 'gaios-manifest-bytes': sealed.length },
+    pieces: contentOf(store, pin.checkpoint),
+    release: () => pin.release(),
+  });
+};
+
+async function* contentOf(store: CheckpointStore, checkpoint: StoredCheckpoint): AsyncGenerator<Uint8Array> {
+  yield checkpoint.sealed;
+  for (const file of checkpoint.manifest.files) {
+    const open = await store.open(checkpoint, file);
+    try {
+      // Copied, because the socket may still hold a piece when the next one is read into the same buffer.
+      for await (const piece of piecesOf(open, file.size)) yield piece.slice();
+    } finally {
+      await open.close().catch(() => {});
+    }
+  }
+}

@@ -1,0 +1,145 @@
+/** `/machine`: failures, dead letters, messages and upgrades of strict machines, for `gaios machine` and the console. */
+
+import { encodeState } from '@gaios/codec';
+import type { DeadLetter, MachineStatus, MessageInDoubt } from '@gaios/machine';
+import { RESERVED_SM_ID } from '@gaios/sm-base';
+import { GROUP_MAX } from '@gaios/engine/internal';
+import type { MachineAdmin } from '@gaios/services/internal';
+import type { NodeStatus } from '../api/node-types.ts';
+import type { FailureText } from '../console/data.ts';
+import { failure } from './answer.ts';
+import { integerField, invalid, onlyFields, requiredInteger, type Fields } from './body.ts';
+import { timeoutOf, type Action, type AdminSource, type Query } from './source.ts';
+
+/** A dead letter as the port sends it. Only an answer with values has `key`, `payload` and `outcome`. */
+export interface WireDeadLetter extends Pick<DeadLetter, 'id' | 'kind' | 'name' | 'failedMs'> {
+  readonly key?: string;
+  /** As CBOR in base64, since JSON cannot hold every value. */
+  readonly payload?: string;
+  readonly outcome?: string;
+}
+
+/** A message in doubt as the port sends it, with its payload as that of a dead letter. */
+export interface WireMessage extends Pick<MessageInDoubt, 'id' | 'name'> {
+  readonly payload?: string;
+}
+
+const HIDDEN = 'it may quote the data: see `gaios machine failures`';
+
+/** What a handler or a migration throws may quote users' data, and monitoring systems read the status. */
+export const withoutFailureTexts = (status: NodeStatus): object => {
+  const hide = ({ failures, upgrade, ...machine }: MachineStatus): object => ({
+    ...machine,
+    ...(upgrade && { upgrade: upgrade.error === undefined ? upgrade : { ...upgrade, error: HIDDEN } }),
+    ...(failures && { failures: failures.map(({ name, count, wallMs }) => ({ name, count, wallMs })) }),
+  });
+  const groups = status.groups.map((group) =>
+    group.machines === undefined ? group : { ...group, machines: group.machines.map(hide) },
+  );
+  return { ...status, groups };
+};
+
+/** The last failure of each handler over all groups of this node, and the migrations that fail. */
+export const showFailures: Query = (source, query) => {
+  if (query.size > 0) return failure(400, 'unknown parameter');
+  const last = new Map<string, FailureText>();
+  for (const { groupIdx, machines = [] } of source.status().groups)
+    for (const { smId, failures = [], upgrade } of machines) {
+      if (upgrade?.error !== undefined)
+        last.set(`${smId}`, { smId, groupIdx, message: upgrade.error, stack: '', wallMs: 0 });
+      for (const { name, message, stack, wallMs } of failures)
+        if (wallMs > (last.get(`${smId}/${name}`)?.wallMs ?? -1))
+          last.set(`${smId}/${name}`, { smId, groupIdx, name, message, stack, wallMs });
+    }
+  return { code: 200, body: { failures: [...last.values()] } };
+};
+
+const fieldsIn = (query: URLSearchParams): Fields =>
+  Object.fromEntries(
+    Array.from(query, ([name, text]) => [name, /^\d{1,15}$/.test(text) ? Number(text) : text]),
+  );
+
+const showLetters =
+  (withValues: boolean): Query =>
+  async (source, query) => {
+    const fields = fieldsIn(query);
+    onlyFields(fields, ['machine', 'group', 'after', 'limit'], 'the query');
+    const letters = await adminOf(source, fields).deadLetters({
+      afterId: integerField(fields, 'after', 0, Number.MAX_SAFE_INTEGER),
+      countMax: integerField(fields, 'limit', 1, 1_000),
+    });
+    return { code: 200, body: { deadLetters: letters.map((each) => wireLetter(each, withValues)) } };
+  };
+
+export const showDeadLetters = showLetters(false);
+export const showDeadLetterValues = showLetters(true);
+
+const wireLetter = (letter: DeadLetter, withValues: boolean): WireDeadLetter => {
+  const { id, kind, name, failedMs, key, payload, outcome } = letter;
+  const values = (): object => ({
+    key,
+    payload: encoded(payload),
+    ...('outcome' in letter && { outcome: encoded(outcome) }),
+  });
+  return { id, kind, name, failedMs, ...(withValues && values()) };
+};
+
+const encoded = (value: unknown): string =>
+  Buffer.from(encodeState(value, { exact: true })).toString('base64');
+
+const showInDoubt =
+  (withValues: boolean): Query =>
+  async (source, query) => {
+    const fields = fieldsIn(query);
+    onlyFields(fields, ['machine', 'group', 'toMachine', 'toGroup', 'limit'], 'the query');
+    const countMax = integerField(fields, 'limit', 1, 1_000_000);
+    const found = await adminOf(source, fields).messagesInDoubt(receiverOf(fields), { countMax });
+    const messages: WireMessage[] = found.map(({ id, name, payload }) => ({
+      id,
+      name,
+      ...(withValues && { payload: encoded(payload) }),
+    }));
+    return { code: 200, body: { messages } };
+  };
+
+export const showMessages = showInDoubt(false);
+export const showMessageValues = showInDoubt(true);
+
+export const resumeMessages: Action = async ({ source, fields, signal }) => {
+  onlyFields(
+    fields,
+    ['machine', 'group', 'toMachine', 'toGroup', 'resend', 'timeoutMs'],
+    'a decision about messages',
+  );
+  const { resend } = fields;
+  if (typeof resend !== 'boolean') throw invalid('resend must be true or false');
+  const options = { resend, ...timeoutOf(fields), signal };
+  return { wasStopped: await adminOf(source, fields).resumeMessages(receiverOf(fields), options) };
+};
+
+const receiverOf = (fields: Fields): { readonly groupIdx: number; readonly smId: number } => ({
+  groupIdx: requiredInteger(fields, 'toGroup', 0, GROUP_MAX),
+  smId: requiredInteger(fields, 'toMachine', 1, RESERVED_SM_ID - 1),
+});
+
+export const upgradeMachine: Action = async ({ source, fields, signal }) => {
+  onlyFields(fields, ['machine', 'group', 'timeoutMs'], 'an upgrade');
+  return { version: await adminOf(source, fields).upgrade({ ...timeoutOf(fields), signal }) };
+};
+
+const settle =
+  (method: 'retryDeadLetters' | 'dropDeadLetters'): Action =>
+  ({ source, fields, signal }) => {
+    onlyFields(fields, ['machine', 'group', 'ids', 'timeoutMs'], 'a request to retry or drop dead letters');
+    const { ids } = fields;
+    if (!Array.isArray(ids)) throw invalid('ids is not a list of numbers');
+    return adminOf(source, fields)[method](ids as number[], { ...timeoutOf(fields), signal });
+  };
+
+export const retryDeadLetters = settle('retryDeadLetters');
+export const dropDeadLetters = settle('dropDeadLetters');
+
+const adminOf = (source: AdminSource, fields: Fields): MachineAdmin =>
+  source.machineAdmin(requiredInteger(fields, 'machine', 1, RESERVED_SM_ID - 1), {
+    groupIdx: requiredInteger(fields, 'group', 0, GROUP_MAX),
+  });

@@ -1,0 +1,128 @@
+/** `/membership`: shows the members of the groups, plans a change, and makes it while reporting its progress. */
+
+import type { MembershipOperation } from '@gaios/config-sm';
+import { GaiosError } from '@gaios/sm-base';
+import {
+  type ChangedMembership,
+  type ChangeOptions,
+  inStages,
+  INSTANCE_MAX,
+  rollOut,
+  whyNotLeave,
+} from '@gaios/engine/internal';
+import type { NodeEvents } from '../api/node-types.ts';
+import { booleanField, integerField, invalid, onlyFields, type Fields } from './body.ts';
+import { carryOut, operationOf, restOf } from './operations.ts';
+import {
+  chosenGroup,
+  groupsOf,
+  queriedGroups,
+  timeoutOf,
+  type Action,
+  type ActionCall,
+  type AdminSource,
+  type Query,
+} from './source.ts';
+
+/** The result for one group. `unchanged`: the operation was already done there. */
+type GroupEnd =
+  | { readonly groupIdx: number; readonly changed: ChangedMembership }
+  | { readonly groupIdx: number; readonly unchanged: true; readonly version: number }
+  | { readonly groupIdx: number; readonly error: unknown };
+
+export const showMembership: Query = (source, query) => ({
+  code: 200,
+  body: {
+    nodeId: source.nodeId,
+    groups: queriedGroups(source, query).map((groupIdx) => source.showMembership(groupIdx)),
+  },
+});
+
+export const planMembership: Action = async ({ source, fields }) => {
+  onlyFields(fields, ['group', 'operation'], 'a plan');
+  const operation = operationOf(fields['operation'], source.nodeId);
+  const group = chosenGroup(source, fields);
+  const refusal = group === 'all' ? await whyNotLeave(source, operation, {}) : undefined;
+  if (refusal !== undefined) throw refusal;
+  const ends = await inStages(operation, group === 'all' ? groupsOf(source) : [group], async (groupIdx) => ({
+    groupIdx,
+    plan: await source.planMembership(groupIdx, operation),
+  }));
+  const [first] = ends;
+  // An invalid operation fails in every group. One error is enough then.
+  if (first !== undefined && 'error' in first && ends.every((each) => 'error' in each)) throw first.error;
+  return { groups: ends };
+};
+
+export const changeMembership: Action = async (call) => {
+  const { source, fields, signal } = call;
+  onlyFields(fields, ['group', 'operation', 'force', 'version', 'timeoutMs'], 'a change');
+  const operation = operationOf(fields['operation'], source.nodeId);
+  const options: ChangeOptions = { ...changeOptions(fields), signal };
+  const group = chosenGroup(source, fields);
+  const all = group === 'all' ? groupsOf(source) : [group];
+  if (options.version !== undefined && all.length > 1)
+    throw invalid('`version` needs `group`, since each group has a version of its own');
+  const follow = progressOf(call, new Set(all));
+  source.on('membershipProgress', follow);
+  try {
+    const change = changer(source, operation, all, options);
+    const ends = await (group === 'all'
+      ? rollOut(source, operation, all, options, change)
+      : inStages(operation, all, change));
+    const failed = ends.filter((each) => 'error' in each);
+    if (failed.length === ends.length) throw commonError(failed);
+    return { groups: ends };
+  } finally {
+    source.off('membershipProgress', follow);
+  }
+};
+
+const changeOptions = (fields: Fields): ChangeOptions => {
+  const version = integerField(fields, 'version', 0, INSTANCE_MAX);
+  const force = booleanField(fields, 'force');
+  return { ...timeoutOf(fields), force, ...(version === undefined ? {} : { version }) };
+};
+
+const progressOf =
+  ({ progress }: ActionCall, groups: ReadonlySet<number>) =>
+  (event: NodeEvents['membershipProgress'][0]): void => {
+    if (groups.has(event.groupIdx)) progress(event);
+  };
+
+/**
+ * Skips the groups in which the operation is already done. If it is done in all of them, the call is a mistake, and is
+ * made anyway to get its error.
+ */
+const changer = (
+  source: AdminSource,
+  operation: MembershipOperation,
+  all: readonly number[],
+  options: ChangeOptions,
+): ((groupIdx: number) => Promise<GroupEnd>) => {
+  const rests = new Map(
+    all.map((groupIdx) => [groupIdx, restOf(source.showMembership(groupIdx), operation)]),
+  );
+  const isDone = [...rests.values()].every((rest) => rest === undefined);
+  return async (groupIdx) => {
+    const rest = isDone ? operation : rests.get(groupIdx);
+    if (rest === undefined)
+      return { groupIdx, unchanged: true, version: source.showMembership(groupIdx).version };
+    return { groupIdx, changed: await carryOut(source, groupIdx, rest, options) };
+  };
+};
+
+/** The error if all groups failed: the one of the first group, with the indexes of all. */
+const commonError = (failed: readonly GroupEnd[]): unknown => {
+  const errors = failed.flatMap((each) => ('error' in each ? [each.error] : []));
+  // That a node has to stay in group 0 may only follow from the failure of another group.
+  const first =
+    errors.find((error) => !(error instanceof GaiosError && 'memberOf' in error.facts)) ?? errors[0];
+  if (failed.length === 1 || !(first instanceof GaiosError)) return first;
+  const { code, message, facts, outcome, cause } = first;
+  return new GaiosError(code, message, {
+    facts: { ...facts, groups: failed.map(({ groupIdx }) => groupIdx) },
+    cause,
+    ...(outcome === undefined ? {} : { outcome }),
+  });
+};

@@ -1,0 +1,248 @@
+/**
+ * The admin port: shows the state of this node and its groups, and changes members and masters, all in JSON
+ * (docs/operating.md). gate.ts decides who may do what. routes.ts lists the endpoints, and console.ts serves
+ * the page for browsers.
+ */
+
+import {
+  createServer as createHttp,
+  type IncomingMessage,
+  type Server,
+  type ServerResponse,
+} from 'node:http';
+import { setMaxListeners } from 'node:events';
+import { createServer as createHttps } from 'node:https';
+import type { AddressInfo, Socket } from 'node:net';
+import { hostname } from 'node:os';
+import { formatAddress, GaiosError, parseAddress, type Clock, type Random } from '@gaios/sm-base';
+import { answerPlainHttp, isLoopbackIp, trustAnchors } from '@gaios/transport-ws';
+import type { TlsSource } from '@gaios/engine/internal';
+import type { NodeOptions } from '../api/node-types.ts';
+import { failure } from './answer.ts';
+import { parseBody, readBody } from './body.ts';
+import { answerConsole, isForConsole } from './console.ts';
+import { Download } from './download.ts';
+import { Gate, type GateOptions } from './access/gate.ts';
+import { answerStranger } from './probes.ts';
+import { Reply } from './reply.ts';
+import { actions, notFound, queries, valueQueries } from './routes.ts';
+import type { Action, AdminInternals, AdminSource } from './source.ts';
+import { refusesValues, valuesNeedOf, type ReadingRules } from './values.ts';
+
+export interface AdminOptions {
+  /** `host:port`; port 0: any. */
+  readonly address: string;
+  /** The token that `GET` requests must carry. */
+  readonly token?: string | undefined;
+  /** The secret of the nodes. Without `secret` and `tls`, the port refuses all changes. */
+  readonly secret?: NodeOptions['secret'];
+  /** With it, the port speaks TLS. With `secret` as well, it also serves plain HTTP. */
+  readonly tls?: TlsSource | undefined;
+  /** Whether the port shows values without a proof. */
+  readonly showsValues?: boolean | undefined;
+}
+
+export interface AdminPorts extends AdminInternals {
+  readonly clock: Pick<Clock, 'monotonicMs' | 'setTimer'>;
+  readonly random: Random;
+  readonly nodesOnRecord?: GateOptions['nodesOnRecord'];
+}
+
+/** Time to receive a request. Requests are short. */
+const REQUEST_MS = 5_000;
+/** How often Node checks for requests that take too long. Its own default is 30 s. */
+const CHECK_MS = 1_000;
+/** Time that a client has to read the answer, from the end of it. */
+const ANSWER_MS = 30_000;
+/** The same after an invalid request. */
+const REFUSAL_MS = 1_000;
+/** Enough for probes and people. */
+const CONNECTIONS_MAX = 64;
+const HEADERS_MAX = 64;
+const BAD_REQUEST = 'HTTP/1.1 400 Bad Request\r\nconnection: close\r\ncontent-type: application/json\r\n\r\n';
+
+export class AdminServer {
+  readonly #source: AdminSource;
+  readonly #internals: AdminInternals;
+  readonly #gate: Gate;
+  readonly #server: Server;
+  readonly #clock: AdminPorts['clock'];
+  readonly #valuesNeed: ReadingRules['valuesNeed'];
+
+  private constructor(source: AdminSource, options: AdminOptions, ports: AdminPorts) {
+    const { token, secret, tls } = options;
+    this.#valuesNeed = valuesNeedOf(options);
+    this.#source = source;
+    this.#internals = ports;
+    this.#clock = ports.clock;
+    const { nodesOnRecord } = ports;
+    this.#gate = new Gate(
+      { token, secret, tls: tls !== undefined, ownName: hostname(), nodesOnRecord },
+      ports.clock,
+      ports.random,
+    );
+    this.#server = makeServer({ secret, tls }, (request, response) => void this.#respond(request, response));
+    this.#server.maxConnections = CONNECTIONS_MAX;
+    this.#server.maxHeadersCount = HEADERS_MAX;
+    this.#server.on('clientError', (error, socket) => {
+      refuse(socket as Socket, error);
+      this.#endWithin(socket as Socket, REFUSAL_MS);
+    });
+  }
+
+  /** Rejects with TRANSPORT_ADDRESS. */
+  static async listen(source: AdminSource, options: AdminOptions, ports: AdminPorts): Promise<AdminServer> {
+    const { address } = options;
+    const facts = { adminAddress: address };
+    const fail = (cause: Error): GaiosError =>
+      new GaiosError('TRANSPORT_ADDRESS', `the admin port: ${cause.message}`, { facts, cause });
+    const admin = new AdminServer(source, options, ports);
+    const { host, port } = parseAddress(address) ?? { host: '', port: 0 };
+    await new Promise<void>((resolve, reject) => {
+      const failed = (cause: Error): void => reject(fail(cause));
+      admin.#server.once('error', failed);
+      admin.#server.listen(port, host, () => {
+        admin.#server.off('error', failed);
+        // From now on, errors concern single connections (for example, if there are no file descriptors left), and must
+        // not end the process.
+        admin.#server.on('error', () => {});
+        resolve();
+      });
+    });
+    // An idle port does not keep the process alive.
+    admin.#server.unref();
+    return admin;
+  }
+
+  get address(): string {
+    const { address, port } = this.#server.address() as AddressInfo;
+    return formatAddress({ host: address, port });
+  }
+
+  close(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#server.close(() => resolve());
+      this.#server.closeAllConnections();
+    });
+  }
+
+  async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const reply = new Reply(response, request.method === 'HEAD');
+    const { url = '/' } = request;
+    const at = url.indexOf('?');
+    const path = at < 0 ? url : url.slice(0, at);
+    const query = new URLSearchParams(at < 0 ? '' : url.slice(at + 1));
+    try {
+      const action = Object.hasOwn(actions, path) ? actions[path] : undefined;
+      const { console: shown } = this.#internals;
+      if (action !== undefined) await this.#act(action, request, response, reply);
+      else if (shown !== undefined && isForConsole(request, path))
+        reply.answer(await answerConsole(shown, this.#readingRules, { request, path, query }));
+      else await this.#query(request, reply, path, query);
+    } catch (error) {
+      reply.failed(error);
+    }
+    // Discards a body that was not read.
+    request.resume();
+    this.#endWithin(request.socket, ANSWER_MS);
+  }
+
+  get #readingRules(): ReadingRules {
+    const { address } = this.#server.address() as AddressInfo;
+    return { gate: this.#gate, isOnLoopback: isLoopbackIp(address), valuesNeed: this.#valuesNeed };
+  }
+
+  /** A client that never disconnects would occupy one of the few connections for good. */
+  #endWithin(socket: Socket, limitMs: number): void {
+    const timer = this.#clock.setTimer(limitMs, () => socket.destroy());
+    socket.once('close', () => timer.cancel());
+  }
+
+  async #query(request: IncomingMessage, reply: Reply, path: string, query: URLSearchParams): Promise<void> {
+    const { method = '' } = request;
+    // A challenge is open to everybody, since it is worthless without the secret.
+    if (path === '/challenge' && method === 'GET') return this.#challenge(reply);
+    const hasValues = Object.hasOwn(valueQueries, path);
+    const refusal = hasValues ? refusesValues(this.#readingRules, request) : this.#gate.refusesQuery(request);
+    if (refusal !== undefined) return reply.answer(answerStranger(this.#source, request) ?? refusal);
+    if (method !== 'GET' && method !== 'HEAD')
+      return reply.answer(failure(405, 'this path accepts only GET and HEAD'));
+    const table = hasValues ? valueQueries : queries;
+    const handler = Object.hasOwn(table, path) ? table[path] : undefined;
+    reply.answer(handler === undefined ? notFound() : await handler(this.#source, query, this.#internals));
+  }
+
+  #challenge(reply: Reply): void {
+    const challenge = this.#gate.challenge();
+    if (challenge === undefined)
+      return reply.answer(failure(404, 'this node has no `secret`, so it issues no challenges'));
+    reply.answer({ code: 200, body: { nodeId: this.#source.nodeId, challenge } });
+  }
+
+  async #act(
+    action: Action,
+    request: IncomingMessage,
+    response: ServerResponse,
+    reply: Reply,
+  ): Promise<void> {
+    if (request.method !== 'POST') return reply.answer(failure(405, 'this path accepts only POST'));
+    const body = await readBody(request);
+    const refusal = this.#gate.refusesChange(request, body);
+    if (refusal !== undefined) return reply.answer(refusal);
+    const gone = new AbortController();
+    // Each group that changes adds a listener.
+    setMaxListeners(0, gone.signal);
+    response.on('close', () => gone.abort(new Error('the client has disconnected')));
+    const result = await action({
+      source: this.#source,
+      checkpoints: this.#internals.checkpoints,
+      checkSound: this.#internals.checkSound,
+      pauseMessages: this.#internals.pauseMessages,
+      logOf: this.#internals.logOf,
+      placement: this.#internals.placement,
+      fields: parseBody(body),
+      signal: gone.signal,
+      progress: (event) => reply.progress(event),
+    });
+    if (result instanceof Download) await result.send(response);
+    else reply.done(result);
+  }
+}
+
+/** Opens the admin port if the options name an address. Rejects with TRANSPORT_ADDRESS. */
+export const openAdmin = async (
+  source: AdminSource,
+  { adminAddress: address, adminToken: token, adminShowsValues: showsValues, secret }: NodeOptions,
+  tls: TlsSource | undefined,
+  ports: AdminPorts,
+): Promise<AdminServer | undefined> =>
+  address === undefined
+    ? undefined
+    : AdminServer.listen(source, { address, token, secret, tls, showsValues }, ports);
+
+type Handler = (request: IncomingMessage, response: ServerResponse) => void;
+
+const makeServer = ({ secret, tls }: Pick<AdminOptions, 'secret' | 'tls'>, handler: Handler): Server => {
+  const limits = {
+    requestTimeout: REQUEST_MS,
+    headersTimeout: REQUEST_MS,
+    connectionsCheckingInterval: CHECK_MS,
+  };
+  if (tls === undefined) return createHttp(limits, handler);
+  // Probes have no certificate, and may read. gate.ts checks the certificate before a change.
+  const shown = { requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.3' } as const;
+  const contextOf = (pems: TlsSource['current']): object => ({
+    ...pems,
+    ca: trustAnchors(pems.ca),
+    ...shown,
+  });
+  const server = createHttps({ ...limits, handshakeTimeout: REQUEST_MS, ...contextOf(tls.current) }, handler);
+  tls.onChange((next) => server.setSecureContext(contextOf(next)));
+  return answerPlainHttp(server, { timeoutMs: REQUEST_MS, servesPlain: secret !== undefined });
+};
+
+/** Answers what is not HTTP, too large or too slow. */
+const refuse = (socket: Socket, error: Error): void => {
+  if (!socket.writable) return void socket.destroy();
+  socket.end(`${BAD_REQUEST}${JSON.stringify({ error: `invalid HTTP request: ${error.message}` })}\n`);
+};

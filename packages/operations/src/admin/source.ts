@@ -1,0 +1,104 @@
+/** What the admin port needs of its node, and the types of its endpoints. */
+
+import type { EventEmitter } from 'eventemitter3';
+import type { CheckpointStore } from '@gaios/checkpoint';
+import {
+  type CallOptions,
+  GROUP_MAX,
+  type ReadableLog,
+  type Readiness,
+  type ReadinessOptions,
+  type TargetMember,
+  TIMEOUT_MAX_MS,
+} from '@gaios/engine/internal';
+import type { MachineAdmin } from '@gaios/services/internal';
+import type { NodeApi, NodeEvents } from '../api/node-types.ts';
+import type { PauseMessages } from '../backups/requests.ts';
+import type { NodeConsole } from '../console/console.ts';
+import type { Answer } from './answer.ts';
+import { integerField, invalid, type Fields } from './body.ts';
+import type { MetricsPage } from './metrics.ts';
+
+export interface AdminSource
+  extends Omit<NodeApi, 'propose' | 'batchPropose'>, Pick<EventEmitter<NodeEvents>, 'on' | 'off'> {
+  readiness(options: ReadinessOptions): Readiness;
+  machineAdmin(smId: number, options: { readonly groupIdx: number }): MachineAdmin;
+  keepState(groupIdx: number, options: CallOptions): Promise<void>;
+  reloadState(groupIdx: number, fromNodeId: number): Promise<void>;
+}
+
+/** What the admin port needs of its node beyond the node's public methods. */
+export interface AdminInternals {
+  readonly placement?: PlacementSource;
+  readonly checkpoints?: CheckpointStore | undefined;
+  /** Rejects with REPLICA_DIFFERS if a checkpoint of this instance must not go into a backup. */
+  readonly checkSound?: (groupIdx: number, instanceId: number) => Promise<void>;
+  readonly pauseMessages?: PauseMessages;
+  /** @throws GaiosError UNKNOWN_GROUP, NOT_A_MEMBER */
+  readonly logOf?: (groupIdx: number) => ReadableLog;
+  readonly metrics?: MetricsPage;
+  readonly console?: NodeConsole | undefined;
+}
+
+/** See runtime/placement.ts. */
+export interface PlacementSource {
+  readonly kinds: readonly string[] | undefined;
+  foundDirectory(options: CallOptions): Promise<void>;
+  move(groupIdx: number, target: readonly TargetMember[], options: CallOptions): Promise<unknown>;
+  leaderOf(groupIdx: number): number;
+  keepMaster(groupIdx: number): void;
+}
+
+/** A `GET` endpoint, which changes nothing. */
+export type Query = (
+  source: AdminSource,
+  query: URLSearchParams,
+  internals: AdminInternals,
+) => Answer | Promise<Answer>;
+
+export interface ActionCall {
+  readonly source: AdminSource;
+  readonly checkpoints: AdminInternals['checkpoints'];
+  readonly checkSound: AdminInternals['checkSound'];
+  readonly pauseMessages: AdminInternals['pauseMessages'];
+  readonly logOf: AdminInternals['logOf'];
+  readonly placement: AdminInternals['placement'];
+  readonly fields: Fields;
+  /** Aborted when the client disconnects. */
+  readonly signal: AbortSignal;
+  /** Reports progress. After the first call, the status is 200 and the answer consists of lines. */
+  readonly progress: (event: unknown) => void;
+}
+
+/**
+ * A `POST` endpoint. The sender has proved that it may make changes. Returns the final result, or a promise of it.
+ * Fails with a GaiosError.
+ */
+export type Action = (call: ActionCall) => unknown;
+
+export const timeoutOf = (fields: Fields): { readonly timeoutMs?: number } => {
+  const timeoutMs = integerField(fields, 'timeoutMs', 0, TIMEOUT_MAX_MS);
+  return timeoutMs === undefined ? {} : { timeoutMs };
+};
+
+export const groupsOf = (source: AdminSource): number[] =>
+  source.status().groups.map(({ groupIdx }) => groupIdx);
+
+/** The field `group`: one group, or "all", which is the default. @throws GaiosError INVALID_ARGUMENT, UNKNOWN_GROUP */
+export const chosenGroup = (source: AdminSource, { group = 'all' }: Fields): number | 'all' => {
+  if (group === 'all') return 'all';
+  const groupIdx = integerField({ group }, 'group', 0, GROUP_MAX) ?? 0;
+  source.showMembership(groupIdx);
+  return groupIdx;
+};
+
+/** The same for the parameter `group` of a query. */
+export const queriedGroups = (source: AdminSource, query: URLSearchParams): number[] => {
+  const [name] = [...query.keys()].filter((each) => each !== 'group');
+  const given = query.getAll('group');
+  if (name !== undefined || given.length > 1) throw invalid('unknown parameter', { name: name ?? 'group' });
+  const [text = 'all'] = given;
+  if (!/^(all|\d{1,5})$/.test(text)) throw invalid('group must be a number or all', { group: text });
+  const group = chosenGroup(source, { group: text === 'all' ? text : Number(text) });
+  return group === 'all' ? groupsOf(source) : [group];
+};

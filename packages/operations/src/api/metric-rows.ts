@@ -1,0 +1,27 @@
+/** Every metric that Gaios reports: those of the engine, of the services, and of backups. */
+
+import {
+  certificateMetricRows,
+  engineMetricRows,
+  eventLoopMetricRows,
+  type MetricRow,
+} from '@gaios/engine/internal';
+import { clientMetricRows, machineMetricRows } from '@gaios/services/internal';
+
+export const metricRows = {
+  ...engineMetricRows,
+  gaios_backup_age_seconds: {
+    type: 'gauge',
+    help: 'With the option backups: age of the newest complete backup at its destination; +Inf if none is known',
+  },
+  gaios_backup_interval_seconds: {
+    type: 'gauge',
+    help: 'With the option backups: the interval between backups',
+  },
+  ...certificateMetricRows,
+  ...clientMetricRows,
+  ...eventLoopMetricRows,
+  ...machineMetricRows,
+} as const satisfies Record<string, MetricRow>;
+
+export type MetricName = keyof typeof metricRows;

@@ -1,0 +1,65 @@
+/**
+ * `backup.json`, in which a backup lists its groups (docs/backups.md). The backups of 0.1.0 and 0.2.0 have no such file,
+ * and these releases ignore it.
+ */
+
+import { isCheckpointId } from '@gaios/checkpoint';
+import { GaiosError } from '@gaios/sm-base';
+import { GROUP_MAX } from '@gaios/engine/internal';
+
+export const CONTENTS_NAME = 'backup.json';
+/** Room for a problem of each group. */
+export const CONTENTS_BYTES_MAX = 64 * 1024 * 1024;
+const FORMAT = 1;
+
+export interface ListedGroup {
+  readonly groupIdx: number;
+  /** Absent: not known. */
+  readonly kind?: string | undefined;
+  /** Of its checkpoint. Absent: the backup lacks the group. */
+  readonly id?: string | undefined;
+  /** Why the backup lacks the group, or has only an older checkpoint of it. For people. */
+  readonly problem?: string | undefined;
+}
+
+export interface Contents {
+  /** When the backup was begun, in ISO 8601. */
+  readonly made: string;
+  readonly groups: readonly ListedGroup[];
+}
+
+export const encodeContents = ({ made, groups }: Contents): Uint8Array =>
+  new TextEncoder().encode(`${JSON.stringify({ format: FORMAT, made, groups }, undefined, 2)}\n`);
+
+/** @throws GaiosError CHECKPOINT_DAMAGED, STORAGE_NEWER_FORMAT */
+export const decodeContents = (bytes: Uint8Array): Contents => {
+  const { format, made, groups } = parse(bytes) ?? {};
+  if (typeof format === 'number' && format > FORMAT) {
+    const detail = 'the backup was made by a newer version of Gaios: use that version to restore it';
+    throw new GaiosError('STORAGE_NEWER_FORMAT', detail, { facts: { format, formatKnown: FORMAT } });
+  }
+  if (format !== FORMAT || typeof made !== 'string' || !Array.isArray(groups) || groups.length === 0)
+    throw damaged('it is not a list of groups');
+  const bad = groups.findIndex((group) => !isListedGroup(group));
+  if (bad >= 0) throw damaged(`entry ${bad + 1} of its groups is invalid`);
+  return { made, groups: groups as ListedGroup[] };
+};
+
+const parse = (bytes: Uint8Array): Readonly<Record<string, unknown>> | null => {
+  try {
+    return JSON.parse(new TextDecoder().decode(bytes)) as Record<string, unknown> | null;
+  } catch {
+    throw damaged('it is not valid JSON in UTF-8');
+  }
+};
+
+const isListedGroup = (value: unknown): boolean => {
+  const { groupIdx, kind = '', id, problem } = (value ?? {}) as Record<string, unknown>;
+  const isIndex = typeof groupIdx === 'number' && Number.isInteger(groupIdx) && groupIdx >= 0;
+  if (!isIndex || groupIdx > GROUP_MAX || typeof kind !== 'string') return false;
+  if (problem !== undefined && typeof problem !== 'string') return false;
+  return id === undefined ? problem !== undefined : typeof id === 'string' && isCheckpointId(id);
+};
+
+const damaged = (why: string): GaiosError =>
+  new GaiosError('CHECKPOINT_DAMAGED', `${CONTENTS_NAME} of the backup is damaged: ${why}. Copy it again`);

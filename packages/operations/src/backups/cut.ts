@@ -1,0 +1,264 @@
+/**
+ * The cut of a backup: which checkpoint it takes of each group, and from which source. Every kind of backup gets its
+ * checkpoints here and nowhere else, also the replacement for one that could not be copied.
+ *
+ * All checkpoints are made before the first is copied, so that they are close in time. Each group is at an instance of
+ * its own. The groups that have messages get theirs within one pause of the deliveries, so that they fit together.
+ */
+
+import { isCheckpointId } from '@gaios/checkpoint';
+import { GaiosError, type Clock } from '@gaios/sm-base';
+import { type CheckpointInfo, systemClock } from '@gaios/engine/internal';
+import type { SourceGroup } from './requests.ts';
+import { eachAtOnce } from '../util/at-once.ts';
+import { GROUPS_AT_ONCE, Pause } from './pause.ts';
+import type { BackupSource } from './ports.ts';
+
+export interface CutOptions {
+  readonly sources: readonly BackupSource[];
+  /** A group without a new checkpoint does not fail the backup. It gets an older one, or none. */
+  readonly partial?: boolean | undefined;
+  /** The other groups are left out. Default: all groups. */
+  readonly only?: readonly number[] | undefined;
+  /** The error for a group that no source has. */
+  readonly absent: (groupIdx: number) => GaiosError;
+  readonly signal: AbortSignal;
+  readonly clock?: Pick<Clock, 'setTimer' | 'wallMs'>;
+  /** A source or the pause has failed, and another attempt follows. */
+  readonly onRetry?: (groupIdx: number, error: GaiosError) => void;
+}
+
+export interface Chosen extends CheckpointInfo {
+  readonly source: BackupSource;
+}
+
+export interface CutGroup {
+  readonly groupIdx: number;
+  readonly kind: string | undefined;
+  readonly chosen: Chosen | undefined;
+  /** Why the group has no checkpoint, or only an older one. */
+  readonly problem: string | undefined;
+}
+
+interface Candidates {
+  readonly groupIdx: number;
+  readonly kind: string | undefined;
+  /** Undefined: no replica serves now, so nobody has said. */
+  readonly hasMessages: boolean | undefined;
+  /** The best first. The group stays with a source until that fails. */
+  readonly sources: BackupSource[];
+  /** The checkpoints that existed before, newest first. */
+  readonly older: Chosen[];
+  tries: number;
+  chosen: Chosen | undefined;
+  problem: string | undefined;
+}
+
+/** Why the groups with messages need new checkpoints. */
+interface Setback {
+  readonly groupIdx: number;
+  readonly error: GaiosError;
+}
+
+interface Replica extends SourceGroup {
+  readonly source: BackupSource;
+}
+
+/**
+ * The same source may do better next time: its checkpoint was deleted before its turn or is not level, or it has missed
+ * the answer to a pause because it loaded a checkpoint.
+ */
+const WORTH_REPEATING = new Set(['CHECKPOINT_NOT_FOUND', 'CHECKPOINT_AHEAD', 'RESULT_LOST']);
+const TRIES = 3;
+const PAUSES_MAX = 5;
+
+/** Without `partial`, each method throws a GaiosError rather than leave a group without a new checkpoint. */
+export class Cut {
+  readonly #options: CutOptions;
+  readonly #groups = new Map<number, Candidates>();
+  /** Those that have messages, and then group 0. Empty if no group has messages. */
+  #together: readonly Candidates[] = [];
+  #pauses = 0;
+
+  private constructor(options: CutOptions) {
+    this.#options = options;
+  }
+
+  static async make(options: CutOptions): Promise<Cut> {
+    const cut = new Cut(options);
+    const replicas = replicasOf(options.sources);
+    checkOneCluster(replicas.get(0) ?? []);
+    const all = [...new Set([0, ...replicas.keys()])]
+      .toSorted((a, b) => a - b)
+      .map((groupIdx) => cut.#add(groupIdx, replicas.get(groupIdx) ?? []));
+    if (all.some(({ hasMessages }) => hasMessages))
+      cut.#together = all.filter(({ groupIdx, hasMessages }) => hasMessages !== false || groupIdx === 0);
+    // Group 0 comes first, because its checkpoint says which groups there are.
+    for (const group of all) if (!cut.#together.includes(group)) await cut.#choose(group);
+    await cut.#chooseTogether();
+    return cut;
+  }
+
+  get groups(): readonly CutGroup[] {
+    return [...this.#groups.values()].toSorted((a, b) => a.groupIdx - b.groupIdx);
+  }
+
+  /** Group 0 has named these groups, which the sources may not have. */
+  expect(groupIdxs: readonly number[]): void {
+    for (const groupIdx of groupIdxs) if (!this.#groups.has(groupIdx)) this.#add(groupIdx, []);
+  }
+
+  /**
+   * The chosen checkpoint of a group could not be copied. Resolves with whether other groups have got new checkpoints, too,
+   * since a later one would not fit theirs.
+   */
+  async replace(groupIdx: number, error: GaiosError): Promise<boolean> {
+    const group = this.#groups.get(groupIdx)!;
+    this.#failed(group, error);
+    const beginsAgain = group.sources.length > 0 && this.#together.includes(group);
+    await (beginsAgain ? this.#chooseTogether({ groupIdx, error }) : this.#choose(group));
+    return beginsAgain;
+  }
+
+  /** No checkpoint of the group fits the others. */
+  giveUp(groupIdx: number, error: GaiosError): void {
+    const group = this.#groups.get(groupIdx)!;
+    this.#lack(group, error);
+    group.sources.length = 0;
+    group.chosen = undefined;
+  }
+
+  /** The group was destroyed. */
+  forget(groupIdx: number): void {
+    this.#groups.delete(groupIdx);
+  }
+
+  #add(groupIdx: number, replicas: readonly Replica[]): Candidates {
+    const isLeftOut = this.#options.only?.includes(groupIdx) === false;
+    const group = candidatesOf(groupIdx, isLeftOut ? [] : replicas, replicas[0]?.kind);
+    this.#groups.set(groupIdx, group);
+    if (isLeftOut) group.problem = 'it was left out on request';
+    else if (replicas.length === 0) this.#lack(group, this.#options.absent(groupIdx));
+    return group;
+  }
+
+  async #chooseTogether(setback?: Setback): Promise<void> {
+    if (this.#together.length === 0) return;
+    for (let last = setback; ;) {
+      if (last !== undefined && this.#pauses >= PAUSES_MAX) {
+        const detail = `the backup was attempted ${PAUSES_MAX} times without getting a consistent set of checkpoints. In group ${last.groupIdx}, ${last.error.message}. See \`gaios status\`, and try again`;
+        throw new GaiosError('CHECKPOINT_FAILED', detail, { facts: { groupIdx: last.groupIdx } });
+      }
+      const groupIdx = await this.#chooseInPause();
+      if (groupIdx === undefined) return;
+      const detail = 'the pause of its messages ended before all checkpoints were made';
+      last = { groupIdx, error: new GaiosError('CHECKPOINT_FAILED', detail) };
+      if (this.#pauses < PAUSES_MAX) this.#options.onRetry?.(groupIdx, last.error);
+    }
+  }
+
+  /** Resolves with a group whose pause has not held. */
+  async #chooseInPause(): Promise<number | undefined> {
+    const { clock = systemClock, signal } = this.#options;
+    // One without a source keeps the older checkpoint that it has got.
+    const groups = this.#together.filter(
+      (each) => this.#groups.has(each.groupIdx) && (each.sources.length > 0 || this.#pauses === 0),
+    );
+    const pause = new Pause(`${clock.wallMs()}/${++this.#pauses}`, clock);
+    const paused = groups.filter(({ hasMessages }) => hasMessages !== false);
+    try {
+      await eachAtOnce(paused, GROUPS_AT_ONCE, (group) =>
+        this.#ask(group, (source) => pause.add(group, source)),
+      );
+      const others = groups.filter(({ groupIdx }) => groupIdx !== 0);
+      await eachAtOnce(others, GROUPS_AT_ONCE, (group) => this.#choose(group));
+      // Here group 0 comes last. A group that was created meanwhile may have got messages, and must not go unnoticed.
+      if (groups[0]?.groupIdx === 0) await this.#choose(groups[0]);
+    } catch (error) {
+      await pause.end().catch(() => {});
+      throw error;
+    }
+    const changed = await pause.end();
+    signal.throwIfAborted();
+    return changed.find(({ sources }) => sources.length > 0)?.groupIdx;
+  }
+
+  async #choose(group: Candidates): Promise<void> {
+    await this.#ask(group, async (source) => {
+      group.chosen = checked(source, await source.checkpoint(group.groupIdx));
+    });
+    if (group.sources.length === 0) group.chosen = group.older.shift();
+  }
+
+  /** Tries the sources of a group until one succeeds, or none is left. */
+  async #ask(group: Candidates, act: (source: BackupSource) => Promise<void>): Promise<void> {
+    for (let source = group.sources[0]; source !== undefined; source = group.sources[0]) {
+      this.#options.signal.throwIfAborted();
+      try {
+        return await act(source);
+      } catch (error) {
+        this.#options.signal.throwIfAborted();
+        if (!(error instanceof GaiosError)) throw error;
+        this.#failed(group, error);
+      }
+    }
+  }
+
+  #failed(group: Candidates, error: GaiosError): void {
+    if (group.sources.length === 0) return;
+    if (!WORTH_REPEATING.has(error.code) || ++group.tries >= TRIES) group.sources.shift();
+    if (group.sources.length === 0) this.#lack(group, error);
+    else this.#options.onRetry?.(group.groupIdx, error);
+  }
+
+  #lack(group: Candidates, { code, message, facts }: GaiosError): void {
+    const { groupIdx } = group;
+    group.problem = message.replace(/^group \d+: /, '');
+    if (this.#options.partial === true) return;
+    const detail = `group ${groupIdx} cannot be backed up: ${group.problem}`;
+    throw new GaiosError(code, detail, { facts: { ...facts, groups: [groupIdx] } });
+  }
+}
+
+const replicasOf = (sources: readonly BackupSource[]): Map<number, Replica[]> => {
+  const replicas = new Map<number, Replica[]>();
+  for (const source of sources) {
+    for (const group of source.groups)
+      replicas.set(group.groupIdx, [...(replicas.get(group.groupIdx) ?? []), { source, ...group }]);
+  }
+  return replicas;
+};
+
+const isSound = ({ state, isSuspect }: Replica): boolean => state === 'running' && isSuspect !== true;
+
+const candidatesOf = (
+  groupIdx: number,
+  replicas: readonly Replica[],
+  kind: string | undefined,
+): Candidates => ({
+  groupIdx,
+  kind,
+  hasMessages:
+    replicas.some(({ hasMessages }) => hasMessages) || (replicas.some(isSound) ? false : undefined),
+  sources: replicas.toSorted((a, b) => Number(isSound(b)) - Number(isSound(a))).map(({ source }) => source),
+  older: replicas
+    .flatMap(({ source, checkpoints }) => checkpoints?.stored.map((each) => ({ source, ...each })) ?? [])
+    .filter(({ id }) => isCheckpointId(id))
+    .toSorted((a, b) => b.instanceId - a.instanceId),
+  tries: 0,
+  chosen: undefined,
+  problem: undefined,
+});
+
+/** The id becomes the name of a folder. */
+const checked = (source: BackupSource, info: CheckpointInfo | undefined): Chosen => {
+  if (typeof info?.id === 'string' && isCheckpointId(info.id)) return { ...info, source };
+  throw new GaiosError('CHECKPOINT_FAILED', `${source.name} did not answer with a checkpoint`);
+};
+
+const checkOneCluster = (ofGroup0: readonly Replica[]): void => {
+  if (new Set(ofGroup0.map(({ gid }) => gid).filter((gid) => gid !== 0)).size <= 1) return;
+  const detail =
+    'the nodes belong to different clusters: they have different gids for group 0 (`gaios status`)';
+  throw new GaiosError('INVALID_ARGUMENT', detail);
+};

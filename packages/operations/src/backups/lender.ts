@@ -1,0 +1,77 @@
+/** What a node does for a backup that it or one of its peers is making: it makes checkpoints, and lets them be read. */
+
+import { COPY_BYTES, readExactly, withFile, type CheckpointStore, type Pin } from '@gaios/checkpoint';
+import { GaiosError, type Clock, type Timer } from '@gaios/sm-base';
+import type { CheckpointInfo, CheckpointOptions } from '@gaios/engine/internal';
+import type { BackupAnswer, BackupRequest, PauseMessages } from './requests.ts';
+import type { NodeStatus } from '../api/node-types.ts';
+import { sourceGroups } from './ports.ts';
+
+export interface LenderParts {
+  readonly clock: Pick<Clock, 'setTimer'>;
+  readonly status: () => NodeStatus;
+  readonly checkpoint: (groupIdx: number, options: CheckpointOptions) => Promise<CheckpointInfo>;
+  readonly pauseMessages: PauseMessages;
+  /** `store` throws if this node keeps no checkpoints; `checkSound` rejects if its state differs. */
+  readonly checkpoints: {
+    readonly store: CheckpointStore;
+    checkSound(groupIdx: number, instanceId: number): Promise<void>;
+  };
+}
+
+/** A checkpoint of which nothing is read for this long may be deleted. Its reader may be dead. */
+const SILENCE_MS = 120_000;
+
+export class Lender {
+  readonly #parts: LenderParts;
+  readonly #isBackingUp: () => boolean;
+  readonly #pins = new Map<string, { readonly pin: Pin; readonly timer: Timer }>();
+
+  constructor(parts: LenderParts, isBackingUp: () => boolean) {
+    this.#parts = parts;
+    this.#isBackingUp = isBackingUp;
+  }
+
+  async answer(request: BackupRequest, timeoutMs: number, signal?: AbortSignal): Promise<BackupAnswer> {
+    const { status, checkpoint, checkpoints, pauseMessages } = this.#parts;
+    const { groupIdx, step, id = '', forMs = 0, file = 0, offset = 0 } = request;
+    if (step === 'groups') return { groups: sourceGroups(status()), isBackingUp: this.#isBackingUp() };
+    if (step === 'pause') return { mark: await pauseMessages(groupIdx, { id, forMs }, { timeoutMs }) };
+    if (step === 'make')
+      return { made: await checkpoint(groupIdx, { timeoutMs: Math.ceil(timeoutMs), signal }) };
+    if (step === 'close') {
+      this.#release(`${groupIdx}/${id}`);
+      return {};
+    }
+    const stored = this.#pin(groupIdx, id).checkpoint;
+    if (step === 'open') {
+      await checkpoints.checkSound(groupIdx, stored.manifest.instanceId);
+      return { bytes: stored.sealed };
+    }
+    const wanted = stored.manifest.files[file];
+    if (step !== 'read' || wanted === undefined || !(offset >= 0 && offset < wanted.size))
+      throw new GaiosError('INVALID_ARGUMENT', 'the node does not understand the request for a backup');
+    const bytes = new Uint8Array(Math.min(COPY_BYTES, wanted.size - offset));
+    await withFile(checkpoints.store.open(stored, wanted), (open) => readExactly(open, bytes, offset));
+    return { bytes };
+  }
+
+  close(): void {
+    for (const key of this.#pins.keys()) this.#release(key);
+  }
+
+  #pin(groupIdx: number, id: string): Pin {
+    const key = `${groupIdx}/${id}`;
+    const pin = this.#parts.checkpoints.store.pin(groupIdx, id);
+    this.#release(key);
+    this.#pins.set(key, { pin, timer: this.#parts.clock.setTimer(SILENCE_MS, () => this.#release(key)) });
+    return pin;
+  }
+
+  #release(key: string): void {
+    const { pin, timer } = this.#pins.get(key) ?? {};
+    this.#pins.delete(key);
+    timer?.cancel();
+    pin?.release();
+  }
+}

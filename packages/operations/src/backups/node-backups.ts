@@ -1,0 +1,197 @@
+/** The backups of a running node: `node.backup` and the schedule. Its sources are the node itself, and then its peers. */
+
+import { setMaxListeners } from 'node:events';
+import { finished } from 'node:stream/promises';
+import { GaiosError, type Clock } from '@gaios/sm-base';
+import { type EventRows, type GroupState, reasonOf, type Telemetry } from '@gaios/engine/internal';
+import { BACKUP_DEFAULTS, backupViolations } from '../api/backup-options.ts';
+import type { BackupAnswer, BackupRequest } from './requests.ts';
+import type { BackupEvents, BackupOptions, BackupResult, BackupSchedule } from '../api/backup-types.ts';
+import { backUpTo, type Sources } from './destination.ts';
+import { Lender, type LenderParts } from './lender.ts';
+import { PAUSE_ANSWER_MS } from './pause.ts';
+import type { BackupSource } from './ports.ts';
+import { Schedule } from './schedule.ts';
+import { openSeries } from './series.ts';
+
+interface AskOptions {
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal;
+}
+
+export interface NodeBackupsParts extends LenderParts {
+  readonly nodeId: number;
+  readonly clock: Clock;
+  readonly telemetry: Telemetry;
+  readonly group0: () => {
+    readonly gid: number;
+    readonly state: GroupState;
+    readonly nodeIds: readonly number[];
+  };
+  readonly isUp: (nodeId: number) => boolean;
+  readonly askPeer: (nodeId: number, request: BackupRequest, options: AskOptions) => Promise<BackupAnswer>;
+}
+
+/** For all steps but the making of a checkpoint. */
+const ANSWER_MS = 60_000;
+/** For the schedule, a peer that does not connect or answer within this time is making no backup. */
+const PEER_MS = 5_000;
+
+const eventRows: EventRows<BackupEvents> = {
+  backupMade: { message: 'backup made', level: 'info' },
+  backupFailed: { message: 'backup failed', level: 'error' },
+};
+
+export class NodeBackups {
+  readonly lender: Lender;
+  readonly schedule: Schedule | undefined;
+  readonly #parts: NodeBackupsParts;
+  readonly #closing = new AbortController();
+  readonly #underWay = new Set<Promise<unknown>>();
+  readonly #onS3Retry = ({ message }: GaiosError): void =>
+    this.#parts.telemetry.log('warn', 'a request to S3 failed; trying again', { reason: message });
+
+  constructor(parts: NodeBackupsParts, options: BackupSchedule | undefined) {
+    this.#parts = parts;
+    this.lender = new Lender(parts, () => this.schedule?.isBackingUp === true);
+    if (options === undefined) return;
+    const { s3, checkpointTimeoutMs } = options;
+    const { signal } = this.#closing;
+    // The requests to all peers listen to it at once.
+    setMaxListeners(0, signal);
+    let linkedMs: number | undefined;
+    this.schedule = new Schedule({
+      ...parts,
+      telemetry: parts.telemetry.emitterOf(eventRows),
+      options,
+      signal,
+      series: openSeries(options.to, s3, { signal, onS3Retry: this.#onS3Retry }),
+      isPeerBackingUp: () => this.#isPeerBackingUp(),
+      cluster: () => {
+        const group = parts.group0();
+        // A peer whose link is not up yet may be making a backup.
+        const isLinking =
+          parts.clock.monotonicMs() < (linkedMs ??= parts.clock.monotonicMs() + PEER_MS) &&
+          group.nodeIds.some((each) => each !== parts.nodeId && !parts.isUp(each));
+        return group.gid === 0 || group.state === 'joining' || isLinking ? undefined : group;
+      },
+      backUp: (to, partial) => this.backUp({ to, s3, partial, checkpointTimeoutMs }),
+    });
+  }
+
+  async backUp(options: BackupOptions): Promise<BackupResult> {
+    const violations = backupViolations(options ?? {});
+    if (violations.length > 0) {
+      const detail = violations.map(({ option, problem }) => `${option} ${problem}`).join('; ');
+      throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { violations } });
+    }
+    const made = this.#backUp(options);
+    this.#underWay.add(made);
+    return made.finally(() => this.#underWay.delete(made));
+  }
+
+  /** Ends the backups under way, and resolves when they have cleaned up. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await Promise.allSettled([this.schedule?.stop(), ...this.#underWay]);
+  }
+
+  async #backUp(options: BackupOptions): Promise<BackupResult> {
+    const { to, partial, checkpointTimeoutMs: timeoutMs = BACKUP_DEFAULTS.checkpointTimeoutMs } = options;
+    const signal = AbortSignal.any([this.#closing.signal, ...(options.signal ? [options.signal] : [])]);
+    // The requests for many groups listen to it at once.
+    setMaxListeners(0, signal);
+    // The failed write reports the error of a stream.
+    const stream = typeof to === 'string' ? undefined : to.on('error', () => {});
+    try {
+      signal.throwIfAborted();
+      const nowMs = this.#parts.clock.wallMs();
+      const result = await backUpTo(options, () => this.#sources({ timeoutMs, signal }), {
+        partial,
+        signal,
+        nowMs,
+        clock: this.#parts.clock,
+        onS3Retry: this.#onS3Retry,
+      });
+      if (stream !== undefined) await finished(stream.end(), { readable: false, signal });
+      return result;
+    } catch (cause) {
+      const code = this.#closing.signal.aborted ? 'CLOSED' : 'ABORTED';
+      const error = signal.aborted ? new GaiosError(code, undefined, { cause }) : cause;
+      // Ending it would tell the reader that the backup is whole.
+      stream?.destroy(error as Error);
+      throw error;
+    }
+  }
+
+  async #isPeerBackingUp(): Promise<boolean> {
+    const { nodeId, group0, isUp, askPeer } = this.#parts;
+    const peers = group0().nodeIds.filter((each) => each !== nodeId && isUp(each));
+    const answers = await Promise.allSettled(
+      peers.map((peer) =>
+        askPeer(peer, { step: 'groups', groupIdx: 0 }, { timeoutMs: PEER_MS, signal: this.#closing.signal }),
+      ),
+    );
+    return answers.some((each) => each.status === 'fulfilled' && each.value.isBackingUp === true);
+  }
+
+  async #sources(options: Required<AskOptions>): Promise<Sources> {
+    const { nodeId, group0, isUp } = this.#parts;
+    const silent: string[] = [];
+    const nodeIds = [nodeId, ...group0().nodeIds.filter((each) => each !== nodeId)];
+    const sources = nodeIds.map(async (each) => {
+      try {
+        if (each !== nodeId && !isUp(each)) throw new GaiosError('UNAVAILABLE', 'it is down');
+        return [await this.#source(each, options)];
+      } catch (error) {
+        silent.push(`node ${each}: ${reasonOf(error)}`);
+        return [];
+      }
+    });
+    const why = (): string => ['none of the nodes that answered runs it', ...silent].join('; ');
+    return {
+      sources: (await Promise.all(sources)).flat(),
+      absent: () => new GaiosError('CHECKPOINT_INCOMPLETE', why()),
+    };
+  }
+
+  async #source(nodeId: number, { timeoutMs: makeMs, signal }: Required<AskOptions>): Promise<BackupSource> {
+    const ask = (request: BackupRequest, timeoutMs = ANSWER_MS): Promise<BackupAnswer> => {
+      const cleansUp = request.step === 'close' || request.forMs === 0;
+      return nodeId === this.#parts.nodeId
+        ? this.lender.answer(request, timeoutMs, signal)
+        : this.#parts.askPeer(nodeId, request, { timeoutMs, ...(!cleansUp && { signal }) });
+    };
+    const bytesOf = async (request: BackupRequest): Promise<Uint8Array> => {
+      const { bytes } = await ask(request);
+      if (bytes !== undefined && bytes.length > 0) return bytes;
+      throw new GaiosError('CHECKPOINT_FAILED', `node ${nodeId} did not answer with a checkpoint`);
+    };
+    return {
+      name: `node ${nodeId}`,
+      groups: (await ask({ step: 'groups', groupIdx: 0 })).groups ?? [],
+      checkpoint: async (groupIdx) => (await ask({ step: 'make', groupIdx }, makeMs)).made!,
+      pause: async (groupIdx, pause) =>
+        (await ask({ step: 'pause', groupIdx, ...pause }, PAUSE_ANSWER_MS)).mark,
+      open: async (groupIdx, id) => {
+        const sealed = await bytesOf({ step: 'open', groupIdx, id });
+        let file = -1;
+        return {
+          sealed,
+          async *read({ size }) {
+            file++;
+            for (let offset = 0; offset < size;) {
+              const bytes = (await bytesOf({ step: 'read', groupIdx, id, file, offset })).subarray(
+                0,
+                size - offset,
+              );
+              offset += bytes.length;
+              yield bytes;
+            }
+          },
+          close: () => void ask({ step: 'close', groupIdx, id }).catch(() => {}),
+        };
+      },
+    };
+  }
+}

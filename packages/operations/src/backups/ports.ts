@@ -1,0 +1,46 @@
+/** Where the checkpoints of a backup come from, and where its files go. */
+
+import type { ManifestFile } from '@gaios/checkpoint';
+import type { MessagePause } from '@gaios/services/internal';
+import type { CheckpointInfo } from '@gaios/engine/internal';
+import type { SourceGroup } from './requests.ts';
+import type { NodeStatus } from '../api/node-types.ts';
+
+export const sourceGroups = ({ nodeId, groups }: NodeStatus): SourceGroup[] =>
+  groups.map(({ groupIdx, gid, state, kind, forks, checkpoints, machines }) => ({
+    groupIdx,
+    gid,
+    state,
+    kind,
+    isSuspect: forks?.some((fork) => fork.nodeId === nodeId && fork.cause !== 'split') === true,
+    hasMessages: machines?.some(({ hasMessages }) => hasMessages) === true,
+    checkpoints: { stored: checkpoints?.stored ?? [] },
+  }));
+
+/** A node or a data folder. After a GaiosError another source takes over; any other error ends the backup. */
+export interface BackupSource {
+  /** For people: an address or a path. */
+  readonly name: string;
+  readonly groups: readonly SourceGroup[];
+  /** A node makes a new checkpoint. A folder gives its newest. */
+  checkpoint(groupIdx: number): Promise<CheckpointInfo>;
+  /** Only a node has it. Resolves with a mark, which stays the same for as long as the group takes no message. */
+  pause?(groupIdx: number, pause: MessagePause): Promise<string | undefined>;
+  open(groupIdx: number, id: string): Promise<OpenCheckpoint>;
+}
+
+/** Nothing in it has been verified. */
+export interface OpenCheckpoint {
+  readonly sealed: Uint8Array;
+  /** Call once for each file, in the order of the manifest. A piece is valid until the next one is requested. */
+  read(file: ManifestFile): AsyncIterable<Uint8Array>;
+  close(): void;
+}
+
+/** Paths are relative to the backup. */
+export interface BackupWriter {
+  /** Passes on what `pieces` throws, and can go on with another file afterwards. */
+  put(path: string, size: number, pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<void>;
+  /** The files that were put into this folder are of no use. */
+  discard(folder: string): Promise<void>;
+}

@@ -1,0 +1,216 @@
+/**
+ * Makes one backup in each interval, and deletes old ones (docs/backups.md, "On a schedule").
+ *
+ * The nodes do not elect one of them for this. Each looks at the destination when its turn has come, and makes a backup
+ * if this interval has none. So with a shared destination one node works and the others stand in for it, and with local
+ * folders each has its own backups. It also works without a leader of group 0, which may be the stalled group.
+ *
+ * A backup under way is not visible at the destination, and after an outage the turn of every node has come. So a node
+ * first asks its peers whether one of them is at work.
+ */
+
+import { GaiosError, type Clock, type Timer } from '@gaios/sm-base';
+import { type Emitter, reasonOf } from '@gaios/engine/internal';
+import type { MetricName } from '../api/metric-rows.ts';
+import { BACKUP_DEFAULTS } from '../api/backup-options.ts';
+import type { BackupResult, BackupSchedule, BackupStatus, BackupEvents } from '../api/backup-types.ts';
+import { surplus } from './retention.ts';
+import { isWhole, type Series, type SeriesEntry } from './series.ts';
+
+export interface ScheduleParts {
+  readonly options: BackupSchedule;
+  readonly nodeId: number;
+  readonly clock: Clock;
+  readonly telemetry: Emitter<BackupEvents>;
+  readonly series: Series;
+  /** Aborted when the node closes. */
+  readonly signal: AbortSignal;
+  /** The gid and the members of group 0. Undefined while this node is no working member, or is still starting. */
+  readonly cluster: () => { readonly gid: number; readonly nodeIds: readonly number[] } | undefined;
+  /** Whether `isBackingUp` holds on a peer that answers. Never rejects. */
+  readonly isPeerBackingUp: () => Promise<boolean>;
+  readonly backUp: (to: string, partial: boolean) => Promise<BackupResult>;
+}
+
+/** The longest time between the turns of two nodes. */
+const TURN_MAX_MS = 15 * 60_000;
+/** The longest time between two looks at the destination, and between two attempts. */
+const LOOK_MAX_MS = 5 * 60_000;
+const LOOKS_PER_INTERVAL = 10;
+const JOINING_MS = 250;
+/** A backup that claims to be from later than this was named by a wrong clock. It neither counts nor is deleted. */
+const FUTURE_MS = 60_000;
+
+export class Schedule {
+  readonly #parts: ScheduleParts;
+  readonly #everyMs: number;
+  readonly #keep: number;
+  /** Since when this node could make backups, on the monotonic clock. */
+  #ableSinceMs: number | undefined;
+  /** The newest whole backup. */
+  #newest: SeriesEntry | undefined;
+  #isBackingUp = false;
+  /** Since when each look has found a peer at work, on the monotonic clock. */
+  #waitsSinceMs: number | undefined;
+  #failure: string | undefined;
+  #timer: Timer | undefined;
+  #running: Promise<void> = Promise.resolve();
+
+  constructor(parts: ScheduleParts) {
+    this.#parts = parts;
+    this.#everyMs = parts.options.everyMs ?? BACKUP_DEFAULTS.everyMs;
+    this.#keep = parts.options.keep ?? BACKUP_DEFAULTS.keep;
+  }
+
+  get gauges(): readonly (readonly [MetricName, number])[] {
+    const ageMs = this.status.last?.ageMs ?? Infinity;
+    return [
+      ['gaios_backup_age_seconds', ageMs / 1000],
+      ['gaios_backup_interval_seconds', this.#everyMs / 1000],
+    ];
+  }
+
+  get status(): BackupStatus {
+    const { options, series, clock } = this.#parts;
+    const newest = this.#newest;
+    const last = newest && {
+      to: series.locationOf(newest),
+      nodeId: newest.nodeId,
+      atMs: newest.atMs,
+      ageMs: Math.max(0, clock.wallMs() - newest.atMs),
+    };
+    return {
+      to: options.to,
+      everyMs: this.#everyMs,
+      ...(last && { last }),
+      ...(this.#failure !== undefined && { failure: this.#failure }),
+    };
+  }
+
+  /** Holds from before this node asks its peers, so of two nodes that begin together, at least one sees the other. */
+  get isBackingUp(): boolean {
+    return this.#isBackingUp;
+  }
+
+  /** For people. */
+  get notices(): readonly string[] {
+    return this.#failure === undefined ? [] : [`the scheduled backup failed: ${this.#failure}`];
+  }
+
+  start(): void {
+    this.#running = this.#lookAndWait();
+  }
+
+  /** Call after the signal was aborted. Resolves when a backup under way has cleaned up. */
+  stop(): Promise<void> {
+    this.#timer?.cancel();
+    return this.#running;
+  }
+
+  async #lookAndWait(): Promise<void> {
+    const { clock, signal } = this.#parts;
+    const waitMs = await this.#look();
+    if (!signal.aborted) this.#timer = clock.setTimer(waitMs, () => this.start());
+  }
+
+  /** Resolves with the time until the next look. Never rejects. */
+  async #look(): Promise<number> {
+    const { clock, cluster, nodeId, signal } = this.#parts;
+    const lookMs = Math.min(LOOK_MAX_MS, this.#everyMs / LOOKS_PER_INTERVAL);
+    const known = cluster();
+    if (known === undefined) return Math.min(JOINING_MS, lookMs);
+    const { gid, nodeIds } = known;
+    const rank = nodeIds.filter((each) => each < nodeId).length;
+    const turnMs = rank * Math.min(TURN_MAX_MS, this.#everyMs / 2 / nodeIds.length);
+    // After a start of all nodes, a backup is overdue for all of them at once.
+    const firstMs = (this.#ableSinceMs ??= clock.monotonicMs()) + turnMs;
+    const untilTurnMs = (): number =>
+      Math.max(firstMs - clock.monotonicMs(), turnMs - (clock.wallMs() % this.#everyMs));
+    try {
+      let present = await this.#listCurrent(gid);
+      if (!present.some(isWhole) && untilTurnMs() <= 0) {
+        this.#isBackingUp = true;
+        // Two nodes that have seen each other both wait, so each waits for another time.
+        if (await this.#waitsForPeer()) return Math.ceil((lookMs * (rank + 1)) / (nodeIds.length + 1));
+        // A peer may have finished since the first listing.
+        present = await this.#listCurrent(gid);
+        if (!present.some(isWhole)) await this.#backUp(gid, present.length > 0);
+      }
+      if (present.some(isWhole)) {
+        await this.#prune(gid);
+        this.#failure = undefined;
+      }
+    } catch (error) {
+      if (!signal.aborted) this.#failed(reasonOf(error), error);
+    } finally {
+      this.#isBackingUp = false;
+    }
+    this.#waitsSinceMs = undefined;
+    const nextMs =
+      untilTurnMs() > 0 ? untilTurnMs() : this.#everyMs - (clock.wallMs() % this.#everyMs) + turnMs;
+    return Math.ceil(Math.min(lookMs, nextMs));
+  }
+
+  /** For at most half an interval: the peer may hang, or write to a folder of its own. */
+  async #waitsForPeer(): Promise<boolean> {
+    const { clock, isPeerBackingUp } = this.#parts;
+    this.#waitsSinceMs ??= clock.monotonicMs();
+    return clock.monotonicMs() - this.#waitsSinceMs < this.#everyMs / 2 && (await isPeerBackingUp());
+  }
+
+  async #backUp(gid: number, hasPartial: boolean): Promise<void> {
+    const { clock, series, nodeId, options, backUp, telemetry } = this.#parts;
+    const fromMs = clock.monotonicMs();
+    const entry = { atMs: Math.floor(clock.wallMs() / 1000) * 1000, gid, nodeId, isPartial: false };
+    await series.sweep((each) => each.gid === gid && each.nodeId === nodeId);
+    try {
+      const to = series.locationOf(entry);
+      const { checkpoints } = await backUp(to, false);
+      const bytes = checkpoints.reduce((sum, each) => sum + each.bytes, 0);
+      this.#newest = entry;
+      this.#failure = undefined;
+      telemetry.emit('backupMade', { to, bytes, durationMs: clock.monotonicMs() - fromMs });
+    } catch (error) {
+      const isOfGroup = error instanceof GaiosError && 'groups' in error.facts;
+      if (!isOfGroup || options.partial !== true || hasPartial) throw error;
+      const to = series.locationOf({ ...entry, isPartial: true });
+      await backUp(to, true);
+      this.#failed(`${error.message}; ${to} has the other groups`, error);
+    }
+    await this.#prune(gid);
+  }
+
+  /** The backups of this cluster. Those of another may be all that is left of it, so they are never deleted. */
+  async #list(gid: number): Promise<SeriesEntry[]> {
+    const { series, clock } = this.#parts;
+    const own = (await series.list()).filter(
+      (each) => each.gid === gid && each.atMs <= clock.wallMs() + FUTURE_MS,
+    );
+    this.#newest = own.findLast(isWhole);
+    return own;
+  }
+
+  /** The backups of the current interval. */
+  async #listCurrent(gid: number): Promise<SeriesEntry[]> {
+    const all = await this.#list(gid);
+    return all.filter(({ atMs }) => this.#intervalOf(atMs) >= this.#intervalOf(this.#parts.clock.wallMs()));
+  }
+
+  async #prune(gid: number): Promise<void> {
+    const { series, nodeId, clock } = this.#parts;
+    const all = await this.#list(gid);
+    const doomed = surplus(all, { keep: this.#keep, everyMs: this.#everyMs, nowMs: clock.wallMs() });
+    for (const entry of doomed) await series.remove(entry);
+    const oldestMs = all.find((entry) => isWhole(entry) && !doomed.has(entry))?.atMs ?? -Infinity;
+    await series.sweep((each) => each.gid === gid && (each.nodeId === nodeId || each.atMs < oldestMs));
+  }
+
+  #intervalOf(atMs: number): number {
+    return Math.floor(atMs / this.#everyMs);
+  }
+
+  #failed(reason: string, error: unknown): void {
+    this.#failure = reason;
+    this.#parts.telemetry.emit('backupFailed', { to: this.#parts.options.to, reason, error });
+  }
+}

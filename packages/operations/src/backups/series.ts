@@ -1,0 +1,84 @@
+/**
+ * The backups that a schedule keeps in a folder or below an S3 prefix. Their names say all that it needs to know, so it
+ * stores nothing else. Whatever has another name is not touched.
+ */
+
+import { resolve } from 'node:path';
+import { join, nodeFiles as files } from '@gaios/checkpoint';
+import { formatDate, parseDate } from '@gaios/engine/internal';
+import { Bucket } from '../adapters/s3.ts';
+import type { S3Ports } from '../adapters/s3-requests.ts';
+import { isS3 } from '../api/backup-options.ts';
+import type { S3Options } from '../api/backup-types.ts';
+import { s3Address } from './destination.ts';
+
+export interface SeriesEntry {
+  /** When it was begun, in whole seconds. */
+  readonly atMs: number;
+  /** Of group 0. It tells clusters apart, and changes with a restore or a repair. */
+  readonly gid: number;
+  readonly nodeId: number;
+  readonly isPartial: boolean;
+}
+
+export const isWhole = ({ isPartial }: SeriesEntry): boolean => !isPartial;
+
+export interface Series {
+  /** Oldest first. */
+  list(): Promise<SeriesEntry[]>;
+  locationOf(entry: SeriesEntry): string;
+  remove(entry: SeriesEntry): Promise<void>;
+  /** Removes what a killed process has left of those backups that nobody can be making any more. */
+  sweep(isAbandoned: (entry: SeriesEntry) => boolean): Promise<void>;
+}
+
+/** `2026-03-01T00-00-00Z-gid4711-node1`, perhaps with `-partial`. */
+const nameOf = ({ atMs, gid, nodeId, isPartial }: SeriesEntry): string =>
+  `${formatDate(atMs).slice(0, 19).replaceAll(':', '-')}Z-gid${gid}-node${nodeId}${isPartial ? '-partial' : ''}`;
+
+const NAME = /^(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d)Z-gid(\d{1,16})-node(\d{1,5})(-partial)?/;
+
+const entriesOf = (names: readonly string[], suffix: string): SeriesEntry[] =>
+  names.toSorted().flatMap((name) => {
+    const [, hour, minute, second, gid, nodeId, partial] = NAME.exec(name) ?? [];
+    const atMs = parseDate(`${hour}:${minute}:${second}Z`);
+    const entry = { atMs, gid: Number(gid), nodeId: Number(nodeId), isPartial: partial !== undefined };
+    return !Number.isNaN(atMs) && nameOf(entry) + suffix === name ? entry : [];
+  });
+
+export const openSeries = (to: string, s3: S3Options | undefined, ports: S3Ports): Series =>
+  isS3(to) ? inBucket(to, s3!, ports) : inFolder(resolve(to));
+
+const inFolder = (folder: string): Series => {
+  const locationOf = (entry: SeriesEntry): string => join(folder, nameOf(entry));
+  return {
+    list: async () => entriesOf(await files.list(folder), ''),
+    locationOf,
+    remove: async (entry) => {
+      const path = locationOf(entry);
+      // It loses its name first, so that no half of a backup is ever listed. Another node may have been faster.
+      await files.rename(path, `${path}.part`).catch(async (error: unknown) => {
+        if ((await files.stat(path)) !== undefined) throw error;
+      });
+      await files.remove(`${path}.part`);
+    },
+    sweep: async (isAbandoned) => {
+      for (const entry of entriesOf(await files.list(folder), '.part'))
+        if (isAbandoned(entry)) await files.remove(`${locationOf(entry)}.part`);
+    },
+  };
+};
+
+const inBucket = (to: string, s3: S3Options, ports: S3Ports): Series => {
+  const { bucket: name, key } = s3Address(to);
+  const bucket = new Bucket(name, s3, ports);
+  const prefix = key === '' || key.endsWith('/') ? key : `${key}/`;
+  const keyOf = (entry: SeriesEntry): string => `${prefix}${nameOf(entry)}.tar`;
+  return {
+    list: async () => entriesOf(await bucket.list(prefix), '.tar'),
+    locationOf: (entry) => `s3://${name}/${keyOf(entry)}`,
+    remove: (entry) => bucket.delete(keyOf(entry)),
+    // An unfinished upload is no object. A lifecycle rule of the bucket removes its parts.
+    sweep: () => Promise.resolve(),
+  };
+};

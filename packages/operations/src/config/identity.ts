@@ -1,0 +1,25 @@
+/** The id of a node from its host name, and its peers from a pattern: so that all nodes can share one configuration. */
+
+import type { NodeAddress } from '@gaios/engine/internal';
+import { Unreadable } from './settings.ts';
+
+/**
+ * The number at the end of the host name, without its domain, is an ordinal: it counts from 0, as the pods of a
+ * StatefulSet do. If the pattern names the hosts by `{id}`, it is the id itself.
+ * @throws Unreadable
+ */
+export const idOfHost = (hostname: string, pattern: string | undefined): number => {
+  const [, digits] = /^[^.]*?(\d+)(?:\.|$)/.exec(hostname) ?? [];
+  if (digits === undefined) throw new Unreadable(`the host name ${hostname} does not end in a number`);
+  return Number(digits) + (pattern?.includes('{id}') && !pattern.includes('{ordinal}') ? 0 : 1);
+};
+
+/** The first `count` nodes are the voters. A later node adds itself as a learner, and waits to be made a member. */
+export const nodesOfPattern = (pattern: string, count: number, ownId: number): NodeAddress[] => {
+  const at = (nodeId: number): NodeAddress => ({
+    nodeId,
+    address: pattern.replaceAll('{id}', String(nodeId)).replaceAll('{ordinal}', String(nodeId - 1)),
+  });
+  const voters = Array.from({ length: count }, (_, ordinal) => at(ordinal + 1));
+  return ownId > count ? [...voters, { ...at(ownId), role: 'learner' }] : voters;
+};

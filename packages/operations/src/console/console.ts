@@ -1,0 +1,246 @@
+/** Gathers what the console shows (docs/console.md) from the parts of a running node. It changes nothing. */
+
+import { quorumSystem, type Member } from '@gaios/core';
+import { replicaOf } from '@gaios/machine';
+import { printable } from '@gaios/sm-base';
+import type { Group, Runtime } from '@gaios/engine/internal';
+import type { MachineHost } from '@gaios/services/internal';
+import type { NodeStatus } from '../api/node-types.ts';
+import { summarizeBackups } from './backups.ts';
+import type { Condition, Entry, Grid, GroupDetail, MemberRow, NodeRow, Overview } from './data.ts';
+import { newestEntries } from './entries.ts';
+import { RecentEvents } from './events.ts';
+import { healthOf, isOut, type GroupHealth } from './health.ts';
+import { machineRow, summarizeMachines, type SeenGroup } from './machines.ts';
+import { linksOf, nodeStateOf, type Reaches } from './reach.ts';
+import { Survey } from './survey.ts';
+
+/** An overview looks at every group. It lets the node work after this many, or heartbeats would be late. */
+const SLICE_GROUPS = 250;
+/** All pages share an overview for this many times as long as it took to make, within these bounds. */
+const SHARED = { factor: 20, minMs: 400, maxMs: 4_000 };
+
+export type OwnStatus = Pick<NodeStatus, 'state' | 'version' | 'notices' | 'backups'>;
+
+export class NodeConsole {
+  readonly #runtime: Runtime<MachineHost>;
+  readonly #own: () => OwnStatus;
+  readonly #nodeId: number;
+  readonly #survey: Survey;
+  readonly #events: RecentEvents;
+  #shared: Promise<Overview> | undefined;
+  #sharedUntilMs = Infinity;
+
+  constructor(runtime: Runtime<MachineHost>, own: () => OwnStatus) {
+    this.#runtime = runtime;
+    this.#own = own;
+    this.#nodeId = runtime.options.nodeId;
+    this.#survey = new Survey(this.#nodeId);
+    this.#events = new RecentEvents(
+      runtime.ports.clock,
+      (groupIdx, smId) => replicaOf(runtime.groups.at(groupIdx)?.machines.get(smId))?.name,
+    );
+    runtime.telemetry.onLogged = (name, event) => this.#events.add(name, event);
+  }
+
+  overview(): Promise<Overview> {
+    const { ports, groups } = this.#runtime;
+    const startMs = ports.clock.monotonicMs();
+    this.#survey.advance(groups.all, startMs);
+    if (this.#shared !== undefined && startMs < this.#sharedUntilMs) return this.#shared;
+    this.#sharedUntilMs = Infinity;
+    this.#shared = this.#overview().finally(() => {
+      const endMs = ports.clock.monotonicMs();
+      const { factor, minMs, maxMs } = SHARED;
+      this.#sharedUntilMs = endMs + Math.min(maxMs, Math.max(minMs, factor * (endMs - startMs)));
+    });
+    return this.#shared;
+  }
+
+  /** @throws GaiosError UNKNOWN_GROUP */
+  group(groupIdx: number): GroupDetail {
+    const group = this.#group(groupIdx);
+    this.#survey.watch(group);
+    const { state, reason } = group.state;
+    const { minChosen, chosenUpTo } = group.view;
+    const { checkpoints } = this.#runtime.checkpoints.status(groupIdx);
+    return {
+      groupIdx,
+      kind: printable(group.bootstrap.kind),
+      state,
+      reason: reason && printable(reason),
+      master: masterOf(group),
+      minChosen,
+      chosenUpTo,
+      members: group.members.map((member) => this.#memberRow(group, member)),
+      membershipSteps: [...group.membership.steps.values(), ...group.disk.lines],
+      checkpoints: checkpoints?.notOfferedBy.length === 0 ? checkpoints.stored.toReversed() : undefined,
+    };
+  }
+
+  /** @throws GaiosError UNKNOWN_GROUP, STORAGE_DAMAGED */
+  entries(groupIdx: number, withValues: boolean): Promise<Entry[]> {
+    return newestEntries(this.#group(groupIdx), withValues);
+  }
+
+  #group(groupIdx: number): Group {
+    const group = this.#runtime.groups.at(groupIdx);
+    if (group === undefined) throw this.#runtime.directory.reconciler.absence(groupIdx);
+    return group;
+  }
+
+  async #overview(): Promise<Overview> {
+    const { options, ports } = this.#runtime;
+    const { all } = this.#runtime.groups;
+    const { state, version, notices, backups } = this.#own();
+    const here: GroupHealth[] = [];
+    const seen: SeenGroup[] = [];
+    const reaches = this.#reaches();
+    for (let at = 0; at < all.length; at += SLICE_GROUPS) {
+      await new Promise<void>((resolve) => ports.clock.defer(resolve));
+      for (const group of all.slice(at, at + SLICE_GROUPS)) {
+        here.push(this.#healthOf(group, reaches));
+        seen.push(this.#seen(group));
+      }
+    }
+    const nodeId = this.#nodeId;
+    const nodes = this.#nodes(here, reaches);
+    const down = nodes.filter((node) => node.state !== 'up').map((node) => node.nodeId);
+    const links = linksOf(
+      nodes.map((node) => node.nodeId),
+      reaches,
+    );
+    return {
+      nodeId,
+      clusterName: printable(options.clusterName),
+      version,
+      health: healthOf({ nodeId, state, nodes, links, groups: [...here, ...this.#elsewhere(reaches)] }),
+      notices: notices.map(printable),
+      backups: summarizeBackups([backups]),
+      nodes,
+      links,
+      grid: gridOf(here),
+      machines: summarizeMachines([{ nodeId, version, down, groups: seen }]).map(machineRow),
+      events: this.#events.rows,
+    };
+  }
+
+  #seen({ groupIdx, view, executor, members }: Group): SeenGroup {
+    const { executedUpTo } = executor;
+    return {
+      groupIdx,
+      leader: view.leader,
+      executedUpTo,
+      members,
+      ...this.#runtime.services.status(groupIdx),
+    };
+  }
+
+  #reaches(): Reaches {
+    const { liveness, ports } = this.#runtime;
+    return (from, to) => {
+      if (from === to) return true;
+      if (from === this.#nodeId) return liveness.isUp(to);
+      return liveness.isUp(from) ? liveness.support.supports(from, to, ports.clock.monotonicMs()) : undefined;
+    };
+  }
+
+  #nodes(groups: readonly GroupHealth[], reaches: Reaches): NodeRow[] {
+    const { options, ports } = this.#runtime;
+    const members = this.#runtime.groups.at(0)?.members ?? [];
+    const self = [...members, ...options.nodes].find(({ nodeId }) => nodeId === this.#nodeId);
+    const all = [
+      { nodeId: this.#nodeId, address: self?.address ?? '', reason: undefined },
+      ...ports.transport.peers(),
+    ];
+    const nodeIds = all.map(({ nodeId }) => nodeId);
+    return all
+      .map(({ nodeId, address, reason }) => {
+        const state = nodeStateOf({ nodeId, seenFrom: this.#nodeId }, nodeIds, reaches);
+        return {
+          nodeId,
+          address,
+          isLearner: members.some((member) => member.nodeId === nodeId && member.role === 'learner'),
+          state,
+          reason: state === 'up' ? undefined : reason && printable(reason),
+          masterOf: groups.filter((group) => group.master === nodeId && !isOut(group)).length,
+        };
+      })
+      .toSorted((a, b) => a.nodeId - b.nodeId);
+  }
+
+  #healthOf(group: Group, reaches: Reaches): GroupHealth {
+    const { state, reason } = group.state;
+    const master = masterOf(group);
+    const rows = group.members.map((member) => this.#memberRow(group, member));
+    const those = (wanted: MemberRow['state']): number[] =>
+      rows.filter((row) => row.state === wanted).map(({ nodeId }) => nodeId);
+    // A master may reach nodes that this one does not.
+    const live = rows
+      .filter(
+        (row) => row.state === 'up' || (row.state === 'down' && master !== 0 && reaches(master, row.nodeId)),
+      )
+      .map(({ nodeId }) => nodeId);
+    return {
+      groupIdx: group.groupIdx,
+      state,
+      reason: reason && printable(reason),
+      master,
+      hasQuorum:
+        live.length === rows.length || quorumSystem(group.view.configuration).isQuorum(new Set(live)),
+      rebuilding: those('rebuilding'),
+      silent: those('silent'),
+      forks: group.audit.forks.status,
+      stall: this.#runtime.stalls.status(group),
+      behind: rows.flatMap(({ nodeId, progress }) => (progress?.lag ? { nodeId, lag: progress.lag } : [])),
+    };
+  }
+
+  #memberRow(group: Group, { nodeId, role, storageId }: Member): MemberRow {
+    const { ports, liveness } = this.#runtime;
+    const speaker = nodeId === this.#nodeId ? ports.storage.identity : liveness.speaker(nodeId);
+    if (speaker === undefined) return { nodeId, role, state: 'down', progress: undefined };
+    const standing = this.#survey.of(group);
+    const progress = standing?.progress.get(nodeId);
+    // Until a group is founded, no disk is bound.
+    if (storageId !== speaker.storageId && group.view.configuration.version > 0)
+      return { nodeId, role, state: 'rebuilding', progress };
+    return { nodeId, role, state: standing?.silent.includes(nodeId) ? 'silent' : 'up', progress };
+  }
+
+  /** Of the groups in which this node is no member, the directory tells the voters. */
+  #elsewhere(reaches: Reaches): GroupHealth[] {
+    const { directory, groups } = this.#runtime;
+    return directory.machine.entries
+      .filter(({ groupIdx, state }) => state === 'live' && groups.at(groupIdx) === undefined)
+      .map(({ groupIdx, members }) => {
+        const voters = members.filter(({ role }) => role !== 'learner');
+        const live = voters.filter(({ nodeId }) => reaches(this.#nodeId, nodeId));
+        const hasQuorum = live.length > voters.length / 2;
+        return { groupIdx, state: 'elsewhere', master: 0, hasQuorum, rebuilding: [], silent: [], behind: [] };
+      });
+  }
+}
+
+const masterOf = (group: Group): number =>
+  group.leadership.isKnown && !group.isStopped ? group.view.leader : 0;
+
+const conditionOf = (group: GroupHealth): Condition => {
+  if (isOut(group)) return 'x';
+  return group.state === 'running' || group.state === 'draining' ? '+' : '-';
+};
+
+const gridOf = (groups: readonly GroupHealth[]): Grid => {
+  const ranges: [number, number][] = [];
+  for (const { groupIdx } of groups) {
+    const last = ranges.at(-1);
+    if (last !== undefined && last[0] + last[1] === groupIdx) last[1]++;
+    else ranges.push([groupIdx, 1]);
+  }
+  return {
+    ranges,
+    conditions: groups.map(conditionOf).join(''),
+    masters: groups.map(({ master }) => master),
+    lags: groups.map(({ behind }) => Math.max(0, ...behind.map(({ lag }) => lag))),
+  };
+};

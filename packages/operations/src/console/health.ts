@@ -1,0 +1,227 @@
+/** Says in one sentence whether the cluster is healthy, and if not, why. A pure function of what one node knows. */
+
+import type { ForkStatus, GroupState, StallStatus } from '@gaios/engine/internal';
+import type { NodeStatus } from '../api/node-types.ts';
+import type { Finding, Health, Link, NodeRow } from './data.ts';
+
+export interface GroupHealth {
+  readonly groupIdx: number;
+  /** The state of this node's replica; `elsewhere`: it has none, and so knows no master. */
+  readonly state: GroupState | 'elsewhere';
+  readonly reason?: string | undefined;
+  /** 0: none. */
+  readonly master: number;
+  readonly hasQuorum: boolean;
+  /** Members that are up, with another disk than the bound one. */
+  readonly rebuilding: readonly number[];
+  /** Members that are up, and do not answer for this group. */
+  readonly silent: readonly number[];
+  readonly behind: readonly { readonly nodeId: number; readonly lag: number }[];
+  readonly forks?: readonly ForkStatus[];
+  readonly stall?: StallStatus | undefined;
+}
+
+export interface ClusterFacts {
+  readonly nodeId: number;
+  readonly state: NodeStatus['state'];
+  /** Including this one. */
+  readonly nodes: readonly Pick<NodeRow, 'nodeId' | 'state'>[];
+  readonly links: readonly Link[];
+  readonly groups: readonly GroupHealth[];
+}
+
+export const healthOf = (facts: ClusterFacts): Health => {
+  const { nodeId, state, nodes, groups } = facts;
+  // A node in one of these states has dropped its links, so what it knows of the others is worthless.
+  if (state !== 'running') {
+    const text = state === 'closing' ? `node ${nodeId} is stopping` : `the disk of node ${nodeId} has failed`;
+    const sentence = `${capital(text)}, so ask another node about the cluster.`;
+    return { level: 'unavailable', sentence, findings: [{ text }] };
+  }
+  const outages = outagesOf(facts);
+  const findings = [
+    ...outages,
+    ...forksOf(facts),
+    ...stallsOf(facts, 'some'),
+    ...stallsOf(facts, 'remaining'),
+    ...replicaFaults(facts),
+    ...nodeFaults(facts),
+    ...memberFaults(facts),
+  ];
+  const [first] = findings;
+  if (first === undefined) {
+    const here = groups.filter((group) => group.state !== 'elsewhere').length;
+    const up = every(nodes.length, 'node', 'is up', 'are up');
+    const served = every(groups.length, 'group', 'has', 'have');
+    const sentence = `The cluster is healthy: ${up}, and ${served} a ${here < groups.length ? 'quorum' : 'master'}.`;
+    return { level: 'healthy', sentence, findings };
+  }
+  if (outages.length > 0) return { level: 'unavailable', sentence: `${capital(first.text)}.`, findings };
+  return { level: 'degraded', sentence: `The cluster is degraded: ${first.text}.`, findings };
+};
+
+/** Whether calls to the group fail on every node that this one reaches. A stopped replica knows nothing of that. */
+export const isOut = ({ state, master, hasQuorum, stall }: GroupHealth): boolean =>
+  !hasQuorum || stall?.extent === 'all' || (master === 0 && state !== 'elsewhere' && state !== 'stopped');
+
+const outagesOf = (facts: ClusterFacts): Finding[] => {
+  const out = facts.groups.filter(isOut);
+  const lacking = (what: string, some: readonly GroupHealth[], why = ''): Finding[] =>
+    about(some, facts, (name) => {
+      if (some.length === 1) return `${name} has no ${what}${why}`;
+      return some.length === facts.groups.length
+        ? `no group has a ${what}${why}`
+        : `${name} have no ${what}${why}`;
+    });
+  const withoutQuorum = out.filter(({ hasQuorum }) => !hasQuorum);
+  const withoutMaster = out.filter(({ hasQuorum, stall }) => hasQuorum && stall?.extent !== 'all');
+  return [
+    ...lacking('quorum', withoutQuorum, whyNoQuorum(facts)),
+    ...stallsOf(facts, 'all'),
+    ...lacking('master', withoutMaster, whyNoMaster(withoutMaster, facts)),
+  ];
+};
+
+const whyNoQuorum = ({ nodeId, nodes, groups }: ClusterFacts): string => {
+  const missing = nodes.filter(({ state }) => state !== 'up').map((node) => node.nodeId);
+  if (missing.length > 0 && missing.length === nodes.length - 1)
+    return `: ${nodesAre(missing)} down, or node ${nodeId} is cut off`;
+  const rebuilding = [...new Set(groups.flatMap((group) => (group.hasQuorum ? [] : group.rebuilding)))];
+  const causes = [
+    ...(missing.length === 0 ? [] : [`${nodesAre(missing)} out of reach`]),
+    ...(rebuilding.length === 0 ? [] : [`${nodesAre(rebuilding)} rebuilding`]),
+  ];
+  return causes.length === 0 ? '' : `: ${causes.join(', and ')}`;
+};
+
+/** What keeps this node's replica from leading, such as a machine that throws, often keeps the others, too. */
+const whyNoMaster = (some: readonly GroupHealth[], { nodeId }: ClusterFacts): string => {
+  const ill = some.find(({ state }) => state === 'stalled' || state === 'joining');
+  if (ill === undefined) return '';
+  const name = some.length === 1 ? 'it' : `group ${ill.groupIdx}`;
+  return `: ${name} is ${ill.state} on node ${nodeId}${inBrackets(ill.reason)}`;
+};
+
+const inBrackets = (reason: string | undefined): string => (reason === undefined ? '' : ` (${reason})`);
+
+/** Whether a fork has stopped the replica of this node. */
+const isStoppedByFork = ({ forks = [] }: GroupHealth, nodeId: number): boolean =>
+  forks.some((fork) => fork.nodeId === nodeId && fork.reaction !== 'serves');
+
+/**
+ * One finding for each node, whose other groups most likely differ for the same reason. If none has a majority, all nodes
+ * share one. A fork that has stopped all replicas is told as an outage.
+ */
+const forksOf = ({ groups }: ClusterFacts): Finding[] => {
+  const found = new Map<number | 'split', Finding>();
+  for (const { groupIdx, forks = [], stall } of groups) {
+    for (const { nodeId, cause, text } of stall?.extent === 'all' ? [] : forks) {
+      const key = cause === 'split' ? cause : nodeId;
+      if (!found.has(key)) found.set(key, { text, groupIdx });
+    }
+  }
+  return [...found.values()];
+};
+
+/** One finding for each set of stalled nodes. */
+const stallsOf = (facts: ClusterFacts, extent: StallStatus['extent']): Finding[] => {
+  const byNodes = new Map<string, GroupHealth[]>();
+  for (const group of facts.groups) {
+    if (group.stall?.extent !== extent) continue;
+    const nodeIds = group.stall.nodeIds.filter((nodeId) => !isStoppedByFork(group, nodeId));
+    if (extent !== 'all' && nodeIds.length === 0) continue;
+    const all = group.stall.nodeIds;
+    const where =
+      extent === 'all' && all.length > 1 ? 'all voters' : nodesText(extent === 'all' ? all : nodeIds);
+    byNodes
+      .set(where, byNodes.get(where) ?? [])
+      .get(where)
+      ?.push(group);
+  }
+  return [...byNodes].flatMap(([where, some]) => {
+    const first = some.find(({ state }) => state === 'stalled') ?? some[0];
+    const why = inBrackets(first?.state === 'stalled' ? first.reason : undefined);
+    // The reason of a fork has its own advice.
+    const advice = first && !isStoppedByFork(first, facts.nodeId) ? `. ${first.stall?.advice}` : '';
+    const verb = some.length === 1 ? 'is' : 'are';
+    return about(some, facts, (name) => `${name} ${verb} stalled on ${where}${why}${advice}`);
+  });
+};
+
+const replicaFaults = (facts: ClusterFacts): Finding[] =>
+  (['stopped', 'stalled', 'joining'] as const).flatMap((state) => {
+    const isExplained = (group: GroupHealth): boolean =>
+      (isOut(group) && group.hasQuorum) ||
+      group.stall?.nodeIds.includes(facts.nodeId) === true ||
+      isStoppedByFork(group, facts.nodeId);
+    const some = facts.groups.filter((group) => group.state === state && !isExplained(group));
+    const why = inBrackets(some[0]?.reason);
+    const verb = some.length === 1 ? 'is' : 'are';
+    return about(some, facts, (name) => `${name} ${verb} ${state} on node ${facts.nodeId}${why}`);
+  });
+
+const nodeFaults = ({ nodes, links, groups }: ClusterFacts): Finding[] => {
+  const down = nodes.filter(({ state }) => state === 'down').map(({ nodeId }) => nodeId);
+  const cuts = links
+    .filter(({ between, state }) => state === 'down' && !between.some((end) => down.includes(end)))
+    .map(({ between: [one, other] }) => ({ text: `nodes ${one} and ${other} do not reach each other` }));
+  // The finding about a lost quorum names these nodes already, and without one no membership can change.
+  if (down.length === 0 || groups.some(({ hasQuorum }) => !hasQuorum)) return cuts;
+  const text = `${nodesAre(down)} down`;
+  const remedy = { when: `If node ${down[0]} is gone for good`, command: `gaios member remove ${down[0]}` };
+  return [{ text, remedy }, ...cuts];
+};
+
+const memberFaults = (facts: ClusterFacts): Finding[] =>
+  facts.nodes.flatMap(({ nodeId }) => {
+    const lagOf = ({ behind }: GroupHealth): number =>
+      behind.find((each) => each.nodeId === nodeId)?.lag ?? 0;
+    const silent = facts.groups.filter((group) => group.silent.includes(nodeId));
+    const rebuilding = facts.groups.filter((group) => group.rebuilding.includes(nodeId));
+    // That a replica does not run is a finding already, and says more than its lag.
+    const runs = ({ state, stall }: GroupHealth): boolean =>
+      (nodeId !== facts.nodeId || state === 'running') &&
+      stall?.extent !== 'all' &&
+      stall?.nodeIds.includes(nodeId) !== true;
+    const behind = facts.groups.filter((group) => lagOf(group) > 0 && runs(group));
+    const most = behind.reduce((max, group) => Math.max(max, lagOf(group)), 0);
+    const by = `${behind.length > 1 ? 'up to ' : ''}${counted(most, 'instance')}`;
+    return [
+      ...about(silent, facts, (name) => `node ${nodeId} does not answer for ${name}`),
+      ...about(
+        rebuilding,
+        facts,
+        (name) => `node ${nodeId} has a new disk, and does not vote in ${name} yet`,
+      ),
+      ...about(behind, facts, (name) => `node ${nodeId} is ${by} behind in ${name}`),
+    ];
+  });
+
+/** One finding for all of `some`, or none if there are none. */
+const about = (
+  some: readonly GroupHealth[],
+  { groups }: ClusterFacts,
+  say: (name: string) => string,
+): Finding[] => {
+  const [first] = some;
+  if (first === undefined) return [];
+  const { groupIdx } = first;
+  if (some.length === 1) return [{ text: say(`group ${groupIdx}`), groupIdx }];
+  const share = some.length === groups.length ? 'all' : `${digits(some.length)} of`;
+  return [{ text: say(`${share} ${digits(groups.length)} groups`), groupIdx }];
+};
+
+const every = (count: number, noun: string, one: string, many: string): string =>
+  count === 1 ? `its only ${noun} ${one}` : `all ${counted(count, noun)} ${many}`;
+
+const nodesText = (nodeIds: readonly number[]): string =>
+  nodeIds.length === 1
+    ? `node ${nodeIds[0]}`
+    : `nodes ${nodeIds.slice(0, -1).join(', ')} and ${nodeIds.at(-1)}`;
+
+const nodesAre = (nodeIds: readonly number[]): string =>
+  `${nodesText(nodeIds)} ${nodeIds.length === 1 ? 'is' : 'are'}`;
+
+const counted = (count: number, noun: string): string => `${digits(count)} ${noun}${count === 1 ? '' : 's'}`;
+const digits = (count: number): string => count.toLocaleString('en-US');
+const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -1,0 +1,70 @@
+/** For `gaios`. Users get their part of it from `gaios`. */
+export { type PinoLike, pinoLogger } from './adapters/pino-logger.ts';
+export { type PromClientLike, promMetrics } from './adapters/prom-metrics.ts';
+export type { S3Ports } from './adapters/s3-requests.ts';
+export { Bucket } from './adapters/s3.ts';
+export type { LogPage } from './admin/log.ts';
+export type { WireDeadLetter, WireMessage } from './admin/machine.ts';
+export { type AdminRequest, PROOF_SCHEME, proveRequest } from './admin/access/proof.ts';
+export { type AdminServer, openAdmin } from './admin/server.ts';
+export { isS3, s3Violations, withVariables } from './api/backup-options.ts';
+export type {
+  BackupOptions,
+  BackupResult,
+  BackupSchedule,
+  BackupStatus,
+  S3Options,
+} from './api/backup-types.ts';
+export { type MetricName, metricRows } from './api/metric-rows.ts';
+export { type CheckedNodeOptions, checkOptions } from './api/node-options.ts';
+export type { NodeApi, NodeEvents, NodeOptions, NodePorts, NodeStatus } from './api/node-types.ts';
+export type { OnBytes } from './backups/back-up.ts';
+export {
+  type Contents,
+  CONTENTS_BYTES_MAX,
+  CONTENTS_NAME,
+  decodeContents,
+  type ListedGroup,
+} from './backups/contents.ts';
+export { backUpTo, s3Address, type Sources } from './backups/destination.ts';
+export { folderWriter } from './backups/folder-writer.ts';
+export { NodeBackups, type NodeBackupsParts } from './backups/node-backups.ts';
+export { ahead, directoryOf, groupsNamedBy, isLevel, oldGroup, type OldGroup } from './backups/old-group.ts';
+export { PAUSE_ANSWER_MS } from './backups/pause.ts';
+export { type BackupSource, type OpenCheckpoint, sourceGroups } from './backups/ports.ts';
+export { BACKUP_TOPIC, type BackupAnswer, type BackupRequest, isBackupRequest } from './backups/requests.ts';
+export { openSeries } from './backups/series.ts';
+export { readTar } from './backups/tar.ts';
+export { fillTarget, followed, targetPath } from './backups/target.ts';
+export { type OptionSources, readOptions } from './config/read-options.ts';
+export { type SettingRow, settingRows } from './config/settings.ts';
+export { summarizeBackups } from './console/backups.ts';
+export { NodeConsole, type OwnStatus } from './console/console.ts';
+export type {
+  BackupSummary,
+  Condition,
+  Entry,
+  EventRow,
+  FailingHandler,
+  FailureText,
+  Finding,
+  Grid,
+  GroupDetail,
+  Health,
+  Link,
+  LogTail,
+  MachineCounts,
+  MachineRow,
+  MachineSummary,
+  MemberRow,
+  NodeRow,
+  Overview,
+  Progress,
+  ShownValue,
+  SomeGroups,
+  WaitingRules,
+  WaitingUpgrade,
+} from './console/data.ts';
+export { entryText } from './console/entry-text.ts';
+export { summarizeMachines } from './console/machines.ts';
+export { NodeMetrics } from './metrics/node-metrics.ts';

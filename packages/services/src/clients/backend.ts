@@ -1,0 +1,198 @@
+/** The node as clients see it: the machines' service, who leads a group, and which failures another node could mend. */
+
+import { decodeValue, encodeValue } from '@gaios/codec';
+import type { MachineAnswer, MachineRequest, Reply } from '@gaios/machine/caller';
+import type { NodeUrl, Welcome } from '@gaios/proto/client';
+import { GaiosError, printable, type ErrorCode } from '@gaios/sm-base';
+import { andThen, reasonOf, type Runtime } from '@gaios/engine/internal';
+import type { Guard } from '../machines/requests.ts';
+import type { MachineHost } from '../machines/host.ts';
+import type { Admitted, Hooks } from './hooks.ts';
+import { ALL_CALL_BYTES_MAX, ATTEMPT_MS_MAX, CALL_BYTES } from './limits.ts';
+import { Shares } from './shares.ts';
+import type { SparseLog } from './sparse-log.ts';
+
+export interface GroupRoute {
+  readonly groupIdx: number;
+  readonly leader: number;
+  readonly members: number[];
+  /** Why this node cannot serve the group now; empty if it can. */
+  readonly obstacle: string;
+}
+
+/** These describe this node, and not the group. */
+const OF_THIS_NODE: ReadonlySet<ErrorCode> = new Set([
+  'CLOSED',
+  'GROUP_STALLED',
+  'GROUP_STOPPED',
+  'NOT_A_MEMBER',
+  'UNKNOWN_KIND',
+]);
+
+/** A view may throw anything. */
+const TEXT_MAX = 4_096;
+
+export const bytesOf = (request: MachineRequest): number =>
+  CALL_BYTES + ('argument' in request ? request.argument.length : 0);
+
+export const overloaded = (detail: string): GaiosError =>
+  new GaiosError('OVERLOADED', detail, { outcome: 'not-executed' });
+
+/** The attempt has had its time, or the client will make another. */
+const isPassing = ({ code }: GaiosError): boolean => code === 'TIMEOUT' || code === 'NO_QUORUM';
+
+/** The reason of a stall is what a handler has thrown, during the call of any user. A proposal's timeout has it as its cause. */
+const quotesStall = ({ code, cause }: GaiosError): boolean =>
+  code === 'GROUP_STALLED' || (code === 'TIMEOUT' && cause !== undefined);
+
+/** The wire has only the status and the value of a reply. */
+const withCause = (answer: MachineAnswer): Reply => {
+  const { status, value, cause } = answer as Reply;
+  return {
+    status,
+    value: cause === undefined ? value : encodeValue([...(decodeValue(value) as unknown[]), cause]),
+  };
+};
+
+export class Backend {
+  /** The node is closing, and takes no new calls. */
+  isClosing = false;
+  readonly #runtime: Runtime<MachineHost>;
+  readonly #hooks: Hooks;
+  readonly #log: SparseLog;
+  readonly #callBytes = new Shares(ALL_CALL_BYTES_MAX);
+
+  constructor(runtime: Runtime<MachineHost>, hooks: Hooks, log: SparseLog) {
+    this.#log = log;
+    this.#runtime = runtime;
+    this.#hooks = hooks;
+  }
+
+  get welcome(): Pick<Welcome, 'nodeId' | 'clusterName' | 'maxClockSkewMs' | 'maxClockDriftPpm'> {
+    const { nodeId, clusterName, tuning } = this.#runtime.options;
+    return {
+      nodeId,
+      clusterName,
+      maxClockSkewMs: tuning.maxClockSkewMs,
+      maxClockDriftPpm: tuning.maxClockDriftPpm,
+    };
+  }
+
+  /** By smId: the `static groups` of the classes that have it. */
+  get staticGroups(): ReadonlyMap<number, number> {
+    return this.#runtime.services.staticGroups;
+  }
+
+  get urls(): readonly NodeUrl[] {
+    return this.#runtime.peers.clientUrls.all;
+  }
+
+  /** Counts a call until `release`, unless the node or the client's subject has too many. */
+  admit({ caller }: Admitted, bytes: number): GaiosError | undefined {
+    if (this.#callBytes.take(caller?.subject, bytes)) return undefined;
+    return overloaded('too many client calls are waiting on this node');
+  }
+
+  release({ caller }: Admitted, bytes: number): void {
+    this.#callBytes.release(caller?.subject, bytes);
+  }
+
+  /** Pass what it rejects with to `explain`. */
+  request(given: MachineRequest, timeoutMs: number, client: Admitted): Promise<MachineAnswer> {
+    const { caller } = client;
+    const request = caller === undefined ? given : { ...given, caller: caller.bytes, owner: caller.subject };
+    // A client can register no other number than that of the class.
+    const isHarmless = request.kind === 'groups' && this.staticGroups.has(request.smId);
+    if (!this.#hooks.authorizes || isHarmless) return this.#ask(request, timeoutMs);
+    return this.#askIfAllowed(request, timeoutMs, client);
+  }
+
+  async #askIfAllowed(request: MachineRequest, timeoutMs: number, client: Admitted): Promise<MachineAnswer> {
+    if (!('argument' in request))
+      return andThen(this.#hooks.authorize(client, request), () => this.#ask(request, timeoutMs));
+    let wasAsked = false;
+    const guard: Guard = (argument) => {
+      wasAsked = true;
+      return this.#hooks.authorize(client, request, argument);
+    };
+    try {
+      return await this.#ask(request, timeoutMs, guard);
+    } catch (error) {
+      // A client that may not make the call learns that, and not what else is wrong with it.
+      if (!wasAsked && error instanceof GaiosError && !isPassing(error)) await guard(error);
+      throw error;
+    }
+  }
+
+  #ask(request: MachineRequest, timeoutMs: number, guard?: Guard): Promise<MachineAnswer> {
+    if (this.isClosing)
+      return Promise.reject(new GaiosError('CLOSED', undefined, { outcome: 'not-executed' }));
+    const options = { timeoutMs: Math.min(Math.max(1, timeoutMs), ATTEMPT_MS_MAX), guard };
+    const answer = this.#runtime.services.service.request(request, options);
+    return this.#runtime.services.options.development && request.kind === 'command'
+      ? answer.then(withCause)
+      : answer;
+  }
+
+  /** Why a call would only wait here, while another node might serve it. */
+  withoutLeader(groupIdx: number): GaiosError | undefined {
+    const group = this.#runtime.groups.at(groupIdx);
+    if (group === undefined || group.leadership.isKnown || group.refusal(false) !== undefined)
+      return undefined;
+    const { detail, facts } = group.whyNoLeader;
+    return new GaiosError('NO_QUORUM', detail, { facts: { groupIdx, ...facts }, outcome: 'not-executed' });
+  }
+
+  route(groupIdx: number): GroupRoute {
+    const { groups, services, options } = this.#runtime;
+    const { leader, nodeIds: members } = services.locate(groupIdx);
+    // Commands that were under way when the replica stalled would wait here until their time is over.
+    const error = groups.at(groupIdx)?.stall ?? this.withoutLeader(groupIdx);
+    const obstacle = error === undefined ? '' : this.#textOf(error);
+    return { groupIdx, leader, members: members.includes(options.nodeId) ? [] : [...members], obstacle };
+  }
+
+  /** The error for the client. It always has an outcome. */
+  explain(error: unknown, request: MachineRequest): GaiosError {
+    const { kind, groupIdx } = request;
+    const known = error instanceof GaiosError ? error : undefined;
+    const outcome = kind === 'command' ? (known?.outcome ?? 'unknown') : 'not-executed';
+    if (known?.code === 'MACHINE_QUERY_FAILED' && request.kind === 'view')
+      return this.#viewFailed(known, request);
+    if (known !== undefined && !this.#isOfThisNode(known))
+      return new GaiosError(known.code, this.#textOf(known), { facts: known.facts, outcome });
+    const { nodeId } = this.#runtime.options;
+    const facts = { groupIdx, nodeId, reason: known?.code };
+    return new GaiosError('UNAVAILABLE', `node ${nodeId}: ${this.#textOf(error)}`, { facts, outcome });
+  }
+
+  /** What a view has thrown may quote the data of other users. A command and a feed hide it by themselves. */
+  #viewFailed(error: GaiosError, { groupIdx, smId, name }: MachineRequest<'view'>): GaiosError {
+    // The view has run, so its name is not the client's invention.
+    const what = `the view ${printable(name)} of machine ${smId} failed`;
+    this.#log.write('error', what, () => ({
+      groupIdx,
+      smId,
+      name,
+      reason: error.message.slice(0, TEXT_MAX),
+      error: error.cause,
+    }));
+    const detail = this.#runtime.services.options.development
+      ? error.message
+      : `${what}; see the node's log for the cause`;
+    return new GaiosError(error.code, detail, { facts: error.facts, outcome: 'not-executed' });
+  }
+
+  #textOf(error: unknown): string {
+    return error instanceof GaiosError && quotesStall(error) && !this.#runtime.services.options.development
+      ? "the group is stalled; see `gaios status` or the nodes' logs for the cause"
+      : reasonOf(error);
+  }
+
+  #isOfThisNode({ code, facts }: GaiosError): boolean {
+    if (code !== 'UNKNOWN_GROUP') return OF_THIS_NODE.has(code) || code.startsWith('STORAGE_');
+    if (facts['state'] !== undefined) return facts['state'] !== 'destroyed';
+    // A node that is cut off may not have heard of the group.
+    return this.withoutLeader(0) !== undefined;
+  }
+}

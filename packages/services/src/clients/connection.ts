@@ -1,0 +1,316 @@
+/** The node's side of one client's connection (proto/schema/client.proto). It knows no WebSocket, so the simulator runs it. */
+
+import type { MachineRequest } from '@gaios/machine/caller';
+import {
+  answerToWire,
+  decodeClientFrame,
+  encodeNodeFrame,
+  failureToWire,
+  requestFromWire,
+} from '@gaios/proto/client';
+import {
+  CLIENT_CALLS_MAX,
+  CLIENT_VERSION,
+  CLIENT_WATCHERS_MAX,
+  isPoll,
+  TOKEN_EXPIRED,
+} from '@gaios/proto/client';
+import type { AnswerFields, FrameHandlers, FrameSocket, NodeUrl, WireRequest } from '@gaios/proto/client';
+import { GaiosError, type Clock, type Timer } from '@gaios/sm-base';
+import { isThenable, reasonOf, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
+import type { Access, Peer } from './access.ts';
+import { bytesOf, overloaded, type Backend, type GroupRoute } from './backend.ts';
+import { hasJustExpired, type Admitted, type Hooks } from './hooks.ts';
+import { CALL_BYTES_MAX, EXPIRED_PAUSE_MS, HELLO_MS, IDLE_MS, UNREAD_BYTES_MAX } from './limits.ts';
+
+export interface ConnectionParts {
+  readonly backend: Backend;
+  readonly access: Access;
+  readonly hooks: Hooks;
+  readonly clock: Pick<Clock, 'setTimer' | 'wallMs'>;
+  /** Calls back when the answers of this turn have gathered. */
+  readonly gather: (callback: () => void) => void;
+  readonly ended: (connection: ClientConnection) => void;
+}
+
+/** Counts the connection as the subject's, or says why the subject can have no more. */
+export type Seat = (subject: string | undefined) => GaiosError | undefined;
+
+interface Call {
+  readonly id: number;
+  readonly request: MachineRequest;
+  readonly timeoutMs: number;
+  readonly bytes: number;
+}
+
+interface GroupUse {
+  calls: number;
+  /** Since the last ping. */
+  wasUsed: boolean;
+}
+
+/** A frame is sent when its answers reach this size, so that nothing large gathers outside the socket's count. */
+const FRAME_BYTES = 256 * 1024;
+/** An answer of this size is no larger than the error that would replace it. */
+const SMALL_BYTES = 256;
+
+export class ClientConnection implements FrameHandlers {
+  readonly #socket: FrameSocket;
+  readonly #peer: Peer;
+  readonly #parts: ConnectionParts;
+  readonly #seat: Seat | undefined;
+  #wasGreeted = false;
+  #client: Admitted | undefined;
+  #expiry: Timer | undefined;
+  #isClosed = false;
+  #timer: Timer;
+  #wasHeard = false;
+  #calls = 0;
+  #watchers = 0;
+  #callBytes = 0;
+  readonly #groups = new Map<number, GroupUse>();
+  #toldUrls: readonly NodeUrl[] | undefined;
+  #answers: AnswerFields[] = [];
+  #answerBytes = 0;
+  #routes: GroupRoute[] = [];
+  #isFlushDue = false;
+
+  constructor(socket: FrameSocket, peer: Peer, parts: ConnectionParts, seat?: Seat) {
+    this.#seat = seat;
+    this.#socket = socket;
+    this.#peer = peer;
+    this.#parts = parts;
+    this.#timer = parts.clock.setTimer(HELLO_MS, () =>
+      this.#refuse(new GaiosError('UNAVAILABLE', `the client sent no hello within ${HELLO_MS} ms`)),
+    );
+  }
+
+  get isWelcomed(): boolean {
+    return this.#client !== undefined;
+  }
+
+  received(bytes: Uint8Array): void {
+    if (this.#isClosed) return;
+    this.#wasHeard = true;
+    let frame: ReturnType<typeof decodeClientFrame>;
+    try {
+      frame = decodeClientFrame(bytes);
+    } catch (error) {
+      return this.#refuse(
+        new GaiosError('CONNECTION_REFUSED', `the frame cannot be read: ${reasonOf(error)}`),
+      );
+    }
+    const client = this.#client;
+    if (!this.#wasGreeted) return this.#greet(frame.hello);
+    if (client === undefined)
+      return this.#refuse(new GaiosError('CONNECTION_REFUSED', 'a client must wait for its welcome'));
+    if (this.#parts.hooks.hasExpired(client)) return this.#expire();
+    for (const request of frame.requests) if (!this.#isClosed) this.#take(request, client);
+    if (frame.ping) this.#pong();
+  }
+
+  closed(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#timer.cancel();
+    this.#expiry?.cancel();
+    this.#answers = [];
+    this.#parts.ended(this);
+  }
+
+  /** Sends the answers that have gathered, and disconnects. */
+  close(): void {
+    if (this.#answers.length > 0) this.#flush();
+    this.#socket.close();
+    this.closed();
+  }
+
+  #greet(hello: ReturnType<typeof decodeClientFrame>['hello']): void {
+    if (!hello) return this.#refuse(new GaiosError('CONNECTION_REFUSED', 'the first frame must be a hello'));
+    const [least, most] = [hello.versionMin ?? 0, hello.versionMax ?? 0];
+    if (least > CLIENT_VERSION || most < CLIENT_VERSION) {
+      const older = least > CLIENT_VERSION ? 'node' : 'client';
+      const detail = `this node speaks version ${CLIENT_VERSION} of the client protocol, and the client speaks ${least} to ${most}: upgrade the ${older}`;
+      return this.#refuse(
+        new GaiosError('CONNECTION_REFUSED', detail, { facts: { version: CLIENT_VERSION } }),
+      );
+    }
+    const refuse = (error: unknown): void => this.#turnAway(error as GaiosError);
+    this.#wasGreeted = true;
+    this.#timer.cancel();
+    let client: Admitted | Promise<Admitted>;
+    try {
+      client = this.#parts.access.admit(this.#peer, hello.token?.trim() || undefined);
+    } catch (error) {
+      return refuse(error);
+    }
+    if (isThenable(client)) client.then((admitted) => this.#welcome(admitted), refuse);
+    else this.#welcome(client);
+  }
+
+  #turnAway(error: GaiosError): void {
+    if (this.#isClosed || !hasJustExpired(error)) return this.#refuse(error);
+    this.#timer = this.#parts.clock.setTimer(EXPIRED_PAUSE_MS, () => this.#expire());
+  }
+
+  #welcome(client: Admitted): void {
+    if (this.#isClosed) return;
+    const { backend, clock } = this.#parts;
+    const { caller, expiresMs } = client;
+    const full = this.#seat?.(caller?.subject);
+    if (full !== undefined) return this.#refuse(full);
+    this.#client = client;
+    this.#checkIdle();
+    if (expiresMs !== undefined)
+      this.#expiry = clock.setTimer(Math.min(expiresMs - clock.wallMs(), TIMEOUT_MAX_MS), () =>
+        this.#expire(),
+      );
+    const machines = Array.from(backend.staticGroups, ([smId, groups]) => ({ smId, groups }));
+    const welcome = { version: CLIENT_VERSION, subject: caller?.subject ?? '', machines, ...backend.welcome };
+    this.#socket.send(encodeNodeFrame({ welcome, nodes: this.#news() }));
+  }
+
+  /** The client dials again, with a new token or cookie. Its sessions and cursors make that safe. */
+  #expire(): void {
+    if (this.#answers.length > 0) this.#flush();
+    this.#refuse(
+      new GaiosError('UNAVAILABLE', 'the token has expired', { facts: { reason: TOKEN_EXPIRED } }),
+    );
+  }
+
+  #checkIdle(): void {
+    if (!this.#wasHeard) return this.close();
+    this.#wasHeard = false;
+    this.#timer = this.#parts.clock.setTimer(IDLE_MS, () => this.#checkIdle());
+  }
+
+  #refuse(error: GaiosError): void {
+    if (this.#isClosed) return;
+    this.#socket.send(encodeNodeFrame({ refusal: failureToWire(error) }));
+    this.close();
+  }
+
+  #pong(): void {
+    for (const [groupIdx, use] of this.#groups) {
+      if (use.calls > 0 || use.wasUsed) this.#routes.push(this.#parts.backend.route(groupIdx));
+      else this.#groups.delete(groupIdx);
+      use.wasUsed = false;
+    }
+    this.#flush();
+  }
+
+  // Calls
+
+  #take(wire: WireRequest, client: Admitted): void {
+    const { id, timeoutMs } = wire;
+    let request: MachineRequest;
+    try {
+      request = requestFromWire(wire);
+    } catch (error) {
+      return this.#fail(id, error as GaiosError);
+    }
+    const call = { id, request, timeoutMs, bytes: bytesOf(request) };
+    const refusal = this.#whyFull(call) ?? this.#parts.backend.admit(client, call.bytes);
+    if (refusal !== undefined) return this.#fail(id, refusal);
+    this.#count(call, 1);
+    this.#start(call, client);
+  }
+
+  #whyFull({ request, bytes }: Call): GaiosError | undefined {
+    if (this.#calls >= CLIENT_CALLS_MAX || this.#callBytes + bytes > CALL_BYTES_MAX)
+      return overloaded('this connection has too many unanswered calls');
+    if (isPoll(request) && this.#watchers >= CLIENT_WATCHERS_MAX)
+      return overloaded(`a connection may have at most ${CLIENT_WATCHERS_MAX} watchers`);
+    return this.#socket.bufferedBytes > UNREAD_BYTES_MAX ? overloaded(UNREAD) : undefined;
+  }
+
+  #count({ request, bytes }: Call, by: 1 | -1): void {
+    const { groupIdx } = request;
+    this.#calls += by;
+    this.#callBytes += by * bytes;
+    if (isPoll(request)) this.#watchers += by;
+    if (by < 0) this.#parts.backend.release(this.#client as Admitted, bytes);
+    const use = this.#groups.get(groupIdx);
+    if (use !== undefined) {
+      use.calls += by;
+      use.wasUsed = true;
+      if (use.calls === 0 && this.#groups.size > CLIENT_CALLS_MAX) this.#groups.delete(groupIdx);
+      return;
+    }
+    this.#groups.set(groupIdx, { calls: 1, wasUsed: true });
+    // The call itself is refused with the obstacle, and with a better outcome than the client could give it.
+    this.#routes.push({ ...this.#parts.backend.route(groupIdx), obstacle: '' });
+  }
+
+  #start(call: Call, client: Admitted): void {
+    const { backend } = this.#parts;
+    const { id, request, timeoutMs } = call;
+    // The names need no leader, and a handle needs them to tell an argument from options.
+    const refusal = request.kind === 'describe' ? undefined : backend.withoutLeader(request.groupIdx);
+    if (refusal !== undefined) {
+      this.#count(call, -1);
+      return this.#fail(id, refusal);
+    }
+    backend.request(request, timeoutMs, client).then(
+      (answer) => {
+        this.#count(call, -1);
+        return this.#succeed(request, answerToWire(id, request.kind, answer));
+      },
+      (error: unknown) => {
+        this.#count(call, -1);
+        this.#fail(id, backend.explain(error, request));
+      },
+    );
+  }
+
+  // Answers
+
+  #succeed(request: MachineRequest, answer: AnswerFields): void {
+    const bytes =
+      (answer.value?.length ?? 0) + (answer.events?.reduce((sum, each) => sum + each.length, 0) ?? 0);
+    if (bytes <= SMALL_BYTES || this.#socket.bufferedBytes <= UNREAD_BYTES_MAX)
+      return this.#add(answer, bytes);
+    // The session has recorded the result of a command, and a repeat gets it.
+    const outcome = request.kind === 'command' ? 'executed' : 'not-executed';
+    this.#fail(answer.id ?? 0, new GaiosError('OVERLOADED', UNREAD, { outcome }));
+  }
+
+  #fail(id: number, error: GaiosError): void {
+    this.#add({ id, failure: failureToWire(error) }, 2 * error.message.length);
+  }
+
+  #add(answer: AnswerFields, bytes: number): void {
+    if (this.#isClosed) return;
+    this.#answers.push(answer);
+    this.#answerBytes += bytes;
+    if (this.#answerBytes >= FRAME_BYTES) return this.#flush();
+    if (this.#isFlushDue) return;
+    this.#isFlushDue = true;
+    this.#parts.gather(this.#gathered);
+  }
+
+  readonly #gathered = (): void => {
+    this.#isFlushDue = false;
+    if (this.#answers.length > 0) this.#flush();
+  };
+
+  #flush(): void {
+    if (this.#isClosed) return;
+    const frame = encodeNodeFrame({ answers: this.#answers, routes: this.#routes, nodes: this.#news() });
+    this.#answers = [];
+    this.#routes = [];
+    this.#answerBytes = 0;
+    this.#socket.send(frame);
+    if (this.#socket.bufferedBytes > 2 * UNREAD_BYTES_MAX) this.close();
+  }
+
+  /** The URLs of the nodes, if they have changed since the client was told. */
+  #news(): NodeUrl[] {
+    const { urls } = this.#parts.backend;
+    if (urls === this.#toldUrls) return [];
+    this.#toldUrls = urls;
+    return [...urls];
+  }
+}
+
+const UNREAD = 'the client does not read its answers fast enough';

@@ -1,0 +1,259 @@
+/** Commands and views as JSON, and `watch` as server-sent events (docs/clients.md, "HTTP"). There are no sessions here. */
+
+import { once } from 'node:events';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import { decodeState, encodePooled, encodeValue } from '@gaios/codec';
+import { cursorsOf, isRejection, resultOf } from '@gaios/machine/caller';
+import type { EventPage, MachineAnswer, MachineRequest, RequestKind } from '@gaios/machine/caller';
+import { isPoll } from '@gaios/proto/client';
+import { GaiosError, printable, type Clock } from '@gaios/sm-base';
+import { reasonOf } from '@gaios/engine/internal';
+import { openApiOf, type OpenApiOptions } from '../catalog/openapi.ts';
+import type { Access } from './access.ts';
+import { bytesOf, overloaded, type Backend } from './backend.ts';
+import type { Buffers } from './buffers.ts';
+import { unauthenticated, type Admitted, type Hooks } from './hooks.ts';
+import { HttpExchange } from './http-exchange.ts';
+import { targetOf, tokenInQuery, type HttpTarget } from './http-target.ts';
+import { parseArgument, toJson } from './json.ts';
+import type { MachineList } from './machine-list.ts';
+import type { Sockets } from './sockets.ts';
+
+export interface HttpApiParts {
+  readonly backend: Backend;
+  readonly access: Access;
+  readonly hooks: Hooks;
+  readonly list: MachineList;
+  readonly openApi: OpenApiOptions;
+  readonly buffers: Buffers;
+  readonly sockets: Sockets;
+  readonly clock: Pick<Clock, 'setTimer'>;
+  /** For requests that name none. */
+  readonly timeoutMs: number;
+}
+
+/** Makes a request for one client. Rejects with a `GaiosError` that has an outcome. */
+type Ask = <K extends RequestKind>(
+  request: MachineRequest<K> & { readonly kind: K },
+) => Promise<MachineAnswer<K>>;
+
+const OVERVIEW = /^\/(machines|openapi\.json)\/?(?:\?|$)/;
+
+const PREFLIGHT = {
+  'access-control-allow-methods': 'GET, POST',
+  'access-control-allow-headers': 'authorization, content-type, idempotency-key, last-event-id',
+  'access-control-max-age': '600',
+};
+
+export class HttpApi {
+  readonly #parts: HttpApiParts;
+  /** The response that is being worked on, for each connection. */
+  readonly #latest = new WeakMap<Socket, ServerResponse>();
+
+  constructor(parts: HttpApiParts) {
+    this.#parts = parts;
+  }
+
+  /** `url` is what follows the path of the port. Never rejects. */
+  async respond(request: IncomingMessage, response: ServerResponse, url: string): Promise<void> {
+    try {
+      await this.#respondOrFail(
+        new HttpExchange(request, response, this.#parts.buffers, this.#parts.clock),
+        url,
+      );
+    } catch {
+      // Somebody else has answered, such as a listener for the streams of an HTTP/2 server.
+      response.destroy();
+    }
+  }
+
+  async #respondOrFail(exchange: HttpExchange, url: string): Promise<void> {
+    try {
+      await this.#respond(exchange, url);
+    } catch (thrown) {
+      const error =
+        thrown instanceof GaiosError
+          ? thrown
+          : new GaiosError('UNAVAILABLE', reasonOf(thrown), { outcome: 'unknown' });
+      exchange.fail(error);
+    }
+  }
+
+  async #respond(exchange: HttpExchange, url: string): Promise<void> {
+    const { request, response } = exchange;
+    await this.#takeTurn(exchange);
+    const client = await this.#admit(exchange, url);
+    if (client === undefined) return void response.writeHead(204, PREFLIGHT).end();
+    const [, overview] = OVERVIEW.exec(url) ?? [];
+    if (overview !== undefined) return this.#describeAll(exchange, overview, url);
+    const { timeoutMs, backend, list } = this.#parts;
+    const target = await targetOf(url, timeoutMs, backend.staticGroups, list);
+    const { machine, name, groups } = target;
+    const ask = this.#asker(client, target.timeoutMs);
+    const isPost = request.method === 'POST';
+    const text = isPost ? await exchange.body() : target.argument;
+    const members = await ask({ kind: 'describe', ...machine });
+    // A release may have renamed a command whose key still has an answer. The machine's node looks that up.
+    const mayBeFormer =
+      isPost && name !== undefined && name !== 'watch' && 'idempotency-key' in request.headers;
+    const member =
+      members.find((each) => each.name === name) ??
+      (mayBeFormer ? ({ kind: 'command' } as const) : undefined);
+    const allowed = { command: ['POST'], view: ['GET', 'POST'], feed: ['GET'], none: ['GET'] }[
+      member?.kind ?? 'none'
+    ];
+    if (member === undefined && name !== undefined && name !== 'watch') {
+      const known = members.map((each) => each.name);
+      throw new GaiosError(
+        'UNKNOWN_NAME',
+        `the machine has no such command, view or feed; it has ${printable(known.join(', '))}`,
+        { facts: { known } },
+      );
+    }
+    if (!allowed.includes(request.method ?? '')) {
+      response.setHeader('allow', allowed.join(', '));
+      return exchange.fail(new GaiosError('INVALID_ARGUMENT', `use ${allowed.join(' or ')} here`), 405);
+    }
+    if (isPost && target.argument !== undefined)
+      throw new GaiosError(
+        'INVALID_ARGUMENT',
+        'a POST takes its argument in the request body, not in the URL',
+      );
+    const isStream = member === undefined ? name === 'watch' : member.kind === 'feed';
+    if (target.hasToken && !isStream)
+      throw new GaiosError(
+        'INVALID_ARGUMENT',
+        'access_token is only for watching: send an Authorization header instead',
+      );
+    if (name === undefined)
+      return exchange.answer(200, { members, groups: backend.staticGroups.get(machine.smId) });
+    if (groups !== 0) await checkGroups(ask, target);
+    const isStrict = members.some((each) => each.isStrict);
+    if (member === undefined)
+      return watch(exchange, target, isStrict, (after) => ask({ kind: 'events', ...machine, after }));
+    // A stream keeps its argument for long.
+    const encode = member.kind === 'feed' ? encodeValue : encodePooled;
+    const argument = encode(parseArgument(text ?? '', isStrict), { name: 'argument', exact: isStrict });
+    if (member.kind === 'feed')
+      return watch(exchange, target, isStrict, (after) =>
+        ask({ kind: 'feed', ...machine, name, argument, after }),
+      );
+    const { status, value } = await ask({
+      kind: member.kind,
+      ...machine,
+      name,
+      argument,
+      sequence: undefined,
+      idempotencyKey: idempotencyKeyOf(request),
+    });
+    const result = resultOf(name, status, value);
+    if (!isRejection(result)) return exchange.answer(200, toJson({ result }, isStrict) as object);
+    exchange.answer(422, { rejection: toJson({ code: result.code, details: result.details }, isStrict) });
+  }
+
+  async #describeAll(exchange: HttpExchange, overview: string, url: string): Promise<void> {
+    const { list, timeoutMs, openApi } = this.#parts;
+    if (exchange.request.method !== 'GET') {
+      exchange.response.setHeader('allow', 'GET');
+      return exchange.fail(new GaiosError('INVALID_ARGUMENT', 'use GET here'), 405);
+    }
+    if (url.includes('?')) throw new GaiosError('INVALID_ARGUMENT', `/${overview} takes no parameters`);
+    const machines = await list.all(timeoutMs);
+    exchange.answer(200, overview === 'machines' ? { machines } : openApiOf(machines, openApi));
+  }
+
+  /** Each pipelined request could make the node hold an answer that nobody reads. Rejects with OVERLOADED. */
+  async #takeTurn({ request: { socket }, response }: HttpExchange): Promise<void> {
+    if (this.#latest.get(socket)?.writableEnded === false) throw overloaded('requests must not be pipelined');
+    this.#latest.set(socket, response);
+    // A client may have read the last answer before Node.js has noticed that it is written, above all with TLS.
+    if (response.socket === null) await once(response, 'socket');
+  }
+
+  /** Undefined for a preflight, which has no token. Rejects with FORBIDDEN, OVERLOADED, and as `Access.admit` does. */
+  async #admit({ request, response }: HttpExchange, url: string): Promise<Admitted | undefined> {
+    const { access, sockets } = this.#parts;
+    const { socket, headers } = request;
+    const why = access.whyForeign(request);
+    if (why !== undefined) throw new GaiosError('FORBIDDEN', why);
+    if (headers.origin !== undefined) response.setHeader('access-control-allow-origin', headers.origin);
+    if (access.takesCookies(headers.origin)) response.setHeader('access-control-allow-credentials', 'true');
+    response.setHeader('vary', 'origin');
+    if (request.method === 'OPTIONS') return undefined;
+    const [, sent] = /^Bearer +(.+)$/i.exec(headers.authorization ?? '') ?? [];
+    // Node reads headers as Latin-1, which its own clients send. Most others send UTF-8.
+    const utf8 = sent && Buffer.from(sent, 'latin1').toString();
+    const token = utf8?.includes('\uFFFD') === true ? sent : utf8;
+    // An EventSource cannot send a header.
+    const client = await access.admit(access.peerOf(request), token ?? tokenInQuery(url));
+    const full = sockets.trust(socket, client.caller?.subject);
+    if (full !== undefined) throw full;
+    return client;
+  }
+
+  #asker(client: Admitted, timeoutMs: number): Ask {
+    const { hooks, backend } = this.#parts;
+    const ask = async (request: MachineRequest): Promise<MachineAnswer> => {
+      const bytes = bytesOf(request);
+      const full = backend.admit(client, bytes);
+      if (full !== undefined) throw full;
+      try {
+        const answer = await backend.request(request, timeoutMs, client);
+        // Only a stream goes on after its request was let in.
+        if (isPoll(request) && hooks.hasExpired(client)) throw unauthenticated('the token has expired');
+        return answer;
+      } catch (error) {
+        const explained = backend.explain(error, request);
+        const { message, facts, outcome = 'unknown' } = explained;
+        // `gaios/client` asks the other nodes before it says so. Here the caller must.
+        throw facts['reason'] === 'GROUP_STALLED'
+          ? new GaiosError('GROUP_STALLED', message, { facts, outcome })
+          : explained;
+      } finally {
+        backend.release(client, bytes);
+      }
+    };
+    return ask as Ask;
+  }
+}
+
+/** The IETF's draft puts the key in quotes, and most clients do not. */
+const idempotencyKeyOf = ({ headers }: IncomingMessage): string | undefined =>
+  (headers['idempotency-key'] as string | undefined)?.replace(/^"(.*)"$/, '$1');
+
+/** With another number of groups, a key would lead to a machine that does not have its data. */
+const checkGroups = async (
+  ask: Ask,
+  { machine: { smId }, groups, confirmedBy: groupIdx }: HttpTarget,
+): Promise<void> => {
+  const registered = await ask({ kind: 'groups', groupIdx, smId, groups });
+  if (registered === groups) return;
+  const detail = `the keys of machine ${smId} are spread over ${registered} groups, not ${groups}`;
+  throw new GaiosError('GROUP_COUNT_DIFFERS', detail, { facts: { smId, groups, registered } });
+};
+
+/** The first page comes before the status, so that a wrong cursor gets one of its own. */
+const watch = async (
+  exchange: HttpExchange,
+  { after: named }: HttpTarget,
+  isStrict: boolean,
+  pageAfter: (cursor: string | undefined) => Promise<EventPage>,
+): Promise<void> => {
+  const { request } = exchange;
+  // An EventSource that reconnects keeps its URL, so the header counts first.
+  let after = (request.headers['last-event-id'] as string | undefined) || named;
+  while (!exchange.isOver) {
+    const page = await pageAfter(after);
+    const { events, cursor } = page;
+    exchange.beginEvents();
+    const ids = cursorsOf(page);
+    const messages = events.map(
+      (event, index) =>
+        `id: ${ids[index]}\ndata: ${JSON.stringify(toJson(decodeState(event), isStrict))}\n\n`,
+    );
+    // An id without data is no event. It tells where to go on, and keeps proxies from ending the stream.
+    await exchange.write(messages.join('') + (ids.at(-1) === cursor ? '' : `id: ${cursor}\n\n`));
+    after = cursor;
+  }
+};

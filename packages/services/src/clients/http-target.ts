@@ -1,0 +1,94 @@
+/** Reads what the URL of an HTTP request names: `/machines/<smName or smId>/<name>?<parameters>`. */
+
+import { groupOfKey, type MachineTarget } from '@gaios/machine/caller';
+import { GaiosError, printable, RESERVED_SM_ID } from '@gaios/sm-base';
+import { GROUP_COUNT_MAX } from '@gaios/engine/internal';
+import { ATTEMPT_MS_MAX } from './limits.ts';
+import type { MachineList } from './machine-list.ts';
+
+export interface HttpTarget {
+  readonly machine: MachineTarget;
+  /** Undefined: the machine itself. */
+  readonly name: string | undefined;
+  /** 0 without a key. */
+  readonly groups: number;
+  /** The group that confirms `groups`. */
+  readonly confirmedBy: number;
+  readonly hasToken: boolean;
+  readonly timeoutMs: number;
+  readonly argument: string | undefined;
+  readonly after: string | undefined;
+}
+
+const PARAMETERS = ['groupIdx', 'key', 'groups', 'timeoutMs', 'argument', 'after', 'access_token'];
+
+const invalid = (detail: string): GaiosError => new GaiosError('INVALID_ARGUMENT', detail);
+
+const integer = (name: string, text: string, least: number, most: number): number => {
+  if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
+  throw invalid(`${name} must be an integer from ${least} to ${most}`);
+};
+
+/** The parameter has the name that RFC 6750 gives it. */
+export const tokenInQuery = (url: string): string | undefined =>
+  new URLSearchParams(/\?.*/.exec(url)?.[0]).get('access_token')?.trim() || undefined;
+
+/** `staticGroups` is by smId. Rejects with UNKNOWN_NAME, INVALID_ARGUMENT, and as `MachineList.smIdOf` does. */
+export const targetOf = async (
+  url: string,
+  defaultTimeoutMs: number,
+  staticGroups: ReadonlyMap<number, number>,
+  list: MachineList,
+): Promise<HttpTarget> => {
+  const [, smId, name, search] = /^\/machines\/([^/?]+)(?:\/([^/?]+))?\/?(\?.*)?$/.exec(url) ?? [];
+  if (smId === undefined)
+    throw new GaiosError(
+      'UNKNOWN_NAME',
+      'this is the Gaios client port, which serves /machines, /machines/<machine>/<name> and /openapi.json',
+    );
+  // `URLSearchParams` would replace what is not UTF-8, and so change a key or an argument.
+  for (const [escapes] of search?.matchAll(/(?:%[\da-f]{2})+/gi) ?? []) decoded('query', escapes);
+  const query = new URLSearchParams(search);
+  // A misspelt group must not mean group 0.
+  const unknown = [...query.keys()].find((each) => !PARAMETERS.includes(each));
+  if (unknown !== undefined)
+    throw invalid(
+      `"${printable(unknown.slice(0, 80))}" is not a known parameter; the parameters are ${PARAMETERS.join(', ')}`,
+    );
+  const { groupIdx, key, groups: count, timeoutMs, argument, after } = Object.fromEntries(query);
+  const hasKey = key !== undefined;
+  const limitMs =
+    timeoutMs === undefined ? defaultTimeoutMs : integer('timeoutMs', timeoutMs, 1, ATTEMPT_MS_MAX);
+  const named = hasKey ? undefined : integer('groupIdx', groupIdx ?? '0', 0, 65_535);
+  const id = /^[A-Za-z]/.test(smId)
+    ? await list.smIdOf(smId, named, limitMs)
+    : integer('smId', smId, 1, RESERVED_SM_ID - 1);
+  const declared = staticGroups.get(id);
+  if (declared !== undefined && name !== undefined && (key ?? groupIdx) === undefined)
+    throw invalid(`machine ${smId} is spread over ${declared} groups, so a call needs the parameter key`);
+  const groups =
+    count === undefined
+      ? ((hasKey ? declared : undefined) ?? 0)
+      : integer('groups', count, 1, GROUP_COUNT_MAX);
+  if (hasKey !== groups > 0 || (hasKey && groupIdx !== undefined))
+    throw invalid('pass either groupIdx, or key and groups');
+  const group = named ?? groupOfKey(key as string, groups);
+  return {
+    machine: { smId: id, groupIdx: group },
+    name: name === undefined ? undefined : decoded('name', name),
+    groups,
+    confirmedBy: declared === undefined ? 0 : group,
+    hasToken: query.has('access_token'),
+    timeoutMs: limitMs,
+    argument,
+    after,
+  };
+};
+
+const decoded = (what: string, text: string): string => {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    throw invalid(`the ${what} is not percent-encoded UTF-8`);
+  }
+};

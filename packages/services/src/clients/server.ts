@@ -1,0 +1,154 @@
+/** The HTTP server of the client port: one of its own, or a share of the user's. */
+
+import {
+  createServer as createHttp,
+  type IncomingMessage,
+  type Server,
+  type ServerResponse,
+} from 'node:http';
+import { createServer as createHttps } from 'node:https';
+import type { Socket } from 'node:net';
+import { GaiosError, parseAddress, type Clock } from '@gaios/sm-base';
+import { answerPlainHttp, trustAnchors } from '@gaios/transport-ws';
+import { invalidOptions, TlsReloader, type Violation } from '@gaios/engine/internal';
+import { hasAuthority } from '../api/client-options.ts';
+import type { ClientsOptions, ClientsTls } from '../api/client-types.ts';
+import { HELLO_MS, KEEP_ALIVE_MS } from './limits.ts';
+import { refuseAsFull, type Sockets } from './sockets.ts';
+import { isWebSocket, screenUpgrades } from './upgrade-offers.ts';
+import { refuseUpgrade } from './websockets.ts';
+
+export interface Handlers {
+  /** `rest` is the URL behind the path of the port. */
+  request(request: IncomingMessage, response: ServerResponse, rest: string): void;
+  upgrade(request: IncomingMessage, socket: Socket, head: Buffer): void;
+}
+
+/** How often Node checks for requests that take too long, ms. */
+const CHECK_MS = 1_000;
+
+const TAKEN = new Set(['request', 'checkContinue', 'upgrade']);
+
+/** Without a slash at its end. */
+export const pathOf = ({ path, server }: ClientsOptions): string =>
+  (path ?? (server === undefined ? '' : '/gaios')).replace(/\/$/, '');
+
+const restOf = ({ url = '' }: IncomingMessage, path: string): string | undefined =>
+  url.startsWith(path) && /^($|[/?])/.test(url.slice(path.length)) ? url.slice(path.length) : undefined;
+
+/**
+ * Takes the requests below `path` before any listener sees them, also one that is added later: a listener of our own
+ * could not keep the user's from answering as well. Returns a function that gives them back.
+ */
+export const attach = (server: Server, path: string, sockets: Sockets, handlers: Handlers): (() => void) => {
+  const emit = server.emit.bind(server) as (event: string, ...parameters: unknown[]) => boolean;
+  let isAttached = true;
+  /** The next request of a connection may arrive before the response to the last has closed. */
+  const latest = new WeakMap<Socket, IncomingMessage>();
+  // Node.js emits upgrades only if somebody listens.
+  const others = (_: IncomingMessage, socket: Socket): void => {
+    if (server.listenerCount('upgrade') === 1) refuseUpgrade(socket, 404, `the client port is at ${path}/`);
+  };
+  const upgrade = (request: IncomingMessage, head: Buffer): void => {
+    latest.set(request.socket, request);
+    if (sockets.add(request.socket)) handlers.upgrade(request, request.socket, head);
+    else refuseAsFull(request.socket);
+  };
+  const respond = (
+    request: IncomingMessage,
+    response: ServerResponse,
+    rest: string,
+    expectsContinue: boolean,
+  ): void => {
+    const { socket } = request;
+    if (!sockets.add(socket)) return void response.writeHead(503).end();
+    latest.set(socket, request);
+    response.once('close', () => void (latest.get(socket) === request && sockets.idle(socket)));
+    if (expectsContinue) response.writeContinue();
+    handlers.request(request, response, rest);
+  };
+  server.on('upgrade', others);
+  const endScreening = screenUpgrades(
+    server,
+    (request) =>
+      isWebSocket(request) || (restOf(request, path) === undefined && server.listenerCount('upgrade') > 1),
+  );
+  server.emit = (event: string, ...parameters: unknown[]): boolean => {
+    const [request, second, head] = parameters as [IncomingMessage, unknown, Buffer];
+    const rest = isAttached && TAKEN.has(event) ? restOf(request, path) : undefined;
+    if (rest === undefined) return emit(event, ...parameters);
+    if (event === 'upgrade') upgrade(request, head);
+    else respond(request, second as ServerResponse, rest, event === 'checkContinue');
+    return true;
+  };
+  return () => {
+    isAttached = false;
+    server.off('upgrade', others);
+    endScreening();
+  };
+};
+
+/** @throws GaiosError INVALID_OPTIONS */
+export const tlsOf = (tls: ClientsTls, clock: Pick<Clock, 'setTimer'>): TlsReloader => {
+  try {
+    // The reloader needs an authority. Without one the certificate stands in, and is not used as such.
+    const { cert, key, ca = cert } = tls as Extract<ClientsTls, { key: unknown }>;
+    const { certFile, keyFile, caFile = certFile } = tls as Extract<ClientsTls, { keyFile: unknown }>;
+    return new TlsReloader(key === undefined ? { certFile, keyFile, caFile } : { cert, key, ca }, clock);
+  } catch (error) {
+    if (!(error instanceof GaiosError)) throw error;
+    const nameOf = (option: string): string =>
+      hasAuthority({ tls }) ? option : option.replace('.ca', '.cert');
+    const violations = error.facts['violations'] as Violation[];
+    throw invalidOptions(violations.map((each) => ({ ...each, option: `clients.${nameOf(each.option)}` })));
+  }
+};
+
+export const makeServer = (
+  options: ClientsOptions,
+  tls: TlsReloader | undefined,
+  sockets: Sockets,
+): Server => {
+  const limits = {
+    requestTimeout: HELLO_MS,
+    headersTimeout: HELLO_MS,
+    keepAliveTimeout: KEEP_ALIVE_MS,
+    connectionsCheckingInterval: CHECK_MS,
+  };
+  const elsewhere = (_: IncomingMessage, response: ServerResponse): void =>
+    void response.writeHead(404).end();
+  const server = tls === undefined ? createHttp(limits) : secure(tls, hasAuthority(options), limits);
+  return server
+    .on('request', elsewhere)
+    .on('connection', (socket: Socket) => void (sockets.add(socket) || refuseAsFull(socket)));
+};
+
+const secure = (tls: TlsReloader, asksForCertificates: boolean, limits: object): Server => {
+  const contextOf = ({ ca, cert, key }: TlsReloader['current']): object => ({
+    cert,
+    key,
+    minVersion: 'TLSv1.3',
+    ...(asksForCertificates && { ca: trustAnchors(ca) }),
+  });
+  // The handshake goes through without a certificate, so that the refusal can say what is missing.
+  const asking = { requestCert: asksForCertificates, rejectUnauthorized: false };
+  const server = createHttps({ ...limits, handshakeTimeout: HELLO_MS, ...contextOf(tls.current), ...asking });
+  tls.onChange((next) => server.setSecureContext(contextOf(next)));
+  return answerPlainHttp(server, { timeoutMs: HELLO_MS });
+};
+
+/** Rejects with TRANSPORT_ADDRESS. */
+export const listen = (server: Server, address: string): Promise<void> =>
+  new Promise((resolve, reject) => {
+    const { host, port } = parseAddress(address) ?? { host: '', port: 0 };
+    // Later errors concern single connections, and must not end the process.
+    server.on('error', (cause) =>
+      reject(
+        new GaiosError('TRANSPORT_ADDRESS', `the client port: ${cause.message}`, {
+          facts: { address },
+          cause,
+        }),
+      ),
+    );
+    server.listen(port, host, resolve);
+  });

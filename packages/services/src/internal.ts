@@ -1,0 +1,42 @@
+/** For operations and `gaios`. Users get their part of it from `gaios`. */
+export { isLocalHost, parseUrl } from './api/client-options.ts';
+export type {
+  Authenticate,
+  ClientCall,
+  ClientCredentials,
+  ClientIdentity,
+  ClientListener,
+  ClientsOptions,
+  ClientsTls,
+} from './api/client-types.ts';
+export {
+  type EffectContext,
+  giveUp,
+  type GiveUp,
+  type MachineAdmin,
+  type MasterTask,
+  type MasterTaskContext,
+  performer,
+  type Performer,
+  type PerformerExport,
+  type PerformOptions,
+} from './api/machine-types.ts';
+export { clientMetricRows, machineMetricRows } from './api/service-metrics.ts';
+export {
+  checkedServiceOptions,
+  type CheckedServiceOptions,
+  serviceShapes,
+  serviceViolations,
+} from './api/service-options.ts';
+export type { GroupStatus, ServiceEvents, ServiceOptions, ServicePorts } from './api/service-types.ts';
+export type { ListedMachine, ListedMember } from './catalog/catalog.ts';
+export { MachineNames } from './catalog/names.ts';
+export { parseArgument, toJson } from './clients/json.ts';
+export { ClientPort } from './clients/port.ts';
+export { tlsOf } from './clients/server.ts';
+export { machineGauges } from './gauges.ts';
+export { MachineHost } from './machines/host.ts';
+export { machineAdmin } from './machines/machine-admin.ts';
+export type { MessagePause } from './machines/receiving.ts';
+export { typedMachines } from './typed-machines.ts';
+export { tagOf } from './util/tagged-json.ts';

@@ -1,0 +1,272 @@
+/** Takes a command or a view from its request to the log or the state: checks it under the version in force, and asks. */
+
+import {
+  isSequence,
+  type CommandEntry,
+  type Definition,
+  type Idempotency,
+  type ViewQuery,
+} from '@gaios/machine';
+import { SESSION_WINDOW, type AttemptOptions, type Reply, type SessionId } from '@gaios/machine/caller';
+import { GaiosError, NO_BYTES, printable } from '@gaios/sm-base';
+import { andThen, isThenable, notExecuted, timeLeft, type TimeLeft } from '@gaios/engine/internal';
+import type { ServiceMetricName } from '../api/service-metrics.ts';
+import type { CommandOrder } from './commands/order.ts';
+import { checkTakesKeys, firstAnswer, idempotencyOf } from './idempotency.ts';
+import type { CallRequest, Guard, NodeAnswer, NodeRequest, RequestOptions } from './requests.ts';
+import type { ServedMachine } from './served-machine.ts';
+
+interface Unchecked {
+  readonly kind: CallRequest['kind'];
+  readonly name: string;
+  readonly argument: Uint8Array;
+  readonly checkedBy?: number;
+}
+
+export interface Checked {
+  readonly definition: Definition;
+  /** The output of its schema. */
+  readonly argument: Uint8Array;
+}
+
+interface Admitted extends Checked {
+  readonly ignoresBacklog: boolean;
+  readonly idempotency: Idempotency | undefined;
+}
+
+export const command = (
+  machine: ServedMachine,
+  request: CallRequest<'command'>,
+  options: RequestOptions,
+  order: CommandOrder,
+): Promise<Reply> => {
+  const idempotency = idempotencyOf(request);
+  if (idempotency === undefined) return start(machine, request, options, order);
+  const left = timeLeft(machine.shared.clock, options);
+  const failed = (error: unknown): Promise<Reply> =>
+    firstAnswer(machine, request, idempotency, error, { ...options, ...left() });
+  try {
+    return start(machine, request, options, order, idempotency).catch(failed);
+  } catch (error) {
+    return failed(notExecuted(error));
+  }
+};
+
+/** Nothing is awaited on the usual way, so that commands reach the log in the order in which they came. */
+const start = (
+  machine: ServedMachine,
+  request: CallRequest<'command'>,
+  options: RequestOptions,
+  order: CommandOrder,
+  idempotency?: Idempotency,
+): Promise<Reply> => {
+  const { sequence } = request;
+  const { guard } = options;
+  if (sequence !== undefined && !isSequence(sequence.session.id, sequence.number, sequence.floor))
+    throw new GaiosError('INVALID_ARGUMENT', 'the session, number or floor of the command is invalid');
+  const left = timeLeft(machine.shared.clock, options);
+  const admitted = andThen(guarded(check(machine, request, left), guard), (checked) =>
+    admit(machine, request, checked, idempotency),
+  );
+  const isNext =
+    sequence === undefined || (sequence.session.gid === machine.group.gid && !order.mustWait(sequence));
+  const reply =
+    !isThenable(admitted) && isNext
+      ? propose(machine, request, admitted, options)
+      : proposeInTurn(machine, request, admitted, left, order);
+  if (sequence !== undefined || request.checkedBy !== undefined) return reply;
+  // The version has changed since the check. A handle repeats its commands itself, in call order.
+  return reply.then((first) =>
+    first.status === 'early' ? start(machine, request, { guard, ...left() }, order, idempotency) : first,
+  );
+};
+
+export const view = async (
+  machine: ServedMachine,
+  request: CallRequest<'view'>,
+  options: RequestOptions,
+): Promise<Reply> => {
+  const left = timeLeft(machine.shared.clock, options);
+  try {
+    for (;;) {
+      const pending = allowed(machine, request, left, options.guard);
+      const checked = isThenable(pending) ? await pending : pending;
+      const reply = (await machine.read(left(), queryOf(machine, request, checked))).result as Reply;
+      if (reply.status !== 'early' || request.checkedBy !== undefined) return reply;
+    }
+  } catch (error) {
+    throw notExecuted(error);
+  }
+};
+
+export const checkForPeer = async (
+  machine: ServedMachine,
+  { of: kind, name, argument }: NodeRequest<'check'>,
+  options: AttemptOptions,
+): Promise<NodeAnswer<'check'>> => {
+  const checked = await allowed(machine, { kind, name, argument }, timeLeft(machine.shared.clock, options));
+  return { argument: checked.argument, checkedBy: checked.definition.version };
+};
+
+/** Runs the schema and the guard, within the time that is left. */
+export const allowed = (
+  machine: ServedMachine,
+  request: Unchecked,
+  left: TimeLeft,
+  guard?: Guard,
+): Checked | Promise<Checked> => {
+  const pending = guarded(check(machine, request, left), guard);
+  return isThenable(pending) ? bounded(machine, pending, left()) : pending;
+};
+
+const guarded = (
+  pending: Checked | Promise<Checked>,
+  guard: Guard | undefined,
+): Checked | Promise<Checked> =>
+  guard === undefined
+    ? pending
+    : andThen(pending, (checked) => andThen(guard(checked.argument), () => checked));
+
+const check = (machine: ServedMachine, request: Unchecked, left: TimeLeft): Checked | Promise<Checked> => {
+  const { kind, name, argument, checkedBy } = request;
+  if (checkedBy !== undefined) return { definition: checkerOf(machine, request), argument };
+  const by = (definition: Definition): Checked | Promise<Checked> =>
+    andThen(definition.check(kind, name, argument), (output) => ({ definition, argument: output }));
+  const afterBarrier = (): Promise<Checked> => machine.upgrades.prepare(kind, name, left()).then(by);
+  const definition = machine.upgrades.readyFor(kind, name);
+  if (definition === undefined) return afterBarrier();
+  if (definition === machine.replica.definition) return by(definition);
+  // If this replica lags, a later version may be in force, whose schema takes the argument.
+  try {
+    const checked = by(definition);
+    return isThenable(checked) ? checked.catch(afterBarrier) : checked;
+  } catch {
+    return afterBarrier();
+  }
+};
+
+/** The process may have restarted with other code since it checked the argument, and an unknown name stalls a replica. */
+const checkerOf = ({ replica, facts }: ServedMachine, { kind, name, checkedBy }: Unchecked): Definition => {
+  const definition = replica.versions.all.find((each) => each.version === checkedBy);
+  if (definition?.find(kind, name) !== undefined) return definition;
+  throw new GaiosError('UNAVAILABLE', `the code of ${replica.name} changed during the call`, { facts });
+};
+
+const admit = (
+  machine: ServedMachine,
+  request: CallRequest<'command'>,
+  checked: Checked,
+  idempotency: Idempotency | undefined,
+): Admitted | Promise<Admitted> => {
+  const { definition, argument } = checked;
+  if (idempotency !== undefined) checkTakesKeys(machine, definition);
+  const ignores = machine.backlog.isIgnoredBy(definition, request.name, request.isOfPerformer === true);
+  return andThen(ignores, (ignoresBacklog) => ({ definition, argument, ignoresBacklog, idempotency }));
+};
+
+const propose = (
+  machine: ServedMachine,
+  { name, sequence, owner, caller }: CallRequest<'command'>,
+  { definition, argument, ignoresBacklog, idempotency }: Admitted,
+  options: AttemptOptions,
+): Promise<Reply> => {
+  const { session, number = 0, floor = 0 } = sequence ?? {};
+  const one: CommandEntry = {
+    kind: 'command',
+    name,
+    argument,
+    session: session?.id ?? '',
+    number,
+    floor,
+    ignoresBacklog,
+    idempotency,
+  };
+  const { version, isStrict } = definition;
+  const reply = isStrict
+    ? machine.batches.propose(one, { version, owner, caller }, options)
+    : proposePlain(machine, one, options);
+  // The check has found the name in the class, so callers cannot invent labels.
+  const { telemetry } = machine.shared;
+  if (telemetry.measures)
+    telemetry.count<ServiceMetricName>('gaios_machine_commands_total', 1, {
+      sm_id: String(machine.replica.smId),
+      command: printable(name),
+    });
+  return reply;
+};
+
+/** Writes format 1 as long as it will do, since Gaios 0.2.0 reads no other. */
+const proposePlain = (machine: ServedMachine, one: CommandEntry, options: AttemptOptions): Promise<Reply> => {
+  // The session was opened under a strict version, which this replica has not reached yet.
+  if (one.number - one.floor >= SESSION_WINDOW) return Promise.resolve({ status: 'early', value: NO_BYTES });
+  const entry =
+    one.ignoresBacklog === true ? ({ kind: 'commands', commands: [one], version: 0 } as const) : one;
+  return machine.propose(machine.encode(entry), options);
+};
+
+/** Waits for the checks, and for the commands of the session that came earlier. */
+const proposeInTurn = async (
+  machine: ServedMachine,
+  request: CallRequest<'command'>,
+  pending: Admitted | Promise<Admitted>,
+  left: TimeLeft,
+  order: CommandOrder,
+): Promise<Reply> => {
+  const { sequence } = request;
+  const turn = sequence && order.join(sequence);
+  let reply: Promise<Reply>;
+  try {
+    const [admitted] = await bounded(machine, Promise.all([pending, turn?.ready]), left());
+    if (sequence !== undefined && sequence.session.gid !== machine.group.gid)
+      await confirmSession(machine, sequence.session, left());
+    reply = propose(machine, request, admitted, left());
+  } catch (error) {
+    throw notExecuted(error);
+  } finally {
+    turn?.leave();
+  }
+  return reply;
+};
+
+/** Makes sure that a session of another gid is foreign, and not this node behind. */
+const confirmSession = async (
+  machine: ServedMachine,
+  { gid }: SessionId,
+  options: AttemptOptions,
+): Promise<void> => {
+  await machine.read(options);
+  if (gid !== machine.group.gid) throw new GaiosError('FOREIGN_SESSION', undefined, { facts: machine.facts });
+};
+
+/** The gid is read when the query runs, since a node that has just joined does not know it before. */
+const queryOf = (
+  { group }: ServedMachine,
+  { name, caller }: CallRequest,
+  { definition, argument }: Checked,
+): ViewQuery => ({
+  name,
+  caller,
+  argument,
+  version: definition.version,
+  get gid() {
+    return group.gid;
+  },
+});
+
+/** A user's schema may never answer. */
+const bounded = <T>({ shared }: ServedMachine, promise: Promise<T>, options: AttemptOptions): Promise<T> =>
+  new Promise((resolve, reject) => {
+    const { timeoutMs, signal } = options;
+    const abort = (): void => reject(new GaiosError('ABORTED', undefined, { cause: signal?.reason }));
+    const detail =
+      'the call timed out while waiting for clients.authorize, for its schema, or for the schema of an earlier command';
+    // A moment later than a read among the checks gives up, which knows the better reason.
+    const timer = shared.clock.setTimer(timeoutMs + 1, () =>
+      reject(new GaiosError('TIMEOUT', detail, { facts: { timeoutMs } })),
+    );
+    signal?.addEventListener('abort', abort);
+    void promise.then(resolve, reject).finally(() => {
+      timer.cancel();
+      signal?.removeEventListener('abort', abort);
+    });
+  });

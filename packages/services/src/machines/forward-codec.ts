@@ -1,0 +1,126 @@
+/**
+ * Requests of handles, their answers and their errors as the bodies of messages between nodes. Clients use another form;
+ * packages/machine/src/protocol/service.ts says why.
+ */
+
+import { decodeValue, encodeValue } from '@gaios/codec';
+import { isKeyed } from '@gaios/machine/caller';
+import { FORWARDED_ANSWER_BYTES_MAX, FORWARDED_REQUEST_BYTES_MAX } from '@gaios/proto';
+import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
+import { reasonOf } from '@gaios/engine/internal';
+import type { NodeKind, NodeRequest, PeerHandler, PeerRequest } from './requests.ts';
+
+const KEYED_COMMAND = 'keyedCommand';
+
+/** @throws GaiosError VALUE_TOO_LARGE */
+export const encodeRequest = (request: NodeRequest | PeerRequest): Uint8Array =>
+  encodeValue(asSent(request), { name: 'request', bytesMax: FORWARDED_REQUEST_BYTES_MAX });
+
+/** On the wire, a topic takes the place of the kind, and every request has an `smId`. */
+const asSent = (request: NodeRequest | PeerRequest): object => {
+  if (request.kind === 'peer') return { kind: request.topic, smId: 0, ...request.body };
+  return isKeyed(request) ? { ...request, kind: KEYED_COMMAND } : request;
+};
+
+/** @throws GaiosError VALUE_TOO_LARGE */
+export const encodeAnswer = (answer: unknown): Uint8Array =>
+  encodeValue(answer, { name: 'answer', exact: true, bytesMax: FORWARDED_ANSWER_BYTES_MAX });
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const fieldsOf = (value: unknown): Fields =>
+  typeof value === 'object' && value !== null ? (value as Fields) : {};
+
+const isSession = (value: unknown): boolean => {
+  const { gid, id } = fieldsOf(value);
+  return typeof gid === 'number' && typeof id === 'string';
+};
+
+const isCall = ({ name, argument }: Fields): boolean =>
+  typeof name === 'string' && argument instanceof Uint8Array;
+
+const hasCursor = ({ after }: Fields): boolean => after === undefined || typeof after === 'string';
+
+/** Only the types. The service checks the values, as it does for every caller. */
+const shapes: { readonly [K in NodeKind]: (fields: Fields) => boolean } = {
+  describe: () => true,
+  open: () => true,
+  close: ({ session }) => isSession(session),
+  command: (fields) =>
+    isCall(fields) &&
+    (fields['sequence'] === undefined || isSession(fieldsOf(fields['sequence'])['session'])),
+  view: isCall,
+  check: (fields) => isCall(fields) && ['command', 'view', 'feed'].includes(fields['of'] as string),
+  events: hasCursor,
+  feed: (fields) => isCall(fields) && hasCursor(fields),
+  groups: ({ groups }) => typeof groups === 'number',
+  code: () => true,
+  upgrade: () => true,
+  named: ({ smName }) => typeof smName === 'string',
+  list: () => true,
+  deadLetters: () => true,
+  life: () => true,
+  deliver: () => true,
+  messagesInDoubt: () => true,
+  resumeMessages: () => true,
+  settleDeadLetters: ({ action }) => action === 'retry' || action === 'drop',
+};
+
+/** Gaios 0.2.0 has the same words, and nothing else tells its refusal of a later kind from that of an argument. */
+export const NOT_UNDERSTOOD = 'the node that runs the group does not understand the request';
+
+/** @throws GaiosError NOT_DECODABLE, INVALID_ARGUMENT */
+export const decodeRequest = (
+  bytes: Uint8Array,
+  handlers?: ReadonlyMap<string, PeerHandler>,
+): NodeRequest | PeerRequest => {
+  const sent = fieldsOf(decodeValue(bytes));
+  const fields = sent['kind'] === KEYED_COMMAND ? { ...sent, kind: 'command' } : sent;
+  const { kind, groupIdx, smId } = fields;
+  if (typeof kind === 'string' && Number.isInteger(groupIdx) && Number.isInteger(smId)) {
+    if (Object.hasOwn(shapes, kind) && shapes[kind as NodeKind](fields))
+      return fields as unknown as NodeRequest;
+    if (handlers?.get(kind)?.accepts(fields) === true)
+      return { kind: 'peer', topic: kind, groupIdx: groupIdx as number, body: fields };
+  }
+  throw new GaiosError('INVALID_ARGUMENT', NOT_UNDERSTOOD);
+};
+
+interface SentError {
+  /** Absent: it was no `GaiosError`. */
+  readonly code?: ErrorCode;
+  readonly message: string;
+  readonly outcome?: Outcome | undefined;
+  readonly facts?: Fields;
+  /** The message of the cause. */
+  readonly cause?: string | undefined;
+}
+
+/** A machine may throw anything. */
+const MESSAGE_LENGTH_MAX = 4_096;
+
+const messageOf = (error: unknown): string => reasonOf(error).slice(0, MESSAGE_LENGTH_MAX);
+
+export const encodeError = (error: unknown): Uint8Array => {
+  const message = messageOf(error);
+  if (!(error instanceof GaiosError)) return encodeValue({ message });
+  const { code, outcome, facts } = error;
+  const cause = error.cause === undefined ? undefined : messageOf(error.cause);
+  const sent: SentError = { code, message, outcome, cause };
+  try {
+    return encodeValue({ ...sent, facts });
+  } catch {
+    return encodeValue(sent);
+  }
+};
+
+/** @throws GaiosError NOT_DECODABLE */
+export const decodeError = (bytes: Uint8Array): Error => {
+  const { code, message, outcome, facts = {}, cause } = fieldsOf(decodeValue(bytes)) as unknown as SentError;
+  if (code === undefined) return new Error(message);
+  return new GaiosError(code, message, {
+    facts,
+    ...(outcome === undefined ? {} : { outcome }),
+    ...(cause === undefined ? {} : { cause: new Error(cause) }),
+  });
+};

@@ -1,0 +1,77 @@
+/** Answers the requests that other nodes have forwarded. It never passes one on, so none can go round in circles. */
+
+import type { ForwardMessageOf } from '@gaios/proto';
+import { GaiosError } from '@gaios/sm-base';
+import { notExecuted } from '@gaios/engine/internal';
+import { decodeRequest, encodeAnswer, encodeError } from './forward-codec.ts';
+import { FORWARDED_BYTES_MAX, FORWARDED_CALLS_MAX } from './forwarder.ts';
+import type { Locator } from './locator.ts';
+import type { NodeService, PeerHandler } from './requests.ts';
+import type { MachinesContext } from './context.ts';
+
+export class ForwardedRequests {
+  /** By topic. */
+  readonly handlers = new Map<string, PeerHandler>();
+  readonly #context: MachinesContext;
+  readonly #local: NodeService;
+  readonly #locator: Locator;
+  #calls = 0;
+  #bytes = 0;
+
+  constructor(context: MachinesContext, local: NodeService, locator: Locator) {
+    this.#context = context;
+    this.#local = local;
+    this.#locator = locator;
+  }
+
+  /** Never rejects. Nothing is awaited before the service has the request, which keeps the order of commands. */
+  async received(from: number, { id, timeoutMs, body }: ForwardMessageOf<'ForwardedRequest'>): Promise<void> {
+    const kind = 'ForwardedAnswer';
+    this.#calls++;
+    this.#bytes += body.length;
+    try {
+      const { groupIdx, answer } = this.#start(body, timeoutMs);
+      const encoded = encodeAnswer(await answer);
+      this.#context.peers.sender.forward(from, {
+        kind,
+        id,
+        leader: this.#locator.leaderOf(groupIdx),
+        isError: false,
+        body: encoded,
+      });
+    } catch (error) {
+      this.#context.peers.sender.forward(from, {
+        kind,
+        id,
+        leader: 0,
+        isError: true,
+        body: encodeError(error),
+      });
+    }
+    this.#calls--;
+    this.#bytes -= body.length;
+  }
+
+  #start(
+    body: Uint8Array,
+    timeoutMs: number,
+  ): { readonly groupIdx: number; readonly answer: Promise<unknown> } {
+    try {
+      if (this.#calls > FORWARDED_CALLS_MAX || this.#bytes > FORWARDED_BYTES_MAX)
+        throw new GaiosError(
+          'OVERLOADED',
+          'too many forwarded calls are waiting at the node that runs the group',
+        );
+      const request = decodeRequest(body, this.handlers);
+      const { groupIdx } = request;
+      if (request.kind === 'peer')
+        return { groupIdx, answer: this.handlers.get(request.topic)!.answer(request.body, timeoutMs) };
+      // A member that is still learning the log has its code all the same.
+      if (!this.#locator.serves(groupIdx) && request.kind !== 'code')
+        throw new GaiosError('NOT_A_MEMBER', undefined, { facts: { groupIdx } });
+      return { groupIdx, answer: this.#local.request(request, { timeoutMs }) };
+    } catch (error) {
+      throw notExecuted(error);
+    }
+  }
+}

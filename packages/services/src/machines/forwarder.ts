@@ -1,0 +1,251 @@
+/**
+ * Passes the requests for groups that this node does not serve to a node that does (docs/scaling.md). It makes one
+ * attempt for each, and keeps nothing but the calls that wait: handles repeat what fails, and sessions make that safe.
+ */
+
+import { decodeValue } from '@gaios/codec';
+import { EVENTS_WAIT_MS } from '@gaios/machine/caller';
+import type { AttemptOptions } from '@gaios/machine/caller';
+import type { ForwardMessageOf } from '@gaios/proto';
+import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
+import { type Due, notExecuted, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
+import { decodeError, encodeRequest, NOT_UNDERSTOOD } from './forward-codec.ts';
+import { GuardedCalls } from './guarded-calls.ts';
+import type { Locator } from './locator.ts';
+import type {
+  CallRequest,
+  NodeAnswer,
+  NodeKind,
+  NodeRequest,
+  NodeService,
+  PeerRequest,
+  RequestOptions,
+} from './requests.ts';
+import type { MachinesContext } from './context.ts';
+
+/** The most calls that wait for other nodes, and their bytes. More fail with OVERLOADED, and handles try again. */
+export const FORWARDED_CALLS_MAX = 10_000;
+export const FORWARDED_BYTES_MAX = 32 * 1024 * 1024;
+
+/** A message may be lost. So an attempt that may be repeated gets only half of the time, but at least this, ms. */
+const ATTEMPT_MIN_MS = 2_000;
+/** The share of an attempt's time that the other node gets, so that its reason for a failure arrives in time. */
+const PEER_SHARE = 0.9;
+
+/** These describe the other node and not the group, which the next node may serve. */
+const OF_THE_PEER: ReadonlySet<ErrorCode> = new Set(['CLOSED', 'GROUP_STOPPED']);
+/** After these, too, the next node gets its turn. */
+const TRY_ANOTHER: ReadonlySet<ErrorCode> = new Set([
+  'UNAVAILABLE',
+  'NOT_A_MEMBER',
+  'NO_QUORUM',
+  'TIMEOUT',
+  'GROUP_STALLED',
+]);
+const READS: ReadonlySet<NodeKind | 'peer'> = new Set([
+  'describe',
+  'view',
+  'check',
+  'events',
+  'feed',
+  'code',
+  'named',
+  'list',
+  'deadLetters',
+  'life',
+  'messagesInDoubt',
+]);
+
+interface Waiting extends Due {
+  readonly to: number;
+  readonly groupIdx: number;
+  /** The outcome of a failure that does not say its own. */
+  readonly outcome: Outcome;
+  readonly resolve: (answer: unknown) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+export class Forwarder implements NodeService {
+  readonly #context: MachinesContext;
+  readonly #local: NodeService;
+  readonly #locator: Locator;
+  readonly #waiting = new Map<number, Waiting>();
+  /** By group: ends the calls that wait at a learner on this node. */
+  readonly #atLearners = new Map<number, Set<(error: GaiosError) => void>>();
+  readonly #guarded: GuardedCalls;
+  #bytes = 0;
+  #lastId: number | undefined;
+  #isClosed = false;
+
+  constructor(context: MachinesContext, local: NodeService, locator: Locator) {
+    this.#context = context;
+    this.#local = local;
+    this.#locator = locator;
+    this.#guarded = new GuardedCalls(context.clock);
+  }
+
+  request<K extends NodeKind>(
+    request: NodeRequest<K> & { readonly kind: K },
+    options: RequestOptions,
+  ): Promise<NodeAnswer<K>> {
+    const { groupIdx } = request;
+    const to = this.#isClosed || this.#locator.serves(groupIdx) ? undefined : this.#locator.peerFor(groupIdx);
+    if (to === undefined) {
+      const answer = this.#local.request(request, options);
+      return this.#context.groups.at(groupIdx)?.view.votes === false
+        ? this.#atLearner(request, answer)
+        : answer;
+    }
+    if (options.guard === undefined) return this.ask(to, request, options);
+    const peer: NodeService = { request: (each, attempt) => this.ask(to, each, attempt) };
+    return this.#guarded.forward(peer, request as CallRequest, options.guard, options) as Promise<
+      NodeAnswer<K>
+    >;
+  }
+
+  /** Asks this one peer. */
+  ask<K extends NodeKind>(
+    to: number,
+    request: NodeRequest<K> & { readonly kind: K },
+    options: AttemptOptions,
+  ): Promise<NodeAnswer<K>> {
+    return this.send(to, request, options) as Promise<NodeAnswer<K>>;
+  }
+
+  send(to: number, request: NodeRequest | PeerRequest, options: AttemptOptions): Promise<unknown> {
+    try {
+      return this.#forward(to, request, options);
+    } catch (error) {
+      return Promise.reject(notExecuted(error));
+    }
+  }
+
+  received(from: number, { id, leader, isError, body }: ForwardMessageOf<'ForwardedAnswer'>): void {
+    const call = this.#waiting.get(id);
+    if (call?.to !== from) return;
+    if (isError) return this.#fail(call, decodeError(body));
+    this.#locator.answered(call.groupIdx, leader);
+    call.resolve(decodeValue(body));
+  }
+
+  /** If that has left an outdated learner, its calls would only time out. Their handles repeat them, to a voter. */
+  stalled(groupIdx: number): void {
+    if (this.#locator.serves(groupIdx)) return;
+    const error = new GaiosError('UNAVAILABLE', `this node lacks the code that group ${groupIdx} now runs`);
+    for (const end of this.#atLearners.get(groupIdx) ?? []) end(error);
+  }
+
+  peerDown(nodeId: number): void {
+    for (const call of this.#waiting.values())
+      if (call.to === nodeId) this.#fail(call, new GaiosError('UNAVAILABLE', `node ${nodeId} has gone down`));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const { reject, outcome } of this.#waiting.values())
+      reject(new GaiosError('CLOSED', undefined, { outcome }));
+  }
+
+  #atLearner<Answer>({ groupIdx, kind }: NodeRequest, answer: Promise<Answer>): Promise<Answer> {
+    const calls = this.#atLearners.get(groupIdx) ?? new Set();
+    return new Promise((resolve, reject) => {
+      const end = ({ code, message }: GaiosError): void =>
+        reject(new GaiosError(code, message, { facts: { groupIdx }, outcome: outcomeOf(kind) }));
+      this.#atLearners.set(groupIdx, calls.add(end));
+      void answer.then(resolve, reject).finally(() => {
+        calls.delete(end);
+        if (calls.size === 0) this.#atLearners.delete(groupIdx);
+      });
+    });
+  }
+
+  #forward(
+    to: number,
+    request: NodeRequest | PeerRequest,
+    { timeoutMs, signal }: AttemptOptions,
+  ): Promise<unknown> {
+    const { clock, deadlines } = this.#context;
+    const { groupIdx, kind } = request;
+    if (signal?.aborted === true) throw new GaiosError('ABORTED', undefined, { cause: signal.reason });
+    if (to === 0)
+      throw new GaiosError('UNAVAILABLE', `no node that runs group ${groupIdx} is up`, {
+        facts: { groupIdx },
+      });
+    const body = encodeRequest(request);
+    if (this.#waiting.size >= FORWARDED_CALLS_MAX || this.#bytes + body.length > FORWARDED_BYTES_MAX)
+      throw new GaiosError('OVERLOADED', 'too many calls are waiting for other nodes', {
+        facts: { groupIdx },
+      });
+    const id = this.#nextId();
+    const attemptMs = attemptMsOf(request, timeoutMs);
+    const outcome = outcomeOf(kind);
+    return new Promise((resolve, reject) => {
+      const abort = (): void =>
+        call.reject(new GaiosError('ABORTED', undefined, { outcome, cause: signal?.reason }));
+      const end = (): void => {
+        this.#waiting.delete(id);
+        this.#bytes -= body.length;
+        deadlines.remove(call);
+        signal?.removeEventListener('abort', abort);
+      };
+      const call: Waiting = {
+        dueMs: Infinity,
+        heapIndex: -1,
+        to,
+        groupIdx,
+        outcome,
+        onDue: () => this.#fail(call, new GaiosError('TIMEOUT', `node ${to} did not answer in time`)),
+        resolve: (answer) => {
+          end();
+          resolve(answer);
+        },
+        reject: (error) => {
+          end();
+          reject(error);
+        },
+      };
+      this.#waiting.set(id, call);
+      this.#bytes += body.length;
+      deadlines.set(call, clock.monotonicMs() + attemptMs + ('after' in request ? EVENTS_WAIT_MS : 0));
+      signal?.addEventListener('abort', abort);
+      this.#context.peers.sender.forward(to, {
+        kind: 'ForwardedRequest',
+        id,
+        timeoutMs: attemptMs * PEER_SHARE,
+        body,
+      });
+    });
+  }
+
+  #fail(call: Waiting, error: Error): void {
+    if (!(error instanceof GaiosError)) return call.reject(error);
+    const { groupIdx, to } = call;
+    const { outcome = call.outcome, cause } = error;
+    if (error.message === NOT_UNDERSTOOD) {
+      const why = `node ${to} runs group ${groupIdx} with a version of Gaios that is too old for this call`;
+      return call.reject(
+        new GaiosError('NOT_DEPLOYED', why, { facts: { groupIdx, nodeIds: [to], isTooOld: true }, outcome }),
+      );
+    }
+    const isOfPeer = OF_THE_PEER.has(error.code);
+    const code = isOfPeer ? 'UNAVAILABLE' : error.code;
+    if (TRY_ANOTHER.has(code)) this.#locator.failed(groupIdx, to);
+    const detail = isOfPeer ? `node ${to}: ${error.message}` : error.message;
+    call.reject(new GaiosError(code, detail, { facts: { groupIdx, ...error.facts }, outcome, cause }));
+  }
+
+  /** Begins at a random number, so that a late answer to an earlier process of this node fits no call. */
+  #nextId(): number {
+    this.#lastId = (this.#lastId ?? this.#context.random.nextInteger() % 2 ** 52) + 1;
+    return this.#lastId;
+  }
+}
+
+/** Of a request whose answer is missing. */
+const outcomeOf = (kind: NodeKind | 'peer'): Outcome => (READS.has(kind) ? 'not-executed' : 'unknown');
+
+const attemptMsOf = (request: NodeRequest | PeerRequest, timeoutMs: number): number => {
+  const isRepeatable = request.kind === 'command' ? request.sequence !== undefined : request.kind !== 'peer';
+  const shareMs = isRepeatable ? Math.max(ATTEMPT_MIN_MS, timeoutMs / 2) : timeoutMs;
+  return Math.min(timeoutMs, shareMs, TIMEOUT_MAX_MS);
+};

@@ -1,0 +1,371 @@
+/** What a node does for its `Machine`s and master tasks. The runtime tells it what becomes of the groups. */
+
+import { replicaOf, smIdOf, type MachineReplica, type MachineStatus } from '@gaios/machine';
+import { Handles, type AttemptOptions, type MachineService, type MachineTarget } from '@gaios/machine/caller';
+import type { ForwardMessage } from '@gaios/proto';
+import { GaiosError, printable, type StateMachine } from '@gaios/sm-base';
+import { type Group, noMachine, type Services, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
+import type { MasterTask, Performer, PerformOptions } from '../api/machine-types.ts';
+import type { MachinesStatus } from '../api/service-types.ts';
+import { Catalog } from '../catalog/catalog.ts';
+import { smNameOf } from '../catalog/names.ts';
+import { Courier } from './leader/courier.ts';
+import { Receivers } from './leader/receivers.ts';
+import { EffectRunner, type Registration } from './leader/effect-runner.ts';
+import { ForwardedRequests } from './forwarded.ts';
+import { Forwarder } from './forwarder.ts';
+import type { HostedShared } from './hosted-machine.ts';
+import { LocalService } from './local-service.ts';
+import { Locator, type Location } from './locator.ts';
+import { MasterTaskRunner } from './leader/master-task.ts';
+import { PeerCode } from './peer-code.ts';
+import { PerformerCalls } from './performer-calls.ts';
+import type { MessagePause } from './receiving.ts';
+import type { NodeService, PeerHandler } from './requests.ts';
+import { ServedMachine } from './served-machine.ts';
+import { Stopwatch } from './leader/stopwatch.ts';
+import { Ticker } from './leader/ticker.ts';
+import type { MachinesContext } from './context.ts';
+
+interface Running {
+  readonly machine: ServedMachine;
+  readonly effects: EffectRunner;
+  readonly courier: Courier;
+  /** All that the leader does for the machine, including these two. */
+  readonly workers: readonly { review(): void; stop(): void }[];
+}
+
+/** A call of `whileMaster`. It outlasts its group, which may leave this node and come back. */
+interface Task {
+  readonly task: MasterTask;
+  runner: MasterTaskRunner | undefined;
+}
+
+const PERFORM_DEFAULTS = {
+  timeoutMs: 30_000,
+  concurrency: 64,
+  attemptsMax: Infinity,
+  ageMsMax: Infinity,
+  receiver: undefined,
+};
+
+export class MachineHost implements Services {
+  readonly options: MachinesContext['options'];
+  /** Serves all groups of the cluster, wherever they run. */
+  readonly service: MachineService & NodeService;
+  /** By smId, for the classes that have it. Their keys begin with group 0, which every node runs. */
+  readonly staticGroups = new Map<number, number>();
+  readonly catalog = new Catalog({
+    groupIdxs: () => this.#context.groups.all.map(({ groupIdx }) => groupIdx),
+    machinesIn: (groupIdx) => {
+      if (this.#isClosed) throw new GaiosError('CLOSED');
+      if (this.#context.groups.at(groupIdx) === undefined) throw this.#context.directory.absence(groupIdx);
+      return this.#running.get(groupIdx)?.map(({ machine }) => machine) ?? [];
+    },
+  });
+  readonly #context: MachinesContext;
+  readonly #shared: HostedShared;
+  readonly #receivers: Receivers;
+  readonly #locator: Locator;
+  readonly #forwarder: Forwarder;
+  readonly #forwarded: ForwardedRequests;
+  /** By group. Groups without `Machine`s have no entry, and cost nothing. */
+  readonly #running = new Map<number, readonly Running[]>();
+  /** By group: the machines of its last start. They may have opened their files even if it failed. */
+  readonly #withFiles = new Map<number, readonly MachineReplica[]>();
+  readonly #tasks = new Map<number, Set<Task>>();
+  /** By `smId/name`. */
+  readonly #registrations = new Map<string, Registration>();
+  #handles: Handles | undefined;
+  #isClosed = false;
+
+  constructor(context: MachinesContext) {
+    this.options = context.options;
+    this.#context = context;
+    const local = new LocalService(this.catalog, (target) => this.#machineAt(target));
+    this.#locator = new Locator(context);
+    this.#forwarder = new Forwarder(context, local, this.#locator);
+    this.#forwarded = new ForwardedRequests(context, local, this.#locator);
+    this.#receivers = new Receivers(context, this.#forwarder, this.#locator);
+    this.service = this.#forwarder;
+    this.#shared = {
+      service: this.service,
+      peerCode: new PeerCode(context, this.#forwarder),
+      performerCalls: new PerformerCalls(),
+      loggedFailures: new Map(),
+      ...context,
+    };
+  }
+
+  // Groups of other nodes
+
+  /** Which nodes run a group, and which leads it, as far as this node knows. */
+  locate(groupIdx: number): Location {
+    return this.#locator.locate(groupIdx);
+  }
+
+  /** Asks a node itself. Its handler for the topic answers. */
+  askPeer(
+    to: number,
+    topic: string,
+    body: { readonly groupIdx: number },
+    options: AttemptOptions,
+  ): Promise<unknown> {
+    return this.#forwarder.send(to, { kind: 'peer', topic, groupIdx: body.groupIdx, body }, options);
+  }
+
+  answerPeers(topic: string, handler: PeerHandler): void {
+    this.#forwarded.handlers.set(topic, handler);
+  }
+
+  received(from: number, message: ForwardMessage): void {
+    if (message.kind === 'ForwardedAnswer') this.#forwarder.received(from, message);
+    else void this.#forwarded.received(from, message);
+  }
+
+  peerUp(nodeId: number): void {
+    this.#shared.peerCode.peerUp(nodeId);
+    for (const running of this.#running.values())
+      for (const { machine } of running) machine.upgrades.peerUp();
+  }
+
+  peerDown(nodeId: number): void {
+    this.#forwarder.peerDown(nodeId);
+  }
+
+  // What users ask for
+
+  handles(timeoutMs: () => number): Handles {
+    const {
+      clock,
+      performerCalls: { isPerforming },
+    } = this.#shared;
+    return (this.#handles ??= new Handles({
+      service: this.service,
+      clock,
+      timeoutMs,
+      isPerforming,
+      groupsOf: (smId) => this.staticGroups.get(smId) ?? 0,
+      isOfNode: true,
+    }));
+  }
+
+  /** @throws GaiosError INVALID_ARGUMENT, UNKNOWN_NAME, MASTER_NOT_USED */
+  perform(
+    machineClass: unknown,
+    name: string,
+    performer: Performer<never>,
+    options: PerformOptions<never>,
+  ): () => void {
+    const smId = smIdOf(machineClass);
+    if (typeof name !== 'string')
+      throw new GaiosError('INVALID_ARGUMENT', 'the name of the effect must be a string');
+    const key = `${smId}/${name}`;
+    const registration = registrationOf(performer, options);
+    if (this.#registrations.has(key))
+      throw new GaiosError(
+        'INVALID_ARGUMENT',
+        `the effect ${printable(name)} of machine ${smId} already has a performer`,
+      );
+    const concerned = [...this.#running.values()]
+      .flat()
+      .filter(({ machine }) => machine.replica.smId === smId);
+    for (const { machine } of concerned) {
+      machine.replica.checkEffect(name);
+      machine.group.master.check();
+    }
+    this.#registrations.set(key, registration);
+    for (const { effects } of concerned) effects.review();
+    return () => {
+      if (this.#registrations.get(key) === registration) this.#registrations.delete(key);
+    };
+  }
+
+  /** @throws GaiosError INVALID_ARGUMENT, UNKNOWN_GROUP, MASTER_NOT_USED */
+  whileMaster(groupIdx: number, task: MasterTask): () => void {
+    const { groups } = this.#context;
+    if (typeof task !== 'function') throw new GaiosError('INVALID_ARGUMENT', 'the task must be a function');
+    if (!Number.isInteger(groupIdx) || !this.#context.directory.exists(groupIdx))
+      throw this.#context.directory.absence(groupIdx);
+    if (!this.#context.options.useMaster(groupIdx))
+      throw new GaiosError('MASTER_NOT_USED', undefined, { facts: { groupIdx } });
+    const group = groups.at(groupIdx);
+    const added: Task = { task, runner: group && new MasterTaskRunner(group, this.#context, task) };
+    const tasks = this.#tasks.get(groupIdx) ?? new Set();
+    this.#tasks.set(groupIdx, tasks.add(added));
+    added.runner?.review();
+    return () => {
+      tasks.delete(added);
+      added.runner?.stop();
+    };
+  }
+
+  /**
+   * Begins, prolongs or ends a pause of the messages to a group that runs here. Resolves with a mark, which
+   * stays the same for as long as the group takes no delivery.
+   */
+  async pauseMessages(groupIdx: number, wanted: MessagePause, options: AttemptOptions): Promise<string> {
+    const group = this.#context.groups.at(groupIdx);
+    if (group === undefined) throw this.#context.directory.absence(groupIdx);
+    const machines = this.#running.get(groupIdx) ?? [];
+    const counts = await Promise.all(machines.map(({ machine }) => machine.receiving.pause(wanted, options)));
+    return `${group.bootstrap.life}/${counts.reduce((sum, count) => sum + count, 0)}`;
+  }
+
+  status(groupIdx: number): MachinesStatus {
+    const running = this.#running.get(groupIdx);
+    if (running === undefined) return {};
+    const machines: MachineStatus[] = [];
+    const unreadableMachines = [];
+    for (const { machine, courier } of running) {
+      const status = machine.status();
+      if (status === undefined) unreadableMachines.push(namesOf(machine.replica));
+      else machines.push({ ...status, ...courier.status() });
+    }
+    return unreadableMachines.length === 0 ? { machines } : { machines, unreadableMachines };
+  }
+
+  // What becomes of the groups
+
+  /** Called with the machines of a group that is about to start. @throws GaiosError INVALID_ARGUMENT */
+  take(groupIdx: number, machines: readonly StateMachine[]): readonly StateMachine[] {
+    // An object that is listed twice is refused later, as a duplicate.
+    const replicas = [...new Set(machines)].flatMap((machine) => replicaOf(machine) ?? []);
+    for (const replica of replicas) this.catalog.names.add(replica);
+    for (const replica of replicas) replica.take(groupIdx);
+    for (const replica of replicas) this.#noteGroups(replica);
+    const withFiles = replicas.filter(({ hasFiles }) => hasFiles);
+    if (withFiles.length > 0) this.#withFiles.set(groupIdx, withFiles);
+    return machines;
+  }
+
+  started(group: Group): void {
+    if (this.#isClosed) return;
+    for (const machine of group.machines.users()) this.added(group, machine);
+    for (const each of this.#tasks.get(group.groupIdx) ?? [])
+      each.runner = new MasterTaskRunner(group, this.#context, each.task, each.runner);
+  }
+
+  added(group: Group, stateMachine: StateMachine): void {
+    const replica = replicaOf(stateMachine);
+    if (replica === undefined) return;
+    this.#noteGroups(replica);
+    const machine = new ServedMachine(group, replica, this.#shared);
+    const effects = new EffectRunner(machine, (name) => this.#registrations.get(`${replica.smId}/${name}`));
+    const others = this.#running.get(group.groupIdx) ?? [];
+    const courier = new Courier(machine, this.#receivers);
+    const workers = [new Ticker(machine), new Stopwatch(machine), effects, courier];
+    this.#running.set(group.groupIdx, [...others, { machine, effects, courier, workers }]);
+    machine.executed();
+  }
+
+  changed(groupIdx: number): void {
+    const running = this.#running.get(groupIdx);
+    const tasks = this.#tasks.get(groupIdx);
+    if (running !== undefined) for (const each of running) review(each);
+    if (tasks !== undefined) for (const { runner } of tasks) runner?.review();
+  }
+
+  stalled(groupIdx: number): void {
+    this.#forwarder.stalled(groupIdx);
+  }
+
+  listed({ state, life }: { readonly state: string; readonly life: number }): void {
+    // A node that loads a checkpoint of the directory may see only the successor of a destroyed group.
+    if (state !== 'destroyed' && life === 0) return;
+    for (const running of this.#running.values()) for (const { courier } of running) courier.groupDestroyed();
+  }
+
+  ended(groupIdx: number): void {
+    this.#stopWork(groupIdx);
+    for (const { machine } of this.#running.get(groupIdx) ?? []) machine.ended();
+    this.#running.delete(groupIdx);
+  }
+
+  /** Ends the master's work, and lets the calls of handles finish. Undefined if there is nothing to wait for. */
+  drain(drainMs: number): Promise<void> | undefined {
+    for (const groupIdx of [...this.#running.keys(), ...this.#tasks.keys()]) this.#stopWork(groupIdx);
+    this.#tasks.clear();
+    return this.#handles?.close(new GaiosError('CLOSED'), drainMs);
+  }
+
+  /** Refuses further requests. The machines' files stay open until `shutdown` has ended, since the groups still execute. */
+  async close(shutdown: () => Promise<void>): Promise<void> {
+    const replicas = [...this.#running.values()].flat().map(({ machine }) => machine.replica);
+    this.#isClosed = true;
+    this.#forwarder.close();
+    for (const groupIdx of this.#running.keys()) this.ended(groupIdx);
+    try {
+      await shutdown();
+    } finally {
+      for (const replica of replicas) replica.release();
+      this.release();
+    }
+  }
+
+  /** Closes the files of the machines that groups were started with, whether they run or not. */
+  release(): void {
+    for (const replica of [...this.#withFiles.values()].flat()) replica.release();
+  }
+
+  #noteGroups({ smId, definition: { groups } }: MachineReplica): void {
+    if (groups > 0) this.staticGroups.set(smId, groups);
+  }
+
+  #stopWork(groupIdx: number): void {
+    for (const { runner } of this.#tasks.get(groupIdx) ?? []) runner?.stop();
+    for (const { machine, workers } of this.#running.get(groupIdx) ?? []) {
+      machine.upgrades.stop();
+      for (const worker of workers) worker.stop();
+    }
+  }
+
+  #machineAt({ groupIdx, smId }: MachineTarget): ServedMachine {
+    if (this.#isClosed) throw new GaiosError('CLOSED');
+    const found = this.#running.get(groupIdx)?.find(({ machine }) => machine.replica.smId === smId);
+    if (found !== undefined) return found.machine;
+    const group = this.#context.groups.at(groupIdx);
+    if (group === undefined) throw this.#context.directory.absence(groupIdx);
+    if (group.machines.get(smId) === undefined) throw noMachine(groupIdx, smId);
+    const detail = `state machine ${smId} is not a Machine: call it with propose and read`;
+    throw new GaiosError('UNKNOWN_STATE_MACHINE', detail, { facts: { groupIdx, smId } });
+  }
+}
+
+/** What is known of a machine without its state. */
+const namesOf = (replica: MachineReplica): NonNullable<MachinesStatus['unreadableMachines']>[number] => {
+  const { smId, name } = replica;
+  const smName = smNameOf(replica);
+  const versions = replica.versions.all.map(({ version }) => version);
+  return { smId, name, ...(smName !== undefined && { smName }), ...(versions.length > 1 && { versions }) };
+};
+
+const review = ({ machine, workers }: Running): void => {
+  machine.executed();
+  for (const worker of workers) worker.review();
+};
+
+/** @throws GaiosError INVALID_ARGUMENT */
+const registrationOf = (performer: Performer<never>, options: PerformOptions<never>): Registration => {
+  if (typeof performer !== 'function')
+    throw new GaiosError('INVALID_ARGUMENT', 'the performer must be a function');
+  const given = Object.entries(options ?? {}).filter(([, value]) => value !== undefined);
+  for (const [name, value] of given) {
+    if (!Object.hasOwn(PERFORM_DEFAULTS, name))
+      throw new GaiosError(
+        'INVALID_ARGUMENT',
+        `${name} is not an option of perform; the options are ${Object.keys(PERFORM_DEFAULTS).join(', ')}`,
+      );
+    if (name === 'receiver') {
+      if (typeof value === 'function') continue;
+      throw new GaiosError(
+        'INVALID_ARGUMENT',
+        'receiver must be a function that returns a string for a payload',
+      );
+    }
+    const max = name === 'ageMsMax' ? Number.MAX_SAFE_INTEGER : TIMEOUT_MAX_MS;
+    if (!Number.isInteger(value) || value < 1 || value > max)
+      throw new GaiosError('INVALID_ARGUMENT', `${name} must be an integer from 1 to ${max}`);
+  }
+  return { performer, ...PERFORM_DEFAULTS, ...Object.fromEntries(given) };
+};

@@ -1,0 +1,170 @@
+/** One machine of a group that runs on this node: the ways to its log and its committed state. */
+
+import { encodeEntry, type Definition, type Entry, type MachineReplica } from '@gaios/machine';
+import type { AttemptOptions, Reply } from '@gaios/machine/caller';
+import { EXECUTED_BEFORE, GaiosError, type ErrorCode } from '@gaios/sm-base';
+import {
+  type Group,
+  notExecuted,
+  type ProposeOptions,
+  type ProposeResult,
+  type ReadResult,
+  requestOf,
+} from '@gaios/engine/internal';
+import type { MachinesContext } from './context.ts';
+import type { PeerCode } from './peer-code.ts';
+import type { PerformerCalls } from './performer-calls.ts';
+import type { NodeService } from './requests.ts';
+
+/** What all machines of a node share. */
+export interface HostedShared extends MachinesContext {
+  /** Serves all groups of the cluster, wherever they run. */
+  readonly service: NodeService;
+  readonly peerCode: PeerCode;
+  readonly performerCalls: PerformerCalls;
+  /** By `smId/name`, over all groups: when a failure of a handler was last logged, and how many there were since. */
+  readonly loggedFailures: Map<string, { readonly atMs: number; unlogged: number }>;
+  /** A version has taken effect at this instance. The log up to it needs the old class. */
+  readonly upgraded: (groupIdx: number, instanceId: number) => void;
+}
+
+/** This process has no class for the state that the machine has. */
+export const LACKS_CLASS: ReadonlySet<ErrorCode> = new Set([
+  'MACHINE_VERSION_NEWER',
+  'MACHINE_VERSION_MISSING',
+  'MACHINE_FIELDS_CHANGED',
+]);
+
+const NO_CONTEXTS: readonly undefined[] = [];
+
+export class HostedMachine {
+  readonly group: Group;
+  readonly replica: MachineReplica;
+  readonly shared: HostedShared;
+  /** Watchers that wait for an event. */
+  readonly #watchers = new Set<() => void>();
+  /** The number of events when they were last woken. */
+  #eventsEmitted = 0;
+
+  constructor(group: Group, replica: MachineReplica, shared: HostedShared) {
+    this.group = group;
+    this.replica = replica;
+    this.shared = shared;
+  }
+
+  get facts(): { readonly groupIdx: number; readonly smId: number } {
+    return { groupIdx: this.group.groupIdx, smId: this.replica.smId };
+  }
+
+  /** Whether the committed state may be used. That of a stalled replica may be half changed, or differ from the others. */
+  get serves(): boolean {
+    return !this.group.isStopped && !this.group.executor.isStalled;
+  }
+
+  /** Undefined if the state cannot be read now. The group reports why, as it cannot execute either. */
+  peek<T>(read: (replica: MachineReplica, groupIdx: number) => T): T | undefined {
+    try {
+      return this.serves ? read(this.replica, this.group.groupIdx) : undefined;
+    } catch (error) {
+      if (error instanceof GaiosError) return undefined;
+      throw error;
+    }
+  }
+
+  /** The version in force; undefined for a new strict machine. @throws GaiosError if the group refuses reads */
+  inForce(): Definition | undefined {
+    this.check();
+    return this.replica.inForce(this.group.groupIdx);
+  }
+
+  /** Proposes an entry under the version in force, and again if another has taken effect before it. The machine has begun. */
+  async submit(
+    entry: Entry,
+    options: ProposeOptions,
+    isBackground = false,
+  ): Promise<{ readonly value: Uint8Array; readonly reply: Reply }> {
+    for (;;) {
+      let value: Uint8Array;
+      try {
+        const definition = this.inForce();
+        value = this.encode(
+          definition?.isStrict === true ? { ...entry, version: definition.version } : entry,
+        );
+      } catch (error) {
+        throw notExecuted(error);
+      }
+      const reply = await this.propose(value, options, isBackground);
+      if (reply.status !== 'early') return { value, reply };
+    }
+  }
+
+  encode(entry: Entry): Uint8Array {
+    return encodeEntry(entry, this.shared.random);
+  }
+
+  /** May also throw. `isBackground`: no caller waits for it, so a node that closes does not either. */
+  propose(value: Uint8Array, options: ProposeOptions, isBackground = false): Promise<Reply> {
+    const { group } = this;
+    const refusal = group.refusal(true);
+    if (refusal !== undefined) throw refusal;
+    const requests = [requestOf(group, value, this.replica.smId, options)];
+    const call = { requests, contexts: NO_CONTEXTS, options, single: true };
+    return group.proposals.start(isBackground ? { ...call, isBackground } : call).then(replyOf);
+  }
+
+  /** A linearizable read; without a query, a barrier. May also throw. */
+  read(options: AttemptOptions, query?: unknown): Promise<ReadResult> {
+    this.check();
+    if (query !== undefined) this.group.audit.comparison.schedule.viewed();
+    return this.group.reads.start({ smId: query === undefined ? 0 : this.replica.smId, query, options });
+  }
+
+  /** @throws GaiosError if the group refuses reads */
+  check(): void {
+    const refusal = this.group.refusal(false);
+    if (refusal !== undefined) throw refusal;
+  }
+
+  /** Resolves when there may be a new event, or the group has ended, or `signal` aborts, or after `waitMs`. */
+  nextEvent(waitMs: number, signal: AbortSignal | undefined): Promise<void> {
+    if (this.#watchers.size === 0) this.#eventsEmitted = this.#countEvents();
+    return this.waitAmong(this.#watchers, waitMs, signal);
+  }
+
+  /** Resolves when the function that this adds to `waiting` is called, or `signal` aborts, or after `waitMs`. */
+  waitAmong(waiting: Set<() => void>, waitMs: number, signal: AbortSignal | undefined): Promise<void> {
+    const { clock, deadlines } = this.shared;
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        waiting.delete(wake);
+        deadlines.remove(due);
+        signal?.removeEventListener('abort', wake);
+        resolve();
+      };
+      const due = { dueMs: Infinity, heapIndex: -1, onDue: wake };
+      waiting.add(wake);
+      deadlines.set(due, clock.monotonicMs() + waitMs);
+      signal?.addEventListener('abort', wake);
+    });
+  }
+
+  /** Called when the group has executed something, or loaded a checkpoint. */
+  executed(): void {
+    if (this.#watchers.size > 0 && this.#countEvents() !== this.#eventsEmitted) this.wakeWatchers();
+  }
+
+  wakeWatchers(): void {
+    for (const wake of this.#watchers) wake();
+  }
+
+  #countEvents(): number {
+    return this.peek((replica, groupIdx) => replica.header(groupIdx).eventsEmitted) ?? -1;
+  }
+}
+
+/** A database from another node may hold the entry already. The session has the reply, which a repeat fetches. */
+const replyOf = (proposed: unknown): Reply => {
+  const { result } = proposed as ProposeResult<Reply | typeof EXECUTED_BEFORE>;
+  if (result === EXECUTED_BEFORE) throw new GaiosError('RESULT_LOST', undefined, { outcome: 'executed' });
+  return result;
+};

@@ -1,0 +1,163 @@
+/** Answers requests from the groups that run on this node. Requests may come from anybody. */
+
+import {
+  decodeEntry,
+  isChannelEntry,
+  isSessionId,
+  listDeadLetters,
+  listInDoubt,
+  nonceOf,
+  type DeadLettersResult,
+  type Entry,
+} from '@gaios/machine';
+import { resultOf, type AttemptOptions, type MachineTarget } from '@gaios/machine/caller';
+import { GaiosError } from '@gaios/sm-base';
+import { notExecuted } from '@gaios/engine/internal';
+import type { Catalog } from '../catalog/catalog.ts';
+import { checkForPeer, command, view } from './calls.ts';
+import { CommandOrder } from './commands/order.ts';
+import { allEvents, eventsOfFeed } from './watchers/feed.ts';
+import { groupsOf } from './key-groups.ts';
+import type { NodeAnswer, NodeKind, NodeRequest, NodeService, RequestOptions } from './requests.ts';
+import type { ServedMachine } from './served-machine.ts';
+
+/** @throws GaiosError UNKNOWN_GROUP, NOT_A_MEMBER, UNKNOWN_STATE_MACHINE, CLOSED */
+type MachineAt = (target: MachineTarget) => ServedMachine;
+
+type Handler<K extends NodeKind> = (
+  machine: ServedMachine,
+  request: NodeRequest<K>,
+  options: RequestOptions,
+  order: CommandOrder,
+) => Promise<NodeAnswer<K>>;
+
+/** The most dead letters that one request lists, retries or drops. */
+export const DEAD_LETTERS_MAX = 1_000;
+
+const IN_DOUBT_MAX = 1_000_000;
+
+export class LocalService implements NodeService {
+  readonly #catalog: Catalog;
+  readonly #machineAt: MachineAt;
+  readonly #order = new CommandOrder();
+
+  constructor(catalog: Catalog, machineAt: MachineAt) {
+    this.#catalog = catalog;
+    this.#machineAt = machineAt;
+  }
+
+  request<K extends NodeKind>(
+    request: NodeRequest<K> & { readonly kind: K },
+    options: RequestOptions,
+  ): Promise<NodeAnswer<K>> {
+    try {
+      const catalog = this.#catalog;
+      const asked = request as NodeRequest;
+      if (asked.kind === 'list') return Promise.resolve(catalog.list(asked.groupIdx) as NodeAnswer<K>);
+      if (asked.kind === 'named')
+        return Promise.resolve(catalog.smIdIn(asked.groupIdx, asked.smName) as NodeAnswer<K>);
+      const handler = (handlers as Partial<Record<NodeKind, unknown>>)[request.kind] as Handler<K>;
+      return handler(this.#machineAt(request), request, options, this.#order);
+    } catch (error) {
+      return Promise.reject(notExecuted(error));
+    }
+  }
+}
+
+const handlers: { readonly [K in Exclude<NodeKind, 'named' | 'list'>]: Handler<K> } = {
+  describe: (machine) =>
+    Promise.resolve(machine.replica.describe(machine.peek((replica, at) => replica.inForce(at)))),
+
+  open: async (machine, { owner }, options) => {
+    const { value } = await submit(machine, { kind: 'open', owner }, options);
+    const isWide = decodeEntry(value)?.version !== undefined;
+    return { gid: machine.group.gid, id: nonceOf(value), ...(isWide && { isWide }) };
+  },
+
+  close: async (machine, { session, owner }, options) => {
+    if (!isSessionId(session.id)) throw new GaiosError('INVALID_ARGUMENT', 'the session id is not valid');
+    await submit(machine, { kind: 'close', session: session.id, owner }, options);
+    return undefined;
+  },
+
+  command,
+
+  view,
+
+  events: allEvents,
+
+  feed: eventsOfFeed,
+
+  groups: (machine, { groups }, options) =>
+    groupsOf(machine, groups, options, () => submit(machine, { kind: 'groups', groups }, options)),
+
+  check: checkForPeer,
+
+  code: ({ replica, shared }) => Promise.resolve(shared.peerCode.own(replica)),
+
+  upgrade: (machine, _, options) => machine.upgrades.upgradeNow(options),
+
+  life: (machine) => Promise.resolve(machine.receiving.life),
+
+  deliver: (machine, request, options) => machine.receiving.deliver(request, options),
+
+  messagesInDoubt: async (machine, { to, countMax }, options) => {
+    if (!Number.isInteger(to?.groupIdx) || !Number.isInteger(to.smId))
+      throw new GaiosError('INVALID_ARGUMENT', 'identify the receiver as { groupIdx, smId }');
+    if (!Number.isInteger(countMax) || countMax < 1 || countMax > IN_DOUBT_MAX)
+      throw new GaiosError('INVALID_ARGUMENT', `countMax must be an integer from 1 to ${IN_DOUBT_MAX}`);
+    await machine.read(options);
+    machine.check();
+    return machine.replica.read(machine.group.groupIdx, (store) => listInDoubt(store, to, countMax));
+  },
+
+  resumeMessages: async (machine, { to, resends }, options) => {
+    const entry = { kind: 'channel', to, step: 'resume', resends } as const;
+    if (!isChannelEntry(entry))
+      throw new GaiosError(
+        'INVALID_ARGUMENT',
+        'identify the receiver as { groupIdx, smId }, and say whether to `resend`',
+      );
+    await machine.read(options);
+    if (machine.inForce()?.isStrict !== true) return false;
+    const { reply } = await machine.submit(entry, options);
+    return resultOf('resume', reply.status, reply.value) as boolean;
+  },
+
+  deadLetters: async (machine, { countMax, afterId = 0 }, options) => {
+    if (!Number.isSafeInteger(afterId) || afterId < 0)
+      throw new GaiosError('INVALID_ARGUMENT', 'afterId must be the id of a dead letter');
+    if (!Number.isInteger(countMax) || countMax < 1 || countMax > DEAD_LETTERS_MAX)
+      throw new GaiosError('INVALID_ARGUMENT', `countMax must be an integer from 1 to ${DEAD_LETTERS_MAX}`);
+    await machine.read(options);
+    machine.check();
+    return machine.replica.read(machine.group.groupIdx, (store) => listDeadLetters(store, countMax, afterId));
+  },
+
+  settleDeadLetters: async (machine, { action, ids }, options) => {
+    const isId = (id: unknown): boolean => Number.isSafeInteger(id) && (id as number) > 0;
+    if (!Array.isArray(ids) || ids.length > DEAD_LETTERS_MAX || !ids.every(isId))
+      throw new GaiosError(
+        'INVALID_ARGUMENT',
+        `pass the dead letters as an array of up to ${DEAD_LETTERS_MAX} ids`,
+      );
+    await machine.read(options);
+    if (machine.inForce()?.isStrict !== true) return { removed: [], failed: [] };
+    const { reply } = await machine.submit({ kind: 'deadLetters', action, ids }, options);
+    return resultOf(action, reply.status, reply.value) as DeadLettersResult;
+  },
+};
+
+/** For an entry that may be the first of its machine. */
+const submit = async (
+  machine: ServedMachine,
+  entry: Entry,
+  options: AttemptOptions,
+): ReturnType<ServedMachine['submit']> => {
+  try {
+    if (!machine.upgrades.isBegun) await machine.upgrades.begin(options);
+  } catch (error) {
+    throw notExecuted(error);
+  }
+  return machine.submit(entry, options);
+};

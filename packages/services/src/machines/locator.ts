@@ -1,0 +1,99 @@
+/** Where the groups run, as far as this node knows, and which node to ask for a group that it does not serve itself. */
+
+import type { TargetMember } from '@gaios/config-sm';
+import { isOutdatedLearner } from '@gaios/engine/internal';
+import type { MachinesContext } from './context.ts';
+
+/** A hint, which may be out of date. */
+export interface Location {
+  /** The members of the group, voters first. Empty: there is no such group. */
+  readonly nodeIds: readonly number[];
+  /** 0: not known. For a group of other nodes, it is known from the answers to forwarded calls. */
+  readonly leader: number;
+}
+
+interface Route {
+  /** The node that gets the calls. It stays the same while it answers, so that they arrive in order. */
+  nodeId: number;
+  leader: number;
+}
+
+export class Locator {
+  readonly #context: MachinesContext;
+  readonly #routes = new Map<number, Route>();
+
+  constructor(context: MachinesContext) {
+    this.#context = context;
+  }
+
+  /** Whether this node has a replica of the group that is neither on its way in nor on its way out, nor outdated. */
+  serves(groupIdx: number): boolean {
+    const { groups, nodeId } = this.#context;
+    const group = groups.at(groupIdx);
+    if (group === undefined) return false;
+    if (group.view.bound) return !isOutdatedLearner(group);
+    // Calls wait at a founder until the group is founded.
+    const own = group.bootstrap.members.find((member) => member.nodeId === nodeId);
+    return group.gid === 0 && own?.role === 'voter';
+  }
+
+  locate(groupIdx: number): Location {
+    const members = this.#membersOf(groupIdx);
+    const nodeIds = ['voter', 'learner'].flatMap((role) =>
+      members.flatMap((member) => (member.role === role ? member.nodeId : [])),
+    );
+    const leader = this.leaderOf(groupIdx);
+    return { nodeIds, leader: nodeIds.includes(leader) ? leader : 0 };
+  }
+
+  leaderOf(groupIdx: number): number {
+    const known = this.serves(groupIdx)
+      ? this.#context.groups.at(groupIdx)?.view
+      : this.#routes.get(groupIdx);
+    return known?.leader ?? 0;
+  }
+
+  /** The peer to ask. 0: none of the group's other voters is up. Undefined: it has no others. */
+  peerFor(groupIdx: number): number | undefined {
+    const { nodeId: self } = this.#context;
+    const voters = this.#otherVoters(groupIdx);
+    if (voters.length === 0) return undefined;
+    const route = this.#routes.get(groupIdx);
+    if (route !== undefined && voters.includes(route.nodeId) && this.#isUp(route.nodeId)) return route.nodeId;
+    const up = voters.filter(this.#isUp);
+    const nodeId = up[(groupIdx + self) % up.length] ?? 0;
+    this.#routes.set(groupIdx, { nodeId, leader: 0 });
+    return nodeId;
+  }
+
+  /** A peer has answered, and has named the leader. Asking that one saves a hop. */
+  answered(groupIdx: number, leader: number): void {
+    const route = this.#routes.get(groupIdx);
+    if (route === undefined || route.leader === leader) return;
+    route.leader = leader;
+    if (this.#otherVoters(groupIdx).includes(leader) && this.#isUp(leader)) route.nodeId = leader;
+  }
+
+  /** A peer could not serve the group, so the next one gets its turn. */
+  failed(groupIdx: number, nodeId: number): void {
+    const route = this.#routes.get(groupIdx);
+    if (route?.nodeId !== nodeId) return;
+    const up = this.#otherVoters(groupIdx).filter(this.#isUp);
+    route.nodeId = up[(up.indexOf(nodeId) + 1) % up.length] ?? 0;
+  }
+
+  readonly #isUp = (nodeId: number): boolean => this.#context.peers.liveness.isUp(nodeId);
+
+  #otherVoters(groupIdx: number): number[] {
+    const voters = this.#membersOf(groupIdx).filter(({ role }) => role === 'voter');
+    return voters.map(({ nodeId }) => nodeId).filter((nodeId) => nodeId !== this.#context.nodeId);
+  }
+
+  /** The group's own log is ahead of the directory, unless this node is still learning it or has left. */
+  #membersOf(groupIdx: number): readonly TargetMember[] {
+    const group = this.#context.groups.at(groupIdx);
+    const entry = groupIdx === 0 ? undefined : this.#context.directory.entryOf(groupIdx);
+    if (entry === undefined || group?.view.bound === true) return group?.members ?? [];
+    return entry.state === 'destroyed' ? [] : entry.members;
+  }
+}

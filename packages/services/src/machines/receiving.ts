@@ -1,0 +1,111 @@
+/** What a node does for one receiver of messages (docs/internals/machines.md, "Messages"). */
+
+import {
+  isDelivery,
+  pausesIn,
+  type Definition,
+  type Message,
+  type Pause,
+  type Receipt,
+} from '@gaios/machine';
+import { resultOf, type AttemptOptions } from '@gaios/machine/caller';
+import { GaiosError } from '@gaios/sm-base';
+import type { HostedMachine } from './hosted-machine.ts';
+import type { NodeRequest } from './requests.ts';
+import type { Upgrades } from './upgrades.ts';
+
+/** Begins or prolongs a pause of the messages to a group. With `forMs` 0, it ends the pause. */
+export interface MessagePause {
+  readonly id: string;
+  readonly forMs: number;
+}
+
+const NOT_YET: Receipt = { outcomes: [] };
+
+export class Receiving {
+  readonly #machine: HostedMachine;
+  readonly #upgrades: Upgrades;
+  /** When this process first saw the last entry of each pause, on its monotonic clock. */
+  #seenMs = new Map<string, number>();
+
+  constructor(machine: HostedMachine, upgrades: Upgrades) {
+    this.#machine = machine;
+    this.#upgrades = upgrades;
+  }
+
+  /** The incarnation of the group. @throws GaiosError UNKNOWN_NAME if the machine takes no messages at all. */
+  get life(): number {
+    const { replica, group, facts } = this.#machine;
+    this.#machine.check();
+    if (replica.definition.isStrict) return group.bootstrap.life;
+    throw new GaiosError('UNKNOWN_NAME', `${replica.name} is not strict, so it cannot receive messages`, {
+      facts,
+    });
+  }
+
+  /** Proposes no delivery if the receiver would let the first message wait. */
+  async deliver(
+    { life, delivery, internals }: NodeRequest<'deliver'>,
+    options: AttemptOptions,
+  ): Promise<Receipt> {
+    const [machine, upgrades] = [this.#machine, this.#upgrades];
+    const { replica, group } = machine;
+    if (!isDelivery({ ...delivery }) || !Array.isArray(internals))
+      throw new GaiosError('INVALID_ARGUMENT', 'the delivery of messages is malformed');
+    if (life !== group.bootstrap.life)
+      throw new GaiosError('UNAVAILABLE', 'this node runs another incarnation of the group');
+    if (!upgrades.isBegun) await upgrades.begin(options);
+    const definition = machine.inForce() as Definition;
+    const { isStrict, version } = definition;
+    const { from, previous, number } = delivery;
+    // An internal command can be added without a version, so the sender may have it before this node does.
+    const isAhead = ([, name, , sentBy]: Message): boolean =>
+      sentBy > version ||
+      (sentBy === version && internals.includes(name) && !definition.find('internal', name));
+    const later = delivery.messages.findIndex(isAhead);
+    const messages = later < 0 ? delivery.messages : delivery.messages.slice(0, later);
+    if (!isStrict || messages.length === 0) return NOT_YET;
+    const pauses = replica.read(group.groupIdx, pausesIn);
+    if (pauses.length > 0 && !(await this.#endAbandoned(pauses, options))) return NOT_YET;
+    // The log refuses a name that it has not recorded. One that is on its way to all voters is worth the wait.
+    for (const name of new Set(messages.map(([, each]) => each))) {
+      const isComing = replica.versions.all.some(
+        (each) => each.version >= version && each.find('internal', name),
+      );
+      if (isComing && upgrades.readyFor('internal', name) === undefined)
+        await upgrades.prepare('internal', name, options);
+    }
+    const entry = { kind: 'delivery', from, previous, number, messages } as const;
+    // Callers that wait for room would otherwise keep every delivery out.
+    const { reply } = await machine.submit(entry, { waitForRoom: true, ...options });
+    return resultOf('delivery', reply.status, reply.value) as Receipt;
+  }
+
+  /**
+   * Begins, prolongs or, with `forMs` 0, ends a pause of deliveries. Resolves with the number of deliveries that the machine
+   * has taken so far. A machine that has no strict version in force has taken none, and is left alone.
+   */
+  async pause({ id, forMs }: MessagePause, options: AttemptOptions): Promise<number> {
+    const machine = this.#machine;
+    if (!machine.replica.definition.isStrict) return 0;
+    if (machine.inForce()?.isStrict !== true) await machine.read(options);
+    if (machine.inForce()?.isStrict !== true) return 0;
+    const entry = { kind: 'pause', id, gid: machine.group.gid, forMs } as const;
+    const { reply } = await machine.submit(entry, { waitForRoom: true, ...options });
+    return resultOf('pause', reply.status, reply.value) as number;
+  }
+
+  /** The backup may have died, or this state comes from it. Resolves with whether no pause is left. */
+  async #endAbandoned(pauses: readonly Pause[], options: AttemptOptions): Promise<boolean> {
+    const { group, shared } = this.#machine;
+    const nowMs = shared.clock.monotonicMs();
+    const keyOf = ({ id, instanceId }: Pause): string => `${instanceId}/${id}`;
+    const seenMs = new Map(pauses.map((each) => [keyOf(each), this.#seenMs.get(keyOf(each)) ?? nowMs]));
+    this.#seenMs = seenMs;
+    const abandoned = pauses.filter(
+      (each) => each.gid !== group.gid || nowMs - (seenMs.get(keyOf(each)) as number) >= each.forMs,
+    );
+    for (const { id } of abandoned) await this.pause({ id, forMs: 0 }, options);
+    return abandoned.length === pauses.length;
+  }
+}

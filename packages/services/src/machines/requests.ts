@@ -1,0 +1,121 @@
+/** What nodes ask of a machine: the requests of handles, and those that only nodes and operators make. */
+
+import type { DeadLetter, DeadLettersResult, DeliveryEntry, MessageInDoubt, Receipt } from '@gaios/machine';
+import type { AttemptOptions, MachineAnswer, MachineRequest } from '@gaios/machine/caller';
+import type { MachineTarget, RequestKind } from '@gaios/machine/caller';
+import type { GaiosError } from '@gaios/sm-base';
+import type { Listing } from '../catalog/catalog.ts';
+
+/** The code that a running process has for one machine. */
+export interface Code {
+  /** The highest format of entries that it reads. */
+  readonly entryFormat: number;
+  /** The newest revision of the rules that it has. Gaios 0.3.0 names none. */
+  readonly revision?: number;
+  /** Its option `holdUpgrades`. */
+  readonly holdsUpgrades: boolean;
+  /** Its strict versions. */
+  readonly versions: readonly VersionCode[];
+}
+
+export interface VersionCode {
+  readonly version: number;
+  /** The version of its class `previous`; 0 if it has none. */
+  readonly previous: number;
+  readonly fields: readonly string[];
+  readonly commands: readonly string[];
+}
+
+/**
+ * Decides about a call on the node where it has entered, and throws or rejects to refuse it. It gets the output of the
+ * schema, or else why there is none.
+ */
+export type Guard = (argument: Uint8Array | GaiosError) => void | Promise<void>;
+
+export interface RequestOptions extends AttemptOptions {
+  readonly guard?: Guard | undefined;
+}
+
+/** The requests that have an argument for a schema. */
+type CallKind = 'command' | 'view' | 'feed';
+
+export type CallRequest<K extends CallKind = CallKind> = MachineRequest<K> & {
+  /** The argument is the output of this version's schema. If another version is in force, the reply is `early`, or the page empty. */
+  readonly checkedBy?: number;
+  /** With `checkedBy` and an idempotency key: that of the call before the schema. */
+  readonly fingerprint?: string | undefined;
+};
+
+interface Exchanges {
+  /** Runs the schema of a call for the guard of another node. */
+  check: [
+    request: { readonly of: CallRequest['kind']; readonly name: string; readonly argument: Uint8Array },
+    answer: { readonly argument: Uint8Array; readonly checkedBy: number },
+  ];
+  /** Gaios 0.2.0 does not know it, so it fails with NOT_DEPLOYED. */
+  code: [request: unknown, answer: Code];
+  /** Answers with the version that is in force afterwards. */
+  upgrade: [request: unknown, answer: number];
+  /** These two concern the whole group, so `smId` is 0. `list` also tells of the node's other groups. */
+  named: [request: { readonly smName: string }, answer: number];
+  list: [request: unknown, answer: Listing];
+  deadLetters: [
+    request: { readonly countMax: number; readonly afterId?: number },
+    answer: readonly DeadLetter[],
+  ];
+  settleDeadLetters: [
+    request: { readonly action: 'retry' | 'drop'; readonly ids: readonly number[] },
+    answer: DeadLettersResult,
+  ];
+  /** The incarnation of the group, to which a sender of messages binds its channel. */
+  life: [request: unknown, answer: number];
+  deliver: [
+    request: {
+      readonly life: number;
+      readonly delivery: Omit<DeliveryEntry, 'kind'>;
+      /** Between groups of one machine: the internal commands that the sender's code has. */
+      readonly internals: readonly string[];
+    },
+    answer: Receipt,
+  ];
+  messagesInDoubt: [
+    request: { readonly to: MachineTarget; readonly countMax: number },
+    answer: readonly MessageInDoubt[],
+  ];
+  /** Answers whether the channel was stopped. */
+  resumeMessages: [request: { readonly to: MachineTarget; readonly resends: boolean }, answer: boolean];
+}
+
+export type NodeKind = RequestKind | keyof Exchanges;
+
+export type NodeRequest<K extends NodeKind = NodeKind> = {
+  [Kind in K]: Kind extends keyof Exchanges
+    ? { readonly kind: Kind } & MachineTarget & Exchanges[Kind][0]
+    : MachineRequest<Kind & RequestKind>;
+}[K];
+
+export type NodeAnswer<K extends NodeKind = NodeKind> = K extends keyof Exchanges
+  ? Exchanges[K][1]
+  : MachineAnswer<K & RequestKind>;
+
+/** A request to a node itself, and not to one of its machines. The services only carry it, and try it once. */
+export interface PeerRequest {
+  readonly kind: 'peer';
+  readonly topic: string;
+  readonly groupIdx: number;
+  readonly body: object;
+}
+
+/** Answers the `PeerRequest`s of one topic. */
+export interface PeerHandler {
+  accepts(body: Readonly<Record<string, unknown>>): boolean;
+  answer(body: object, timeoutMs: number): Promise<unknown>;
+}
+
+/** As `MachineService`. */
+export interface NodeService {
+  request<K extends NodeKind>(
+    request: NodeRequest<K> & { readonly kind: K },
+    options: RequestOptions,
+  ): Promise<NodeAnswer<K>>;
+}

@@ -1,0 +1,72 @@
+/** A hosted machine together with the parts that decide about its calls. */
+
+import type { MachineReplica, MachineStatus } from '@gaios/machine';
+import { NO_OBSERVER } from '@gaios/machine/internal';
+import { GaiosError } from '@gaios/sm-base';
+import type { Group } from '@gaios/engine/internal';
+import { smNameOf } from '../catalog/names.ts';
+import { Backlog } from './backlog.ts';
+import { CommandBatches } from './commands/batches.ts';
+import { Failures } from './failures.ts';
+import { HostedMachine, LACKS_CLASS, type HostedShared } from './hosted-machine.ts';
+import { Receiving } from './receiving.ts';
+import { Subscriptions } from './watchers/subscriptions.ts';
+import { Upgrades } from './upgrades.ts';
+
+export class ServedMachine extends HostedMachine {
+  readonly upgrades = new Upgrades(this);
+  readonly receiving = new Receiving(this, this.upgrades);
+  readonly backlog = new Backlog(this);
+  readonly subscriptions: Subscriptions = new Subscriptions(this, (failure) => this.failures.failed(failure));
+  readonly failures = new Failures(this);
+  readonly batches = new CommandBatches(this, this.failures.explained);
+
+  constructor(group: Group, replica: MachineReplica, shared: HostedShared) {
+    super(group, replica, shared);
+    const { failures, backlog, subscriptions, batches } = this;
+    replica.observer = {
+      isChecking: shared.options.development,
+      failed: (failure, reply) => failures.failed(failure, reply),
+      mistaken: (mistake, reply) => failures.mistaken(mistake, reply),
+      addedEffect: (command) => backlog.addedEffect(command),
+      emitted: (number, event) => subscriptions.emitted(number, event),
+      executing: () => batches.executing(),
+      executed: (commands) => batches.executed(commands),
+    };
+  }
+
+  override executed(): void {
+    if (this.replica.hasFiles) this.#checkClass();
+    this.upgrades.review();
+    this.subscriptions.executed();
+    super.executed();
+  }
+
+  /** The group has ended on this node. */
+  ended(): void {
+    this.subscriptions.clear();
+    this.wakeWatchers();
+    // The node keeps the replica until it closes, which must not keep the whole group alive.
+    if (this.group.isStopped) this.replica.observer = NO_OBSERVER;
+  }
+
+  status(): MachineStatus | undefined {
+    const smName = smNameOf(this.replica);
+    return this.peek((replica, groupIdx) => ({
+      ...replica.status(groupIdx, this.shared.clock.wallMs()),
+      ...(smName !== undefined && { smName }),
+      ...this.upgrades.status(),
+      ...this.failures.status(),
+    }));
+  }
+
+  /** A database is not replayed, so no entry would show that the class does not fit, and an idle group would look ready. */
+  #checkClass(): void {
+    try {
+      if (this.serves) this.replica.inForce(this.group.groupIdx);
+    } catch (error) {
+      if (!(error instanceof GaiosError)) throw error;
+      if (LACKS_CLASS.has(error.code)) this.group.executor.lacksMachine(this.replica.smId, error);
+    }
+  }
+}

@@ -1,0 +1,428 @@
+/**
+ * Takes a strict machine from one version to the next (docs/changing-machines.md). It writes into the log only what every
+ * voter's running process can execute: the first version of a new machine, the next version, commands that were added, and
+ * the newest revision of the rules.
+ */
+
+import { votersOf } from '@gaios/core';
+import { isNew, type Definition, type MachineStatus, type PendingUpgrade } from '@gaios/machine';
+import type { AttemptOptions } from '@gaios/machine/caller';
+import { REVISION, revisionOf } from '@gaios/machine/internal';
+import { GaiosError } from '@gaios/sm-base';
+import { type Due, limited, reasonOf } from '@gaios/engine/internal';
+import type { HostedMachine } from './hosted-machine.ts';
+import { confirmGroups, confirmGroupsIfPossible, isRefusal } from './key-groups.ts';
+import { codeFor, commonCommands, commonRevision, hasVersion, nodesText, type Survey } from './peer-code.ts';
+import type { Code } from './requests.ts';
+
+/** Code changes only with a restart, which is an event. Asking again is for messages that were lost, ms. */
+const ASK_AGAIN_MS = { min: 100, max: 30_000 };
+const OWN_WORK: AttemptOptions = { timeoutMs: 10_000 };
+
+type Called = 'command' | 'internal' | 'view' | 'feed';
+
+/** These run on one node alone, so the others need not have them. */
+const isRead = (kind: Called): boolean => kind === 'view' || kind === 'feed';
+
+export class Upgrades implements Due {
+  dueMs = Infinity;
+  heapIndex = -1;
+  readonly #machine: HostedMachine;
+  /** The machine has executed an entry, or needs no first one. */
+  #hasBegun: boolean;
+  /** The commands of this version that the log has recorded, as last read. */
+  #recorded: { readonly definition: Definition; readonly commands: ReadonlySet<string> } | undefined;
+  /** The newest version is in force, with all of its commands, under the newest rules. */
+  #isSettled: boolean;
+  #beginning: Promise<void> | undefined;
+  #recording: Promise<Survey> | undefined;
+  #isAdvancing = false;
+  #waitMs = ASK_AGAIN_MS.min;
+  #led = false;
+  #found: PendingUpgrade | undefined;
+  #foundForRules: PendingUpgrade | undefined;
+  #upgradedAt = 0;
+
+  constructor(machine: HostedMachine) {
+    this.#machine = machine;
+    this.#hasBegun = this.#isSettled = !machine.replica.definition.isStrict;
+  }
+
+  // Calls
+
+  /** The version that checks and executes a call, if nothing has to be waited for. @throws GaiosError GROUP_STALLED */
+  readyFor(kind: Called, name: string): Definition | undefined {
+    const definition = this.isBegun ? this.#machine.inForce() : undefined;
+    if (definition?.find(kind, name) === undefined) return undefined;
+    return isRead(kind) || this.#isRecorded(definition, name) ? definition : undefined;
+  }
+
+  /** Rejects with UNKNOWN_NAME or NOT_DEPLOYED, and as a proposal does. */
+  async prepare(kind: Called, name: string, options: AttemptOptions): Promise<Definition> {
+    const machine = this.#machine;
+    const { all, newest } = machine.replica.versions;
+    if (!all.some((each) => each.find(kind, name))) newest.member(kind, name);
+    await this.begin(options);
+    // This replica may lag, and not know of an upgrade that the caller has seen.
+    await machine.read(options);
+    const definition = machine.inForce() as Definition;
+    if (definition.find(kind, name) === undefined) {
+      const later = all.find((each) => each.version > definition.version && each.find(kind, name));
+      if (later === undefined) definition.member(kind, name);
+      throw this.#notDeployed(
+        `the ${kind} ${name} is new in version ${later?.version}, but version ${definition.version} is still in force`,
+      );
+    }
+    if (isRead(kind) || this.#isRecorded(definition, name)) return definition;
+    const survey = await this.#within(options, this.#record(definition));
+    if (this.#isRecorded(definition, name) || machine.inForce() !== definition)
+      return this.prepare(kind, name, options);
+    const lacking = nodesWhere(survey, (code) => codeFor(code, definition)?.commands.includes(name) !== true);
+    throw this.#notDeployed(
+      `the command ${name} is new, and cannot be used until its code is running on ${nodesText(lacking)}`,
+      lacking,
+    );
+  }
+
+  /** Whether the machine has a version. */
+  get isBegun(): boolean {
+    return (this.#hasBegun ||= this.#machine.peek((replica, at) => !isNew(replica.header(at))) === true);
+  }
+
+  /** Gives a new machine its first version. Rejects with NOT_DEPLOYED, and as a proposal does. */
+  async begin(options: AttemptOptions): Promise<void> {
+    if (this.isBegun) return;
+    // Each caller has a read of its own, which says why a group does not serve.
+    await this.#machine.read(options);
+    if (this.isBegun) return;
+    this.#beginning ??= this.#begin().finally(() => (this.#beginning = undefined));
+    await this.#within(options, this.#beginning);
+  }
+
+  /** For an operator: upgrades as far as the voters allow, also if that is held. Returns the version in force. */
+  async upgradeNow(options: AttemptOptions): Promise<number> {
+    const machine = this.#machine;
+    await machine.read(options);
+    // Otherwise its first call might still give it an old version.
+    await this.begin(options);
+    const before = machine.inForce();
+    for (let next = this.#next; next !== undefined && this.isBegun; next = this.#next) {
+      const survey = await this.#survey();
+      const { waitsFor } = this.#judge(next, survey);
+      if (waitsFor.length > 0)
+        throw this.#notDeployed(
+          `version ${next.version} cannot take effect until it is running on ${nodesText(waitsFor)}`,
+          waitsFor,
+        );
+      await this.#upgrade(next, survey, options);
+    }
+    if (this.#hasOldRules) {
+      const { waitsFor } = this.#judgeRules(await this.#withLearners(await this.#survey()));
+      if (waitsFor.length === 0) await this.#revise(options);
+      // After an upgrade of the class, an error would look as if nothing had changed.
+      else if (machine.inForce() === before)
+        throw this.#notDeployed(
+          `the rules of this version of Gaios cannot take effect until it is running on ${nodesText(waitsFor)}`,
+          waitsFor,
+        );
+    }
+    return machine.inForce()?.version ?? 0;
+  }
+
+  // In the background
+
+  /** Called when the state or the leader may have changed. */
+  review(): void {
+    if (this.#isSettled || (!this.isBegun && this.#next === undefined)) return;
+    const { group } = this.#machine;
+    if (group.leads && !this.#led) this.peerUp();
+    this.#led = group.leads;
+    const definition = this.#machine.peek((replica, at) => replica.inForce(at));
+    if (definition !== undefined) {
+      if (definition.isStrict && this.#recorded?.definition !== definition) this.#readRecord(definition);
+      this.#isSettled = this.#next === undefined && !this.#hasNewCommands(definition) && !this.#hasOldRules;
+    } else if (this.isBegun) return;
+    if (!this.#isSettled && !this.#isAdvancing && this.heapIndex < 0) this.#wait();
+  }
+
+  peerUp(): void {
+    this.#waitMs = ASK_AGAIN_MS.min;
+    if (this.heapIndex >= 0) this.#wait();
+  }
+
+  onDue(): void {
+    this.#isAdvancing = true;
+    this.#waitMs = Math.min(ASK_AGAIN_MS.max, 2 * this.#waitMs);
+    // A group that cannot serve says why itself.
+    void this.#advance()
+      .catch(() => {})
+      .finally(() => {
+        this.#isAdvancing = false;
+        this.review();
+      });
+  }
+
+  stop(): void {
+    this.#isSettled = true;
+    this.#machine.shared.deadlines.remove(this);
+  }
+
+  status(): Partial<MachineStatus> {
+    if (!this.#hasOldRules) return this.#versionsStatus();
+    return { ...this.#versionsStatus(), rulesUpgrade: this.#foundForRules ?? this.#judgeRules(new Map()) };
+  }
+
+  #versionsStatus(): Partial<MachineStatus> {
+    const { replica, group } = this.#machine;
+    const versions = replica.versions.all.map(({ version }) => version);
+    if (versions.length === 1) return {};
+    const { groupIdx, view } = group;
+    const replayed = replica
+      .history(groupIdx)
+      .find((each) => each.from > 0 && each.instanceId >= view.minChosen);
+    // A new machine may begin with any version. A replica that has not loaded its state yet looks new, too.
+    const oldestVersionNeeded = this.isBegun
+      ? (replayed?.from ?? replica.version(groupIdx))
+      : (versions[0] as number);
+    const own = {
+      versions,
+      oldestVersionNeeded,
+      ...(replayed && { oldestVersionNeededUpTo: replayed.instanceId }),
+      ...(!this.isBegun && { version: 0 }),
+    };
+    const next = this.#next;
+    // The hold of a class keeps the leader from beginning a new machine, but its first call gives it the newest version.
+    if (next === undefined || (!this.isBegun && replica.versions.all.some(holdsUpgrade))) return own;
+    return { ...own, upgrade: this.#found?.to === next.version ? this.#found : this.#judge(next, new Map()) };
+  }
+
+  async #advance(): Promise<void> {
+    const { group } = this.#machine;
+    const definition = this.#machine.inForce();
+    if (!group.hasReplayed) return;
+    if (definition?.isStrict === true) {
+      this.#readRecord(definition);
+      if (group.leads && this.#hasNewCommands(definition)) await this.#record(definition);
+    }
+    await this.#advanceRules();
+    const next = this.#next;
+    if (next === undefined) return;
+    // An upgrade that this node holds itself may wait for weeks, and the group is to stay silent meanwhile.
+    if (this.#judge(next, new Map()).isHeld) return;
+    const survey = await this.#survey();
+    const { error: earlier } = this.#found?.to === next.version ? this.#found : { error: undefined };
+    this.#found = { ...this.#judge(next, survey), ...(earlier === undefined ? {} : { error: earlier }) };
+    if (!group.leads || this.#found.isHeld || this.#found.waitsFor.length > 0) return;
+    try {
+      await this.#upgrade(next, survey, OWN_WORK);
+    } catch (error) {
+      if (!(error instanceof GaiosError) || !(error.code === 'MACHINE_MIGRATION_FAILED' || isRefusal(error)))
+        throw error;
+      this.#found = { ...this.#found, error: reasonOf(error) };
+      this.#waitMs = ASK_AGAIN_MS.max;
+      const facts = { ...this.#machine.facts, error };
+      if (earlier === undefined)
+        this.#machine.shared.telemetry.log('error', 'a machine cannot be upgraded', facts);
+    }
+  }
+
+  async #advanceRules(): Promise<void> {
+    if (!this.#hasOldRules || this.#judgeRules(new Map()).isHeld) return;
+    const { waitsFor, isHeld } = (this.#foundForRules = this.#judgeRules(
+      await this.#withLearners(await this.#survey()),
+    ));
+    if (this.#machine.group.leads && !isHeld && waitsFor.length === 0) await this.#revise(OWN_WORK);
+  }
+
+  // Steps
+
+  async #revise(options: AttemptOptions): Promise<void> {
+    await this.#machine.submit({ kind: 'deployed', commands: [], revision: REVISION }, options, true);
+  }
+
+  /** A voter that is down may have any code. Waiting for it would keep a group with a quorum from ever starting. */
+  async #begin(): Promise<void> {
+    const survey = await this.#survey();
+    const { replica, group } = this.#machine;
+    const { plain, newest } = replica.versions;
+    // In group 0, a version from before `static groups` would look like one that has data from calls without a key.
+    const all = replica.versions.all.filter(({ groups }) => group.groupIdx > 0 || groups === newest.groups);
+    const answers = [...survey.values()].filter((code) => code !== undefined);
+    const shared = all.filter((each) => answers.every((code) => hasVersion(code, each)));
+    const isHeld = answers.some(({ holdsUpgrades }) => holdsUpgrades);
+    const isCareful = answers.length < survey.size || isHeld;
+    const first = isCareful ? shared[0] : shared.at(-1);
+    if (first === undefined) {
+      const lacking = nodesWhere(
+        survey,
+        (code) => code !== undefined && !hasVersion(code, all[0] as Definition),
+      );
+      throw this.#notDeployed(
+        `it is new, and cannot start until its code is running on ${nodesText(lacking)}`,
+        lacking,
+      );
+    }
+    await confirmGroupsIfPossible(this.#machine, first);
+    if (first === plain) return;
+    const running = [...(await this.#withLearners(survey)).values()].filter((code) => code !== undefined);
+    const common = {
+      commands: commonCommands(answers, first),
+      revision: isHeld ? 1 : commonRevision(running),
+    };
+    await this.#propose(first, undefined, common, OWN_WORK);
+  }
+
+  async #upgrade(next: Definition, survey: Survey, options: AttemptOptions): Promise<void> {
+    const { all } = this.#machine.replica.versions;
+    const from = this.isBegun ? all[all.indexOf(next) - 1] : undefined;
+    if (next.groups !== (from?.groups ?? 0)) await confirmGroups(this.#machine, next, options);
+    const revision = commonRevision([...(await this.#withLearners(survey)).values()]);
+    await this.#propose(
+      next,
+      from,
+      { commands: commonCommands([...survey.values()], next), revision },
+      options,
+    );
+  }
+
+  async #propose(
+    to: Definition,
+    from: Definition | undefined,
+    common: { readonly commands: readonly string[]; readonly revision: number },
+    options: AttemptOptions,
+  ): Promise<void> {
+    const machine = this.#machine;
+    const { executor, groupIdx } = machine.group;
+    const entry = await executor.between(() => {
+      const isItsTurn = from === undefined ? !this.isBegun : machine.inForce() === from;
+      const revision = Math.max(common.revision, revisionOf(machine.replica.header(groupIdx)));
+      const at = { groupIdx, nowMs: machine.shared.clock.wallMs(), revision };
+      return isItsTurn ? to.rules.prepareUpgrade?.(at, from?.version ?? 0, common.commands) : undefined;
+    });
+    const version = from?.isStrict === true ? from.version : 0;
+    if (entry !== undefined) await machine.propose(machine.encode({ ...entry, version }), options, true);
+  }
+
+  /** Records the commands that all voters have. Returns what they have answered. */
+  #record(definition: Definition): Promise<Survey> {
+    const record = async (): Promise<Survey> => {
+      const survey = await this.#survey();
+      const commands = commonCommands([...survey.values()], definition).filter(
+        (name) => !this.#isRecorded(definition, name),
+      );
+      const entry = { kind: 'deployed', commands, version: definition.version } as const;
+      if (commands.length > 0) await this.#machine.propose(this.#machine.encode(entry), OWN_WORK, true);
+      return survey;
+    };
+    return (this.#recording ??= record().finally(() => (this.#recording = undefined)));
+  }
+
+  #survey(): Promise<Survey> {
+    const { shared, replica, facts, group } = this.#machine;
+    return shared.peerCode.survey(replica, facts, votersOf(group.view.configuration));
+  }
+
+  /** Adds the learners that are up. One with an older Gaios would stall at a new revision, and fail its callers. */
+  async #withLearners(voters: Survey): Promise<Survey> {
+    const { shared, replica, facts, group } = this.#machine;
+    const learners = group.members
+      .map(({ nodeId }) => nodeId)
+      .filter((nodeId) => !voters.has(nodeId) && shared.peers.liveness.isUp(nodeId));
+    return learners.length === 0
+      ? voters
+      : new Map([...voters, ...(await shared.peerCode.survey(replica, facts, learners))]);
+  }
+
+  #judge(next: Definition, survey: Survey): PendingUpgrade {
+    const { replica, shared } = this.#machine;
+    const own = shared.peerCode.own(replica);
+    const { isBegun } = this;
+    const isClassHeld = (isBegun ? [next] : replica.versions.all).some(holdsUpgrade);
+    const lacks = (code: Code | undefined): boolean =>
+      isBegun ? codeFor(code, next)?.previous !== codeFor(own, next)?.previous : !hasVersion(code, next);
+    return {
+      to: next.version,
+      waitsFor: nodesWhere(survey, lacks),
+      isHeld: isClassHeld || [own, ...survey.values()].some((code) => code?.holdsUpgrades === true),
+    };
+  }
+
+  #judgeRules(survey: Survey): PendingUpgrade {
+    const { holdUpgrades } = this.#machine.shared.options;
+    return {
+      to: REVISION,
+      waitsFor: nodesWhere(survey, (code) => commonRevision([code]) < REVISION),
+      isHeld: holdUpgrades || [...survey.values()].some((code) => code?.holdsUpgrades === true),
+    };
+  }
+
+  // The state
+
+  get #hasOldRules(): boolean {
+    if (this.#isSettled) return false;
+    const header = this.#machine.peek((replica, at) => replica.header(at));
+    return header?.strict !== undefined && revisionOf(header) < REVISION;
+  }
+
+  /** The version after the one in force. A machine that nobody calls begins with the newest, so that the others can go. */
+  get #next(): Definition | undefined {
+    const { all, newest } = this.#machine.replica.versions;
+    if (!this.isBegun) return all.length > 1 ? newest : undefined;
+    const definition = this.#machine.peek((replica, at) => replica.inForce(at));
+    return definition && all[all.indexOf(definition) + 1];
+  }
+
+  #isRecorded(definition: Definition, name: string): boolean {
+    if (!definition.isStrict) return true;
+    if (this.#recorded?.definition === definition && this.#recorded.commands.has(name)) return true;
+    return this.#readRecord(definition).has(name);
+  }
+
+  #hasNewCommands(definition: Definition): boolean {
+    return (
+      definition.isStrict && definition.commands.some((name) => this.#recorded?.commands.has(name) !== true)
+    );
+  }
+
+  /** After an upgrade, a checkpoint is to take the place of the log before it, so that the old class can go. */
+  #readRecord(definition: Definition): ReadonlySet<string> {
+    const { replica, group, shared } = this.#machine;
+    const record = replica.history(group.groupIdx).find(({ to }) => to === definition.version);
+    this.#recorded = { definition, commands: new Set(record?.commands) };
+    if (record !== undefined && record.from > 0 && record.instanceId > this.#upgradedAt) {
+      this.#upgradedAt = record.instanceId;
+      this.peerUp();
+      shared.upgraded(group.groupIdx, record.instanceId);
+      const facts = { ...this.#machine.facts, version: record.to, instanceId: record.instanceId };
+      if (group.hasReplayed) shared.telemetry.log('info', 'a new version of a machine is in force', facts);
+    }
+    return this.#recorded.commands;
+  }
+
+  #wait(): void {
+    const { clock, deadlines } = this.#machine.shared;
+    deadlines.set(this, clock.monotonicMs() + this.#waitMs);
+  }
+
+  /** A call waits for an entry that is not its own. Whatever becomes of that entry, the call is not executed. */
+  async #within<T>(options: AttemptOptions, work: Promise<T>): Promise<T> {
+    try {
+      return await limited(this.#machine.shared.clock, work, { ...options, facts: this.#machine.facts });
+    } catch (error) {
+      if (!(error instanceof GaiosError)) throw error;
+      const { code, message, facts, cause } = error;
+      throw new GaiosError(code, message, { facts, cause, outcome: 'not-executed' });
+    }
+  }
+
+  #notDeployed(why: string, nodeIds: readonly number[] = []): GaiosError {
+    const { replica, facts } = this.#machine;
+    return new GaiosError('NOT_DEPLOYED', `${replica.name}: ${why}`, { facts: { ...facts, nodeIds } });
+  }
+}
+
+const holdsUpgrade = ({ machine: { constructor } }: Definition): boolean =>
+  Object.hasOwn(constructor, 'holdUpgrade') && Reflect.get(constructor, 'holdUpgrade') === true;
+
+const nodesWhere = (survey: Survey, test: (code: Code | undefined) => boolean): number[] =>
+  [...survey].filter(([, code]) => test(code)).map(([nodeId]) => nodeId);

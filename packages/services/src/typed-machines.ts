@@ -1,0 +1,19 @@
+/** Shows `Machine`s to the audits of the engine. */
+
+import { REPLICA, replicaOf, STRICT } from '@gaios/machine';
+import type { TypedMachines } from '@gaios/engine/internal';
+
+/** The text of the user's classes, with those of earlier versions. Those of Gaios differ between its releases. */
+const sourcesOf = (machine: object): string[] => {
+  const classes = new Set([(Object.getPrototypeOf(machine) as object).constructor]);
+  for (const each of classes) {
+    for (const next of [Object.getPrototypeOf(each), Reflect.get(each, 'previous')] as unknown[])
+      if (typeof next === 'function' && isUsers(next.prototype as object | undefined)) classes.add(next);
+  }
+  return [...classes].map(String);
+};
+
+const isUsers = (prototype: object = {}): boolean =>
+  REPLICA in prototype && !Object.hasOwn(prototype, REPLICA) && !Object.hasOwn(prototype, STRICT);
+
+export const typedMachines: TypedMachines = { replicaOf, sourcesOf };

@@ -1,0 +1,126 @@
+/** HTTP as real clients and proxies speak it. */
+
+import { once } from 'node:events';
+import { Agent, createServer, request, type IncomingMessage } from 'node:http';
+import { connect as dial } from 'node:net';
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { connect } from '../../../client/src/index.ts';
+import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
+import { until } from '../../../node/test/sockets.ts';
+import { Journal, stateMachines, upTo } from './journal.ts';
+
+afterEach(closeAll);
+
+const serve = async (isShared: boolean, more = {}) => {
+  const held: (() => void)[] = [];
+  const server = createServer((incoming, response) => {
+    const answer = () => void incoming.toArray().then((chunks) => response.end(`own ${chunks.join('')}`));
+    if (incoming.url === '/slow') held.push(answer);
+    else answer();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  closesLater(() => void server.close());
+  const clients = isShared ? { server } : { address: '127.0.0.1:0', path: '/gaios' };
+  const node = await runAlone({ stateMachines, adminAddress: undefined, clients, ...more });
+  const { port } = new URL(node.clientUrl!);
+  /** Sends its requests over one connection. */
+  const caller = () => {
+    const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+    closesLater(() => agent.destroy());
+    return async (name: string, body?: string, headers = {}) => {
+      const path = name.startsWith('/') ? name : `/gaios/machines/1/${name}`;
+      const sent = request({ host: '127.0.0.1', port, path, agent, headers, method: body ? 'POST' : 'GET' });
+      const [response] = (await once(sent.end(body), 'response')) as [IncomingMessage];
+      const text = (await response.toArray()).join('').trim();
+      return { status: response.statusCode, headers: response.headers, text, isReused: sent.reusedSocket };
+    };
+  };
+  return { server, node, port: Number(port), held, caller, ask: caller() };
+};
+
+describe('an offer of h2c', () => {
+  const offer = { connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': 'AAMAAABk' };
+
+  test.each([false, true])('is ignored (on the server of the user: %s)', async (isShared) => {
+    const { ask } = await serve(isShared);
+    expect(await ask('append', '"a"', offer)).toMatchObject({ status: 200, text: '{"result":1}' });
+    const large = `"${'x'.repeat(300_000)}"`;
+    expect((await ask('mirror', large, offer)).text).toBe(`{"result":${large}}`);
+    expect(await ask('entries', undefined, offer)).toMatchObject({
+      text: '{"result":["a"]}',
+      isReused: true,
+    });
+  });
+
+  test('reaches the routes of the user, or their listener for upgrades, as it would without Gaios', async () => {
+    const { server, ask } = await serve(true);
+    expect((await ask('/orders', 'body', offer)).text).toBe('own body');
+    server.on('upgrade', (_, socket) => socket.end('HTTP/1.1 418 Own\r\nconnection: close\r\n\r\n'));
+    expect((await ask('entries', undefined, offer)).status).toBe(200);
+    expect((await ask('/orders', undefined, offer)).status).toBe(418);
+  });
+});
+
+test('a request that arrives before the last answer counts as written is not taken for a pipelined one', async () => {
+  const { server, ask } = await serve(true);
+  // As with TLS, the bytes leave before the write is reported.
+  server.on('connection', (socket) => {
+    for (const name of ['_write', '_writev']) {
+      const write = socket[name].bind(socket);
+      socket[name] = (...parameters) =>
+        write(...parameters.slice(0, -1), () => setTimeout(() => parameters.at(-1)(), 30));
+    }
+  });
+  for (const n of upTo(15)) expect((await ask('append', '0')).text).toBe(`{"result":${n + 1}}`);
+});
+
+test('pipelined requests are refused', async () => {
+  const { port } = await serve(false);
+  const socket = dial(port, '127.0.0.1');
+  closesLater(() => void socket.destroy());
+  let text = '';
+  socket.on('data', (chunk) => (text += chunk));
+  socket.write('GET /gaios/machines/1/entries HTTP/1.1\r\nhost: localhost\r\n\r\n'.repeat(3));
+  await until('all are answered', () => text.split('HTTP/1.1').length === 4);
+  expect(text.match(/(?<=HTTP\/1.1 )\d+/g)).toEqual(['200', '429', '429']);
+});
+
+test('an idle connection outlasts those of proxies, but makes way for a client', async () => {
+  const { node, ask } = await serve(false, { tuning: { clientConnectionsMax: 1 } });
+  expect((await ask('entries')).headers['keep-alive']).toBe('timeout=620');
+  const client = await connect(node.clientUrl!, { timeoutMs: 3_000 });
+  closesLater(() => client.close());
+  expect(await client.machine(Journal).append('a')).toBe(1);
+});
+
+test('neither a full port nor a closing node ends a request of the user on a connection that Gaios has served', async () => {
+  const { node, held, caller, ask } = await serve(true, { tuning: { clientConnectionsMax: 1 } });
+  await ask('entries', undefined, { origin: 'https://site.example' });
+  const slow = ask('/slow');
+  slow.catch(() => {});
+  await until('it has arrived', () => held.length > 0);
+  expect((await caller()('entries')).status).toBe(200);
+  await node.close();
+  held[0]();
+  expect(await slow).toMatchObject({ status: 200, isReused: true });
+});
+
+test('an EventSource gets a status other than 200 only if asking again would not help', async () => {
+  class Fragile extends Journal {
+    fail = this.command(() => JSON.parse('{'));
+  }
+  const { ask } = await serve(false, { stateMachines: () => [new Fragile()] });
+  const eventSource = { accept: 'text/event-stream' };
+  expect((await ask('watch?after=nonsense', undefined, eventSource)).status).toBe(400);
+  await ask('fail?timeoutMs=200', ' ');
+  while (!(await ask('entries?timeoutMs=100')).text.includes('GROUP_STALLED'));
+  expect(await ask('watch', undefined, eventSource)).toMatchObject({
+    status: 200,
+    headers: { 'content-type': 'text/event-stream' },
+    text: expect.stringMatching(/^event: failure\ndata: {"error":{"code":"GROUP_STALLED"/),
+  });
+  expect(await ask('watch')).toMatchObject({
+    status: 503,
+    text: expect.stringContaining('"code":"GROUP_STALLED"'),
+  });
+});

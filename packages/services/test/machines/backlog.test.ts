@@ -1,0 +1,80 @@
+import { describe, expect, test } from '@jest/globals';
+import { Machine, StrictMachine } from '../../../node/src/index.ts';
+import { z } from 'zod';
+import { SqliteMachine } from '../../../sm-sqlite/src/index.ts';
+import { range, start } from '../../../machine/test/classes/kinds.ts';
+import { inMemory, onSqlite } from '../../../machine/test/classes/strict.ts';
+
+const LIMIT = 20;
+
+describe.each([
+  ['Machine', inMemory(Machine)],
+  ['SqliteMachine', onSqlite(SqliteMachine)],
+  ['StrictMachine', inMemory(StrictMachine)],
+])('the full outbox of a %s', (kind, Numbers) => {
+  const formats = new Set();
+  class Orders extends Numbers {
+    limit = this.command(z.int(), (effectsMax) => this.setLimits({ effectsMax }));
+    place = this.command(z.int(), (steps) => void this.step.add(steps));
+    book = this.command(z.int(), (steps) => {
+      this.put('booked', this.numberOf('booked') + 1);
+      if (steps > 1) this.step.add(steps - 1);
+    });
+    step = this.effect();
+    execute(value, context) {
+      formats.add(value[3]);
+      return super.execute(value, context);
+    }
+  }
+
+  const filled = async (steps) => {
+    formats.clear();
+    const run = await start(Orders);
+    await run.done(run.list.limit(LIMIT));
+    await run.done(Promise.all(range(LIMIT).map(() => run.list.place(steps))));
+    expect(await run.failure(run.list.place(steps))).toMatchObject({ code: 'BACKLOG_FULL' });
+    return run;
+  };
+
+  test.each([
+    ['adds no effect', 1],
+    ['adds the next effect', 3],
+  ])('drains if the performer books its result with a command that %s', async (_, steps) => {
+    const { cluster, done, status } = await filled(steps);
+    for (const nodeId of [1, 2, 3]) await cluster.restart(nodeId);
+    let attempts = 0;
+    for (const node of cluster.nodes)
+      node.perform(Orders, 'step', async (left) => {
+        attempts++;
+        await node.machine(Orders).book(left);
+      });
+    await cluster.advance(20_000);
+    expect(status(cluster.node(1)).effects).toBe(0);
+    expect(await done(cluster.node(1).machine(Orders).all())).toEqual({ booked: LIMIT * steps });
+    expect(attempts).toBe(LIMIT * steps);
+  });
+
+  test('lets a command raise the limit, and goes on refusing those that add to it', async () => {
+    const { list: orders, done, failure, status } = await filled(1);
+    await done(orders.limit(LIMIT + 1));
+    await done(orders.place(1));
+    expect(await failure(orders.place(1))).toMatchObject({ code: 'BACKLOG_FULL' });
+    expect(status().isBacklogFull).toBe(true);
+  });
+
+  if (kind !== 'Machine') return;
+
+  test('gets no entry of a new format before it is full, or while a member may be unable to read it', async () => {
+    const { cluster, leader, follower, done, failure, warnings } = await filled(1);
+    expect([...formats]).toEqual([1]);
+    cluster.crash(follower.nodeId);
+    await cluster.advance(5_000);
+    expect(await failure(leader.machine(Orders).limit(99))).toMatchObject({ code: 'BACKLOG_FULL' });
+    expect(warnings(new RegExp(`0.3.0 or later is running on node ${follower.nodeId}`))).toHaveLength(1);
+    expect([...formats]).toEqual([1]);
+    await done(cluster.boot(follower.nodeId));
+    await cluster.advance(5_000);
+    await done(leader.machine(Orders).limit(99));
+    expect([...formats]).toEqual([1, 2]);
+  });
+});

@@ -1,0 +1,268 @@
+/** The default comparison of machines that only report: what it finds, what it lets pass, and how long a fork is known. */
+
+import { describe, expect, test } from '@jest/globals';
+import { SnapshotStateMachine, unchecked } from '../../../node/src/index.ts';
+import { SqliteMachine } from '../../../sm-sqlite/src/index.ts';
+import { everywhere, NONE, startWallets, Wallet, withFee } from './wallet.ts';
+
+const oddOne =
+  (Odd, Usual = Wallet) =>
+  (nodeId) =>
+    nodeId === 1 ? Odd : Usual;
+
+const acting = (odd) =>
+  class extends Wallet {
+    act(what) {
+      const value = what === odd ? 1 : 0;
+      if (what === 'events') this.emit(value);
+      if (what === 'timers') this.alarm.set('', Infinity, value);
+      if (what === 'effects') this.mail.add(value);
+      if (what === 'state') this.state.cents += value;
+      return what === 'replies' ? value : 0;
+    }
+  };
+
+describe('a difference', () => {
+  test.each(['replies', 'events', 'timers', 'effects', 'state'])(
+    'in the %s is known to every node within ten seconds',
+    async (what) => {
+      const { cluster, at, done, forks, group, events } = await startWallets(oddOne(acting(what), acting()));
+      await done(at(2).do(what));
+      await cluster.advance(10_000);
+      expect(forks()).toEqual(everywhere('1 minority serves'));
+      expect(group(3).forks[0].text).toMatch(
+        `node 1 differs from the majority in the ${what} of machine 1 in group 0`,
+      );
+      expect(events.map(({ nodeId }) => nodeId)).toEqual([1, 1, 1]);
+    },
+  );
+
+  test('in a large state is known at the next checkpoint', async () => {
+    const node = { tuning: { checkpointEveryInstances: 40 } };
+    const { cluster, at, done, forks } = await startWallets(oddOne(withFee(Wallet)), { node });
+    await done(Promise.all([at(2).fill(7), at(2).pay(100)]));
+    await cluster.advance(10_000);
+    expect(forks()).toEqual(NONE);
+    for (let count = 0; count < 40; count++) await done(at(2).do());
+    await cluster.advance(2_000);
+    expect(forks()).toEqual(everywhere('1 code serves'));
+  });
+
+  test('in the checkpoints of a machine on bytes is known until checkpoints agree', async () => {
+    let odd = 1;
+    const classOf = (nodeId) =>
+      class extends SnapshotStateMachine {
+        smId = 1;
+        execute() {}
+        beginSnapshot = () => ({ bytes: [Uint8Array.of(Number(nodeId === odd))], abort() {} });
+        async loadSnapshot() {}
+      };
+    const { cluster, done, forks } = await startWallets(classOf);
+    await done(cluster.node(2).propose(0, Uint8Array.of(1), 1));
+    await done(cluster.node(2).checkpoint(0));
+    await cluster.advance(1_000);
+    expect(forks()).toEqual(everywhere('1 minority serves'));
+    odd = 0;
+    await done(cluster.node(2).checkpoint(0));
+    await cluster.advance(5_000);
+    expect(forks()).toEqual(NONE);
+  });
+
+  test('outlasts later rounds that agree, and restarts of all nodes behind a checkpoint', async () => {
+    const { cluster, at, done, forks, deploy, resolve } = await startWallets(
+      oddOne(acting('events'), acting()),
+    );
+    await done(at(2).do('events'));
+    await cluster.advance(10_000);
+    await done(at(2).pay(1));
+    await done(cluster.node(2).checkpoint(0));
+    await cluster.advance(10_000);
+    for (const nodeId of [1, 2, 3]) await deploy(nodeId, Wallet);
+    await cluster.advance(20_000);
+    expect(forks()).toEqual(everywhere('1 minority serves'));
+    await resolve(2, [1]);
+    expect(forks()).toEqual(NONE);
+    await deploy(1);
+    expect(forks()).toEqual(NONE);
+  });
+
+  test('keeps a replica from giving its checkpoint to a node that has lost its disk', async () => {
+    const node = { tuning: { holdLogCount: 0, cleanSettleMs: 0 } };
+    const { cluster, at, done, balances, deploy } = await startWallets(oddOne(withFee(Wallet)), { node });
+    // A follower is preferred as the sender.
+    await cluster.advance(1_000);
+    if (cluster.leaderOf(0).nodeId !== 2) await done(cluster.leaderOf(0).transferMaster(0, 2));
+    await done(at(2).pay(100));
+    await done(cluster.node(2).checkpoint(0));
+    await cluster.until('the log is cut', () =>
+      cluster.nodes.every((each) => each.status().groups[0].minChosen > 1),
+    );
+    cluster.loseDisk(3);
+    await deploy(3);
+    await cluster.advance(10_000);
+    expect(balances()).toEqual([1_825, 1_900, 1_900]);
+  });
+
+  test('without a majority stops nobody, until the others take the state of one', async () => {
+    const classOf = (nodeId) =>
+      class extends Wallet {
+        fee = () => nodeId;
+      };
+    const { cluster, at, done, forks, balances, resolve } = await startWallets(classOf);
+    await done(at(2).pay(100));
+    await cluster.advance(10_000);
+    expect(forks()).toEqual(everywhere('1 split serves,2 split serves,3 split serves'));
+    expect(await done(at(3).balance())).toBe(1_897);
+    await resolve(3, [1, 2]);
+    expect([forks(), balances()]).toEqual([NONE, [1_897, 1_897, 1_897]]);
+  });
+
+  test('between the only two nodes that are up is known, and the third decides it', async () => {
+    const { cluster, at, done, forks, deploy } = await startWallets(oddOne(withFee(Wallet)));
+    await cluster.stop(3);
+    await done(at(2).pay(100));
+    await cluster.advance(10_000);
+    expect(forks()).toEqual(['1 split serves,2 split serves', '1 split serves,2 split serves']);
+    await deploy(3);
+    await cluster.advance(10_000);
+    expect(forks()).toEqual(everywhere('1 code serves'));
+  });
+});
+
+test('a fee that changes the past is reported by the first node that has it, and the previous code mends that', async () => {
+  const { cluster, at, done, forks, balances, deploy } = await startWallets(() => Wallet);
+  await done(Promise.all([at(2).pay(100), at(2).pay(100)]));
+  await deploy(3, withFee(Wallet));
+  await cluster.advance(20_000);
+  expect([balances(), forks()]).toEqual([[1_800, 1_800, 1_650], everywhere('3 replay serves')]);
+  await deploy(3, Wallet);
+  await cluster.advance(2_000);
+  expect([balances(), forks()]).toEqual([[1_800, 1_800, 1_800], NONE]);
+});
+
+test.each([
+  ['equal', () => Wallet],
+  ['forked', oddOne(withFee(Wallet))],
+])('an idle group of %s replicas is silent', async (_, classOf) => {
+  const node = { tuning: { checkpointEveryMs: 1_000, checkpointRestMs: 0 } };
+  const { cluster, at, done, group } = await startWallets(classOf, { node });
+  await done(at(2).pay(100));
+  await cluster.advance(10_000);
+  await done(at(2).pay(100));
+  await cluster.advance(10_000);
+  const before = group(1).chosenUpTo;
+  await cluster.advance(60_000);
+  expect(group(1).chosenUpTo).toBe(before);
+});
+
+describe('no alarm is raised by', () => {
+  const rolling = async ({ cluster, at, done, deploy, events, forks }, Next, between = async () => {}) => {
+    for (const nodeId of [1, 2, 3]) {
+      await done(at(2).pay(1));
+      await between(nodeId);
+      await deploy(nodeId, Next);
+      await done(at(2).pay(1));
+      await cluster.advance(6_000);
+    }
+    await done(at(2).pay(1));
+    await between(0);
+    await cluster.advance(10_000);
+    return [events, forks()];
+  };
+
+  test.each([0, 7])('a new version that migrates at other places, with %i MiB', async (count) => {
+    class Next extends Wallet {
+      static version = 2;
+      static migrate = (old) => ({ ...old, currency: 'EUR' });
+      state = { currency: 'EUR', cents: 2_000, filler: [] };
+      pay = this.command(unchecked(), (cents) => ({ left: (this.state.cents -= cents) }));
+    }
+    const world = await startWallets(() => Wallet);
+    await world.done(world.at(2).fill(count));
+    // Node 1 replays the whole log under the new class. The others load a snapshot.
+    const between = (nodeId) => nodeId !== 1 && world.done(world.cluster.node(2).checkpoint(0));
+    expect(await rolling(world, Next, between)).toEqual([[], NONE]);
+  });
+
+  test('a migration of a database that shows in replies', async () => {
+    const onSqlite = (...more) =>
+      class extends SqliteMachine {
+        static smId = 1;
+        migrations = ['CREATE TABLE paid (cents INTEGER)', ...more];
+        pay = this.command(unchecked(), (cents) =>
+          this.database.get('INSERT INTO paid (cents) VALUES (?) RETURNING *', cents),
+        );
+      };
+    const world = await startWallets(() => onSqlite());
+    const Next = onSqlite(
+      "ALTER TABLE paid ADD note TEXT DEFAULT ''; CREATE INDEX cents ON paid (cents); ANALYZE",
+    );
+    expect(await rolling(world, Next)).toEqual([[], NONE]);
+  });
+
+  test('a batch on SQLite that one node rolls back and tries again', async () => {
+    let failures = 1;
+    const classOf = (nodeId) =>
+      class extends SqliteMachine {
+        static smId = 1;
+        migrations = [];
+        pay = this.command(unchecked(), (cents) => {
+          if (nodeId === 1 && cents === 3 && failures-- > 0) throw new Error('a passing fault');
+          this.emit(cents);
+        });
+      };
+    const { cluster, at, done, events } = await startWallets(classOf);
+    await done(at(2).pay(0));
+    await done(Promise.all([1, 2, 3].map((cents) => at(2).pay(cents))));
+    await cluster.advance(6_000);
+    expect([events, failures]).toEqual([[], -1]);
+  });
+});
+
+test('a row that differs in a database is found', async () => {
+  const classOf = (nodeId) =>
+    class extends SqliteMachine {
+      static smId = 1;
+      migrations = ['CREATE TABLE paid (cents INTEGER)'];
+      pay = this.command(() => void this.database.run('INSERT INTO paid VALUES (?)', Number(nodeId === 1)));
+    };
+  const { cluster, at, done, forks } = await startWallets(classOf);
+  await done(at(2).pay());
+  await cluster.advance(10_000);
+  expect(forks()).toEqual(everywhere('1 minority serves'));
+});
+
+test('what an audit finds without a majority is a fork, too', async () => {
+  const classOf = (nodeId) =>
+    class extends SnapshotStateMachine {
+      smId = 1;
+      execute = ([isOdd]) => isOdd * nodeId;
+      beginSnapshot = () => ({ bytes: [], abort() {} });
+      async loadSnapshot() {}
+    };
+  const { cluster, done, forks } = await startWallets(classOf, { node: { tuning: { auditInterval: 1 } } });
+  for (const [isOdd, expected] of [
+    [1, everywhere('1 split serves,2 split serves,3 split serves')],
+    [0, NONE],
+  ]) {
+    await done(cluster.node(2).propose(0, Uint8Array.of(isOdd), 1));
+    await cluster.advance(1_000);
+    expect(forks()).toEqual(expected);
+  }
+});
+
+test('a node reloads only from another member, and only if the group has checkpoints', async () => {
+  const { cluster, done, group } = await startWallets(() => Wallet, { node: { checkpoints: false } });
+  const codes = [1, 9, 2].map((from) =>
+    cluster
+      .node(1)
+      .reloadState(0, from)
+      .catch(({ code }) => code),
+  );
+  expect(await done(Promise.all(codes))).toEqual([
+    'INVALID_ARGUMENT',
+    'UNKNOWN_MEMBER',
+    'CHECKPOINT_NOT_OFFERED',
+  ]);
+  expect(group(1).state).toBe('running');
+});
