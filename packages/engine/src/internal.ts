@@ -2,7 +2,7 @@
 export { chainChecksum } from './adapters/checksum.ts';
 export { formatDate, parseDate } from './adapters/dates.ts';
 export { systemClock, systemRandom } from './adapters/system-ports.ts';
-export { checkCallOptions, checkTarget, NO_OPTIONS } from './api/call-options.ts';
+export { NO_OPTIONS } from './api/call-options.ts';
 export type {
   CheckpointEvents,
   CheckpointFailure,
@@ -12,7 +12,7 @@ export type {
   CheckpointsApi,
   CheckpointStatus,
 } from './api/checkpoint-types.ts';
-export { bounded, checkConsistency, session } from './api/consistency.ts';
+export { bounded, session } from './api/consistency.ts';
 export type { ForkStatus } from './api/fork-types.ts';
 export { callHook, guardLogger, guardMetrics } from './api/hooks.ts';
 export { GROUP_COUNT_MAX, GROUP_MAX, INSTANCE_MAX, NODE_ID_MAX, TIMEOUT_MAX_MS } from './api/limits.ts';
@@ -40,14 +40,7 @@ export {
   invalidOptions,
   SECRET_BYTES_MIN,
 } from './api/options.ts';
-export {
-  type Readiness,
-  type ReadinessOptions,
-  type Reason,
-  whyNoTraffic,
-  whyNotRestart,
-  whyNotServing,
-} from './api/readiness.ts';
+export type { Readiness, ReadinessOptions, Reason } from './api/readiness.ts';
 export type { StallStatus } from './api/stall-types.ts';
 export { type Emitter, type EventRows, Telemetry } from './api/telemetry.ts';
 export type { TlsSource } from './api/tls-source.ts';
@@ -103,22 +96,21 @@ export {
   usableCheckpoints,
 } from './checkpoints/offline-replay.ts';
 export type { NodeContext, RuntimePorts } from './context/node-context.ts';
-export { checkLeaving } from './directory/leaving.ts';
 export { encodeResult } from './execution/result-bytes.ts';
 export type { Group } from './group/group.ts';
 export { isOutdatedLearner } from './group/outdated-learner.ts';
-export type { GroupMaster } from './leadership/master.ts';
 export { inStages, rollOut, whyNotLeave } from './membership/rollout.ts';
 export { readNodeRecord, readStored } from './recovery/stored-state.ts';
-export { readInstances } from './requests/log-reader.ts';
-export type { ProposeCall } from './requests/proposals.ts';
-export { contextsOf, noMachine, requestOf, requestsOf, targetsOf } from './requests/validate-proposal.ts';
+export { noMachine, requestOf } from './requests/validate-proposal.ts';
+export type { Calls } from './runtime/calls.ts';
+export type { Changes } from './runtime/changes.ts';
 export { readGauges } from './runtime/gauges.ts';
 export { Placement, placementOf } from './runtime/placement.ts';
 export { type ReadableLog, readableLog } from './runtime/readable-log.ts';
 export { Runtime } from './runtime/runtime.ts';
 export type { Services, ServicesContext } from './runtime/services.ts';
-export { groupFacts, groupStatus } from './runtime/status.ts';
+export { groupStatus, readinessOf } from './runtime/status.ts';
+export { userCallbacks } from './runtime/user-callbacks.ts';
 export { OwnCertificate } from './tls/certificates.ts';
 export { TlsReloader } from './tls/tls-files.ts';
 export { delay, type Due } from './util/deadlines.ts';

@@ -1,9 +1,35 @@
-/** `Node`, the class that a service embeds. Its methods are the public API. */
+/** `Node`, the class that a service embeds. Its methods are the public API, and pass each call on. */
 
-import { checkRequestId, GaiosError, type RequestId, type SMCtx, type StateMachine } from '@gaios/sm-base';
 import { requireOperation, type MembershipOperation, type Plan } from '@gaios/config-sm';
-import type { Configuration } from '@gaios/core';
-import { replicaOf, smIdOf } from '@gaios/machine';
+import {
+  checkRow,
+  NO_OPTIONS,
+  rollOut,
+  type CallOptions,
+  type Calls,
+  type ChangedMembership,
+  type ChangeOptions,
+  type Changes,
+  type CheckpointInfo,
+  type GroupChange,
+  type GroupCheckpoints,
+  type GroupInfo,
+  type KnownMaster,
+  type LoggedInstance,
+  type LoggedProposal,
+  type Membership,
+  type NewGroup,
+  type ProposeOptions,
+  type ProposeResult,
+  type Readiness,
+  type ReadinessOptions,
+  type ReadOptions,
+  type ReadResult,
+  type RequestOutcome,
+  type TargetMember,
+  type WaitTarget,
+} from '@gaios/engine/internal';
+import { smIdOf } from '@gaios/machine';
 import type {
   AnyMachine,
   CleanUp,
@@ -16,100 +42,23 @@ import type {
   StrictClass,
   Timing,
 } from '@gaios/machine/caller';
-import {
-  callHook,
-  type CallOptions,
-  type ChangedMembership,
-  type ChangeOptions,
-  checkCallOptions,
-  checkConsistency,
-  checkLeaving,
-  type CheckpointInfo,
-  checkpointInstanceOf,
-  checkRow,
-  checkTarget,
-  contextsOf,
-  type Group,
-  type GroupChange,
-  type GroupCheckpoints,
-  groupFacts,
-  type GroupInfo,
-  type GroupMaster,
-  groupStatus,
-  guardLogger,
-  guardMetrics,
-  type KnownMaster,
-  type LoggedInstance,
-  type LoggedProposal,
-  type Membership,
-  type NewGroup,
-  NO_OPTIONS,
-  noMachine,
-  notExecuted,
-  openCheckpoints,
-  OwnCertificate,
-  Placement,
-  type ProposeCall,
-  type ProposeOptions,
-  type ProposeResult,
-  readableLog,
-  readGauges,
-  type Readiness,
-  type ReadinessOptions,
-  readInstances,
-  readNodeRecord,
-  type ReadOptions,
-  type ReadResult,
-  readStored,
-  requestOf,
-  type RequestOutcome,
-  requestsOf,
-  rollOut,
-  Runtime,
-  type RuntimePorts,
-  systemClock,
-  type TargetMember,
-  targetsOf,
-  Telemetry,
-  type WaitTarget,
-  whyNoTraffic,
-  whyNotRestart,
-  whyNotServing,
-} from '@gaios/engine/internal';
-import {
-  type AdminServer,
-  BACKUP_TOPIC,
-  type BackupAnswer,
-  type BackupOptions,
-  type BackupRequest,
-  type BackupResult,
-  type CheckedNodeOptions,
-  checkOptions,
-  isBackupRequest,
-  type NodeApi,
-  NodeBackups,
-  type NodeBackupsParts,
-  NodeConsole,
-  NodeMetrics,
-  type NodeOptions,
-  type NodeStatus,
-  openAdmin,
-  type OwnStatus,
+import type {
+  BackupOptions,
+  BackupResult,
+  NodeApi,
+  NodeOptions,
+  NodeStatus,
 } from '@gaios/operations/internal';
 import {
-  ClientPort,
   machineAdmin,
   type MachineAdmin,
-  machineGauges,
-  MachineHost,
   type MasterTask,
   type Performer,
   type PerformOptions,
-  typedMachines,
 } from '@gaios/services/internal';
+import type { RequestId, SMCtx, StateMachine } from '@gaios/sm-base';
+import { Assembly } from './assembly.ts';
 import { GuardedEmitter } from './guarded-emitter.ts';
-import { closePorts, openPorts } from './open-ports.ts';
-import { version as gaiosVersion } from './version.ts';
 
 /**
  * Runs this process's part of all groups.
@@ -121,23 +70,11 @@ import { version as gaiosVersion } from './version.ts';
  * ```
  */
 export class Node extends GuardedEmitter implements NodeApi {
-  readonly #telemetry: Telemetry;
-  readonly #metrics: NodeMetrics;
-  #runtime!: Runtime<MachineHost>;
-  #backups!: NodeBackups;
-  #admin: AdminServer | undefined;
-  #clients: ClientPort | undefined;
-  readonly #certificate: OwnCertificate | undefined;
-  #timeoutMs = 0;
-  #defaults: CallOptions = {};
-  #closing: Promise<void> | undefined;
+  readonly #assembly: Assembly;
 
-  private constructor(options: NodeOptions, metrics: NodeMetrics) {
+  private constructor(assembly: Assembly) {
     super();
-    this.#metrics = metrics;
-    const clock = options.ports?.clock ?? systemClock;
-    this.#telemetry = new Telemetry(this, clock, options.logger, options.metrics);
-    this.#certificate = options.tls && new OwnCertificate(options.tls, options, clock);
+    this.#assembly = assembly;
   }
 
   /**
@@ -147,31 +84,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    * Rejects with INVALID_OPTIONS (`facts.violations` lists everything that is wrong), or with an error of the storage
    * or the transport (STORAGE_*, TRANSPORT_*), for example if the log is damaged.
    */
-  static async run(options: NodeOptions): Promise<Node> {
-    const checked = checkOptions(options);
-    const logger = options.logger && guardLogger(options.logger);
-    const users = options.metrics && guardMetrics(options.metrics, logger);
-    const metrics = new NodeMetrics({ users, hasAdminPort: options.adminAddress !== undefined });
-    // From here on, and in transport and storage, only the guarded ones are known.
-    const quiet = { ...options, logger, metrics: metrics.port };
-    const node = new Node(quiet, metrics);
-    node.#timeoutMs = checked.tuning.timeoutMs;
-    const ports = await openPorts(
-      quiet,
-      checked,
-      (peer) => node.#runtime?.whyUnknown(peer),
-      node.#certificate?.tls,
-    );
-    try {
-      await node.#start(quiet, checked, ports);
-    } catch (error) {
-      metrics.stop();
-      await node.#clients?.close();
-      await node.#admin?.close();
-      await (node.#runtime === undefined ? closePorts(ports) : node.#runtime.abandon());
-      throw error;
-    }
-    return node;
+  static run(options: NodeOptions): Promise<Node> {
+    return Assembly.start(options, (assembly) => new Node(assembly));
   }
 
   get nodeId(): number {
@@ -180,12 +94,12 @@ export class Node extends GuardedEmitter implements NodeApi {
 
   /** The address of the admin port, `host:port`; undefined without the option `adminAddress`. */
   get adminAddress(): string | undefined {
-    return this.#admin?.address;
+    return this.#assembly.admin?.address;
   }
 
   /** The URL at which clients reach this node; undefined without the option `clients`, or until its server listens. */
   get clientUrl(): string | undefined {
-    return this.#clients?.url;
+    return this.#assembly.clients?.url;
   }
 
   // Machines
@@ -210,7 +124,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   ): Handle<Class['prototype']>;
   machine(classOrSmId: MachineClass | number, options?: object): unknown {
     if (typeof classOrSmId !== 'number') smIdOf(classOrSmId);
-    return this.#runtime.services.handles(() => this.#timeoutMs).handle(classOrSmId, options);
+    return this.#runtime.services.handles(() => this.#calls.timeoutMs).handle(classOrSmId, options);
   }
 
   /**
@@ -223,8 +137,8 @@ export class Node extends GuardedEmitter implements NodeApi {
   ): MachineAdmin {
     const smId = typeof classOrSmId === 'number' ? classOrSmId : smIdOf(classOrSmId);
     return machineAdmin(this.#runtime.services.service, { groupIdx, smId }, (options) => {
-      this.#checkCall(options);
-      return { timeoutMs: options.timeoutMs ?? this.#timeoutMs, signal: options.signal };
+      this.#calls.check(options);
+      return { timeoutMs: options.timeoutMs ?? this.#calls.timeoutMs, signal: options.signal };
     });
   }
 
@@ -235,7 +149,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * @throws GaiosError INVALID_ARGUMENT
    */
   onClose(cleanUp: CleanUp): () => void {
-    return this.#runtime.services.handles(() => this.#timeoutMs).onClose(cleanUp);
+    return this.#runtime.services.handles(() => this.#calls.timeoutMs).onClose(cleanUp);
   }
 
   /** The node's clock, and how far the cluster's clocks may be off. The recipes use it to count a time to live. */
@@ -257,7 +171,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     performer: Performer<EffectsOf<M>[Name], EffectResultOf<M[Name & keyof M]>>,
     options: PerformOptions<EffectsOf<M>[Name]> = {},
   ): () => void {
-    this.#checkCall(NO_OPTIONS);
+    this.#calls.check(NO_OPTIONS);
     return this.#runtime.services.perform(machineClass, name, performer, options);
   }
 
@@ -268,7 +182,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * @throws GaiosError INVALID_ARGUMENT, UNKNOWN_GROUP, MASTER_NOT_USED, CLOSED
    */
   whileMaster(groupIdx: number, task: MasterTask): () => void {
-    this.#checkCall(NO_OPTIONS);
+    this.#calls.check(NO_OPTIONS);
     return this.#runtime.services.whileMaster(groupIdx, task);
   }
 
@@ -295,15 +209,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     smIdOrSMCtx: number | SMCtx<never, R> | SMCtx = 0,
     options: ProposeOptions = NO_OPTIONS,
   ): Promise<ProposeResult<R>> {
-    try {
-      const checked = this.#checkCall(options);
-      const group = this.#proposingGroup(groupIdx, options);
-      const requests = [requestOf(group, value, smIdOrSMCtx, options)];
-      const contexts = typeof smIdOrSMCtx === 'number' ? NO_CONTEXTS : [smIdOrSMCtx];
-      return this.#propose(group, { requests, contexts, options: checked, single: true }, options);
-    } catch (error) {
-      return Promise.reject(notExecuted(error));
-    }
+    return this.#calls.propose(groupIdx, value, smIdOrSMCtx, options);
   }
 
   /**
@@ -316,16 +222,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     smIdOrSMCtxs: number | readonly (number | SMCtx)[] = 0,
     options: ProposeOptions = NO_OPTIONS,
   ): Promise<ProposeResult<R>[]> {
-    try {
-      const checked = this.#checkCall(options);
-      const group = this.#proposingGroup(groupIdx, options);
-      const targets = targetsOf(values, smIdOrSMCtxs);
-      const requests = requestsOf(group, values, targets, options);
-      const contexts = contextsOf(targets);
-      return this.#propose(group, { requests, contexts, options: checked, single: false }, options);
-    } catch (error) {
-      return Promise.reject(notExecuted(error));
-    }
+    return this.#calls.batchPropose(groupIdx, values, smIdOrSMCtxs, options);
   }
 
   /**
@@ -336,18 +233,13 @@ export class Node extends GuardedEmitter implements NodeApi {
    * OVERLOADED, NO_QUORUM, TIMEOUT, ABORTED, CLOSED, GROUP_STOPPED, GROUP_STALLED, NOT_A_MEMBER, GROUP_DRAINING or
    * GROUP_DESTROYED, or with the error that `query` threw.
    */
-  async read<T = unknown>(
+  read<T = unknown>(
     groupIdx: number,
     smId: number,
     query: unknown,
     options: ReadOptions = NO_OPTIONS,
   ): Promise<ReadResult<T>> {
-    const group = this.#group(groupIdx);
-    const machine = group.machines.get(smId);
-    if (machine === undefined) throw noMachine(groupIdx, smId);
-    if (machine.query === undefined)
-      throw new GaiosError('NOT_QUERYABLE', undefined, { facts: { groupIdx, smId } });
-    return (await this.#read(group, smId, query, options)) as ReadResult<T>;
+    return this.#calls.read(groupIdx, smId, query, options);
   }
 
   /**
@@ -355,9 +247,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    * the call. Use it after a start, or before you read a state machine's object yourself. Resolves with the last instance
    * that this node has executed. It takes the same options as `read`.
    */
-  async readBarrier(groupIdx: number, options: ReadOptions = {}): Promise<number> {
-    const { instanceId } = await this.#read(this.#group(groupIdx), 0, undefined, options);
-    return instanceId;
+  readBarrier(groupIdx: number, options: ReadOptions = {}): Promise<number> {
+    return this.#calls.readBarrier(groupIdx, options);
   }
 
   /**
@@ -375,30 +266,20 @@ export class Node extends GuardedEmitter implements NodeApi {
    * which node proposed the request. The answer is linearizable, but `not-executed` means "not yet": a copy of the
    * request may still be under way. Rejects as `readBarrier` does, and with INVALID_ARGUMENT.
    */
-  async outcome<R = unknown>(
+  outcome<R = unknown>(
     groupIdx: number,
     requestId: RequestId,
     options: CallOptions = {},
   ): Promise<RequestOutcome<R>> {
-    checkRequestId(requestId);
-    await this.readBarrier(groupIdx, options);
-    const known = this.#group(groupIdx).executor.answerTo(requestId);
-    if (known === undefined) return { state: 'not-executed' };
-    if (known === 'expired') return { state: 'expired' };
-    return { state: 'executed', ...known, result: known.result as R };
+    return this.#calls.outcome(groupIdx, requestId, options);
   }
 
   /**
    * Waits until all conditions in `target` hold. Rejects with INVALID_ARGUMENT, UNKNOWN_GROUP, TIMEOUT, ABORTED,
    * CLOSED, GROUP_STOPPED or MASTER_NOT_USED.
    */
-  async waitFor(target: WaitTarget, options: CallOptions = {}): Promise<void> {
-    checkTarget(target);
-    const group = this.#group(target.groupIdx);
-    if (target.master !== undefined) group.master.check();
-    const refusal = group.isStopped ? group.refusal(false) : undefined;
-    if (refusal !== undefined) throw refusal;
-    return group.waiters.wait(target, this.#checkCall(options));
+  waitFor(target: WaitTarget, options: CallOptions = {}): Promise<void> {
+    return this.#calls.waitFor(target, options);
   }
 
   // The log and its state machines
@@ -408,15 +289,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    * `readLogBytesMax`. Rejects with INSTANCE_NOT_FOUND (deleted from the log), INSTANCE_NOT_CHOSEN, INVALID_ARGUMENT or
    * STORAGE_DAMAGED.
    */
-  async readLog(groupIdx: number, from: number, to: number): Promise<LoggedInstance[]> {
-    const group = this.#group(groupIdx);
-    const source = {
-      groupIdx,
-      availableUpTo: group.executor.availableUpTo,
-      minChosen: group.view.minChosen,
-      read: (range: { from: number; to: number; bytesMax: number }) => group.logRepair.read(range),
-    };
-    return readInstances(source, from, to, group.tuning.readLogBytesMax);
+  readLog(groupIdx: number, from: number, to: number): Promise<LoggedInstance[]> {
+    return this.#calls.readLog(groupIdx, from, to);
   }
 
   /** The proposals in one instance. Rejects as `readLog` does. */
@@ -427,12 +301,12 @@ export class Node extends GuardedEmitter implements NodeApi {
 
   /** The next instance that this node would propose or learn. */
   getNowInstanceId(groupIdx: number): number {
-    return this.#group(groupIdx).view.chosenUpTo + 1;
+    return this.#calls.group(groupIdx).view.chosenUpTo + 1;
   }
 
   /** The first instance that is still in this node's log. */
   getMinChosenInstanceId(groupIdx: number): number {
-    return this.#group(groupIdx).view.minChosen;
+    return this.#calls.group(groupIdx).view.minChosen;
   }
 
   /** The same as `nodeId`, under the name that phxpaxos uses. */
@@ -445,23 +319,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * @throws GaiosError DUPLICATE_STATE_MACHINE, INVALID_ARGUMENT, UNKNOWN_GROUP, MACHINE_AHEAD_OF_LOG
    */
   addStateMachine(groupIdx: number, machine: StateMachine): void {
-    const group = this.#group(groupIdx);
-    const replica = replicaOf(machine);
-    // A value that is no machine at all is refused by `add`.
-    if (typeof machine?.getCheckpointInstanceId === 'function') checkpointInstanceOf(machine, groupIdx);
-    this.#runtime.checkpoints.checkAdded(group, machine);
-    if (replica !== undefined) this.#runtime.services.catalog.names.add(replica);
-    replica?.take(groupIdx);
-    try {
-      group.machines.add(machine);
-    } catch (error) {
-      replica?.emptied();
-      throw error;
-    }
-    group.audit.comparison.machines.changed();
-    group.executor.machineAdded(machine);
-    this.#runtime.services.added(group, machine);
-    this.#runtime.checkpoints.at(groupIdx)?.machineAdded();
+    this.#assembly.addStateMachine(groupIdx, machine);
   }
 
   // Membership
@@ -472,14 +330,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * @throws GaiosError UNKNOWN_GROUP
    */
   showMembership(groupIdx: number): Membership {
-    const {
-      gid,
-      version,
-      members,
-      outgoing,
-      formerDisks = [],
-    } = this.#group(groupIdx).membership.machine.configuration;
-    return { groupIdx, gid, version, members, ...(outgoing === undefined ? {} : { outgoing }), formerDisks };
+    return this.#changes.showMembership(groupIdx);
   }
 
   /**
@@ -487,15 +338,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    * how far they are behind, and whose failure would cost the quorum. `refusals` lists the reasons for which the change
    * would be refused. Changes nothing. Rejects if the operation itself is invalid.
    */
-  async planMembership(
-    groupIdx: number,
-    wanted: MembershipOperation | readonly TargetMember[],
-  ): Promise<Plan> {
-    this.#checkCall({});
-    const operation = operationOf(wanted);
-    requireOperation(operation);
-    if (groupIdx === 0) this.#checkLeaving(operation);
-    return this.#group(groupIdx).membership.plan(operation);
+  planMembership(groupIdx: number, wanted: MembershipOperation | readonly TargetMember[]): Promise<Plan> {
+    return this.#changes.planMembership(groupIdx, wanted);
   }
 
   /**
@@ -508,7 +352,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     address: string,
     options?: ChangeOptions,
   ): Promise<ChangedMembership> {
-    return this.#change(groupIdx, { kind: 'addMember', nodeId, address }, options);
+    return this.#changes.change(groupIdx, { kind: 'addMember', nodeId, address }, options);
   }
 
   addLearner(
@@ -517,7 +361,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     address: string,
     options?: ChangeOptions,
   ): Promise<ChangedMembership> {
-    return this.#change(groupIdx, { kind: 'addLearner', nodeId, address }, options);
+    return this.#changes.change(groupIdx, { kind: 'addLearner', nodeId, address }, options);
   }
 
   /**
@@ -525,7 +369,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * this call has resolved.
    */
   removeMember(groupIdx: number, nodeId: number, options?: ChangeOptions): Promise<ChangedMembership> {
-    return this.#change(groupIdx, { kind: 'removeMember', nodeId }, options);
+    return this.#changes.change(groupIdx, { kind: 'removeMember', nodeId }, options);
   }
 
   /** Removes this node from the group. */
@@ -540,16 +384,16 @@ export class Node extends GuardedEmitter implements NodeApi {
     to: { readonly nodeId: number; readonly address: string },
     options?: ChangeOptions,
   ): Promise<ChangedMembership> {
-    return this.#change(groupIdx, { kind: 'changeMember', from, to }, options);
+    return this.#changes.change(groupIdx, { kind: 'changeMember', from, to }, options);
   }
 
   /** Makes a learner a voter. Rejects with LEARNER_BEHIND if the learner has not caught up. */
   promote(groupIdx: number, nodeId: number, options?: ChangeOptions): Promise<ChangedMembership> {
-    return this.#change(groupIdx, { kind: 'promote', nodeId }, options);
+    return this.#changes.change(groupIdx, { kind: 'promote', nodeId }, options);
   }
 
   demote(groupIdx: number, nodeId: number, options?: ChangeOptions): Promise<ChangedMembership> {
-    return this.#change(groupIdx, { kind: 'demote', nodeId }, options);
+    return this.#changes.change(groupIdx, { kind: 'demote', nodeId }, options);
   }
 
   /** Gives a member another address. Node and disk stay the same. Also works while the node is down. */
@@ -559,7 +403,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     address: string,
     options?: ChangeOptions,
   ): Promise<ChangedMembership> {
-    return this.#change(groupIdx, { kind: 'changeAddress', nodeId, address }, options);
+    return this.#changes.change(groupIdx, { kind: 'changeAddress', nodeId, address }, options);
   }
 
   /** Changes the membership to `target`, whatever it is now. */
@@ -568,7 +412,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     target: readonly TargetMember[],
     options?: ChangeOptions,
   ): Promise<ChangedMembership> {
-    return this.#change(groupIdx, { kind: 'changeMembership', target }, options);
+    return this.#changes.change(groupIdx, { kind: 'changeMembership', target }, options);
   }
 
   /**
@@ -576,7 +420,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * members.
    */
   takeBack(groupIdx: number, options?: ChangeOptions): Promise<ChangedMembership> {
-    return this.#change(groupIdx, { kind: 'takeBack' }, options);
+    return this.#changes.change(groupIdx, { kind: 'takeBack' }, options);
   }
 
   /**
@@ -589,9 +433,10 @@ export class Node extends GuardedEmitter implements NodeApi {
     options: ChangeOptions = {},
   ): Promise<readonly GroupChange[]> {
     requireOperation(operation);
-    return rollOut(this, operation, this.#groupIdxs, options, async (groupIdx) => ({
+    const groupIdxs = this.#runtime.groups.all.map(({ groupIdx }) => groupIdx);
+    return rollOut(this, operation, groupIdxs, options, async (groupIdx) => ({
       groupIdx,
-      changed: await this.#change(groupIdx, operation, options),
+      changed: await this.#changes.change(groupIdx, operation, options),
     }));
   }
 
@@ -613,10 +458,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    * Rejects with GROUP_DESTROYED (outcome `executed`) if somebody destroys the group meanwhile. Otherwise rejects as
    * `propose` does.
    */
-  async createGroup(group: NewGroup, options: CallOptions = {}): Promise<GroupInfo> {
-    const { timeoutMs = 0, ...checked } = this.#checkCall(options);
-    const { directory } = this.#runtime;
-    return directory.info(await withOutcome(directory.calls.create(group, { ...checked, timeoutMs })));
+  createGroup(group: NewGroup, options: CallOptions = {}): Promise<GroupInfo> {
+    return this.#changes.createGroup(group, options);
   }
 
   /**
@@ -630,9 +473,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    * Rejects with INVALID_ARGUMENT for group 0, which cannot be destroyed, with UNKNOWN_GROUP, and as `propose` does.
    * After TIMEOUT (outcome `unknown`) the destruction continues on its own.
    */
-  async destroyGroup(groupIdx: number, options: CallOptions = {}): Promise<void> {
-    const { timeoutMs = 0, ...checked } = this.#checkCall(options);
-    await withOutcome(this.#runtime.directory.calls.destroy(groupIdx, { ...checked, timeoutMs }));
+  destroyGroup(groupIdx: number, options: CallOptions = {}): Promise<void> {
+    return this.#changes.destroyGroup(groupIdx, options);
   }
 
   /**
@@ -652,7 +494,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * @throws GaiosError UNKNOWN_GROUP, MASTER_NOT_USED
    */
   getMaster(groupIdx: number): number {
-    return this.#masterOf(groupIdx).known.node;
+    return this.#changes.masterOf(groupIdx).known.node;
   }
 
   /**
@@ -660,7 +502,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * new process.
    */
   getMasterWithVersion(groupIdx: number): KnownMaster {
-    return this.#masterOf(groupIdx).known;
+    return this.#changes.masterOf(groupIdx).known;
   }
 
   /**
@@ -671,7 +513,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * @throws GaiosError UNKNOWN_GROUP, MASTER_NOT_USED
    */
   isMaster(groupIdx: number): boolean {
-    return this.#masterOf(groupIdx).isMine;
+    return this.#changes.masterOf(groupIdx).isMine;
   }
 
   /**
@@ -682,16 +524,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * @throws GaiosError UNKNOWN_GROUP, INVALID_ARGUMENT
    */
   setMasterLease(groupIdx: number, leaseMs: number): void {
-    const group = this.#group(groupIdx);
-    const leastMs = LEASE_BEATS * group.tuning.heartbeatIntervalMs;
-    if (checkRow('masterLeaseMs', leaseMs) < leastMs) {
-      throw new GaiosError(
-        'INVALID_ARGUMENT',
-        `a lease of ${leaseMs} ms is shorter than ${LEASE_BEATS} × heartbeatIntervalMs = ${leastMs}`,
-        { facts: { groupIdx, leaseMs, leastMs } },
-      );
-    }
-    group.leadership.setLeaseMs(leaseMs);
+    this.#changes.setMasterLease(groupIdx, leaseMs);
   }
 
   /**
@@ -701,8 +534,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    * @throws GaiosError UNKNOWN_GROUP, MASTER_NOT_USED
    */
   dropMaster(groupIdx: number): void {
-    this.#masterOf(groupIdx);
-    this.#group(groupIdx).leadership.drop();
+    this.#changes.masterOf(groupIdx);
+    this.#calls.group(groupIdx).leadership.drop();
   }
 
   /**
@@ -712,12 +545,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    * Rejects with UNKNOWN_GROUP, MASTER_NOT_USED, INVALID_ARGUMENT (`nodeId` is this node, an unknown node or a
    * learner), NOT_MASTER, TRANSFER_FAILED, TIMEOUT, ABORTED, CLOSED or GROUP_STOPPED.
    */
-  async transferMaster(groupIdx: number, nodeId: number, options: CallOptions = {}): Promise<void> {
-    const master = this.#masterOf(groupIdx);
-    const refusal = this.#group(groupIdx).refusal(false);
-    if (refusal !== undefined) throw refusal;
-    await master.transfer(nodeId, this.#checkCall(options));
-    this.#runtime.balancer.gaveUp(this.#group(groupIdx).leadership, nodeId);
+  transferMaster(groupIdx: number, nodeId: number, options: CallOptions = {}): Promise<void> {
+    return this.#changes.transferMaster(groupIdx, nodeId, options);
   }
 
   /**
@@ -725,7 +554,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * and with `leaseReads` this node answers linearizable reads without asking the others.
    */
   holdsLease(groupIdx: number): boolean {
-    return this.#group(groupIdx).leadership.holdsLease();
+    return this.#calls.group(groupIdx).leadership.holdsLease();
   }
 
   // Checkpoints
@@ -740,9 +569,9 @@ export class Node extends GuardedEmitter implements NodeApi {
    * instance), TIMEOUT, and as `propose` does. After a TIMEOUT, the checkpoint is still made.
    */
   async checkpoint(groupIdx: number, options: CallOptions = {}): Promise<CheckpointInfo> {
-    const group = this.#group(groupIdx);
+    const group = this.#calls.group(groupIdx);
     this.#runtime.checkpoints.checkCanTake(group);
-    return this.#runtime.checkpoints.take(group, this.#checkCall(options));
+    return this.#runtime.checkpoints.take(group, this.#calls.check(options));
   }
 
   /**
@@ -750,14 +579,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    * other nodes. If this replica had stopped, it goes on. Resolves when it has made a checkpoint, which the other nodes
    * then load. Rejects as `checkpoint` does.
    */
-  async keepState(groupIdx: number, options: CallOptions = {}): Promise<void> {
-    const checked = this.#checkCall(options);
-    const group = this.#group(groupIdx);
-    const { checkpoints } = this.#runtime;
-    await group.audit.keep();
-    if (checkpoints.at(groupIdx)?.areOffered !== true) return;
-    checkpoints.checkCanTake(group);
-    await checkpoints.take(group, checked);
+  keepState(groupIdx: number, options: CallOptions = {}): Promise<void> {
+    return this.#changes.keepState(groupIdx, options);
   }
 
   /**
@@ -765,15 +588,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    * call `keepState` there. Resolves when it has stopped. Rejects with UNKNOWN_GROUP, UNKNOWN_MEMBER, INVALID_ARGUMENT
    * or CHECKPOINT_NOT_OFFERED.
    */
-  async reloadState(groupIdx: number, fromNodeId: number): Promise<void> {
-    this.#checkCall(NO_OPTIONS);
-    const group = this.#group(groupIdx);
-    const facts = { groupIdx, nodeId: fromNodeId };
-    if (fromNodeId === this.nodeId)
-      throw new GaiosError('INVALID_ARGUMENT', 'a node cannot reload its state from itself', { facts });
-    if (!group.members.some(({ nodeId }) => nodeId === fromNodeId))
-      throw new GaiosError('UNKNOWN_MEMBER', undefined, { facts });
-    await group.audit.forks.reload(fromNodeId);
+  reloadState(groupIdx: number, fromNodeId: number): Promise<void> {
+    return this.#changes.reloadState(groupIdx, fromNodeId);
   }
 
   /**
@@ -784,12 +600,12 @@ export class Node extends GuardedEmitter implements NodeApi {
    * CLOSED, and as `checkpoint` does (`facts.groups` names the group).
    */
   backup(options: BackupOptions): Promise<BackupResult> {
-    return this.#backups.backUp(options);
+    return this.#assembly.backups.backUp(options);
   }
 
   /** The checkpoints of a group on this node's disk, oldest first. @throws GaiosError UNKNOWN_GROUP */
   listCheckpoints(groupIdx: number): readonly CheckpointInfo[] {
-    this.#group(groupIdx);
+    this.#calls.group(groupIdx);
     return this.#runtime.checkpoints.list(groupIdx);
   }
 
@@ -829,7 +645,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * @throws GaiosError INVALID_ARGUMENT, UNKNOWN_GROUP, CLOSED
    */
   setHoldLogCount(groupIdx: number, count: number): void {
-    this.#group(groupIdx);
+    this.#calls.group(groupIdx);
     this.#runtime.checkpoints.of(groupIdx).cleaning.setHoldLogCount(count);
   }
 
@@ -837,24 +653,7 @@ export class Node extends GuardedEmitter implements NodeApi {
 
   /** The state of this node, its peers and its groups, as plain data. */
   status(): NodeStatus {
-    const { ports, options, groups } = this.#runtime;
-    const { nodeId, storageId, boot } = ports.storage.identity;
-    const { backups, notices } = this.#own;
-    return {
-      nodeId,
-      storageId,
-      boot,
-      version: gaiosVersion,
-      clusterName: options.clusterName,
-      ...(options.zone === undefined ? {} : { zone: options.zone }),
-      state: this.#state,
-      peers: ports.transport.peers(),
-      groups: groups.all.map((group) =>
-        groupStatus(group, this.#runtime, this.#runtime.services.status(group.groupIdx)),
-      ),
-      ...(backups && { backups }),
-      notices,
-    };
+    return this.#assembly.status();
   }
 
   /**
@@ -864,30 +663,17 @@ export class Node extends GuardedEmitter implements NodeApi {
    * replicas of a group share does not count for that. `reasons` says why not.
    */
   readiness({ forRestart = false, forTraffic = false }: ReadinessOptions = {}): Readiness {
-    const { options, groups, ports, stalls, directory } = this.#runtime;
-    const own = { nodeId: options.nodeId, certificateExpiresMs: this.#certificate?.expiresMs };
-    const facts = {
-      nodeId: options.nodeId,
-      state: this.#state,
-      groups: groups.all
-        .filter((group) => !directory.isIncoming(group))
-        .map((group) => ({ stall: stalls.facts(group), ...groupFacts(group) })),
-      certificates: [own, ...ports.transport.peers()].flatMap(({ nodeId, certificateExpiresMs: endMs }) =>
-        endMs === undefined ? [] : { nodeId, leftMs: endMs - ports.clock.wallMs() },
-      ),
-    };
-    const reasons = (forRestart ? whyNotRestart : forTraffic ? whyNoTraffic : whyNotServing)(facts);
-    return { ready: reasons.length === 0, reasons };
+    return this.#assembly.readiness({ forRestart, forTraffic });
   }
 
   /** Sets the default timeout of calls, ms. */
   setTimeoutMs(timeoutMs: number): void {
-    this.#timeoutMs = checkRow('timeoutMs', timeoutMs);
+    this.#calls.timeoutMs = checkRow('timeoutMs', timeoutMs);
   }
 
   /** Limits the proposals of a group that may wait on this node. phxpaxos: `SetMaxHoldThreads`. */
   setMaxPending(groupIdx: number, maxPending: number): void {
-    const group = this.#group(groupIdx);
+    const group = this.#calls.group(groupIdx);
     group.tuning.maxPending = checkRow('maxPending', maxPending);
     group.proposals.roomChanged();
   }
@@ -898,17 +684,20 @@ export class Node extends GuardedEmitter implements NodeApi {
    */
   setProposeWaitTimeThresholdMs(groupIdx: number, thresholdMs: number): void {
     const value = thresholdMs === -1 ? 0 : thresholdMs;
-    this.#group(groupIdx).tuning.proposeWaitTimeThresholdMs = checkRow('proposeWaitTimeThresholdMs', value);
+    this.#calls.group(groupIdx).tuning.proposeWaitTimeThresholdMs = checkRow(
+      'proposeWaitTimeThresholdMs',
+      value,
+    );
   }
 
   /** Limits the number of proposals in one instance. */
   setBatchCount(groupIdx: number, count: number): void {
-    this.#group(groupIdx).tuning.batchCount = checkRow('batchCount', count);
+    this.#calls.group(groupIdx).tuning.batchCount = checkRow('batchCount', count);
   }
 
   /** Sets how long the leader waits for more proposals before it closes a batch, ms. */
   setBatchDelayMs(groupIdx: number, delayMs: number): void {
-    this.#group(groupIdx).tuning.batchDelayMs = checkRow('batchDelayMs', delayMs);
+    this.#calls.group(groupIdx).tuning.batchDelayMs = checkRow('batchDelayMs', delayMs);
   }
 
   // Closing
@@ -919,9 +708,7 @@ export class Node extends GuardedEmitter implements NodeApi {
    * called more than once; never rejects.
    */
   close(): Promise<void> {
-    // The admin port answers until everything else is closed, so that operators can see that this node is closing.
-    this.#closing ??= this.#close();
-    return this.#closing;
+    return this.#assembly.close();
   }
 
   /** Closes the node at the end of `await using`. */
@@ -931,248 +718,26 @@ export class Node extends GuardedEmitter implements NodeApi {
 
   // Internals
 
-  async #start(options: NodeOptions, checked: CheckedNodeOptions, ports: RuntimePorts): Promise<void> {
-    const { identity } = ports.storage;
-    if (identity.nodeId !== checked.nodeId) {
-      const facts = { nodeId: checked.nodeId, storedNodeId: identity.nodeId };
-      throw new GaiosError('STORAGE_WRONG_NODE', undefined, { facts });
-    }
-    const stored = await readStored(ports.storage);
-    const nodeRecord = await readNodeRecord(ports.storage);
-    const checkpoints = await openCheckpoints(options, checked.tuning.checkpointKeep, this.#telemetry);
-    this.#runtime = new Runtime({
-      options: checked,
-      ports,
-      telemetry: this.#telemetry,
-      stateMachines: options.stateMachines ?? (() => []),
-      masterChanged: (change) => {
-        const { groupIdx, node } = change;
-        this.#tellUser('onMasterChange', () => options.onMasterChange?.(groupIdx, node, change.version));
-        this.#telemetry.emit('masterChange', change);
-      },
-      membershipChanged: (change) => {
-        const { groupIdx, members } = change;
-        const tell = (): void => options.onMembershipChange?.(groupIdx, members, change.version);
-        this.#tellUser('onMembershipChange', tell);
-        this.#telemetry.emit('membershipChange', change);
-      },
-      groupChanged: (group) => {
-        this.#tellUser('onGroupChange', () => options.onGroupChange?.(group));
-        this.#telemetry.emit('groupChange', group);
-      },
-      stored,
-      nodeRecord,
-      checkpoints,
-      version: gaiosVersion,
-      filesAreGiven: options.ports?.files !== undefined,
-      typedMachines,
-      services: (context) => new MachineHost({ ...context, options: checked }),
-    });
-    this.#backups = this.#makeBackups(options);
-    this.#admin = await openAdmin(this, options, this.#certificate?.tls, {
-      nodesOnRecord: () => [...checked.nodes, ...ports.transport.peers()],
-      ...ports,
-      checkpoints,
-      checkSound: (groupIdx, instanceId) => this.#runtime.checkpoints.checkSound(groupIdx, instanceId),
-      pauseMessages: (...call) => this.#runtime.services.pauseMessages(...call),
-      logOf: (groupIdx) => readableLog(this.#group(groupIdx), checkpoints),
-      metrics: (which) => this.#metrics.text(which),
-      placement: new Placement(this, this.#runtime, (call) => this.#checkCall(call)),
-      console:
-        options.adminAddress === undefined ? undefined : new NodeConsole(this.#runtime, () => this.#own),
-    });
-    await this.#runtime.start();
-    this.#metrics.start({
-      ...ports,
-      readGauges: () => [
-        ...readGauges(this.#runtime, this.#certificate?.expiresMs),
-        ...machineGauges(this.#runtime.services, this.#runtime.groups.all),
-        ...(this.#backups.schedule?.gauges ?? []),
-        ...(this.#certificate?.gauges ?? []),
-        ...(this.#clients?.gauges ?? []),
-      ],
-    });
-    await this.#runtime.replayed();
-    this.#clients = options.clients && new ClientPort(this.#runtime, options.clients, gaiosVersion);
-    if (this.#clients !== undefined) await this.#clients.open(options.ports?.clients);
-    this.#telemetry.log('info', 'node runs', {
-      ...identity,
-      version: gaiosVersion,
-      groups: checked.groupCount,
-    });
-    this.#certificate?.watch((level, message) => this.#telemetry.log(level, message, {}));
-    this.#backups.schedule?.start();
+  get #runtime(): Assembly['runtime'] {
+    return this.#assembly.runtime;
   }
 
-  #makeBackups({ nodeId, backups }: NodeOptions): NodeBackups {
-    const { ports, checkpoints, liveness, services } = this.#runtime;
-    const parts: NodeBackupsParts = {
-      nodeId,
-      clock: ports.clock,
-      telemetry: this.#telemetry,
-      checkpoints,
-      status: () => this.status(),
-      checkpoint: (groupIdx, options) => this.checkpoint(groupIdx, options),
-      pauseMessages: (...call) => services.pauseMessages(...call),
-      group0: () => {
-        const { gid, state, members } = this.#group(0);
-        return { gid, state: state.state, nodeIds: members.map((member) => member.nodeId) };
-      },
-      isUp: (peer) => liveness.isUp(peer),
-      askPeer: (peer, request, options) =>
-        services.askPeer(peer, BACKUP_TOPIC, request, options) as Promise<BackupAnswer>,
-    };
-    services.answerPeers(BACKUP_TOPIC, {
-      accepts: isBackupRequest,
-      answer: (request: BackupRequest, timeoutMs) => this.#backups.lender.answer(request, timeoutMs),
-    });
-    return new NodeBackups(parts, backups);
+  get #calls(): Calls {
+    return this.#assembly.runtime.calls;
   }
 
-  async #close(): Promise<void> {
-    const backupsEnded = this.#backups.close();
-    this.#certificate?.stop();
-    this.#metrics.stop();
-    this.#clients?.drain();
-    await this.#runtime.close();
-    if (this.#clients !== undefined) await this.#clients.close();
-    await this.#admin?.close();
-    await backupsEnded;
-    this.#backups.lender.close();
-  }
-
-  /** The part of the status that concerns no single group. */
-  get #own(): OwnStatus {
-    const notices = [
-      ...this.#runtime.notices,
-      ...(this.#certificate?.notices ?? []),
-      ...(this.#clients?.notices ?? []),
-      ...(this.#backups.schedule?.notices ?? []),
-    ];
-    const backups = this.#backups.schedule?.status;
-    return { state: this.#state, version: gaiosVersion, notices, ...(backups && { backups }) };
-  }
-
-  get #state(): NodeStatus['state'] {
-    if (this.#closing !== undefined) return 'closing';
-    return this.#runtime.storageError === undefined ? 'running' : 'storage-failed';
-  }
-
-  #group(groupIdx: number): Group {
-    const group = this.#runtime.groups.at(groupIdx);
-    if (group !== undefined) return group;
-    throw this.#runtime.directory.absence(groupIdx);
-  }
-
-  #tellUser(name: string, tell: () => void): void {
-    callHook(tell, (error) => this.#telemetry.log('error', `${name} threw`, { error }));
+  get #changes(): Changes {
+    return this.#assembly.runtime.changes;
   }
 
   protected override listenerFailed(event: string, error: unknown): void {
-    this.#telemetry.log('error', 'an event listener threw', { event, error });
-  }
-
-  get #groupIdxs(): readonly number[] {
-    return this.#runtime.groups.all.map(({ groupIdx }) => groupIdx);
-  }
-
-  async #change(
-    groupIdx: number,
-    operation: MembershipOperation,
-    options: ChangeOptions = {},
-  ): Promise<ChangedMembership> {
-    const checked = this.#checkCall(options);
-    requireOperation(operation);
-    if (groupIdx === 0 && checked.force !== true) this.#checkLeaving(operation);
-    const { configuration, steps } = await this.#group(groupIdx).membership.change(operation, checked);
-    const { version, members } = configuration;
-    return { groupIdx, version, members, steps };
-  }
-
-  /** @throws GaiosError LAST_VOTER if all voters of some other group would leave group 0 */
-  #checkLeaving(operation: MembershipOperation): void {
-    const { directory, groups } = this.#runtime;
-    const configurationOf = (groupIdx: number): Configuration | undefined =>
-      groups.at(groupIdx)?.membership.machine.configuration;
-    checkLeaving(
-      operation,
-      this.#group(0).membership.machine.configuration,
-      directory.show(),
-      configurationOf,
-    );
-  }
-
-  #masterOf(groupIdx: number): GroupMaster {
-    const { master } = this.#group(groupIdx);
-    master.check();
-    return master;
+    this.#assembly.telemetry.log('error', 'an event listener threw', { event, error });
   }
 
   /** The checkpoints of one group, or of all. */
   #checkpointsOf(groupIdx: number | undefined): readonly GroupCheckpoints[] {
     if (groupIdx === undefined) return this.#runtime.checkpoints.all;
-    this.#group(groupIdx);
+    this.#calls.group(groupIdx);
     return [this.#runtime.checkpoints.of(groupIdx)];
   }
-
-  /** @throws GaiosError */
-  #proposingGroup(groupIdx: number, { ifMasterVersion }: ProposeOptions): Group {
-    const group = this.#group(groupIdx);
-    if (ifMasterVersion !== undefined) group.master.check();
-    return group;
-  }
-
-  /** May also throw. */
-  #propose<T>(group: Group, call: ProposeCall, { confirm }: ProposeOptions): Promise<T> {
-    const refusal = group.refusal(true);
-    if (refusal !== undefined) throw refusal;
-    const result = confirm === undefined ? group.proposals.start(call) : group.audit.confirmations.run(call);
-    return result as Promise<T>;
-  }
-
-  /** May also throw. */
-  #read(group: Group, smId: number, query: unknown, options: ReadOptions): Promise<ReadResult> {
-    const checked = this.#checkCall(options);
-    const { consistency } = checked;
-    const isLocal = consistency === 'local';
-    const refusal = group.refusal(false);
-    // A stalled group still answers local reads, from the state that it has reached.
-    if (refusal !== undefined && !(isLocal && refusal.code === 'GROUP_STALLED')) throw refusal;
-    if (consistency !== undefined)
-      checkConsistency(consistency, { groupIdx: group.groupIdx, gid: group.view.gid });
-    return group.reads.start({ smId, query, options: checked });
-  }
-
-  /** Most calls pass no options and share one object, which saves an allocation for each call. */
-  #withTimeout<O extends CallOptions>(options: O): O {
-    if (options !== NO_OPTIONS) return { ...options, timeoutMs: this.#timeoutMs };
-    if (this.#defaults.timeoutMs !== this.#timeoutMs) this.#defaults = { timeoutMs: this.#timeoutMs };
-    return this.#defaults as unknown as O;
-  }
-
-  /** Checks the options and fills in the node's default timeout. */
-  #checkCall<O extends CallOptions>(options: O): O {
-    if (this.#closing !== undefined) throw new GaiosError('CLOSED');
-    checkCallOptions(options);
-    return options.timeoutMs === undefined ? this.#withTimeout(options) : options;
-  }
 }
-
-const NO_CONTEXTS: readonly undefined[] = [];
-
-/** The loss of one or two heartbeats must not end a lease. */
-const LEASE_BEATS = 3;
-
-const operationOf = (wanted: MembershipOperation | readonly TargetMember[]): MembershipOperation =>
-  Array.isArray(wanted)
-    ? { kind: 'changeMembership', target: wanted as readonly TargetMember[] }
-    : (wanted as MembershipOperation);
-
-/** An error without an outcome was thrown before anything was proposed, so nothing was executed. */
-const withOutcome = async <T>(call: Promise<T>): Promise<T> => {
-  try {
-    return await call;
-  } catch (error) {
-    throw notExecuted(error);
-  }
-};

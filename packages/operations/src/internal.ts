@@ -3,10 +3,11 @@ export { type PinoLike, pinoLogger } from './adapters/pino-logger.ts';
 export { type PromClientLike, promMetrics } from './adapters/prom-metrics.ts';
 export type { S3Ports } from './adapters/s3-requests.ts';
 export { Bucket } from './adapters/s3.ts';
+export { type AdminRequest, PROOF_SCHEME, proveRequest } from './admin/access/proof.ts';
 export type { LogPage } from './admin/log.ts';
 export type { WireDeadLetter, WireMessage } from './admin/machine.ts';
-export { type AdminRequest, PROOF_SCHEME, proveRequest } from './admin/access/proof.ts';
 export { type AdminServer, openAdmin } from './admin/server.ts';
+export type { AdminSource } from './admin/source.ts';
 export { isS3, s3Violations, withVariables } from './api/backup-options.ts';
 export type {
   BackupOptions,
@@ -28,11 +29,11 @@ export {
 } from './backups/contents.ts';
 export { backUpTo, s3Address, type Sources } from './backups/destination.ts';
 export { folderWriter } from './backups/folder-writer.ts';
-export { NodeBackups, type NodeBackupsParts } from './backups/node-backups.ts';
+export { NodeBackups } from './backups/node-backups.ts';
+export { backupsOf } from './backups/of-node.ts';
 export { ahead, directoryOf, groupsNamedBy, isLevel, oldGroup, type OldGroup } from './backups/old-group.ts';
 export { PAUSE_ANSWER_MS } from './backups/pause.ts';
 export { type BackupSource, type OpenCheckpoint, sourceGroups } from './backups/ports.ts';
-export { BACKUP_TOPIC, type BackupAnswer, type BackupRequest, isBackupRequest } from './backups/requests.ts';
 export { openSeries } from './backups/series.ts';
 export { readTar } from './backups/tar.ts';
 export { fillTarget, followed, targetPath } from './backups/target.ts';

@@ -95,9 +95,9 @@ export const clientBugs = {
     replace: "kind === 'open' ? (known?.outcome",
   }),
   'port-on-by-default': bug('clients', 'a node opens its client port unasked', probe('portOff'), {
-    file: node('node'),
-    find: 'options.clients && new ClientPort(this.#runtime, options.clients, gaiosVersion);',
-    replace: 'options.ports?.clients && new ClientPort(this.#runtime, options.clients ?? {}, gaiosVersion);',
+    file: node('assembly'),
+    find: 'options.clients && new ClientPort(this.runtime, options.clients, gaiosVersion);',
+    replace: 'options.ports?.clients && new ClientPort(this.runtime, options.clients ?? {}, gaiosVersion);',
   }),
   'port-exposed': bug('clients', 'a port beyond loopback needs no token', probe('exposure'), {
     file: services('api/client-options'),

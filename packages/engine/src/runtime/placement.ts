@@ -2,11 +2,8 @@
 
 import type { ChangeReport } from '@gaios/config-sm';
 import type { CallOptions, TargetMember } from '../api/types.ts';
-import type { Group } from '../group/group.ts';
+import type { Calls } from './calls.ts';
 import type { Components } from './components.ts';
-
-/** Fills in the default timeout. @throws GaiosError CLOSED */
-type CheckCall = (options: CallOptions) => CallOptions;
 
 const placements = new WeakMap<object, Placement>();
 
@@ -16,17 +13,17 @@ export const placementOf = (node: object): Placement => placements.get(node) as 
 export class Placement {
   readonly kinds: readonly string[] | undefined;
   readonly #components: Components;
-  readonly #checkCall: CheckCall;
+  readonly #calls: Calls;
 
-  constructor(node: object, components: Components, checkCall: CheckCall) {
+  constructor(node: object, components: Components, calls: Calls) {
     placements.set(node, this);
     this.#components = components;
-    this.#checkCall = checkCall;
+    this.#calls = calls;
     this.kinds = components.node.options.groupKinds;
   }
 
   foundDirectory(options: CallOptions): Promise<void> {
-    const { timeoutMs = 0, ...checked } = this.#checkCall(options);
+    const { timeoutMs = 0, ...checked } = this.#calls.check(options);
     return this.#components.directory.calls.found({ ...checked, timeoutMs });
   }
 
@@ -36,23 +33,15 @@ export class Placement {
    */
   async move(groupIdx: number, target: readonly TargetMember[], options: CallOptions): Promise<ChangeReport> {
     const operation = { kind: 'changeMembership', target } as const;
-    const readmit = groupIdx === 0 ? [] : this.#group(0).members.map(({ storageId }) => storageId);
-    return this.#group(groupIdx).membership.change(operation, this.#checkCall(options), readmit);
+    const readmit = groupIdx === 0 ? [] : this.#calls.group(0).members.map(({ storageId }) => storageId);
+    return this.#calls.group(groupIdx).membership.change(operation, this.#calls.check(options), readmit);
   }
 
   leaderOf(groupIdx: number): number {
-    return this.#group(groupIdx).view.leader;
+    return this.#calls.group(groupIdx).view.leader;
   }
 
   keepMaster(groupIdx: number): void {
-    this.#components.balancer.keep(this.#group(groupIdx).leadership);
-  }
-
-  /** @throws GaiosError if the group does not run here */
-  #group(groupIdx: number): Group {
-    const { groups, directory } = this.#components;
-    const group = groups.at(groupIdx);
-    if (group === undefined) throw directory.absence(groupIdx);
-    return group;
+    this.#components.balancer.keep(this.#calls.group(groupIdx).leadership);
   }
 }

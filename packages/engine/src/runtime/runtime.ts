@@ -24,6 +24,8 @@ import { initialMembers } from '../recovery/bootstrap.ts';
 import { memberMismatch } from '../recovery/stored-state.ts';
 import { ProposalGate } from '../requests/proposal-gate.ts';
 import { SlowProposals } from '../requests/slow-proposals.ts';
+import { Calls } from './calls.ts';
+import { Changes } from './changes.ts';
 import type { Components } from './components.ts';
 import { GroupLifecycle, type GroupCallbacks, type StoredGroups } from './group-lifecycle.ts';
 import { Inbound } from './inbound.ts';
@@ -56,6 +58,8 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   readonly directory: DirectoryManager;
   readonly checkpoints: CheckpointManager;
   readonly services: S;
+  readonly calls: Calls;
+  readonly changes: Changes;
   readonly #inbound = new Inbound(this);
   readonly #shutdown = new Shutdown(this);
   readonly #lifecycle: GroupLifecycle;
@@ -71,6 +75,8 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     this.ports = ports;
     this.telemetry = telemetry;
     this.node = node;
+    this.calls = new Calls(this);
+    this.changes = new Changes(this, this.calls);
 
     const isWatched = telemetry.logs || telemetry.measures;
     const slow = isWatched ? new SlowProposals(node, () => commits.underWaySinceMs) : undefined;
@@ -208,7 +214,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     this.directory.end('GROUP_STOPPED', error);
   }
 
-  /** Waits for calls under way, ends the rest, and closes everything. `Node` admits no new calls from then on. */
+  /** Waits for calls under way, ends the rest, and closes everything. New calls must be refused from then on. */
   async close(): Promise<void> {
     const draining = this.services.drain(this.options.tuning.closeDrainMs);
     if (draining !== undefined) await draining;

@@ -2,8 +2,15 @@
 
 import type { Group } from '../group/group.ts';
 import { isOutdatedLearner } from '../group/outdated-learner.ts';
-import type { GroupFacts } from '../api/readiness.ts';
-import type { EngineGroupStatus } from '../api/types.ts';
+import {
+  whyNoTraffic,
+  whyNotRestart,
+  whyNotServing,
+  type GroupFacts,
+  type Readiness,
+  type ReadinessOptions,
+} from '../api/readiness.ts';
+import type { EngineGroupStatus, EngineStatus } from '../api/types.ts';
 import type { Components } from './components.ts';
 
 export const groupStatus = <Machines>(
@@ -43,8 +50,30 @@ export const groupStatus = <Machines>(
   };
 };
 
+/** `certificateExpiresMs`: of this node; undefined without TLS. */
+export const readinessOf = (
+  { node, groups, stalls, directory }: Components,
+  state: EngineStatus['state'],
+  certificateExpiresMs: number | undefined,
+  { forRestart, forTraffic }: ReadinessOptions,
+): Readiness => {
+  const own = { nodeId: node.nodeId, certificateExpiresMs };
+  const facts = {
+    nodeId: node.nodeId,
+    state,
+    groups: groups.all
+      .filter((group) => !directory.isIncoming(group))
+      .map((group) => ({ stall: stalls.facts(group), ...groupFacts(group) })),
+    certificates: [own, ...node.transport.peers()].flatMap(({ nodeId, certificateExpiresMs: endMs }) =>
+      endMs === undefined ? [] : { nodeId, leftMs: endMs - node.clock.wallMs() },
+    ),
+  };
+  const reasons = (forRestart ? whyNotRestart : forTraffic ? whyNoTraffic : whyNotServing)(facts);
+  return { ready: reasons.length === 0, reasons };
+};
+
 /** What matters to somebody who wants to stop this node. */
-export const groupFacts = (group: Group): GroupFacts => {
+const groupFacts = (group: Group): GroupFacts => {
   const { groupIdx, state, leads, quorum } = group;
   const { configuration } = group.view;
   const { down } = quorum;

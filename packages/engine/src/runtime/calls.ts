@@ -1,0 +1,172 @@
+/** Checks a user's proposals and reads, and passes them to their group. `Node` documents the calls. */
+
+import { checkRequestId, GaiosError, type RequestId, type SMCtx } from '@gaios/sm-base';
+import { checkCallOptions, checkTarget, NO_OPTIONS } from '../api/call-options.ts';
+import { checkConsistency } from '../api/consistency.ts';
+import type {
+  CallOptions,
+  LoggedInstance,
+  ProposeOptions,
+  ProposeResult,
+  ReadOptions,
+  ReadResult,
+  RequestOutcome,
+  WaitTarget,
+} from '../api/types.ts';
+import type { Group } from '../group/group.ts';
+import { readInstances } from '../requests/log-reader.ts';
+import type { ProposeCall } from '../requests/proposals.ts';
+import { contextsOf, noMachine, requestOf, requestsOf, targetsOf } from '../requests/validate-proposal.ts';
+import { notExecuted } from '../util/errors.ts';
+import type { Components } from './components.ts';
+
+const NO_CONTEXTS: readonly undefined[] = [];
+
+export class Calls {
+  /** For calls that name none. */
+  timeoutMs: number;
+  isClosed = false;
+  readonly #components: Components;
+  #defaults: CallOptions = {};
+
+  constructor(components: Components) {
+    this.#components = components;
+    this.timeoutMs = components.node.options.tuning.timeoutMs;
+  }
+
+  /** Checks the options and fills in the default timeout. @throws GaiosError CLOSED, INVALID_ARGUMENT */
+  check<O extends CallOptions>(options: O): O {
+    if (this.isClosed) throw new GaiosError('CLOSED');
+    checkCallOptions(options);
+    return options.timeoutMs === undefined ? this.#withTimeout(options) : options;
+  }
+
+  /** @throws GaiosError if the group does not run here */
+  group(groupIdx: number): Group {
+    const group = this.#components.groups.at(groupIdx);
+    if (group !== undefined) return group;
+    throw this.#components.directory.absence(groupIdx);
+  }
+
+  propose<R = unknown>(
+    groupIdx: number,
+    value: Uint8Array,
+    smIdOrSMCtx: number | SMCtx<never, R> | SMCtx,
+    options: ProposeOptions,
+  ): Promise<ProposeResult<R>> {
+    try {
+      const checked = this.check(options);
+      const group = this.#proposingGroup(groupIdx, options);
+      const requests = [requestOf(group, value, smIdOrSMCtx, options)];
+      const contexts = typeof smIdOrSMCtx === 'number' ? NO_CONTEXTS : [smIdOrSMCtx];
+      return this.#propose(group, { requests, contexts, options: checked, single: true }, options);
+    } catch (error) {
+      return Promise.reject(notExecuted(error));
+    }
+  }
+
+  batchPropose<R = unknown>(
+    groupIdx: number,
+    values: readonly Uint8Array[],
+    smIdOrSMCtxs: number | readonly (number | SMCtx)[],
+    options: ProposeOptions,
+  ): Promise<ProposeResult<R>[]> {
+    try {
+      const checked = this.check(options);
+      const group = this.#proposingGroup(groupIdx, options);
+      const targets = targetsOf(values, smIdOrSMCtxs);
+      const requests = requestsOf(group, values, targets, options);
+      const contexts = contextsOf(targets);
+      return this.#propose(group, { requests, contexts, options: checked, single: false }, options);
+    } catch (error) {
+      return Promise.reject(notExecuted(error));
+    }
+  }
+
+  async read<T = unknown>(
+    groupIdx: number,
+    smId: number,
+    query: unknown,
+    options: ReadOptions,
+  ): Promise<ReadResult<T>> {
+    const group = this.group(groupIdx);
+    const machine = group.machines.get(smId);
+    if (machine === undefined) throw noMachine(groupIdx, smId);
+    if (machine.query === undefined)
+      throw new GaiosError('NOT_QUERYABLE', undefined, { facts: { groupIdx, smId } });
+    return (await this.#read(group, smId, query, options)) as ReadResult<T>;
+  }
+
+  async readBarrier(groupIdx: number, options: ReadOptions): Promise<number> {
+    const { instanceId } = await this.#read(this.group(groupIdx), 0, undefined, options);
+    return instanceId;
+  }
+
+  async outcome<R = unknown>(
+    groupIdx: number,
+    requestId: RequestId,
+    options: CallOptions,
+  ): Promise<RequestOutcome<R>> {
+    checkRequestId(requestId);
+    await this.readBarrier(groupIdx, options);
+    const known = this.group(groupIdx).executor.answerTo(requestId);
+    if (known === undefined) return { state: 'not-executed' };
+    if (known === 'expired') return { state: 'expired' };
+    return { state: 'executed', ...known, result: known.result as R };
+  }
+
+  async waitFor(target: WaitTarget, options: CallOptions): Promise<void> {
+    checkTarget(target);
+    const group = this.group(target.groupIdx);
+    if (target.master !== undefined) group.master.check();
+    const refusal = group.isStopped ? group.refusal(false) : undefined;
+    if (refusal !== undefined) throw refusal;
+    return group.waiters.wait(target, this.check(options));
+  }
+
+  async readLog(groupIdx: number, from: number, to: number): Promise<LoggedInstance[]> {
+    const group = this.group(groupIdx);
+    const source = {
+      groupIdx,
+      availableUpTo: group.executor.availableUpTo,
+      minChosen: group.view.minChosen,
+      read: (range: { from: number; to: number; bytesMax: number }) => group.logRepair.read(range),
+    };
+    return readInstances(source, from, to, group.tuning.readLogBytesMax);
+  }
+
+  /** @throws GaiosError */
+  #proposingGroup(groupIdx: number, { ifMasterVersion }: ProposeOptions): Group {
+    const group = this.group(groupIdx);
+    if (ifMasterVersion !== undefined) group.master.check();
+    return group;
+  }
+
+  /** May also throw. */
+  #propose<T>(group: Group, call: ProposeCall, { confirm }: ProposeOptions): Promise<T> {
+    const refusal = group.refusal(true);
+    if (refusal !== undefined) throw refusal;
+    const result = confirm === undefined ? group.proposals.start(call) : group.audit.confirmations.run(call);
+    return result as Promise<T>;
+  }
+
+  /** May also throw. */
+  #read(group: Group, smId: number, query: unknown, options: ReadOptions): Promise<ReadResult> {
+    const checked = this.check(options);
+    const { consistency } = checked;
+    const isLocal = consistency === 'local';
+    const refusal = group.refusal(false);
+    // A stalled group still answers local reads, from the state that it has reached.
+    if (refusal !== undefined && !(isLocal && refusal.code === 'GROUP_STALLED')) throw refusal;
+    if (consistency !== undefined)
+      checkConsistency(consistency, { groupIdx: group.groupIdx, gid: group.view.gid });
+    return group.reads.start({ smId, query, options: checked });
+  }
+
+  /** Most calls pass no options and share one object, which saves an allocation for each call. */
+  #withTimeout<O extends CallOptions>(options: O): O {
+    if (options !== NO_OPTIONS) return { ...options, timeoutMs: this.timeoutMs };
+    if (this.#defaults.timeoutMs !== this.timeoutMs) this.#defaults = { timeoutMs: this.timeoutMs };
+    return this.#defaults as unknown as O;
+  }
+}

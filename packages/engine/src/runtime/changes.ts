@@ -1,0 +1,155 @@
+/** A user's changes to members, groups and masters, and the choice between replicas that differ. `Node` documents them. */
+
+import { requireOperation, type MembershipOperation, type Plan } from '@gaios/config-sm';
+import type { Configuration } from '@gaios/core';
+import { GaiosError } from '@gaios/sm-base';
+import { NO_OPTIONS } from '../api/call-options.ts';
+import { checkRow } from '../api/options.ts';
+import type {
+  CallOptions,
+  ChangedMembership,
+  ChangeOptions,
+  GroupInfo,
+  Membership,
+  NewGroup,
+  TargetMember,
+} from '../api/types.ts';
+import { checkLeaving } from '../directory/leaving.ts';
+import type { GroupMaster } from '../leadership/master.ts';
+import { notExecuted } from '../util/errors.ts';
+import type { Calls } from './calls.ts';
+import type { Components } from './components.ts';
+
+export class Changes {
+  readonly #components: Components;
+  readonly #calls: Calls;
+
+  constructor(components: Components, calls: Calls) {
+    this.#components = components;
+    this.#calls = calls;
+  }
+
+  showMembership(groupIdx: number): Membership {
+    const {
+      gid,
+      version,
+      members,
+      outgoing,
+      formerDisks = [],
+    } = this.#calls.group(groupIdx).membership.machine.configuration;
+    return { groupIdx, gid, version, members, ...(outgoing === undefined ? {} : { outgoing }), formerDisks };
+  }
+
+  async planMembership(
+    groupIdx: number,
+    wanted: MembershipOperation | readonly TargetMember[],
+  ): Promise<Plan> {
+    this.#calls.check({});
+    const operation = operationOf(wanted);
+    requireOperation(operation);
+    if (groupIdx === 0) this.#checkLeaving(operation);
+    return this.#calls.group(groupIdx).membership.plan(operation);
+  }
+
+  async change(
+    groupIdx: number,
+    operation: MembershipOperation,
+    options: ChangeOptions = {},
+  ): Promise<ChangedMembership> {
+    const checked = this.#calls.check(options);
+    requireOperation(operation);
+    if (groupIdx === 0 && checked.force !== true) this.#checkLeaving(operation);
+    const { configuration, steps } = await this.#calls.group(groupIdx).membership.change(operation, checked);
+    const { version, members } = configuration;
+    return { groupIdx, version, members, steps };
+  }
+
+  async createGroup(group: NewGroup, options: CallOptions): Promise<GroupInfo> {
+    const { timeoutMs = 0, ...checked } = this.#calls.check(options);
+    const { directory } = this.#components;
+    return directory.info(await withOutcome(directory.calls.create(group, { ...checked, timeoutMs })));
+  }
+
+  async destroyGroup(groupIdx: number, options: CallOptions): Promise<void> {
+    const { timeoutMs = 0, ...checked } = this.#calls.check(options);
+    await withOutcome(this.#components.directory.calls.destroy(groupIdx, { ...checked, timeoutMs }));
+  }
+
+  masterOf(groupIdx: number): GroupMaster {
+    const { master } = this.#calls.group(groupIdx);
+    master.check();
+    return master;
+  }
+
+  setMasterLease(groupIdx: number, leaseMs: number): void {
+    const group = this.#calls.group(groupIdx);
+    const leastMs = LEASE_BEATS * group.tuning.heartbeatIntervalMs;
+    if (checkRow('masterLeaseMs', leaseMs) < leastMs) {
+      throw new GaiosError(
+        'INVALID_ARGUMENT',
+        `a lease of ${leaseMs} ms is shorter than ${LEASE_BEATS} × heartbeatIntervalMs = ${leastMs}`,
+        { facts: { groupIdx, leaseMs, leastMs } },
+      );
+    }
+    group.leadership.setLeaseMs(leaseMs);
+  }
+
+  async transferMaster(groupIdx: number, nodeId: number, options: CallOptions): Promise<void> {
+    const master = this.masterOf(groupIdx);
+    const refusal = this.#calls.group(groupIdx).refusal(false);
+    if (refusal !== undefined) throw refusal;
+    await master.transfer(nodeId, this.#calls.check(options));
+    this.#components.balancer.gaveUp(this.#calls.group(groupIdx).leadership, nodeId);
+  }
+
+  async keepState(groupIdx: number, options: CallOptions): Promise<void> {
+    const checked = this.#calls.check(options);
+    const group = this.#calls.group(groupIdx);
+    const { checkpoints } = this.#components;
+    await group.audit.keep();
+    if (checkpoints.at(groupIdx)?.areOffered !== true) return;
+    checkpoints.checkCanTake(group);
+    await checkpoints.take(group, checked);
+  }
+
+  async reloadState(groupIdx: number, fromNodeId: number): Promise<void> {
+    this.#calls.check(NO_OPTIONS);
+    const group = this.#calls.group(groupIdx);
+    const facts = { groupIdx, nodeId: fromNodeId };
+    if (fromNodeId === this.#components.node.nodeId)
+      throw new GaiosError('INVALID_ARGUMENT', 'a node cannot reload its state from itself', { facts });
+    if (!group.members.some(({ nodeId }) => nodeId === fromNodeId))
+      throw new GaiosError('UNKNOWN_MEMBER', undefined, { facts });
+    await group.audit.forks.reload(fromNodeId);
+  }
+
+  /** @throws GaiosError LAST_VOTER if all voters of some other group would leave group 0 */
+  #checkLeaving(operation: MembershipOperation): void {
+    const { directory, groups } = this.#components;
+    const configurationOf = (groupIdx: number): Configuration | undefined =>
+      groups.at(groupIdx)?.membership.machine.configuration;
+    checkLeaving(
+      operation,
+      this.#calls.group(0).membership.machine.configuration,
+      directory.show(),
+      configurationOf,
+    );
+  }
+}
+
+/** The loss of one or two heartbeats must not end a lease. */
+const LEASE_BEATS = 3;
+
+const operationOf = (wanted: MembershipOperation | readonly TargetMember[]): MembershipOperation =>
+  Array.isArray(wanted)
+    ? { kind: 'changeMembership', target: wanted as readonly TargetMember[] }
+    : (wanted as MembershipOperation);
+
+/** An error without an outcome was thrown before anything was proposed, so nothing was executed. */
+const withOutcome = async <T>(call: Promise<T>): Promise<T> => {
+  try {
+    return await call;
+  } catch (error) {
+    throw notExecuted(error);
+  }
+};

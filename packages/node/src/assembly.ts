@@ -1,0 +1,235 @@
+/** Puts engine, services and operations together as one node: starts them in order, connects them, and closes them. */
+
+import {
+  checkpointInstanceOf,
+  groupStatus,
+  guardLogger,
+  guardMetrics,
+  openCheckpoints,
+  OwnCertificate,
+  Placement,
+  readableLog,
+  readGauges,
+  readinessOf,
+  readNodeRecord,
+  readStored,
+  Runtime,
+  systemClock,
+  Telemetry,
+  userCallbacks,
+  type Readiness,
+  type ReadinessOptions,
+  type RuntimePorts,
+} from '@gaios/engine/internal';
+import { replicaOf } from '@gaios/machine';
+import {
+  backupsOf,
+  checkOptions,
+  NodeConsole,
+  NodeMetrics,
+  openAdmin,
+  type AdminServer,
+  type AdminSource,
+  type CheckedNodeOptions,
+  type NodeBackups,
+  type NodeOptions,
+  type NodeStatus,
+  type OwnStatus,
+} from '@gaios/operations/internal';
+import { ClientPort, machineGauges, MachineHost, typedMachines } from '@gaios/services/internal';
+import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import type { GuardedEmitter } from './guarded-emitter.ts';
+import { closePorts, openPorts } from './open-ports.ts';
+import { version as gaiosVersion } from './version.ts';
+
+/** The public object, which emits the events, and which the admin port and the backups call. */
+type AssembledNode = GuardedEmitter & AdminSource;
+
+export class Assembly<N extends AssembledNode = AssembledNode> {
+  readonly telemetry: Telemetry;
+  runtime!: Runtime<MachineHost>;
+  backups!: NodeBackups;
+  admin: AdminServer | undefined;
+  clients: ClientPort | undefined;
+  readonly #node: N;
+  readonly #metrics: NodeMetrics;
+  readonly #certificate: OwnCertificate | undefined;
+  #closing: Promise<void> | undefined;
+
+  private constructor(options: NodeOptions, metrics: NodeMetrics, makeNode: (assembly: Assembly) => N) {
+    const clock = options.ports?.clock ?? systemClock;
+    this.#node = makeNode(this);
+    this.#metrics = metrics;
+    this.telemetry = new Telemetry(this.#node, clock, options.logger, options.metrics);
+    this.#certificate = options.tls && new OwnCertificate(options.tls, options, clock);
+  }
+
+  /** See `Node.run`. A start that fails leaves nothing open. */
+  static async start<N extends AssembledNode>(
+    options: NodeOptions,
+    makeNode: (assembly: Assembly) => N,
+  ): Promise<N> {
+    const checked = checkOptions(options);
+    const logger = options.logger && guardLogger(options.logger);
+    const users = options.metrics && guardMetrics(options.metrics, logger);
+    const metrics = new NodeMetrics({ users, hasAdminPort: options.adminAddress !== undefined });
+    // From here on, and in transport and storage, only the guarded ones are known.
+    const quiet = { ...options, logger, metrics: metrics.port };
+    const assembly = new Assembly(quiet, metrics, makeNode);
+    const ports = await openPorts(
+      quiet,
+      checked,
+      (peer) => assembly.runtime?.whyUnknown(peer),
+      assembly.#certificate?.tls,
+    );
+    try {
+      await assembly.#start(quiet, checked, ports);
+    } catch (error) {
+      metrics.stop();
+      await assembly.clients?.close();
+      await assembly.admin?.close();
+      await (assembly.runtime === undefined ? closePorts(ports) : assembly.runtime.abandon());
+      throw error;
+    }
+    return assembly.#node;
+  }
+
+  /** The admin port answers until everything else is closed, so that operators can see that this node is closing. */
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    this.runtime.calls.isClosed = true;
+    return this.#closing;
+  }
+
+  addStateMachine(groupIdx: number, machine: StateMachine): void {
+    const group = this.runtime.calls.group(groupIdx);
+    const replica = replicaOf(machine);
+    // A value that is no machine at all is refused by `add`.
+    if (typeof machine?.getCheckpointInstanceId === 'function') checkpointInstanceOf(machine, groupIdx);
+    this.runtime.checkpoints.checkAdded(group, machine);
+    if (replica !== undefined) this.runtime.services.catalog.names.add(replica);
+    replica?.take(groupIdx);
+    try {
+      group.machines.add(machine);
+    } catch (error) {
+      replica?.emptied();
+      throw error;
+    }
+    group.audit.comparison.machines.changed();
+    group.executor.machineAdded(machine);
+    this.runtime.services.added(group, machine);
+    this.runtime.checkpoints.at(groupIdx)?.machineAdded();
+  }
+
+  status(): NodeStatus {
+    const { ports, options, groups } = this.runtime;
+    const { nodeId, storageId, boot } = ports.storage.identity;
+    const { backups, notices } = this.#own;
+    return {
+      nodeId,
+      storageId,
+      boot,
+      version: gaiosVersion,
+      clusterName: options.clusterName,
+      ...(options.zone === undefined ? {} : { zone: options.zone }),
+      state: this.#state,
+      peers: ports.transport.peers(),
+      groups: groups.all.map((group) =>
+        groupStatus(group, this.runtime, this.runtime.services.status(group.groupIdx)),
+      ),
+      ...(backups && { backups }),
+      notices,
+    };
+  }
+
+  readiness(options: ReadinessOptions): Readiness {
+    return readinessOf(this.runtime, this.#state, this.#certificate?.expiresMs, options);
+  }
+
+  async #start(options: NodeOptions, checked: CheckedNodeOptions, ports: RuntimePorts): Promise<void> {
+    const { identity } = ports.storage;
+    if (identity.nodeId !== checked.nodeId) {
+      const facts = { nodeId: checked.nodeId, storedNodeId: identity.nodeId };
+      throw new GaiosError('STORAGE_WRONG_NODE', undefined, { facts });
+    }
+    const stored = await readStored(ports.storage);
+    const nodeRecord = await readNodeRecord(ports.storage);
+    const checkpoints = await openCheckpoints(options, checked.tuning.checkpointKeep, this.telemetry);
+    this.runtime = new Runtime({
+      options: checked,
+      ports,
+      telemetry: this.telemetry,
+      ...userCallbacks(options, this.telemetry),
+      stored,
+      nodeRecord,
+      checkpoints,
+      version: gaiosVersion,
+      filesAreGiven: options.ports?.files !== undefined,
+      typedMachines,
+      services: (context) => new MachineHost({ ...context, options: checked }),
+    });
+    this.backups = backupsOf(this.runtime, this.#node, options.backups);
+    this.admin = await openAdmin(this.#node, options, this.#certificate?.tls, {
+      nodesOnRecord: () => [...checked.nodes, ...ports.transport.peers()],
+      ...ports,
+      checkpoints,
+      checkSound: (groupIdx, instanceId) => this.runtime.checkpoints.checkSound(groupIdx, instanceId),
+      pauseMessages: (...call) => this.runtime.services.pauseMessages(...call),
+      logOf: (groupIdx) => readableLog(this.runtime.calls.group(groupIdx), checkpoints),
+      metrics: (which) => this.#metrics.text(which),
+      placement: new Placement(this.#node, this.runtime, this.runtime.calls),
+      console:
+        options.adminAddress === undefined ? undefined : new NodeConsole(this.runtime, () => this.#own),
+    });
+    await this.runtime.start();
+    this.#metrics.start({
+      ...ports,
+      readGauges: () => [
+        ...readGauges(this.runtime, this.#certificate?.expiresMs),
+        ...machineGauges(this.runtime.services, this.runtime.groups.all),
+        ...(this.backups.schedule?.gauges ?? []),
+        ...(this.#certificate?.gauges ?? []),
+        ...(this.clients?.gauges ?? []),
+      ],
+    });
+    await this.runtime.replayed();
+    this.clients = options.clients && new ClientPort(this.runtime, options.clients, gaiosVersion);
+    if (this.clients !== undefined) await this.clients.open(options.ports?.clients);
+    this.telemetry.log('info', 'node runs', {
+      ...identity,
+      version: gaiosVersion,
+      groups: checked.groupCount,
+    });
+    this.#certificate?.watch((level, message) => this.telemetry.log(level, message, {}));
+    this.backups.schedule?.start();
+  }
+
+  async #close(): Promise<void> {
+    const backupsEnded = this.backups.close();
+    this.#certificate?.stop();
+    this.#metrics.stop();
+    this.clients?.drain();
+    await this.runtime.close();
+    if (this.clients !== undefined) await this.clients.close();
+    await this.admin?.close();
+    await backupsEnded;
+    this.backups.lender.close();
+  }
+
+  /** The part of the status that concerns no single group. */
+  get #own(): OwnStatus {
+    const notices = [
+      ...this.runtime.notices,
+      ...(this.#certificate?.notices ?? []),
+      ...(this.clients?.notices ?? []),
+      ...(this.backups.schedule?.notices ?? []),
+    ];
+    const backups = this.backups.schedule?.status;
+    return { state: this.#state, version: gaiosVersion, notices, ...(backups && { backups }) };
+  }
+
+  get #state(): NodeStatus['state'] {
+    if (this.#closing !== undefined) return 'closing';
+    return this.runtime.storageError === undefined ? 'running' : 'storage-failed';
+  }
+}

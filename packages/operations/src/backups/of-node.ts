@@ -1,0 +1,36 @@
+/** Connects the backups to a running node, and through it to those of its peers. */
+
+import type { Runtime } from '@gaios/engine/internal';
+import type { MachineHost } from '@gaios/services/internal';
+import type { BackupSchedule } from '../api/backup-types.ts';
+import { NodeBackups, type NodeBackupsParts } from './node-backups.ts';
+import { BACKUP_TOPIC, isBackupRequest, type BackupAnswer, type BackupRequest } from './requests.ts';
+
+export const backupsOf = (
+  { node, calls, checkpoints, liveness, services }: Runtime<MachineHost>,
+  source: Pick<NodeBackupsParts, 'status' | 'checkpoint'>,
+  schedule: BackupSchedule | undefined,
+): NodeBackups => {
+  const parts: NodeBackupsParts = {
+    nodeId: node.nodeId,
+    clock: node.clock,
+    telemetry: node.telemetry,
+    checkpoints,
+    status: () => source.status(),
+    checkpoint: (groupIdx, options) => source.checkpoint(groupIdx, options),
+    pauseMessages: (...call) => services.pauseMessages(...call),
+    group0: () => {
+      const { gid, state, members } = calls.group(0);
+      return { gid, state: state.state, nodeIds: members.map((member) => member.nodeId) };
+    },
+    isUp: (peer) => liveness.isUp(peer),
+    askPeer: (peer, request, options) =>
+      services.askPeer(peer, BACKUP_TOPIC, request, options) as Promise<BackupAnswer>,
+  };
+  const backups = new NodeBackups(parts, schedule);
+  services.answerPeers(BACKUP_TOPIC, {
+    accepts: isBackupRequest,
+    answer: (request: BackupRequest, timeoutMs) => backups.lender.answer(request, timeoutMs),
+  });
+  return backups;
+};
