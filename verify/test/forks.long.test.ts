@@ -11,7 +11,7 @@ test('a replica reloads by itself, and the operator resolves what is only report
   for (let seed = 1; missing.size > 0 && seed <= SEEDS_MAX; seed++) {
     const { failure, happened } = await runFork(drawForkScenario({ seed, voters: 3, simulatedMs: 1_500 }));
     expect({ seed, failure }).toEqual({ seed, failure: undefined });
-    for (const kind of happened) missing.delete(kind);
+    for (const kind of Object.keys(happened)) missing.delete(kind);
   }
   expect([...missing]).toEqual([]);
 }, 600_000);

@@ -1,14 +1,14 @@
 /** Clients of several subjects, whose tokens keep expiring. An operation of the scenario starts a task of one of them. */
 
-import { CallError } from '@gaios/client';
-import { replicaOf } from '@gaios/machine';
-import { SeededRandom } from '@gaios/testkit';
-import { runWithOutsiders, TOO_LITTLE, violated, type Outsiders, type World } from '@gaios/testkit/internal';
+import type { CallError } from '@gaios/client';
+import type { SeededRandom } from '@gaios/testkit';
+import { runWithOutsiders, violated, type World } from '@gaios/testkit/internal';
 import { drawScenario } from '@gaios/testkit/sim';
-import type { PlannedOperation, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
+import type { RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import type { ClientsOptions } from 'gaios';
-import { Host, hostFaults, openClientPorts, type Life } from '../clients/host.ts';
-import { withCounts, type RecipesReport } from '../clients/workload.ts';
+import { Host, hostFaults, openClientPorts } from '../harness/host.ts';
+import { HostWorkload, type TaskParts } from '../harness/host-workload.ts';
+import { replicasIn, type WorkloadReport } from '../harness/run.ts';
 import { checkFeeds, checkKeys, checkQuotas, checkReplies, type Seen } from './checkers.ts';
 import { commandsIn, mixUp } from './mix-up.ts';
 import { MemoryPost, SqlitePost, type Letter, type Order } from './post.ts';
@@ -20,12 +20,9 @@ export type CallersName = keyof typeof posts;
 /** Two hosts have the same subject, and so share keys, subscriptions and a quota. */
 const HOSTS = [...SUBJECTS, 'ann'];
 const SESSIONS_OF_SUBJECT = 2;
-/** The share of the operations that come with a fault of their client, and of the frames that are mixed up. */
-const FAULTS = 0.04;
+/** The share of the frames that are mixed up. */
 const MIX_UPS = 0.05;
-/** A run with less proves nothing. */
-const AT_LEAST = { acknowledged: 20, watched: 5, repeated: 2, 'mixed up': 1 };
-/** Any other error of a call fails the run. A token may expire on a slow way to the node. */
+/** A token may expire on a slow way to the node. */
 const OF_FAULTS = new Set(['TIMEOUT', 'NO_QUORUM', 'UNAVAILABLE', 'SESSION_EXPIRED', 'UNAUTHENTICATED']);
 
 /** With checkpoints all the time, unless another mix is asked for. */
@@ -36,7 +33,7 @@ export const runCallers = async (
   name: CallersName,
   scenario: Scenario,
   options: Pick<RunOptions, 'print'> = {},
-): Promise<RecipesReport> => {
+): Promise<WorkloadReport> => {
   let workload!: Workload;
   const report = await runWithOutsiders(
     scenario,
@@ -51,39 +48,22 @@ export const runCallers = async (
     },
     (world) => (workload = new Workload(scenario, world)),
   );
-  return withCounts(report, workload.happened);
+  return workload.withCounts(report);
 };
 
-class Workload implements Outsiders {
-  readonly happened: Record<string, number> = {};
-  readonly #seed: number;
-  readonly #world: World;
-  readonly #random: SeededRandom;
-  readonly #hosts: readonly Host[];
+class Workload extends HostWorkload<Task> {
+  readonly phases = [this.enough, this.ending];
+  protected readonly hosts: readonly Host[];
+  protected readonly faults = hostFaults;
+  protected readonly atLeast = { acknowledged: 20, watched: 5, repeated: 2, 'mixed up': 1 };
   readonly #groups: readonly Seen[];
   readonly #limits: Order['limits'];
   readonly #tokenLifeMs: number;
   readonly #isCalm: boolean;
-  readonly #running = new Set<{ readonly life: Life; readonly what: string }>();
-  #last = 0;
-  #isHealed = false;
-
-  readonly phases: Outsiders['phases'] = [
-    {
-      name: 'the clients go on until enough has happened',
-      check: TOO_LITTLE,
-      begin: () => {},
-      lacks: () => this.#tooLittle(),
-      goOn: () => this.#start(this.#random.pick(this.#hosts), 0, this.#random.fork()),
-    },
-    { name: 'their tasks must end', begin: () => {}, lacks: () => this.#unfinished() },
-  ];
 
   constructor({ seed, groups, faults }: Scenario, world: World) {
-    const random = new SeededRandom(seed + 1);
-    this.#seed = seed;
-    this.#world = world;
-    this.#random = random;
+    super(seed, world);
+    const { random } = this;
     this.#groups = Array.from({ length: groups }, () => ({ sent: [], watched: [] }));
     this.#isCalm = world.nodeIds.length === 1 && faults.length === 0;
     this.#tokenLifeMs = random.pick([2_000, 3_000, 60_000]);
@@ -94,49 +74,22 @@ class Workload implements Outsiders {
       // No key expires, however far a wall clock jumps.
       idempotencyTtlMs: 2 ** 50,
     };
-    this.#hosts = HOSTS.map((subject, at) => {
+    this.hosts = HOSTS.map((subject, at) => {
       const host = new Host(`${subject} ${at + 1}`, world, random.fork(), () => this.#tokenOf(subject));
       host.sent = (frame) => this.#mixUp(host, frame);
       return host;
     });
     const guards = random.chance(0.5);
-    openClientPorts(world, this.#hosts, (node) => this.#optionsOf(node, guards));
-  }
-
-  call({ index, groupIdx }: PlannedOperation): void {
-    // A stream for each operation, so that shrinking leaves the others as they are.
-    const random = new SeededRandom((this.#seed % 2 ** 32) * 2 ** 20 + index);
-    const host = random.pick(this.#hosts);
-    this.#start(host, groupIdx, random.fork());
-    if (!random.chance(FAULTS)) return;
-    this.#world.clock.setTimer(random.between(0, 3), () => {
-      if (this.#isHealed) return;
-      const fault = random.pick(hostFaults);
-      this.#count(fault);
-      host.suffer(fault, random);
-    });
-  }
-
-  heal(): void {
-    this.#isHealed = true;
-    for (const host of this.#hosts) host.heal();
+    openClientPorts(world, this.hosts, (node) => this.#optionsOf(node, guards));
   }
 
   check(): void {
-    const { living, roster, watcher } = this.#world;
     for (const groupIdx of this.#groups.keys()) {
-      const history = watcher.operations.history(groupIdx);
-      for (const { nodeId, checkpoints } of living) {
-        const replica = replicaOf(checkpoints.witnesses.get(groupIdx)?.[0]);
-        // The limits come with the first letter.
-        if (
-          replica === undefined ||
-          !roster.isMember(nodeId, groupIdx) ||
-          replica.header(groupIdx).eventsEmitted === 0
-        )
-          continue;
-        replica.read(groupIdx, (store) => checkQuotas(history, store, SESSIONS_OF_SUBJECT));
-      }
+      const history = this.world.watcher.operations.history(groupIdx);
+      // The limits come with the first letter.
+      for (const replica of replicasIn(this.world, groupIdx))
+        if (replica.header(groupIdx).eventsEmitted > 0)
+          replica.read(groupIdx, (store) => checkQuotas(history, store, SESSIONS_OF_SUBJECT));
     }
   }
 
@@ -146,8 +99,8 @@ class Workload implements Outsiders {
 
   /** A token names its subject, and the true time at which it expires. */
   #tokenOf(subject: string): string {
-    this.#count('tokens');
-    return `${subject} ${this.#world.clock.monotonicMs() + this.#tokenLifeMs}`;
+    this.count('tokens');
+    return `${subject} ${this.world.clock.monotonicMs() + this.#tokenLifeMs}`;
   }
 
   /** With `authorize`, a node that does not run the group has each argument checked there first. */
@@ -155,7 +108,7 @@ class Workload implements Outsiders {
     return {
       authenticate: ({ token = '' }) => {
         const [subject = '', endMs] = token.split(' ');
-        const leftMs = Number(endMs) - this.#world.clock.monotonicMs();
+        const leftMs = Number(endMs) - this.world.clock.monotonicMs();
         return leftMs > 0 ? { subject, expiresMs: machineClock.wallMs() + leftMs } : undefined;
       },
       authorize: guards
@@ -165,13 +118,13 @@ class Workload implements Outsiders {
   }
 
   #mixUp(host: Host, frame: Uint8Array): void {
-    const random = this.#random;
+    const { random } = this;
     const requests = commandsIn(frame);
     if (requests.length === 0 || !random.chance(MIX_UPS)) return;
     const subject = random.pick(SUBJECTS.filter((each) => each !== subjectOf(host)));
-    const { clock, nodeIds, watcher } = this.#world;
+    const { clock, nodeIds, watcher } = this.world;
     const answered = (status: string): void => {
-      this.#count('mixed up');
+      this.count('mixed up');
       if (status !== 'expired')
         watcher.check(() =>
           violated('callers', `${subject} has got a reply (${status}) from the session of ${host.name}`),
@@ -183,52 +136,28 @@ class Workload implements Outsiders {
     );
   }
 
-  #start(host: Host, groupIdx: number, random: SeededRandom): void {
-    const { life } = host;
-    if (life.client === undefined) return;
-    const run = random.pick(tasks);
-    const running = { life, what: `${run.name} #${++this.#last}` };
-    const task: Task = {
-      post: life.client.machine<typeof MemoryPost>(MemoryPost.smId, { groupIdx }),
+  protected startAny(host: Host, groupIdx: number, parent: SeededRandom): void {
+    const random = parent.fork();
+    this.start(host, groupIdx, random.pick(tasks), random);
+  }
+
+  protected taskOf({ host, client, groupIdx, random, count }: TaskParts): Task {
+    const { clock } = host.life;
+    return {
+      post: client.machine<typeof MemoryPost>(MemoryPost.smId, { groupIdx }),
       subject: subjectOf(host),
-      number: this.#last,
+      number: this.last,
       limits: this.#limits,
       isCalm: this.#isCalm,
       seen: this.#groups[groupIdx] as Seen,
       random,
-      sleep: (ms) => new Promise((resolve) => void life.clock.setTimer(ms, resolve)),
-      count: (what) => {
-        host.tell(`${running.what}: ${what}`);
-        this.#count(what);
-      },
+      sleep: (ms) => new Promise((resolve) => void clock.setTimer(ms, resolve)),
+      count,
     };
-    const failed = (error: unknown): void =>
-      error instanceof CallError && OF_FAULTS.has(error.code)
-        ? host.tell(`${running.what} fails with ${error.code}`)
-        : this.#world.watcher.fail(error);
-    this.#running.add(running);
-    life.process.enter(() => {
-      host.tell(`begins ${running.what} in group ${groupIdx}`);
-      void run(task)
-        .catch(failed)
-        .finally(() => this.#running.delete(running));
-    });
   }
 
-  #tooLittle(): string | undefined {
-    if (this.#hosts.some(({ life }) => life.client === undefined)) return 'a client does not connect';
-    const [what, least] =
-      Object.entries(AT_LEAST).find(([name, count]) => (this.happened[name] ?? 0) < count) ?? [];
-    return what && `"${what}" has happened less than ${least} times`;
-  }
-
-  #unfinished(): string | undefined {
-    const open = [...this.#running].find(({ life }) => !life.process.isDead);
-    return open && `${open.what} does not end`;
-  }
-
-  #count(what: string): void {
-    this.happened[what] = (this.happened[what] ?? 0) + 1;
+  protected isExpected({ code }: CallError): boolean {
+    return OF_FAULTS.has(code);
   }
 }
 

@@ -1,7 +1,7 @@
 /** A client whose node is silently cut off goes on elsewhere within three seconds, if a healthy quorum is in reach. */
 
 import { clusterView, violated, type World } from '@gaios/testkit/internal';
-import type { Host } from './host.ts';
+import type { Host } from '../harness/host.ts';
 
 export const FAIL_OVER_MS = 3_000;
 
@@ -14,12 +14,13 @@ interface Watched {
 }
 
 export class FailOver {
-  /** How often a client was answered after more than a second, while one node was cut off from it. */
-  count = 0;
   readonly #world: World;
+  readonly #failedOver: () => void;
   readonly #watched: Map<Host, Watched>;
 
-  constructor(world: World, hosts: readonly Host[]) {
+  /** `failedOver`: a client was answered after more than a second, while one node was cut off from it. */
+  constructor(world: World, hosts: readonly Host[], failedOver: () => void) {
+    this.#failedOver = failedOver;
     this.#world = world;
     this.#watched = new Map(
       hosts.map((host) => [host, { condition: undefined, answeredMs: undefined, isAsking: false }]),
@@ -60,7 +61,7 @@ export class FailOver {
     watched.isAsking = false;
     if (!isAnswered) return;
     const { nowMs } = this.#world;
-    if (host.cut.length > 0 && nowMs - (watched.answeredMs ?? nowMs) > 1_000) this.count++;
+    if (host.cut.length > 0 && nowMs - (watched.answeredMs ?? nowMs) > 1_000) this.#failedOver();
     watched.answeredMs = nowMs;
   }
 

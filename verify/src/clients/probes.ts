@@ -11,12 +11,12 @@ import {
   StrictQueueMachine,
   type Lock,
 } from '@gaios/recipes';
-import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
+import type { TestCluster, TestClusterOptions } from '@gaios/testkit/cluster';
 import { Node } from 'gaios';
-import { endOf, expectEqual } from '../machines/subject.ts';
+import { cutOff, endOf, expectEqual, onCluster } from '../harness/probe.ts';
 import { FAIL_OVER_MS } from './fail-over.ts';
 
-interface Stage {
+interface Roles {
   readonly cluster: TestCluster;
   readonly leader: number;
   readonly follower: number;
@@ -33,20 +33,16 @@ class OldLockMachine extends LockMachine {}
 
 const staged =
   (
-    probe: (stage: Stage) => Promise<void>,
+    probe: (stage: Roles) => Promise<void>,
     clients: TestClusterOptions['clients'] = {},
     Locking = LockMachine,
   ) =>
-  async (): Promise<void> => {
+  (): Promise<void> => {
     const stateMachines = () => [new Locking(), new MapMachine(), new QueueMachine()];
-    const cluster = await TestCluster.start({ clients, stateMachines });
-    try {
+    return onCluster({ clients, stateMachines }, (cluster) => {
       const leader = (cluster.leaderOf(0) as Node).nodeId;
-      await probe({ cluster, leader, follower: (leader % 3) + 1 });
-    } finally {
-      cluster.heal();
-      await cluster.close();
-    }
+      return probe({ cluster, leader, follower: (leader % 3) + 1 });
+    });
   };
 
 const cutOffClients = (cluster: TestCluster): void =>
@@ -70,7 +66,7 @@ const expectLost = async (
 
 const slowGrant =
   (safeMs: number) =>
-  async ({ cluster }: Stage): Promise<void> => {
+  async ({ cluster }: Roles): Promise<void> => {
     const client = await cluster.connect();
     // Otherwise the first request would only ask for the version.
     await cluster.complete((await cluster.complete(new Locks(client).acquire('other'))).release());
@@ -107,7 +103,7 @@ export const clientProbes = {
   silentLeader: staged(async ({ cluster, leader }) => {
     const map = new ReplicatedMap(await cluster.connect({ via: [leader] }));
     await cluster.complete(map.set('key', 1));
-    cluster.partition([[leader], cluster.nodeIds.filter((each) => each !== leader)], { silent: true });
+    cutOff(cluster, leader, { silent: true });
     cluster.clientNetwork.block(leader);
     const end = await cluster.complete(endOf(() => map.set('key', 2, { timeoutMs: FAIL_OVER_MS })));
     expectEqual('a command after the leader was silently cut off', end, 2);
@@ -147,7 +143,7 @@ export const clientProbes = {
   undecided: staged(async ({ cluster, leader }) => {
     const map = new ReplicatedMap(await cluster.connect({ via: [leader] }));
     await cluster.complete(map.set('key', 1));
-    cluster.partition([[leader], cluster.nodeIds.filter((each) => each !== leader)], { silent: true });
+    cutOff(cluster, leader, { silent: true });
     const outcome = map.set('key', 2, { timeoutMs: 200 }).catch((error: CallError) => error.outcome);
     expectEqual('the outcome of a command that was proposed', await cluster.complete(outcome), 'unknown');
   }),
@@ -178,7 +174,7 @@ export const clientProbes = {
 
   watchersMax: (): Promise<void> => {
     let admitted = 0;
-    const probe = async ({ cluster, leader }: Stage): Promise<void> => {
+    const probe = async ({ cluster, leader }: Roles): Promise<void> => {
       const map = new ReplicatedMap(await cluster.connect({ via: [leader] }));
       const { cursor: after } = await cluster.complete(map.range(''));
       // Watchers behind the same cursor would share one request.

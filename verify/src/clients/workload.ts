@@ -1,6 +1,6 @@
 /** Clients outside the cluster that use the recipes. An operation of the scenario starts a task of one client. */
 
-import { CallError, type Client } from '@gaios/client';
+import type { CallError, Client } from '@gaios/client';
 import {
   ReplicatedMap,
   StrictLockMachine,
@@ -9,23 +9,13 @@ import {
   type Caller,
 } from '@gaios/recipes';
 import { SeededRandom } from '@gaios/testkit';
-import {
-  clockFaultsBeyond,
-  runWithOutsiders,
-  TOO_LITTLE,
-  type Outsiders,
-  violated,
-  type World,
-} from '@gaios/testkit/internal';
+import { clockFaultsBeyond, runWithOutsiders, violated, type World } from '@gaios/testkit/internal';
 import { drawScenario } from '@gaios/testkit/sim';
-import type {
-  PlannedOperation,
-  RunOptions,
-  Scenario,
-  ScenarioOptions,
-  SimulationReport,
-} from '@gaios/testkit/sim';
+import type { RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import { optionRows } from 'gaios';
+import { Host, hostFaults, openClientPorts, type Life } from '../harness/host.ts';
+import { HostWorkload, type TaskParts } from '../harness/host-workload.ts';
+import type { WorkloadReport } from '../harness/run.ts';
 import {
   checkClosed,
   checkCommands,
@@ -38,26 +28,16 @@ import {
 } from './checkers.ts';
 import type { LockState, Trust } from './checkers.ts';
 import { FailOver } from './fail-over.ts';
-import { Host, hostFaults, openClientPorts, type Life } from './host.ts';
 import { logOf, type Machines } from './log.ts';
 import { checkQueue } from './queue-checker.ts';
 import { Seen, type LifeSeen } from './seen.ts';
 import { drain, lastingTasks, tasks, type Task } from './tasks.ts';
 
-export interface RecipesReport extends SimulationReport {
-  /** How often each kind of thing happened. */
-  readonly happened: Readonly<Record<string, number>>;
-}
-
 const HOSTS = 3;
-/** The share of the operations that come with a fault of their client. */
-const FAULTS = 0.04;
 const LOOK_MS = 211;
-/** A run with less proves nothing. */
-const AT_LEAST = { acknowledged: 20, read: 5, watched: 5, held: 2, finished: 2 };
 /** Only the claims of version 1 may overlap in runs with these faults. With `clockFaultsBeyond`, all may. */
 const WALL_JUMPS = ['wallJump', 'leaderWallJump'];
-/** Any other error of a call fails the run. Version 1 is in force for a while if a voter is down at the first call. */
+/** Version 1 is in force for a while if a voter is down at the first call. */
 const OF_FAULTS = new Set([
   'TIMEOUT',
   'ABORTED',
@@ -105,7 +85,7 @@ const wallJumpsOf = ({ seed, voters, simulatedMs }: Scenario): Scenario['faults'
 export const runRecipes = async (
   scenario: Scenario,
   options: Pick<RunOptions, 'print'> = {},
-): Promise<RecipesReport> => {
+): Promise<WorkloadReport> => {
   let workload!: Workload;
   const report = await runWithOutsiders(
     scenario,
@@ -118,105 +98,56 @@ export const runRecipes = async (
     },
     (world) => (workload = new Workload(scenario, world)),
   );
-  return withCounts(report, workload.happened);
+  return workload.withCounts(report);
 };
 
-/** The simulator counts only the calls that it makes itself. */
-export const withCounts = (report: SimulationReport, happened: RecipesReport['happened']): RecipesReport => {
-  const { acknowledged = 0, unknown = 0, 'not-executed': notExecuted = 0, read: reads = 0 } = happened;
-  const proposals = acknowledged + unknown + notExecuted;
-  return {
-    ...report,
-    happened,
-    clients: { ...report.clients, proposals, acknowledged, unknown, notExecuted, reads },
-  };
-};
-
-class Workload implements Outsiders {
-  readonly #happened: Record<string, number> = {};
-  readonly #seed: number;
-  readonly #world: World;
-  readonly #random: SeededRandom;
-  readonly #hosts: readonly Host[];
+class Workload extends HostWorkload<Task> {
+  protected readonly hosts: readonly Host[];
+  protected readonly faults = [...hostFaults, 'close', 'close'] as const;
+  protected readonly atLeast = { acknowledged: 20, read: 5, watched: 5, held: 2, finished: 2 };
   readonly #groups: readonly Seen[];
   readonly #failOver: FailOver;
   readonly #ratesAreRight: boolean;
   readonly #wallsAreRight: boolean;
   readonly #callers = new WeakMap<Client, Caller>();
-  readonly #running = new Set<{ readonly life: Life; readonly what: string }>();
-  #last = 0;
-  #isHealed = false;
   #quietUntilMs = 0;
 
-  readonly phases: Outsiders['phases'] = [
-    {
-      name: 'the clients go on until enough has happened',
-      check: TOO_LITTLE,
-      begin: () => {},
-      lacks: () => this.#tooLittle(),
-      goOn: () =>
-        this.#start(this.#random.pick(this.#hosts), 0, this.#random.pick(tasks), this.#random.fork()),
-    },
+  readonly phases = [
+    this.enough,
     {
       name: 'a client is cut off for long',
       begin: () => this.#cutOffForLong(),
       lacks: () => this.#tooSoon(),
     },
-    { name: 'their tasks must end', begin: () => {}, lacks: () => this.#unfinished() },
-    { name: 'every job must be delivered', begin: () => this.#drain(), lacks: () => this.#unfinished() },
+    this.ending,
+    { ...this.ending, name: 'every job must be delivered', begin: () => this.#drain() },
     // The claims and keys of the dead run out meanwhile, and the keys of the living come back.
     {
       name: 'the clients rest',
-      begin: () => (this.#quietUntilMs = this.#world.nowMs + 4_000),
+      begin: () => (this.#quietUntilMs = this.world.nowMs + 4_000),
       lacks: () => this.#tooSoon(),
     },
   ];
 
   constructor({ seed, groups, faults, tuning }: Scenario, world: World) {
-    const random = new SeededRandom(seed + 1);
-    this.#seed = seed;
-    this.#world = world;
-    this.#random = random;
+    super(seed, world);
+    const { random } = this;
     this.#groups = Array.from({ length: groups }, () => new Seen());
-    this.#hosts = Array.from(
+    this.hosts = Array.from(
       { length: HOSTS },
       (_, at) => new Host(`client ${at + 1}`, world, random.fork(), `client-${at + 1}`),
     );
-    this.#failOver = new FailOver(world, this.#hosts);
+    this.#failOver = new FailOver(world, this.hosts, () => this.count('failed over'));
     this.#ratesAreRight = !faults.some(({ kind }) => clockFaultsBeyond.includes(kind));
     this.#wallsAreRight = this.#ratesAreRight && !faults.some(({ kind }) => WALL_JUMPS.includes(kind));
     // For this host, most outages are longer than a call.
-    (this.#hosts[0] as Host).timeoutMs = 1_000;
-    for (const host of this.#hosts) host.onEnd = (life, isClean) => this.#ended(life, isClean);
-    openClientPorts(world, this.#hosts, () => ({ authenticate: ({ token = '' }) => ({ subject: token }) }));
+    (this.hosts[0] as Host).timeoutMs = 1_000;
+    for (const host of this.hosts) host.onEnd = (life, isClean) => this.#ended(life, isClean);
+    openClientPorts(world, this.hosts, () => ({ authenticate: ({ token = '' }) => ({ subject: token }) }));
     const skewMs = tuning.maxClockSkewMs ?? optionRows.maxClockSkewMs.default;
     for (const { machineClock } of world.nodes)
       machineClock.setWallOffset(random.pick([-0.45, 0, 0.45]) * skewMs);
     world.clock.setTimer(LOOK_MS, this.#look);
-  }
-
-  get happened(): Readonly<Record<string, number>> {
-    return { ...this.#happened, ...(this.#failOver.count > 0 && { 'failed over': this.#failOver.count }) };
-  }
-
-  call({ index, groupIdx }: PlannedOperation): void {
-    // A stream for each operation, so that shrinking leaves the others as they are.
-    const random = new SeededRandom((this.#seed % 2 ** 32) * 2 ** 20 + index);
-    const host = random.pick(this.#hosts);
-    this.#start(host, groupIdx, random.pick(tasks), random.fork());
-    if (!random.chance(FAULTS)) return;
-    // While the first call of the task is under way.
-    this.#world.clock.setTimer(random.between(0, 3), () => {
-      if (this.#isHealed) return;
-      const fault = random.pick([...hostFaults, 'close', 'close'] as const);
-      this.#count(fault);
-      host.suffer(fault, random);
-    });
-  }
-
-  heal(): void {
-    this.#isHealed = true;
-    for (const host of this.#hosts) host.heal();
   }
 
   checkHeld(state: LockState, groupIdx: number): void {
@@ -226,12 +157,12 @@ class Workload implements Outsiders {
 
   check(): void {
     for (const [groupIdx, seen] of this.#groups.entries()) {
-      const history = this.#world.watcher.operations.history(groupIdx);
+      const history = this.world.watcher.operations.history(groupIdx);
       const log = checkOwners(
         logOf(history, groupIdx, (machines, executed) => checkClosed(machines, executed, seen)),
       );
       for (const check of [checkCommands, checkMap, checkWatchers, checkLocks, checkQueue]) check(log, seen);
-      for (const { life } of this.#hosts) checkLiving(seen.lives.get(life), log.machines);
+      for (const { life } of this.hosts) checkLiving(seen.lives.get(life), log.machines);
     }
   }
 
@@ -241,10 +172,10 @@ class Workload implements Outsiders {
 
   /** A node with the old version may refuse the clean-up at once. */
   #ended(life: Life, isClean: boolean): void {
-    const isTrusted = isClean && themeOf(this.#seed) !== 'deployment';
-    if (isTrusted) this.#count('closed');
+    const isTrusted = isClean && themeOf(this.seed) !== 'deployment';
+    if (isTrusted) this.count('closed');
     for (const [groupIdx, { lives }] of this.#groups.entries()) {
-      const closedAfter = this.#world.watcher.operations.history(groupIdx).length;
+      const closedAfter = this.world.watcher.operations.history(groupIdx).length;
       Object.assign(lives.get(life) ?? {}, isTrusted ? { closedAfter } : { end: 'died' });
     }
   }
@@ -272,19 +203,20 @@ class Workload implements Outsiders {
     return this.#callers.get(client) as Caller;
   }
 
-  #start(host: Host, groupIdx: number, run: (task: Task) => Promise<unknown>, random: SeededRandom): void {
+  protected startAny(host: Host, groupIdx: number, random: SeededRandom): void {
+    this.start(host, groupIdx, random.pick(tasks), random.fork());
+  }
+
+  protected taskOf({ host, client, groupIdx, random, count }: TaskParts): Task {
     const { life } = host;
-    const { client } = life;
-    if (client === undefined) return;
-    const running = { life, what: `${run.name} #${++this.#last}` };
     const seen = this.#groups[groupIdx] as Seen;
     if (!seen.lives.has(life))
       seen.lives.set(life, {
-        name: `${host.name} since #${this.#last}`,
+        name: `${host.name} since #${this.last}`,
         subject: host.name,
         tickets: new Set(),
       });
-    const task: Task = {
+    return {
       client: this.#callerOf(client, life),
       intruder: client,
       life: seen.lives.get(life) as LifeSeen,
@@ -292,75 +224,49 @@ class Workload implements Outsiders {
       seen,
       random,
       // If the agreed time has leapt ahead, it stands for long, and a dead holder of version 1 keeps its lock.
-      lockName: this.#isHealed && !this.#wallsAreRight ? `lock ${this.#last}` : 'lock',
+      lockName: this.isHealed && !this.#wallsAreRight ? `lock ${this.last}` : 'lock',
       waitMs: this.#tooSoon() === undefined ? undefined : LONG_OUTAGE_MS + 4_000,
       trusts: this.#trustIn(seen),
       wallsAreRight: this.#wallsAreRight,
-      next: () => ++this.#last,
-      count: (what) => {
-        host.tell(`${running.what}: ${what}`);
-        this.#count(what);
-      },
+      next: () => ++this.last,
+      count,
     };
-    const isExpected = ({ code }: CallError): boolean =>
+  }
+
+  protected isExpected({ code }: CallError, life: Life): boolean {
+    return (
       OF_FAULTS.has(code) ||
       (code === 'CLOSED' && life.isClosing) ||
-      (OF_DEPLOYMENTS.has(code) && themeOf(this.#seed) === 'deployment');
-    const failed = (error: unknown): void =>
-      error instanceof CallError && isExpected(error)
-        ? host.tell(`${running.what} fails with ${error.code}`)
-        : this.#world.watcher.fail(error);
-    this.#running.add(running);
-    life.process.enter(() => {
-      host.tell(`begins ${running.what} in group ${groupIdx}`);
-      void run(task)
-        .catch(failed)
-        .finally(() => this.#running.delete(running));
-    });
+      (OF_DEPLOYMENTS.has(code) && themeOf(this.seed) === 'deployment')
+    );
   }
 
   readonly #look = (): void => {
-    if (this.#isHealed) return;
+    if (this.isHealed) return;
     const read = ({ life: { client } }: Host): Promise<unknown> =>
       client === undefined ? Promise.resolve() : new ReplicatedMap(client).get('any');
-    this.#world.watcher.check(() => this.#failOver.look(read));
-    this.#world.clock.setTimer(LOOK_MS, this.#look);
+    this.world.watcher.check(() => this.#failOver.look(read));
+    this.world.clock.setTimer(LOOK_MS, this.#look);
   };
 
   /** While its commands are under way, and the others go on. */
   #cutOffForLong(): void {
-    if (themeOf(this.#seed) !== 'long outage') return;
-    const [host, { clock }] = [this.#random.pick(this.#hosts), this.#world];
-    this.#quietUntilMs = this.#world.nowMs + LONG_OUTAGE_MS + 10;
-    for (const each of this.#hosts)
-      for (const task of lastingTasks) this.#start(each, 0, task, this.#random.fork());
-    clock.setTimer(this.#random.between(0, 6), () => host.cutOffAll(LONG_OUTAGE_MS));
-    this.#count('long outage');
+    if (themeOf(this.seed) !== 'long outage') return;
+    const [host, { clock }] = [this.random.pick(this.hosts), this.world];
+    this.#quietUntilMs = this.world.nowMs + LONG_OUTAGE_MS + 10;
+    for (const each of this.hosts)
+      for (const task of lastingTasks) this.start(each, 0, task, this.random.fork());
+    clock.setTimer(this.random.between(0, 6), () => host.cutOffAll(LONG_OUTAGE_MS));
+    this.count('long outage');
   }
 
   #tooSoon(): string | undefined {
-    return this.#world.nowMs < this.#quietUntilMs ? 'the time is not over' : undefined;
+    return this.world.nowMs < this.#quietUntilMs ? 'the time is not over' : undefined;
   }
 
   #drain(): void {
     for (const groupIdx of this.#groups.keys())
-      for (const host of this.#hosts) this.#start(host, groupIdx, drain, this.#random);
-  }
-
-  #tooLittle(): string | undefined {
-    if (this.#hosts.some(({ life }) => life.client === undefined)) return 'a client does not connect';
-    const [what, least] =
-      Object.entries(AT_LEAST).find(([name, count]) => (this.#happened[name] ?? 0) < count) ?? [];
-    return what && `"${what}" has happened less than ${least} times`;
-  }
-
-  #unfinished(): string | undefined {
-    const open = [...this.#running].find(({ life }) => !life.process.isDead);
-    return open && `${open.what} does not end`;
-  }
-
-  #count(what: string): void {
-    this.#happened[what] = (this.#happened[what] ?? 0) + 1;
+      for (const host of this.hosts) this.start(host, groupIdx, drain, this.random);
   }
 }
 

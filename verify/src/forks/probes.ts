@@ -2,9 +2,9 @@
 
 import { crc32 } from 'node:zlib';
 import { encodeBatch, type GroupMeta } from '@gaios/sm-base';
-import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
+import type { TestCluster, TestClusterOptions } from '@gaios/testkit/cluster';
 import { Machine, StrictMachine, type GroupStatus, type MachineTimer } from 'gaios';
-import { expectEqual } from '../machines/subject.ts';
+import { expectEqual, Stage } from '../harness/probe.ts';
 
 /** What the code of one process does. It is outside the class, so the sources of all are equal. */
 interface Build {
@@ -56,11 +56,7 @@ class EditedStrict extends Strict {}
 
 type Wallet = Released | Strict;
 
-class Stage {
-  cluster!: TestCluster;
-  readonly machines = new Map<number, Wallet>();
-  readonly code = new Map<number, () => Wallet>();
-
+class Wallets extends Stage<Wallet> {
   group(nodeId: number): GroupStatus {
     return this.cluster.node(nodeId).status().groups[0] as GroupStatus;
   }
@@ -96,22 +92,8 @@ const SOON_MS = 1_000;
 const TUNING = { compareIntervalMs: 500, checkpointRestMs: 0, holdLogCount: 0, cleanSettleMs: 0 };
 
 const staged =
-  (make: (nodeId: number) => Wallet, probe: (stage: Stage) => Promise<void>) => async (): Promise<void> => {
-    const stage = new Stage();
-    stage.cluster = await TestCluster.start({
-      stateMachines: (_, nodeId) => {
-        const machine = stage.code.get(nodeId)?.() ?? make(nodeId);
-        stage.machines.set(nodeId, machine);
-        return [machine];
-      },
-      node: { tuning: TUNING },
-    });
-    try {
-      await probe(stage);
-    } finally {
-      await stage.cluster.close();
-    }
-  };
+  (make: (nodeId: number) => Wallet, probe: (stage: Wallets) => Promise<void>) => (): Promise<void> =>
+    new Wallets().run(make, { node: { tuning: TUNING } }, probe);
 
 const oddOne =
   (build: Build) =>

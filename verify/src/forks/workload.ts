@@ -8,14 +8,9 @@ import { CONTENTS, GaiosError, type Contents } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
 import { runWithOutsiders, violated, type Outsiders, type World } from '@gaios/testkit/internal';
 import { drawScenario } from '@gaios/testkit/sim';
-import type {
-  PlannedOperation,
-  RunOptions,
-  Scenario,
-  ScenarioOptions,
-  SimulationReport,
-} from '@gaios/testkit/sim';
+import type { PlannedOperation, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import { Machine, StrictMachine, type ForkStatus, type Node } from 'gaios';
+import { Tally, type WorkloadReport } from '../harness/run.ts';
 
 type SimNode = World['nodes'][number];
 
@@ -64,18 +59,13 @@ const LOOK_MS = 503;
 const PATIENCE_MS = 3_000;
 const COMMAND_EVERY_MS = 1_000;
 
-export interface ForkReport extends SimulationReport {
-  /** The causes and reactions that status has shown, and `resolved` if the operator has acted. */
-  readonly happened: ReadonlySet<string>;
-}
-
 export const drawForkScenario = (options: ScenarioOptions): Scenario =>
   drawScenario({ mix: 'checkpoints', groups: 1, ...options });
 
 export const runFork = async (
   scenario: Scenario,
   options: Pick<RunOptions, 'print'> = {},
-): Promise<ForkReport> => {
+): Promise<WorkloadReport> => {
   let workload!: Workload;
   const machineClass = CLASSES[scenario.seed % CLASSES.length] as typeof Strict;
   const report = await runWithOutsiders(
@@ -86,8 +76,8 @@ export const runFork = async (
   return { ...report, happened: workload.happened };
 };
 
-class Workload implements Outsiders {
-  readonly happened = new Set<string>();
+/** Counts the causes and reactions that status shows, and `resolved` when the operator acts. */
+class Workload extends Tally implements Outsiders {
   readonly #world: World;
   readonly #class: typeof Strict;
   readonly #random: SeededRandom;
@@ -96,17 +86,17 @@ class Workload implements Outsiders {
   #forkedSinceMs = Infinity;
   #commandMs = -Infinity;
 
-  readonly phases: Outsiders['phases'] = [
+  readonly phases = [
     {
       name: 'the replicas must become equal, and status healthy',
       check: 'fork',
-      begin: () => {},
       lacks: () => this.#difference() ?? this.#forks()[0]?.text,
       goOn: () => this.#work(),
     },
   ];
 
   constructor({ seed, simulatedMs }: Scenario, world: World, machineClass: typeof Strict) {
+    super();
     this.#world = world;
     this.#class = machineClass;
     this.#random = new SeededRandom(seed + 1);
@@ -154,7 +144,7 @@ class Workload implements Outsiders {
     world.clock.setTimer(LOOK_MS, () => this.#look());
     if (!this.#isFlawed) return;
     const forks = this.#forks();
-    for (const { cause, reaction } of forks) this.happened.add(`${cause} ${reaction}`);
+    for (const { cause, reaction } of forks) this.count(`${cause} ${reaction}`);
     const mustAct = forks.some(
       ({ cause, reaction }) =>
         cause === 'split' ||
@@ -172,7 +162,7 @@ class Workload implements Outsiders {
     const voters = this.#members.filter((node) => this.#world.roster.isBound(node, 0) && this.#votes(node));
     const kept = voters.find((node) => !differs(node)) ?? voters[0];
     if (kept === undefined) return;
-    this.happened.add('resolved');
+    this.count('resolved');
     this.#forkedSinceMs = this.#world.nowMs + 5 * PATIENCE_MS;
     this.#world.watcher.tell(kept.nodeId, 'the operator keeps its state');
     for (const other of this.#members.filter((node) => node !== kept && (differs(kept) || differs(node))))

@@ -125,59 +125,33 @@ const workloadOf = (calls: readonly Call[]): Workload => ({
   },
 });
 
+const byWorkload =
+  <By extends Pick<BySimulator, 'given' | 'seeds'>>(
+    draw: typeof drawScenario,
+    run: (scenario: ReturnType<typeof draw>, by: By) => ReturnType<typeof runScenario>,
+  ) =>
+  (by: By, limits: HuntLimits) =>
+    bySeeds(
+      by.seeds ?? SEEDS,
+      limits,
+      async (seed) => (await run(draw({ ...by.given, seed }), by)).failure?.message,
+    );
+
 const hunters = {
-  simulator: ({ given, schedule, calls, seeds = SEEDS }: BySimulator, limits: HuntLimits) =>
-    bySeeds(seeds, limits, async (seed) => {
-      const drawn = drawScenario({ ...given, seed });
-      const faults = schedule ?? drawn.faults;
-      const operations = calls?.map(plannedOf) ?? drawn.operations;
-      const { failure } = await runScenario(
-        { ...drawn, faults, operations },
-        calls && { workload: workloadOf(calls) },
-      );
-      return failure?.message;
-    }),
-
-  journal: ({ given, seeds = SEEDS }: ByJournal, limits: HuntLimits) =>
-    bySeeds(seeds, limits, async (seed) => {
-      const { failure } = await runJournal('machine', drawJournalScenario({ ...given, seed }));
-      return failure?.message;
-    }),
-
-  strict: ({ name, versions, given, seeds = SEEDS }: ByStrict, limits: HuntLimits) =>
-    bySeeds(seeds, limits, async (seed) => {
-      const { failure } = await runStrict(name, drawStrictScenario({ ...given, seed }), { versions });
-      return failure?.message;
-    }),
-
-  bank: ({ name, given, schedule, seeds = SEEDS }: ByBank, limits: HuntLimits) =>
-    bySeeds(seeds, limits, async (seed) => {
-      const scenario = drawBankScenario({ ...given, seed });
-      const { failure } = await runBank(
-        name,
-        { ...scenario, faults: schedule ?? scenario.faults },
-        { deploy: false },
-      );
-      return failure?.message;
-    }),
-
-  recipes: ({ given, seeds = SEEDS }: ByRecipes, limits: HuntLimits) =>
-    bySeeds(seeds, limits, async (seed) => {
-      const { failure } = await runRecipes(drawRecipesScenario({ ...given, seed }));
-      return failure?.message;
-    }),
-
-  callers: ({ name, given, seeds = SEEDS }: ByCallers, limits: HuntLimits) =>
-    bySeeds(seeds, limits, async (seed) => {
-      const { failure } = await runCallers(name, drawCallersScenario({ ...given, seed }));
-      return failure?.message;
-    }),
-
-  forks: ({ given, seeds = SEEDS }: ByForks, limits: HuntLimits) =>
-    bySeeds(seeds, limits, async (seed) => {
-      const { failure } = await runFork(drawForkScenario({ ...given, seed }));
-      return failure?.message;
-    }),
+  simulator: byWorkload(drawScenario, (drawn, { schedule: faults = drawn.faults, calls }: BySimulator) => {
+    const operations = calls?.map(plannedOf) ?? drawn.operations;
+    return runScenario({ ...drawn, faults, operations }, calls && { workload: workloadOf(calls) });
+  }),
+  journal: byWorkload<ByJournal>(drawJournalScenario, (scenario) => runJournal('machine', scenario)),
+  strict: byWorkload(drawStrictScenario, (scenario, { name, versions }: ByStrict) =>
+    runStrict(name, scenario, { versions }),
+  ),
+  bank: byWorkload(drawBankScenario, (scenario, { name, schedule = scenario.faults }: ByBank) =>
+    runBank(name, { ...scenario, faults: schedule }, { deploy: false }),
+  ),
+  recipes: byWorkload<ByRecipes>(drawRecipesScenario, (scenario) => runRecipes(scenario)),
+  callers: byWorkload(drawCallersScenario, (scenario, { name }: ByCallers) => runCallers(name, scenario)),
+  forks: byWorkload<ByForks>(drawForkScenario, (scenario) => runFork(scenario)),
 
   probe: ({ name }: ByProbe, limits: HuntLimits) => bySeeds(1, limits, () => rejectionOf(probes[name])),
 

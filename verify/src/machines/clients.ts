@@ -4,6 +4,7 @@ import { parseCursor } from '@gaios/machine/caller';
 import type { SeededRandom } from '@gaios/testkit';
 import type { ClientContext, PerformerContext } from '@gaios/testkit/sim';
 import { CallError, isRejection, type Handle } from 'gaios';
+import { Tally } from '../harness/run.ts';
 import { Seen, type CommandSeen, type WatchSeen } from './checkers.ts';
 import { MemoryJournal, type Order } from './journal.ts';
 
@@ -19,14 +20,13 @@ interface Target {
   readonly seen: Seen;
 }
 
-export class JournalClients {
-  /** How often each kind of thing happened: lines of the journals, errors by code and outcome, and so on. */
-  readonly happened: Record<string, number> = {};
+export class JournalClients extends Tally {
   readonly #groups: readonly Seen[];
   readonly #drawOrder: DrawOrder;
   #lastId = 0;
 
   constructor(groups: number, drawOrder: DrawOrder) {
+    super();
     this.#groups = Array.from({ length: groups }, () => new Seen());
     this.#drawOrder = drawOrder;
   }
@@ -127,10 +127,6 @@ export class JournalClients {
     seen.known = Math.max(seen.known, length);
     this.count('viewed');
     return cursor;
-  }
-
-  count(what: string): void {
-    this.happened[what] = (this.happened[what] ?? 0) + 1;
   }
 }
 

@@ -1,11 +1,12 @@
 /** Rules for what nodes and handles do, each checked by one fixed schedule of a cluster. */
 
 import { formatCursor, parseCursor } from '@gaios/machine/caller';
-import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
+import type { TestCluster, TestClusterOptions } from '@gaios/testkit/cluster';
 import type { CallError, Node } from 'gaios';
-import { endOf, expectEqual, Subject } from './subject.ts';
+import { cutOff, endOf, expectEqual, Stage } from '../harness/probe.ts';
+import { Subject } from './subject.ts';
 
-interface Stage {
+interface Roles {
   readonly cluster: TestCluster;
   readonly leader: Node;
   readonly follower: Node;
@@ -13,41 +14,33 @@ interface Stage {
 }
 
 const staged =
-  (probe: (stage: Stage) => Promise<void>, options: TestClusterOptions = {}) =>
-  async (): Promise<void> => {
-    const machines = new Map<number, Subject>();
-    const cluster = await TestCluster.start({
-      ...options,
-      stateMachines: (_, nodeId) => [machines.set(nodeId, new Subject()).get(nodeId) as Subject],
-    });
-    try {
-      const leader = cluster.leaderOf(0) as Node;
-      await probe({
-        cluster,
-        leader,
-        follower: cluster.nodes.find((node) => node !== leader) as Node,
-        machines,
-      });
-    } finally {
-      cluster.heal();
-      await cluster.close();
-    }
-  };
-
-const cutOff = ({ cluster }: Stage, { nodeId }: Node): void =>
-  cluster.partition([[nodeId], cluster.nodeIds.filter((each) => each !== nodeId)]);
+  (probe: (stage: Roles) => Promise<void>, options: TestClusterOptions = {}) =>
+  (): Promise<void> =>
+    new Stage<Subject>().run(
+      () => new Subject(),
+      options,
+      ({ cluster, machines }) => {
+        const leader = cluster.leaderOf(0) as Node;
+        return probe({
+          cluster,
+          machines,
+          leader,
+          follower: cluster.nodes.find((node) => node !== leader) as Node,
+        });
+      },
+    );
 
 export const nodeProbes = {
   schema: staged(async ({ cluster, leader }) => {
     expectEqual('the argument in the log', await cluster.complete(leader.machine(Subject).echo(' a ')), 'a');
   }),
 
-  staleView: staged(async (stage) => {
-    cutOff(stage, stage.follower);
-    const view = stage.follower.machine(Subject).now({ timeoutMs: 200 });
+  staleView: staged(async ({ cluster, follower }) => {
+    cutOff(cluster, follower.nodeId);
+    const view = follower.machine(Subject).now({ timeoutMs: 200 });
     expectEqual(
       'a node that is cut off answers',
-      typeof (await stage.cluster.complete(endOf(() => view))),
+      typeof (await cluster.complete(endOf(() => view))),
       'string',
     );
   }),
@@ -85,9 +78,8 @@ export const nodeProbes = {
     { node: { tuning: { compareIntervalMs: 0 } } },
   ),
 
-  cursors: staged(async (stage) => {
-    const { cluster, leader, follower } = stage;
-    cutOff(stage, follower);
+  cursors: staged(async ({ cluster, leader, follower }) => {
+    cutOff(cluster, follower.nodeId);
     const handle = leader.machine(Subject);
     const events = handle.watch();
     await cluster.complete(Promise.all([handle.announce(), handle.announce()]));
@@ -105,7 +97,7 @@ export const nodeProbes = {
   idleWatcher: async (): Promise<void> => {
     let barriers = 0;
     const count = (name: string, by = 1): void => void (barriers += name === 'gaios_reads_total' ? by : 0);
-    const probe = async ({ cluster, follower }: Stage): Promise<void> => {
+    const probe = async ({ cluster, follower }: Roles): Promise<void> => {
       const events = follower.machine(Subject).watch();
       void events.next();
       await cluster.advance(10_000);
@@ -117,8 +109,7 @@ export const nodeProbes = {
 
   /** The client's node is cut off from the others, but not from the client. */
   cutOffWatcher: staged(
-    async (stage) => {
-      const { cluster, leader } = stage;
+    async ({ cluster, leader, follower }) => {
       const client = await cluster.connect();
       const next = client.machine<Subject>(Subject.smId).watch().next();
       let hasEvent = false;
@@ -127,8 +118,8 @@ export const nodeProbes = {
         () => {},
       );
       await cluster.advance(500);
-      cutOff(stage, leader);
-      await cluster.complete(stage.follower.machine(Subject).announce({ timeoutMs: 30_000 }));
+      cutOff(cluster, leader.nodeId);
+      await cluster.complete(follower.machine(Subject).announce({ timeoutMs: 30_000 }));
       await cluster.advance(15_000);
       await cluster.complete(client.close());
       expectEqual('a watcher has moved on from a node that is cut off', hasEvent, true);

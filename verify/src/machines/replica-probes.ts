@@ -1,11 +1,9 @@
 /** Rules of execution that no run of the simulator would show reliably, checked on one replica. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { replicaOf } from '@gaios/machine';
 import { SqliteMachine } from '@gaios/sm-sqlite';
-import { endOf, expectEqual, Stepped, Subject } from './subject.ts';
+import { endOf, expectEqual, onSqlite } from '../harness/probe.ts';
+import { Stepped, Subject } from './subject.ts';
 
 const fresh = (): { readonly machine: Subject; readonly log: Stepped } => {
   const machine = new Subject();
@@ -60,21 +58,18 @@ export const replicaProbes = {
     expectEqual('a view of the half changed state', await endOf(() => log.view('now')), 'GROUP_STALLED');
   },
 
-  rollback: async (): Promise<void> => {
-    const directory = mkdtempSync(join(tmpdir(), 'gaios-probe-'));
-    const machine = new Rows({ directory });
-    try {
-      const log = new Stepped(machine);
-      await endOf(() => log.call('fail'));
-      expectEqual('the rows of a command that threw', log.view('rows'), 0);
-      log.call('undo');
-      expectEqual('the events after a rollback to a savepoint', replicaOf(machine)?.header(0).events, 0);
-      expectEqual('SQL on a table of Gaios', await endOf(() => log.call('clear')), 'MACHINE_APPLY_FAILED');
-    } finally {
-      machine.close();
-      rmSync(directory, { recursive: true, force: true });
-    }
-  },
+  rollback: (): Promise<void> =>
+    onSqlite(
+      (directory) => new Rows({ directory }),
+      async (machine) => {
+        const log = new Stepped(machine);
+        await endOf(() => log.call('fail'));
+        expectEqual('the rows of a command that threw', log.view('rows'), 0);
+        log.call('undo');
+        expectEqual('the events after a rollback to a savepoint', replicaOf(machine)?.header(0).events, 0);
+        expectEqual('SQL on a table of Gaios', await endOf(() => log.call('clear')), 'MACHINE_APPLY_FAILED');
+      },
+    ),
 
   snapshots: async (): Promise<void> => {
     const { machine, log } = fresh();

@@ -5,8 +5,6 @@ import { encodeEntry, nonceOf, type Entry } from '@gaios/machine';
 import type { Reply } from '@gaios/machine/caller';
 import type { StateMachine } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
-import { violated } from '@gaios/testkit/internal';
-import { isDeepStrictEqual, inspect } from 'node:util';
 import { Machine, reject, unchecked, type MachineLimits, type MachineTimer, type Schema } from 'gaios';
 
 const trimmed: Schema<string> = {
@@ -91,18 +89,3 @@ export class Stepped {
     return decodeValue(reply.value);
   }
 }
-
-/** @throws SimViolation */
-export const expectEqual = (what: string, found: unknown, expected: unknown): void => {
-  if (!isDeepStrictEqual(found, expected))
-    violated('probe', `${what}: ${inspect(found)} instead of ${inspect(expected)}`);
-};
-
-/** The code of the error with which `act` fails, or else its result. */
-export const endOf = async (act: () => unknown): Promise<unknown> => {
-  try {
-    return await act();
-  } catch (error) {
-    return (error as { code?: unknown }).code ?? error;
-  }
-};

@@ -2,25 +2,15 @@
 
 import { SeededRandom } from '@gaios/testkit';
 import { drawScenario, runScenario } from '@gaios/testkit/sim';
-import type {
-  PerformerContext,
-  RunOptions,
-  Scenario,
-  ScenarioOptions,
-  SimulationReport,
-} from '@gaios/testkit/sim';
+import type { PerformerContext, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import type { MachineLimits } from 'gaios';
+import type { WorkloadReport } from '../harness/run.ts';
 import { checkCommands, checkEffects, checkTimers, checkViews, checkWatchers } from './checkers.ts';
 import { JournalClients } from './clients.ts';
 import { linesOf, MemoryJournal, SqliteJournal, type Line, type Order } from './journal.ts';
 
 export const journals = { machine: MemoryJournal, 'sqlite-machine': SqliteJournal } as const;
 export type JournalName = keyof typeof journals;
-
-export interface JournalReport extends SimulationReport {
-  /** How often each kind of thing happened: lines of the journals, errors by code and outcome, and so on. */
-  readonly happened: Readonly<Record<string, number>>;
-}
 
 /** With checkpoints all the time, unless another mix is asked for. */
 export const drawJournalScenario = (options: ScenarioOptions): Scenario =>
@@ -30,7 +20,7 @@ export const runJournal = async (
   name: JournalName,
   scenario: Scenario,
   options: Pick<RunOptions, 'print'> & { readonly limits?: Partial<MachineLimits> | undefined } = {},
-): Promise<JournalReport> => {
+): Promise<WorkloadReport> => {
   const workload = new Workload(scenario, options.limits);
   const { burst, look, watch, happened } = workload.clients;
   const report = await runScenario(scenario, {

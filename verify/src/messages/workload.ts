@@ -23,7 +23,7 @@ import type {
   ScenarioOptions,
 } from '@gaios/testkit/sim';
 import { CallError, optionRows, type BackupResult } from 'gaios';
-import type { JournalReport } from '../machines/workload.ts';
+import { Tally, type WorkloadReport } from '../harness/run.ts';
 import { banks, centsIn, linesAfter, MemoryBank, type BankName, type Payment } from './bank.ts';
 import { DurationChecker } from './duration-checker.ts';
 import { MessageChecker } from './message-checker.ts';
@@ -64,7 +64,7 @@ export const runBank = async (
   name: BankName,
   scenario: Scenario,
   options: Pick<RunOptions, 'print' | 'deploy'> = {},
-): Promise<JournalReport> => {
+): Promise<WorkloadReport> => {
   const workload = new Workload(name, scenario);
   const { pay, lease, backUp, happened } = workload;
   const report = await runWithOutsiders(
@@ -84,8 +84,7 @@ export const runBank = async (
   return { ...report, happened };
 };
 
-class Workload {
-  readonly happened: Record<string, number> = {};
+class Workload extends Tally {
   readonly #name: BankName;
   readonly #effectsMax: number;
   readonly #messages = new MessageChecker();
@@ -98,6 +97,7 @@ class Workload {
   #lastId = 0;
 
   constructor(name: BankName, { seed, groups, faults, tuning }: Scenario) {
+    super();
     this.#name = name;
     this.#effectsMax = new SeededRandom(seed).pick([1, 3, 100]);
     const kinds = faults.map(({ kind }) => kind);
@@ -106,8 +106,7 @@ class Workload {
     // A pause of the leader counts if it is shorter than an election.
     const silenceMs =
       (SILENCE_MS + (tuning.electionTimeoutMs ?? optionRows.electionTimeoutMs.default)) / (1 - drift);
-    const durations = (): DurationChecker =>
-      new DurationChecker({ rateMax, silenceMs }, (what) => this.#count(what));
+    const durations = (): DurationChecker => new DurationChecker({ rateMax, silenceMs }, this.count);
     this.#groups = Array.from({ length: groups }, () => ({ durations: durations(), lines: 0 }));
   }
 
@@ -132,7 +131,7 @@ class Workload {
         rejects: random.chance(0.1),
       });
     } catch (error) {
-      if (error instanceof CallError) this.#count(error.code);
+      if (error instanceof CallError) this.count(error.code);
       throw error;
     }
   };
@@ -161,14 +160,14 @@ class Workload {
       const entry = decodeEntry(Buffer.from(operation.value, 'latin1'));
       durations?.executed(world.nowMs);
       if (entry?.kind === 'advance') durations?.advanced(entry, world.nowMs);
-      if (entry?.kind === 'upgrade' && entry.from > 0) this.#count('upgrade');
+      if (entry?.kind === 'upgrade' && entry.from > 0) this.count('upgrade');
       onTyped?.(operation);
     };
     const lacks = (): string | undefined => {
       const [lease] = this.#groups.flatMap(({ durations }) => durations.waiting ?? []);
       return lease && `lease ${lease.id} of ${lease.durationMs} ms does not end`;
     };
-    return { heal: () => {}, phases: [{ name: 'leases must end', begin: () => {}, lacks }], check: () => {} };
+    return { phases: [{ name: 'leases must end', lacks }] };
   }
 
   /** Called after each entry. */
@@ -177,7 +176,7 @@ class Workload {
     const group = this.#groups[this.#groupIdx] as { durations: DurationChecker; lines: number };
     for (const line of linesAfter(all[this.#groupIdx] as (typeof all)[number], group.lines)) {
       group.lines++;
-      this.#count(line.kind === 'answered' ? line.outcome.status : line.kind);
+      this.count(line.kind === 'answered' ? line.outcome.status : line.kind);
       this.#messages.see(this.#groupIdx, line);
       group.durations.see(line, this.#world.nowMs);
     }
@@ -191,10 +190,6 @@ class Workload {
     this.#messages.finish();
     const step = Math.ceil(this.#backups.length / RESTORES_MAX);
     for (const backup of this.#backups.filter((_, index) => index % step === 0))
-      this.#count(checkRestore(this.#world, this.#name, backup) > 0 ? 'restored with messages' : 'restored');
-  }
-
-  #count(what: string): void {
-    this.happened[what] = (this.happened[what] ?? 0) + 1;
+      this.count(checkRestore(this.#world, this.#name, backup) > 0 ? 'restored with messages' : 'restored');
   }
 }

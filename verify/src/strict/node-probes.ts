@@ -3,32 +3,22 @@
 import { encodeValue } from '@gaios/codec';
 import { decodeEntry, type MachineStatus } from '@gaios/machine';
 import type { StateMachine } from '@gaios/sm-base';
-import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
+import type { TestCluster, TestClusterOptions } from '@gaios/testkit/cluster';
 import type { Handle } from 'gaios';
-import { endOf, expectEqual } from '../machines/subject.ts';
+import { endOf, expectEqual, Stage } from '../harness/probe.ts';
 import { BrokenMigration, First, More, Orders, Second } from './subject.ts';
 
 type Class = new () => StateMachine;
 
 /** Three voters, each with its own class. */
-class Stage {
-  readonly cluster: TestCluster;
-  readonly #classes = new Map<number, Class>();
-
-  constructor(first: Class, options: TestClusterOptions) {
-    this.cluster = new TestCluster({
-      ...options,
-      stateMachines: (_, nodeId) => [new (this.#classes.get(nodeId) ?? first)()],
-    });
-  }
-
+class Voters extends Stage<StateMachine> {
   async deploy(
     next: Class,
     nodeIds: readonly number[],
     options: { holdUpgrades?: boolean } = {},
   ): Promise<void> {
     for (const nodeId of nodeIds) {
-      this.#classes.set(nodeId, next);
+      this.code.set(nodeId, () => new next());
       this.cluster.crash(nodeId);
       await this.cluster.complete(this.cluster.boot(nodeId, options));
       await this.cluster.advance(SETTLE_MS);
@@ -48,21 +38,13 @@ class Stage {
 const SETTLE_MS = 3_000;
 
 const staged =
-  (first: Class, probe: (stage: Stage) => Promise<void>, options: TestClusterOptions = {}) =>
-  async (): Promise<void> => {
-    const stage = new Stage(first, options);
-    try {
-      await stage.cluster.startAll();
-      await stage.cluster.waitForLeaders();
-      await probe(stage);
-    } finally {
-      await stage.cluster.close();
-    }
-  };
+  (first: Class, probe: (stage: Voters) => Promise<void>, options: TestClusterOptions = {}) =>
+  (): Promise<void> =>
+    new Voters().run(() => new first(), options, probe);
 
 const LIMIT = 3;
 
-const fill = async (stage: Stage): Promise<void> => {
+const fill = async (stage: Voters): Promise<void> => {
   await stage.call((orders) => orders.limit(LIMIT));
   for (let count = 0; count < LIMIT; count++) await stage.call((orders) => orders.place(2));
   expectEqual(
@@ -129,7 +111,7 @@ export const strictNodeProbes = {
       static readonly version = 2;
       static readonly previous = Watched;
     }
-    const probe = async (stage: Stage): Promise<void> => {
+    const probe = async (stage: Voters): Promise<void> => {
       const { cluster } = stage;
       const stopPosing = poseAsRevision1(cluster);
       await stage.call((first) => first.count());
@@ -199,7 +181,7 @@ export const strictNodeProbes = {
         return super.execute(...operation);
       }
     }
-    const probe = async (stage: Stage): Promise<void> => {
+    const probe = async (stage: Voters): Promise<void> => {
       const stopPosing = poseAsOldRelease(stage.cluster, 4);
       await fill(stage);
       const limit = (): Promise<unknown> => stage.call((orders) => orders.limit(LIMIT));

@@ -1,12 +1,9 @@
 /** Rules of strict machines that no run of the simulator would show reliably, checked on one replica. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { nonceOf, replicaOf, type MachineReplica } from '@gaios/machine';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
-import { endOf, expectEqual } from '../machines/subject.ts';
+import { endOf, expectEqual, onSqlite } from '../harness/probe.ts';
 import { BrokenMigration, First, Second, StrictLog, WithoutEffects } from './subject.ts';
 
 const load = (from: First, into: First): Promise<void> => into.loadSnapshot(0, from.beginSnapshot().bytes);
@@ -29,16 +26,11 @@ class MoreBlobs extends Blobs {
 }
 
 /** The result of `act`, or the code of its error. */
-const withBlobs = async (act: (blobs: Blobs) => unknown): Promise<unknown> => {
-  const directory = mkdtempSync(join(tmpdir(), 'gaios-probe-'));
-  const blobs = new MoreBlobs({ directory, databaseBytesMax: 1024 * 1024 });
-  try {
-    return await endOf(() => act(blobs));
-  } finally {
-    blobs.close();
-    rmSync(directory, { recursive: true, force: true });
-  }
-};
+const withBlobs = (act: (blobs: Blobs) => unknown): Promise<unknown> =>
+  onSqlite(
+    (directory) => new MoreBlobs({ directory, databaseBytesMax: 1024 * 1024 }),
+    (blobs) => endOf(() => act(blobs)),
+  );
 
 export const strictReplicaProbes = {
   repeatedFailure: (): void => {
@@ -188,9 +180,9 @@ export const strictReplicaProbes = {
     expectEqual('a command that the upgrade has overtaken', log.bytes(overtaken).status, 'early');
     expectEqual('the state after it', log.view('all'), { count: 1, kept: [], fee: 100 });
     const rows = await withBlobs((blobs) => {
-      const onSqlite = new StrictLog(blobs);
+      const blobsLog = new StrictLog(blobs);
       replicaOf(blobs)?.definition.rules.prepareUpgrade?.({ groupIdx: 0, nowMs: 1 }, 1, []);
-      return onSqlite.view('rows');
+      return blobsLog.view('rows');
     });
     expectEqual('the rows after the trial of a migration', rows, 0);
     const broken = new StrictLog(new BrokenMigration());

@@ -33,8 +33,7 @@ export const switchRules = (world: World, seed: number): Outsiders => {
   };
   return {
     heal: () => void (isHealed = true),
-    phases: [{ name: 'the newest rules must take effect', check: 'upgrade', begin: () => {}, lacks, goOn }],
-    check: () => {},
+    phases: [{ name: 'the newest rules must take effect', check: 'upgrade', lacks, goOn }],
   };
 };
 

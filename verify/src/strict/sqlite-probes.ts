@@ -1,10 +1,7 @@
 /** Rules of strict machines on SQLite, checked on one replica. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { StrictSqliteMachine, type MachineDatabase } from '@gaios/sm-sqlite';
-import { endOf, expectEqual } from '../machines/subject.ts';
+import { endOf, expectEqual, onSqlite } from '../harness/probe.ts';
 import { StrictLog } from './subject.ts';
 
 const SCHEMA = `CREATE TABLE parents (id INTEGER PRIMARY KEY AUTOINCREMENT);
@@ -24,23 +21,16 @@ class Family extends StrictSqliteMachine {
 }
 
 /** The second version of the machine adds this step. */
-const withFamily = async (
-  step: string,
-  act: (log: StrictLog, family: Family) => unknown,
-): Promise<unknown> => {
+const withFamily = (step: string, act: (log: StrictLog, family: Family) => unknown): Promise<unknown> => {
   class Next extends Family {
     static readonly version = 2;
     static readonly previous = Family;
     override migrations = [SCHEMA, step];
   }
-  const directory = mkdtempSync(join(tmpdir(), 'gaios-probe-'));
-  const family = new Next({ directory });
-  try {
-    return await endOf(() => act(new StrictLog(family), family));
-  } finally {
-    family.close();
-    rmSync(directory, { recursive: true, force: true });
-  }
+  return onSqlite(
+    (directory) => new Next({ directory }),
+    (family) => endOf(() => act(new StrictLog(family), family)),
+  );
 };
 
 export const sqliteProbes = {

@@ -3,17 +3,16 @@
  * testkit deploys the three versions (`sim/typed/deployment.ts`).
  */
 
-import { replicaOf } from '@gaios/machine';
 import { SeededRandom } from '@gaios/testkit';
 import { runWithOutsiders, type World } from '@gaios/testkit/internal';
 import { drawScenario, faultAtlas } from '@gaios/testkit/sim';
 import type { ClientContext, FaultRow, PerformerContext, RunOptions } from '@gaios/testkit/sim';
 import type { Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import { giveUp, type DeadLetter, type EffectContext, type MachineLimits } from 'gaios';
+import { replicasIn, type WorkloadReport } from '../harness/run.ts';
 import { checkCommands, checkViews, checkWatchers } from '../machines/checkers.ts';
 import { JournalClients } from '../machines/clients.ts';
 import { linesOf, MemoryJournal } from '../machines/journal.ts';
-import type { JournalReport } from '../machines/workload.ts';
 import { ATTEMPTS_MAX, checkDraws, checkJournal, checkListed, checkOutcomes } from './checkers.ts';
 import { checkPending, type Attempt } from './checkers.ts';
 import { strictJournals } from './classes.ts';
@@ -50,7 +49,7 @@ export const runStrict = async (
   name: StrictName,
   scenario: Scenario,
   options: Pick<RunOptions, 'print'> & { readonly versions?: Versions | undefined } = {},
-): Promise<JournalReport> => {
+): Promise<WorkloadReport> => {
   const { versions = versionsOf(scenario.seed), ...others } = options;
   const workload = new Workload(scenario, name === 'sqlite-strict');
   const { burst, look, watch, happened } = workload.clients;
@@ -69,8 +68,7 @@ export const runStrict = async (
     },
     (made) => {
       world = made;
-      if (versions === 'alone') return switchRules(world, scenario.seed);
-      return { heal: () => {}, phases: [], check: () => {} };
+      return versions === 'alone' ? switchRules(world, scenario.seed) : {};
     },
   );
   return { ...report, happened };
@@ -127,17 +125,13 @@ class Workload {
     const journal = lines as unknown as readonly Line[];
     const { attempts = [], listed = [] } = this.#groups[groupIdx] ?? {};
     const seen = this.clients.seenIn(groupIdx);
-    const model = new Model((what) => this.clients.count(what), this.#isOnSqlite);
+    const model = new Model(this.clients.count, this.#isOnSqlite);
     for (const operation of world.watcher.operations.history(groupIdx)) model.execute(operation);
     checkJournal(model, journal);
     checkDraws(journal);
     checkOutcomes(model, journal, attempts);
     checkListed(model, listed);
-    for (const { nodeId, checkpoints } of world.living) {
-      const replica = replicaOf(checkpoints.witnesses.get(groupIdx)?.[0]);
-      if (replica !== undefined && world.roster.isMember(nodeId, groupIdx))
-        checkPending(model, replica, groupIdx);
-    }
+    for (const replica of replicasIn(world, groupIdx)) checkPending(model, replica, groupIdx);
     checkCommands(lines, seen);
     checkViews(lines, seen);
     checkWatchers(lines, seen, this.#limits.eventsMax);

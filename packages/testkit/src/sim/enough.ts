@@ -53,7 +53,5 @@ export const enoughPhases = ({ world, minimum, lastIndex, operations, call }: En
     }
   };
   if (lacks() === undefined) return [];
-  return [
-    { name: 'too little has happened, so the run goes on', check: TOO_LITTLE, begin: () => {}, lacks, goOn },
-  ];
+  return [{ name: 'too little has happened, so the run goes on', check: TOO_LITTLE, lacks, goOn }];
 };

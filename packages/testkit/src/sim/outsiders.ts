@@ -7,9 +7,9 @@ export interface Outsiders {
   /** Gets the operations of the scenario, in place of the nodes. Without it, the nodes' own clients get them. */
   call?(planned: PlannedOperation): void;
   /** Called when the faults of the cluster end. */
-  heal(): void;
+  heal?(): void;
   /** What they do after the cluster has recovered. */
-  readonly phases: readonly Phase[];
+  readonly phases?: readonly Phase[];
   /** Called when all members have executed the whole history. @throws SimViolation */
-  check(): void;
+  check?(): void;
 }

@@ -308,7 +308,7 @@ class Simulation {
     this.#faulty = false;
     watcher.tell(0, 'no more faults');
     for (const end of this.#ends) end();
-    this.#outsiders?.heal();
+    this.#outsiders?.heal?.();
   }
 
   async #withoutFaults(): Promise<void> {
@@ -319,7 +319,7 @@ class Simulation {
     for (const { name, check = 'liveness', begin, lacks, goOn } of phases) {
       if (watcher.failure !== undefined) return;
       watcher.tell(0, name);
-      begin();
+      begin?.();
       const limitMs = world.nowMs + FinalChecks.limitMs;
       while (watcher.failure === undefined) {
         const isRecovered = checks.isDone();
@@ -341,7 +341,7 @@ class Simulation {
     watcher.check(() =>
       this.#workload.check?.(this.#clients.history, (groupIdx) => watcher.operations.history(groupIdx)),
     );
-    if (watcher.failure === undefined) watcher.check(() => this.#outsiders?.check());
+    if (watcher.failure === undefined) watcher.check(() => this.#outsiders?.check?.());
     if (watcher.failure === undefined) await this.#typed?.check();
   }
 

@@ -4,7 +4,7 @@ export interface Phase {
   readonly name: string;
   /** The check that fails if the step takes too long. Default: `liveness`. */
   readonly check?: string;
-  readonly begin: () => void;
+  readonly begin?: () => void;
   /** What keeps the step from being complete, apart from the cluster's recovery. */
   readonly lacks?: () => string | undefined;
   /** Called at each look at which something lacks. */

@@ -42,7 +42,7 @@ export const settling = (parts: DebtsParts): Phase => {
     paidMs = Math.min(paidMs, nowMs);
     return nowMs - paidMs < FOLLOW_UP_MS ? firstOwed(parts, new Map()) : undefined;
   };
-  return { name: 'timers must fire, effects be performed, and messages end', begin: () => {}, lacks };
+  return { name: 'timers must fire, effects be performed, and messages end', lacks };
 };
 
 /** Adds the present debt of each machine that has none in `debts`. */

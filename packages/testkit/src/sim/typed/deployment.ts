@@ -108,7 +108,7 @@ export class Deployment {
               version !== newest && `has version ${version} in force: ${JSON.stringify(upgrade)}`,
           );
     if (this.#last === 0) return [];
-    return [{ name: 'the newest versions must take effect', check: 'upgrade', begin: () => {}, lacks }];
+    return [{ name: 'the newest versions must take effect', check: 'upgrade', lacks }];
   }
 
   /** The steps before the last restart of all nodes. Without checkpoints, a log needs its old classes for good. */

@@ -18,6 +18,7 @@ export interface Life {
 }
 
 export const hostFaults = ['break', 'delay', 'cut', 'cut', 'cut all', 'pause', 'die'] as const;
+export type HostFault = (typeof hostFaults)[number] | 'close';
 
 /** Just below the default of maxClockDriftPpm. */
 const DRIFT = 0.089;
@@ -71,7 +72,7 @@ export class Host {
     this.#world.watcher.tell(0, `${this.name} ${text}`);
   }
 
-  suffer(fault: (typeof hostFaults)[number] | 'close', random: SeededRandom): void {
+  suffer(fault: HostFault, random: SeededRandom): void {
     const { network, life } = this;
     // Only a long cut shows whether the client fails over.
     const forMs = random.pick(fault === 'cut' ? [500, 4_000, 4_000, 4_000] : [50, 500, 2_000, 4_000]);

@@ -1,0 +1,24 @@
+/** What all workloads share: they count what happens in a run, and look at its replicas in the end. */
+
+import { replicaOf, type MachineReplica } from '@gaios/machine';
+import type { World } from '@gaios/testkit/internal';
+import type { SimulationReport } from '@gaios/testkit/sim';
+
+export interface WorkloadReport extends SimulationReport {
+  /** How often each kind of thing happened: lines of the machines, errors by code and outcome, and so on. */
+  readonly happened: Readonly<Record<string, number>>;
+}
+
+export class Tally {
+  readonly happened: Record<string, number> = {};
+
+  readonly count = (what: string): void => {
+    this.happened[what] = (this.happened[what] ?? 0) + 1;
+  };
+}
+
+/** The first machine of each living member of a group. */
+export const replicasIn = ({ living, roster }: World, groupIdx: number): MachineReplica[] =>
+  living
+    .filter(({ nodeId }) => roster.isMember(nodeId, groupIdx))
+    .flatMap(({ checkpoints }) => replicaOf(checkpoints.witnesses.get(groupIdx)?.[0]) ?? []);
