@@ -170,7 +170,8 @@ export const readBugs = {
       {
         file: engine('group/group'),
         find: 'this.#inTurn = true;',
-        replace: 'this.#inTurn = true;\n    Object.assign(this, { lookedMs: this.clock.monotonicMs() });',
+        replace:
+          'this.#inTurn = true;\n    Object.assign(this, { lookedMs: this.#shared.clock.monotonicMs() });',
       },
       {
         file: engine('requests/reads'),

@@ -11,6 +11,7 @@
 import { AUDIT_SM_ID, GaiosError, parseJson, StateMachine, type ExecuteContext } from '@gaios/sm-base';
 import type { FrameworkMachine } from '../execution/framework-state.ts';
 import type { ComparisonValue } from './comparison-values.ts';
+import { encodeJson } from './encoding.ts';
 import { completed, decodeAudit, type GotResults, type Report } from './values.ts';
 import { differences, verdictOf, type Verdict } from './verdict.ts';
 
@@ -94,7 +95,7 @@ export class AuditMachine extends StateMachine<void> implements FrameworkMachine
       reports: [...reports.values()].toSorted((a, b) => a.nodeId - b.nodeId),
       differing: [...differing].toSorted(),
     }));
-    return new TextEncoder().encode(JSON.stringify(rounds));
+    return encodeJson(rounds);
   }
 
   /** @throws GaiosError STORAGE_DAMAGED */

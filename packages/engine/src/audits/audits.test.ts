@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import type { ExecuteContext } from '@gaios/sm-base';
 import { AuditMachine, type AuditRound } from './audit-machine.ts';
-import { decodeAudit, encodeAudit, type AuditValue, type Report } from './values.ts';
+import { encodeJson } from './encoding.ts';
+import { decodeAudit, type AuditValue, type Report } from './values.ts';
 import { differences, verdictOf } from './verdict.ts';
 
 const ROUND = 5;
@@ -57,7 +58,7 @@ describe('the audit machine', () => {
   const audited = (voters: readonly number[] = [1, 2, 3]): AuditMachine => new AuditMachine(() => voters);
 
   const say = (machine: AuditMachine, value: AuditValue | Uint8Array, instanceId: number): unknown =>
-    machine.execute(value instanceof Uint8Array ? value : encodeAudit(value), {
+    machine.execute(value instanceof Uint8Array ? value : encodeJson(value), {
       groupIdx: 0,
       instanceId,
       batchIndex: 0,

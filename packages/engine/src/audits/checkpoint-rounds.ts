@@ -3,6 +3,7 @@
  * differ although the states are equal, for example after a migration. Only then are large states hashed.
  */
 
+import { keepLatest } from '../util/lists.ts';
 import { waitUntil } from '../util/sleep.ts';
 import type { ComparedMachine, ComparedMachines } from './compared-machine.ts';
 import type { Compare, HashRow } from './comparison-values.ts';
@@ -15,15 +16,20 @@ import type { AuditedCheckpoints, AuditParts } from './types.ts';
 const PATIENCE_MAX_MS = 60_000;
 /** After hashing a large state, a node asks for no other for this many times as long. */
 const REST_FACTOR = 50;
+/** How many reports are kept for `checkpointDivergence`, of this node and of the others. */
+const REPORTS_KEPT = 16;
 
-/** A replica's checkpoint at a marker. */
-export interface CheckpointHashes {
+/** What a replica's checkpoint at a marker contains. Hashes are in hex. */
+export interface MadeReport {
+  readonly kind: 'made';
   readonly nodeId: number;
   readonly instanceId: number;
-  /** The release that made it, if it says so. */
-  readonly version: string | undefined;
-  /** By smId; 0 is the framework's state. */
-  readonly files: Readonly<Record<string, string>>;
+  /** That of Gaios. Absent before 0.3.0. */
+  readonly version?: string;
+  /** Hash of the framework's state, without the parts in which replicas may differ. */
+  readonly framework: string;
+  /** Hashes of the files of each machine whose part is as of exactly this instance. */
+  readonly machines: Readonly<Record<string, string>>;
 }
 
 interface CheckpointRound {
@@ -41,6 +47,8 @@ export class CheckpointRounds {
   readonly #parts: AuditParts;
   readonly #machines: ComparedMachines;
   readonly #judge: Judge;
+  readonly #own = new Map<number, MadeReport>();
+  #others: readonly MadeReport[] = [];
   #kept: readonly CheckpointRound[] = [];
   #hashing = 0;
   #restsUntilMs = -Infinity;
@@ -61,14 +69,43 @@ export class CheckpointRounds {
     this.#kept = [...this.#kept, added].slice(-ROUNDS_KEPT);
   }
 
-  /** `isOwn`: this process has just made it. Otherwise it is a report in the log. */
-  made({ nodeId, instanceId, version, files }: CheckpointHashes, isOwn: boolean): void {
+  /** This process has made its checkpoint at a marker. */
+  made(own: MadeReport): void {
+    keepLatest(this.#own, own.instanceId, own, REPORTS_KEPT);
+    this.#emitDivergences(own.instanceId);
+    this.#weigh(own, true);
+  }
+
+  /** Call for each report in the log, of this node or of another. */
+  heard(said: MadeReport): void {
+    this.#weigh(said, false);
+    if (said.nodeId === this.#parts.self.nodeId) return;
+    this.#others = [...this.#others, said].slice(-REPORTS_KEPT);
+    this.#emitDivergences(said.instanceId);
+  }
+
+  /** What only one of two checkpoints reports is not compared. */
+  #emitDivergences(instanceId: number): void {
+    const { group, telemetry } = this.#parts;
+    const mine = this.#own.get(instanceId);
+    if (mine === undefined) return;
+    for (const theirs of this.#others.filter((each) => each.instanceId === instanceId)) {
+      const differences = mine.framework === theirs.framework ? [] : ["the framework's state"];
+      for (const [smId, hash] of Object.entries(mine.machines))
+        if ((theirs.machines[smId] ?? hash) !== hash) differences.push(`the files of machine ${smId}`);
+      const facts = { groupIdx: group.groupIdx, instanceId, peer: theirs.nodeId, differences };
+      if (differences.length > 0) telemetry.emit('checkpointDivergence', facts);
+    }
+  }
+
+  #weigh({ nodeId, instanceId, version, framework, machines }: MadeReport, isOwn: boolean): void {
     const found = this.#at(instanceId);
     if (found === undefined) return;
     // Where the files alone decide, the same release must have written them.
-    const rows = Object.entries(files).map(([smId, hash]): HashRow => {
+    const release = typeof version === 'string' ? version : 'earlier';
+    const rows = Object.entries({ ...machines, 0: framework }).map(([smId, hash]): HashRow => {
       const isHint = this.#machines.get(Number(smId))?.hashesState === true;
-      return [Number(smId), FILES, isHint ? '' : (version ?? 'earlier'), hash];
+      return [Number(smId), FILES, isHint ? '' : release, hash];
     });
     if (isOwn) {
       found.round.mine.push(...rows);

@@ -3,6 +3,7 @@
  * them, and they change no replicated state.
  */
 
+import { isCount } from './encoding.ts';
 import { isFork, type Fork } from './fork.ts';
 
 /** A hash is compared only with hashes of the same scheme. */
@@ -58,7 +59,6 @@ export const isComparisonValue = (value: unknown): value is ComparisonValue => {
   );
 };
 
-const isCount = (value: unknown): boolean => Number.isSafeInteger(value);
 const isText = (value: unknown): boolean => typeof value === 'string';
 const isList = (value: unknown, isItem: (item: unknown) => boolean): boolean =>
   Array.isArray(value) && value.every(isItem);

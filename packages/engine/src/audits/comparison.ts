@@ -17,6 +17,7 @@ import { RoundBudget } from './round-budget.ts';
 import { RoundSchedule } from './round-schedule.ts';
 import { report, say } from './say.ts';
 import type { AuditedCheckpoints, AuditParts } from './types.ts';
+import { isMajority } from './verdict.ts';
 
 /** How long a node that stops waits for each step of its last round. */
 const LAST_ROUND_MS = 1_000;
@@ -182,7 +183,7 @@ export class Comparison {
     const { group, self, speaker } = this.#parts;
     const voters = votersOf(group.membership.machine.configuration);
     const up = voters.filter((nodeId) => nodeId === self.nodeId || speaker(nodeId) !== undefined);
-    return 2 * up.length > voters.length && group.leadership.isKnown && group.refusal(true) === undefined;
+    return isMajority(up.length, voters) && group.leadership.isKnown && group.refusal(true) === undefined;
   }
 
   stop(): void {

@@ -11,6 +11,7 @@ import type { Proposals, ProposeCall } from '../requests/proposals.ts';
 import type { Operation } from '../execution/replay-state.ts';
 import { Confirmation } from '../requests/confirmation.ts';
 import type { GotResult, GotResults } from './values.ts';
+import { isMajority } from './verdict.ts';
 
 /**
  * Results of operations that are older than this, by the clock, are not reported. This node was away, and their
@@ -153,10 +154,10 @@ export class Confirmations {
     const said = voters.map((nodeId) => (nodeId === this.#nodeId ? open.mine : open.others.get(nodeId)));
     const agreeing = said.filter((digest) => digest === open.mine && digest !== '').length;
     const silent = said.filter((digest) => digest === undefined).length;
-    if (2 * agreeing > voters.length) {
+    if (isMajority(agreeing, voters)) {
       this.#open.delete(place);
       open.confirmation.confirmed();
-    } else if (2 * (agreeing + silent) <= voters.length) {
+    } else if (!isMajority(agreeing + silent, voters)) {
       const { groupIdx } = this.#group;
       open.confirmation.fail(
         new GaiosError('NOT_CONFIRMED', undefined, { facts: { groupIdx, place, agreeing } }),

@@ -9,6 +9,7 @@ import { AUDIT_SM_ID, EXECUTED_BEFORE, GaiosError, RESERVED_SM_ID, type StateMac
 import { appended, NONE, votersOf, withoutFirst } from '@gaios/core';
 import { checkStateHash } from '../api/machine-results.ts';
 import { encodeResult } from '../execution/result-bytes.ts';
+import { keepLatest } from '../util/lists.ts';
 import { AuditMachine, type AuditHooks, type AuditRound } from './audit-machine.ts';
 import { Comparison } from './comparison.ts';
 import type { ComparisonValue } from './comparison-values.ts';
@@ -199,8 +200,7 @@ export class GroupAudit implements AuditHooks {
   }
 
   #found(instanceId: number, finding: Finding): void {
-    this.#own.set(instanceId, finding);
-    for (const old of this.#own.keys()) if (this.#own.size > OWN_KEPT) this.#own.delete(old);
+    keepLatest(this.#own, instanceId, finding, OWN_KEPT);
     const { replayTo, self } = this.#parts;
     const { nodeId, storageId } = self;
     if (instanceId <= replayTo) return;
@@ -234,8 +234,7 @@ export class GroupAudit implements AuditHooks {
     const { group, telemetry } = this.#parts;
     const { groupIdx } = group;
     const told = this.#told.get(instanceId) ?? new Set();
-    this.#told.set(instanceId, told);
-    for (const old of this.#told.keys()) if (this.#told.size > OWN_KEPT) this.#told.delete(old);
+    keepLatest(this.#told, instanceId, told, OWN_KEPT);
     const tell = (nodeId: number, found: readonly string[]): void => {
       const key = `${nodeId} ${found.join()}`;
       if (found.length === 0 || told.has(key)) return;

@@ -5,6 +5,7 @@ import type { ComparedMachines } from './compared-machine.ts';
 import type { Forks } from './forks.ts';
 import { FILES, STATE, type Round, type RowVerdict } from './round.ts';
 import type { AuditParts } from './types.ts';
+import { isMajority } from './verdict.ts';
 
 /** How long a difference between two voters waits for a third to decide it. */
 export const CONTESTED_MS = 2_000;
@@ -71,10 +72,10 @@ export class Judge {
       verdicts.filter(({ kind }) => kinds.includes(kind));
     if (those('outvoted', 'split', 'contested').length === 0) {
       for (const { aspect, majority } of those('agreed')) {
-        if (machine?.hadMajority === false)
-          machine.hadMajority = round.isMajority(
-            majority.filter(({ code }) => code[smId] === machine.code).length,
-          );
+        if (machine?.hadMajority === false) {
+          const alike = majority.filter(({ code }) => code[smId] === machine.code);
+          machine.hadMajority = isMajority(alike.length, round.voters);
+        }
         this.#agreedAt.set(`${smId}/${aspect}`, instanceId);
         this.#forks.agreed(smId, aspect, instanceId);
       }

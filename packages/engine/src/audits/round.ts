@@ -1,6 +1,7 @@
 /** One round of the default comparison: what this process has found, what the log says of the voters, and the verdicts. */
 
 import type { HashRow, Hashes } from './comparison-values.ts';
+import { isMajority } from './verdict.ts';
 
 export const STATE = 'state';
 /** The files of a machine in a checkpoint. */
@@ -48,7 +49,7 @@ export class Round {
   }
 
   get hasHeardMajority(): boolean {
-    return this.isMajority(new Set(this.#heard.map(({ nodeId }) => nodeId)).size);
+    return isMajority(new Set(this.#heard.map(({ nodeId }) => nodeId)).size, this.voters);
   }
 
   has(smId: number, aspect: string): boolean {
@@ -71,15 +72,11 @@ export class Round {
       sides.set(hash, [...(sides.get(hash) ?? []), testimony]);
     }
     for (const [hash, majority] of sides)
-      if (this.isMajority(majority.length))
+      if (isMajority(majority.length, this.voters))
         return { smId, aspect, kind: hash === own ? 'agreed' : 'outvoted', majority };
     if ([...sides.keys()].every((hash) => hash === own))
       return { smId, aspect, kind: 'unknown', majority: [] };
     return { smId, aspect, kind: counted.size === this.voters.length ? 'split' : 'contested', majority: [] };
-  }
-
-  isMajority(count: number): boolean {
-    return 2 * count > this.voters.length;
   }
 }
 

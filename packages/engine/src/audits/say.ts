@@ -4,9 +4,10 @@ import { AUDIT_SM_ID, type ErrorCode } from '@gaios/sm-base';
 import type { ProposeResult } from '../api/types.ts';
 import type { ComparedMachine } from './compared-machine.ts';
 import type { HashRow } from './comparison-values.ts';
+import { encodeJson } from './encoding.ts';
 import type { Round } from './round.ts';
 import type { AuditParts } from './types.ts';
-import { encodeAudit, type AuditValue } from './values.ts';
+import type { AuditValue } from './values.ts';
 
 /**
  * Reports are still sent if the group refuses proposals for these reasons. A replica that differs is stalled, and the
@@ -21,7 +22,7 @@ export const say = async (
 ): Promise<number | { readonly outcome?: string | undefined }> => {
   const refusal = group.refusal(true);
   if (refusal !== undefined && !SPEAKS_WHILE.includes(refusal.code)) return { outcome: 'not-executed' };
-  const requests = [{ smId: AUDIT_SM_ID, payload: encodeAudit(value) }];
+  const requests = [{ smId: AUDIT_SM_ID, payload: encodeJson(value) }];
   const options = { waitForRoom: true };
   try {
     const call = { requests, contexts: [undefined], single: true, options, isBackground: true } as const;

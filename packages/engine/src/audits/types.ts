@@ -10,7 +10,21 @@ import type { ConfirmingGroup } from './confirmations.ts';
 export interface AuditedGroup extends ConfirmingGroup {
   readonly tuning: { readonly auditInterval: number; readonly compareIntervalMs: number };
   readonly machines: SMFac;
-  readonly executor: Executor;
+  readonly executor: Pick<
+    Executor,
+    | 'executedUpTo'
+    | 'checksum'
+    | 'lastOperations'
+    | 'holds'
+    | 'isStalled'
+    | 'isRestoring'
+    | 'waitsForOperator'
+    | 'between'
+    | 'inSlices'
+    | 'idle'
+    | 'halt'
+    | 'resume'
+  >;
   readonly reads: Pick<Reads, 'start'>;
   readonly leads: boolean;
   readonly leadership: { readonly isKnown: boolean };

@@ -1,7 +1,7 @@
-/** The values that audits write to the log (audit-machine.ts), and their encoding. */
+/** The values that audits write to the log (audit-machine.ts). */
 
-import { parseJson } from '@gaios/sm-base';
 import { isComparisonValue, type ComparisonValue } from './comparison-values.ts';
+import { areHashes, decodeJson, isCount, isShortText } from './encoding.ts';
 
 /** What one replica has found in a round. Hashes are in hex. */
 export interface Finding {
@@ -38,41 +38,26 @@ export interface GotResults {
 
 export type AuditValue = { readonly kind: 'look' } | Report | GotResults | ComparisonValue;
 
-/** Reports with more machines are ignored. */
-const MACHINES_MAX = 1_000;
-const TEXT_MAX = 128;
-
-export const encodeAudit = (value: AuditValue): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
-
-/** Returns undefined if the value is invalid or of a later version. All replicas decide this in the same way. */
-export const decodeAudit = (bytes: Uint8Array): AuditValue | undefined => {
-  try {
-    const value = parseJson(new TextDecoder().decode(bytes)) as Said | null;
+export const decodeAudit = (bytes: Uint8Array): AuditValue | undefined =>
+  decodeJson(bytes, (value: Said | null): AuditValue | undefined => {
     if (value?.kind === 'look') return { kind: 'look' };
     if (value?.kind === 'results') return isResults(value) ? value : undefined;
     if (value?.kind === 'found') return toReport(value);
     return isComparisonValue(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
-};
+  });
 
 type Said = Partial<Report> | Partial<GotResults> | { readonly kind: 'look' } | ComparisonValue;
 
 const isResults = (value: Partial<GotResults>): value is GotResults =>
   isCount(value.nodeId) &&
   Array.isArray(value.results) &&
-  value.results.every((each) => isCount(each[0]) && isCount(each[1]) && isText(each[2]));
+  value.results.every((each) => isCount(each[0]) && isCount(each[1]) && isShortText(each[2]));
 
 /** Keeps only the known fields, in a fixed order, since the report becomes part of the replicated state. */
 const toReport = (value: Partial<Report>): Report | undefined => {
   const { nodeId, storageId, instanceId, results, states } = value;
-  if (!isCount(nodeId) || !isCount(instanceId) || !isText(storageId) || !isText(results)) return undefined;
-  if (typeof states !== 'object' || states === null) return undefined;
-  const entries = Object.entries(states);
-  if (entries.length > MACHINES_MAX || !entries.every(([, hash]) => isText(hash))) return undefined;
-  return { kind: 'found', nodeId, storageId, instanceId, results, states: Object.fromEntries(entries) };
+  if (!isCount(nodeId) || !isCount(instanceId) || !isShortText(storageId) || !isShortText(results))
+    return undefined;
+  if (!areHashes(states)) return undefined;
+  return { kind: 'found', nodeId, storageId, instanceId, results, states: { ...states } };
 };
-
-const isCount = (value: unknown): value is number => Number.isSafeInteger(value);
-const isText = (value: unknown): value is string => typeof value === 'string' && value.length <= TEXT_MAX;

@@ -11,6 +11,8 @@ export interface Verdict {
 
 const RESULTS = 'results';
 
+export const isMajority = (count: number, voters: readonly number[]): boolean => 2 * count > voters.length;
+
 /** Leaves out the aspects of which the replica knows nothing. */
 const aspectsOf = ({ results, states }: Finding): ReadonlyMap<string, string> =>
   new Map([...(results === '' ? [] : [[RESULTS, results] as const]), ...Object.entries(states)]);
@@ -29,8 +31,8 @@ export const verdictOf = (reports: readonly Report[], voters: readonly number[])
   const open: string[] = [];
   for (const [aspect, found] of counts) {
     const [[hash, count]] = [...found].toSorted(([, a], [, b]) => b - a) as [[string, number]];
-    if (2 * count > voters.length) agreed.set(aspect, hash);
-    else if (found.size > 1 && 2 * (count + unheard) <= voters.length) open.push(aspect);
+    if (isMajority(count, voters)) agreed.set(aspect, hash);
+    else if (found.size > 1 && !isMajority(count + unheard, voters)) open.push(aspect);
   }
   return { agreed, open };
 };

@@ -12,13 +12,14 @@ import {
   type StoredCheckpoint,
 } from '@gaios/checkpoint';
 import { frameworkPieces, type FrameworkState } from '@gaios/proto';
-import type { CheckpointHashes } from '../audits/checkpoint-rounds.ts';
+import type { MadeReport } from '../audits/checkpoint-rounds.ts';
 import { comparablePieces } from '../execution/framework-state.ts';
 import type { SlicedWork } from '../execution/sliced-work.ts';
 import { withoutFrames } from '../util/errors.ts';
+import { keepLatest } from '../util/lists.ts';
 import type { GroupReplay } from './replay.ts';
 import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
-import { differences, markerOf, type MadeReport, type MarkerValue } from './marker.ts';
+import { markerOf, type MarkerValue } from './marker.ts';
 
 /** How often the policy is asked while a checkpoint is owed. Nothing else may happen in the group. */
 const RETRY_CHECK_MS = 5_000;
@@ -58,8 +59,6 @@ export class CheckpointCreation {
   #saidWithout = false;
   #stopped = false;
   readonly #markers = new Map<number, Promise<StoredCheckpoint>>();
-  readonly #own = new Map<number, MadeReport>();
-  readonly #others: MadeReport[] = [];
 
   constructor(shared: CheckpointShared, group: CheckpointedGroup, replay: GroupReplay, made: () => void) {
     this.#shared = shared;
@@ -128,8 +127,7 @@ export class CheckpointCreation {
   /** Call when a marker is executed. The checkpoint holds exactly what is up to its instance. */
   marked(instanceId: number): void {
     const taken = this.#take(instanceId);
-    this.#markers.set(instanceId, taken);
-    for (const old of this.#markers.keys()) if (this.#markers.size > MARKERS_MAX) this.#markers.delete(old);
+    keepLatest(this.#markers, instanceId, taken, MARKERS_MAX);
     const check = (): void => this.#check();
     taken.then(check, check);
   }
@@ -148,15 +146,6 @@ export class CheckpointCreation {
     const isReplaced = !this.#stopped && error instanceof GaiosError && error.code === 'ABORTED';
     if (!isReplaced || next === undefined) throw error;
     return this.at(next);
-  }
-
-  /** Call for each report in the log, of this node or of another. */
-  reported(report: MadeReport): void {
-    this.#group.audit.comparison.checkpointRounds.made(hashesOf(report), false);
-    if (report.nodeId === this.#shared.self.nodeId) return;
-    this.#others.push(report);
-    if (this.#others.length > MARKERS_MAX) this.#others.shift();
-    this.#compare(report.instanceId);
   }
 
   /** What is being written is of no use any more. */
@@ -380,10 +369,7 @@ export class CheckpointCreation {
       framework: framework.digest('hex'),
       machines,
     };
-    this.#own.set(instanceId, report);
-    for (const old of this.#own.keys()) if (this.#own.size > MARKERS_MAX) this.#own.delete(old);
-    this.#compare(instanceId);
-    this.#group.audit.comparison.checkpointRounds.made(hashesOf(report), true);
+    this.#group.audit.comparison.checkpointRounds.made(report);
     this.#say(report);
   }
 
@@ -406,26 +392,7 @@ export class CheckpointCreation {
         }),
       );
   }
-
-  #compare(instanceId: number): void {
-    const mine = this.#own.get(instanceId);
-    if (mine === undefined) return;
-    const { groupIdx } = this.#group;
-    for (const theirs of this.#others.filter((each) => each.instanceId === instanceId)) {
-      const found = differences(mine, theirs);
-      if (found.length === 0) continue;
-      const facts = { groupIdx, instanceId, peer: theirs.nodeId, differences: found };
-      this.#shared.telemetry.emit('checkpointDivergence', facts);
-    }
-  }
 }
-
-const hashesOf = ({ nodeId, instanceId, version, framework, machines }: MadeReport): CheckpointHashes => ({
-  nodeId,
-  instanceId,
-  version: typeof version === 'string' ? version : undefined,
-  files: { ...machines, 0: framework },
-});
 
 /** Whether the checkpoint was only postponed: a marker has replaced it, or the group is stalled. It remains due. */
 const isPutOff = (error: unknown): boolean =>

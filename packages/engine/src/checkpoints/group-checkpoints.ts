@@ -86,7 +86,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
       if (instanceId > this.#replayTo) this.creation.marked(instanceId);
     };
     marker.onReport = (report, instanceId) => {
-      if (instanceId > this.#replayTo) this.creation.reported(report);
+      if (instanceId > this.#replayTo) group.audit.comparison.checkpointRounds.heard(report);
     };
     group.audit.attach(this);
     this.#begin(stored);

@@ -10,15 +10,13 @@ const setUp = (
   told: string[] = [],
 ): { guarded: GuardedReplica; broken: unknown[]; turn: { turn: number } } => {
   const broken: unknown[] = [];
-  const turn = { turn: 1, nowMs: 10, wallMs: 20 };
+  const turn = { turn: 1, nowMs: 10, wallMs: 20, begin: () => void told.push('begins') };
   const guard: ReplicaGuard = {
-    turnTime: turn,
-    beginning: () => void told.push('begins'),
     entering: () => void told.push('enters'),
-    broke: (error) => void broken.push(error),
+    stop: (error) => void broken.push(error),
   };
   const inputs = { clock: () => {}, stop: () => {}, ...replica } as ReplicaInputs;
-  return { guarded: new GuardedReplica(inputs, guard), broken, turn };
+  return { guarded: new GuardedReplica(inputs, guard, turn), broken, turn };
 };
 
 describe('guarded replica', () => {

@@ -20,26 +20,33 @@ import type {
   Vote,
 } from '@gaios/core';
 
-export interface ReplicaGuard {
-  /** The number and the time of the present turn. */
-  readonly turnTime: { readonly turn: number; readonly nowMs: number; readonly wallMs: number };
+/** The number and the time of the present turn. */
+interface Turns {
+  readonly turn: number;
+  readonly nowMs: number;
+  readonly wallMs: number;
   /** An input is about to begin, and a turn with it. */
-  beginning(): void;
+  begin(): void;
+}
+
+export interface ReplicaGuard {
   /** Effects have to be taken at the end of this turn. */
   entering(): void;
   /** An input threw. */
-  broke(error: unknown): void;
+  stop(error: unknown): void;
 }
 
 export class GuardedReplica {
   readonly #replica: ReplicaInputs;
   readonly #guard: ReplicaGuard;
+  readonly #turns: Turns;
   #clockedTurn = 0;
   #closed = false;
 
-  constructor(replica: ReplicaInputs, guard: ReplicaGuard) {
+  constructor(replica: ReplicaInputs, guard: ReplicaGuard, turns: Turns) {
     this.#replica = replica;
     this.#guard = guard;
+    this.#turns = turns;
   }
 
   get view(): ReplicaView {
@@ -59,11 +66,11 @@ export class GuardedReplica {
     // No closure, because this runs for every message.
     if (this.#closed) return;
     try {
-      this.#guard.beginning();
+      this.#turns.begin();
       this.#tellTime();
       if (this.#replica.receive(from, message, gid)) this.#guard.entering();
     } catch (error) {
-      this.#guard.broke(error);
+      this.#guard.stop(error);
     }
   }
 
@@ -74,7 +81,7 @@ export class GuardedReplica {
       this.#tellTime();
       return this.#replica.steps.propose(bytesMax);
     } catch (error) {
-      this.#guard.broke(error);
+      this.#guard.stop(error);
       return undefined;
     }
   }
@@ -83,11 +90,11 @@ export class GuardedReplica {
   acceptNext(from: Speaker, gid: number, next: NextInstance): Effects | undefined {
     if (this.#closed) return undefined;
     try {
-      this.#guard.beginning();
+      this.#turns.begin();
       this.#tellTime();
       return this.#replica.steps.accept(from, gid, next);
     } catch (error) {
-      this.#guard.broke(error);
+      this.#guard.stop(error);
       return undefined;
     }
   }
@@ -96,11 +103,11 @@ export class GuardedReplica {
   countNext(voters: readonly Speaker[], gid: number, vote: Vote): Effects | undefined {
     if (this.#closed) return undefined;
     try {
-      this.#guard.beginning();
+      this.#turns.begin();
       this.#tellTime();
       return this.#replica.steps.count(voters, gid, vote);
     } catch (error) {
-      this.#guard.broke(error);
+      this.#guard.stop(error);
       return undefined;
     }
   }
@@ -113,7 +120,7 @@ export class GuardedReplica {
       this.#enter();
       return this.#replica.propose(requests);
     } catch (error) {
-      this.#guard.broke(error);
+      this.#guard.stop(error);
       return 0;
     }
   }
@@ -136,11 +143,11 @@ export class GuardedReplica {
     // No closure, because this runs for nearly every turn.
     if (this.#closed) return;
     try {
-      this.#guard.beginning();
+      this.#turns.begin();
       this.#tellTime();
       if (this.#replica.executed(upTo, own)) this.#guard.entering();
     } catch (error) {
-      this.#guard.broke(error);
+      this.#guard.stop(error);
     }
   }
 
@@ -244,7 +251,7 @@ export class GuardedReplica {
       this.#enter();
       return input();
     } catch (error) {
-      this.#guard.broke(error);
+      this.#guard.stop(error);
       return undefined;
     }
   }
@@ -255,7 +262,7 @@ export class GuardedReplica {
   }
 
   #tellTime(): void {
-    const { turn, nowMs, wallMs } = this.#guard.turnTime;
+    const { turn, nowMs, wallMs } = this.#turns;
     if (turn === this.#clockedTurn) return;
     this.#clockedTurn = turn;
     this.#replica.clock(nowMs, wallMs);

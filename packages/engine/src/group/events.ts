@@ -12,8 +12,8 @@ interface EventfulGroup {
   readonly groupIdx: number;
   readonly view: ReplicaView;
   readonly peers: readonly Member[];
-  readonly reads: Reads;
-  readonly waiters: Waiters;
+  readonly reads: Pick<Reads, 'leaderChanged'>;
+  readonly waiters: Pick<Waiters, 'check'>;
   stop(error: unknown): void;
 }
 

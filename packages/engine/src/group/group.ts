@@ -3,7 +3,7 @@
  * stops this group and no other.
  */
 
-import { errorCodes, GaiosError, SMFac, type Clock, type ErrorCode, type Identity } from '@gaios/sm-base';
+import { errorCodes, GaiosError, SMFac, type ErrorCode, type Identity } from '@gaios/sm-base';
 import {
   memberOf,
   Replica,
@@ -61,7 +61,6 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   readonly groupIdx: number;
   readonly bootstrap: GroupBootstrap;
   readonly tuning: Tuning;
-  readonly clock: Clock;
   readonly gate: DurabilityGate;
   readonly machines: SMFac;
   readonly replica: GuardedReplica;
@@ -111,7 +110,6 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     this.groupIdx = groupIdx;
     this.bootstrap = bootstrap;
     this.tuning = tuning;
-    this.clock = clock;
     this.#shared = shared;
     this.#sender = new GroupSender(groupIdx, bootstrap.life, shared);
     this.#foundsNothing = stored.hadLog === true;
@@ -160,7 +158,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
       warnings: shared.clockWarnings,
       limits: tuning,
     });
-    this.replica = new GuardedReplica(new Replica(replicaOptions(this, shared), stored), this);
+    this.replica = new GuardedReplica(new Replica(replicaOptions(this, shared), stored), this, driver);
     const { replica } = this;
     this.#others = new OtherVoters(self, replica, liveness);
     this.quorum = new GroupQuorum(this, shared, this.#others, () => this.#mayPropose);
@@ -329,21 +327,9 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
 
   // ---------------------------------------------------------------- inputs of the replica
 
-  get turnTime(): { readonly turn: number; readonly nowMs: number; readonly wallMs: number } {
-    return this.#shared.driver;
-  }
-
-  beginning(): void {
-    this.#shared.driver.begin();
-  }
-
   entering(): void {
     this.#hasEntered = true;
     if (!this.#inTurn) this.#shared.driver.mark(this);
-  }
-
-  broke(error: unknown): void {
-    this.stop(error);
   }
 
   receive(from: Speaker, message: Message, gid: number): void {

@@ -15,21 +15,27 @@ import { inRank } from '../leadership/ranking.ts';
  */
 const NOT_STANDING = 2;
 
-export interface LedGroup {
+interface LedGroup {
   readonly groupIdx: number;
   /** Not there yet in the constructor: the replica needs the machines, and one of them needs the leadership. */
-  readonly replica: GuardedReplica;
+  readonly replica: Pick<
+    GuardedReplica,
+    | 'campaign'
+    | 'keepLeading'
+    | 'resign'
+    | 'drop'
+    | 'transfer'
+    | 'laggards'
+    | 'holdsLease'
+    | 'fortifiersCover'
+  >;
   readonly view: ReplicaView;
-  readonly tuning: Tuning;
-  readonly master: GroupMaster;
+  readonly tuning: Pick<Tuning, 'masterLeaseMs' | 'electionTimeoutMs' | 'campaignTimeoutMs'>;
+  readonly master: Pick<GroupMaster, 'isUsed' | 'transfer' | 'endAll'>;
   readonly leads: boolean;
   readonly isStopped: boolean;
   readonly state: StateAndReason;
-  readonly executor: {
-    readonly isStalled: boolean;
-    readonly isRestoring: boolean;
-    readonly lacksLog: boolean;
-  };
+  readonly executor: Readonly<Record<'isStalled' | 'isRestoring' | 'lacksLog', boolean>>;
   readonly lacksRow: boolean;
 }
 

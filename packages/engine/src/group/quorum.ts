@@ -7,7 +7,7 @@ import type { GroupShared } from './types.ts';
 
 interface VotingGroup {
   readonly view: ReplicaView;
-  readonly leadership: GroupLeadership;
+  readonly leadership: Pick<GroupLeadership, 'leads' | 'isKnown' | 'isUp'>;
 }
 
 export class GroupQuorum {

@@ -24,7 +24,6 @@ import type { Tuning } from '../api/tuning.ts';
 import { abandon } from '../api/hooks.ts';
 import { isBytes } from '../requests/validate-proposal.ts';
 import type { Telemetry } from '../api/telemetry.ts';
-import type { Timestamps } from '../peers/timestamps.ts';
 import type { GroupShared } from './types.ts';
 
 interface ReplicatedGroup {
@@ -34,7 +33,7 @@ interface ReplicatedGroup {
   readonly machines: SMFac;
   readonly leadership: { readonly lease: LeaseOptions };
   readonly logRepair: { readonly lostUpTo: number };
-  readonly timestamps: Timestamps;
+  readonly timestamps: NonNullable<ReplicaOptions['timestamps']>;
 }
 
 /** `tuning` and `machines` are the group's own objects. They may change while the replica uses them. */

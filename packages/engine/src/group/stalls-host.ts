@@ -8,7 +8,7 @@ import type { GroupShared } from './types.ts';
 interface StallingGroup {
   readonly groupIdx: number;
   readonly executor: Pick<Executor, 'isStalled' | 'differs'>;
-  readonly leadership: GroupLeadership;
+  readonly leadership: Pick<GroupLeadership, 'resign' | 'changed'>;
   wake(): void;
 }
 

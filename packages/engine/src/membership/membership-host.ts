@@ -36,14 +36,14 @@ export interface MembershipHost {
 }
 
 type HostedGroup = Pick<MembershipHost, 'groupIdx' | 'leads' | 'view' | 'refusal'> & {
-  readonly clock: { monotonicMs(): number };
   readonly replica: { campaign(mayStand: boolean): void };
   readonly executor: Pick<MembershipHost, 'executedUpTo' | 'availableUpTo'>;
-  readonly proposals: Proposals;
+  readonly proposals: Pick<Proposals, 'start'>;
   readonly leadership: Pick<MembershipHost, 'transfer' | 'fortifiersCover'>;
 };
 
 type HostShared = Pick<MembershipHost, 'self'> & {
+  readonly clock: { monotonicMs(): number };
   readonly transport: Pick<Transport, 'checkPeers'>;
   readonly liveness: Pick<MembershipHost, 'speaker'>;
   readonly sender: { facts(to: number, message: FactMessage): void };
@@ -71,7 +71,7 @@ export const membershipHost = (group: HostedGroup, shared: HostShared): Membersh
     get view() {
       return group.view;
     },
-    nowMs: () => group.clock.monotonicMs(),
+    nowMs: () => shared.clock.monotonicMs(),
     speaker: (nodeId) => shared.liveness.speaker(nodeId),
     refusal,
     proposeTo: async (smId, payload, timeoutMs) => {

@@ -12,3 +12,9 @@ export const withoutEnded = <T>(
   if (live === 0) return NONE;
   return calls.length > 2 * live ? calls.filter(isLive) : calls;
 };
+
+/** Sets an entry, and drops the oldest ones beyond `countMax`. */
+export const keepLatest = <K, V>(map: Map<K, V>, key: K, value: V, countMax: number): void => {
+  map.set(key, value);
+  for (const old of map.keys()) if (map.size > countMax) map.delete(old);
+};

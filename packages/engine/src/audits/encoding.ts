@@ -1,0 +1,33 @@
+/** Audits, comparisons and the markers of checkpoints write their values to the log as JSON. */
+
+import { parseJson } from '@gaios/sm-base';
+
+/** Reports with more machines are ignored. */
+const MACHINES_MAX = 1_000;
+const TEXT_MAX = 128;
+
+export const encodeJson = (value: object): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
+
+/** Returns undefined if the value is invalid or of a later version. All replicas decide this in the same way. */
+export const decodeJson = <Said, Value>(
+  bytes: Uint8Array,
+  check: (said: Said) => Value,
+): Value | undefined => {
+  try {
+    return check(parseJson(new TextDecoder().decode(bytes)) as Said);
+  } catch {
+    return undefined;
+  }
+};
+
+export const isCount = (value: unknown): value is number => Number.isSafeInteger(value);
+
+export const isShortText = (value: unknown): value is string =>
+  typeof value === 'string' && value.length <= TEXT_MAX;
+
+/** Whether it is a hash for each of some machines. */
+export const areHashes = (value: unknown): value is Record<string, string> => {
+  if (typeof value !== 'object' || value === null) return false;
+  const hashes = Object.values(value);
+  return hashes.length <= MACHINES_MAX && hashes.every(isShortText);
+};
