@@ -6,15 +6,9 @@ import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 import { simulate } from '@gaios/testkit/sim';
 import { Machine, reject, StrictMachine } from 'gaios';
 import { z } from 'zod';
+import { Counter } from '../../test/support/counters.ts';
 
 jest.setTimeout(120_000);
-
-class Counter extends StrictMachine {
-  static smId = 1;
-  state = { total: 0 };
-  add = this.command(() => ++this.state.total);
-  total = this.view(() => this.state.total);
-}
 
 const calling = (name) => [({ machine }) => machine(1)[name]()];
 const small = {

@@ -1,17 +1,11 @@
 /** What the commands say about machines that still run under the rules of Gaios 0.3.0. */
 
 import { expect, test } from '@jest/globals';
-import { StrictMachine } from 'gaios';
+import { Counter } from '../../../test/support/counters.ts';
 import { machineLines, machinesOf } from '../src/machine/report.ts';
 import { LiveNodes } from './nodes.ts';
 
 const OLD_RULES = 'Counter: it still runs under the rules of Gaios 0.3.0 in';
-
-class Counter extends StrictMachine {
-  static smId = 1;
-  state = { count: 0 };
-  add = this.command(() => ++this.state.count);
-}
 
 test('held rules are told in one line, fail no check, and are released by machine upgrade', async () => {
   const options = () => ({ holdUpgrades: true, stateMachines: () => [new Counter()] });

@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, expect } from '@jest/globals';
-import { Node, StateMachine } from 'gaios';
+import { Node } from 'gaios';
+import { ByteCounter } from '../../../test/support/counters.ts';
 import { needs } from '../../../test/support/needs.ts';
 import { freePort, until } from '../../node/test/sockets.ts';
 import { gaios } from './support.ts';
@@ -42,17 +43,6 @@ const asHolder = (name = 'operator') => [
   path(`${name}.key`),
 ];
 
-class Counter extends StateMachine {
-  smId = 1;
-  count = 0;
-  execute() {
-    return ++this.count;
-  }
-  query() {
-    return this.count;
-  }
-}
-
 /** Each node that is not being restarted has a caller, which never repeats a call. */
 class Cluster {
   running = new Map();
@@ -75,7 +65,7 @@ class Cluster {
       nodeId,
       nodes: this.nodes,
       dataDir: path(`data-${nodeId}`),
-      stateMachines: () => [new Counter()],
+      stateMachines: () => [new ByteCounter()],
       synchronous: 'off',
       adminAddress: '127.0.0.1:0',
       timeoutMs: 30_000,

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
 import { Node, SMCtx, StateMachine, type NodeOptions, type RequestId } from 'gaios';
+import { ByteCounter } from '../../../test/support/counters.ts';
 import { closeAll, closesLater, runAlone } from './alone.ts';
 import { freePort } from './sockets.ts';
 
@@ -141,14 +142,7 @@ test('waitFor refuses an invalid target instead of resolving', async () => {
 });
 
 test('invalid machines and values are refused, and the group continues', async () => {
-  class Counter extends StateMachine<number> {
-    readonly smId = 1;
-    #count = 0;
-    override execute(): number {
-      return ++this.#count;
-    }
-  }
-  const node = await runAlone({ stateMachines: () => [new Counter()] });
+  const node = await runAlone({ stateMachines: () => [new ByteCounter()] });
   const invalid = { code: 'INVALID_ARGUMENT', outcome: 'not-executed' };
   for (const target of [null, {}, { smId: '1' }, '1'] as unknown[]) {
     await expect(node.propose(0, VALUE, target as number)).rejects.toMatchObject(invalid);
