@@ -9,12 +9,9 @@ const TEXT_MAX = 128;
 export const encodeJson = (value: object): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
 
 /** Returns undefined if the value is invalid or of a later version. All replicas decide this in the same way. */
-export const decodeJson = <Said, Value>(
-  bytes: Uint8Array,
-  check: (said: Said) => Value,
-): Value | undefined => {
+export const decodeJson = <Value>(bytes: Uint8Array, check: (said: never) => Value): Value | undefined => {
   try {
-    return check(parseJson(new TextDecoder().decode(bytes)) as Said);
+    return check(parseJson(new TextDecoder().decode(bytes)) as never);
   } catch {
     return undefined;
   }
