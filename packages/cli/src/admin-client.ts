@@ -16,7 +16,7 @@ import { text } from 'node:stream/consumers';
 import { checkServerIdentity as checkHost, type PeerCertificate } from 'node:tls';
 import { parseAddress, proveRequest, type NodeStatus } from 'gaios';
 import { parseJson, printable } from '@gaios/sm-base';
-import { CliError } from './failure.ts';
+import { CliError, usageError } from './failure.ts';
 
 export interface Credentials {
   /** What the shared secret of the nodes may be. They are tried in turn. */
@@ -127,7 +127,7 @@ export class AdminClient {
     if (tls?.cert === undefined && secrets.length === 0) {
       const how =
         'this command needs the secret of the nodes (--secret-file) or a certificate (--tls-cert, --tls-key)';
-      throw new CliError(how, { exit: 'usage' });
+      throw usageError(how);
     }
     const timeout = options.timeoutMs + GRACE_MS;
     const { signal } = options;

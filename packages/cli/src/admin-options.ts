@@ -5,11 +5,10 @@ import { cleanPem, isSameAddress, trimSecret } from '@gaios/sm-base';
 import type { Command } from 'commander';
 import { AdminClient, type Credentials } from './admin-client.ts';
 import { askEach } from './ask.ts';
-import { CliError } from './failure.ts';
+import { unreadable, usageError } from './failure.ts';
 import type { CliIo } from './io.ts';
 import { clustersProblem, NAME_ONE_CLUSTER } from './one-cluster.ts';
 import { address, withoutCredentials } from './parse.ts';
-import { unreadable } from './unreadable.ts';
 
 /** Replaces `--admin`: `host:port,host:port`. */
 export const ADMIN_VARIABLE = 'GAIOS_ADMIN';
@@ -59,7 +58,7 @@ export const clientsOf = async (flags: AdminFlags, io: CliIo): Promise<readonly 
   const problem = clustersProblem(
     await askEach(clients, (client) => client.status({ timeout: CLUSTER_CHECK_MS })),
   );
-  if (problem !== undefined) throw new CliError(`${problem}. ${NAME_ONE_CLUSTER}`, { exit: 'usage' });
+  if (problem !== undefined) throw usageError(`${problem}. ${NAME_ONE_CLUSTER}`);
   return clients;
 };
 
@@ -68,9 +67,7 @@ export const namedClients = (flags: AdminFlags, io: CliIo): readonly AdminClient
   const named = flags.admin ?? fromEnvironment(io);
   const addresses = named.filter((one, at) => named.findIndex((other) => isSameAddress(one, other)) === at);
   if (addresses.length === 0) {
-    throw new CliError(`no node was given: use --admin host:port, or set ${ADMIN_VARIABLE}`, {
-      exit: 'usage',
-    });
+    throw usageError(`no node was given: use --admin host:port, or set ${ADMIN_VARIABLE}`);
   }
   const credentials = credentialsOf(flags, io);
   return addresses.map((each) => new AdminClient(each, credentials));
@@ -89,9 +86,7 @@ const addressOfVariable = (text: string): string => {
   try {
     return address(text);
   } catch (error) {
-    throw new CliError(`${ADMIN_VARIABLE}: "${withoutCredentials(text)}": ${(error as Error).message}`, {
-      exit: 'usage',
-    });
+    throw usageError(`${ADMIN_VARIABLE}: "${withoutCredentials(text)}": ${(error as Error).message}`);
   }
 };
 
@@ -131,8 +126,7 @@ const secretsOf = (file: Buffer): Uint8Array[] => {
 /** The token as Node puts it into a header: one byte for each character. */
 export const tokenOf = (file: Buffer, what = 'token file'): string => {
   const token = file.toString().trim();
-  if (!/^(\t|\P{Cc})*$/u.test(token))
-    throw new CliError(`${what}: a token must be one line of UTF-8 text`, { exit: 'usage' });
+  if (!/^(\t|\P{Cc})*$/u.test(token)) throw usageError(`${what}: a token must be one line of UTF-8 text`);
   return /[\u0100-\uFFFF]/.test(token) ? Buffer.from(token).toString('latin1') : token;
 };
 
@@ -142,9 +136,7 @@ const tlsOf = ({ tlsCa, tlsCert, tlsKey, tlsServerName }: AdminFlags): Pick<Cred
   const key = pemOf('--tls-key', tlsKey);
   if ([ca, cert, key, tlsServerName].every((each) => each === undefined)) return {};
   if (ca === undefined || (cert === undefined) !== (key === undefined)) {
-    throw new CliError('TLS needs --tls-ca, and --tls-cert and --tls-key must be given together', {
-      exit: 'usage',
-    });
+    throw usageError('TLS needs --tls-ca, and --tls-cert and --tls-key must be given together');
   }
   const named = tlsServerName === undefined ? {} : { servername: tlsServerName };
   return { tls: { ca, ...named, ...(cert === undefined || key === undefined ? {} : { cert, key }) } };

@@ -33,6 +33,12 @@ export const askAll = async <T>(
   return heard;
 };
 
+export const answersOf = <T>(heard: readonly Heard<T>[]): T[] =>
+  heard.flatMap((each) => ('answer' in each ? [each.answer] : []));
+
+export const errorsOf = (heard: readonly Heard<unknown>[]): CliError[] =>
+  heard.flatMap((each) => ('error' in each ? each.error : []));
+
 /** Errors of a node that did nothing because it cannot serve the request; another node may. */
 const ASK_ANOTHER = new Set(['NOT_A_MEMBER', 'CLOSED']);
 

@@ -2,8 +2,9 @@
 
 import type { NodeStatus } from 'gaios';
 import type { AdminClient } from './admin-client.ts';
-import { askAll } from './ask.ts';
+import { answersOf, askAll, errorsOf } from './ask.ts';
 import type { CliError } from './failure.ts';
+import { distinct } from './lists.ts';
 
 export interface AnsweringNode {
   readonly client: AdminClient;
@@ -28,10 +29,10 @@ export const askCluster = async (clients: readonly AdminClient[]): Promise<Clust
     ]);
     return { client, status, groupIdxs: [...(live ?? []), ...status.groups.map(({ groupIdx }) => groupIdx)] };
   });
-  const answers = heard.flatMap((each) => ('answer' in each ? each.answer : []));
+  const answers = answersOf(heard);
   return {
     nodes: [...new Map(answers.map((each) => [each.status.nodeId, each])).values()],
-    failures: heard.flatMap((each) => ('error' in each ? each.error : [])),
-    groupIdxs: [...new Set(answers.flatMap(({ groupIdxs }) => groupIdxs))].toSorted((a, b) => a - b),
+    failures: errorsOf(heard),
+    groupIdxs: distinct(answers.flatMap(({ groupIdxs }) => groupIdxs)),
   };
 };

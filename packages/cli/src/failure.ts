@@ -1,5 +1,6 @@
 /** Failures of a command: an exit code for scripts, and a message for people. */
 
+import { getSystemErrorMap } from 'node:util';
 import { GaiosError, printable } from 'gaios';
 import type { CliIo } from './io.ts';
 
@@ -54,6 +55,16 @@ export class CliError extends Error {
     this.outcome = options.outcome;
   }
 }
+
+export const usageError = (message: string, cause?: unknown): CliError =>
+  new CliError(message, { exit: 'usage', cause });
+
+/** For a file with credentials. The message of Node.js would quote the path, which may be the secret itself, given by mistake. */
+export const unreadable = (what: string, cause: unknown): CliError => {
+  const { errno = 0, code = 'the file cannot be read' } = cause as NodeJS.ErrnoException;
+  const why = getSystemErrorMap().get(errno)?.join(': ') ?? code;
+  return usageError(`${what}: ${why}; give the path of a readable file`);
+};
 
 /** A program that the command has run has failed, and its exit code becomes that of the command. */
 export class ProgramFailure extends Error {

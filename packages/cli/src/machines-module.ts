@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { REPLICA, STRICT } from '@gaios/machine';
 import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { printable, StateMachine, type ClientsOptions, type Node, type NodeOptions } from 'gaios';
-import { CliError } from './failure.ts';
+import { CliError, usageError } from './failure.ts';
 import { exportsOf, type Exports } from './module-exports.ts';
 
 type MakeMachines = NonNullable<NodeOptions['stateMachines']>;
@@ -40,8 +40,6 @@ export const loadMachines = async (path: string | undefined): Promise<MachinesMo
 
 const defaultMachines = (): MachinesModule =>
   moduleOf({ LockMachine, QueueMachine, MapMachine }, 'the recipes');
-
-const usage = (message: string, cause?: unknown): CliError => new CliError(message, { exit: 'usage', cause });
 
 /** The module's own code has thrown what may pass, such as a refused connection of a top-level `await`. */
 export class ModuleFailure extends CliError {}
@@ -88,7 +86,7 @@ const moduleOf = (namespace: Exports, name: string): MachinesModule => {
     ['stateMachines', 'start', 'authenticate', 'authorize'] as const
   ).map((key) => {
     if (exports[key] === undefined || typeof exports[key] === 'function') return exports[key];
-    throw usage(`${name}: the export \`${key}\` must be a function`);
+    throw usageError(`${name}: the export \`${key}\` must be a function`);
   }) as [
     MakeMachines | undefined,
     MachinesModule['start'],
@@ -121,7 +119,7 @@ const withPerformers = (
 ): MachinesModule['start'] => {
   if (performers === undefined) return start;
   if (!Array.isArray(performers) || !performers.every((each) => Array.isArray(each)))
-    throw usage(
+    throw usageError(
       `${name}: the export \`performers\` must be an array, such as [performer(Orders, 'mail', sendMail)]`,
     );
   return (node) => {
@@ -136,7 +134,7 @@ const classesOf = (values: readonly unknown[], name: string): MachineClass[] => 
   const earlier = new Set(exported.flatMap((each) => earlierVersionsOf(each, [each])));
   const classes = exported.filter((each) => !earlier.has(each));
   if (classes.length === 0)
-    throw usage(`${name} exports neither a subclass of StateMachine nor a function \`stateMachines\``);
+    throw usageError(`${name} exports neither a subclass of StateMachine nor a function \`stateMachines\``);
   return classes;
 };
 

@@ -1,6 +1,6 @@
 /** Finds what a module exports, whatever its form. A hook that went unnoticed would let everybody in. */
 
-import { CliError } from './failure.ts';
+import { usageError } from './failure.ts';
 
 export type Exports = Readonly<Record<string, unknown>>;
 
@@ -23,7 +23,7 @@ const read = (layer: Exports, key: string): unknown =>
 
 const hookOf = (layers: readonly Exports[], key: (typeof HOOKS)[number], name: string): unknown => {
   const refuse = (why: string): never => {
-    throw new CliError(`${name}: ${why}`, { exit: 'usage' });
+    throw usageError(`${name}: ${why}`);
   };
   const owners = layers.filter((layer) => read(layer, key) !== undefined);
   const [hook, other] = new Set(owners.map((layer) => layer[key]));

@@ -7,7 +7,7 @@ import { parseAddress, type TargetMember } from 'gaios';
 const NODE_ID_MAX = 65_535;
 const GROUP_MAX = 65_535;
 /** Instances are below 2^47. */
-const INSTANCE_MAX = 2 ** 47 - 1;
+export const INSTANCE_MAX = 2 ** 47 - 1;
 /** The longest `timeoutMs` that a node accepts. */
 const SECONDS_MAX = 24 * 3600;
 

@@ -4,9 +4,8 @@ import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import type { S3Options } from 'gaios';
 import { isS3, s3Violations, withVariables } from 'gaios/internal';
-import { CliError } from './failure.ts';
+import { unreadable, usageError } from './failure.ts';
 import type { CliIo } from './io.ts';
-import { unreadable } from './unreadable.ts';
 
 export interface S3Flags {
   readonly s3Endpoint?: string;
@@ -47,7 +46,7 @@ export const s3Of = (location: string, flags: S3Flags, { env }: CliIo): S3Option
   });
   const s3 = withVariables(Object.fromEntries(given.filter(([, value]) => value !== undefined)), env);
   const problems = s3Violations(s3).map(({ option, problem }) => `${FLAGS[option]} ${problem}`);
-  if (problems.length > 0) throw new CliError(problems.join('\n'), { exit: 'usage' });
+  if (problems.length > 0) throw usageError(problems.join('\n'));
   return s3 as S3Options;
 };
 

@@ -32,6 +32,10 @@ export const ranges = (numbers: readonly number[]): string => {
   return parts.map(([from, to]) => (from === to ? `${from}` : `${from}-${to}`)).join(',');
 };
 
+/** The ranges of the groups of these items. */
+export const groupRanges = (items: readonly { readonly groupIdx: number }[]): string =>
+  ranges(items.map(({ groupIdx }) => groupIdx));
+
 /** `group 3`, or `groups 0-3,7`. */
 export const groupsText = (groupIdxs: readonly number[]): string =>
   `${groupIdxs.length === 1 ? 'group' : 'groups'} ${ranges(groupIdxs)}`;

@@ -2,6 +2,7 @@
 
 import { printable } from '@gaios/sm-base';
 import type { NodeStatus } from 'gaios';
+import { distinct } from './lists.ts';
 import { nodesText } from './table.ts';
 
 export interface Versions {
@@ -14,13 +15,13 @@ export interface Versions {
 
 export const versionsOf = (answers: readonly NodeStatus[]): Versions => {
   const byNode = new Map(answers.map(({ nodeId, version }) => [nodeId, version]));
-  const nodes = sorted(byNode.keys());
+  const nodes = distinct(byNode.keys());
   const known = [...new Set(nodes.flatMap((nodeId) => byNode.get(nodeId) ?? []))].map((version) => ({
     version,
     nodes: nodes.filter((nodeId) => byNode.get(nodeId) === version),
   }));
   const members = answers.flatMap(({ groups }) => groups.flatMap((group) => group.members));
-  const unknown = sorted(new Set(members.map(({ nodeId }) => nodeId))).filter((each) => !byNode.has(each));
+  const unknown = distinct(members.map(({ nodeId }) => nodeId)).filter((each) => !byNode.has(each));
   const [only, other] = known;
   return { common: only && !other && unknown.length === 0 ? only.version : null, known, unknown };
 };
@@ -39,5 +40,3 @@ export const versionsText = ({ common, known, unknown }: Versions): string => {
 
 /** Release 0.2.0 reports the number of the one before. */
 const nameOf = (version: string): string => (version === '0.1.0' ? '0.1.0 or 0.2.0' : printable(version));
-
-const sorted = (numbers: Iterable<number>): number[] => [...numbers].toSorted((a, b) => a - b);

@@ -5,7 +5,7 @@ import { printable } from '@gaios/sm-base';
 import type { Command } from 'commander';
 import { fileOf, listed, pemOf, tokenOf } from '../admin-options.ts';
 import { withJson } from '../command.ts';
-import { CliError } from '../failure.ts';
+import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { groupIdx, integer, timeoutOption, withoutCredentials } from '../parse.ts';
 import { ClientPorts, type PortsParts } from './ports.ts';
@@ -52,7 +52,7 @@ export const withCallOptions = (command: Command, timeout: string): Command =>
       .addOption(timeoutOption(timeout, 10_000)),
   );
 
-export const usage = (message: string): CliError => new CliError(printable(message), { exit: 'usage' });
+export const usage = (message: string): CliError => usageError(printable(message));
 
 /** @throws CliError usage */
 export const portsOf = (flags: CallFlags, io: CliIo): ClientPorts => new ClientPorts(partsOf(flags, io));

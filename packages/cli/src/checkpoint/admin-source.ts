@@ -12,7 +12,7 @@ import {
   type Sources,
 } from 'gaios/internal';
 import type { AdminClient, PostOptions } from '../admin-client.ts';
-import { askAll } from '../ask.ts';
+import { answersOf, askAll, errorsOf } from '../ask.ts';
 import { CliError } from '../failure.ts';
 
 export interface AdminSourceOptions {
@@ -29,8 +29,8 @@ export const adminSources = async (
   options: AdminSourceOptions,
 ): Promise<Sources> => {
   const heard = await askAll(clients, (client) => client.status());
-  const silent = heard.flatMap((each) => ('error' in each ? each.error.message : []));
-  const groups = heard.flatMap((each) => ('answer' in each ? each.answer.groups : []));
+  const silent = errorsOf(heard).map(({ message }) => message);
+  const groups = answersOf(heard).flatMap((status) => status.groups);
   for (const text of new Set(groups.flatMap(({ forks = [] }) => forks.map((fork) => fork.text))))
     options.onFork?.(text);
   return {

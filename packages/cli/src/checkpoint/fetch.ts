@@ -7,7 +7,7 @@ import { addAbortSignal, type Readable } from 'node:stream';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { S3Options } from 'gaios';
 import { Bucket, openSeries, readTar, s3Address, type S3Ports } from 'gaios/internal';
-import { CliError } from '../failure.ts';
+import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { s3Of, type S3Flags } from '../s3-options.ts';
 
@@ -28,9 +28,7 @@ export const fetchBackup = async (
   if (given === '-') {
     const input = io.input?.();
     if (input !== undefined) return unpack(input);
-    throw new CliError('- reads the backup from standard input, which is a terminal: use < or |', {
-      exit: 'usage',
-    });
+    throw usageError('- reads the backup from standard input, which is a terminal: use < or |');
   }
   const s3 = s3Of(given, flags, io);
   if (s3 === undefined && (await stat(given).catch(() => undefined))?.isDirectory() === false)

@@ -2,38 +2,33 @@
 
 import { GaiosError, printable } from '@gaios/sm-base';
 import { groupsNamedBy, type ListedGroup, type OldGroup } from 'gaios/internal';
-import { ranges } from '../table.ts';
+import { distinct, groupBy } from '../lists.ts';
+import { groupRanges } from '../table.ts';
 import type { Found } from './find.ts';
 
 /** `zero`: group 0 of the backup, if it can be read. */
 export const lacksOf = ({ checkpoints, contents }: Found, zero: OldGroup | undefined): ListedGroup[] => {
   const listed = new Map(contents?.groups.map((group) => [group.groupIdx, group]));
   const present = new Set(checkpoints.map(({ groupIdx }) => groupIdx));
-  const all = new Set([0, ...listed.keys(), ...(zero === undefined ? [] : groupsNamedBy(zero))]);
-  return [...all]
-    .toSorted((a, b) => a - b)
-    .flatMap((groupIdx) => {
-      const { kind, id, problem } = listed.get(groupIdx) ?? {};
-      // A group that the list lacks may have been added from the export of another node.
-      if (present.has(groupIdx))
-        return id === undefined || problem === undefined ? [] : listed.get(groupIdx)!;
-      const lost = 'the backup was made with this group, but its files are missing here: copy it again';
-      return {
-        groupIdx,
-        kind,
-        problem: id === undefined ? (problem ?? 'the backup does not contain it') : lost,
-      };
-    });
+  const all = distinct([0, ...listed.keys(), ...(zero === undefined ? [] : groupsNamedBy(zero))]);
+  return all.flatMap((groupIdx) => {
+    const { kind, id, problem } = listed.get(groupIdx) ?? {};
+    // A group that the list lacks may have been added from the export of another node.
+    if (present.has(groupIdx)) return id === undefined || problem === undefined ? [] : listed.get(groupIdx)!;
+    const lost = 'the backup was made with this group, but its files are missing here: copy it again';
+    return {
+      groupIdx,
+      kind,
+      problem: id === undefined ? (problem ?? 'the backup does not contain it') : lost,
+    };
+  });
 };
 
 /** One line for all groups with the same problem. */
-export const lackLines = (lacks: readonly ListedGroup[]): string[] => {
-  const alike = new Map<string, number[]>();
-  for (const { groupIdx, id, problem } of lacks) {
-    const text = `${id === undefined ? 'no' : 'only an older'} checkpoint of group \0 (${printable(problem ?? '')})`;
-    alike.set(text, [...(alike.get(text) ?? []), groupIdx]);
-  }
-  return [...alike].map(([text, groups]) => text.replace('\0', ranges(groups)));
+const lackLines = (lacks: readonly ListedGroup[]): string[] => {
+  const lineOf = ({ id, problem }: ListedGroup, groups = ''): string =>
+    `${id === undefined ? 'no' : 'only an older'} checkpoint of group ${groups} (${printable(problem ?? '')})`;
+  return [...groupBy(lacks, lineOf).values()].map((some) => lineOf(some[0], groupRanges(some)));
 };
 
 /** Empty for a whole backup. */

@@ -5,7 +5,7 @@ import { GaiosError, printable } from '@gaios/sm-base';
 import type { Command } from 'commander';
 import type { BackupResult } from 'gaios';
 import { backUpTo, type Sources } from 'gaios/internal';
-import { CliError } from '../failure.ts';
+import { usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { s3Of, withS3, type S3Flags } from '../s3-options.ts';
 import { ProgressBar } from './bar.ts';
@@ -64,7 +64,7 @@ const outputOf = ({ json }: SaveFlags, io: CliIo): Writable => {
   const output = io.output?.();
   if (output !== undefined && !json) return output;
   const problem = json ? 'so it cannot be combined with --json' : 'which is a terminal: use > or |';
-  throw new CliError(`--to - writes the backup to standard output, ${problem}`, { exit: 'usage' });
+  throw usageError(`--to - writes the backup to standard output, ${problem}`);
 };
 
 /** If the backup is on standard output, the report goes to standard error. */

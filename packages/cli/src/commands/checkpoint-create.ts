@@ -2,10 +2,11 @@
 
 import type { AdminClient } from '../admin-client.ts';
 import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
-import { askAll, askFirst } from '../ask.ts';
+import { answersOf, askAll, askFirst } from '../ask.ts';
 import { bytesText } from '../checkpoint/bar.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
+import { distinct } from '../lists.ts';
 import { groupIdx, timeoutOption } from '../parse.ts';
 import { ranges, table } from '../table.ts';
 import type { CheckpointAnswer } from '../wire.ts';
@@ -69,8 +70,7 @@ const failureOf = (failed: ReadonlyMap<number, CliError>, made: readonly Checkpo
 
 const allGroups = async (clients: readonly AdminClient[]): Promise<readonly number[]> => {
   const heard = await askAll(clients, (client) => client.status());
-  const groups = heard.flatMap((each) => ('answer' in each ? each.answer.groups : []));
-  return [...new Set(groups.map((group) => group.groupIdx))].toSorted((a, b) => a - b);
+  return distinct(answersOf(heard).flatMap(({ groups }) => groups.map((group) => group.groupIdx)));
 };
 
 const madeText = (made: readonly CheckpointAnswer[]): string =>

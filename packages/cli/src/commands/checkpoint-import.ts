@@ -12,7 +12,7 @@ import { importCheckpoints, type Imported, type ImportOptions } from '../checkpo
 import { lacksText } from '../checkpoint/lacks.ts';
 import { seededDisk } from '../checkpoint/seed.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
-import { CliError } from '../failure.ts';
+import { usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { timeText } from '../log/decode.ts';
 import { member } from '../parse.ts';
@@ -63,11 +63,9 @@ export const registerCheckpointImport: Register = (parent, io) => {
 
 const onlyOf = ({ only, seed = '', node: nodes }: Flags): ImportOptions['only'] => {
   if (only === undefined && seed === '') return undefined;
-  if (only === undefined || seed === '')
-    throw new CliError('--only and --seed belong together', { exit: 'usage' });
+  if (only === undefined || seed === '') throw usageError('--only and --seed belong together');
   const node = nodes.find(({ nodeId, address }) => only === String(nodeId) || isSameAddress(only, address));
-  if (node === undefined)
-    throw new CliError(`--only: no --node has the id or address ${printable(only)}`, { exit: 'usage' });
+  if (node === undefined) throw usageError(`--only: no --node has the id or address ${printable(only)}`);
   return { nodeId: node.nodeId, seed };
 };
 

@@ -2,7 +2,7 @@
 
 import type { NodeStatus } from 'gaios';
 import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
-import { askAll } from '../ask.ts';
+import { answersOf, askAll } from '../ask.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { nodeId as parseNodeId } from '../parse.ts';
@@ -23,8 +23,7 @@ export const registerDiskCheck: Register = (parent, io) => {
         const { live } = await client.get<NodeReport>('/placement');
         return { status, memberships, live };
       });
-      const witnesses = heard.flatMap((each) => ('answer' in each ? each.answer : []));
-      const groups = groupsThatNeed(nodeId, witnesses);
+      const groups = groupsThatNeed(nodeId, answersOf(heard));
       if (flags.json) io.out(jsonLine({ nodeId, needed: groups.length > 0, groups }));
       else if (groups.length === 0)
         io.out(`Every group has a quorum without the data folder of node ${nodeId}.\n`);

@@ -5,7 +5,7 @@ import { adoptDisk, describeDisk, type DiskReport } from '@gaios/storage-sqlite'
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { planAdoption, type Adoption } from './disk-adoption.ts';
 import { registerDiskCheck } from './disk-check.ts';
-import { CliError } from '../failure.ts';
+import { usageError } from '../failure.ts';
 
 interface Flags {
   readonly json: boolean;
@@ -44,8 +44,7 @@ export const registerDisk: Register = (parent, io) => {
     .action(async (folder: string, { yes, force, json }: AdoptFlags) => {
       const adoption = await planAdoption(folder, force);
       const text = vouched(adoption);
-      if (!yes)
-        throw new CliError(`${text}\nIf this is true, run the command with --yes.`, { exit: 'usage' });
+      if (!yes) throw usageError(`${text}\nIf this is true, run the command with --yes.`);
       const after = adoptDisk(folder, { force, keptIn: adoption.keptIn });
       io.out(json ? jsonLine(after) : `${text}\nAdopted.\n`);
     });

@@ -2,12 +2,13 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { GroupStatus, NodeStatus } from 'gaios';
-import type { AdminClient } from '../admin-client.ts';
 import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
-import { askAll } from '../ask.ts';
+import { answersOf, askAll } from '../ask.ts';
+import type { AnsweringNode } from '../cluster.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
+import { distinct } from '../lists.ts';
 import { groupIdx as parseGroup, nodeId as parseNode, timeoutOption } from '../parse.ts';
 import { ranges } from '../table.ts';
 
@@ -20,14 +21,9 @@ interface Flags extends AdminFlags {
   readonly timeout: number;
 }
 
-interface Answering {
-  readonly client: AdminClient;
-  readonly status: NodeStatus;
-}
-
 interface Plan {
   readonly groupIdx: number;
-  readonly reloading: readonly Answering[];
+  readonly reloading: readonly AnsweringNode[];
   /** Nodes that should reload, and were not named or did not answer. */
   readonly missed: readonly number[];
 }
@@ -51,9 +47,9 @@ export const registerFork: Register = (parent, io) => {
 };
 
 const resolve = async (flags: Flags, io: CliIo): Promise<void> => {
-  const heard = await askAll(await clientsOf(flags, io), (client) => client.status());
-  const answering = heard.flatMap((each) =>
-    'answer' in each ? { client: each.client, status: each.answer } : [],
+  const clients = await clientsOf(flags, io);
+  const answering = answersOf(
+    await askAll(clients, async (client) => ({ client, status: await client.status() })),
   );
   const nodes = [...new Map(answering.map((each) => [each.status.nodeId, each])).values()];
   const kept = nodes.find(({ status }) => status.nodeId === flags.keep);
@@ -63,9 +59,7 @@ const resolve = async (flags: Flags, io: CliIo): Promise<void> => {
   const forked = nodes.flatMap(({ status }) =>
     status.groups.flatMap((group) => (group.forks ? group.groupIdx : [])),
   );
-  const groups = [...new Set(forked)]
-    .filter((each) => (flags.group ?? each) === each)
-    .toSorted((a, b) => a - b);
+  const groups = distinct(forked).filter((each) => (flags.group ?? each) === each);
   // All are checked before the first is changed.
   const plans = groups.map((groupIdx) => planOf(groupIdx, kept, nodes, flags));
   for (const plan of plans) {
@@ -82,7 +76,12 @@ const resolve = async (flags: Flags, io: CliIo): Promise<void> => {
   if (plans.some(({ missed }) => missed.length > 0)) throw new CliError('', { exit: 'told' });
 };
 
-const planOf = (groupIdx: number, kept: Answering, nodes: readonly Answering[], flags: Flags): Plan => {
+const planOf = (
+  groupIdx: number,
+  kept: AnsweringNode,
+  nodes: readonly AnsweringNode[],
+  flags: Flags,
+): Plan => {
   const { keep } = flags;
   const own = groupOf(kept.status, groupIdx);
   if (own === undefined) throw notRun(keep, groupIdx);
@@ -114,7 +113,7 @@ const planOf = (groupIdx: number, kept: Answering, nodes: readonly Answering[], 
 /** The others stop first, so that they cannot outvote the kept state any more. */
 const carryOut = async (
   { groupIdx, reloading }: Plan,
-  kept: Answering,
+  kept: AnsweringNode,
   flags: Flags,
   io: CliIo,
 ): Promise<void> => {
@@ -146,7 +145,7 @@ const lineOf = ({ groupIdx, reloading, missed }: Plan, keep: number): string => 
 const groupOf = ({ groups }: NodeStatus, groupIdx: number): GroupStatus | undefined =>
   groups.find((group) => group.groupIdx === groupIdx);
 
-const idsOf = (nodes: readonly Answering[]): number[] => nodes.map(({ status }) => status.nodeId);
+const idsOf = (nodes: readonly AnsweringNode[]): number[] => nodes.map(({ status }) => status.nodeId);
 
 const notRun = (nodeId: number, groupIdx: number): CliError =>
   new CliError(`node ${nodeId} does not run group ${groupIdx}: resolve one group at a time, with --group`);

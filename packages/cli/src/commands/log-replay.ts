@@ -6,11 +6,10 @@ import { ADMIN_VARIABLE, clientsOf, withAdmin, type AdminFlags } from '../admin-
 import { BACKUP, fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
 import { findCheckpoints } from '../checkpoint/find.ts';
 import { withExamples, withJson, type Register } from '../command.ts';
-import { CliError } from '../failure.ts';
+import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { linesOf, timeText } from '../log/decode.ts';
 import { withFolderOrBackup, withLogFolder } from '../log/folder.ts';
-import { INSTANCE_MAX } from '../log/group-log.ts';
 import { expression, stateOf, viewProbe, type Probe } from '../log/inspect.ts';
 import { faithfulJson } from '../log/json.ts';
 import { chooseMachine } from '../log/machines.ts';
@@ -19,7 +18,7 @@ import { commandText, startText, withReplay } from '../log/replay.ts';
 import type { Command, Replay, ReplayOptions } from '../log/replay.ts';
 import { endOf, type LogSource } from '../log/source.ts';
 import { loadMachines, type MachinesModule } from '../machines-module.ts';
-import { groupIdx, instanceId } from '../parse.ts';
+import { groupIdx, INSTANCE_MAX, instanceId } from '../parse.ts';
 import { withS3 } from '../s3-options.ts';
 import { withScratch } from '../temporary.ts';
 import { checkDeployment } from '../log/against.ts';
@@ -92,19 +91,17 @@ export const registerLogReplay: Register = (parent, io) => {
   );
 };
 
-const usage = (message: string): CliError => new CliError(message, { exit: 'usage' });
-
 export const checkRange = ({ from = 0, to = INSTANCE_MAX }: Pick<Flags, 'from' | 'to'>): void => {
-  if (from > to) throw usage(`--from ${from} is after --to ${to}`);
+  if (from > to) throw usageError(`--from ${from} is after --to ${to}`);
 };
 
 const runReplay = async (args: readonly string[], flags: Flags, io: CliIo): Promise<void> => {
   checkRange(flags);
-  if (flags.argument !== undefined && flags.view === undefined) throw usage('--argument needs --view');
-  if (flags.exact && flags.against === undefined) throw usage('--exact needs --against');
+  if (flags.argument !== undefined && flags.view === undefined) throw usageError('--argument needs --view');
+  if (flags.exact && flags.against === undefined) throw usageError('--exact needs --against');
   const { file, path } = placesOf(args, flags, io);
   const { backup } = flags;
-  if (backup !== undefined && path === undefined) throw usage('--backup needs a data folder');
+  if (backup !== undefined && path === undefined) throw usageError('--backup needs a data folder');
   const clients = path === undefined ? await clientsOf(flags, io) : [];
   const module = await loadMachines(file);
   const other = flags.against === undefined ? undefined : await loadMachines(flags.against);
@@ -127,11 +124,11 @@ const placesOf = (
   { admin }: Flags,
   { env }: CliIo,
 ): { readonly file: string | undefined; readonly path: string | undefined } => {
-  if (second !== undefined && admin !== undefined) throw usage('name either a folder or --admin');
+  if (second !== undefined && admin !== undefined) throw usageError('name either a folder or --admin');
   if (second !== undefined || admin !== undefined) return { file: first, path: second };
   if (first !== undefined && !/\.[cm]?[jt]s$/.test(first)) return { file: undefined, path: first };
   if (env[ADMIN_VARIABLE]) return { file: first, path: undefined };
-  throw usage('name the data folder after the module, or a backup, or running nodes with --admin');
+  throw usageError('name the data folder after the module, or a backup, or running nodes with --admin');
 };
 
 const replayOne = async (
@@ -164,9 +161,7 @@ const executeUntil = async (
   const holdsAt = async (id: number): Promise<boolean> =>
     Boolean(await until?.condition(until.machine, { groupIdx: log.groupIdx, gid: log.gid, instanceId: id }));
   if (await holdsAt(replay.startsAfter)) return { instanceId: replay.startsAfter, holds: true };
-  for await (const operation of replay.operations()) {
-    const outcome = await replay.execute(operation);
-    if (outcome !== undefined && 'thrown' in outcome) throw await replay.failure(operation, outcome.thrown);
+  for await (const operation of replay.run()) {
     if (operation.smId === until?.machine.smId && (await holdsAt(operation.instanceId)))
       return { instanceId: operation.instanceId, holds: true, command: await replay.describe(operation) };
   }

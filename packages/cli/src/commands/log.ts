@@ -8,12 +8,12 @@ import type { CliIo } from '../io.ts';
 import { decodeValue, lineOf, machineName, timeText } from '../log/decode.ts';
 import { entriesOf, type Entry } from '../log/entries.ts';
 import { withLogFolder } from '../log/folder.ts';
-import { INSTANCE_MAX, type GroupLog } from '../log/group-log.ts';
+import type { GroupLog } from '../log/group-log.ts';
 import { faithfulJson } from '../log/json.ts';
 import { makeMachines } from '../log/machines.ts';
 import { verifyGroup, type Verified } from '../log/verify.ts';
 import { loadMachines } from '../machines-module.ts';
-import { groupIdx, instanceId } from '../parse.ts';
+import { groupIdx, INSTANCE_MAX, instanceId } from '../parse.ts';
 import { table } from '../table.ts';
 import { checkRange, registerLogReplay } from './log-replay.ts';
 

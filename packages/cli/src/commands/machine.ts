@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { printable } from '@gaios/sm-base';
 import type { FailureText, MachineSummary } from 'gaios/internal';
 import { withAdmin } from '../admin-options.ts';
-import { askAll, askFirst } from '../ask.ts';
+import { answersOf, askAll, askFirst } from '../ask.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -59,7 +59,7 @@ const list = async (wanted: string | undefined, flags: MachineFlags, io: CliIo):
   const rows = machines.map(({ name, smId, groups, unreadableGroups, versions, counts }) => [
     name,
     smId,
-    ranges([...groups, ...unreadableGroups].toSorted((a, b) => a - b)),
+    ranges([...groups, ...unreadableGroups]),
     versionsText(versions, unreadableGroups),
     ...[counts.timers, counts.effects, counts.messages, counts.deadLetters].map((count) =>
       groups.length === 0 ? '?' : count,
@@ -92,8 +92,8 @@ const showFailures = async (wanted: string | undefined, flags: MachineFlags, io:
     chosen.cluster.nodes.map(({ client }) => client),
     (client) => client.getValues<{ readonly failures: readonly FailureText[] }>('/machine/failures'),
   );
-  const texts = heard
-    .flatMap((each) => ('answer' in each ? (each.answer?.failures ?? []) : []))
+  const texts = answersOf(heard)
+    .flatMap((answer) => answer?.failures ?? [])
     .toSorted((a, b) => b.wallMs - a.wallMs);
   const failures = chosen.machines.flatMap((machine) => failuresOf(machine, texts));
   if (flags.json) return io.out(jsonLine({ failures, unknownGroups: chosen.unknownGroups }));

@@ -6,10 +6,11 @@ import type { AdminClient, PostOptions } from '../admin-client.ts';
 import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
 import { askAll, askFirst } from '../ask.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
-import { CliError } from '../failure.ts';
+import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
+import { groupBy } from '../lists.ts';
 import { groupIdx, nodeId, timeoutOption } from '../parse.ts';
-import { ranges, table } from '../table.ts';
+import { groupRanges, table, type Cell } from '../table.ts';
 import type { BalanceAnswer, MasterAnswer } from '../wire.ts';
 
 interface Flags extends AdminFlags {
@@ -56,15 +57,12 @@ const registerList = (parent: Command, io: CliIo): void => {
 };
 
 const listText = ({ groups }: MasterAnswer): string => {
-  const byMaster = new Map<string, number[]>();
-  for (const { groupIdx: at, leader, master } of groups) {
-    const key = JSON.stringify([masterText(master), leader === 0 ? 'none' : leader]);
-    byMaster.set(key, [...(byMaster.get(key) ?? []), at]);
-  }
-  const rows = [...byMaster].map(([key, at]) => {
-    const [master, leader] = JSON.parse(key) as [string | number, string | number];
-    return [master, leader, at.length, ranges(at)];
-  });
+  const cellsOf = ({ master, leader }: (typeof groups)[number]): Cell[] => [
+    masterText(master),
+    leader === 0 ? 'none' : leader,
+  ];
+  const alike = groupBy(groups, (group) => JSON.stringify(cellsOf(group)));
+  const rows = [...alike.values()].map((some) => [...cellsOf(some[0]), some.length, groupRanges(some)]);
   return table(
     ['master', 'leader', 'count', 'groups'],
     rows.toSorted((a, b) => String(a[0]).localeCompare(String(b[0]), 'en', { numeric: true })),
@@ -193,5 +191,5 @@ const clientOf = async (
   const heard = await askAll(clients, (client) => client.status());
   const found = heard.find((each) => 'answer' in each && each.answer.nodeId === node);
   if (found !== undefined) return found.client;
-  throw new CliError(`node ${node} is master of group ${group}: name its admin port, too`, { exit: 'usage' });
+  throw usageError(`node ${node} is master of group ${group}: name its admin port, too`);
 };

@@ -2,7 +2,8 @@
 
 import { printable } from '@gaios/sm-base';
 import type { Membership } from 'gaios';
-import { ranges, table } from '../table.ts';
+import { groupBy } from '../lists.ts';
+import { groupRanges, table } from '../table.ts';
 import type {
   ChangeAnswer,
   ChangedGroup,
@@ -18,34 +19,16 @@ const DISK_LENGTH = 8;
 
 type Cells = readonly (string | number)[];
 
-/** Groups with the same text, in the order of their first group. */
-const together = <T extends { readonly groupIdx: number }>(
-  groups: readonly T[],
-  textOf: (group: T) => string,
-): Map<string, T[]> => {
-  const found = new Map<string, T[]>();
-  for (const group of groups) {
-    const text = textOf(group);
-    found.set(text, [...(found.get(text) ?? []), group]);
-  }
-  return found;
-};
-
-const groupsOf = (groups: readonly { readonly groupIdx: number }[]): string =>
-  ranges(groups.map(({ groupIdx }) => groupIdx));
-
 export const membershipText = ({ groups }: MembershipAnswer): string =>
-  [...together(groups, (group) => JSON.stringify(memberRows(group))).values()]
-    .map((alike) => `${headOf(alike)}\n${table(['node', 'role', 'address', 'disk'], rowsOf(alike))}`)
+  [...groupBy(groups, (group) => JSON.stringify(memberRows(group))).values()]
+    .map((alike) => `${headOf(alike)}\n${table(['node', 'role', 'address', 'disk'], memberRows(alike[0]))}`)
     .join('\n');
-
-const rowsOf = ([first]: readonly Membership[]): Cells[] => (first === undefined ? [] : memberRows(first));
 
 const headOf = (alike: readonly Membership[]): string => {
   const versions = [...new Set(alike.map(({ version }) => version))];
   const [version = 0] = versions;
   const said = versions.length === 1 ? `version ${version}` : 'versions differ (see --json)';
-  return `group ${groupsOf(alike)}, ${version === 0 && versions.length === 1 ? 'not founded or not learned yet' : said}`;
+  return `group ${groupRanges(alike)}, ${version === 0 && versions.length === 1 ? 'not founded or not learned yet' : said}`;
 };
 
 const memberRows = ({ members, outgoing = [] }: Membership): Cells[] => {
@@ -63,10 +46,10 @@ const memberRows = ({ members, outgoing = [] }: Membership): Cells[] => {
 };
 
 export const planText = ({ groups }: PlanAnswer): string => {
-  const parts = together(groups, (group) =>
+  const parts = groupBy(groups, (group) =>
     'error' in group ? `${errorText(group.error)}\n` : onePlan(group.plan),
   );
-  return [...parts].map(([text, alike]) => `group ${groupsOf(alike)}\n${text}`).join('\n');
+  return [...parts].map(([text, alike]) => `group ${groupRanges(alike)}\n${text}`).join('\n');
 };
 
 const onePlan = ({ steps, stages, nodes, refusals }: WirePlan): string => {
@@ -91,8 +74,8 @@ const onePlan = ({ steps, stages, nodes, refusals }: WirePlan): string => {
 };
 
 export const changeText = ({ groups }: ChangeAnswer): string => {
-  const alike = together(groups, (group) => JSON.stringify(endOf(group)));
-  const rows = [...alike].map(([cells, each]) => [groupsOf(each), ...(JSON.parse(cells) as string[])]);
+  const alike = groupBy(groups, (group) => JSON.stringify(endOf(group)));
+  const rows = [...alike].map(([cells, each]) => [groupRanges(each), ...(JSON.parse(cells) as string[])]);
   return table(['groups', 'result', 'members'], rows);
 };
 

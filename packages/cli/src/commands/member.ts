@@ -5,7 +5,7 @@ import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
 import type { AdminClient } from '../admin-client.ts';
 import { askFirst } from '../ask.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
-import { CliError } from '../failure.ts';
+import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { groupIdx, instanceId, timeoutOption } from '../parse.ts';
 import { Progress } from '../progress.ts';
@@ -133,7 +133,7 @@ const change = async (operation: TypedOperation, flags: ChangeFlags, io: CliIo):
 const chosen = async ({ kind }: TypedOperation, flags: Flags, io: CliIo): Promise<readonly AdminClient[]> => {
   const clients = await clientsOf(flags, io);
   if (kind !== 'leave' || clients.length === 1) return clients;
-  throw new CliError('leave removes the node that is asked: name exactly one --admin', { exit: 'usage' });
+  throw usageError('leave removes the node that is asked: name exactly one --admin');
 };
 
 /** Commander passes the arguments, then the options, then the command. */

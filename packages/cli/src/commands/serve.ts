@@ -2,7 +2,7 @@
 
 import { printable } from 'gaios';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
-import { CliError } from '../failure.ts';
+import { CliError, usageError } from '../failure.ts';
 import { loadMachines, ModuleFailure } from '../machines-module.ts';
 import { checkGroupCount, checkMachines, summaryOf } from '../server/check.ts';
 import { runService, whenAborted } from '../server/service.ts';
@@ -40,7 +40,7 @@ export const registerServe: Register = (parent, io) => {
     const sources = { args: [...args, ...unknown], env: io.env, defaults: { logLevel: 'info' } };
     // An unknown flag must not be taken for the module. All others wait for it, since it may have `authenticate`.
     if (unknown.length > 0) optionsOf(sources);
-    if (command.args.length > 1) throw new CliError('too many arguments: name one module', { exit: 'usage' });
+    if (command.args.length > 1) throw usageError('too many arguments: name one module');
     const loading = loadMachines(command.args[0]).catch((error: unknown) => {
       // A supervisor does not restart after the exit code for wrong usage.
       const mayPass = error instanceof ModuleFailure && flags.check === undefined;

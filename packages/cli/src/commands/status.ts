@@ -5,13 +5,14 @@ import type { GroupStatus, NodeStatus } from 'gaios';
 import { summarizeBackups } from 'gaios/internal';
 import type { AdminClient } from '../admin-client.ts';
 import { namedClients, withAdmin, type AdminFlags } from '../admin-options.ts';
-import { askAll, type Heard } from '../ask.ts';
-import { groupFaults, isToldOnce, lacksQuorum, runs } from '../group-faults.ts';
+import { answersOf, askAll, errorsOf, type Heard } from '../ask.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
+import { clusterHealth, lacksQuorum } from '../health.ts';
+import { groupBy } from '../lists.ts';
 import { machineLines, machinesOf } from '../machine/report.ts';
 import { clustersProblem, NAME_ONE_CLUSTER } from '../one-cluster.ts';
-import { ranges, table } from '../table.ts';
+import { groupRanges, ranges, table, type Cell } from '../table.ts';
 import { versionsOf, versionsText } from '../versions.ts';
 
 interface Flags extends AdminFlags {
@@ -44,33 +45,10 @@ export const registerStatus: Register = (parent, io) => {
 
 type HeardStatus = Heard<NodeStatus>;
 
-/** A cluster that still serves, but has lost a member, is not healthy: the next failure may stop it. */
-const problemsOf = (heard: readonly HeardStatus[]): string[] => {
+const problemsOf = (heard: readonly HeardStatus[]): readonly string[] => {
   const clusters = clustersProblem(heard);
   if (clusters !== undefined) return [clusters];
-  return [
-    ...groupFaults(answersOf(heard)).map(({ problem }) => problem),
-    ...heard.flatMap((each) => ('answer' in each ? problemsOfNode(each.answer) : [each.error.message])),
-  ];
-};
-
-const problemsOfNode = ({ nodeId, state, groups, peers }: NodeStatus): string[] => {
-  const about = (what: string, has: (group: GroupStatus) => boolean): string[] => {
-    const found = groups.filter(has).map(({ groupIdx }) => groupIdx);
-    return found.length === 0 ? [] : [`node ${nodeId} ${what} group ${ranges(found)}`];
-  };
-  // A removed node stays among the peers for a while.
-  const members = new Set(groups.flatMap((group) => group.members.map((member) => member.nodeId)));
-  const hasCause = ({ stall, quorumWaitsFor }: GroupStatus): boolean =>
-    stall?.extent === 'all' || quorumWaitsFor !== undefined;
-  return [
-    ...(state === 'running' ? [] : [`node ${nodeId} is ${state}`]),
-    ...about('does not serve', (group) => !runs(group) && !isToldOnce(group, nodeId)),
-    ...about('has no leader for', (group) => runs(group) && group.leader === 0 && !hasCause(group)),
-    ...peers
-      .filter((peer) => members.has(peer.nodeId) && peer.state !== 'up')
-      .map((peer) => `node ${nodeId} has no link to node ${peer.nodeId}`),
-  ];
+  return clusterHealth(heard.map((each) => ('answer' in each ? each.answer : each.error))).problems;
 };
 
 const verdict = (problems: readonly string[]): string =>
@@ -88,12 +66,9 @@ const toJson = (heard: readonly HeardStatus[]): object => ({
   machines: clustersProblem(heard) === undefined ? machinesOf(answersOf(heard)) : [],
 });
 
-const answersOf = (heard: readonly HeardStatus[]): NodeStatus[] =>
-  heard.flatMap((each) => ('answer' in each ? [each.answer] : []));
-
 const toText = (heard: readonly HeardStatus[]): string => {
   const answers = answersOf(heard);
-  const failures = heard.flatMap((each) => ('error' in each ? [`${printable(each.error.message)}\n`] : []));
+  const failures = errorsOf(heard).map(({ message }) => `${printable(message)}\n`);
   const nodes = table(
     ['node', 'admin', 'state', 'version', 'boot', 'leads', 'groups', 'peers'],
     heard.flatMap((each) => ('answer' in each ? [nodeRow(each.client, each.answer)] : [])),
@@ -107,9 +82,9 @@ const toText = (heard: readonly HeardStatus[]): string => {
   const versions = versionsText(versionsOf(answers));
   const summary = summarizeBackups(answers.map((each) => each.backups));
   const backups = summary === undefined ? '' : `${summary.text}\n`;
-  return [nodes, ...failures, '\n', groupsTable(answers), '\n', versions, backups, ...remarks(answers)].join(
-    '',
-  );
+  const remarks = [...clusterHealth(answers).remarks, ...machinesOf(answers).flatMap(machineLines)];
+  const below = remarks.length === 0 ? [] : ['\n', ...remarks.map((line) => `${printable(line)}\n`)];
+  return [nodes, ...failures, '\n', groupsTable(answers), '\n', versions, backups, ...below].join('');
 };
 
 const nodeRow = (client: AdminClient, status: NodeStatus): (string | number)[] => {
@@ -120,72 +95,31 @@ const nodeRow = (client: AdminClient, status: NodeStatus): (string | number)[] =
   return [nodeId, client.address, shown, version, boot, leads, groups.length, links];
 };
 
-interface Standing {
-  readonly cells: readonly (string | number)[];
-  readonly nodes: number[];
-  lag: number;
-}
-
 /** Nodes that agree on a group share a line, and so do groups with the same state, because there may be thousands. */
 const groupsTable = (answers: readonly NodeStatus[]): string => {
-  const lines = new Map<string, Standing & { readonly groups: number[] }>();
-  for (const [groupIdx, standings] of standingsOf(answers)) {
-    for (const { cells, nodes, lag } of standings.values()) {
-      const key = JSON.stringify([cells, nodes]);
-      const line = lines.get(key) ?? { cells, nodes, lag: 0, groups: [] };
-      line.groups.push(groupIdx);
-      line.lag = Math.max(line.lag, lag);
-      lines.set(key, line);
-    }
-  }
-  const rows = [...lines.values()].map(({ groups, cells, nodes, lag }) => [
-    ranges(groups),
-    ...cells,
-    ranges(nodes),
-    lag,
-  ]);
+  const replicas = answers.flatMap(({ nodeId, groups }) => groups.map((group) => ({ nodeId, group })));
+  const standings = [...groupBy(replicas, ({ group }) => group.groupIdx)].flatMap(([groupIdx, all]) => {
+    const furthest = Math.max(0, ...all.map(({ group }) => group.chosenUpTo));
+    return [...groupBy(all, ({ group }) => JSON.stringify(cellsOf(group))).values()].map((some) => ({
+      groupIdx,
+      cells: cellsOf(some[0].group),
+      nodes: some.map(({ nodeId }) => nodeId),
+      lag: Math.max(0, ...some.map(({ group }) => furthest - group.executedUpTo)),
+    }));
+  });
+  const rows = [...groupBy(standings, ({ cells, nodes }) => JSON.stringify([cells, nodes])).values()].map(
+    (some) => [
+      groupRanges(some),
+      ...some[0].cells,
+      ranges(some[0].nodes),
+      some.reduce((most, { lag }) => Math.max(most, lag), 0),
+    ],
+  );
   return table(['groups', 'state', 'leader', 'members (L: learner)', 'on nodes', 'behind'], rows);
 };
 
-const standingsOf = (answers: readonly NodeStatus[]): Map<number, Map<string, Standing>> => {
-  const furthest = new Map<number, number>();
-  for (const { groups } of answers) {
-    for (const { groupIdx, chosenUpTo } of groups)
-      furthest.set(groupIdx, Math.max(furthest.get(groupIdx) ?? 0, chosenUpTo));
-  }
-  const found = new Map<number, Map<string, Standing>>();
-  for (const { nodeId, groups } of answers) {
-    for (const group of groups) {
-      const { groupIdx, state, leader, members, executedUpTo } = group;
-      const who = members
-        .map((member) => `${member.nodeId}${member.role === 'learner' ? 'L' : ''}`)
-        .join(' ');
-      const cells = [lacksQuorum(group) ? 'no quorum' : state, leader === 0 ? 'none' : leader, who];
-      const standings = found.get(groupIdx) ?? new Map<string, Standing>();
-      const standing = standings.get(JSON.stringify(cells)) ?? { cells, nodes: [], lag: 0 };
-      standing.nodes.push(nodeId);
-      standing.lag = Math.max(standing.lag, (furthest.get(groupIdx) ?? 0) - executedUpTo);
-      found.set(groupIdx, standings.set(JSON.stringify(cells), standing));
-    }
-  }
-  return found;
-};
-
-/** Lines about everything that may need attention. */
-export const remarks = (answers: readonly NodeStatus[]): string[] => {
-  const lines = answers.flatMap(({ nodeId, peers, groups, notices }) => [
-    ...notices.map((notice) => `node ${nodeId}: ${notice}`),
-    ...peers
-      .filter(({ reason }) => reason !== undefined)
-      .map((peer) => `node ${nodeId}: link to ${peer.nodeId} is ${peer.state}: ${peer.reason}`),
-    ...groups
-      .filter((group) => group.reason !== undefined && !isToldOnce(group, nodeId))
-      .map(({ groupIdx, state, reason }) => `node ${nodeId}: group ${groupIdx} is ${state}: ${reason}`),
-    ...groups.flatMap(({ groupIdx, membershipSteps }) =>
-      membershipSteps.map((step) => `node ${nodeId}: group ${groupIdx}: ${step}`),
-    ),
-  ]);
-  lines.push(...groupFaults(answers).map(({ text }) => text));
-  lines.push(...machinesOf(answers).flatMap(machineLines));
-  return lines.length === 0 ? [] : ['\n', ...lines.map((line) => `${printable(line)}\n`)];
+const cellsOf = (group: GroupStatus): Cell[] => {
+  const { state, leader, members } = group;
+  const who = members.map(({ nodeId, role }) => `${nodeId}${role === 'learner' ? 'L' : ''}`).join(' ');
+  return [lacksQuorum(group) ? 'no quorum' : state, leader === 0 ? 'none' : leader, who];
 };

@@ -4,12 +4,13 @@ import { decodeEntry, encodeEntry } from '@gaios/machine';
 import type { LogRecord, StateMachine } from '@gaios/sm-base';
 import { lineOf } from '../log/decode.ts';
 import type { LogFolder } from '../log/folder.ts';
-import { INSTANCE_MAX, type GroupLog } from '../log/group-log.ts';
+import type { GroupLog } from '../log/group-log.ts';
 import { classNameOf } from '../log/machines.ts';
 import { RANDOM } from '../log/migration.ts';
 import { CommandThrows, withReplay, type Operation, type ReplayOptions } from '../log/replay.ts';
 import { currentReplica } from '../log/typed-machines.ts';
 import type { MachinesModule } from '../machines-module.ts';
+import { INSTANCE_MAX } from '../parse.ts';
 
 export interface Change {
   readonly text: string;

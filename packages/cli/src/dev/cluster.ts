@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { join } from 'node:path';
-import { CliError } from '../failure.ts';
+import { CliError, usageError } from '../failure.ts';
 
 const HOST = '127.0.0.1';
 const NODE_IDS = [1, 2, 3];
@@ -52,7 +52,7 @@ export const devSecret = (folder: string): string => {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     if (!existsSync(file)) writeFileSync(file, `${randomBytes(32).toString('hex')}\n`, { mode: 0o600 });
   } catch (error) {
-    throw new CliError(`--data-dir: ${(error as Error).message}`, { exit: 'usage', cause: error });
+    throw usageError(`--data-dir: ${(error as Error).message}`, error);
   }
   return file;
 };

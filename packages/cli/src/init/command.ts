@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { printable } from '@gaios/sm-base';
 import { version } from 'gaios';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
-import { CliError } from '../failure.ts';
+import { CliError, usageError } from '../failure.ts';
 import { packOwnPackage } from './own-package.ts';
 
 interface Flags {
@@ -43,10 +43,10 @@ export const registerInit: Register = (parent, io) => {
 };
 
 const checkEmpty = (folder: string): void => {
-  if (folder.trim() === '') throw new CliError('name the folder of the project', { exit: 'usage' });
+  if (folder.trim() === '') throw usageError('name the folder of the project');
   if (!existsSync(folder)) return;
   if (statSync(folder).isDirectory() && readdirSync(folder).every((name) => HARMLESS.has(name))) return;
-  throw new CliError(`${printable(folder)} is not an empty folder: name a new one`, { exit: 'usage' });
+  throw usageError(`${printable(folder)} is not an empty folder: name a new one`);
 };
 
 /** As npm and Docker accept it. A package that is named `gaios` could not depend on Gaios. */

@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { packTar } from 'modern-tar/fs';
-import { CliError } from '../failure.ts';
+import { usageError } from '../failure.ts';
 
 /** Where this folder is in the one package (scripts/assemble.mjs). */
 const IN_PACKAGE = 'dist/packages/cli/dist/init/';
@@ -15,11 +15,8 @@ const IN_PACKAGE = 'dist/packages/cli/dist/init/';
 export const packOwnPackage = async (): Promise<Uint8Array> => {
   const here = fileURLToPath(new URL('.', import.meta.url));
   if (!here.endsWith(`/${IN_PACKAGE}`))
-    throw new CliError(
+    throw usageError(
       'this command is not running from the package `gaios`, so it cannot copy that package: pass a git URL or an archive with --gaios',
-      {
-        exit: 'usage',
-      },
     );
   const root = here.slice(0, -IN_PACKAGE.length);
   const sources = ['README.md', 'LICENSE', 'NOTICE', 'dist']

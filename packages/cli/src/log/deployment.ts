@@ -44,10 +44,7 @@ export const checkGroup = async (
   const before = await compareGroup({ ...options, from: Math.min(options.from, to), to });
   if (before.difference !== undefined) return before;
   await withReplay({ ...options, from: to }, options.modules[1], async (replay) => {
-    for await (const operation of replay.operations()) {
-      const outcome = await replay.execute(operation);
-      if (outcome !== undefined && 'thrown' in outcome) throw await replay.failure(operation, outcome.thrown);
-    }
+    for await (const _ of replay.run());
   });
   return { ...before, fixed };
 };

@@ -6,8 +6,6 @@ import { nodeFiles, type StoredCheckpoint } from '@gaios/checkpoint';
 import type { FoundCheckpoint } from '../checkpoint/find.ts';
 import { readFramework } from '../checkpoint/read.ts';
 
-export const INSTANCE_MAX = 2 ** 47 - 1;
-
 /** What a checkpoint and the instances after it are given to. */
 export interface Follower {
   restore(checkpoint: StoredCheckpoint, framework: Uint8Array): void;

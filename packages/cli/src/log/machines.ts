@@ -2,7 +2,7 @@
 
 import { rmSync } from 'node:fs';
 import { printable, SMFac, type StateMachine } from '@gaios/sm-base';
-import { CliError } from '../failure.ts';
+import { usageError } from '../failure.ts';
 import type { MachinesModule } from '../machines-module.ts';
 import type { GroupLog } from './group-log.ts';
 import { isSqlite } from './inspect.ts';
@@ -29,7 +29,7 @@ export const makeMachines = async (
     opened.close().finally(() => rmSync(directory, { recursive: true, force: true }));
   try {
     const made: unknown = opened.stateMachines(groupIdx, kind, life);
-    if (!Array.isArray(made)) throw new CliError('`stateMachines` must return an array', { exit: 'usage' });
+    if (!Array.isArray(made)) throw usageError('`stateMachines` must return an array');
     const machines = new SMFac(groupIdx, made as StateMachine[]);
     // Exported classes were given the directory when they were made.
     if (module.names.length === 0) for (const machine of machines.users()) keepFilesIn(machine, directory);
@@ -45,7 +45,7 @@ const keepFilesIn = (machine: StateMachine, directory: string): void => {
   if (method !== undefined) return method.call(machine, directory);
   if (!isSqlite(machine)) return;
   const detail = `machine ${machine.smId} uses an older copy of gaios, and would write to its own folder: export its class in place of \`stateMachines\``;
-  throw new CliError(detail, { exit: 'usage' });
+  throw usageError(detail);
 };
 
 export const classNameOf = (machine: object): string => printable(machine.constructor.name);
@@ -62,5 +62,5 @@ export const chooseMachine = (machines: SMFac, wanted: string | undefined): Stat
   const [one, ...others] = all.filter((machine) => wanted === undefined || isNamed(machine, wanted));
   if (one !== undefined && others.length === 0) return one;
   const choice = all.length === 0 ? 'the module has none for this group' : all.map(nameOf).join(', ');
-  throw new CliError(`name one of the module's machines with --machine: ${choice}`, { exit: 'usage' });
+  throw usageError(`name one of the module's machines with --machine: ${choice}`);
 };

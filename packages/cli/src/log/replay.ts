@@ -11,7 +11,7 @@ import { manifestCodec } from '@gaios/proto';
 import { executeOne, OfflineState } from 'gaios/internal';
 import type { FoundCheckpoint } from '../checkpoint/find.ts';
 import { copyCheckpoint, readFramework } from '../checkpoint/read.ts';
-import { CliError } from '../failure.ts';
+import { CliError, usageError } from '../failure.ts';
 import type { MachinesModule } from '../machines-module.ts';
 import { decodeValue, lineOf } from './decode.ts';
 import { isDamage, type GroupLog } from './group-log.ts';
@@ -34,7 +34,7 @@ export interface ReplayOptions {
     made(machine: StateMachine): void;
     /** The module lacks a machine that has data, or has one of another kind. The replay goes on without those data. */
     leftOut(smId: number, machine: StateMachine | undefined): void;
-    /** What `makeCheckpoint` executes in place of an operation, if anything. */
+    /** What `run` executes in place of an operation, if anything. */
     rewritten(operation: Operation, machine: StateMachine | undefined): Operation | undefined;
   };
 }
@@ -137,7 +137,7 @@ export class Replay {
     throw noStart(this.#options);
   }
 
-  /** The operations up to `to`. The caller executes each before it asks for the next. */
+  /** The operations up to `to`, for a caller that executes each itself before it asks for the next. */
   async *operations(): AsyncGenerator<Operation, void> {
     const { log, to, folder } = this.#options;
     for await (const { instanceId, value } of log.records(this.startsAfter + 1, to)) {
@@ -162,16 +162,26 @@ export class Replay {
     }
   }
 
-  /** Executes all operations, and writes a checkpoint of instance `to` into a store at `root`. */
-  async makeCheckpoint(root: string): Promise<void> {
-    const { log, to, lenient } = this.#options;
-    const lastOperations = new Map([...this.#heldUpTo.keys()].map((smId) => [smId, 0]));
+  /**
+   * Executes the operations up to `to`, and yields each that a machine has executed.
+   * @throws CommandThrows
+   */
+  async *run(): AsyncGenerator<Operation, void> {
+    const { lenient } = this.#options;
     for await (const logged of this.operations()) {
       const operation = lenient ? lenient.rewritten(logged, this.machines.get(logged.smId)) : logged;
       const outcome = operation && (await this.execute(operation));
       if (operation === undefined || outcome === undefined) continue;
       if ('thrown' in outcome) throw await this.failure(operation, outcome.thrown);
-      const { smId, value, instanceId, batchIndex, nowMs } = operation;
+      yield operation;
+    }
+  }
+
+  /** Executes all operations, and writes a checkpoint of instance `to` into a store at `root`. */
+  async makeCheckpoint(root: string): Promise<void> {
+    const { log, to } = this.#options;
+    const lastOperations = new Map([...this.#heldUpTo.keys()].map((smId) => [smId, 0]));
+    for await (const { smId, value, instanceId, batchIndex, nowMs } of this.run()) {
       const context = { groupIdx: log.groupIdx, instanceId, batchIndex, nowMs };
       const machine = this.machines.get(smId);
       if (machine?.executeBatchForCheckpoint === undefined)
@@ -265,7 +275,7 @@ const checkEmpty = (machine: StateMachine, groupIdx: number): void => {
   const instanceId = machine.getCheckpointInstanceId(groupIdx);
   if (!(instanceId > 0)) return;
   const detail = `machine ${machine.smId} has its own stored state, up to instance ${instanceId}, which a replay would change: leave that state where it is, and give the machine another folder for the replay`;
-  throw new CliError(detail, { exit: 'usage' });
+  throw usageError(detail);
 };
 
 const reachOf = ({ manifest }: FoundCheckpoint): number =>

@@ -2,8 +2,9 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { CliError } from '../failure.ts';
+import { INSTANCE_MAX } from '../parse.ts';
 import { groupsText, ranges } from '../table.ts';
-import { INSTANCE_MAX, type GroupLog } from './group-log.ts';
+import type { GroupLog } from './group-log.ts';
 
 export interface LogSource {
   readonly kind: 'folder' | 'backup' | 'nodes';

@@ -4,8 +4,9 @@ import { decodeBatch, unwrapRequest } from '@gaios/sm-base';
 import { nodeFiles } from '@gaios/checkpoint';
 import { chainChecksum } from 'gaios';
 import { verify } from '../checkpoint/read.ts';
+import { INSTANCE_MAX } from '../parse.ts';
 import type { LogFolder } from './folder.ts';
-import { damagedAt, INSTANCE_MAX, isDamage, type GroupLog } from './group-log.ts';
+import { damagedAt, isDamage, type GroupLog } from './group-log.ts';
 
 export interface Verified {
   readonly groupIdx: number;

@@ -5,6 +5,7 @@ import type { AdminClient } from '../admin-client.ts';
 import { clientsOf, type AdminFlags } from '../admin-options.ts';
 import { askCluster, type Cluster } from '../cluster.ts';
 import { CliError } from '../failure.ts';
+import { runs } from '../health.ts';
 import type { CliIo } from '../io.ts';
 import { groupsText } from '../table.ts';
 import { machinesOf, type MachineReport } from './report.ts';
@@ -32,11 +33,7 @@ export const choose = async (wanted: string | undefined, flags: MachineFlags, io
     groups: status.groups.filter(({ groupIdx }) => isChosen(groupIdx)),
   }));
   const served = new Set(
-    statuses.flatMap(({ groups }) =>
-      groups
-        .filter(({ state }) => state === 'running' || state === 'draining')
-        .map(({ groupIdx }) => groupIdx),
-    ),
+    statuses.flatMap(({ groups }) => groups.filter(runs).map(({ groupIdx }) => groupIdx)),
   );
   const unknownGroups = cluster.groupIdxs.filter((groupIdx) => isChosen(groupIdx) && !served.has(groupIdx));
   const all = machinesOf(statuses);

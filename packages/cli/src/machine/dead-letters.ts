@@ -8,7 +8,7 @@ import type { MachineSummary, WireDeadLetter } from 'gaios/internal';
 import { withAdmin } from '../admin-options.ts';
 import { askFirst } from '../ask.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
-import { CliError } from '../failure.ts';
+import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { lineOf, timeText } from '../log/decode.ts';
 import { faithfulJson } from '../log/json.ts';
@@ -163,18 +163,16 @@ interface Settling {
 /** `missing`: there is no such dead letter. */
 type Settled = Record<keyof DeadLettersResult | 'missing', Place[]>;
 
-const usage = (message: string): CliError => new CliError(message, { exit: 'usage' });
-
 const settle = async ({ action, wanted, places }: Settling, flags: SettleFlags, io: CliIo): Promise<void> => {
   if ((places.length === 0) === (flags.all === undefined))
-    throw usage('either name dead letters, or add --all');
-  if (flags.group !== undefined && flags.all === undefined) throw usage('--group needs --all');
+    throw usageError('either name dead letters, or add --all');
+  if (flags.group !== undefined && flags.all === undefined) throw usageError('--group needs --all');
   if (action === 'drop' && flags.all && flags.yes === undefined)
-    throw usage('this deletes all of these dead letters permanently: add --yes if you mean it');
+    throw usageError('this deletes all of these dead letters permanently: add --yes if you mean it');
   const chosen = await choose(wanted, flags, io);
   const [machine, other] = chosen.machines as [MachineSummary, MachineSummary?];
   if (other !== undefined)
-    throw usage(
+    throw usageError(
       printable(
         `${wanted} names several machines: ${chosen.machines.map(({ name, smId }) => `${name} (${smId})`).join(', ')}`,
       ),

@@ -11,7 +11,7 @@ import type { MachineSummary, WireMessage } from 'gaios/internal';
 import { withAdmin } from '../admin-options.ts';
 import { askFirst } from '../ask.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
-import { CliError } from '../failure.ts';
+import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { lineOf } from '../log/decode.ts';
 import { faithfulJson } from '../log/json.ts';
@@ -205,7 +205,7 @@ const stoppedText = (channel: Stopped): string => {
 };
 
 const resume = async (wanted: string | undefined, place: Place, flags: Flags, io: CliIo): Promise<void> => {
-  if (wanted === undefined) throw new CliError('name the machine that sent the messages', { exit: 'usage' });
+  if (wanted === undefined) throw usageError('name the machine that sent the messages');
   const chosen = await choose(wanted, { ...flags, group: place.group }, io);
   const { smId } = chosen.machines[0]!;
   const resend = flags.resend !== undefined;

@@ -2,6 +2,8 @@
 
 import type { GroupStatus, MachineStatus, NodeStatus } from 'gaios';
 import type { MachineSummary } from 'gaios/internal';
+import { runs } from '../health.ts';
+import { distinct } from '../lists.ts';
 
 export type LogKept = 'no-checkpoints' | 'cleaner-paused' | 'checkpoint-due' | 'in-use';
 
@@ -47,21 +49,21 @@ export const oldClassesOf = (
           }),
         ),
     );
-  const known = sorted(replicas.flatMap(({ versions }) => versions));
+  const known = distinct(replicas.flatMap(({ versions }) => versions));
   const below = (bounds: readonly number[]): number[] =>
     known.filter((each) => bounds.every((bound) => each < bound));
   const begun = replicas.filter(({ isNew }) => !isNew);
-  const old = begun.length === 0 ? [] : below(sorted(begun.map(({ version }) => version)));
+  const old = begun.length === 0 ? [] : below(distinct(begun.map(({ version }) => version)));
   if (old[0] === undefined) return undefined;
   const [oldest] = old;
   const doubts = {
-    neededBy: sorted(begun.filter(({ needed }) => needed <= oldest).map(({ groupIdx }) => groupIdx)),
-    neverCalled: sorted(replicas.filter(({ isNew }) => isNew).map(({ groupIdx }) => groupIdx)),
+    neededBy: distinct(begun.filter(({ needed }) => needed <= oldest).map(({ groupIdx }) => groupIdx)),
+    neverCalled: distinct(replicas.filter(({ isNew }) => isNew).map(({ groupIdx }) => groupIdx)),
     unheard: unheardOf(statuses),
   };
   const canGo =
     all.some(({ groupIdx }) => groupIdx === 0) && Object.values(doubts).every(({ length }) => length === 0);
-  const versions = canGo ? below(sorted(replicas.map(({ needed }) => needed))) : old;
+  const versions = canGo ? below(distinct(replicas.map(({ needed }) => needed))) : old;
   const logKept = logKeptIn(doubts.neededBy, smId, statuses);
   return { versions, canGo, ...doubts, ...(logKept && { logKept }) };
 };
@@ -89,12 +91,10 @@ const whyKept = (upTo: number, checkpoints: GroupStatus['checkpoints']): LogKept
 const unheardOf = (statuses: readonly NodeStatus[]): number[] => {
   const serving = new Set(
     statuses.flatMap(({ nodeId, groups }) =>
-      groups
-        .filter(({ state }) => state === 'running' || state === 'draining')
-        .map(({ groupIdx }) => `${nodeId}/${groupIdx}`),
+      groups.filter(runs).map(({ groupIdx }) => `${nodeId}/${groupIdx}`),
     ),
   );
-  return sorted(
+  return distinct(
     statuses.flatMap(({ nodeId, groups }) =>
       groups.flatMap(({ groupIdx, members }) =>
         [nodeId, ...members.map((member) => member.nodeId)].filter(
@@ -104,5 +104,3 @@ const unheardOf = (statuses: readonly NodeStatus[]): number[] => {
     ),
   );
 };
-
-const sorted = (numbers: readonly number[]): number[] => [...new Set(numbers)].toSorted((a, b) => a - b);

@@ -1,6 +1,7 @@
 /** Plans and layouts for people. */
 
-import { ranges, table } from '../table.ts';
+import { groupBy } from '../lists.ts';
+import { groupRanges, ranges, table } from '../table.ts';
 import type { GroupPlan, NodeLayout, Placement } from './plan.ts';
 
 export interface NodeShare {
@@ -30,15 +31,12 @@ export const isMove = ({ changesMembers, from, to }: GroupPlan): boolean =>
 
 /** Groups with the same move share a row. */
 export const movesText = (moves: readonly GroupPlan[]): string => {
-  const alike = new Map<string, number[]>();
-  for (const { groupIdx, from, to } of moves) {
-    const cells = (['voters', 'learners', 'master'] as const).map((part) => changeText(from[part], to[part]));
-    const key = JSON.stringify(cells);
-    const groups = alike.get(key) ?? [];
-    groups.push(groupIdx);
-    alike.set(key, groups);
-  }
-  const rows = [...alike].map(([key, groups]) => [ranges(groups), ...(JSON.parse(key) as string[])]);
+  const alike = groupBy(moves, ({ from, to }) =>
+    JSON.stringify(
+      (['voters', 'learners', 'master'] as const).map((part) => changeText(from[part], to[part])),
+    ),
+  );
+  const rows = [...alike].map(([key, some]) => [groupRanges(some), ...(JSON.parse(key) as string[])]);
   return table(['groups', 'replicas', 'learners', 'master'], rows);
 };
 

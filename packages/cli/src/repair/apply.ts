@@ -6,11 +6,12 @@
 
 import { GaiosError, type GroupWrite, type LogRecord, type StoredGroup } from '@gaios/sm-base';
 import { OfflineFolder, SqliteLogStorage } from '@gaios/storage-sqlite';
+import { INSTANCE_MAX } from '../parse.ts';
 import { lastWriteOf, outcomeOf, type Outcome } from './compose.ts';
 import { fillingOf, type Filling } from './fill.ts';
 import type { RepairPlan, Survivor } from './model.ts';
 import { planRepair } from './plan.ts';
-import { INSTANCE_MAX, recordsOf, withSurvivors } from './survey.ts';
+import { recordsOf, withSurvivors } from './survey.ts';
 
 export interface Applied {
   readonly nodeId: number;

@@ -7,13 +7,12 @@ import { GaiosError, type LogRecord, type StoredGroup } from '@gaios/sm-base';
 import { decodeConcluded, type ConcludedConfiguration } from '@gaios/core';
 import { OfflineFolder } from '@gaios/storage-sqlite';
 import { chainChecksum } from 'gaios';
+import { INSTANCE_MAX } from '../parse.ts';
 import { differenceAfter, differenceBefore } from './chain.ts';
 import type { GroupSight, Survivor } from './model.ts';
 
 /** Size of one page of a log, bytes. Bounds the memory. */
 const PAGE_BYTES = 8 * 2 ** 20;
-/** Instance ids are below 2^47. */
-export const INSTANCE_MAX = 2 ** 47 - 1;
 
 /** @throws GaiosError as `OfflineFolder.open`, STORAGE_DAMAGED, REPAIR_FOLDERS */
 export const withSurvivors = <T>(

@@ -1,7 +1,7 @@
 /** The options of `gaios checkpoint import` that restore to a point in time. */
 
 import { InvalidArgumentError, type Command } from 'commander';
-import { CliError } from '../failure.ts';
+import { usageError } from '../failure.ts';
 import { groupIdx, instanceId } from '../parse.ts';
 
 export interface PointFlags {
@@ -38,9 +38,7 @@ export const withPoint = (command: Command): Command =>
 /** @throws CliError usage */
 export const checkPoint = ({ log, module, untilTime, untilInstance }: PointFlags): void => {
   if (log !== undefined || (module ?? untilTime ?? untilInstance) === undefined) return;
-  throw new CliError('--until-time, --until-instance and --module need --log: a surviving data folder', {
-    exit: 'usage',
-  });
+  throw usageError('--until-time, --until-instance and --module need --log: a surviving data folder');
 };
 
 const TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?) ?(Z|UTC|[+-]\d\d:?\d\d)?$/i;

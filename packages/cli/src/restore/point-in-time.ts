@@ -17,7 +17,7 @@ import {
 import { findCheckpoints, findGroup, type Found, type FoundCheckpoint } from '../checkpoint/find.ts';
 import { infoOf, openFound } from '../checkpoint/folder-source.ts';
 import { readFramework } from '../checkpoint/read.ts';
-import { CliError } from '../failure.ts';
+import { CliError, usageError } from '../failure.ts';
 import { withLogFolder, type LogFolder } from '../log/folder.ts';
 import type { GroupLog } from '../log/group-log.ts';
 import { withReplay } from '../log/replay.ts';
@@ -135,7 +135,7 @@ class Replays {
     for (const named of this.#options.untilInstance?.keys() ?? []) {
       if (named === undefined ? groupIdxs.length === 1 : groupIdxs.includes(named)) continue;
       const problem = `--until-instance must name one of the groups ${ranges(groupIdxs)}, as in 0=1200`;
-      throw new CliError(problem, { exit: 'usage' });
+      throw usageError(problem);
     }
   }
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { replicaOf } from '@gaios/machine';
 import { SMFac, type NodeOptions } from 'gaios';
 import { MachineNames } from 'gaios/internal';
-import { CliError } from '../failure.ts';
+import { usageError } from '../failure.ts';
 import type { MachinesModule } from '../machines-module.ts';
 
 /**
@@ -25,9 +25,7 @@ export const checkGroupCount = (
   const problem = `${module.name} has a class with \`static groups = ${needed}\`, but groupCount is ${groupCount}`;
   const isFounder = bootstrap && nodes.some((node) => node.nodeId === nodeId && node.role !== 'learner');
   if (refusesFounder && isFounder && !existsSync(join(dataDir, 'gaios.db')))
-    throw new CliError(`${problem}. Start every node of a new cluster with --group-count ${needed}`, {
-      exit: 'usage',
-    });
+    throw usageError(`${problem}. Start every node of a new cluster with --group-count ${needed}`);
   return `${problem}. Its calls fail unless the cluster already has groups 0-${needed - 1}; see "groupCount" in docs/operating.md`;
 };
 

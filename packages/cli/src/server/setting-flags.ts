@@ -9,7 +9,7 @@ import {
   type OptionSources,
   type SettingRow,
 } from 'gaios';
-import { CliError } from '../failure.ts';
+import { usageError } from '../failure.ts';
 
 const PLACEHOLDERS: Partial<Record<SettingRow['type'], string>> = {
   boolean: '[true|false]',
@@ -45,6 +45,4 @@ export const optionsOf = (sources: OptionSources): NodeOptions => {
 
 /** A restart does not help against wrong options, so they have the exit code of a wrong command line. */
 export const asUsage = (error: unknown): unknown =>
-  error instanceof GaiosError && error.code === 'INVALID_OPTIONS'
-    ? new CliError(error.message, { exit: 'usage', cause: error })
-    : error;
+  error instanceof GaiosError && error.code === 'INVALID_OPTIONS' ? usageError(error.message, error) : error;

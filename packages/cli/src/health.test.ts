@@ -1,18 +1,19 @@
 import { expect, test } from '@jest/globals';
 import type { GroupStatus, NodeStatus } from 'gaios';
-import { remarks } from './status.ts';
+import { clusterHealth } from './health.ts';
+
+const remarks = (statuses: readonly NodeStatus[]) => clusterHealth(statuses).remarks;
 
 const group = (membershipSteps: readonly string[]): GroupStatus =>
-  ({ groupIdx: 4, state: 'running', membershipSteps }) as unknown as GroupStatus;
+  ({ groupIdx: 4, state: 'running', members: [], membershipSteps }) as unknown as GroupStatus;
 
 const status = (notices: readonly string[], membershipSteps: readonly string[]): NodeStatus =>
   ({ nodeId: 3, peers: [], groups: [group(membershipSteps)], notices }) as unknown as NodeStatus;
 
 test('remarks: each notice of a node and each step of its groups gets a line that names the node', () => {
   expect(remarks([status(['node 1 refuses this node: a restored copy?'], ['this disk is bound'])])).toEqual([
-    '\n',
-    'node 3: node 1 refuses this node: a restored copy?\n',
-    'node 3: group 4: this disk is bound\n',
+    'node 3: node 1 refuses this node: a restored copy?',
+    'node 3: group 4: this disk is bound',
   ]);
 });
 
@@ -33,11 +34,11 @@ test('remarks: a stall is told once, with the error of a stalled node', () => {
       stall: { nodeIds, extent, advice: 'Do this' },
       ...(nodeIds.includes(nodeId) && { state: 'stalled', reason: 'it threw' }),
     }));
-  expect(remarks(stalledOn([1, 2, 3], 'all')).slice(1)).toEqual([
-    'groups 4-5 are stalled on all voters. Node 1 says of group 4: it threw. Do this\n',
+  expect(remarks(stalledOn([1, 2, 3], 'all'))).toEqual([
+    'groups 4-5 are stalled on all voters. Node 1 says of group 4: it threw. Do this',
   ]);
-  expect(remarks(stalledOn([3], 'some')).slice(1)).toEqual([
-    'groups 4-5 are stalled on node 3. Node 3 says of group 4: it threw. Do this\n',
+  expect(remarks(stalledOn([3], 'some'))).toEqual([
+    'groups 4-5 are stalled on node 3. Node 3 says of group 4: it threw. Do this',
   ]);
 });
 
@@ -50,7 +51,7 @@ test('remarks: a fork is told once, also if it has stopped the replicas', () => 
       { nodeId, smId: 1, cause: 'replay', reaction: 'waits', text: `${nodeId} differs in ${groupIdx}` },
     ],
   }));
-  expect(remarks(answers).slice(1)).toEqual([
-    'nodes 1-3 differ from other nodes in groups 4-5. For example, 1 differs in 4\n',
+  expect(remarks(answers)).toEqual([
+    'nodes 1-3 differ from other nodes in groups 4-5. For example, 1 differs in 4',
   ]);
 });

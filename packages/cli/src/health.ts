@@ -1,9 +1,20 @@
-/** Forks, stalls and lost quorums for `gaios status`. Each is told once, however many nodes and groups report it. */
+/**
+ * The health of a cluster, as a pure function of the statuses of its nodes. Each fork, stall and lost quorum is told once,
+ * however many nodes and groups report it.
+ */
 
 import type { ForkStatus, GroupStatus, NodeStatus } from 'gaios';
-import { groupsText, ranges } from './table.ts';
+import { groupBy } from './lists.ts';
+import { groupsText, nodesText, ranges } from './table.ts';
 
-export interface Fault {
+export interface ClusterHealth {
+  /** None if it is healthy. A cluster that still serves, but has lost a member, is not: the next failure may stop it. */
+  readonly problems: readonly string[];
+  /** Everything that may need attention, with advice. */
+  readonly remarks: readonly string[];
+}
+
+interface Fault {
   /** In a few words. */
   readonly problem: string;
   /** What has happened, and what to do. */
@@ -14,14 +25,53 @@ export const runs = ({ state }: GroupStatus): boolean => state === 'running' || 
 
 export const lacksQuorum = (group: GroupStatus): boolean => runs(group) && group.quorumWaitsFor !== undefined;
 
-/** Whether `groupFaults` says why the replica of this node does not run. */
-export const isToldOnce = ({ stall }: GroupStatus, nodeId: number): boolean =>
+/** Whether `stalls` or `forks` says why the replica of this node does not run. */
+const isToldOnce = ({ stall }: GroupStatus, nodeId: number): boolean =>
   stall?.nodeIds.includes(nodeId) === true;
 
-export const groupFaults = (answers: readonly NodeStatus[]): Fault[] => [
-  ...lostQuorums(answers),
-  ...forks(answers),
-  ...stalls(answers),
+/** An error stands for a node that has not answered. */
+export const clusterHealth = (nodes: readonly (NodeStatus | Error)[]): ClusterHealth => {
+  const answers = nodes.flatMap((each) => (each instanceof Error ? [] : each));
+  const faults = [...lostQuorums(answers), ...forks(answers), ...stalls(answers)];
+  return {
+    problems: [
+      ...faults.map(({ problem }) => problem),
+      ...nodes.flatMap((each) => (each instanceof Error ? each.message : problemsOfNode(each))),
+    ],
+    remarks: [...answers.flatMap(remarksOfNode), ...faults.map(({ text }) => text)],
+  };
+};
+
+const problemsOfNode = ({ nodeId, state, groups, peers }: NodeStatus): string[] => {
+  const about = (what: string, has: (group: GroupStatus) => boolean): string[] => {
+    const found = groups.filter(has).map(({ groupIdx }) => groupIdx);
+    return found.length === 0 ? [] : [`node ${nodeId} ${what} group ${ranges(found)}`];
+  };
+  // A removed node stays among the peers for a while.
+  const members = new Set(groups.flatMap((group) => group.members.map((member) => member.nodeId)));
+  const hasCause = ({ stall, quorumWaitsFor }: GroupStatus): boolean =>
+    stall?.extent === 'all' || quorumWaitsFor !== undefined;
+  return [
+    ...(state === 'running' ? [] : [`node ${nodeId} is ${state}`]),
+    ...about('does not serve', (group) => !runs(group) && !isToldOnce(group, nodeId)),
+    ...about('has no leader for', (group) => runs(group) && group.leader === 0 && !hasCause(group)),
+    ...peers
+      .filter((peer) => members.has(peer.nodeId) && peer.state !== 'up')
+      .map((peer) => `node ${nodeId} has no link to node ${peer.nodeId}`),
+  ];
+};
+
+const remarksOfNode = ({ nodeId, peers, groups, notices }: NodeStatus): string[] => [
+  ...notices.map((notice) => `node ${nodeId}: ${notice}`),
+  ...peers
+    .filter(({ reason }) => reason !== undefined)
+    .map((peer) => `node ${nodeId}: link to ${peer.nodeId} is ${peer.state}: ${peer.reason}`),
+  ...groups
+    .filter((group) => group.reason !== undefined && !isToldOnce(group, nodeId))
+    .map(({ groupIdx, state, reason }) => `node ${nodeId}: group ${groupIdx} is ${state}: ${reason}`),
+  ...groups.flatMap(({ groupIdx, membershipSteps }) =>
+    membershipSteps.map((step) => `node ${nodeId}: group ${groupIdx}: ${step}`),
+  ),
 ];
 
 const lostQuorums = (answers: readonly NodeStatus[]): Fault[] => {
@@ -77,20 +127,12 @@ const stalls = (answers: readonly NodeStatus[]): Fault[] => {
 
 const hasStopped = ({ reaction }: ForkStatus): boolean => reaction !== 'serves';
 
-const alike = <T>(items: readonly T[], keyOf: (item: T) => string): [T, ...T[]][] => {
-  const byKey = new Map<string, [T, ...T[]]>();
-  for (const item of items) {
-    const known = byKey.get(keyOf(item));
-    if (known === undefined) byKey.set(keyOf(item), [item]);
-    else known.push(item);
-  }
-  return [...byKey.values()];
-};
+const alike = <T>(items: readonly T[], keyOf: (item: T) => string): [T, ...T[]][] => [
+  ...groupBy(items, keyOf).values(),
+];
 
 type InGroups = readonly { readonly groupIdx: number }[];
 
 const indexesOf = (some: InGroups): number[] => [...new Set(some.map(({ groupIdx }) => groupIdx))];
 const isOne = (some: InGroups): boolean => indexesOf(some).length === 1;
 const groupsOf = (some: InGroups): string => groupsText(indexesOf(some));
-const nodesText = (nodeIds: readonly number[]): string =>
-  `${nodeIds.length === 1 ? 'node' : 'nodes'} ${ranges(nodeIds)}`;
