@@ -163,7 +163,10 @@ const packageOf = (specifier: string): string =>
     .join('/');
 
 /** These files load a user's module, or sources from a folder that they create, so the path of the import is computed. */
-const COMPUTED_IMPORTS = new Set(['packages/cli/src/machines-module.ts', 'verify/src/planted/loader.ts']);
+const COMPUTED_IMPORTS = new Set([
+  'packages/cli/src/module/machines-module.ts',
+  'verify/src/planted/loader.ts',
+]);
 
 /** Tools of the workspace, by the file that may import them. These files are not published. */
 const TOOLS: Readonly<Record<string, string>> = { 'verify/src/hunt/bundle.ts': 'esbuild' };

@@ -3,7 +3,7 @@
 
 import { processIo } from './io.ts';
 import { run } from './program.ts';
-import { enableTypeScript } from './typescript.ts';
+import { enableTypeScript } from './module/typescript.ts';
 
 await enableTypeScript(process.argv.slice(2));
 const io = processIo();

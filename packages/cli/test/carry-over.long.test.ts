@@ -7,8 +7,8 @@ import { Machine, StrictMachine, unchecked, type StateMachine } from 'gaios';
 import { carryOver } from '../src/dev/carry-over.ts';
 import { withFolderOrBackup } from '../src/log/folder.ts';
 import { stateOf } from '../src/log/inspect.ts';
-import { withReplay } from '../src/log/replay.ts';
-import type { MachinesModule } from '../src/machines-module.ts';
+import { withReplay } from '../src/replay/replay.ts';
+import type { MachinesModule } from '../src/module/machines-module.ts';
 import { CALL, newFolder, withNode } from './log/support.ts';
 
 type Class = new (options: { directory: string }) => StateMachine;

@@ -3,7 +3,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { LogMachine } from '../../node/test/checkpoint-cluster.ts';
 import { groupsThatNeed } from '../src/placement/needed.ts';
-import type { ChangeAnswer } from '../src/wire.ts';
+import type { ChangeAnswer } from '../src/admin/wire.ts';
 import { PlacementCluster, upTo } from './placement-cluster.ts';
 
 let world: PlacementCluster;

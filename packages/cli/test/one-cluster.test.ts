@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { clustersProblem } from '../src/one-cluster.ts';
+import { clustersProblem } from '../src/admin/one-cluster.ts';
 import { LiveNodes } from './nodes.ts';
 
 let one: LiveNodes;

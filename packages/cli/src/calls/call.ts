@@ -63,7 +63,7 @@ export const registerCall: Register = (parent, io) => {
       },
     );
   withExamples(
-    withCallOptions(command, 'how long to keep trying'),
+    withCallOptions(command),
     'gaios call --clients localhost:7300',
     'gaios call wallet',
     `gaios call wallet transfer '{"to": "bob", "cents": 500}' --key ann`,

@@ -3,9 +3,9 @@
 import { existsSync } from 'node:fs';
 import { printable } from '@gaios/sm-base';
 import type { Command } from 'commander';
-import { fileOf, listed, pemOf, tokenOf } from '../admin-options.ts';
+import { fileOf, listed, pemOf, tokenOf } from '../admin/options.ts';
 import { withJson } from '../command.ts';
-import { CliError, usageError } from '../failure.ts';
+import { usageError, type CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { groupIdx, integer, timeoutOption, withoutCredentials } from '../parse.ts';
 import { ClientPorts, type PortsParts } from './ports.ts';
@@ -29,7 +29,7 @@ export interface CallFlags {
   readonly json?: true;
 }
 
-export const withCallOptions = (command: Command, timeout: string): Command =>
+export const withCallOptions = (command: Command, timeout = 'how long to keep trying'): Command =>
   withJson(
     command
       .option(

@@ -9,7 +9,7 @@ import type { S3Options } from 'gaios';
 import { Bucket, openSeries, readTar, s3Address, type S3Ports } from 'gaios/internal';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { s3Of, type S3Flags } from '../s3-options.ts';
+import { s3Of, type S3Flags } from './s3-options.ts';
 
 export const BACKUP = 'a backup: its folder, a tar file, - for standard input, or s3://bucket/name';
 

@@ -2,11 +2,11 @@
 
 import { printable } from '@gaios/sm-base';
 import type { BackupResult } from 'gaios';
-import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
+import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
 import { adminSources } from '../checkpoint/admin-source.ts';
 import { bytesText } from '../checkpoint/bar.ts';
 import { save, tellSaved, withTarget, type SaveFlags } from '../checkpoint/save.ts';
-import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import { jsonLine, type Register } from '../command.ts';
 import { timeoutOption } from '../parse.ts';
 import { table } from '../table.ts';
 
@@ -32,8 +32,8 @@ export const registerBackup: Register = (parent, io) => {
       if (flags.json) io.out(jsonLine(saved));
       else tellSaved(saved, checkpointsText(saved), io);
     });
-  withExamples(
-    withJson(withAdmin(command)),
+  finishAdmin(
+    command,
     'gaios backup --admin a:7201,b:7201,c:7201 --secret-file secret --to /backup/monday',
     'gaios backup --to s3://backups/monday.tar --s3-endpoint https://s3.example.com',
     'gaios backup --to - | age -R recipients.txt > monday.tar.age',

@@ -1,18 +1,17 @@
 /** `gaios checkpoint create`: makes a checkpoint of a group at the same instance on all replicas. */
 
-import type { AdminClient } from '../admin-client.ts';
-import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
-import { answersOf, askAll, askFirst } from '../ask.ts';
+import type { AdminClient } from '../admin/client.ts';
+import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
+import { answersOf, askAll, askFirst } from '../admin/ask.ts';
 import { bytesText } from '../checkpoint/bar.ts';
-import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { distinct } from '../lists.ts';
 import { groupIdx, timeoutOption } from '../parse.ts';
 import { ranges, table } from '../table.ts';
-import type { CheckpointAnswer } from '../wire.ts';
+import type { CheckpointAnswer } from '../admin/wire.ts';
 
 interface Flags extends AdminFlags {
-  readonly json?: true;
   /** ms. */
   readonly timeout: number;
 }
@@ -54,7 +53,7 @@ export const registerCheckpointCreate: Register = (parent, io) => {
       }
       io.out(flags.json ? jsonLine({ checkpoints: made }) : madeText(made));
     });
-  withExamples(withJson(withAdmin(command)), 'gaios checkpoint create --admin 127.0.0.1:7201');
+  finishAdmin(command, 'gaios checkpoint create --admin 127.0.0.1:7201');
 };
 
 const failureOf = (failed: ReadonlyMap<number, CliError>, made: readonly CheckpointAnswer[]): CliError => {

@@ -18,7 +18,7 @@ import { timeText } from '../log/decode.ts';
 import { member } from '../parse.ts';
 import { checkPoint, withPoint, type PointFlags } from '../restore/point-flags.ts';
 import { backUpAtPoint, type Point } from '../restore/point-in-time.ts';
-import { withS3 } from '../s3-options.ts';
+import { withS3 } from '../checkpoint/s3-options.ts';
 import { table } from '../table.ts';
 
 interface Flags extends FetchFlags, PointFlags {

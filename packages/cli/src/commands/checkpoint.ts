@@ -19,7 +19,7 @@ import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { checkpointId, groupIdx } from '../parse.ts';
-import { withS3 } from '../s3-options.ts';
+import { withS3 } from '../checkpoint/s3-options.ts';
 import { withScratch } from '../temporary.ts';
 import { table } from '../table.ts';
 import { registerCheckpointCreate } from './checkpoint-create.ts';

@@ -1,29 +1,30 @@
 /** `gaios disk check`: whether the cluster can do without the data folder of a node. */
 
 import type { NodeStatus } from 'gaios';
-import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
-import { answersOf, askAll } from '../ask.ts';
-import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
+import { answersOf, askAll } from '../admin/ask.ts';
+import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { nodeId as parseNodeId } from '../parse.ts';
 import { groupsThatNeed, type Witness } from '../placement/needed.ts';
 import type { NodeReport } from '../placement/survey.ts';
 import { ranges } from '../table.ts';
-import type { MembershipAnswer } from '../wire.ts';
+import type { MembershipAnswer } from '../admin/wire.ts';
 
 export const registerDiskCheck: Register = (parent, io) => {
   const command = parent
     .command('check')
     .description("check that every group still has a quorum without a node's data folder; exit code 1 if not")
     .argument('<node>', 'id of the node; it may be down, or removed', parseNodeId)
-    .action(async (nodeId: number, flags: AdminFlags & { readonly json?: true }) => {
+    .action(async (nodeId: number, flags: AdminFlags) => {
       const heard = await askAll(await clientsOf(flags, io), async (client): Promise<Witness> => {
         const status: NodeStatus = await client.status();
         const { groups: memberships } = await client.get<MembershipAnswer>('/membership');
         const { live } = await client.get<NodeReport>('/placement');
         return { status, memberships, live };
       });
-      const groups = groupsThatNeed(nodeId, answersOf(heard));
+      const witnesses = answersOf(heard);
+      const groups = groupsThatNeed(nodeId, witnesses);
       if (flags.json) io.out(jsonLine({ nodeId, needed: groups.length > 0, groups }));
       else if (groups.length === 0)
         io.out(`Every group has a quorum without the data folder of node ${nodeId}.\n`);
@@ -38,5 +39,5 @@ export const registerDiskCheck: Register = (parent, io) => {
       }
       if (groups.length > 0) throw new CliError('', { exit: 'told' });
     });
-  withExamples(withJson(withAdmin(command)), 'gaios disk check 3 --admin a:7201,b:7201,c:7201');
+  finishAdmin(command, 'gaios disk check 3 --admin a:7201,b:7201,c:7201');
 };

@@ -2,10 +2,10 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { GroupStatus, NodeStatus } from 'gaios';
-import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
-import { answersOf, askAll } from '../ask.ts';
-import type { AnsweringNode } from '../cluster.ts';
-import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
+import { answersOf, askAll } from '../admin/ask.ts';
+import type { AnsweringNode } from '../admin/cluster.ts';
+import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { distinct } from '../lists.ts';
@@ -16,7 +16,6 @@ interface Flags extends AdminFlags {
   readonly keep: number;
   readonly group?: number;
   readonly overruleMajority?: true;
-  readonly json?: true;
   /** ms. */
   readonly timeout: number;
 }
@@ -43,7 +42,7 @@ export const registerFork: Register = (parent, io) => {
     .option('--overrule-majority', "keep that node's state even if a majority has a different state")
     .addOption(timeoutOption('time limit for each group', RESOLVE_MS))
     .action((flags: Flags) => resolve(flags, io));
-  withExamples(withJson(withAdmin(command)), 'gaios fork resolve --admin a:7201,b:7201,c:7201 --keep 2');
+  finishAdmin(command, 'gaios fork resolve --admin a:7201,b:7201,c:7201 --keep 2');
 };
 
 const resolve = async (flags: Flags, io: CliIo): Promise<void> => {

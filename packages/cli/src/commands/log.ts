@@ -12,7 +12,7 @@ import type { GroupLog } from '../log/group-log.ts';
 import { faithfulJson } from '../log/json.ts';
 import { makeMachines } from '../log/machines.ts';
 import { verifyGroup, type Verified } from '../log/verify.ts';
-import { loadMachines } from '../machines-module.ts';
+import { loadMachines } from '../module/machines-module.ts';
 import { groupIdx, INSTANCE_MAX, instanceId } from '../parse.ts';
 import { table } from '../table.ts';
 import { checkRange, registerLogReplay } from './log-replay.ts';

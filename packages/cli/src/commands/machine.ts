@@ -3,9 +3,9 @@
 import type { Command } from 'commander';
 import { printable } from '@gaios/sm-base';
 import type { FailureText, MachineSummary } from 'gaios/internal';
-import { withAdmin } from '../admin-options.ts';
-import { answersOf, askAll, askFirst } from '../ask.ts';
-import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import { finishAdmin } from '../admin/options.ts';
+import { answersOf, askAll, askFirst } from '../admin/ask.ts';
+import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { timeText } from '../log/decode.ts';
@@ -27,7 +27,7 @@ export const registerMachine: Register = (parent, io) => {
     .description('show the versions, failures, dead letters and messages of your machines; release upgrades');
   const add = (name: string, description: string, example: string): Command => {
     const command = family.command(name).description(description).argument('[machine]', MACHINE);
-    return withExamples(withJson(withAdmin(command)), `gaios machine ${name} ${example}`);
+    return finishAdmin(command, `gaios machine ${name} ${example}`);
   };
   add(
     'list',

@@ -2,22 +2,18 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
-import type { AdminClient, PostOptions } from '../admin-client.ts';
-import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
-import { askAll, askFirst } from '../ask.ts';
+import type { AdminClient, PostOptions } from '../admin/client.ts';
+import { clientsOf, finishAdmin, withAdmin, type AdminFlags } from '../admin/options.ts';
+import { askAll, askFirst } from '../admin/ask.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { groupBy } from '../lists.ts';
 import { groupIdx, nodeId, timeoutOption } from '../parse.ts';
 import { groupRanges, table, type Cell } from '../table.ts';
-import type { BalanceAnswer, MasterAnswer } from '../wire.ts';
+import type { BalanceAnswer, MasterAnswer } from '../admin/wire.ts';
 
-interface Flags extends AdminFlags {
-  readonly json?: true;
-}
-
-interface TimedFlags extends Flags {
+interface TimedFlags extends AdminFlags {
   /** ms. */
   readonly timeout: number;
 }
@@ -49,11 +45,11 @@ const registerList = (parent: Command, io: CliIo): void => {
     .command('list')
     .description('list the masters, as seen by the first node that answers')
     .option('--group <number>', 'this group only (default: all groups)', groupIdx)
-    .action(async (flags: Flags & { readonly group?: number }) => {
+    .action(async (flags: AdminFlags & { readonly group?: number }) => {
       const answer = await mastersOf(await clientsOf(flags, io), flags.group);
       io.out(flags.json ? jsonLine(answer) : listText(answer));
     });
-  withExamples(withJson(withAdmin(command)), 'gaios master list --admin 127.0.0.1:7201');
+  finishAdmin(command, 'gaios master list --admin 127.0.0.1:7201');
 };
 
 const listText = ({ groups }: MasterAnswer): string => {
@@ -103,14 +99,14 @@ const registerDrop = (parent: Command, io: CliIo): void => {
     .command('drop')
     .description('make the master give up a group, so that the other voters elect a new one')
     .argument('<group>', 'index of the group', groupIdx)
-    .action(async (group: number, flags: Flags) => {
+    .action(async (group: number, flags: AdminFlags) => {
       const clients = await clientsOf(flags, io);
       const { node } = await masterOf(clients, group);
       const client = await clientOf(clients, node, group);
       const done = await client.post('/master/drop', { group }, postOptions(io, DROP_MS));
       io.out(flags.json ? jsonLine(done) : `the master of group ${group} has stepped down\n`);
     });
-  withExamples(withJson(withAdmin(command)), 'gaios master drop 3 --admin 127.0.0.1:7201');
+  finishAdmin(command, 'gaios master drop 3 --admin 127.0.0.1:7201');
 };
 
 const registerBalance = (parent: Command, io: CliIo): void => {

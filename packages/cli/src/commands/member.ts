@@ -1,22 +1,21 @@
 /** `gaios member …`: lists, plans and changes the members of groups. */
 
 import type { Command } from 'commander';
-import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
-import type { AdminClient } from '../admin-client.ts';
-import { askFirst } from '../ask.ts';
+import { clientsOf, withAdmin, type AdminFlags } from '../admin/options.ts';
+import type { AdminClient } from '../admin/client.ts';
+import { askFirst } from '../admin/ask.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { groupIdx, instanceId, timeoutOption } from '../parse.ts';
-import { Progress } from '../progress.ts';
-import type { ChangeAnswer, MembershipAnswer, PlanAnswer, WireProgress } from '../wire.ts';
-import { progressWords } from '../words.ts';
-import { addOperation, operationRows, type OperationRow, type TypedOperation } from './member-operations.ts';
-import { changeText, failedGroups, membershipText, planText } from './member-text.ts';
+import { Progress } from '../member/progress.ts';
+import type { ChangeAnswer, MembershipAnswer, PlanAnswer, WireProgress } from '../admin/wire.ts';
+import { progressWords } from '../member/words.ts';
+import { addOperation, operationRows, type OperationRow, type TypedOperation } from '../member/operations.ts';
+import { changeText, failedGroups, membershipText, planText } from '../member/text.ts';
 
 interface Flags extends AdminFlags {
   readonly group?: number;
-  readonly json?: true;
 }
 
 interface ChangeFlags extends Flags {

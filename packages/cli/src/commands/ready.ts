@@ -4,9 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { printable } from '@gaios/sm-base';
 import { Option } from 'commander';
 import type { Readiness } from 'gaios';
-import type { AdminClient } from '../admin-client.ts';
-import { namedClients, withAdmin, type AdminFlags } from '../admin-options.ts';
-import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import type { AdminClient } from '../admin/client.ts';
+import { finishAdmin, namedClients, type AdminFlags } from '../admin/options.ts';
+import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { waitOption } from '../parse.ts';
 
@@ -15,7 +15,6 @@ interface Flags extends AdminFlags {
   readonly forTraffic?: true;
   /** ms. */
   readonly wait: number;
-  readonly json?: true;
 }
 
 interface Look {
@@ -54,8 +53,8 @@ export const registerReady: Register = (parent, io) => {
         await sleep(LOOK_EVERY_MS, undefined, { signal: io.signal });
       }
     });
-  withExamples(
-    withJson(withAdmin(command)),
+  finishAdmin(
+    command,
     'gaios ready --admin 127.0.0.1:7201 --for-restart --wait 60 && systemctl restart my-service',
     'gaios ready --admin 127.0.0.1:7201 --for-traffic --wait 60',
   );

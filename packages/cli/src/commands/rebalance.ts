@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { printable } from '@gaios/sm-base';
 import type { Command } from 'commander';
-import { clientsOf, withAdmin, type AdminFlags } from '../admin-options.ts';
+import { clientsOf, withAdmin, type AdminFlags } from '../admin/options.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import type { CliIo } from '../io.ts';
 import { integer, nodeId, timeoutOption } from '../parse.ts';
@@ -17,7 +17,6 @@ interface Flags extends AdminFlags {
   readonly concurrency: number;
   /** ms. */
   readonly timeout: number;
-  readonly json?: true;
 }
 
 /** As many as a cluster can have nodes. */

@@ -3,7 +3,7 @@
 import { printable } from 'gaios';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
-import { loadMachines, ModuleFailure } from '../machines-module.ts';
+import { loadMachines, ModuleFailure } from '../module/machines-module.ts';
 import { checkGroupCount, checkMachines, summaryOf } from '../server/check.ts';
 import { runService, whenAborted } from '../server/service.ts';
 import { asUsage, optionsOf, withSettings } from '../server/setting-flags.ts';

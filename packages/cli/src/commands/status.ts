@@ -3,21 +3,20 @@
 import { printable } from '@gaios/sm-base';
 import type { GroupStatus, NodeStatus } from 'gaios';
 import { summarizeBackups } from 'gaios/internal';
-import type { AdminClient } from '../admin-client.ts';
-import { namedClients, withAdmin, type AdminFlags } from '../admin-options.ts';
-import { answersOf, askAll, errorsOf, type Heard } from '../ask.ts';
-import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import type { AdminClient } from '../admin/client.ts';
+import { finishAdmin, namedClients, type AdminFlags } from '../admin/options.ts';
+import { answersOf, askAll, errorsOf, type Heard } from '../admin/ask.ts';
+import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { clusterHealth, lacksQuorum } from '../health.ts';
 import { groupBy } from '../lists.ts';
 import { machineLines, machinesOf } from '../machine/report.ts';
-import { clustersProblem, NAME_ONE_CLUSTER } from '../one-cluster.ts';
+import { clustersProblem, NAME_ONE_CLUSTER } from '../admin/one-cluster.ts';
 import { groupRanges, ranges, table, type Cell } from '../table.ts';
-import { versionsOf, versionsText } from '../versions.ts';
+import { versionsOf, versionsText } from '../admin/versions.ts';
 
 interface Flags extends AdminFlags {
   readonly check?: true;
-  readonly json?: true;
 }
 
 export const registerStatus: Register = (parent, io) => {
@@ -35,8 +34,8 @@ export const registerStatus: Register = (parent, io) => {
       );
       if (!healthy) throw new CliError('', { exit: 'told' });
     });
-  withExamples(
-    withJson(withAdmin(command)),
+  finishAdmin(
+    command,
     'gaios status --admin 127.0.0.1:7201 --admin 127.0.0.1:7202',
     'gaios status --check || echo unhealthy',
     'GAIOS_ADMIN=10.0.0.1:7201,10.0.0.2:7201 gaios status --token-file token --json',

@@ -6,10 +6,10 @@ import { lineOf } from '../log/decode.ts';
 import type { LogFolder } from '../log/folder.ts';
 import type { GroupLog } from '../log/group-log.ts';
 import { classNameOf } from '../log/machines.ts';
-import { RANDOM } from '../log/migration.ts';
-import { CommandThrows, withReplay, type Operation, type ReplayOptions } from '../log/replay.ts';
+import { RANDOM } from '../replay/migration.ts';
+import { CommandThrows, withReplay, type Operation, type ReplayOptions } from '../replay/replay.ts';
 import { currentReplica } from '../log/typed-machines.ts';
-import type { MachinesModule } from '../machines-module.ts';
+import type { MachinesModule } from '../module/machines-module.ts';
 import { INSTANCE_MAX } from '../parse.ts';
 
 export interface Change {

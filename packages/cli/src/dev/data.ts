@@ -15,7 +15,7 @@ import { withoutCheckpoints } from '@gaios/checkpoint';
 import { importCheckpoints, nodeFolder } from '../checkpoint/import.ts';
 import { withFolderOrBackup, withLogFolder, type LogFolder } from '../log/folder.ts';
 import { makeMachines } from '../log/machines.ts';
-import type { MachinesModule } from '../machines-module.ts';
+import type { MachinesModule } from '../module/machines-module.ts';
 import { carryOver, type Change } from './carry-over.ts';
 import type { DevSettings } from './protocol.ts';
 

@@ -7,7 +7,7 @@ import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { printable } from '@gaios/sm-base';
 import type { Node } from 'gaios';
 import { isSqlite } from '../log/inspect.ts';
-import type { MachinesModule } from '../machines-module.ts';
+import type { MachinesModule } from '../module/machines-module.ts';
 
 /** Equal lines within this time are printed once, ms. */
 const REPEAT_MS = 5_000;

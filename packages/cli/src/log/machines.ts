@@ -3,7 +3,7 @@
 import { rmSync } from 'node:fs';
 import { printable, SMFac, type StateMachine } from '@gaios/sm-base';
 import { usageError } from '../failure.ts';
-import type { MachinesModule } from '../machines-module.ts';
+import type { MachinesModule } from '../module/machines-module.ts';
 import type { GroupLog } from './group-log.ts';
 import { isSqlite } from './inspect.ts';
 import type { LogSource } from './source.ts';

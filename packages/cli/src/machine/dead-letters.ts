@@ -5,9 +5,9 @@ import { decodeState } from '@gaios/codec';
 import type { DeadLettersResult } from '@gaios/machine';
 import { printable } from '@gaios/sm-base';
 import type { MachineSummary, WireDeadLetter } from 'gaios/internal';
-import { withAdmin } from '../admin-options.ts';
-import { askFirst } from '../ask.ts';
-import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import { finishAdmin } from '../admin/options.ts';
+import { askFirst } from '../admin/ask.ts';
+import { jsonLine, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { lineOf, timeText } from '../log/decode.ts';
@@ -60,7 +60,7 @@ export const registerDeadLetters: Register = (family, io) => {
     .option('--group <index>', 'only this group', parseGroup)
     .option('--limit <count>', 'maximum number of dead letters to list', integer(1, 1_000_000), 100)
     .action((wanted: string | undefined, flags: ListFlags) => showLetters(wanted, flags, io));
-  withExamples(withJson(withAdmin(list)), 'gaios machine dead-letters Orders --secret-file secret');
+  finishAdmin(list, 'gaios machine dead-letters Orders --secret-file secret');
   const descriptions = {
     retry: 'run the handlers of dead letters again',
     drop: 'delete dead letters permanently',
@@ -78,8 +78,8 @@ export const registerDeadLetters: Register = (family, io) => {
         settle({ action, wanted, places }, flags, io),
       );
     if (action === 'drop') command.option('--yes', 'confirm --all');
-    withExamples(
-      withJson(withAdmin(command)),
+    finishAdmin(
+      command,
       `gaios machine ${action} Orders 0/7 3/12`,
       `gaios machine ${action} Orders --all${action === 'drop' ? ' --yes' : ''}`,
     );

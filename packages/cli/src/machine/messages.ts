@@ -8,9 +8,9 @@ import { decodeState } from '@gaios/codec';
 import type { MachineStatus, StoppedChannel, StuckChannel } from '@gaios/machine';
 import { printable } from '@gaios/sm-base';
 import type { MachineSummary, WireMessage } from 'gaios/internal';
-import { withAdmin } from '../admin-options.ts';
-import { askFirst } from '../ask.ts';
-import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import { finishAdmin } from '../admin/options.ts';
+import { askFirst } from '../admin/ask.ts';
+import { jsonLine, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { lineOf } from '../log/decode.ts';
@@ -83,8 +83,8 @@ export const registerMessages: Register = (family, io) => {
       const place = flags.resend ?? flags.giveUp;
       return place === undefined ? show(wanted, flags, io) : resume(wanted, place, flags, io);
     });
-  withExamples(
-    withJson(withAdmin(command)),
+  finishAdmin(
+    command,
     'gaios machine messages --secret-file secret',
     'gaios machine messages Wallet --give-up 0/3/1 --secret-file secret',
   );

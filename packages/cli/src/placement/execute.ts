@@ -4,8 +4,8 @@
  */
 
 import { CliError } from '../failure.ts';
-import type { WireProgress } from '../wire.ts';
-import { progressWords } from '../words.ts';
+import type { WireProgress } from '../admin/wire.ts';
+import { progressWords } from '../member/words.ts';
 import type { GroupPlan, Layout } from './plan.ts';
 import { survey, type Admin, type Survey } from './survey.ts';
 

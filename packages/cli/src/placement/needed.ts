@@ -2,6 +2,7 @@
 
 import { quorumSystem } from '@gaios/core';
 import type { Membership, NodeStatus } from 'gaios';
+import { runs } from '../health.ts';
 
 export interface Witness {
   readonly status: NodeStatus;
@@ -23,10 +24,9 @@ export const groupsThatNeed = (nodeId: number, witnesses: readonly Witness[]): n
     [0, ...witnesses.flatMap(({ live }) => live)].map((idx) => [idx, []]),
   );
   for (const { status, memberships } of witnesses) {
-    const states = new Map(status.groups.map(({ groupIdx, state }) => [groupIdx, state]));
+    const running = new Set(status.groups.filter(runs).map(({ groupIdx }) => groupIdx));
     for (const membership of memberships) {
-      const state = states.get(membership.groupIdx);
-      const serves = status.nodeId !== nodeId && (state === 'running' || state === 'draining');
+      const serves = status.nodeId !== nodeId && running.has(membership.groupIdx);
       replicas
         .get(membership.groupIdx)
         ?.push({ nodeId: status.nodeId, storageId: status.storageId, membership, serves });

@@ -1,6 +1,6 @@
 /** Asks the nodes which groups they run, and puts the answers together. */
 
-import type { AdminClient } from '../admin-client.ts';
+import type { AdminClient } from '../admin/client.ts';
 import { CliError } from '../failure.ts';
 import { ranges } from '../table.ts';
 import type { GroupLayout, Layout } from './plan.ts';

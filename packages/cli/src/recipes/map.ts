@@ -46,7 +46,7 @@ const registerGet: Register = (family, io) => {
         print(entry, `${jsonOf(entry.value, 2)}\n`, flags, io);
       }),
     );
-  withExamples(withCallOptions(command, 'how long to keep trying'), 'gaios map get limits/upload');
+  withExamples(withCallOptions(command), 'gaios map get limits/upload');
 };
 
 const registerSet: Register = (family, io) => {
@@ -73,7 +73,7 @@ const registerSet: Register = (family, io) => {
       });
     });
   withExamples(
-    withCallOptions(command, 'how long to keep trying'),
+    withCallOptions(command),
     'gaios map set limits/upload 10',
     `gaios map set banner '"Back at noon"' --ttl 3600`,
   );
@@ -107,7 +107,7 @@ const registerDelete: Register = (family, io) => {
       });
     });
   withExamples(
-    withCallOptions(command, 'how long to keep trying'),
+    withCallOptions(command),
     'gaios map delete limits/upload',
     'gaios map delete --prefix limits/',
   );
@@ -136,10 +136,7 @@ const registerList: Register = (family, io) => {
         print({ entries, hasMore, cursor }, table(['KEY', 'VERSION', 'VALUE'], rows), flags, io);
       }),
     );
-  withExamples(
-    withCallOptions(withListOptions(command), 'how long to keep trying'),
-    'gaios map list limits/',
-  );
+  withExamples(withCallOptions(withListOptions(command)), 'gaios map list limits/');
 };
 
 const registerWatch: Register = (family, io) => {

@@ -38,9 +38,6 @@ const priority = (text: string): number => {
 
 const countsOf = (counts: Omit<QueueCounts, 'cursor'>): number[] => STATUSES.map((each) => counts[each]);
 
-const finish = (command: Command, ...examples: readonly string[]): void =>
-  void withExamples(withCallOptions(command, 'how long to keep trying'), ...examples);
-
 export const registerQueue: Register = (parent, io) => {
   const family = parent.command('queue').description('show queues, and add, remove and retry their jobs');
   for (const register of [
@@ -73,7 +70,7 @@ const registerList: Register = (family, io) => {
         print({ queues, hasMore }, table(['QUEUE', ...STATUS_HEAD, 'WAITERS'], rows), flags, io);
       }),
     );
-  finish(withListOptions(command), 'gaios queue list');
+  withExamples(withCallOptions(withListOptions(command)), 'gaios queue list');
 };
 
 const registerStats: Register = (family, io) => {
@@ -87,7 +84,7 @@ const registerStats: Register = (family, io) => {
         print(counts, table(STATUS_HEAD, [countsOf(counts)]), flags, io);
       }),
     );
-  finish(command, 'gaios queue stats mails --json');
+  withExamples(withCallOptions(command), 'gaios queue stats mails --json');
 };
 
 const registerJobs: Register = (family, io) => {
@@ -116,11 +113,11 @@ const registerJobs: Register = (family, io) => {
     .action((name: string, flags: ListFlags & { readonly status: JobStatus }) =>
       show(name, flags.status, flags),
     );
-  finish(jobs, 'gaios queue jobs mails --status delayed');
+  withExamples(withCallOptions(jobs), 'gaios queue jobs mails --status delayed');
   const deadLetters = withQueue(family.command('dead-letters'))
     .description('list the jobs that have used up their attempts')
     .action((name: string, flags: ListFlags) => show(name, 'dead', flags));
-  finish(deadLetters, 'gaios queue dead-letters mails');
+  withExamples(withCallOptions(deadLetters), 'gaios queue dead-letters mails');
 };
 
 const registerAdd: Register = (family, io) => {
@@ -146,7 +143,7 @@ const registerAdd: Register = (family, io) => {
         print({ id }, `${id}\n`, flags, io);
       });
     });
-  finish(command, `gaios queue add mails '{"to": "ann"}' --delay 60`);
+  withExamples(withCallOptions(command), `gaios queue add mails '{"to": "ann"}' --delay 60`);
 };
 
 const registerCancel: Register = (family, io) => {
@@ -161,7 +158,7 @@ const registerCancel: Register = (family, io) => {
         else throw rejected('NOT_FOUND', `the queue "${name}" has no job ${id}`, flags, io);
       }),
     );
-  finish(command, 'gaios queue cancel mails 17');
+  withExamples(withCallOptions(command), 'gaios queue cancel mails 17');
 };
 
 const registerPurge: Register = (family, io) => {
@@ -175,7 +172,7 @@ const registerPurge: Register = (family, io) => {
         printDeleted(await queue.purge({ status: flags.status, signal: io.signal }), flags, io),
       ),
     );
-  finish(command, 'gaios queue purge mails', 'gaios queue purge mails --status dead');
+  withExamples(withCallOptions(command), 'gaios queue purge mails', 'gaios queue purge mails --status dead');
 };
 
 const printDeleted = (deleted: number, flags: CallFlags, io: CliIo): void =>
@@ -199,7 +196,7 @@ const registerRetry: Register = (family, io) => {
         print({ retried }, `retried ${counted(retried, 'job')}\n`, flags, io);
       });
     });
-  finish(command, 'gaios queue retry mails 17', 'gaios queue retry mails --all');
+  withExamples(withCallOptions(command), 'gaios queue retry mails 17', 'gaios queue retry mails --all');
 };
 
 /** Only as many as are dead at the start, oldest first, since workers may fail them again as fast as they come. */

@@ -8,7 +8,7 @@ import { replicaOf } from '@gaios/machine';
 import { SMFac, type NodeOptions } from 'gaios';
 import { MachineNames } from 'gaios/internal';
 import { usageError } from '../failure.ts';
-import type { MachinesModule } from '../machines-module.ts';
+import type { MachinesModule } from '../module/machines-module.ts';
 
 /**
  * Returns a warning if a class needs more groups than `groupCount`. A cluster that exists may have created the others, and

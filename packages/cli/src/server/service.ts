@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { Node, type NodeOptions } from 'gaios';
 import { CliError } from '../failure.ts';
-import type { MachinesModule } from '../machines-module.ts';
+import type { MachinesModule } from '../module/machines-module.ts';
 
 export interface ServiceHooks {
   /** Stops the node. */

@@ -3,9 +3,9 @@
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { until } from '../../../node/test/sockets.ts';
-import { compareVersions } from '../../src/log/compare.ts';
+import { compareVersions } from '../../src/replay/compare.ts';
 import { withLogFolder } from '../../src/log/folder.ts';
-import { loadMachines } from '../../src/machines-module.ts';
+import { loadMachines } from '../../src/module/machines-module.ts';
 import { gaios } from '../support.ts';
 import { CALL, fingerprint, logJson, moduleOf, newFolder, withNode, write } from './support.ts';
 

@@ -4,8 +4,8 @@ import { randomInt } from 'node:crypto';
 import { encodeEntry, isNew, replicaOf, type Definition } from '@gaios/machine';
 import { isSnapshotMachine, type StateMachine } from '@gaios/sm-base';
 import { executeOne } from 'gaios/internal';
-import { isSqlite } from './inspect.ts';
-import { currentReplica, inForce, isStrictClass } from './typed-machines.ts';
+import { isSqlite } from '../log/inspect.ts';
+import { currentReplica, inForce, isStrictClass } from '../log/typed-machines.ts';
 
 export const RANDOM = { nextInteger: (): number => randomInt(2 ** 47) };
 

@@ -1,7 +1,7 @@
 /** Texts for the steps, quorums and progress of a membership change. */
 
 import type { StepKind } from 'gaios';
-import type { WireProgress, WirePlan } from './wire.ts';
+import type { WireProgress, WirePlan } from '../admin/wire.ts';
 
 export const stepWords: Readonly<Record<StepKind, string>> = {
   prepare: 'add new nodes as learners, update addresses',

@@ -2,8 +2,8 @@
 
 import { printable } from '@gaios/sm-base';
 import type { NodeStatus } from 'gaios';
-import { distinct } from './lists.ts';
-import { nodesText } from './table.ts';
+import { distinct } from '../lists.ts';
+import { nodesText } from '../table.ts';
 
 export interface Versions {
   /** Set only if every member has answered, and all run this version. */

@@ -3,12 +3,13 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { cleanPem, isSameAddress, trimSecret } from '@gaios/sm-base';
 import type { Command } from 'commander';
-import { AdminClient, type Credentials } from './admin-client.ts';
+import { withExamples, withJson } from '../command.ts';
+import { AdminClient, type Credentials } from './client.ts';
 import { askEach } from './ask.ts';
-import { unreadable, usageError } from './failure.ts';
-import type { CliIo } from './io.ts';
+import { unreadable, usageError } from '../failure.ts';
+import type { CliIo } from '../io.ts';
 import { clustersProblem, NAME_ONE_CLUSTER } from './one-cluster.ts';
-import { address, withoutCredentials } from './parse.ts';
+import { address, withoutCredentials } from '../parse.ts';
 
 /** Replaces `--admin`: `host:port,host:port`. */
 export const ADMIN_VARIABLE = 'GAIOS_ADMIN';
@@ -23,6 +24,7 @@ export interface AdminFlags {
   readonly tlsCert?: string;
   readonly tlsKey?: string;
   readonly tlsServerName?: string;
+  readonly json?: true;
 }
 
 export const withAdmin = (command: Command): Command =>
@@ -47,6 +49,10 @@ export const withAdmin = (command: Command): Command =>
       '--tls-server-name <host>',
       "DNS name in the node's certificate, if it differs from the host in --admin",
     );
+
+/** Adds the options of `withAdmin`, `--json` and examples. */
+export const finishAdmin = (command: Command, ...examples: readonly string[]): Command =>
+  withExamples(withJson(withAdmin(command)), ...examples);
 
 /** A node that hangs delays every command by this long, ms. */
 const CLUSTER_CHECK_MS = 3_000;

@@ -12,12 +12,12 @@ import { executeOne, OfflineState } from 'gaios/internal';
 import type { FoundCheckpoint } from '../checkpoint/find.ts';
 import { copyCheckpoint, readFramework } from '../checkpoint/read.ts';
 import { CliError, usageError } from '../failure.ts';
-import type { MachinesModule } from '../machines-module.ts';
-import { decodeValue, lineOf } from './decode.ts';
-import { isDamage, type GroupLog } from './group-log.ts';
-import { faithfulJson } from './json.ts';
-import { chooseMachine, makeMachines } from './machines.ts';
-import type { LogSource } from './source.ts';
+import type { MachinesModule } from '../module/machines-module.ts';
+import { decodeValue, lineOf } from '../log/decode.ts';
+import { isDamage, type GroupLog } from '../log/group-log.ts';
+import { faithfulJson } from '../log/json.ts';
+import { chooseMachine, makeMachines } from '../log/machines.ts';
+import type { LogSource } from '../log/source.ts';
 
 export interface ReplayOptions {
   readonly folder: LogSource;

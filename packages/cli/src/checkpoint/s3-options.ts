@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import type { S3Options } from 'gaios';
 import { isS3, s3Violations, withVariables } from 'gaios/internal';
-import { unreadable, usageError } from './failure.ts';
-import type { CliIo } from './io.ts';
+import { unreadable, usageError } from '../failure.ts';
+import type { CliIo } from '../io.ts';
 
 export interface S3Flags {
   readonly s3Endpoint?: string;

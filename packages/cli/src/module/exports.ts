@@ -1,6 +1,6 @@
 /** Finds what a module exports, whatever its form. A hook that went unnoticed would let everybody in. */
 
-import { usageError } from './failure.ts';
+import { usageError } from '../failure.ts';
 
 export type Exports = Readonly<Record<string, unknown>>;
 

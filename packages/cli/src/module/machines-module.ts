@@ -6,8 +6,8 @@ import { pathToFileURL } from 'node:url';
 import { REPLICA, STRICT } from '@gaios/machine';
 import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { printable, StateMachine, type ClientsOptions, type Node, type NodeOptions } from 'gaios';
-import { CliError, usageError } from './failure.ts';
-import { exportsOf, type Exports } from './module-exports.ts';
+import { CliError, usageError } from '../failure.ts';
+import { exportsOf, type Exports } from './exports.ts';
 
 type MakeMachines = NonNullable<NodeOptions['stateMachines']>;
 type MachineClass = new (options: { readonly directory: string }) => StateMachine;

@@ -16,7 +16,7 @@ import { text } from 'node:stream/consumers';
 import { checkServerIdentity as checkHost, type PeerCertificate } from 'node:tls';
 import { parseAddress, proveRequest, type NodeStatus } from 'gaios';
 import { parseJson, printable } from '@gaios/sm-base';
-import { CliError, usageError } from './failure.ts';
+import { CliError, usageError } from '../failure.ts';
 
 export interface Credentials {
   /** What the shared secret of the nodes may be. They are tried in turn. */

@@ -5,7 +5,7 @@
 
 import { commandsOf, decodeEntry, encodeEntry, replicaOf } from '@gaios/machine';
 import { decodeBatch, unwrapRequest, type StateMachine } from '@gaios/sm-base';
-import type { GroupLog } from './group-log.ts';
+import type { GroupLog } from '../log/group-log.ts';
 import { RANDOM } from './migration.ts';
 import type { Operation, Replay } from './replay.ts';
 

@@ -11,8 +11,8 @@ import type {
   PlanAnswer,
   WireError,
   WirePlan,
-} from '../wire.ts';
-import { lackOf, stepWords } from '../words.ts';
+} from '../admin/wire.ts';
+import { lackOf, stepWords } from './words.ts';
 
 /** The first digits of a disk id, enough to tell disks apart. */
 const DISK_LENGTH = 8;

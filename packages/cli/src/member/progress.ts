@@ -3,8 +3,8 @@
  * within a short time become one line, so a thousand groups take only a few lines.
  */
 
-import type { CliIo } from './io.ts';
-import { ranges } from './table.ts';
+import type { CliIo } from '../io.ts';
+import { ranges } from '../table.ts';
 
 /** How long equal messages are gathered, ms. */
 const GATHER_MS = 250;
