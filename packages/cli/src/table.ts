@@ -1,6 +1,9 @@
 /** Text tables. Columns are as wide as their content, and aligned to the left, or to the right for numbers. */
 
 import { printable } from '@gaios/sm-base';
+import { ranges } from 'gaios/internal';
+
+export { groupsText, nodesText, ranges } from 'gaios/internal';
 
 export type Cell = string | number | undefined;
 
@@ -21,27 +24,8 @@ export const table = (head: readonly string[], rows: readonly (readonly Cell[])[
 
 const textOf = (cell: Cell): string => (cell === undefined ? '-' : printable(String(cell)));
 
-/** Sorted numbers, with runs as ranges: `0-3,7`. */
-export const ranges = (numbers: readonly number[]): string => {
-  const parts: [from: number, to: number][] = [];
-  for (const each of numbers.toSorted((a, b) => a - b)) {
-    const last = parts.at(-1);
-    if (last !== undefined && each <= last[1] + 1) last[1] = each;
-    else parts.push([each, each]);
-  }
-  return parts.map(([from, to]) => (from === to ? `${from}` : `${from}-${to}`)).join(',');
-};
-
 /** The ranges of the groups of these items. */
 export const groupRanges = (items: readonly { readonly groupIdx: number }[]): string =>
   ranges(items.map(({ groupIdx }) => groupIdx));
-
-/** `group 3`, or `groups 0-3,7`. */
-export const groupsText = (groupIdxs: readonly number[]): string =>
-  `${groupIdxs.length === 1 ? 'group' : 'groups'} ${ranges(groupIdxs)}`;
-
-/** `node 3`, or `nodes 1-2`. */
-export const nodesText = (nodeIds: readonly number[]): string =>
-  `${nodeIds.length === 1 ? 'node' : 'nodes'} ${ranges(nodeIds)}`;
 
 export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;

@@ -47,7 +47,7 @@ let loaded: Record<string, string>;
 beforeAll(() => {
   for (const [file, text] of FORMS) writeFileSync(join(folder, file), `${CLASS} ${text}`);
   const script = `
-    import { loadMachines } from '${new URL('../dist/machines-module.js', import.meta.url).href}';
+    import { loadMachines } from '${new URL('../dist/module/machines-module.js', import.meta.url).href}';
     const tell = ({ names, clients }) => names + ' ' + clients.authorize?.();
     const all = {};
     for (const file of process.argv.slice(1)) all[file] = await loadMachines(file).then(tell, (error) => error.message);

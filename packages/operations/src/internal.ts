@@ -68,4 +68,6 @@ export type {
 } from './console/data.ts';
 export { entryText } from './console/entry-text.ts';
 export { summarizeMachines } from './console/machines.ts';
+export { clusterHealth, lacksQuorum, runs } from './health/cluster.ts';
 export { NodeMetrics } from './metrics/node-metrics.ts';
+export { distinct, groupBy, grouped, groupsText, nodesText, ranges } from './util/lists.ts';

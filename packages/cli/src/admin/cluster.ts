@@ -1,10 +1,10 @@
 /** What the named nodes know of their cluster, for commands that must cover all groups or say what they have missed. */
 
 import type { NodeStatus } from 'gaios';
+import { distinct } from 'gaios/internal';
 import type { AdminClient } from './client.ts';
 import { answersOf, askAll, errorsOf } from './ask.ts';
 import type { CliError } from '../failure.ts';
-import { distinct } from '../lists.ts';
 
 export interface AnsweringNode {
   readonly client: AdminClient;

@@ -2,7 +2,7 @@
 
 import { printable } from '@gaios/sm-base';
 import type { NodeStatus } from 'gaios';
-import { distinct } from '../lists.ts';
+import { distinct } from 'gaios/internal';
 import { nodesText } from '../table.ts';
 
 export interface Versions {

@@ -1,8 +1,7 @@
 /** Whether a backup has all groups: those in its own list, and those that its checkpoint of group 0 names. */
 
 import { GaiosError, printable } from '@gaios/sm-base';
-import { groupsNamedBy, type ListedGroup, type OldGroup } from 'gaios/internal';
-import { distinct, groupBy } from '../lists.ts';
+import { distinct, grouped, groupsNamedBy, type ListedGroup, type OldGroup } from 'gaios/internal';
 import { groupRanges } from '../table.ts';
 import type { Found } from './find.ts';
 
@@ -28,7 +27,7 @@ export const lacksOf = ({ checkpoints, contents }: Found, zero: OldGroup | undef
 const lackLines = (lacks: readonly ListedGroup[]): string[] => {
   const lineOf = ({ id, problem }: ListedGroup, groups = ''): string =>
     `${id === undefined ? 'no' : 'only an older'} checkpoint of group ${groups} (${printable(problem ?? '')})`;
-  return [...groupBy(lacks, lineOf).values()].map((some) => lineOf(some[0], groupRanges(some)));
+  return grouped(lacks, lineOf).map((some) => lineOf(some[0], groupRanges(some)));
 };
 
 /** Empty for a whole backup. */

@@ -2,13 +2,13 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { GroupStatus, NodeStatus } from 'gaios';
+import { distinct } from 'gaios/internal';
 import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
 import { answersOf, askAll } from '../admin/ask.ts';
 import type { AnsweringNode } from '../admin/cluster.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { distinct } from '../lists.ts';
 import { groupIdx as parseGroup, nodeId as parseNode, timeoutOption } from '../parse.ts';
 import { ranges } from '../table.ts';
 

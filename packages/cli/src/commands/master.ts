@@ -2,13 +2,13 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
+import { grouped } from 'gaios/internal';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { clientsOf, finishAdmin, withAdmin, type AdminFlags } from '../admin/options.ts';
 import { askAll, askFirst } from '../admin/ask.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { groupBy } from '../lists.ts';
 import { groupIdx, nodeId, timeoutOption } from '../parse.ts';
 import { groupRanges, table, type Cell } from '../table.ts';
 import type { BalanceAnswer, MasterAnswer } from '../admin/wire.ts';
@@ -57,8 +57,8 @@ const listText = ({ groups }: MasterAnswer): string => {
     masterText(master),
     leader === 0 ? 'none' : leader,
   ];
-  const alike = groupBy(groups, (group) => JSON.stringify(cellsOf(group)));
-  const rows = [...alike.values()].map((some) => [...cellsOf(some[0]), some.length, groupRanges(some)]);
+  const alike = grouped(groups, (group) => JSON.stringify(cellsOf(group)));
+  const rows = alike.map((some) => [...cellsOf(some[0]), some.length, groupRanges(some)]);
   return table(
     ['master', 'leader', 'count', 'groups'],
     rows.toSorted((a, b) => String(a[0]).localeCompare(String(b[0]), 'en', { numeric: true })),

@@ -2,14 +2,12 @@
 
 import { printable } from '@gaios/sm-base';
 import type { GroupStatus, NodeStatus } from 'gaios';
-import { summarizeBackups } from 'gaios/internal';
+import { clusterHealth, groupBy, grouped, lacksQuorum, summarizeBackups } from 'gaios/internal';
 import type { AdminClient } from '../admin/client.ts';
 import { finishAdmin, namedClients, type AdminFlags } from '../admin/options.ts';
 import { answersOf, askAll, errorsOf, type Heard } from '../admin/ask.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
-import { clusterHealth, lacksQuorum } from '../health.ts';
-import { groupBy } from '../lists.ts';
 import { machineLines, machinesOf } from '../machine/report.ts';
 import { clustersProblem, NAME_ONE_CLUSTER } from '../admin/one-cluster.ts';
 import { groupRanges, ranges, table, type Cell } from '../table.ts';
@@ -99,21 +97,19 @@ const groupsTable = (answers: readonly NodeStatus[]): string => {
   const replicas = answers.flatMap(({ nodeId, groups }) => groups.map((group) => ({ nodeId, group })));
   const standings = [...groupBy(replicas, ({ group }) => group.groupIdx)].flatMap(([groupIdx, all]) => {
     const furthest = Math.max(0, ...all.map(({ group }) => group.chosenUpTo));
-    return [...groupBy(all, ({ group }) => JSON.stringify(cellsOf(group))).values()].map((some) => ({
+    return grouped(all, ({ group }) => JSON.stringify(cellsOf(group))).map((some) => ({
       groupIdx,
       cells: cellsOf(some[0].group),
       nodes: some.map(({ nodeId }) => nodeId),
       lag: Math.max(0, ...some.map(({ group }) => furthest - group.executedUpTo)),
     }));
   });
-  const rows = [...groupBy(standings, ({ cells, nodes }) => JSON.stringify([cells, nodes])).values()].map(
-    (some) => [
-      groupRanges(some),
-      ...some[0].cells,
-      ranges(some[0].nodes),
-      some.reduce((most, { lag }) => Math.max(most, lag), 0),
-    ],
-  );
+  const rows = grouped(standings, ({ cells, nodes }) => JSON.stringify([cells, nodes])).map((some) => [
+    groupRanges(some),
+    ...some[0].cells,
+    ranges(some[0].nodes),
+    some.reduce((most, { lag }) => Math.max(most, lag), 0),
+  ]);
   return table(['groups', 'state', 'leader', 'members (L: learner)', 'on nodes', 'behind'], rows);
 };
 

@@ -1,11 +1,11 @@
 /** The machines and groups that a command of `gaios machine` is about, and the nodes to ask for them. */
 
 import { printable } from '@gaios/sm-base';
+import { runs } from 'gaios/internal';
 import type { AdminClient } from '../admin/client.ts';
 import { clientsOf, type AdminFlags } from '../admin/options.ts';
 import { askCluster, type Cluster } from '../admin/cluster.ts';
 import { CliError } from '../failure.ts';
-import { runs } from '../health.ts';
 import type { CliIo } from '../io.ts';
 import { groupsText } from '../table.ts';
 import { machinesOf, type MachineReport } from './report.ts';

@@ -1,9 +1,7 @@
 /** Whether the old classes of a machine can be deleted. A wrong yes would stall a replica, so each doubt is a no. */
 
 import type { GroupStatus, MachineStatus, NodeStatus } from 'gaios';
-import type { MachineSummary } from 'gaios/internal';
-import { runs } from '../health.ts';
-import { distinct } from '../lists.ts';
+import { distinct, runs, type MachineSummary } from 'gaios/internal';
 
 export type LogKept = 'no-checkpoints' | 'cleaner-paused' | 'checkpoint-due' | 'in-use';
 

@@ -2,7 +2,7 @@
 
 import { printable } from '@gaios/sm-base';
 import type { Membership } from 'gaios';
-import { groupBy } from '../lists.ts';
+import { groupBy, grouped } from 'gaios/internal';
 import { groupRanges, table } from '../table.ts';
 import type {
   ChangeAnswer,
@@ -20,7 +20,7 @@ const DISK_LENGTH = 8;
 type Cells = readonly (string | number)[];
 
 export const membershipText = ({ groups }: MembershipAnswer): string =>
-  [...groupBy(groups, (group) => JSON.stringify(memberRows(group))).values()]
+  grouped(groups, (group) => JSON.stringify(memberRows(group)))
     .map((alike) => `${headOf(alike)}\n${table(['node', 'role', 'address', 'disk'], memberRows(alike[0]))}`)
     .join('\n');
 

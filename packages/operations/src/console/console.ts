@@ -6,6 +6,7 @@ import { printable } from '@gaios/sm-base';
 import type { Group, Runtime } from '@gaios/engine/internal';
 import type { MachineHost } from '@gaios/services/internal';
 import type { NodeStatus } from '../api/node-types.ts';
+import { runs } from '../health/cluster.ts';
 import { summarizeBackups } from './backups.ts';
 import type { Condition, Entry, Grid, GroupDetail, MemberRow, NodeRow, Overview } from './data.ts';
 import { newestEntries } from './entries.ts';
@@ -227,7 +228,7 @@ const masterOf = (group: Group): number =>
 
 const conditionOf = (group: GroupHealth): Condition => {
   if (isOut(group)) return 'x';
-  return group.state === 'running' || group.state === 'draining' ? '+' : '-';
+  return runs(group) ? '+' : '-';
 };
 
 const gridOf = (groups: readonly GroupHealth[]): Grid => {

@@ -2,6 +2,8 @@
 
 import type { ForkStatus, GroupState, StallStatus } from '@gaios/engine/internal';
 import type { NodeStatus } from '../api/node-types.ts';
+import { hasStopped } from '../health/cluster.ts';
+import { groupBy } from '../util/lists.ts';
 import type { Finding, Health, Link, NodeRow } from './data.ts';
 
 export interface GroupHealth {
@@ -106,7 +108,7 @@ const inBrackets = (reason: string | undefined): string => (reason === undefined
 
 /** Whether a fork has stopped the replica of this node. */
 const isStoppedByFork = ({ forks = [] }: GroupHealth, nodeId: number): boolean =>
-  forks.some((fork) => fork.nodeId === nodeId && fork.reaction !== 'serves');
+  forks.some((fork) => fork.nodeId === nodeId && hasStopped(fork));
 
 /**
  * One finding for each node, whose other groups most likely differ for the same reason. If none has a majority, all nodes
@@ -125,24 +127,19 @@ const forksOf = ({ groups }: ClusterFacts): Finding[] => {
 
 /** One finding for each set of stalled nodes. */
 const stallsOf = (facts: ClusterFacts, extent: StallStatus['extent']): Finding[] => {
-  const byNodes = new Map<string, GroupHealth[]>();
-  for (const group of facts.groups) {
-    if (group.stall?.extent !== extent) continue;
-    const nodeIds = group.stall.nodeIds.filter((nodeId) => !isStoppedByFork(group, nodeId));
-    if (extent !== 'all' && nodeIds.length === 0) continue;
-    const all = group.stall.nodeIds;
-    const where =
-      extent === 'all' && all.length > 1 ? 'all voters' : nodesText(extent === 'all' ? all : nodeIds);
-    byNodes
-      .set(where, byNodes.get(where) ?? [])
-      .get(where)
-      ?.push(group);
-  }
+  const stalledIn = (group: GroupHealth): readonly number[] =>
+    group.stall?.nodeIds.filter((nodeId) => extent === 'all' || !isStoppedByFork(group, nodeId)) ?? [];
+  const stalled = facts.groups.filter(
+    (group) => group.stall?.extent === extent && (extent === 'all' || stalledIn(group).length > 0),
+  );
+  const byNodes = groupBy(stalled, (group) =>
+    extent === 'all' && stalledIn(group).length > 1 ? 'all voters' : nodesText(stalledIn(group)),
+  );
   return [...byNodes].flatMap(([where, some]) => {
     const first = some.find(({ state }) => state === 'stalled') ?? some[0];
-    const why = inBrackets(first?.state === 'stalled' ? first.reason : undefined);
+    const why = inBrackets(first.state === 'stalled' ? first.reason : undefined);
     // The reason of a fork has its own advice.
-    const advice = first && !isStoppedByFork(first, facts.nodeId) ? `. ${first.stall?.advice}` : '';
+    const advice = isStoppedByFork(first, facts.nodeId) ? '' : `. ${first.stall?.advice}`;
     const verb = some.length === 1 ? 'is' : 'are';
     return about(some, facts, (name) => `${name} ${verb} stalled on ${where}${why}${advice}`);
   });

@@ -2,6 +2,7 @@
 
 import type { MachineStatus } from '@gaios/machine';
 import type { GroupStatus } from '@gaios/services/internal';
+import { distinct, grouped } from '../util/lists.ts';
 import type {
   FailingHandler,
   MachineCounts,
@@ -177,7 +178,7 @@ const rulesUpgradeOf = (groups: readonly Replicas[]): WaitingRules | undefined =
   if (pending.length === 0) return undefined;
   return {
     groups: pending.flatMap((each) => each.groups),
-    waitsFor: [...new Set(pending.flatMap((each) => each.waitsFor))].toSorted((a, b) => a - b),
+    waitsFor: distinct(pending.flatMap((each) => each.waitsFor)),
     isHeld: pending.some((each) => each.isHeld),
   };
 };
@@ -220,15 +221,3 @@ const failuresOf = (groups: readonly Replicas[]): FailingHandler[] => {
 const indexesOf = (groups: readonly Replicas[]): number[] => groups.map(([{ group }]) => group.groupIdx);
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
-
-/** Keeps the order. */
-const grouped = <T>(items: readonly T[], keyOf: (item: T) => string | number): [T, ...T[]][] => {
-  const found = new Map<string | number, [T, ...T[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const same = found.get(key);
-    if (same === undefined) found.set(key, [item]);
-    else same.push(item);
-  }
-  return [...found.values()];
-};

@@ -3,9 +3,10 @@
  * however many nodes and groups report it.
  */
 
-import type { ForkStatus, GroupStatus, NodeStatus } from 'gaios';
-import { groupBy } from './lists.ts';
-import { groupsText, nodesText, ranges } from './table.ts';
+import type { ForkStatus } from '@gaios/engine/internal';
+import type { GroupStatus } from '@gaios/services/internal';
+import type { NodeStatus } from '../api/node-types.ts';
+import { grouped, groupsText, nodesText, ranges } from '../util/lists.ts';
 
 export interface ClusterHealth {
   /** None if it is healthy. A cluster that still serves, but has lost a member, is not: the next failure may stop it. */
@@ -21,7 +22,8 @@ interface Fault {
   readonly text: string;
 }
 
-export const runs = ({ state }: GroupStatus): boolean => state === 'running' || state === 'draining';
+export const runs = ({ state }: { readonly state: string }): boolean =>
+  state === 'running' || state === 'draining';
 
 export const lacksQuorum = (group: GroupStatus): boolean => runs(group) && group.quorumWaitsFor !== undefined;
 
@@ -76,7 +78,7 @@ const remarksOfNode = ({ nodeId, peers, groups, notices }: NodeStatus): string[]
 
 const lostQuorums = (answers: readonly NodeStatus[]): Fault[] => {
   const lacking = answers.flatMap(({ groups }) => groups.filter(lacksQuorum));
-  return alike(lacking, ({ quorumWaitsFor }) => `${quorumWaitsFor?.join()}`).map((some) => {
+  return grouped(lacking, ({ quorumWaitsFor }) => `${quorumWaitsFor?.join()}`).map((some) => {
     const problem = `${groupsOf(some)} ${isOne(some) ? 'has' : 'have'} no quorum without ${nodesText(some[0].quorumWaitsFor ?? [])}`;
     const advice =
       'Start those nodes, or repair the links to them. If their disks are gone, read "A quorum is lost for good" in docs/recovery.md';
@@ -88,7 +90,7 @@ const forks = (answers: readonly NodeStatus[]): Fault[] => {
   const found = answers.flatMap(({ groups }) =>
     groups.flatMap(({ groupIdx, forks: each = [] }) => each.map((fork) => ({ groupIdx, ...fork }))),
   );
-  return alike(found, ({ smId, cause, reaction }) => `${smId} ${cause} ${reaction}`).map((some) => {
+  return grouped(found, ({ smId, cause, reaction }) => `${smId} ${cause} ${reaction}`).map((some) => {
     const nodeIds = [...new Set(some.map(({ nodeId }) => nodeId))];
     const verb = nodeIds.length === 1 ? 'differs' : 'differ';
     const problem = `${nodesText(nodeIds)} ${verb} from other nodes in ${groupsOf(some)}`;
@@ -99,7 +101,7 @@ const forks = (answers: readonly NodeStatus[]): Fault[] => {
 
 const stalls = (answers: readonly NodeStatus[]): Fault[] => {
   const all = answers.flatMap(({ nodeId, groups }) => groups.map((group) => ({ nodeId, ...group })));
-  const found = alike(all, ({ groupIdx }) => `${groupIdx}`).flatMap((views) => {
+  const found = grouped(all, ({ groupIdx }) => `${groupIdx}`).flatMap((views) => {
     const differing = views
       .flatMap(({ forks: each = [] }) => each.filter(hasStopped))
       .map(({ nodeId }) => nodeId);
@@ -113,7 +115,7 @@ const stalls = (answers: readonly NodeStatus[]): Fault[] => {
     const where = stall.extent === 'all' ? 'all voters' : nodesText([...new Set(nodeIds)]);
     return { groupIdx, where, advice: stall.advice, own };
   });
-  return alike(found, ({ where, advice }) => `${where} ${advice}`).map((some) => {
+  return grouped(found, ({ where, advice }) => `${where} ${advice}`).map((some) => {
     const [{ where, advice, own }] = some;
     const problem = `${groupsOf(some)} ${isOne(some) ? 'is' : 'are'} stalled on ${where}`;
     const error =
@@ -125,11 +127,7 @@ const stalls = (answers: readonly NodeStatus[]): Fault[] => {
   });
 };
 
-const hasStopped = ({ reaction }: ForkStatus): boolean => reaction !== 'serves';
-
-const alike = <T>(items: readonly T[], keyOf: (item: T) => string): [T, ...T[]][] => [
-  ...groupBy(items, keyOf).values(),
-];
+export const hasStopped = ({ reaction }: ForkStatus): boolean => reaction !== 'serves';
 
 type InGroups = readonly { readonly groupIdx: number }[];
 

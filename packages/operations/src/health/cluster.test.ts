@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
-import type { GroupStatus, NodeStatus } from 'gaios';
-import { clusterHealth } from './health.ts';
+import type { GroupStatus } from '@gaios/services/internal';
+import type { NodeStatus } from '../api/node-types.ts';
+import { clusterHealth } from './cluster.ts';
 
 const remarks = (statuses: readonly NodeStatus[]) => clusterHealth(statuses).remarks;
 
@@ -53,5 +54,14 @@ test('remarks: a fork is told once, also if it has stopped the replicas', () => 
   }));
   expect(remarks(answers)).toEqual([
     'nodes 1-3 differ from other nodes in groups 4-5. For example, 1 differs in 4',
+  ]);
+});
+
+test('problems: those of groups come first, and then those of each node, or why it has not answered', () => {
+  const [one, , three] = onAll(() => ({ leader: 0, quorumWaitsFor: [2] }));
+  expect(clusterHealth([one, new Error('no answer'), { ...three, state: 'closing' }]).problems).toEqual([
+    'groups 4-5 have no quorum without node 2',
+    'no answer',
+    'node 3 is closing',
   ]);
 });

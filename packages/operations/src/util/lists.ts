@@ -1,0 +1,40 @@
+/** Groups lists, and writes lists of numbers for people. */
+
+/** Like `Map.groupBy`, which Node.js 20 lacks. Keeps the order. */
+export const groupBy = <T, K>(items: readonly T[], keyOf: (item: T) => K): Map<K, [T, ...T[]]> => {
+  const found = new Map<K, [T, ...T[]]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const same = found.get(key);
+    if (same === undefined) found.set(key, [item]);
+    else same.push(item);
+  }
+  return found;
+};
+
+export const grouped = <T>(items: readonly T[], keyOf: (item: T) => unknown): [T, ...T[]][] => [
+  ...groupBy(items, keyOf).values(),
+];
+
+/** In ascending order, each once. */
+export const distinct = (numbers: Iterable<number>): number[] =>
+  [...new Set(numbers)].toSorted((a, b) => a - b);
+
+/** Sorted numbers, with runs as ranges: `0-3,7`. */
+export const ranges = (numbers: readonly number[]): string => {
+  const parts: [from: number, to: number][] = [];
+  for (const each of numbers.toSorted((a, b) => a - b)) {
+    const last = parts.at(-1);
+    if (last !== undefined && each <= last[1] + 1) last[1] = each;
+    else parts.push([each, each]);
+  }
+  return parts.map(([from, to]) => (from === to ? `${from}` : `${from}-${to}`)).join(',');
+};
+
+/** `group 3`, or `groups 0-3,7`. */
+export const groupsText = (groupIdxs: readonly number[]): string =>
+  `${groupIdxs.length === 1 ? 'group' : 'groups'} ${ranges(groupIdxs)}`;
+
+/** `node 3`, or `nodes 1-2`. */
+export const nodesText = (nodeIds: readonly number[]): string =>
+  `${nodeIds.length === 1 ? 'node' : 'nodes'} ${ranges(nodeIds)}`;
