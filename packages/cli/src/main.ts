@@ -2,8 +2,8 @@
 /** Entry point of the `gaios` command. */
 
 import { processIo } from './io.ts';
-import { run } from './program.ts';
 import { enableTypeScript } from './module/typescript.ts';
+import { run } from './program.ts';
 
 await enableTypeScript(process.argv.slice(2));
 const io = processIo();

@@ -11,30 +11,25 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { decodeDirectory, decodeMembership, type GroupEntry } from '@gaios/config-sm';
 import { decodeConcluded } from '@gaios/core';
 import { decodeFrameworkState } from '@gaios/proto';
 import { DIRECTORY_SM_ID, SYSTEM_SM_ID } from '@gaios/sm-base';
 import { OfflineFolder } from '@gaios/storage-sqlite';
 import { LIST_SM_ID, oldGid, OLD_BALLOT, openStore, writeCheckpoint } from './checkpoint-folders.ts';
-import { disk, member, temporaryFolder } from './repair-folders.ts';
+import { disk, member } from './repair-folders.ts';
 import { gaios } from './support.ts';
+import { directory } from './temporary-folder.ts';
 
-let directory: string;
 let data: string;
 let copy: string;
 let out: string;
 
 beforeEach(() => {
-  directory = temporaryFolder();
   data = join(directory, 'data');
   copy = join(directory, 'copy');
   out = join(directory, 'new');
-});
-
-afterEach(() => {
-  rmSync(directory, { recursive: true, force: true });
 });
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -2,23 +2,18 @@
 
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, test } from '@jest/globals';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
-import { founding, temporaryFolder, write } from './repair-folders.ts';
+import { founding, write } from './repair-folders.ts';
 import { gaios } from './support.ts';
+import { directory } from './temporary-folder.ts';
 
-let directory: string;
 let folder: string;
 let moved: string;
 
 beforeEach(async () => {
-  directory = temporaryFolder();
   folder = await write(directory, 1, [{ chosen: [founding(1)] }]);
   moved = join(directory, 'moved');
-});
-
-afterEach(() => {
-  rmSync(directory, { recursive: true, force: true });
 });
 
 test('a folder that was not moved is shown, and cannot be adopted', async () => {

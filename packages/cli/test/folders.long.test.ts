@@ -2,28 +2,25 @@
 
 import * as fs from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { describeDisk, SqliteLogStorage } from '@gaios/storage-sqlite';
 import { encodeConcluded, type Member } from '@gaios/core';
 import { Node, type NodeOptions } from 'gaios';
 import { needs } from '../../../test/support/needs.ts';
 import { writeCheckpoint } from './checkpoint-folders.ts';
-import { disk, founding, GID, member, operation, temporaryFolder, write } from './repair-folders.ts';
+import { disk, founding, GID, member, operation, write } from './repair-folders.ts';
 import { gaios } from './support.ts';
+import { directory } from './temporary-folder.ts';
 
-let directory: string;
 let folder: string;
 
 /** The folder has a log that is cut behind a checkpoint. */
 beforeEach(async () => {
-  directory = temporaryFolder();
   folder = await write(directory, 1, [
     { chosen: [founding(1, 2, 3), operation('a'), operation('b', 1, 2)], minChosen: 3 },
   ]);
   await writeCheckpoint(folder, { instanceId: 2, bytes: new Uint8Array(5) });
 });
-
-afterEach(() => fs.rmSync(directory, { recursive: true, force: true }));
 
 /** Gives all files new inodes. */
 const migrate = (): void => {

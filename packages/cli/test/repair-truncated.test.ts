@@ -2,9 +2,8 @@
  * The offline repair of folders whose logs begin at different instances, because parts were deleted behind checkpoints.
  */
 
-import { rmSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { decodeBatch } from '@gaios/sm-base';
 import { decodeConcluded } from '@gaios/core';
 import { OfflineFolder } from '@gaios/storage-sqlite';
@@ -15,17 +14,8 @@ import { planText } from '../src/repair/describe.ts';
 import type { RepairPlan } from '../src/repair/model.ts';
 import { planRepair } from '../src/repair/plan.ts';
 import { withSurvivors } from '../src/repair/survey.ts';
-import { ballot, founding, operation, temporaryFolder, write, type Content } from './repair-folders.ts';
-
-let directory: string;
-
-beforeEach(() => {
-  directory = temporaryFolder();
-});
-
-afterEach(() => {
-  rmSync(directory, { recursive: true, force: true });
-});
+import { ballot, founding, operation, write, type Content } from './repair-folders.ts';
+import { directory } from './temporary-folder.ts';
 
 /** Twelve instances; the first founds a group of five. */
 const log = [

@@ -2,7 +2,7 @@
 
 import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { decodeBatch, type LogRecord, type StoredGroup } from '@gaios/sm-base';
 import { decodeConcluded, type ConcludedConfiguration, type Configuration } from '@gaios/core';
 import { OfflineFolder, SqliteLogStorage } from '@gaios/storage-sqlite';
@@ -10,28 +10,9 @@ import { applyRepair } from '../src/repair/apply.ts';
 import type { RepairedGroup, RepairPlan } from '../src/repair/model.ts';
 import { planRepair } from '../src/repair/plan.ts';
 import { withSurvivors } from '../src/repair/survey.ts';
-import {
-  ballot,
-  change,
-  disk,
-  founding,
-  GID,
-  member,
-  operation,
-  temporaryFolder,
-  write,
-} from './repair-folders.ts';
+import { ballot, change, disk, founding, GID, member, operation, write } from './repair-folders.ts';
 import { gaios } from './support.ts';
-
-let directory: string;
-
-beforeEach(() => {
-  directory = temporaryFolder();
-});
-
-afterEach(() => {
-  rmSync(directory, { recursive: true, force: true });
-});
+import { directory } from './temporary-folder.ts';
 
 const at = <T>(items: readonly T[], index: number): T => {
   const item = items[index];

@@ -1,7 +1,7 @@
 /** Asks several nodes: all of them, or one after the other until one answers. */
 
-import type { AdminClient } from './client.ts';
 import { CliError } from '../failure.ts';
+import type { AdminClient } from './client.ts';
 
 export type Heard<T> =
   | { readonly client: AdminClient; readonly answer: T }

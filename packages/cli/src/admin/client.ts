@@ -70,26 +70,13 @@ export class AdminClient {
    * @param options `also`: HTTP statuses from 400 on that count as answers; `timeout`: ms, default 10,000
    */
   async get<T>(path: string, { also = [], timeout = LOOK_MS }: GetOptions = {}): Promise<T> {
-    const { token, secrets } = this.#credentials;
-    const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
-    let response = await this.#send({ options: { path, headers, timeout } });
-    if (response.statusCode === 401 && token === undefined && secrets !== undefined) {
-      response.resume();
-      response = await this.#sendProved(secrets, { options: { path, timeout } });
-    }
+    const response = await this.#look({ path, timeout }, this.#credentials.token === undefined);
     return this.#answerOf(response, await text(response), also) as T;
   }
 
   /** Like `get`, for users' values, which may need a proof. Undefined if the node does not show them to this sender. */
   async getValues<T>(path: string): Promise<T | undefined> {
-    const { token, secrets } = this.#credentials;
-    const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
-    const options = { path, timeout: LOOK_MS };
-    let response = await this.#send({ options: { ...options, headers } });
-    if (response.statusCode === 401 && secrets !== undefined) {
-      response.resume();
-      response = await this.#sendProved(secrets, { options });
-    }
+    const response = await this.#look({ path, timeout: LOOK_MS }, true);
     const answer = this.#answerOf(response, await text(response), NOT_ALLOWED);
     return NOT_ALLOWED.includes(response.statusCode ?? 0) ? undefined : (answer as T);
   }
@@ -115,6 +102,16 @@ export class AdminClient {
     if (response.statusCode === 200) return response;
     this.#answerOf(response, await text(response));
     throw new CliError(`${this.address} answered with status ${response.statusCode}`);
+  }
+
+  /** `mayProve`: a refused request is repeated with a proof of the secret. */
+  async #look(options: Call['options'], mayProve: boolean): Promise<IncomingMessage> {
+    const { token, secrets } = this.#credentials;
+    const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
+    const response = await this.#send({ options: { ...options, headers } });
+    if (response.statusCode !== 401 || !mayProve || secrets === undefined) return response;
+    response.resume();
+    return this.#sendProved(secrets, { options });
   }
 
   async #posted(path: string, fields: unknown, options: PostOptions): Promise<IncomingMessage> {

@@ -2,9 +2,9 @@
 
 import type { NodeStatus } from 'gaios';
 import { distinct } from 'gaios/internal';
-import type { AdminClient } from './client.ts';
-import { answersOf, askAll, errorsOf } from './ask.ts';
 import type { CliError } from '../failure.ts';
+import { answersOf, askAll, errorsOf } from './ask.ts';
+import type { AdminClient } from './client.ts';
 
 export interface AnsweringNode {
   readonly client: AdminClient;

@@ -4,12 +4,12 @@ import { existsSync, readFileSync } from 'node:fs';
 import { cleanPem, isSameAddress, trimSecret } from '@gaios/sm-base';
 import type { Command } from 'commander';
 import { withExamples, withJson } from '../command.ts';
-import { AdminClient, type Credentials } from './client.ts';
-import { askEach } from './ask.ts';
 import { unreadable, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { clustersProblem, NAME_ONE_CLUSTER } from './one-cluster.ts';
 import { address, withoutCredentials } from '../parse.ts';
+import { askEach } from './ask.ts';
+import { AdminClient, type Credentials } from './client.ts';
+import { clustersProblem, NAME_ONE_CLUSTER } from './one-cluster.ts';
 
 /** Replaces `--admin`: `host:port,host:port`. */
 export const ADMIN_VARIABLE = 'GAIOS_ADMIN';

@@ -11,8 +11,8 @@ import {
   type OpenCheckpoint,
   type Sources,
 } from 'gaios/internal';
-import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { answersOf, askAll, errorsOf } from '../admin/ask.ts';
+import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { CliError } from '../failure.ts';
 
 export interface AdminSourceOptions {

@@ -19,11 +19,11 @@ import {
 } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
-import { fillTarget, oldGroup, type ListedGroup, type OnBytes } from 'gaios/internal';
+import { fillTarget, type ListedGroup, type OnBytes } from 'gaios/internal';
 import { findCheckpoints, type Found, type FoundCheckpoint } from './find.ts';
 import { incomplete, lacksOf } from './lacks.ts';
 import { newIncarnations, type NewGroup } from './new-incarnation.ts';
-import { readFramework, verifiedPieces } from './read.ts';
+import { readGroup, verifiedPieces } from './read.ts';
 import { drawing, seededDisk, seededGids } from './seed.ts';
 import { newest } from './select.ts';
 
@@ -79,9 +79,7 @@ const build = async (from: string, part: string, options: ImportOptions): Promis
   const { out, nodes, only } = options;
   const backup = await findCheckpoints(from);
   const found = newest(backup, {});
-  const old = await Promise.all(
-    found.map(async (each) => oldGroup(each.manifest, await readFramework(files, each))),
-  );
+  const old = await Promise.all(found.map(readGroup));
   const lacks = lacksOf(
     backup,
     old.find(({ manifest }) => manifest.groupIdx === 0),
@@ -209,7 +207,7 @@ const writeCheckpoint = async (
   };
   for (const file of named) {
     if (file.smId === FRAMEWORK_SM_ID) continue;
-    await writer.addFile(file.smId, file.path, told(verifiedPieces(files, found!, file)));
+    await writer.addFile(file.smId, file.path, told(verifiedPieces(found!, file)));
   }
   const configuration = encodeConcluded(concluded);
   await writer.finish({ gid: concluded.configuration.gid, instanceId, checksum, configuration });

@@ -1,7 +1,7 @@
 /** Reads or copies the files of a checkpoint, and compares them with their hashes. */
 
 import { createHash } from 'node:crypto';
-import { GaiosError, type FileSystem } from '@gaios/sm-base';
+import { GaiosError } from '@gaios/sm-base';
 import {
   checkIsFile,
   FRAMEWORK_SM_ID,
@@ -9,6 +9,7 @@ import {
   machineFolder,
   makeDurableFolder,
   MANIFEST_NAME,
+  nodeFiles as files,
   parentOf,
   piecesOf,
   readFile,
@@ -16,7 +17,7 @@ import {
   writeFile,
   type ManifestFile,
 } from '@gaios/checkpoint';
-import type { OnBytes } from 'gaios/internal';
+import { oldGroup, type OldGroup, type OnBytes } from 'gaios/internal';
 import { pathOf, problemOf, type FoundCheckpoint, type Problem } from './find.ts';
 
 /** Limit for the framework's state, bytes. It is read into memory as a whole, as in a node. */
@@ -24,14 +25,13 @@ const FRAMEWORK_BYTES_MAX = 1024 * 1024 * 1024;
 
 /** Reads all files. Returns a problem for each damaged file. */
 export const verify = async (
-  files: FileSystem,
   checkpoint: FoundCheckpoint,
   { onBytes, signal }: { readonly onBytes: OnBytes; readonly signal: AbortSignal },
 ): Promise<readonly Problem[]> => {
   const problems: Problem[] = [];
   for (const file of checkpoint.manifest.files) {
     try {
-      const pieces = verifiedPieces(files, checkpoint, file);
+      const pieces = verifiedPieces(checkpoint, file);
       for await (const { length } of pieces) {
         signal.throwIfAborted();
         onBytes(length);
@@ -50,7 +50,6 @@ export const verify = async (
  * @throws GaiosError CHECKPOINT_DAMAGED, CHECKPOINT_NOT_A_FILE, STORAGE_IO
  */
 export async function* verifiedPieces(
-  files: FileSystem,
   { folder, id }: Pick<FoundCheckpoint, 'folder' | 'id'>,
   file: ManifestFile,
 ): AsyncGenerator<Uint8Array> {
@@ -75,18 +74,19 @@ export async function* verifiedPieces(
 
 /** Returns the framework's own state. @throws as `verifiedPieces` */
 export const readFramework = async (
-  files: FileSystem,
   checkpoint: Pick<FoundCheckpoint, 'folder' | 'id' | 'manifest'>,
 ): Promise<Uint8Array> => {
   const file = checkpoint.manifest.files.find(({ smId }) => smId === FRAMEWORK_SM_ID);
   if (file === undefined) throw new GaiosError('CHECKPOINT_DAMAGED');
-  for await (const piece of verifiedPieces(files, checkpoint, file)) void piece;
+  for await (const piece of verifiedPieces(checkpoint, file)) void piece;
   return readFile(files, join(checkpoint.folder, pathOf(file)), FRAMEWORK_BYTES_MAX);
 };
 
+export const readGroup = async (checkpoint: FoundCheckpoint): Promise<OldGroup> =>
+  oldGroup(checkpoint.manifest, await readFramework(checkpoint));
+
 /** Copies to a new folder. The copy is durable when the call resolves. @throws as `verifiedPieces`, STORAGE_FULL */
 export const copyCheckpoint = async (
-  files: FileSystem,
   checkpoint: FoundCheckpoint,
   target: string,
   { onBytes, signal }: { readonly onBytes: OnBytes; readonly signal: AbortSignal },
@@ -99,7 +99,7 @@ export const copyCheckpoint = async (
     folders.add(parentOf(path));
     await withFile(files.open(path, 'create'), async (open) => {
       let at = 0;
-      for await (const piece of verifiedPieces(files, checkpoint, file)) {
+      for await (const piece of verifiedPieces(checkpoint, file)) {
         signal.throwIfAborted();
         await open.write(piece, at);
         at += piece.length;

@@ -7,9 +7,9 @@ import type { BackupResult } from 'gaios';
 import { backUpTo, type Sources } from 'gaios/internal';
 import { usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { s3Of, withS3, type S3Flags } from './s3-options.ts';
 import { ProgressBar } from './bar.ts';
 import { lacksText } from './lacks.ts';
+import { s3Of, withS3, type S3Flags } from './s3-options.ts';
 
 export interface SaveFlags extends S3Flags {
   readonly json?: true;

@@ -1,15 +1,15 @@
 /** `gaios checkpoint create`: makes a checkpoint of a group at the same instance on all replicas. */
 
 import { distinct } from 'gaios/internal';
+import { answersOf, askAll, askFirst } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
 import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
-import { answersOf, askAll, askFirst } from '../admin/ask.ts';
+import type { CheckpointAnswer } from '../admin/wire.ts';
 import { bytesText } from '../checkpoint/bar.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { groupIdx, timeoutOption } from '../parse.ts';
 import { ranges, table } from '../table.ts';
-import type { CheckpointAnswer } from '../admin/wire.ts';
 
 interface Flags extends AdminFlags {
   /** ms. */

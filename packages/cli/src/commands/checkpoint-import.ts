@@ -10,6 +10,7 @@ import { ProgressBar } from '../checkpoint/bar.ts';
 import { BACKUP, fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
 import { importCheckpoints, type Imported, type ImportOptions } from '../checkpoint/import.ts';
 import { lacksText } from '../checkpoint/lacks.ts';
+import { withS3 } from '../checkpoint/s3-options.ts';
 import { seededDisk } from '../checkpoint/seed.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { usageError } from '../failure.ts';
@@ -18,7 +19,6 @@ import { timeText } from '../log/decode.ts';
 import { member } from '../parse.ts';
 import { checkPoint, withPoint, type PointFlags } from '../restore/point-flags.ts';
 import { backUpAtPoint, type Point } from '../restore/point-in-time.ts';
-import { withS3 } from '../checkpoint/s3-options.ts';
 import { table } from '../table.ts';
 
 interface Flags extends FetchFlags, PointFlags {

@@ -5,23 +5,22 @@
 import { printable } from '@gaios/sm-base';
 import { resolve } from 'node:path';
 import { Option } from 'commander';
-import { nodeFiles } from '@gaios/checkpoint';
-import { oldGroup, type ListedGroup, type OnBytes } from 'gaios/internal';
+import type { ListedGroup, OnBytes } from 'gaios/internal';
 import { bytesText, ProgressBar } from '../checkpoint/bar.ts';
 import { BACKUP, fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
 import { findCheckpoints, type Found, type FoundCheckpoint, type Problem } from '../checkpoint/find.ts';
 import { folderSource, type FolderSource } from '../checkpoint/folder-source.ts';
 import { lacksOf, lacksText } from '../checkpoint/lacks.ts';
-import { readFramework, verify } from '../checkpoint/read.ts';
+import { readGroup, verify } from '../checkpoint/read.ts';
+import { withS3 } from '../checkpoint/s3-options.ts';
 import { save, tellSaved, withTarget, type SaveFlags } from '../checkpoint/save.ts';
 import { meant } from '../checkpoint/select.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { checkpointId, groupIdx } from '../parse.ts';
-import { withS3 } from '../checkpoint/s3-options.ts';
-import { withScratch } from '../temporary.ts';
 import { table } from '../table.ts';
+import { withScratch } from '../temporary.ts';
 import { registerCheckpointCreate } from './checkpoint-create.ts';
 import { registerCheckpointImport } from './checkpoint-import.ts';
 
@@ -176,9 +175,8 @@ const showList = async (found: Found, flags: Flags, io: CliIo): Promise<void> =>
 const lacksIn = async (found: Found, { group, id }: Flags): Promise<readonly ListedGroup[]> => {
   if (found.isDataFolder || group !== undefined || id !== undefined) return [];
   const zero = found.checkpoints.findLast((each) => each.groupIdx === 0);
-  const framework = zero && readFramework(nodeFiles, zero).then((bytes) => oldGroup(zero.manifest, bytes));
   // Damage is reported by itself.
-  return lacksOf(found, await framework?.catch(() => undefined));
+  return lacksOf(found, zero && (await readGroup(zero).catch(() => undefined)));
 };
 
 const stateText = ({ problems: [problem], differs }: FoundCheckpoint): string => {
@@ -196,7 +194,7 @@ const showVerified = async (found: Found, flags: Flags, io: CliIo): Promise<void
   const verified: { readonly checkpoint: FoundCheckpoint; readonly problems: readonly Problem[] }[] = [];
   try {
     for (const checkpoint of chosen) {
-      const problems = await verify(nodeFiles, checkpoint, { onBytes, signal: io.signal });
+      const problems = await verify(checkpoint, { onBytes, signal: io.signal });
       verified.push({ checkpoint, problems });
     }
   } finally {

@@ -1,15 +1,15 @@
 /** `gaios disk check`: whether the cluster can do without the data folder of a node. */
 
 import type { NodeStatus } from 'gaios';
-import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
 import { answersOf, askAll } from '../admin/ask.ts';
+import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
+import type { MembershipAnswer } from '../admin/wire.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { nodeId as parseNodeId } from '../parse.ts';
 import { groupsThatNeed, type Witness } from '../placement/needed.ts';
 import type { NodeReport } from '../placement/survey.ts';
 import { ranges } from '../table.ts';
-import type { MembershipAnswer } from '../admin/wire.ts';
 
 export const registerDiskCheck: Register = (parent, io) => {
   const command = parent

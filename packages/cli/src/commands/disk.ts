@@ -3,9 +3,9 @@
 import { printable } from '@gaios/sm-base';
 import { adoptDisk, describeDisk, type DiskReport } from '@gaios/storage-sqlite';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import { usageError } from '../failure.ts';
 import { planAdoption, type Adoption } from './disk-adoption.ts';
 import { registerDiskCheck } from './disk-check.ts';
-import { usageError } from '../failure.ts';
 
 interface Flags {
   readonly json: boolean;

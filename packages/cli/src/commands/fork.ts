@@ -3,9 +3,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { GroupStatus, NodeStatus } from 'gaios';
 import { distinct } from 'gaios/internal';
-import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
 import { answersOf, askAll } from '../admin/ask.ts';
 import type { AnsweringNode } from '../admin/cluster.ts';
+import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';

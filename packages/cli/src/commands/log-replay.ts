@@ -5,6 +5,7 @@ import type { StateMachine } from '@gaios/sm-base';
 import { ADMIN_VARIABLE, clientsOf, withAdmin, type AdminFlags } from '../admin/options.ts';
 import { BACKUP, fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
 import { findCheckpoints } from '../checkpoint/find.ts';
+import { withS3 } from '../checkpoint/s3-options.ts';
 import { withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -14,14 +15,13 @@ import { expression, stateOf, viewProbe, type Probe } from '../log/inspect.ts';
 import { faithfulJson } from '../log/json.ts';
 import { chooseMachine } from '../log/machines.ts';
 import { withNodes } from '../log/nodes.ts';
-import { commandText, startText, withReplay } from '../replay/replay.ts';
-import type { Command, Replay, ReplayOptions } from '../replay/replay.ts';
 import { endOf, type LogSource } from '../log/source.ts';
 import { loadMachines, type MachinesModule } from '../module/machines-module.ts';
 import { groupIdx, INSTANCE_MAX, instanceId } from '../parse.ts';
-import { withS3 } from '../checkpoint/s3-options.ts';
-import { withScratch } from '../temporary.ts';
 import { checkDeployment } from '../replay/against.ts';
+import { commandText, startText, withReplay } from '../replay/replay.ts';
+import type { Command, Replay, ReplayOptions } from '../replay/replay.ts';
+import { withScratch } from '../temporary.ts';
 
 interface Flags extends AdminFlags, FetchFlags {
   readonly backup?: string;

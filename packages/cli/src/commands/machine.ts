@@ -3,19 +3,19 @@
 import type { Command } from 'commander';
 import { printable } from '@gaios/sm-base';
 import type { FailureText, MachineSummary } from 'gaios/internal';
-import { finishAdmin } from '../admin/options.ts';
 import { answersOf, askAll, askFirst } from '../admin/ask.ts';
+import { finishAdmin } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { timeText } from '../log/decode.ts';
 import { checkAllKnown, choose, clientsFor, gapsText, VALUES_HIDDEN } from '../machine/choose.ts';
 import type { Chosen, MachineFlags } from '../machine/choose.ts';
+import { registerDeadLetters } from '../machine/dead-letters.ts';
+import { registerMessages } from '../machine/messages.ts';
 import { machineLines, rulesText, upgradeText } from '../machine/report.ts';
 import { groupIdx as parseGroup, timeoutOption } from '../parse.ts';
 import { counted, groupsText, ranges, table } from '../table.ts';
-import { registerDeadLetters } from '../machine/dead-letters.ts';
-import { registerMessages } from '../machine/messages.ts';
 
 /** A migration runs in one go, and may take its time. */
 const UPGRADE_MS = 120_000;

@@ -3,15 +3,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { grouped } from 'gaios/internal';
+import { askAll, askFirst } from '../admin/ask.ts';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { clientsOf, finishAdmin, withAdmin, type AdminFlags } from '../admin/options.ts';
-import { askAll, askFirst } from '../admin/ask.ts';
+import type { BalanceAnswer, MasterAnswer } from '../admin/wire.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { groupIdx, nodeId, timeoutOption } from '../parse.ts';
 import { groupRanges, table, type Cell } from '../table.ts';
-import type { BalanceAnswer, MasterAnswer } from '../admin/wire.ts';
 
 interface TimedFlags extends AdminFlags {
   /** ms. */

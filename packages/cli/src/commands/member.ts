@@ -1,18 +1,18 @@
 /** `gaios member …`: lists, plans and changes the members of groups. */
 
 import type { Command } from 'commander';
-import { clientsOf, withAdmin, type AdminFlags } from '../admin/options.ts';
-import type { AdminClient } from '../admin/client.ts';
 import { askFirst } from '../admin/ask.ts';
+import type { AdminClient } from '../admin/client.ts';
+import { clientsOf, withAdmin, type AdminFlags } from '../admin/options.ts';
+import type { ChangeAnswer, MembershipAnswer, PlanAnswer, WireProgress } from '../admin/wire.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { groupIdx, instanceId, timeoutOption } from '../parse.ts';
-import { Progress } from '../member/progress.ts';
-import type { ChangeAnswer, MembershipAnswer, PlanAnswer, WireProgress } from '../admin/wire.ts';
-import { progressWords } from '../member/words.ts';
 import { addOperation, operationRows, type OperationRow, type TypedOperation } from '../member/operations.ts';
+import { Progress } from '../member/progress.ts';
 import { changeText, failedGroups, membershipText, planText } from '../member/text.ts';
+import { progressWords } from '../member/words.ts';
+import { groupIdx, instanceId, timeoutOption } from '../parse.ts';
 
 interface Flags extends AdminFlags {
   readonly group?: number;

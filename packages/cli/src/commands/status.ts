@@ -3,15 +3,15 @@
 import { printable } from '@gaios/sm-base';
 import type { GroupStatus, NodeStatus } from 'gaios';
 import { clusterHealth, groupBy, grouped, lacksQuorum, summarizeBackups } from 'gaios/internal';
-import type { AdminClient } from '../admin/client.ts';
-import { finishAdmin, namedClients, type AdminFlags } from '../admin/options.ts';
 import { answersOf, askAll, errorsOf, type Heard } from '../admin/ask.ts';
+import type { AdminClient } from '../admin/client.ts';
+import { clustersProblem, NAME_ONE_CLUSTER } from '../admin/one-cluster.ts';
+import { finishAdmin, namedClients, type AdminFlags } from '../admin/options.ts';
+import { versionsOf, versionsText } from '../admin/versions.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { machineLines, machinesOf } from '../machine/report.ts';
-import { clustersProblem, NAME_ONE_CLUSTER } from '../admin/one-cluster.ts';
 import { groupRanges, ranges, table, type Cell } from '../table.ts';
-import { versionsOf, versionsText } from '../admin/versions.ts';
 
 interface Flags extends AdminFlags {
   readonly check?: true;

@@ -6,11 +6,11 @@ import { lineOf } from '../log/decode.ts';
 import type { LogFolder } from '../log/folder.ts';
 import type { GroupLog } from '../log/group-log.ts';
 import { classNameOf } from '../log/machines.ts';
-import { RANDOM } from '../replay/migration.ts';
-import { CommandThrows, withReplay, type Operation, type ReplayOptions } from '../replay/replay.ts';
 import { currentReplica } from '../log/typed-machines.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
 import { INSTANCE_MAX } from '../parse.ts';
+import { RANDOM } from '../replay/migration.ts';
+import { CommandThrows, withReplay, type Operation, type ReplayOptions } from '../replay/replay.ts';
 
 export interface Change {
   readonly text: string;

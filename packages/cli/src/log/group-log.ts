@@ -2,7 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { GaiosError, type GroupMeta, type LogRecord } from '@gaios/sm-base';
-import { nodeFiles, type StoredCheckpoint } from '@gaios/checkpoint';
+import type { StoredCheckpoint } from '@gaios/checkpoint';
 import type { FoundCheckpoint } from '../checkpoint/find.ts';
 import { readFramework } from '../checkpoint/read.ts';
 
@@ -91,7 +91,7 @@ export class GroupLog {
     for (const checkpoint of this.checkpoints.toReversed()) {
       if (checkpoint.manifest.instanceId > upTo) continue;
       try {
-        follower.restore(checkpoint, await readFramework(nodeFiles, checkpoint));
+        follower.restore(checkpoint, await readFramework(checkpoint));
         return checkpoint;
       } catch (error) {
         if (!isDamage(error)) throw error;

@@ -8,12 +8,12 @@ import { manifestCodec } from '@gaios/proto';
 import type { GroupStatus } from 'gaios';
 import { folderWriter, type LogPage } from 'gaios/internal';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
+import { askCluster, type Cluster } from '../admin/cluster.ts';
 import { fetchCheckpoint } from '../checkpoint/admin-source.ts';
 import { findGroup, pathOf } from '../checkpoint/find.ts';
-import { askCluster, type Cluster } from '../admin/cluster.ts';
+import { withScratch } from '../temporary.ts';
 import { GroupLog, type GroupLogParts } from './group-log.ts';
 import { unknownGroup, type LogSource } from './source.ts';
-import { withScratch } from '../temporary.ts';
 
 /** How long a node may be silent, ms. */
 const SILENCE_MS = 60_000;

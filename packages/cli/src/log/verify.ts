@@ -1,7 +1,6 @@
 /** Checks all that a node would rely on in a group: each value, the chain of checksums, and the checkpoints. */
 
 import { decodeBatch, unwrapRequest } from '@gaios/sm-base';
-import { nodeFiles } from '@gaios/checkpoint';
 import { chainChecksum } from 'gaios';
 import { verify } from '../checkpoint/read.ts';
 import { INSTANCE_MAX } from '../parse.ts';
@@ -28,7 +27,7 @@ export const verifyGroup = async ({ found, signal }: LogFolder, log: GroupLog): 
     .map(({ name, why }) => `checkpoint ${name}: ${why}`);
   const checkpoints: number[] = [];
   for (const checkpoint of log.checkpoints) {
-    const damage = await verify(nodeFiles, checkpoint, { onBytes: () => {}, signal });
+    const damage = await verify(checkpoint, { onBytes: () => {}, signal });
     for (const { path, why } of damage) problems.push(`checkpoint ${checkpoint.id}: ${path}: ${why}`);
     if (damage.length === 0) checkpoints.push(checkpoint.manifest.instanceId);
   }

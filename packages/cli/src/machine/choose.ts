@@ -3,8 +3,8 @@
 import { printable } from '@gaios/sm-base';
 import { runs } from 'gaios/internal';
 import type { AdminClient } from '../admin/client.ts';
-import { clientsOf, type AdminFlags } from '../admin/options.ts';
 import { askCluster, type Cluster } from '../admin/cluster.ts';
+import { clientsOf, type AdminFlags } from '../admin/options.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { groupsText } from '../table.ts';

@@ -5,18 +5,18 @@ import { decodeState } from '@gaios/codec';
 import type { DeadLettersResult } from '@gaios/machine';
 import { printable } from '@gaios/sm-base';
 import type { MachineSummary, WireDeadLetter } from 'gaios/internal';
-import { finishAdmin } from '../admin/options.ts';
 import { askFirst } from '../admin/ask.ts';
+import { finishAdmin } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { lineOf, timeText } from '../log/decode.ts';
 import { faithfulJson } from '../log/json.ts';
+import { groupIdx as parseGroup, integer, timeoutOption } from '../parse.ts';
+import { counted, table } from '../table.ts';
 import { checkAllKnown, choose, clientsFor, gapsText, VALUES_HIDDEN } from './choose.ts';
 import type { Chosen, MachineFlags } from './choose.ts';
 import { commandFor } from './report.ts';
-import { groupIdx as parseGroup, integer, timeoutOption } from '../parse.ts';
-import { counted, table } from '../table.ts';
 
 interface ListFlags extends MachineFlags {
   readonly limit: number;

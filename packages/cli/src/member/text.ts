@@ -3,7 +3,6 @@
 import { printable } from '@gaios/sm-base';
 import type { Membership } from 'gaios';
 import { groupBy, grouped } from 'gaios/internal';
-import { groupRanges, table } from '../table.ts';
 import type {
   ChangeAnswer,
   ChangedGroup,
@@ -12,6 +11,7 @@ import type {
   WireError,
   WirePlan,
 } from '../admin/wire.ts';
+import { groupRanges, table } from '../table.ts';
 import { lackOf, stepWords } from './words.ts';
 
 /** The first digits of a disk id, enough to tell disks apart. */

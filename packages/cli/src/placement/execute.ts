@@ -3,8 +3,8 @@
  * request names the state that a group should reach, so it may be repeated, and so may the whole command.
  */
 
-import { CliError } from '../failure.ts';
 import type { WireProgress } from '../admin/wire.ts';
+import { CliError } from '../failure.ts';
 import { progressWords } from '../member/words.ts';
 import type { GroupPlan, Layout } from './plan.ts';
 import { survey, type Admin, type Survey } from './survey.ts';

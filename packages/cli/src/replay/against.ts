@@ -1,19 +1,19 @@
 /** `gaios log replay --against`: checks all groups before a deployment, and says what it has found and what it has left out. */
 
-import type { MachinesModule } from '../module/machines-module.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import type { Compared, Difference, Pair } from './compare.ts';
-import { Coverage, type MachineCoverage } from './coverage.ts';
 import { lineOf } from '../log/decode.ts';
-import { checkGroup, type FixedStall } from './deployment.ts';
 import type { GroupLog } from '../log/group-log.ts';
 import type { Probe } from '../log/inspect.ts';
 import { faithfulJson } from '../log/json.ts';
 import { chooseMachine, isNamed, makeMachines } from '../log/machines.ts';
-import { commandText, startText, thrownText } from './replay.ts';
 import { endOf, lackText, type LogSource } from '../log/source.ts';
+import type { MachinesModule } from '../module/machines-module.ts';
 import { counted, groupsText, ranges, table } from '../table.ts';
+import type { Compared, Difference, Pair } from './compare.ts';
+import { Coverage, type MachineCoverage } from './coverage.ts';
+import { checkGroup, type FixedStall } from './deployment.ts';
+import { commandText, startText, thrownText } from './replay.ts';
 
 export interface AgainstOptions {
   readonly json?: true;

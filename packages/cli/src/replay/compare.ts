@@ -7,10 +7,12 @@
 
 import { createHash } from 'node:crypto';
 import { isSnapshotMachine, type QueryContext, type StateMachine } from '@gaios/sm-base';
-import type { MachinesModule } from '../module/machines-module.ts';
 import { isSqlite, stateAsBefore, stateOf, type Probe } from '../log/inspect.ts';
 import { faithfulJson } from '../log/json.ts';
 import { chooseMachine } from '../log/machines.ts';
+import { commandCountOf, currentReplica, isStrictClass, resultOf } from '../log/typed-machines.ts';
+import type { MachinesModule } from '../module/machines-module.ts';
+import { isMigrated } from './migration.ts';
 import {
   withReplay,
   type Command,
@@ -19,8 +21,6 @@ import {
   type Replay,
   type ReplayOptions,
 } from './replay.ts';
-import { isMigrated } from './migration.ts';
-import { commandCountOf, currentReplica, isStrictClass, resultOf } from '../log/typed-machines.ts';
 
 export type Pair<T> = readonly [T, T];
 

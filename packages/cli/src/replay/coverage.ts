@@ -2,10 +2,10 @@
 
 import type { Definition } from '@gaios/machine';
 import { printable, type StateMachine } from '@gaios/sm-base';
-import { groupsText } from '../table.ts';
 import { classNameOf } from '../log/machines.ts';
-import type { Upgraded } from './migration.ts';
 import { currentReplica } from '../log/typed-machines.ts';
+import { groupsText } from '../table.ts';
+import type { Upgraded } from './migration.ts';
 
 export interface MachineCoverage {
   readonly smId: number;

@@ -10,16 +10,16 @@
 
 import type { Definition } from '@gaios/machine';
 import { contentsOf, inSlices, printable, type StateMachine } from '@gaios/sm-base';
+import { stateOf } from '../log/inspect.ts';
+import { faithfulJson } from '../log/json.ts';
+import { classNameOf, makeMachines } from '../log/machines.ts';
+import { currentReplica, inForce, isStrictClass } from '../log/typed-machines.ts';
 import { compareVersions, ownDigest } from './compare.ts';
 import type { Compared, CompareOptions, Difference, Pair } from './compare.ts';
 import type { Coverage } from './coverage.ts';
 import { earlierCommands } from './earlier-commands.ts';
-import { stateOf } from '../log/inspect.ts';
-import { faithfulJson } from '../log/json.ts';
-import { classNameOf, makeMachines } from '../log/machines.ts';
 import { isMigrated, loadStateOf, upgrade } from './migration.ts';
 import { hasLaterStart, thrownText, withReplay, type Command, type Replay } from './replay.ts';
-import { currentReplica, inForce, isStrictClass } from '../log/typed-machines.ts';
 
 export interface GroupCheckOptions extends CompareOptions {
   /** Whether the user has chosen where to begin. */

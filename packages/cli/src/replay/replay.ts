@@ -12,12 +12,12 @@ import { executeOne, OfflineState } from 'gaios/internal';
 import type { FoundCheckpoint } from '../checkpoint/find.ts';
 import { copyCheckpoint, readFramework } from '../checkpoint/read.ts';
 import { CliError, usageError } from '../failure.ts';
-import type { MachinesModule } from '../module/machines-module.ts';
 import { decodeValue, lineOf } from '../log/decode.ts';
 import { isDamage, type GroupLog } from '../log/group-log.ts';
 import { faithfulJson } from '../log/json.ts';
 import { chooseMachine, makeMachines } from '../log/machines.ts';
 import type { LogSource } from '../log/source.ts';
+import type { MachinesModule } from '../module/machines-module.ts';
 
 export interface ReplayOptions {
   readonly folder: LogSource;
@@ -229,14 +229,14 @@ export class Replay {
     const { folder } = this.#options;
     const root = folder.scratch();
     const target = join(root, String(checkpoint.groupIdx), checkpoint.id);
-    await copyCheckpoint(files, checkpoint, target, { onBytes: () => {}, signal: folder.signal });
+    await copyCheckpoint(checkpoint, target, { onBytes: () => {}, signal: folder.signal });
     return CheckpointStore.open({ files, codec: manifestCodec }, { root });
   }
 
   async #load(store: CheckpointStore, checkpoint: FoundCheckpoint): Promise<void> {
     const { groupIdx, id, manifest, differs } = checkpoint;
     if (differs) this.#options.warn(`the state in checkpoint ${id} may differ from that of the other nodes`);
-    this.#state.restore(checkpoint, await readFramework(files, checkpoint));
+    this.#state.restore(checkpoint, await readFramework(checkpoint));
     for (const { smId, instanceId } of manifest.machines) {
       this.#heldUpTo.set(smId, instanceId);
       const machine = this.#machine(smId, instanceId);

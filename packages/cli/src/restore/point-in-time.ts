@@ -4,25 +4,17 @@
  * what came later.
  */
 
-import { nodeFiles as files } from '@gaios/checkpoint';
 import { GaiosError, printable } from '@gaios/sm-base';
-import {
-  backUpTo,
-  directoryOf,
-  groupsNamedBy,
-  oldGroup,
-  type BackupSource,
-  type OldGroup,
-} from 'gaios/internal';
+import { backUpTo, directoryOf, groupsNamedBy, type BackupSource } from 'gaios/internal';
 import { findCheckpoints, findGroup, type Found, type FoundCheckpoint } from '../checkpoint/find.ts';
 import { infoOf, openFound } from '../checkpoint/folder-source.ts';
-import { readFramework } from '../checkpoint/read.ts';
+import { readGroup } from '../checkpoint/read.ts';
 import { CliError, usageError } from '../failure.ts';
 import { withLogFolder, type LogFolder } from '../log/folder.ts';
 import type { GroupLog } from '../log/group-log.ts';
-import { withReplay } from '../replay/replay.ts';
 import { endOf } from '../log/source.ts';
 import { loadMachines, type MachinesModule } from '../module/machines-module.ts';
+import { withReplay } from '../replay/replay.ts';
 import { ranges } from '../table.ts';
 import type { PointFlags } from './point-flags.ts';
 import { pointIn, type Until } from './point-in-log.ts';
@@ -80,9 +72,6 @@ const noLog = (): GaiosError =>
     'CHECKPOINT_INCOMPLETE',
     'no folder has its log: use --log to add the data folder of a node that ran the group',
   );
-
-const readGroup = async (checkpoint: FoundCheckpoint): Promise<OldGroup> =>
-  oldGroup(checkpoint.manifest, await readFramework(files, checkpoint));
 
 class Replays {
   readonly points: Point[] = [];
