@@ -9,7 +9,13 @@ const group = (membershipSteps: readonly string[]): GroupStatus =>
   ({ groupIdx: 4, state: 'running', members: [], membershipSteps }) as unknown as GroupStatus;
 
 const status = (notices: readonly string[], membershipSteps: readonly string[]): NodeStatus =>
-  ({ nodeId: 3, peers: [], groups: [group(membershipSteps)], notices }) as unknown as NodeStatus;
+  ({
+    nodeId: 3,
+    state: 'running',
+    peers: [],
+    groups: [group(membershipSteps)],
+    notices,
+  }) as unknown as NodeStatus;
 
 test('remarks: each notice of a node and each step of its groups gets a line that names the node', () => {
   expect(remarks([status(['node 1 refuses this node: a restored copy?'], ['this disk is bound'])])).toEqual([
