@@ -1,4 +1,4 @@
-/** The steps of `gaios rebalance` that are not in the public API. The admin port calls them (admin/placement.ts). */
+/** The steps of `gaios rebalance` that are not in the public API. The admin port calls them. */
 
 import type { ChangeReport } from '@gaios/config-sm';
 import type { CallOptions, TargetMember } from '../api/types.ts';

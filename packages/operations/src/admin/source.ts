@@ -40,7 +40,7 @@ export interface AdminInternals {
   readonly console?: NodeConsole | undefined;
 }
 
-/** See runtime/placement.ts. */
+/** See packages/engine/src/runtime/placement.ts. */
 export interface PlacementSource {
   readonly kinds: readonly string[] | undefined;
   foundDirectory(options: CallOptions): Promise<void>;
