@@ -59,7 +59,7 @@ export { firstDuration } from './strict/durations.ts';
 export { answerTo, fingerprintOfCall } from './strict/idempotency.ts';
 export { pausesIn, type Pause } from './strict/inbox.ts';
 export { StrictRules } from './strict/strict-rules.ts';
-export type { DeadLettersResult } from './strict/unattended.ts';
+export type { DeadLettersResult } from './strict/background-handlers.ts';
 export type { Transaction, UserState } from './strict/user-state.ts';
 export type { MachineLimits, StrictLimits } from './replica/limits.ts';
 export { defineCommand, defineFeed, defineInternal, defineView, smIdOf } from './replica/members.ts';

@@ -11,7 +11,7 @@ import type { Contents, Slices, Snapshot } from '@gaios/sm-base';
 import { hashState } from './hashes/state.ts';
 import { adaptSnapshot } from './memory/adapt.ts';
 import { MemoryStore } from './memory/memory-store.ts';
-import { migratedState, versionOf } from './memory/migration.ts';
+import { migratedState, versionOf } from './legacy/migration.ts';
 import { hashSnapshot, readSnapshot, writeSnapshot, type SnapshotContents } from './memory/snapshot.ts';
 import { unguarded } from './memory/state-field.ts';
 import { STRICT } from './protocol/classes.ts';

@@ -44,4 +44,4 @@ export {
 export { LockMachine as StrictLockMachine } from './machines/lock-machine.ts';
 export { MapMachine as StrictMapMachine } from './machines/map-machine.ts';
 export { QueueMachine as StrictQueueMachine } from './machines/queue-machine.ts';
-export { LockMachine, MapMachine, QueueMachine } from './machines/released.ts';
+export { LockMachine, MapMachine, QueueMachine } from './machines/legacy/released.ts';

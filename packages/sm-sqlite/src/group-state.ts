@@ -14,18 +14,18 @@ import {
   type Slices,
 } from '@gaios/sm-base';
 
-import { openConnection, type Connection } from './connection.ts';
-import type { ConnectionOptions } from './connection-options.ts';
-import { hashContents, hashContentsOfFile } from './contents.ts';
+import { openConnection, type Connection } from './database/connection.ts';
+import type { ConnectionOptions } from './database/connection-options.ts';
+import { hashContents, hashContentsOfFile } from './hashes/contents.ts';
 import { copyDatabase } from './checkpoints/copying.ts';
-import { digestTables } from './digest.ts';
-import { toGaiosError } from './errors.ts';
-import { CHECKPOINT_FILE, MachineFolder, removeDatabase, syncPath } from './folder.ts';
+import { digestTables } from './hashes/digest.ts';
+import { toGaiosError } from './base/errors.ts';
+import { CHECKPOINT_FILE, MachineFolder, removeDatabase, syncPath } from './database/folder.ts';
 import { prepareIncoming, type Received } from './checkpoints/installing.ts';
-import type { MachineDatabase, ReadDatabase } from './machine-database.ts';
+import type { MachineDatabase, ReadDatabase } from './base/machine-database.ts';
 import { PinnedFile, type Pin } from './checkpoints/pinned-file.ts';
-import type { Position } from './schema.ts';
-import type { StrictBatches } from './strict-batches.ts';
+import type { Position } from './database/schema.ts';
+import type { StrictBatches } from './sql/strict-batches.ts';
 
 export class GroupState {
   readonly #options: ConnectionOptions;

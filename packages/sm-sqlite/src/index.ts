@@ -7,8 +7,8 @@ export {
   type RunResult,
   type SqlValue,
   type StrictDatabase,
-} from './machine-database.ts';
-export { settingRows, type SettingName, type SqliteMachineOptions } from './settings.ts';
+} from './base/machine-database.ts';
+export { settingRows, type SettingName, type SqliteMachineOptions } from './base/settings.ts';
 export { SqliteMachine } from './sqlite-machine.ts';
 export { StrictSqliteMachine } from './strict-sqlite-machine.ts';
 export { SqliteStateMachine } from './sqlite-state-machine.ts';

@@ -6,12 +6,12 @@ import type { MachineEffect, MachineTimer, TimerHandler } from '@gaios/machine/c
 import { GaiosError, type ExecuteContext, type QueryContext, type Slices } from '@gaios/sm-base';
 
 import { adaptCheckpoint } from './checkpoints/adapt.ts';
-import { CHECKPOINT_FILE } from './folder.ts';
-import type { MachineDatabase, ReadDatabase } from './machine-database.ts';
-import type { SqliteMachineOptions } from './settings.ts';
+import { CHECKPOINT_FILE } from './database/folder.ts';
+import type { MachineDatabase, ReadDatabase } from './base/machine-database.ts';
+import type { SqliteMachineOptions } from './base/settings.ts';
 import { CONNECTION_OPTIONS, REHEARSE, SqliteStateMachine } from './sqlite-state-machine.ts';
-import { SqliteStore } from './sqlite-store.ts';
-import type { Lent } from './strict-tables.ts';
+import { SqliteStore } from './tables/sqlite-store.ts';
+import type { Lent } from './tables/strict-tables.ts';
 
 /** A symbol, since a name could be that of a field in a user's subclass. */
 export const LENT: unique symbol = Symbol('lent');

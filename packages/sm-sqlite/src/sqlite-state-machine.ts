@@ -12,14 +12,14 @@ import {
   type Slices,
 } from '@gaios/sm-base';
 
-import type { ConnectionOptions } from './connection-options.ts';
-import { toGaiosError } from './errors.ts';
-import { removeGroupFolder, setAsideGroupFolder } from './folder.ts';
+import type { ConnectionOptions } from './database/connection-options.ts';
+import { toGaiosError } from './base/errors.ts';
+import { removeGroupFolder, setAsideGroupFolder } from './database/folder.ts';
 import { GroupState } from './group-state.ts';
-import type { MachineDatabase, Migration, ReadDatabase } from './machine-database.ts';
+import type { MachineDatabase, Migration, ReadDatabase } from './base/machine-database.ts';
 import { findSqlite } from './checkpoints/quick-check.ts';
-import { toSettings, type Settings, type SqliteMachineOptions } from './settings.ts';
-import type { StrictBatches } from './strict-batches.ts';
+import { toSettings, type Settings, type SqliteMachineOptions } from './base/settings.ts';
+import type { StrictBatches } from './sql/strict-batches.ts';
 
 // Symbols, since a name could be that of a field in a user's subclass.
 export const MIGRATIONS_AT_OPEN: unique symbol = Symbol('migrations at open');

@@ -18,12 +18,12 @@ import type {
 import type { MachineTypes, StrictContext, StrictTimer, TimerHandler } from '@gaios/machine/caller';
 import type { ExecuteContext } from '@gaios/sm-base';
 
-import type { Migration, StrictDatabase } from './machine-database.ts';
-import type { SqliteMachineOptions } from './settings.ts';
+import type { Migration, StrictDatabase } from './base/machine-database.ts';
+import type { SqliteMachineOptions } from './base/settings.ts';
 import { LENT, SqliteMachine } from './sqlite-machine.ts';
 import { BATCHES, MIGRATIONS_AT_OPEN } from './sqlite-state-machine.ts';
-import type { BatchParts } from './strict-batches.ts';
-import { StrictTables, type Lent } from './strict-tables.ts';
+import type { BatchParts } from './sql/strict-batches.ts';
+import { StrictTables, type Lent } from './tables/strict-tables.ts';
 
 /**
  * A `StrictMachine` with `migrations` and `this.database` in place of `state`. Each handler is a transaction: if it throws

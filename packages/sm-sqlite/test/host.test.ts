@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { MachineFolder } from '../src/folder.ts';
+import { MachineFolder } from '../src/database/folder.ts';
 import { SqliteStateMachine, type MachineDatabase } from '../src/index.ts';
 import { addMany, at, Bench, bytes, failureOf } from './support/numbers.ts';
 

@@ -186,7 +186,7 @@ export const clientBugs = {
     'a holder of version 1 allows for the skew only once',
     probe('slowGrantOfVersion1'),
     {
-      file: recipe('callers/v1/claims'),
+      file: recipe('callers/legacy/claims'),
       find: '(ttlMs - 2 * maxClockSkewMs) * rate;',
       replace: '(ttlMs - maxClockSkewMs) * rate;',
     },

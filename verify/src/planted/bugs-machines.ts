@@ -35,7 +35,7 @@ export const machineBugs = {
     does: 'a replica rejects a command that others may know',
     change: [
       {
-        file: machine('replica/plain-rules'),
+        file: machine('legacy/rules'),
         find: "    const member = this.#definition.member('command', entry.name);",
         replace:
           "    if (!this.#definition.members.has(entry.name)) return statusReply('undecodable');\n    const member = this.#definition.member('command', entry.name);",
@@ -216,7 +216,7 @@ export const machineBugs = {
     does: 'a snapshot of a newer version of the class is not refused',
     change: [
       {
-        file: machine('memory/migration'),
+        file: machine('legacy/migration'),
         find: 'if (version > own) {',
         replace: 'if (version > own + 1) {',
       },
@@ -373,7 +373,7 @@ export const machineBugs = {
     does: 'the id of an effect is its position, which another history uses again',
     change: [
       {
-        file: machine('replica/plain-rules'),
+        file: machine('legacy/rules'),
         find: '`${nonceOf(operation.value)}-${++operation.effects}`',
         replace: '`${operation.header.effectsAdded + 0 * ++operation.effects}`',
       },

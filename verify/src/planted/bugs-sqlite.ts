@@ -10,7 +10,7 @@ export const sqliteBugs = {
     does: 'a full AUTOINCREMENT counts as a full disk',
     change: [
       {
-        file: sqlite('strict-batches'),
+        file: sqlite('sql/strict-batches'),
         find: 'return this.#own.hasAutoincrement();',
         replace: 'return false;',
       },
@@ -32,19 +32,19 @@ export const sqliteBugs = {
   'keys-stay-on': {
     rule: 'versions',
     does: 'a migration cannot turn foreign keys off',
-    change: [{ file: sqlite('migration-steps'), find: 'own.requireKeysOff();', replace: 'return;' }],
+    change: [{ file: sqlite('tables/migration-steps'), find: 'own.requireKeysOff();', replace: 'return;' }],
     detectors: [probe('rebuiltTable')],
   },
   'keys-stay-off': {
     rule: 'versions',
     does: 'foreign keys stay off after a migration',
-    change: [{ file: sqlite('statements'), find: "['foreign_keys', ", replace: '[' }],
+    change: [{ file: sqlite('database/statements'), find: "['foreign_keys', ", replace: '[' }],
     detectors: [probe('rebuiltTable')],
   },
   'keys-unchecked': {
     rule: 'versions',
     does: 'a migration without foreign keys may leave them broken',
-    change: [{ file: sqlite('migration-steps'), find: ' || !own.enforcesKeys', replace: '' }],
+    change: [{ file: sqlite('tables/migration-steps'), find: ' || !own.enforcesKeys', replace: '' }],
     detectors: [probe('rebuiltTable')],
   },
 } as const satisfies Record<string, PlantedBug>;

@@ -30,7 +30,7 @@ const withCheckpoints: ByStrict = { ...handlers, given: { ...calm, mix: 'checkpo
 const sqlite = (name: string): string => `packages/sm-sqlite/src/${name}.ts`;
 const TRANSACTIONS = machine('strict/transactions');
 const RULES = machine('strict/strict-rules');
-const UNATTENDED = machine('strict/unattended');
+const BACKGROUND = machine('strict/background-handlers');
 const UPGRADES = services('machines/upgrades');
 const BACKLOG = services('machines/backlog');
 
@@ -99,13 +99,13 @@ export const strictBugs = {
   'failure-keeps-rows': bug(
     'transactions',
     'the rows of a handler that fails stay',
-    { file: sqlite('strict-tables'), find: "own.run('ROLLBACK TO gaios_handler');", replace: '' },
+    { file: sqlite('tables/strict-tables'), find: "own.run('ROLLBACK TO gaios_handler');", replace: '' },
     onSqlite,
   ),
   'deferred-key-stalls': bug(
     'transactions',
     'a deferred foreign key is checked only with the whole batch',
-    { file: sqlite('strict-tables'), find: 'checkDeferredKeys(own);', replace: '' },
+    { file: sqlite('tables/strict-tables'), find: 'checkDeferredKeys(own);', replace: '' },
     onSqlite,
   ),
   'thrown-rejection-fails': bug(
@@ -165,7 +165,7 @@ export const strictBugs = {
     'transactions',
     'a handler can catch that its disk is full',
     {
-      file: sqlite('statements'),
+      file: sqlite('database/statements'),
       find: 'if (isOfStorage(error)) this.abort(error);',
       replace: 'if (isOfStorage(error)) throw error;',
     },
@@ -178,7 +178,7 @@ export const strictBugs = {
     'dead letters',
     'a timer that fails is forgotten',
     {
-      file: UNATTENDED,
+      file: BACKGROUND,
       find: "else if (status !== 'done') addDeadLetter(store, header, work);",
       replace: '',
     },
@@ -188,7 +188,7 @@ export const strictBugs = {
     'dead letters',
     'a continuation that fails is forgotten',
     {
-      file: UNATTENDED,
+      file: BACKGROUND,
       find: "if (this.#perform(operation, work, true) !== 'done') addDeadLetter(store, header, work);",
       replace: 'this.#perform(operation, work, true);',
     },
@@ -197,7 +197,7 @@ export const strictBugs = {
   'failed-retry-lost': bug(
     'dead letters',
     'a dead letter that fails again is removed',
-    { file: UNATTENDED, find: 'if (isOver) removeDeadLetter(', replace: 'removeDeadLetter(' },
+    { file: BACKGROUND, find: 'if (isOver) removeDeadLetter(', replace: 'removeDeadLetter(' },
     handlers,
   ),
   'dead-letters-not-saved': bug(
@@ -486,7 +486,7 @@ export const strictBugs = {
     'effects',
     'an outcome that is reported twice runs its continuation twice',
     {
-      file: UNATTENDED,
+      file: BACKGROUND,
       find: 'removeEffect(store, header, ref);',
       replace: 'store.effect(ref[0]) ?? removeEffect(store, header, ref);',
     },
@@ -525,7 +525,7 @@ export const strictBugs = {
   'waiting-timer-lost': bug(
     'backlog',
     'a timer that would add to a full outbox is forgotten',
-    { file: UNATTENDED, find: 'startWaiting(store, header, timer);', replace: 'void startWaiting;' },
+    { file: BACKGROUND, find: 'startWaiting(store, header, timer);', replace: 'void startWaiting;' },
     handlers,
   ),
   'effects-share-a-line': bug(

@@ -16,7 +16,7 @@ import { eventsAfter } from './feed.ts';
 import { assertInvariants } from './invariants.ts';
 import type { MachineLimits } from './limits.ts';
 import { Outcomes } from './outcomes.ts';
-import { PlainRules } from './plain-rules.ts';
+import { PlainRules } from '../legacy/rules.ts';
 import { DONE, resultReply, statusReply } from './replies.ts';
 import { NO_OBSERVER, type Adapted, type Observer, type Operation } from './rules.ts';
 import { closeSession, openSession } from './sessions.ts';

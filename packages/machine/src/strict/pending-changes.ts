@@ -6,7 +6,7 @@ import type { MachineTarget } from '../protocol/service.ts';
 import { appendEvent } from '../replica/feed.ts';
 import { changedLimits, type MachineLimits } from '../replica/limits.ts';
 import { addEffect } from '../replica/outbox.ts';
-import { nextEffectId } from '../replica/plain-rules.ts';
+import { nextEffectId } from '../legacy/rules.ts';
 import type { Changes, Operation } from '../replica/rules.ts';
 import { timerKey, type StoredEffect, type StoredTimer } from '../replica/store.ts';
 import { cancelTimer, setTimer } from '../replica/timers.ts';

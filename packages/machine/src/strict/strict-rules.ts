@@ -31,7 +31,7 @@ import { runKeyed } from './idempotency.ts';
 import { pause, receive } from './inbox.ts';
 import { followLateWork } from './late-work.ts';
 import { report, Transactions, withContext, type Verdict } from './transactions.ts';
-import { Unattended } from './unattended.ts';
+import { BackgroundHandlers } from './background-handlers.ts';
 import { migrating, previousClassOf, recordCommands, recordUpgrade, retireNames } from './upgrade.ts';
 import type { UserState } from './user-state.ts';
 import { countWaiting } from './waiting-timers.ts';
@@ -46,7 +46,7 @@ export class StrictRules implements Rules {
   readonly #definition: Definition;
   readonly #state: UserState;
   readonly #transactions: Transactions;
-  readonly #unattended: Unattended;
+  readonly #background: BackgroundHandlers;
   /** These run on drafts, since their late work could change any object of the plain state that they have read. */
   readonly #viewsWithLateWork = new Set<string>();
 
@@ -55,7 +55,7 @@ export class StrictRules implements Rules {
     this.#definition = definition;
     this.#state = state;
     this.#transactions = new Transactions(definition, state);
-    this.#unattended = new Unattended(definition, this.#transactions);
+    this.#background = new BackgroundHandlers(definition, this.#transactions);
     this.fields = [...state.fields, ...groupsFields(definition)];
     this.#entryFields = [...state.entryFields, ...groupsFields(definition)];
     const previous = previousClassOf(definition);
@@ -65,14 +65,14 @@ export class StrictRules implements Rules {
   execute(operation: Operation, entry: Entry): Reply {
     const { kind } = entry;
     if (kind === 'commands') return this.#commands(operation, entry);
-    if (kind === 'deadLetters') return resultReply(this.#unattended.settleDeadLetters(operation, entry));
+    if (kind === 'deadLetters') return resultReply(this.#background.settleDeadLetters(operation, entry));
     if (kind === 'delivery') return resultReply(this.#receive(operation, entry));
     if (kind === 'channel') return resultReply(this.#step(operation, entry));
     if (kind === 'pause') return resultReply(pause(operation, entry));
     if (kind === 'advance') return resultReply(this.#advance(operation, entry));
-    if (kind === 'tick') this.#unattended.fireTimers(operation);
+    if (kind === 'tick') this.#background.fireTimers(operation);
     else if (kind === 'performed')
-      for (const effect of entry.effects) this.#unattended.performed(operation, effect);
+      for (const effect of entry.effects) this.#background.performed(operation, effect);
     else if (kind === 'upgrade') this.#upgrade(operation, entry);
     else if (kind === 'deployed') recordCommands(operation, entry.commands);
     else return statusReply('undecodable');
@@ -188,7 +188,7 @@ export class StrictRules implements Rules {
       return handler(value, withCaller(at, caller));
     };
     const execute = (): Reply => {
-      this.#unattended.fireTimers(operation);
+      this.#background.fireTimers(operation);
       const verdict = this.#transactions.run(operation, { kind: 'command', name, invoke, ignoresBacklog });
       const reply = replyOf(name, verdict);
       report(operation.observer, verdict, reply);
@@ -207,7 +207,7 @@ export class StrictRules implements Rules {
     const recorded = versionRecords(store).get(`${version}`)?.commands ?? [];
     // Groups upgrade one by one, and an older version need not understand the payloads of a later one.
     const mustWait = ([, , , sentBy]: Message): boolean => sentBy > version;
-    this.#unattended.fireTimers(operation);
+    this.#background.fireTimers(operation);
     return receive(store, header, entry, (message) =>
       mustWait(message)
         ? undefined
@@ -235,13 +235,13 @@ export class StrictRules implements Rules {
   #step(operation: Operation, entry: ChannelEntry): boolean {
     const step = { nonce: nonceOf(operation.value), ...entry };
     return stepChannel(operation.store, operation.header, step, (message, outcome) =>
-      this.#unattended.answered(operation, message, outcome),
+      this.#background.answered(operation, message, outcome),
     );
   }
 
   #advance(operation: Operation, entry: AdvanceEntry): boolean {
     const counts = advance(operation.store, operation.header, entry);
-    this.#unattended.fireTimers(operation);
+    this.#background.fireTimers(operation);
     return counts;
   }
 

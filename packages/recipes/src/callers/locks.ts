@@ -2,7 +2,7 @@
 
 import { isRejection, type HandleOptions, type MachineCallOptions } from '@gaios/machine/caller';
 import type { HandOver, LockMachine } from '../machines/lock-machine.ts';
-import type { Holder } from '../machines/v1/lock-machine.ts';
+import type { Holder } from '../machines/legacy/lock-machine.ts';
 import { LOCK_SM_ID } from '../shared/ids.ts';
 import type { Caller } from './link/caller.ts';
 import type { Claim } from './link/claim.ts';
@@ -13,7 +13,7 @@ import { CALL, checked, pageCall, type PageOptions } from './link/options.ts';
 import type { Wait, WaitOptions } from './link/wait.ts';
 import { watch } from './link/watch.ts';
 import { Lock } from './lock.ts';
-import { ClaimsV1 } from './v1/claims.ts';
+import { ClaimsV1 } from './legacy/claims.ts';
 
 export interface AcquireOptions<Value = unknown> extends WaitOptions {
   /** How long the lock outlasts a holder that has died, ms. Default 10,000. */

@@ -3,7 +3,7 @@
 import type { HandleOptions, MachineCallOptions, WatchedEvent, WatchOptions } from '@gaios/machine/caller';
 import type { Delivery, HandOver, QueueMachine, StoredJob } from '../machines/queue-machine.ts';
 import type { JobSettings, JobStatus, QueueLimits } from '../machines/queue-state.ts';
-import type { QueueEvent } from '../machines/v1/queue-machine.ts';
+import type { QueueEvent } from '../machines/legacy/queue-machine.ts';
 import { QUEUE_SM_ID } from '../shared/ids.ts';
 import type { Caller } from './link/caller.ts';
 import { inSteps, unlessFull } from './link/errors.ts';
@@ -270,14 +270,14 @@ export class Queue<Body = unknown> {
 
   /** A job that is still open when the client closes fails at once, since nobody can finish it any more. */
   #jobOf({ id, body, attempt, receipt }: Delivery, visibilityMs: number): Job<Body> {
-    const { machine, chores } = this.#link;
+    const { machine, cleanup } = this.#link;
     const of = { queue: this.#name, receipt };
-    const giveBack = (): void => void chores.owe((options) => machine.fail(of, options), visibilityMs);
+    const giveBack = (): void => void cleanup.owe((options) => machine.fail(of, options), visibilityMs);
     const ended = (wasOpen: boolean): boolean => {
-      chores.notAtClose(giveBack);
+      cleanup.notAtClose(giveBack);
       return wasOpen;
     };
-    chores.atClose(giveBack, visibilityMs);
+    cleanup.atClose(giveBack, visibilityMs);
     return {
       id,
       body: body as Body,
@@ -289,7 +289,7 @@ export class Queue<Body = unknown> {
       },
       extend: async (forMs, options) => {
         const isOpen = await machine.extend({ ...of, visibilityMs: forMs }, options);
-        if (isOpen) chores.atClose(giveBack, forMs);
+        if (isOpen) cleanup.atClose(giveBack, forMs);
         return isOpen;
       },
     };

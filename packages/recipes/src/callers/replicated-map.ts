@@ -3,7 +3,7 @@
 import { isRejection, type HandleOptions, type MachineCallOptions } from '@gaios/machine/caller';
 import type { WatchedEvent, WatchOptions } from '@gaios/machine/caller';
 import type { MapChange, MapMachine } from '../machines/map-machine.ts';
-import type { MapEntry, MapEvent } from '../machines/v1/map-machine.ts';
+import type { MapEntry, MapEvent } from '../machines/legacy/map-machine.ts';
 import { MAP_SM_ID } from '../shared/ids.ts';
 import { ephemeralKeysOf, type EphemeralKeys } from './ephemeral-keys.ts';
 import type { Caller } from './link/caller.ts';

@@ -7,7 +7,7 @@ import { hasCode, unlessFull } from './link/errors.ts';
 import type { Link } from './link/link.ts';
 import type { Ticket } from './link/ticket.ts';
 import type { Wait } from './link/wait.ts';
-import { TakesV1 } from './v1/takes.ts';
+import { TakesV1 } from './legacy/takes.ts';
 
 export interface Attempt {
   readonly job: Delivery;
@@ -97,7 +97,7 @@ export class Takes {
   }
 
   #report({ ticket, outcome }: Ended): Promise<void> {
-    const { machine, chores } = this.#link;
+    const { machine, cleanup } = this.#link;
     const report = async (options?: MachineCallOptions): Promise<void> => {
       try {
         await ticket.lease.send((seen) => machine.report({ seen, ...outcome }, options));
@@ -108,6 +108,6 @@ export class Takes {
       }
     };
     ticket.forget();
-    return chores.owe(report, ticket.lease.ttlMs);
+    return cleanup.owe(report, ticket.lease.ttlMs);
   }
 }

@@ -105,10 +105,10 @@ const handleInVersion1 = async <Body>(
   controller: AbortController,
   visibilityMs: number,
 ): Promise<void> => {
-  const { machine, urgent, timing, chores } = parts.link;
+  const { machine, urgent, timing, cleanup } = parts.link;
   const attempt = { queue: parts.queue, receipt: job.receipt };
   const fail = (delayMs: number): Promise<void> =>
-    chores.owe((options) => machine.fail({ ...attempt, delayMs }, options), visibilityMs);
+    cleanup.owe((options) => machine.fail({ ...attempt, delayMs }, options), visibilityMs);
   const end = (): void => {
     keepAlive.stop();
     lose(controller);
@@ -126,10 +126,10 @@ const handleInVersion1 = async <Body>(
   };
   keepAlive.confirm(timing.clock.monotonicMs());
   keepAlive.start();
-  chores.atClose(giveBack);
+  cleanup.atClose(giveBack);
   const error = await handle(parts, job, controller);
   keepAlive.stop();
-  chores.notAtClose(giveBack);
-  if (error === undefined) return chores.owe((options) => machine.finish(attempt, options), visibilityMs);
+  cleanup.notAtClose(giveBack);
+  if (error === undefined) return cleanup.owe((options) => machine.finish(attempt, options), visibilityMs);
   return fail(backoffAfter(job.attempt, { backoffMs: WORK_BACKOFF_MS }, () => timing.random.next()));
 };

@@ -17,7 +17,7 @@ import { mayUse, ownedBy, type Called, type Owned } from './parts/owners.ts';
 import { pack, unpack, type Packed } from './parts/packed.ts';
 import { pageFields, pageOf, sortedNames } from './parts/pages.ts';
 import { data, duration, object, oneOf, optional, text, token as tokenField } from './parts/schemas.ts';
-import { LockMachine as LockMachineV1, type Holder, type LockEvent } from './v1/lock-machine.ts';
+import { LockMachine as LockMachineV1, type Holder, type LockEvent } from './legacy/lock-machine.ts';
 
 /** A claim with a ticket has the owner of its lease. */
 interface Claim extends Linked<bigint>, Owned {

@@ -26,7 +26,7 @@ import {
   text,
 } from './parts/schemas.ts';
 import { deleteKey, insertKey, keysWith, sortedKeysOf } from './parts/sorted-keys.ts';
-import { MapMachine as MapMachineV1, type MapEntry, type MapEvent } from './v1/map-machine.ts';
+import { MapMachine as MapMachineV1, type MapEntry, type MapEvent } from './legacy/map-machine.ts';
 
 interface Entry {
   readonly value: Packed;

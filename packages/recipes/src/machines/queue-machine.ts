@@ -31,7 +31,7 @@ import {
   QueueMachine as QueueMachineV1,
   type QueueEvent,
   type StoredJob as JobOfV1,
-} from './v1/queue-machine.ts';
+} from './legacy/queue-machine.ts';
 
 export interface StoredJob<Body = unknown> extends JobOfV1<Body> {
   /** The message of the last error that the handler of `work` threw, cut to 200 characters. */

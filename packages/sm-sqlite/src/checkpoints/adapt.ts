@@ -9,14 +9,14 @@ import type Database from 'better-sqlite3';
 import { adaptStore, isNew, targetOf, type Adapted, type MachineReplica } from '@gaios/machine';
 import { printable } from '@gaios/sm-base';
 
-import { openConnection, type Connection } from '../connection.ts';
-import type { ConnectionOptions } from '../connection-options.ts';
-import { messageOf } from '../errors.ts';
-import { CHECKPOINT_FILE } from '../folder.ts';
-import type { MachineDatabase, Migration } from '../machine-database.ts';
-import { migrate } from '../schema.ts';
+import { openConnection, type Connection } from '../database/connection.ts';
+import type { ConnectionOptions } from '../database/connection-options.ts';
+import { messageOf } from '../base/errors.ts';
+import { CHECKPOINT_FILE } from '../database/folder.ts';
+import type { MachineDatabase, Migration } from '../base/machine-database.ts';
+import { migrate } from '../database/schema.ts';
 import { UserDatabase } from '../sql/user-database.ts';
-import { createStrictTables, SqliteStore } from '../sqlite-store.ts';
+import { createStrictTables, SqliteStore } from '../tables/sqlite-store.ts';
 
 /** Returns a folder beside `directory` with the adapted checkpoint. @throws GaiosError MACHINE_SCHEMA_FAILED */
 export const adaptCheckpoint = (

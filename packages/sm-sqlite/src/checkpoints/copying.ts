@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import type Database from 'better-sqlite3';
 import { GaiosError } from '@gaios/sm-base';
 
-import { CHECKPOINT_FILE } from '../folder.ts';
+import { CHECKPOINT_FILE } from '../database/folder.ts';
 import { Pace } from './pace.ts';
 import type { Pin, PinnedFile } from './pinned-file.ts';
 import { writeFully } from './write-fully.ts';

@@ -5,12 +5,12 @@ import { copyFile, lstat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { GaiosError } from '@gaios/sm-base';
 
-import { openConnection } from '../connection.ts';
-import type { ConnectionOptions } from '../connection-options.ts';
-import { toGaiosError, type Facts } from '../errors.ts';
-import { CHECKPOINT_FILE, removeDatabase, syncPath, type MachineFolder } from '../folder.ts';
+import { openConnection } from '../database/connection.ts';
+import type { ConnectionOptions } from '../database/connection-options.ts';
+import { toGaiosError, type Facts } from '../base/errors.ts';
+import { CHECKPOINT_FILE, removeDatabase, syncPath, type MachineFolder } from '../database/folder.ts';
 import { quickCheck } from './quick-check.ts';
-import { verifyTwice } from '../damage.ts';
+import { verifyTwice } from '../database/damage.ts';
 
 export interface Received {
   readonly directory: string;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { Pace } from './pace.ts';
-import { BACKUP_SYNC_BYTES, OTHERS_SHARE, PAGE_BYTES } from '../settings.ts';
+import { BACKUP_SYNC_BYTES, OTHERS_SHARE, PAGE_BYTES } from '../base/settings.ts';
 
 const SLICE = 64;
 

@@ -7,7 +7,7 @@
  * The backup cannot be paused. Asking for 0 pages makes it continue after one turn of the event loop.
  */
 
-import { BACKUP_SYNC_BYTES, OTHERS_SHARE, PAGE_BYTES } from '../settings.ts';
+import { BACKUP_SYNC_BYTES, OTHERS_SHARE, PAGE_BYTES } from '../base/settings.ts';
 
 export interface PaceOptions {
   readonly sliceBytes: number;

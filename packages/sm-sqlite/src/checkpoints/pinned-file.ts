@@ -14,7 +14,7 @@ import { promisify } from 'node:util';
 import type Database from 'better-sqlite3';
 import { GaiosError } from '@gaios/sm-base';
 
-import { BACKUP_SYNC_BYTES, COPIED_AT_ONCE_BYTES, PAGE_BYTES, type Settings } from '../settings.ts';
+import { BACKUP_SYNC_BYTES, COPIED_AT_ONCE_BYTES, PAGE_BYTES, type Settings } from '../base/settings.ts';
 import { writeFully } from './write-fully.ts';
 
 const readInPool = promisify(read);

@@ -5,7 +5,7 @@ import NodeModule from 'node:module';
 import { Worker } from 'node:worker_threads';
 import { GaiosError } from '@gaios/sm-base';
 
-import type { Verdict } from '../damage.ts';
+import type { Verdict } from '../database/damage.ts';
 
 /** The thread's program is text, because a bundler would leave a file behind and rewrite a function. */
 const PROGRAM = `

@@ -9,8 +9,8 @@ import type {
   RunResult,
   SqlParameters,
   SqlValue,
-} from '../machine-database.ts';
-import type { BatchDatabase, StrictBatches } from '../strict-batches.ts';
+} from '../base/machine-database.ts';
+import type { BatchDatabase, StrictBatches } from './strict-batches.ts';
 import { objectionTo, type SqlRules } from './rules.ts';
 import type { Summary } from './summary.ts';
 

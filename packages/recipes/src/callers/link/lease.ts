@@ -2,7 +2,7 @@
 
 import { isRejection, type CallError, type Handle, type Timing } from '@gaios/machine/caller';
 import type { LeasingMachine } from '../../machines/leasing-machine.ts';
-import type { Chores } from './chores.ts';
+import type { Cleanup } from './cleanup.ts';
 import { Interrupted, isMissing, isOutage, unlessFull } from './errors.ts';
 import { KeepAlive } from './keep-alive.ts';
 import { invalid } from './options.ts';
@@ -11,7 +11,7 @@ export interface LeaseParts {
   readonly machine: Handle<LeasingMachine>;
   readonly urgent: () => Handle<LeasingMachine>;
   readonly timing: Timing;
-  readonly chores: Chores;
+  readonly cleanup: Cleanup;
 }
 
 /** What a lease tells its tickets. */
@@ -102,16 +102,16 @@ export class Lease {
   /** Gives up a ticket, together with the others of this turn. Never rejects. */
   leave(ticket: string): Promise<void> {
     if (this.#leaving === undefined || this.#leaving.tickets.length === LEAVES_PER_COMMAND) {
-      const { machine, chores } = this.#parts;
+      const { machine, cleanup } = this.#parts;
       const tickets: string[] = [];
       const sent = Promise.resolve().then(() => {
         if (this.#leaving?.tickets === tickets) this.#leaving = undefined;
-        return chores.owe(
+        return cleanup.owe(
           (options) => this.send((seen) => machine.leave({ lease: this.id, seen, tickets }, options)),
           this.ttlMs,
         );
       });
-      chores.track(sent);
+      cleanup.track(sent);
       this.#leaving = { tickets, sent };
     }
     this.#leaving.tickets.push(ticket);
@@ -121,11 +121,11 @@ export class Lease {
   /** Tells the tickets first, so that a holder knows before the machine grants its lock to another. */
   end(why: Error = new Interrupted('its lease has run out')): void {
     if (this.#end !== undefined) return;
-    const { machine, chores } = this.#parts;
+    const { machine, cleanup } = this.#parts;
     this.#end = why;
     this.#keepAlive.stop();
     for (const member of this.members.values()) member.end(why);
-    void chores.owe((options) => machine.closeLease({ lease: this.id }, options), this.ttlMs);
+    void cleanup.owe((options) => machine.closeLease({ lease: this.id }, options), this.ttlMs);
   }
 
   /** If the outcome is unknown, the next command tells. */
@@ -151,7 +151,7 @@ export class Lease {
         this.members.get(ticket)?.end(new Revoked('somebody else has ended it'));
         void this.leave(ticket);
       }
-      this.#parts.chores.resume();
+      this.#parts.cleanup.resume();
       return true;
     } catch (error) {
       // A backup from before the upgrade was restored.

@@ -4,7 +4,7 @@ import { Signals, type CallError, type Handle, type HandleOptions, type Timing }
 import type { LeasingMachine } from '../../machines/leasing-machine.ts';
 import type { LockMachine } from '../../machines/lock-machine.ts';
 import type { Caller } from './caller.ts';
-import { Chores } from './chores.ts';
+import { Cleanup } from './cleanup.ts';
 import { failure, Interrupted, isMissing, needsVersion1 } from './errors.ts';
 import { HandOvers } from './hand-overs.ts';
 import { Lease } from './lease.ts';
@@ -41,7 +41,7 @@ export class Link<M extends LeasingMachine> {
   readonly machine: Handle<M>;
   readonly urgent: () => Handle<M>;
   readonly timing: Timing;
-  readonly chores: Chores;
+  readonly cleanup: Cleanup;
   /** Whether a watcher has got an event through a feed. */
   hasFeeds = false;
   readonly #caller: Caller;
@@ -61,7 +61,7 @@ export class Link<M extends LeasingMachine> {
     this.machine = caller.machine<M>(recipe.smId, where);
     this.urgent = () => caller.machine<M>(recipe.smId, { ...where, urgent: true });
     this.timing = caller.timing;
-    this.chores = new Chores(this.timing.clock);
+    this.cleanup = new Cleanup(this.timing.clock);
     this.#caller = caller;
     this.#recipe = recipe;
     this.#handOvers = new HandOvers({
@@ -97,7 +97,7 @@ export class Link<M extends LeasingMachine> {
   ticket(ttlMs: number): Ticket {
     const clientId = this.#begin();
     if (this.#closed !== undefined) throw this.#closed;
-    this.chores.resume();
+    this.cleanup.resume();
     let lease = this.#leases.get(ttlMs);
     if (lease?.isUsable !== true) {
       this.#closeIdleLeases();
@@ -105,7 +105,7 @@ export class Link<M extends LeasingMachine> {
         machine: this.#common,
         urgent: this.urgent as () => Handle<LeasingMachine>,
         timing: this.timing,
-        chores: this.chores,
+        cleanup: this.cleanup,
       };
       lease = new Lease(parts, `${clientId}${++this.#lastNumber}`, ttlMs);
       this.#leases.set(ttlMs, lease);
@@ -198,14 +198,14 @@ export class Link<M extends LeasingMachine> {
   async #close(timeoutMs: number): Promise<void> {
     const closed = (this.#closed = failure('CLOSED', 'the client or node was closed'));
     for (const wait of this.#waits) wait.end(closed);
-    this.chores.resume();
+    this.cleanup.resume();
     if (this.#waits.size > 0)
       await new Wait(this.timing.clock).sleep(
         timeoutMs / 2,
         new Promise((resolve) => (this.#onLastWait = resolve)),
       );
-    this.chores.giveBackAll();
+    this.cleanup.giveBackAll();
     for (const lease of this.#leases.values()) if (lease.isUsable) lease.end(closed);
-    await this.chores.settled();
+    await this.cleanup.settled();
   }
 }

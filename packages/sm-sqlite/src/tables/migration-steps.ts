@@ -3,10 +3,10 @@
 import { inspect, types } from 'node:util';
 import { GaiosError, printable } from '@gaios/sm-base';
 
-import { brokenKey, dependentTable, tableWithBrokenKey } from './foreign-keys.ts';
-import type { MachineDatabase, Migration } from './machine-database.ts';
-import type { Summary } from './sql/summary.ts';
-import { refused, UserDatabase, type OwnDatabase } from './sql/user-database.ts';
+import { brokenKey, dependentTable, tableWithBrokenKey } from '../sql/foreign-keys.ts';
+import type { MachineDatabase, Migration } from '../base/machine-database.ts';
+import type { Summary } from '../sql/summary.ts';
+import { refused, UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
 
 export interface StepRules {
   /** That of a strict machine. The other classes keep the rules of revision 1. */

@@ -11,7 +11,7 @@ import { finished } from 'node:stream/promises';
 import { GaiosError } from '@gaios/sm-base';
 import { checkFiles, confirmCorruption } from '@gaios/storage-sqlite';
 
-import { codeOf, messageOf, toGaiosError, type Facts } from './errors.ts';
+import { codeOf, messageOf, toGaiosError, type Facts } from '../base/errors.ts';
 
 /** `attempt` opens the database, and closes it before it throws. @throws GaiosError */
 export const openUnlessDamaged = <T>(path: string, facts: Facts, attempt: () => T): T => {

@@ -12,7 +12,7 @@ const mayPass = (error: unknown): boolean =>
 
 const PRUNE_FROM = 1_000;
 
-export class Chores {
+export class Cleanup {
   readonly #clock: Timing['clock'];
   readonly #postponed: (() => unknown)[] = [];
   /** Each with the time at which it becomes needless. */

@@ -1,7 +1,7 @@
 /** How a `Machine` that is not strict carries the state of an older snapshot forward. */
 
 import { GaiosError, printable } from '@gaios/sm-base';
-import type { SnapshotContents } from './snapshot.ts';
+import type { SnapshotContents } from '../memory/snapshot.ts';
 
 /** The static members of its class. */
 export interface Versioned {

@@ -2,7 +2,7 @@
 
 import type { Timing } from '@gaios/machine/caller';
 import type { LockMachine } from '../../machines/lock-machine.ts';
-import type { LockEvent } from '../../machines/v1/lock-machine.ts';
+import type { LockEvent } from '../../machines/legacy/lock-machine.ts';
 import type { Claim } from '../link/claim.ts';
 import { failure, Interrupted, unlessFull } from '../link/errors.ts';
 import { KeepAlive, RENEWALS } from '../link/keep-alive.ts';
@@ -31,11 +31,11 @@ export class ClaimsV1 {
   /** @throws Interrupted if the claim ran out while it waited, as in a paused process */
   async acquire(wait: Wait, terms: Terms): Promise<{ token: bigint; claim: Claim }> {
     const link = this.#link;
-    const { machine, timing, chores } = link;
+    const { machine, timing, cleanup } = link;
     const { name, ttlMs } = terms;
     const safeMs = safeMsOf(ttlMs, timing);
     const release = ({ token }: { token: bigint }): Promise<void> =>
-      chores.owe((options) => machine.release({ name, token }, options), ttlMs);
+      cleanup.owe((options) => machine.release({ name, token }, options), ttlMs);
     let sentMs = timing.clock.monotonicMs();
     const acquire = (options: object) => machine.acquire(terms, options).then(unlessFull);
     const { token, isHolder } = await callOrUndo(link, wait, ttlMs, acquire, release);
@@ -63,7 +63,7 @@ export class ClaimsV1 {
     safeMs: number,
     release: () => Promise<void>,
   ): Claim {
-    const { machine, urgent, timing, chores } = this.#link;
+    const { machine, urgent, timing, cleanup } = this.#link;
     const close = (): void => claim.onEnd?.(failure('CLOSED', 'the client or node was closed'));
     const keepAlive = new KeepAlive({
       clock: timing.clock,
@@ -81,13 +81,13 @@ export class ClaimsV1 {
       onEnd: undefined,
       leave: () => {
         keepAlive.stop();
-        chores.notAtClose(close);
+        cleanup.notAtClose(close);
         return release();
       },
     };
     keepAlive.confirm(sentMs);
     keepAlive.start();
-    chores.atClose(close);
+    cleanup.atClose(close);
     return claim;
   }
 }

@@ -26,7 +26,7 @@ export interface DeadLettersResult {
 
 type Continuation = Extract<Work, { readonly outcome: Uint8Array }>;
 
-export class Unattended {
+export class BackgroundHandlers {
   readonly #definition: Definition;
   readonly #transactions: Transactions;
 

@@ -2,7 +2,7 @@
 
 import { printable } from '@gaios/sm-base';
 
-import type { ReadDatabase } from './machine-database.ts';
+import type { ReadDatabase } from '../base/machine-database.ts';
 
 /** Reads each table that has a key of this kind. Returns the first with a row whose parent is missing. */
 export const tableWithBrokenKey = (own: ReadDatabase, keys: 'all' | 'deferred'): string | undefined =>

@@ -4,7 +4,7 @@
  * INTEGER, and it records that for good.
  */
 
-import type { MachineDatabase, SqlParameters } from './machine-database.ts';
+import type { MachineDatabase, SqlParameters } from '../base/machine-database.ts';
 import { hasStrictTables, SqliteStore } from './sqlite-store.ts';
 
 const TABLE = 'sqlite';

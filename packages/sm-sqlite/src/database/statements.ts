@@ -6,9 +6,9 @@
 import type Database from 'better-sqlite3';
 import { GaiosError } from '@gaios/sm-base';
 
-import { violationDetector } from './deferred-keys.ts';
-import { forgetter } from './determinism.ts';
-import { codeOf, isOfStorage, messageOf, toNativeError } from './errors.ts';
+import { violationDetector } from '../sql/deferred-keys.ts';
+import { forgetter } from '../sql/determinism.ts';
+import { codeOf, isOfStorage, messageOf, toNativeError } from '../base/errors.ts';
 import type {
   MachineDatabase,
   ReadDatabase,
@@ -16,12 +16,12 @@ import type {
   RunResult,
   SqlParameters,
   SqlValue,
-} from './machine-database.ts';
-import { hasIntegerBinding, withIntegers } from './parameters.ts';
-import { ROLLS_BACK, type SqlRules } from './sql/rules.ts';
-import { summarize, type Summary } from './sql/summary.ts';
-import { refused, UserDatabase, type OwnDatabase } from './sql/user-database.ts';
-import { StrictBatches } from './strict-batches.ts';
+} from '../base/machine-database.ts';
+import { hasIntegerBinding, withIntegers } from '../tables/parameters.ts';
+import { ROLLS_BACK, type SqlRules } from '../sql/rules.ts';
+import { summarize, type Summary } from '../sql/summary.ts';
+import { refused, UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
+import { StrictBatches } from '../sql/strict-batches.ts';
 
 /** Longer SQL is a script, which is rarely repeated. Its summary is not cached. */
 const SUMMARIZED_LENGTH_MAX = 16 * 1024;

@@ -11,7 +11,7 @@
 import { decodeEntry } from '@gaios/machine';
 import { EXECUTED_BEFORE, type ExecuteContext } from '@gaios/sm-base';
 
-import { codeOf } from './errors.ts';
+import { codeOf } from '../base/errors.ts';
 
 /** The error of a handler's statement that has failed the whole transaction. */
 interface Fault {

@@ -10,8 +10,8 @@ import type { StoredEffect, StoredSession, StoredTimer, Table } from '@gaios/mac
 import type { Reply, ReplyStatus } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
 
-import type { MachineDatabase, Row } from './machine-database.ts';
-import { UserDatabase } from './sql/user-database.ts';
+import type { MachineDatabase, Row } from '../base/machine-database.ts';
+import { UserDatabase } from '../sql/user-database.ts';
 
 /**
  * The highest format. Format 2 has `gaios_rows`, and is written once a strict class is in force. Format 3 has a revision in

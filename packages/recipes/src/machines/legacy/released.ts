@@ -3,12 +3,12 @@
  * subclass of version 1: its code relies on that state and those rules, and its log must replay as it was written.
  */
 
-import { LockMachine as StrictLockMachine } from './lock-machine.ts';
-import { MapMachine as StrictMapMachine } from './map-machine.ts';
-import { QueueMachine as StrictQueueMachine } from './queue-machine.ts';
-import { LockMachine as LockMachineV1 } from './v1/lock-machine.ts';
-import { MapMachine as MapMachineV1 } from './v1/map-machine.ts';
-import { QueueMachine as QueueMachineV1 } from './v1/queue-machine.ts';
+import { LockMachine as StrictLockMachine } from '../lock-machine.ts';
+import { MapMachine as StrictMapMachine } from '../map-machine.ts';
+import { QueueMachine as StrictQueueMachine } from '../queue-machine.ts';
+import { LockMachine as LockMachineV1 } from './lock-machine.ts';
+import { MapMachine as MapMachineV1 } from './map-machine.ts';
+import { QueueMachine as QueueMachineV1 } from './queue-machine.ts';
 
 const inherits = (Class: object, value: unknown): boolean =>
   Function.prototype[Symbol.hasInstance].call(Class, value);

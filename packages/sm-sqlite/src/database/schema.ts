@@ -8,9 +8,9 @@ import { REVISION } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 
 import type { Owner } from './connection-options.ts';
-import { toGaiosError, type Facts } from './errors.ts';
-import type { Migration } from './machine-database.ts';
-import { MigrationSteps } from './migration-steps.ts';
+import { toGaiosError, type Facts } from '../base/errors.ts';
+import type { Migration } from '../base/machine-database.ts';
+import { MigrationSteps } from '../tables/migration-steps.ts';
 import type { OpenDatabase } from './statements.ts';
 
 /** "GaSM" */

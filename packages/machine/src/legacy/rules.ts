@@ -6,17 +6,17 @@ import type { CommandEntry, Entry } from '../protocol/entry-kinds.ts';
 import { commandsOf, decoded, nonceOf } from '../protocol/entry.ts';
 import type { CommandContext, ViewContext } from '../protocol/members.ts';
 import type { Reply } from '../protocol/service.ts';
-import type { Definition } from './definition.ts';
-import { appendEvent } from './feed.ts';
-import { reasonOf, replyOfAll, synchronous } from './handlers.ts';
-import { changedLimits } from './limits.ts';
-import type { CallableMember, TimerMember } from './members.ts';
-import { addEffect, isBacklogFull, removeEffect } from './outbox.ts';
-import { commandReply, DONE, statusReply, viewReply } from './replies.ts';
-import type { Changes, Observer, Operation, Rules } from './rules.ts';
-import { runOnce } from './sessions.ts';
-import type { Header, Store } from './store.ts';
-import { cancelTimer, fireTimers, nextTimer, setTimer } from './timers.ts';
+import type { Definition } from '../replica/definition.ts';
+import { appendEvent } from '../replica/feed.ts';
+import { reasonOf, replyOfAll, synchronous } from '../replica/handlers.ts';
+import { changedLimits } from '../replica/limits.ts';
+import type { CallableMember, TimerMember } from '../replica/members.ts';
+import { addEffect, isBacklogFull, removeEffect } from '../replica/outbox.ts';
+import { commandReply, DONE, statusReply, viewReply } from '../replica/replies.ts';
+import type { Changes, Observer, Operation, Rules } from '../replica/rules.ts';
+import { runOnce } from '../replica/sessions.ts';
+import type { Header, Store } from '../replica/store.ts';
+import { cancelTimer, fireTimers, nextTimer, setTimer } from '../replica/timers.ts';
 
 export class PlainRules implements Rules {
   readonly fields = undefined;

@@ -3,9 +3,9 @@
  * better-sqlite3, which users need not install.
  */
 
-import type { Migration } from './machine-database.ts';
-import type { Settings } from './settings.ts';
-import type { SqlRules } from './sql/rules.ts';
+import type { Migration } from '../base/machine-database.ts';
+import type { Settings } from '../base/settings.ts';
+import type { SqlRules } from '../sql/rules.ts';
 
 /** The state machine and the group that a database belongs to. */
 export interface Owner {

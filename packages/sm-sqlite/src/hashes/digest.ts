@@ -3,7 +3,7 @@
 import { createHash, type Hash } from 'node:crypto';
 import type Database from 'better-sqlite3';
 
-import type { SqlValue } from './machine-database.ts';
+import type { SqlValue } from '../base/machine-database.ts';
 
 /**
  * Tables with the segments of a full-text index, which depend on where transactions ended. The texts are in other

@@ -11,13 +11,13 @@ import Database from 'better-sqlite3';
 import { GaiosError } from '@gaios/sm-base';
 
 import type { ConnectionOptions } from './connection-options.ts';
-import { refuseChance } from './determinism.ts';
-import { toGaiosError, type Facts } from './errors.ts';
-import type { ReadDatabase } from './machine-database.ts';
+import { refuseChance } from '../sql/determinism.ts';
+import { toGaiosError, type Facts } from '../base/errors.ts';
+import type { ReadDatabase } from '../base/machine-database.ts';
 import { checkOwner, createOwnTable, isFresh, migrate, PositionRow } from './schema.ts';
 import { openUnlessDamaged } from './damage.ts';
-import { PAGE_BYTES } from './settings.ts';
-import { hasStrictTables } from './sqlite-store.ts';
+import { PAGE_BYTES } from '../base/settings.ts';
+import { hasStrictTables } from '../tables/sqlite-store.ts';
 import { OpenDatabase, Statements } from './statements.ts';
 
 export interface Connection {

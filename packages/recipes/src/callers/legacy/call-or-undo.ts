@@ -1,7 +1,7 @@
 /** Version 1 has no tickets, so a caller must wait for the outcome of a command before it can repeat or undo it. */
 
 import type { MachineCallOptions } from '@gaios/machine/caller';
-import type { Chores } from '../link/chores.ts';
+import type { Cleanup } from '../link/cleanup.ts';
 import { Interrupted, isOutage } from '../link/errors.ts';
 import { TIMEOUT_MAX_MS } from '../link/options.ts';
 import type { Wait } from '../link/wait.ts';
@@ -15,7 +15,7 @@ const RETRY_MS = 100;
  * @throws Interrupted after a longer outage
  */
 export const callOrUndo = async <T>(
-  { chores }: { readonly chores: Chores },
+  { cleanup }: { readonly cleanup: Cleanup },
   wait: Wait,
   lifeMs: number,
   command: (options: MachineCallOptions) => Promise<T>,
@@ -27,7 +27,7 @@ export const callOrUndo = async <T>(
   try {
     return await wait.race(call);
   } catch (error) {
-    chores.track(call.then(undo));
+    cleanup.track(call.then(undo));
     if (!isOutage(error)) throw error;
     await wait.sleep(RETRY_MS);
     throw new Interrupted();

@@ -4,12 +4,12 @@ import { createHash } from 'node:crypto';
 import { fingerprintOf, replicaOf, STRICT, type Transaction, type UserState } from '@gaios/machine';
 import { GaiosError } from '@gaios/sm-base';
 
-import { isOfStorage, messageOf, toGaiosError } from './errors.ts';
-import { brokenKey, tableWithBrokenKey } from './foreign-keys.ts';
-import type { MachineDatabase, Migration } from './machine-database.ts';
+import { isOfStorage, messageOf, toGaiosError } from '../base/errors.ts';
+import { brokenKey, tableWithBrokenKey } from '../sql/foreign-keys.ts';
+import type { MachineDatabase, Migration } from '../base/machine-database.ts';
 import { MigrationSteps } from './migration-steps.ts';
 import { recordIntegerBinding } from './parameters.ts';
-import { UserDatabase, type OwnDatabase } from './sql/user-database.ts';
+import { UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
 import { createStrictTables } from './sqlite-store.ts';
 
 /** What the object that a node runs, which alone opens the database, shares with its previous versions. */

@@ -1,7 +1,7 @@
 /** Takes jobs while version 1 is in force. It has no waiters, so each job that becomes ready wakes a worker of each client. */
 
 import type { Delivery, QueueMachine } from '../../machines/queue-machine.ts';
-import type { QueueEvent } from '../../machines/v1/queue-machine.ts';
+import type { QueueEvent } from '../../machines/legacy/queue-machine.ts';
 import { Interrupted } from '../link/errors.ts';
 import type { Link } from '../link/link.ts';
 import type { Wait } from '../link/wait.ts';
@@ -24,12 +24,12 @@ export class TakesV1 {
   /** @throws Interrupted after a long outage, and with `isUpgradeDue` once version 2 is in force */
   async take(wait: Wait, visibilityMs: number, isUpgradeDue: boolean): Promise<Delivery> {
     const [link, queue] = [this.#link, this.#queue];
-    const { machine, chores } = link;
+    const { machine, cleanup } = link;
     const take = (options: object) =>
       machine.take({ queue, visibilityMs }, options) as Promise<Delivery | undefined>;
     const putBack = (late: Delivery | undefined): unknown =>
       late &&
-      chores.owe((options) => machine.putBack({ queue, receipt: late.receipt }, options), visibilityMs);
+      cleanup.owe((options) => machine.putBack({ queue, receipt: late.receipt }, options), visibilityMs);
     const attempt = async (): Promise<Delivery | undefined> => {
       const job = await callOrUndo(link, wait, visibilityMs, take, putBack);
       if (job === undefined && isUpgradeDue && (await wait.retry(() => link.isCurrent())))
