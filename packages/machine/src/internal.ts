@@ -2,3 +2,4 @@
 export { REVISION, revisionOf } from './protocol/revisions.ts';
 export { revisionInForce } from './strict/revision-in-force.ts';
 export { NO_OBSERVER } from './replica/rules.ts';
+export { entryVersionOf } from './replica/versions.ts';

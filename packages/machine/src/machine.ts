@@ -9,9 +9,9 @@ import {
 } from '@gaios/sm-base';
 import type { Contents, Slices, Snapshot } from '@gaios/sm-base';
 import { hashState } from './hashes/state.ts';
+import { legacyVersionOf, migratedState } from './legacy/migration.ts';
 import { adaptSnapshot } from './memory/adapt.ts';
 import { MemoryStore } from './memory/memory-store.ts';
-import { migratedState, versionOf } from './legacy/migration.ts';
 import { hashSnapshot, readSnapshot, writeSnapshot, type SnapshotContents } from './memory/snapshot.ts';
 import { unguarded } from './memory/state-field.ts';
 import { STRICT } from './protocol/classes.ts';
@@ -64,7 +64,7 @@ export abstract class Machine<Event = never> extends SnapshotStateMachine implem
   /** @throws GaiosError INVALID_ARGUMENT if the static members are missing or invalid */
   constructor() {
     super();
-    if (!(STRICT in this)) versionOf(this.constructor);
+    if (!(STRICT in this)) legacyVersionOf(this.constructor);
     this.#replica = new MachineReplica({
       machine: this,
       base: Machine.prototype,

@@ -92,8 +92,7 @@ export abstract class StrictMachine<Types extends MachineTypes = MachineTypes> e
    * message is executed exactly once, in whichever group the receiver is. The continuation then gets
    * `(outcome, payload, at)`, also exactly once (docs/messages.md).
    */
-  protected readonly message = ((receiver, name, continuation) =>
-    this[REPLICA]().definition.message(receiver, name, continuation)) as DefineMessage;
+  protected readonly message = this[REPLICA]().definition.message as DefineMessage;
 
   /**
    * Changes how many sessions, events, effects and idempotency keys the machine keeps. Call it in any handler but a

@@ -11,9 +11,9 @@ import type { MachineDatabase, ReadDatabase } from './base/machine-database.ts';
 import type { SqliteMachineOptions } from './base/settings.ts';
 import { CONNECTION_OPTIONS, REHEARSE, SqliteStateMachine } from './sqlite-state-machine.ts';
 import { SqliteStore } from './tables/sqlite-store.ts';
-import type { Lent } from './tables/strict-tables.ts';
+import type { SharedDatabase } from './tables/strict-tables.ts';
 
-/** A symbol, since a name could be that of a field in a user's subclass. */
+/** The key of the `SharedDatabase`. A symbol, since a name could be that of a field in a user's subclass. */
 export const LENT: unique symbol = Symbol('lent');
 
 /**
@@ -44,9 +44,9 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
 
   readonly #replica: MachineReplica;
   /** @internal */
-  [LENT]: Lent = {
+  [LENT]: SharedDatabase = {
     database: undefined,
-    plainSteps: 0,
+    legacySteps: 0,
     rehearse: (groupIdx, body) => this[REHEARSE](groupIdx, body),
   };
 
@@ -152,13 +152,13 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
   }
 
   #with<T>(database: MachineDatabase, body: (store: SqliteStore) => T): T {
-    const lent = this[LENT];
-    const outer = lent.database;
-    lent.database = database;
+    const shared = this[LENT];
+    const outer = shared.database;
+    shared.database = database;
     try {
       return body(new SqliteStore(database));
     } finally {
-      lent.database = outer;
+      shared.database = outer;
     }
   }
 }

@@ -240,7 +240,7 @@ export const machineBugs = {
     does: 'a timer fires shortly before its time',
     change: [
       {
-        file: machine('replica/timers'),
+        file: machine('legacy/rules'),
         find: 'timer.dueMs > header.nowMs || timer.order',
         replace: 'timer.dueMs > header.nowMs + 50 || timer.order',
       },
@@ -260,7 +260,7 @@ export const machineBugs = {
     does: 'an operation also fires the timers that were set during it',
     change: [
       {
-        file: machine('replica/timers'),
+        file: machine('legacy/rules'),
         find: 'timer.order > setBefore',
         replace: 'timer.order > setBefore + 1',
       },
@@ -373,7 +373,7 @@ export const machineBugs = {
     does: 'the id of an effect is its position, which another history uses again',
     change: [
       {
-        file: machine('legacy/rules'),
+        file: machine('replica/outbox'),
         find: '`${nonceOf(operation.value)}-${++operation.effects}`',
         replace: '`${operation.header.effectsAdded + 0 * ++operation.effects}`',
       },
@@ -410,7 +410,7 @@ export const machineBugs = {
     does: 'timers fire while the outbox is full',
     change: [
       {
-        file: machine('replica/timers'),
+        file: machine('legacy/rules'),
         find: 'header.timers === 0 || isBacklogFull(header)',
         replace: 'header.timers === 0 && isBacklogFull(header)',
       },

@@ -215,8 +215,8 @@ export const strictBugs = {
     'dead letters do not count towards the limit of the outbox',
     {
       file: machine('replica/outbox'),
-      find: 'strict.messages + strict.deadLetters)',
-      replace: 'strict.messages)',
+      find: 'effects + messages + deadLetters >=',
+      replace: 'effects + messages + 0 * deadLetters >=',
     },
     handlers,
   ),
@@ -457,7 +457,7 @@ export const strictBugs = {
     'versions',
     'an entry without a revision puts revision 1 back in force',
     {
-      file: machine('replica/replica'),
+      file: machine('replica/definition'),
       find: 'revisionOf(entry) > revisionOf(header)',
       replace: 'revisionOf(entry) !== revisionOf(header)',
     },

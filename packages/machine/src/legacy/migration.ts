@@ -1,7 +1,10 @@
-/** How a `Machine` that is not strict carries the state of an older snapshot forward. */
+/** How a `Machine` that is not strict carries the state forward: from an older snapshot, and into a strict class. */
 
+import { decodeState, encodeState } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { SnapshotContents } from '../memory/snapshot.ts';
+import { versionOf } from '../replica/members.ts';
+import { copyState } from '../transaction/state-transaction.ts';
 
 /** The static members of its class. */
 export interface Versioned {
@@ -11,21 +14,21 @@ export interface Versioned {
 }
 
 /** @throws GaiosError INVALID_ARGUMENT */
-export const versionOf = ({ name, version = 1, migrate }: Versioned): number => {
-  if (!Number.isSafeInteger(version) || (version as number) < 1)
-    throw new GaiosError('INVALID_ARGUMENT', `${printable(name)}.version must be a positive integer`);
+export const legacyVersionOf = (machineClass: Versioned): number => {
+  const { name, migrate } = machineClass;
+  const version = versionOf(machineClass);
   if (version !== 1 && typeof migrate !== 'function')
     throw new GaiosError(
       'INVALID_ARGUMENT',
       `${printable(name)} has a version above 1, and needs \`static migrate\``,
     );
-  return version as number;
+  return version;
 };
 
 /** @throws GaiosError MACHINE_VERSION_NEWER, INVALID_ARGUMENT, and what `migrate` throws */
 export const migratedState = (machineClass: Versioned, { version, state }: SnapshotContents): unknown => {
   const { name } = machineClass;
-  const own = versionOf(machineClass);
+  const own = legacyVersionOf(machineClass);
   if (version === own) return state;
   if (version > own) {
     const detail = `the snapshot is of version ${version} of ${printable(name)}, and this node runs version ${own}`;
@@ -34,4 +37,17 @@ export const migratedState = (machineClass: Versioned, { version, state }: Snaps
   const migrated = machineClass.migrate?.(state, version);
   if (migrated !== undefined && !(migrated instanceof Promise)) return migrated;
   throw new GaiosError('INVALID_ARGUMENT', `${printable(name)}.migrate must return the new state`);
+};
+
+/**
+ * A replica that has loaded a snapshot of 0.2.0 has a `Uint8Array` where others have a `Buffer`, so all get the former. A
+ * state with a `Date` has no snapshots, and is copied as it is.
+ */
+export const copyOfLegacyState = (state: unknown): unknown => {
+  try {
+    return decodeState(encodeState(state));
+  } catch (error) {
+    if (!(error instanceof GaiosError)) throw error;
+    return copyState(state);
+  }
 };

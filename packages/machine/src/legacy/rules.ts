@@ -3,22 +3,22 @@
 import { decodeState } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { CommandEntry, Entry } from '../protocol/entry-kinds.ts';
-import { commandsOf, decoded, nonceOf } from '../protocol/entry.ts';
+import { commandsOf, decoded } from '../protocol/entry.ts';
 import type { CommandContext, ViewContext } from '../protocol/members.ts';
 import type { Reply } from '../protocol/service.ts';
 import type { Definition } from '../replica/definition.ts';
 import { appendEvent } from '../replica/feed.ts';
 import { reasonOf, replyOfAll, synchronous } from '../replica/handlers.ts';
-import { changedLimits } from '../replica/limits.ts';
+import { changedLimits, DEFAULT_LIMITS, TIMERS_PER_OPERATION } from '../replica/limits.ts';
 import type { CallableMember, TimerMember } from '../replica/members.ts';
-import { addEffect, isBacklogFull, removeEffect } from '../replica/outbox.ts';
+import { addEffect, isBacklogFull, nextEffectId, removeEffect } from '../replica/outbox.ts';
 import { commandReply, DONE, statusReply, viewReply } from '../replica/replies.ts';
 import type { Changes, Observer, Operation, Rules } from '../replica/rules.ts';
 import { runOnce } from '../replica/sessions.ts';
-import type { Header, Store } from '../replica/store.ts';
-import { cancelTimer, fireTimers, nextTimer, setTimer } from '../replica/timers.ts';
+import type { Header, Store, StoredTimer } from '../replica/store.ts';
+import { cancelTimer, setTimer } from '../replica/timers.ts';
 
-export class PlainRules implements Rules {
+export class LegacyRules implements Rules {
   readonly fields = undefined;
   readonly previous = undefined;
   readonly #definition: Definition;
@@ -68,12 +68,17 @@ export class PlainRules implements Rules {
     return entry.session === '' ? run() : runOnce(store, header, entry, run);
   }
 
+  /** A timer that is set meanwhile waits for the next operation, so one that sets itself cannot hold up the others. */
   #fireTimers({ store, header, observer }: Operation): void {
-    if (header.timers === 0) return;
-    fireTimers(store, header, ({ name, payload }) => {
+    const setBefore = header.timersSet;
+    for (let count = 0; count < TIMERS_PER_OPERATION; count++) {
+      const timer = nextTimer(store, header);
+      if (timer === undefined || timer.dueMs > header.nowMs || timer.order > setBefore) return;
+      const { name, key, payload } = timer;
+      cancelTimer(store, header, name, key);
       const member = this.#definition.member('timer', name);
       this.#call(observer, name, member, decodeState(payload), { nowMs: header.nowMs });
-    });
+    }
   }
 
   #call(
@@ -95,6 +100,10 @@ export class PlainRules implements Rules {
     }
   }
 }
+
+/** The timer that fires next; undefined if there is none, or if timers wait for room in the outbox. */
+const nextTimer = (store: Store, header: Header): StoredTimer | undefined =>
+  header.timers === 0 || isBacklogFull(header) ? undefined : store.firstTimer();
 
 /** Writes each change to the store at once. */
 class ImmediateChanges implements Changes {
@@ -124,10 +133,6 @@ class ImmediateChanges implements Changes {
 
   setLimits(changes: Parameters<Changes['setLimits']>[0]): void {
     const { header } = this.#operation;
-    header.limits = changedLimits(header.limits, changes);
+    header.limits = changedLimits(header.limits, changes, DEFAULT_LIMITS);
   }
 }
-
-/** With the nonce in it, no repair or restore uses an id again. */
-export const nextEffectId = (operation: Operation): string =>
-  `${nonceOf(operation.value)}-${++operation.effects}`;

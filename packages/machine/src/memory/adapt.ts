@@ -2,10 +2,10 @@
 
 import { decodeState, encodeState } from '@gaios/codec';
 import { printable } from '@gaios/sm-base';
+import { migratedState } from '../legacy/migration.ts';
 import type { Adapted } from '../replica/rules.ts';
 import { isNew, type Versions } from '../replica/versions.ts';
 import { adaptStore, recordedFields, targetOf } from '../strict/adapt.ts';
-import { migratedState } from '../legacy/migration.ts';
 import { isObject, kindOf, shapeOf, type Shape } from './shape.ts';
 import type { SnapshotContents } from './snapshot.ts';
 import type { WithState } from './state-field.ts';

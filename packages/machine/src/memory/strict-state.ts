@@ -2,6 +2,7 @@
 
 import { decodeState, encodeState } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';
+import { copyOfLegacyState } from '../legacy/migration.ts';
 import { STRICT } from '../protocol/classes.ts';
 import { synchronous } from '../replica/handlers.ts';
 import { replicaOf } from '../replica/replica.ts';
@@ -154,19 +155,9 @@ export class StrictState implements UserState {
 
 /** The state of a `Machine` may be frozen in part, or share objects with constants, unless it was loaded. So it is copied. */
 const transactionOn = (previous: WithState, revision: number): StateTransaction =>
-  new StateTransaction(STRICT in previous ? unguarded(previous).state : copyOf(previous.state), revision);
-
-/**
- * A replica that has loaded a snapshot of 0.2.0 has a `Uint8Array` where others have a `Buffer`, so all get the former. A
- * state with a `Date` has no snapshots, and is copied as it is.
- */
-const copyOf = (state: unknown): unknown => {
-  try {
-    return decodeState(encodeState(state));
-  } catch (error) {
-    if (!(error instanceof GaiosError)) throw error;
-    return copyState(state);
-  }
-};
+  new StateTransaction(
+    STRICT in previous ? unguarded(previous).state : copyOfLegacyState(previous.state),
+    revision,
+  );
 
 const invalid = (detail: string): GaiosError => new GaiosError('INVALID_ARGUMENT', detail);

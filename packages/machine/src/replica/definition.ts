@@ -3,13 +3,16 @@
 import { encodeState, encodeValue } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
 import { staticGroupsOf, STRICT } from '../protocol/classes.ts';
+import type { Entry } from '../protocol/entry-kinds.ts';
 import type { MachineEffect, MachineMessage, StrictTimer } from '../protocol/members.ts';
 import { MESSAGE_BYTES_MAX } from '../protocol/messages.ts';
+import { revisionOf } from '../protocol/revisions.ts';
 import { isSameMachine, targetOf } from './address.ts';
 import type { StrictLimits } from './limits.ts';
-import { asMember, checkHandler, checkPrintable, collectMembers, smIdOf, versionOf } from './members.ts';
+import { asMember, checkHandler, collectMembers, smIdOf, versionOf } from './members.ts';
 import type { EffectMember, Member, MemberOf, MessageMember, TimerMember } from './members.ts';
 import type { Changes, Rules } from './rules.ts';
+import type { Header } from './store.ts';
 import { validate } from './validate.ts';
 
 export interface DefinitionParts {
@@ -18,21 +21,22 @@ export interface DefinitionParts {
   readonly base: object;
 }
 
-interface MaybeStrict {
-  [STRICT]?(definition: Definition): Rules;
+interface StrictClass {
+  [STRICT](definition: Definition): Rules;
 }
 
 export class Definition {
   readonly machine: object;
   readonly smId: number;
   readonly version: number;
-  readonly isStrict: boolean;
+  readonly isStrict: boolean = true;
   /** Its `static groups`; 0 if it has none, or is not strict. */
   readonly groups: number;
   /** Set while a handler runs that may change the machine. */
   changes: Changes | undefined;
+  /** Its values may hold dates and buffers. */
+  protected readonly isExact: boolean = true;
   readonly #parts: DefinitionParts;
-  readonly #plainRules: (definition: Definition) => Rules;
   #members: ReadonlyMap<string, Member> | undefined;
   #rules: Rules | undefined;
   #offersWatch: boolean | undefined;
@@ -40,11 +44,9 @@ export class Definition {
   readonly #names = new Map<Member, string>();
 
   /** @throws GaiosError INVALID_ARGUMENT */
-  constructor(parts: DefinitionParts, plainRules: (definition: Definition) => Rules) {
-    this.#plainRules = plainRules;
+  constructor(parts: DefinitionParts) {
     this.#parts = parts;
     this.machine = parts.machine;
-    this.isStrict = STRICT in parts.machine;
     this.smId = smIdOf(parts.machine.constructor);
     this.version = versionOf(parts.machine.constructor);
     this.groups = staticGroupsOf(parts.machine.constructor);
@@ -61,8 +63,7 @@ export class Definition {
   get members(): ReadonlyMap<string, Member> {
     if (this.#members !== undefined) return this.#members;
     const members = collectMembers(this.machine, this.#parts.base);
-    // A released class may have such names in its log, so messages escape them.
-    if (this.isStrict) checkPrintable([this.machine.constructor.name, ...members.keys()]);
+    this.checkNames([this.machine.constructor.name, ...members.keys()]);
     this.#members = members;
     for (const [name, member] of this.#members) this.#names.set(member, name);
     return this.#members;
@@ -71,7 +72,26 @@ export class Definition {
   /** @throws GaiosError INVALID_ARGUMENT, NOT_ENCODABLE */
   get rules(): Rules {
     void this.members;
-    return (this.#rules ??= (this.machine as MaybeStrict)[STRICT]?.(this) ?? this.#plainRules(this));
+    return (this.#rules ??= this.createRules());
+  }
+
+  protected createRules(): Rules {
+    return (this.machine as StrictClass)[STRICT](this);
+  }
+
+  /** Names appear in messages, logs and the labels of metrics. @throws GaiosError INVALID_ARGUMENT */
+  protected checkNames(names: readonly string[]): void {
+    const bad = names.find((name) => printable(name) !== name);
+    if (bad !== undefined)
+      throw new GaiosError(
+        'INVALID_ARGUMENT',
+        `the name "${printable(bad)}" has a control character: rename it`,
+      );
+  }
+
+  /** A newer revision of the rules applies from the entry that names it. */
+  adoptRevision(header: Header, entry: Entry): void {
+    if (revisionOf(entry) > revisionOf(header)) header.revision = revisionOf(entry);
   }
 
   namesOf(kind: Member['kind']): string[] {
@@ -113,7 +133,7 @@ export class Definition {
     name: string,
     argument: Uint8Array,
   ): Uint8Array | Promise<Uint8Array> {
-    return validate(name, this.member(kind, name).schema, argument, this.isStrict);
+    return validate(name, this.member(kind, name).schema, argument, this.isExact);
   }
 
   // What handlers use
@@ -168,7 +188,7 @@ export class Definition {
     return member;
   }
 
-  message(receiver: unknown, name: unknown, continuation: unknown): MachineMessage {
+  readonly message = (receiver: unknown, name: unknown, continuation: unknown): MachineMessage => {
     if (typeof receiver !== 'function' || 'smId' in receiver || typeof name !== 'string')
       throw new GaiosError(
         'INVALID_ARGUMENT',
@@ -187,7 +207,7 @@ export class Definition {
       },
     });
     return member;
-  }
+  };
 
   emit(event: unknown): void {
     this.#current('emit').emit(this.#encode(event, 'event'));
@@ -202,7 +222,7 @@ export class Definition {
    * limits, and `decodeState` reads both.
    */
   #encode(value: unknown, name: string): Uint8Array {
-    const exact = this.isStrict;
+    const exact = this.isExact;
     try {
       return encodeValue(value, { name, exact });
     } catch (error) {

@@ -70,9 +70,8 @@ export const EXPIRIES_PER_OPEN = 8;
 export const changedLimits = (
   limits: MachineLimits,
   changes: Partial<MachineLimits>,
-  isStrict = false,
+  defaults: MachineLimits = STRICT_DEFAULTS,
 ): MachineLimits => {
-  const defaults = isStrict ? STRICT_DEFAULTS : DEFAULT_LIMITS;
   const changed = { ...limits };
   for (const [name, value] of Object.entries(changes)) {
     if (!Object.hasOwn(defaults, name)) {

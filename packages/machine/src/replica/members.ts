@@ -163,12 +163,6 @@ export const collectMembers = (machine: object, base: object): ReadonlyMap<strin
   return members;
 };
 
-/** Names appear in messages, logs and the labels of metrics. @throws GaiosError INVALID_ARGUMENT */
-export const checkPrintable = (names: readonly string[]): void => {
-  const bad = names.find((name) => printable(name) !== name);
-  if (bad !== undefined) throw invalid(`the name "${printable(bad)}" has a control character: rename it`);
-};
-
 /** The optional methods of `StateMachine`, which no prototype has. */
 const ENGINE_HOOKS =
   /^(executeBatch|execute(Batch)?ForCheckpoint|beforePropose|(pin|lock|unlock|get|load)CheckpointState|(remove|setAside)Group|stateHash|beginSnapshot|loadCheckpoint)$/;

@@ -1,13 +1,23 @@
 /** The rules of the outbox of effects (docs/effects.md). */
 
 import type { EffectRef } from '../protocol/entry-kinds.ts';
-import type { Header, Store, StoredEffect } from './store.ts';
+import { nonceOf } from '../protocol/entry.ts';
+import type { Operation } from './rules.ts';
+import { strictOf, type Header, type Store, type StoredEffect } from './store.ts';
 
 /** Checked before a handler runs and never within it, so one handler may take the outbox beyond its limits. */
-export const isBacklogFull = ({ effects, effectBytes, limits, strict }: Header): boolean =>
-  effects + (strict === undefined ? 0 : strict.messages + strict.deadLetters) >= limits.effectsMax ||
-  effectBytes + (strict === undefined ? 0 : strict.messageBytes + strict.deadLetterBytes) >=
-    limits.effectBytesMax;
+export const isBacklogFull = (header: Header): boolean => {
+  const { effects, effectBytes, limits } = header;
+  const { messages, messageBytes, deadLetters, deadLetterBytes } = strictOf(header);
+  return (
+    effects + messages + deadLetters >= limits.effectsMax ||
+    effectBytes + messageBytes + deadLetterBytes >= limits.effectBytesMax
+  );
+};
+
+/** With the nonce in it, no repair or restore uses an id again. */
+export const nextEffectId = (operation: Operation): string =>
+  `${nonceOf(operation.value)}-${++operation.effects}`;
 
 export const addEffect = (
   store: Store,

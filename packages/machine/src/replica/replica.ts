@@ -5,18 +5,18 @@
 
 import { decodeValue } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';
+import { LegacyDefinition } from '../legacy/definition.ts';
+import { STRICT } from '../protocol/classes.ts';
 import { formatCursor } from '../protocol/cursor.ts';
 import type { Entry } from '../protocol/entry-kinds.ts';
 import { decodeEntry, nonceOf } from '../protocol/entry.ts';
 import type { CommandContext, MachineEffect, MachineTimer } from '../protocol/members.ts';
-import { revisionOf } from '../protocol/revisions.ts';
 import type { MemberDescription, Reply } from '../protocol/service.ts';
 import { Definition, type DefinitionParts } from './definition.ts';
 import { eventsAfter } from './feed.ts';
 import { assertInvariants } from './invariants.ts';
 import type { MachineLimits } from './limits.ts';
 import { Outcomes } from './outcomes.ts';
-import { PlainRules } from '../legacy/rules.ts';
 import { DONE, resultReply, statusReply } from './replies.ts';
 import { NO_OBSERVER, type Adapted, type Observer, type Operation } from './rules.ts';
 import { closeSession, openSession } from './sessions.ts';
@@ -36,7 +36,7 @@ export interface ViewQuery {
 }
 
 export interface ReplicaParts extends DefinitionParts {
-  /** Lends the committed state. Throws if the machine serves nothing. */
+  /** Calls `body` with the committed state. Throws if the machine serves nothing. */
   readonly read: <T>(groupIdx: number, body: (store: Store) => T) => T;
   /** Closes the machine's files. */
   readonly release?: () => void;
@@ -74,7 +74,7 @@ export class MachineReplica {
   /** @throws GaiosError INVALID_ARGUMENT */
   constructor(parts: ReplicaParts) {
     this.#parts = parts;
-    this.definition = new Definition(parts, (definition) => new PlainRules(definition));
+    this.definition = STRICT in parts.machine ? new Definition(parts) : new LegacyDefinition(parts);
     this.smId = this.definition.smId;
   }
 
@@ -169,7 +169,7 @@ export class MachineReplica {
     const definition = this.#definitionFor(store, header, entry);
     if (definition === undefined) return EARLY;
     header.nowMs = nowMs;
-    if (definition.isStrict && revisionOf(entry) > revisionOf(header)) header.revision = revisionOf(entry);
+    definition.adoptRevision(header, entry);
     const operation = { store, header, value, instanceId, observer: this.observer, effects: 0, handlers: 0 };
     const { eventsEmitted } = header;
     const reply = apply(definition, operation, entry);
@@ -213,7 +213,7 @@ export class MachineReplica {
   /** The strict versions that were in force, oldest first. */
   history(groupIdx: number): readonly VersionRecord[] {
     return this.read(groupIdx, (store) =>
-      store.readHeader().strict === undefined ? [] : versionRecords(store).first(Infinity),
+      strictVersionOf(store.readHeader()) === 0 ? [] : versionRecords(store).first(Infinity),
     );
   }
 
@@ -268,7 +268,7 @@ export class MachineReplica {
     });
   }
 
-  /** Lends the committed state, which must not be changed. */
+  /** Calls `body` with the committed state, which must not be changed. */
   read<T>(groupIdx: number, body: (store: Store) => T): T {
     return this.#parts.read(groupIdx, body);
   }

@@ -1,4 +1,4 @@
-/** What the two families of machines do differently: `PlainRules` and the strict ones. */
+/** What the two families of machines do differently: `StrictRules`, and the `LegacyRules` of Gaios 0.2.0. */
 
 import type { CommandEntry, Entry, UpgradeEntry } from '../protocol/entry-kinds.ts';
 import type { ViewContext } from '../protocol/members.ts';

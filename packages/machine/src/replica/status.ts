@@ -1,7 +1,7 @@
 /** What `status()` shows of a machine in one group. */
 
 import { isBacklogFull } from './outbox.ts';
-import type { Store } from './store.ts';
+import { strictOf, type Store } from './store.ts';
 
 export interface MachineStatus {
   readonly smId: number;
@@ -94,18 +94,23 @@ const OVERDUE_COUNT_MAX = 10_000;
 
 export const countsOf = (store: Store, wallMs: number): Omit<MachineStatus, 'smId' | 'name' | 'version'> => {
   const header = store.readHeader();
-  const { sessions, timers, events, effects, strict } = header;
-  const waiting = strict?.timersWaiting ?? 0;
+  const { sessions, timers, events, effects } = header;
+  const {
+    timersWaiting: waiting,
+    durationsStarting,
+    durationsRunning,
+    messages,
+    deadLetters,
+  } = strictOf(header);
   const overdue = timers === 0 ? 0 : store.countTimersDue(wallMs - OVERDUE_MS, OVERDUE_COUNT_MAX);
   return {
     sessions,
-    timers:
-      timers + waiting + (strict === undefined ? 0 : strict.durationsStarting + strict.durationsRunning),
+    timers: timers + waiting + durationsStarting + durationsRunning,
     timersOverdue: Math.min(overdue + waiting, OVERDUE_COUNT_MAX),
     events,
     effects,
-    messages: strict?.messages ?? 0,
-    deadLetters: strict?.deadLetters ?? 0,
+    messages,
+    deadLetters,
     isBacklogFull: isBacklogFull(header),
   };
 };

@@ -51,6 +51,25 @@ export interface StrictHeader {
   deadLettersAdded: number;
 }
 
+export const EMPTY_STRICT_HEADER: StrictHeader = Object.freeze({
+  version: 0,
+  timersWaiting: 0,
+  durationsStarting: 0,
+  durationsRunning: 0,
+  elapsedMs: 0,
+  advances: 0,
+  messages: 0,
+  messageBytes: 0,
+  messagesSent: 0,
+  deliveries: 0,
+  deadLetters: 0,
+  deadLetterBytes: 0,
+  deadLettersAdded: 0,
+});
+
+/** All zeros, and frozen, until a strict class is in force. */
+export const strictOf = (header: Header): StrictHeader => header.strict ?? EMPTY_STRICT_HEADER;
+
 export const emptyHeader = (): Header => ({
   nowMs: 0,
   groups: 0,

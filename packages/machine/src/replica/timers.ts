@@ -1,7 +1,5 @@
 /** The rules of timers (docs/timers.md). */
 
-import { isBacklogFull } from './outbox.ts';
-import { TIMERS_PER_OPERATION } from './limits.ts';
 import type { Header, Store, StoredTimer } from './store.ts';
 
 export const setTimer = (store: Store, header: Header, timer: Omit<StoredTimer, 'order'>): void => {
@@ -19,17 +17,13 @@ export const cancelTimer = (store: Store, header: Header, name: string, key: str
   return existed;
 };
 
-/** The timer that fires next; undefined if there is none, or if timers wait for room in the outbox. */
-export const nextTimer = (store: Store, header: Header): StoredTimer | undefined =>
-  header.timers === 0 || isBacklogFull(header) ? undefined : store.firstTimer();
-
-/** A timer that is set meanwhile waits for the next operation, so one that sets itself cannot hold up the others. */
-export const fireTimers = (store: Store, header: Header, fire: (timer: StoredTimer) => void): void => {
-  const setBefore = header.timersSet;
-  for (let count = 0; count < TIMERS_PER_OPERATION; count++) {
-    const timer = nextTimer(store, header);
-    if (timer === undefined || timer.dueMs > header.nowMs || timer.order > setBefore) return;
-    cancelTimer(store, header, timer.name, timer.key);
-    fire(timer);
+/** A store gives only its first timer, so this takes all out and puts them back. */
+export const allTimers = (store: Store): StoredTimer[] => {
+  const timers: StoredTimer[] = [];
+  for (let timer = store.firstTimer(); timer !== undefined; timer = store.firstTimer()) {
+    timers.push(timer);
+    store.deleteTimer(timer.name, timer.key);
   }
+  for (const timer of timers.toSorted((a, b) => a.order - b.order)) store.putTimer(timer);
+  return timers;
 };

@@ -3,7 +3,7 @@
 import { GaiosError } from '@gaios/sm-base';
 import type { UpgradeEntry } from '../protocol/entry-kinds.ts';
 import type { Definition } from './definition.ts';
-import type { Header, Store, Table } from './store.ts';
+import { strictOf, type Header, type Store, type Table } from './store.ts';
 
 /** What the state records of each strict version that was in force. */
 export interface VersionRecord extends Pick<UpgradeEntry, 'from' | 'to' | 'fields' | 'commands'> {
@@ -17,10 +17,13 @@ export interface VersionRecord extends Pick<UpgradeEntry, 'from' | 'to' | 'field
 export const versionRecords = (store: Store): Table<VersionRecord> => store.table('versions');
 
 /** What entries must name to be executed now. */
-export const strictVersionOf = (header: Header): number => header.strict?.version ?? 0;
+export const strictVersionOf = (header: Header): number => strictOf(header).version;
+
+/** How entries and the header name a version. 0 stands for a class that is not strict. */
+export const entryVersionOf = ({ isStrict, version }: Definition): number => (isStrict ? version : 0);
 
 /** Whether the machine has executed no entry. */
-export const isNew = (header: Header): boolean => header.nowMs === 0 && header.strict === undefined;
+export const isNew = (header: Header): boolean => header.nowMs === 0 && strictVersionOf(header) === 0;
 
 export class Versions {
   /** Oldest first. Only the oldest may be a class that is not strict. */
@@ -46,7 +49,7 @@ export class Versions {
 
   /** The class that is not strict, if there is one. */
   get plain(): Definition | undefined {
-    return this.all[0]?.isStrict === false ? this.all[0] : undefined;
+    return this.all.find((each) => entryVersionOf(each) === 0);
   }
 
   /**
@@ -54,8 +57,8 @@ export class Versions {
    * @throws GaiosError MACHINE_VERSION_NEWER, MACHINE_VERSION_MISSING, MACHINE_FIELDS_CHANGED
    */
   inForce(store: Store, header: Header): Definition | undefined {
-    if (header.strict === undefined) return isNew(header) ? this.plain : this.named(0);
-    const { version } = header.strict;
+    const version = strictVersionOf(header);
+    if (version === 0) return isNew(header) ? this.plain : this.named(0);
     if (this.#verified?.version === version) return this.#verified;
     const definition = this.named(version);
     checkFields(
@@ -68,12 +71,11 @@ export class Versions {
   }
 
   /**
-   * The class for a version as entries name it, where 0 stands for one that is not strict.
+   * The class for a version as entries name it.
    * @throws GaiosError MACHINE_VERSION_NEWER, MACHINE_VERSION_MISSING
    */
   named(version: number): Definition {
-    const found =
-      version === 0 ? this.plain : this.all.find((each) => each.isStrict && each.version === version);
+    const found = this.all.find((each) => entryVersionOf(each) === version);
     if (found === undefined) throw this.#missing(version);
     return found;
   }
@@ -86,7 +88,7 @@ export class Versions {
   }
 
   #missing(version: number): GaiosError {
-    const { name, smId, version: newest, isStrict } = this.newest;
+    const { name, smId } = this.newest;
     const facts = { smId, version, versions: this.all.map((each) => each.version) };
     if (version === 0) {
       const detail =
@@ -95,7 +97,7 @@ export class Versions {
       return new GaiosError('MACHINE_VERSION_MISSING', detail, { facts });
     }
     const needs = `the data of ${name} needs version ${version} of the class, and this node has only version ${facts.versions.join(' and ')}`;
-    if (version > newest || !isStrict)
+    if (version > entryVersionOf(this.newest))
       return new GaiosError('MACHINE_VERSION_NEWER', `${needs}. Deploy the newer code on this node`, {
         facts,
       });

@@ -6,7 +6,7 @@
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { DELIVERY_COUNT_MAX, type ChannelEntry, type LastReceived } from '../protocol/messages.ts';
 import type { MachineTarget } from '../protocol/service.ts';
-import type { Header, Store, StrictHeader, Table } from '../replica/store.ts';
+import { strictOf, type Header, type Store, type Table } from '../replica/store.ts';
 
 export interface StoredMessage {
   readonly id: string;
@@ -46,10 +46,10 @@ export const channelTo = (store: Store, to: MachineTarget): Channel | undefined 
   channels(store).get(keyOf(to));
 
 export const allChannels = (store: Store): readonly Channel[] =>
-  (store.readHeader().strict?.messagesSent ?? 0) === 0 ? [] : channels(store).first(Infinity);
+  strictOf(store.readHeader()).messagesSent === 0 ? [] : channels(store).first(Infinity);
 
 export const busyChannels = (store: Store): Channel[] =>
-  (store.readHeader().strict?.messages ?? 0) === 0
+  strictOf(store.readHeader()).messages === 0
     ? []
     : busy(store)
         .first(Infinity)
@@ -84,7 +84,7 @@ export const listInDoubt = (store: Store, to: MachineTarget, countMax: number): 
 };
 
 export const addMessage = (store: Store, header: Header, to: MachineTarget, message: StoredMessage): void => {
-  const strict = header.strict as StrictHeader;
+  const strict = strictOf(header);
   const { groupIdx, smId } = to;
   const key = keyOf(to);
   const channel = channels(store).get(key) ?? {
@@ -117,7 +117,7 @@ export const stepChannel = (
   const plan = planOf(store, channel, entry);
   if (plan === undefined) return false;
   if (entry.step === 'resume' && entry.resends) renameInDoubt(store, channel, entry.nonce);
-  const strict = header.strict as StrictHeader;
+  const strict = strictOf(header);
   const ended = plan.outcomes.map((outcome, index) => {
     const own = `${key}/${channel.concluded + 1 + index}`;
     const message = messages(store).get(own) as StoredMessage;

@@ -4,7 +4,7 @@
  */
 
 import { decodeState } from '@gaios/codec';
-import type { Header, Store, StrictHeader, Table } from '../replica/store.ts';
+import { strictOf, type Header, type Store, type Table } from '../replica/store.ts';
 
 /** What was to be done. */
 export type Work = { readonly name: string; readonly payload: Uint8Array } & (
@@ -37,7 +37,7 @@ const letters = (store: Store): Table<StoredDeadLetter> => store.table('dead let
 const bytesOf = (work: Work): number => work.payload.length + ('outcome' in work ? work.outcome.length : 0);
 
 export const addDeadLetter = (store: Store, header: Header, work: Work): void => {
-  const strict = header.strict as StrictHeader;
+  const strict = strictOf(header);
   const id = ++strict.deadLettersAdded;
   letters(store).put(`${id}`, { ...work, id, failedMs: header.nowMs });
   strict.deadLetters++;
@@ -48,7 +48,7 @@ export const findDeadLetter = (store: Store, id: number): StoredDeadLetter | und
   letters(store).get(`${id}`);
 
 export const removeDeadLetter = (store: Store, header: Header, letter: StoredDeadLetter): void => {
-  const strict = header.strict as StrictHeader;
+  const strict = strictOf(header);
   letters(store).delete(`${letter.id}`);
   strict.deadLetters--;
   strict.deadLetterBytes -= bytesOf(letter);

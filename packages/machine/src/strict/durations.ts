@@ -4,7 +4,7 @@
  */
 
 import type { AdvanceEntry } from '../protocol/entry-kinds.ts';
-import { timerKey, type Header, type Store, type StrictHeader, type Table } from '../replica/store.ts';
+import { strictOf, timerKey, type Header, type Store, type Table } from '../replica/store.ts';
 import type { DueTimer } from './waiting-timers.ts';
 
 /** Those that no advance has started yet. Time that has passed before their commands must not count for them. */
@@ -14,8 +14,8 @@ const starting = (store: Store): Table<DueTimer & { readonly durationMs: number;
 const running = (store: Store): Table<DueTimer & { readonly endMs: number }> =>
   store.table('running durations');
 
-const countOf = ({ strict }: Header): number =>
-  (strict?.durationsStarting ?? 0) + (strict?.durationsRunning ?? 0);
+const countOf = (header: Header): number =>
+  strictOf(header).durationsStarting + strictOf(header).durationsRunning;
 
 /** No timer with this name and key exists. */
 export const addDuration = (
@@ -32,7 +32,7 @@ export const addDuration = (
     durationMs: durationMs > 0 ? durationMs : 0,
     order: ++header.timersSet,
   });
-  (header.strict as StrictHeader).durationsStarting++;
+  strictOf(header).durationsStarting++;
 };
 
 export const hasDuration = (store: Store, header: Header, name: string, key: string): boolean =>
@@ -40,7 +40,7 @@ export const hasDuration = (store: Store, header: Header, name: string, key: str
   (running(store).get(timerKey(name, key)) ?? starting(store).get(timerKey(name, key))) !== undefined;
 
 export const cancelDuration = (store: Store, header: Header, name: string, key: string): void => {
-  const strict = header.strict as StrictHeader;
+  const strict = strictOf(header);
   if (strict.durationsRunning > 0 && running(store).delete(timerKey(name, key))) strict.durationsRunning--;
   else if (strict.durationsStarting > 0 && starting(store).delete(timerKey(name, key)))
     strict.durationsStarting--;
@@ -52,10 +52,11 @@ export const allDurations = (store: Store, header: Header): readonly DueTimer[] 
 /** The timer that ends next, and how far the clock has to advance until then. */
 export const firstDuration = (
   store: Store,
-  { strict }: Header,
+  header: Header,
 ): { readonly timer: DueTimer; readonly leftMs: number } | undefined => {
-  const [timer] = strict === undefined || strict.durationsRunning === 0 ? [] : running(store).first(1);
-  return timer && { timer, leftMs: timer.endMs - (strict as StrictHeader).elapsedMs };
+  const { durationsRunning, elapsedMs } = strictOf(header);
+  const [timer] = durationsRunning === 0 ? [] : running(store).first(1);
+  return timer && { timer, leftMs: timer.endMs - elapsedMs };
 };
 
 /**
@@ -63,7 +64,7 @@ export const firstDuration = (
  * would count some time twice.
  */
 export const advance = (store: Store, header: Header, { after, byMs, startsUpTo }: AdvanceEntry): boolean => {
-  const strict = header.strict as StrictHeader;
+  const strict = strictOf(header);
   if (after !== strict.advances) return false;
   strict.advances++;
   strict.elapsedMs += byMs;

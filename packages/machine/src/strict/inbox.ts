@@ -11,7 +11,7 @@ import {
   type Receipt,
 } from '../protocol/messages.ts';
 import type { Operation } from '../replica/rules.ts';
-import type { Header, Store, StrictHeader, Table } from '../replica/store.ts';
+import { strictOf, type Header, type Store, type Table } from '../replica/store.ts';
 
 interface Sender {
   readonly confirmed: string;
@@ -60,7 +60,7 @@ export const receive = (
     bytes += outcome.length;
   }
   senders(store).put(key, { confirmed: previous, unconfirmed, number: last });
-  (header.strict as StrictHeader).deliveries++;
+  strictOf(header).deliveries++;
   return { outcomes };
 };
 
@@ -68,7 +68,7 @@ export const receive = (
 export const pause = ({ store, header, instanceId }: Operation, { id, gid, forMs }: PauseEntry): number => {
   if (forMs > 0) pauses(store).put(id, { id, gid, forMs, instanceId });
   else pauses(store).delete(id);
-  return (header.strict as StrictHeader).deliveries;
+  return strictOf(header).deliveries;
 };
 
 export const pausesIn = (store: Store): readonly Pause[] => pauses(store).first(Infinity);

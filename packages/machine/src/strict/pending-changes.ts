@@ -5,8 +5,7 @@ import { revisionOf } from '../protocol/revisions.ts';
 import type { MachineTarget } from '../protocol/service.ts';
 import { appendEvent } from '../replica/feed.ts';
 import { changedLimits, type MachineLimits } from '../replica/limits.ts';
-import { addEffect } from '../replica/outbox.ts';
-import { nextEffectId } from '../legacy/rules.ts';
+import { addEffect, nextEffectId } from '../replica/outbox.ts';
 import type { Changes, Operation } from '../replica/rules.ts';
 import { timerKey, type StoredEffect, type StoredTimer } from '../replica/store.ts';
 import { cancelTimer, setTimer } from '../replica/timers.ts';
@@ -81,7 +80,7 @@ export class PendingChanges implements Changes {
   }
 
   setLimits(changes: Partial<MachineLimits>): void {
-    this.#limits = changedLimits(this.#limits, changes, true);
+    this.#limits = changedLimits(this.#limits, changes);
   }
 
   apply(): void {

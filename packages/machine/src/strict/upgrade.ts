@@ -7,7 +7,7 @@ import type { Definition } from '../replica/definition.ts';
 import { reasonOf } from '../replica/handlers.ts';
 import { removeEffect } from '../replica/outbox.ts';
 import type { Operation } from '../replica/rules.ts';
-import type { StoredEffect } from '../replica/store.ts';
+import { EMPTY_STRICT_HEADER, type StoredEffect } from '../replica/store.ts';
 import { cancelTimer } from '../replica/timers.ts';
 import { strictVersionOf, versionRecords, type VersionRecord } from '../replica/versions.ts';
 import { addDeadLetter } from './dead-letters.ts';
@@ -19,22 +19,7 @@ export const recordUpgrade = (
   entry: UpgradeEntry,
 ): void => {
   const { from, to, fields, commands } = entry;
-  header.strict ??= {
-    version: 0,
-    timersWaiting: 0,
-    durationsStarting: 0,
-    durationsRunning: 0,
-    elapsedMs: 0,
-    advances: 0,
-    messages: 0,
-    messageBytes: 0,
-    messagesSent: 0,
-    deliveries: 0,
-    deadLetters: 0,
-    deadLetterBytes: 0,
-    deadLettersAdded: 0,
-  };
-  header.strict.version = to;
+  (header.strict ??= { ...EMPTY_STRICT_HEADER }).version = to;
   const { revision } = header;
   const record = { from, to, fields, commands, instanceId, ...(revision !== undefined && { revision }) };
   versionRecords(store).put(`${to}`, record, to);

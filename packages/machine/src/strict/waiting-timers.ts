@@ -4,11 +4,11 @@
  */
 
 import {
+  strictOf,
   timerKey,
   type Header,
   type Store,
   type StoredTimer,
-  type StrictHeader,
   type Table,
 } from '../replica/store.ts';
 
@@ -16,11 +16,11 @@ export type DueTimer = Pick<StoredTimer, 'name' | 'key' | 'payload'>;
 
 const waiting = (store: Store): Table<DueTimer> => store.table('waiting timers');
 
-export const countWaiting = (header: Header): number => header.strict?.timersWaiting ?? 0;
+export const countWaiting = (header: Header): number => strictOf(header).timersWaiting;
 
 export const startWaiting = (store: Store, header: Header, { name, key, payload }: DueTimer): void => {
   waiting(store).put(timerKey(name, key), { name, key, payload });
-  (header.strict as StrictHeader).timersWaiting++;
+  strictOf(header).timersWaiting++;
 };
 
 export const isWaiting = (store: Store, header: Header, name: string, key: string): boolean =>
@@ -28,7 +28,7 @@ export const isWaiting = (store: Store, header: Header, name: string, key: strin
 
 export const stopWaiting = (store: Store, header: Header, name: string, key: string): void => {
   if (countWaiting(header) > 0 && waiting(store).delete(timerKey(name, key)))
-    (header.strict as StrictHeader).timersWaiting--;
+    strictOf(header).timersWaiting--;
 };
 
 export const firstWaiting = (store: Store, header: Header, countMax: number): readonly DueTimer[] =>

@@ -11,11 +11,6 @@ export interface SqlRules {
 export interface Use extends SqlRules {
   readonly isExec: boolean;
   readonly isMigration: boolean;
-  /**
-   * In a strict class, savepoints and clauses that may roll back are refused, too, and so are the harmless PRAGMAs of a
-   * handler. In other classes such SQL may be in users' logs, and must replay.
-   */
-  readonly isStrict: boolean;
 }
 
 /** Its row depends on how operations were batched. */
@@ -34,13 +29,12 @@ const MIGRATION_PRAGMA = /^(defer_foreign_keys|legacy_alter_table|optimize|user_
 export const objectionTo = (summary: Summary, use: Use): string | undefined => {
   const { control, changed, named, read, mayRollBack } = summary;
   if (control !== undefined) return objectionToControl(control, use);
-  const names = use.isStrict ? [...changed, ...named] : changed;
-  const taken = names.find((name) => use.ownsPrefix || BASE_TABLES.has(name));
+  const taken = [...changed, ...named].find((name) => use.ownsPrefix || BASE_TABLES.has(name));
   if (taken !== undefined)
     return `the name ${taken} belongs to Gaios; leave out the names that begin with ${OWN_PREFIX}`;
   if (read.includes(POSITION_TABLE))
     return `the table ${POSITION_TABLE} differs between replicas; read it only in a view or a query`;
-  if (mayRollBack && use.isStrict) return ROLLS_BACK;
+  if (mayRollBack) return ROLLS_BACK;
   return undefined;
 };
 
@@ -56,21 +50,13 @@ const NEVER_ALLOWED = {
 
 const objectionToControl = (control: Control, use: Use): string | undefined => {
   if (!('name' in control)) return NEVER_ALLOWED[control.kind];
-  if (control.kind !== 'pragma') return objectionToSavepoint(control.name, use);
-  if (use.isExec && (use.isMigration || !use.isStrict) && isHarmless(control.name, control.value, use))
-    return undefined;
+  if (control.kind !== 'pragma')
+    return 'a handler is a transaction already; to undo its changes, reject the call';
+  if (use.isExec && use.isMigration && isHarmless(control.name, control.value, use)) return undefined;
   return 'a PRAGMA can make replicas differ; remove it, or select from a function such as pragma_table_info';
 };
 
-const objectionToSavepoint = (name: string, use: Use): string | undefined => {
-  if (use.isStrict) return 'a handler is a transaction already; to undo its changes, reject the call';
-  if (!use.isExec) return 'only exec can set, release and roll back to a savepoint';
-  if (use.ownsPrefix && name.startsWith(OWN_PREFIX))
-    return `names that begin with ${OWN_PREFIX} belong to Gaios; give the savepoint another name`;
-  return undefined;
-};
-
-const isHarmless = (name: string, value: string | undefined, { isMigration }: Use): boolean =>
+export const isHarmless = (name: string, value: string | undefined, { isMigration }: Use): boolean =>
   HARMLESS_PRAGMA.test(name) ||
   SETTINGS.has(`${name} ${value}`) ||
   (isMigration && MIGRATION_PRAGMA.test(name));

@@ -10,6 +10,7 @@ import type {
   SqlParameters,
   SqlValue,
 } from '../base/machine-database.ts';
+import { legacyObjectionTo } from '../legacy/sql-rules.ts';
 import type { BatchDatabase, StrictBatches } from './strict-batches.ts';
 import { objectionTo, type SqlRules } from './rules.ts';
 import type { Summary } from './summary.ts';
@@ -166,8 +167,8 @@ export class UserDatabase implements MachineDatabase {
   #check(summary: Summary, isExec: boolean): void {
     const { sql, control, changed, named, read, mayRollBack } = summary;
     if (control === undefined && changed.length + named.length + read.length === 0 && !mayRollBack) return;
-    const use = { isExec, isMigration: this.#isMigration, isStrict: this.#isStrict, ...this.#rules };
-    const objection = objectionTo(summary, use);
+    const use = { isExec, isMigration: this.#isMigration, ...this.#rules };
+    const objection = (this.#isStrict ? objectionTo : legacyObjectionTo)(summary, use);
     if (objection === undefined) return;
     const error = refused(sql, objection);
     const failsInReleases =

@@ -13,11 +13,11 @@ import { UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
 import { createStrictTables } from './sqlite-store.ts';
 
 /** What the object that a node runs, which alone opens the database, shares with its previous versions. */
-export interface Lent {
+export interface SharedDatabase {
   /** Set while a handler may run. */
   database: MachineDatabase | undefined;
   /** How many steps of the schema come from a class that is not strict. They cannot change, so they keep its rules. */
-  plainSteps: number;
+  legacySteps: number;
   /** Runs `body` in a transaction, which it then rolls back. */
   readonly rehearse: (groupIdx: number, body: (database: MachineDatabase) => void) => void;
 }
@@ -25,8 +25,8 @@ export interface Lent {
 export interface StrictTablesParts {
   readonly name: string;
   readonly migrations: readonly Migration[];
-  readonly lent: Lent;
-  /** Makes an object of the class that uses the same `lent`. Undefined if the class is not on SQLite. */
+  readonly shared: SharedDatabase;
+  /** Makes an object of the class that uses the same `shared`. Undefined if the class is not on SQLite. */
   readonly construct: (
     previous: new () => object,
   ) => { readonly migrations: readonly Migration[] } | undefined;
@@ -50,7 +50,7 @@ export class StrictTables implements UserState {
     const previous = construct(previousClass);
     if (previous === undefined || replicaOf(previous) === undefined)
       throw invalid(`${name}.previous must extend StrictSqliteMachine or SqliteMachine`);
-    if (!(STRICT in previous)) this.#parts.lent.plainSteps = previous.migrations.length;
+    if (!(STRICT in previous)) this.#parts.shared.legacySteps = previous.migrations.length;
     const changed = fieldsOf(previous.migrations).findIndex((field, index) => field !== this.fields[index]);
     if (changed < 0) return previous;
     throw invalid(
@@ -59,14 +59,14 @@ export class StrictTables implements UserState {
   }
 
   begin(isTrial: boolean, revision: number, handler: number): Transaction {
-    const { lent } = this.#parts;
-    const user = lent.database as MachineDatabase;
+    const { shared } = this.#parts;
+    const user = shared.database as MachineDatabase;
     const own = UserDatabase.unrestricted(user);
     const calls: unknown[] = [];
     own.run('SAVEPOINT gaios_handler');
     const watch = own.batches.watch(handler);
     UserDatabase.beginPart(user, 'operation', true, watch.beforeStatement);
-    if (isTrial) lent.database = recording(user, calls);
+    if (isTrial) shared.database = recording(user, calls);
     // After an error of the disk, each further statement throws that error. So these do, even if the handler caught it.
     return {
       commit: () => {
@@ -79,7 +79,7 @@ export class StrictTables implements UserState {
         own.run('RELEASE gaios_handler');
       },
       rollback: () => {
-        lent.database = user;
+        shared.database = user;
         UserDatabase.end(user);
         watch.beforeRollback();
         own.run('ROLLBACK TO gaios_handler');
@@ -90,11 +90,11 @@ export class StrictTables implements UserState {
   }
 
   migrate(previous: object | undefined, revision: number): void {
-    this.#migrate(this.#parts.lent.database as MachineDatabase, previous, { revision, isChosen: true });
+    this.#migrate(this.#parts.shared.database as MachineDatabase, previous, { revision, isChosen: true });
   }
 
   rehearse(groupIdx: number, previous: object | undefined, revision: number): void {
-    this.#parts.lent.rehearse(groupIdx, (user) =>
+    this.#parts.shared.rehearse(groupIdx, (user) =>
       this.#migrate(user, previous, { revision, isChosen: false }),
     );
   }
@@ -104,7 +104,7 @@ export class StrictTables implements UserState {
     previous: object | undefined,
     rules: { readonly revision: number; readonly isChosen: boolean },
   ): void {
-    const { migrations, lent } = this.#parts;
+    const { migrations, shared } = this.#parts;
     const own = UserDatabase.unrestricted(user);
     const done = Number(own.value('SELECT user_version FROM pragma_user_version'));
     const steps = new MigrationSteps({ isNew: previous === undefined, ...rules });
@@ -114,7 +114,7 @@ export class StrictTables implements UserState {
     for (const [index, migration] of migrations.entries()) {
       if (index < done) continue;
       try {
-        steps.run(user, migration, index >= lent.plainSteps);
+        steps.run(user, migration, index >= shared.legacySteps);
         if (own.fault !== undefined) throw own.fault.error;
       } catch (error) {
         // Not by what the step throws, which may have any code.
