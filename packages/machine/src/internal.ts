@@ -1,4 +1,5 @@
 /** `@gaios/machine/internal`: wiring for the other packages of Gaios. It may change in any release. */
+export { invalid } from './protocol/errors.ts';
 export { REVISION, revisionOf } from './protocol/revisions.ts';
 export { revisionInForce } from './strict/revision-in-force.ts';
 export { NO_OBSERVER } from './replica/rules.ts';

@@ -1,16 +1,15 @@
 /** Checks the options of handles, calls and watchers, which in plain JavaScript may be anything. */
 
-import { GaiosError, printable } from '@gaios/sm-base';
+import { printable } from '@gaios/sm-base';
 import { encodeCaller } from '../protocol/callers.ts';
 import { parseCursor } from '../protocol/cursor.ts';
+import { invalid } from '../protocol/errors.ts';
 import { groupOfKey, GROUPS_MAX } from '../protocol/keys.ts';
 import { whyNoIdempotencyKey } from '../protocol/service.ts';
 import type { HandleOptions, MachineCallOptions, NodeHandleOptions, WatchOptions } from './types.ts';
 
 /** A timer with a longer delay fires at once. */
 const TIMEOUT_MAX_MS = 2 ** 31 - 1;
-
-const invalid = (detail: string): GaiosError => new GaiosError('INVALID_ARGUMENT', detail);
 
 const isWithin = (value: unknown, least: number, most: number): value is number =>
   typeof value === 'number' && value >= least && value <= most;

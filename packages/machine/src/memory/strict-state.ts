@@ -1,9 +1,9 @@
 /** The `state` of a `StrictMachine`. While a handler runs, the field holds the draft of a transaction. */
 
 import { decodeState, encodeState } from '@gaios/codec';
-import { GaiosError } from '@gaios/sm-base';
 import { copyOfLegacyState } from '../legacy/migration.ts';
 import { STRICT } from '../protocol/classes.ts';
+import { invalid } from '../protocol/errors.ts';
 import { synchronous } from '../replica/handlers.ts';
 import { replicaOf } from '../replica/replica.ts';
 import { fingerprintOf } from '../strict/checks.ts';
@@ -159,5 +159,3 @@ const transactionOn = (previous: WithState, revision: number): StateTransaction 
     STRICT in previous ? unguarded(previous).state : copyOfLegacyState(previous.state),
     revision,
   );
-
-const invalid = (detail: string): GaiosError => new GaiosError('INVALID_ARGUMENT', detail);

@@ -1,6 +1,7 @@
 /** A position in a machine's events, as text, so that it can be stored, and sent in a URL or a header. */
 
-import { GaiosError, printable } from '@gaios/sm-base';
+import { printable } from '@gaios/sm-base';
+import { invalid } from './errors.ts';
 import type { EventPage } from './service.ts';
 
 export interface Cursor {
@@ -20,10 +21,7 @@ export const parseCursor = (text: unknown): Cursor => {
   if (parts === null) {
     const found =
       typeof text === 'string' ? `"${printable(text.slice(0, 80))}"` : `a value of type ${typeof text}`;
-    throw new GaiosError(
-      'INVALID_ARGUMENT',
-      `${found} is not a valid cursor: pass a cursor from an event or a view`,
-    );
+    throw invalid(`${found} is not a valid cursor: pass a cursor from an event or a view`);
   }
   const [gid, groupIdx, smId, number] = parts.slice(1).map(Number) as [number, number, number, number];
   return { gid, groupIdx, smId, number };

@@ -4,6 +4,7 @@ import { encodeState, encodeValue } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
 import { staticGroupsOf, STRICT } from '../protocol/classes.ts';
 import type { Entry } from '../protocol/entry-kinds.ts';
+import { invalid } from '../protocol/errors.ts';
 import type { MachineEffect, MachineMessage, StrictTimer } from '../protocol/members.ts';
 import { MESSAGE_BYTES_MAX } from '../protocol/messages.ts';
 import { revisionOf } from '../protocol/revisions.ts';
@@ -82,11 +83,7 @@ export class Definition {
   /** Names appear in messages, logs and the labels of metrics. @throws GaiosError INVALID_ARGUMENT */
   protected checkNames(names: readonly string[]): void {
     const bad = names.find((name) => printable(name) !== name);
-    if (bad !== undefined)
-      throw new GaiosError(
-        'INVALID_ARGUMENT',
-        `the name "${printable(bad)}" has a control character: rename it`,
-      );
+    if (bad !== undefined) throw invalid(`the name "${printable(bad)}" has a control character: rename it`);
   }
 
   /** A newer revision of the rules applies from the entry that names it. */
@@ -146,29 +143,21 @@ export class Definition {
         const changes = this.#current('set');
         const name = this.#nameOf(member);
         if (typeof key !== 'string' || typeof atMs !== 'number')
-          throw new GaiosError(
-            'INVALID_ARGUMENT',
-            `${printable(name)}.set takes a string as key and a number as time`,
-          );
+          throw invalid(`${printable(name)}.set takes a string as key and a number as time`);
         changes.setTimer(name, key, atMs, this.#encode(payload, 'payload'));
       },
       after: (key: string, durationMs: number, payload?: unknown): void => {
         const changes = this.#current('after');
         const name = this.#nameOf(member);
-        if (changes.setDuration === undefined)
-          throw new GaiosError('INVALID_ARGUMENT', `${name}.after needs a strict machine`);
+        if (changes.setDuration === undefined) throw invalid(`${name}.after needs a strict machine`);
         if (typeof key !== 'string' || typeof durationMs !== 'number')
-          throw new GaiosError(
-            'INVALID_ARGUMENT',
-            `${name}.after takes a string as key and a number of milliseconds`,
-          );
+          throw invalid(`${name}.after takes a string as key and a number of milliseconds`);
         changes.setDuration(name, key, durationMs, this.#encode(payload, 'payload'));
       },
       cancel: (key: string): boolean => {
         const changes = this.#current('cancel');
         const name = this.#nameOf(member);
-        if (typeof key !== 'string')
-          throw new GaiosError('INVALID_ARGUMENT', `${printable(name)}.cancel takes a string`);
+        if (typeof key !== 'string') throw invalid(`${printable(name)}.cancel takes a string`);
         return changes.cancelTimer(name, key);
       },
     });
@@ -190,10 +179,7 @@ export class Definition {
 
   readonly message = (receiver: unknown, name: unknown, continuation: unknown): MachineMessage => {
     if (typeof receiver !== 'function' || 'smId' in receiver || typeof name !== 'string')
-      throw new GaiosError(
-        'INVALID_ARGUMENT',
-        "define a message as this.message(() => TheClass, 'its internal command')",
-      );
+      throw invalid("define a message as this.message(() => TheClass, 'its internal command')");
     const member: MessageMember & MachineMessage = asMember({
       kind: 'message',
       continuation: continuation === undefined ? undefined : checkHandler('continuation', continuation),
@@ -235,17 +221,11 @@ export class Definition {
   #nameOf(member: Member): string {
     const name = this.#names.get(member);
     if (name !== undefined) return name;
-    throw new GaiosError(
-      'INVALID_ARGUMENT',
-      `each ${member.kind} must be a public field, whose name is stored`,
-    );
+    throw invalid(`each ${member.kind} must be a public field, whose name is stored`);
   }
 
   #current(what: string): Changes {
     if (this.changes !== undefined) return this.changes;
-    throw new GaiosError(
-      'INVALID_ARGUMENT',
-      `${what} changes the machine: use it only in a command or a timer`,
-    );
+    throw invalid(`${what} changes the machine: use it only in a command or a timer`);
   }
 }

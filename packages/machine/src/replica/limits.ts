@@ -3,7 +3,8 @@
  * limits would diverge. For the same reason the defaults are a stored format, and never change.
  */
 
-import { GaiosError, printable } from '@gaios/sm-base';
+import { printable } from '@gaios/sm-base';
+import { invalid } from '../protocol/errors.ts';
 
 export interface MachineLimits {
   /**
@@ -76,14 +77,11 @@ export const changedLimits = (
   for (const [name, value] of Object.entries(changes)) {
     if (!Object.hasOwn(defaults, name)) {
       const known = Object.keys(defaults).join(', ');
-      throw new GaiosError(
-        'INVALID_ARGUMENT',
-        `${printable(name)} is not a known limit; the limits are ${known}`,
-      );
+      throw invalid(`${printable(name)} is not a known limit; the limits are ${known}`);
     }
     if (value === undefined) continue;
     if (!Number.isSafeInteger(value) || value < 1)
-      throw new GaiosError('INVALID_ARGUMENT', `the limit ${name} must be a positive integer`);
+      throw invalid(`the limit ${name} must be a positive integer`);
     changed[name as keyof MachineLimits] = value;
   }
   return changed;

@@ -1,6 +1,7 @@
 /** Defines the members of a machine, and finds their names. */
 
-import { GaiosError, printable, RESERVED_SM_ID } from '@gaios/sm-base';
+import { printable, RESERVED_SM_ID } from '@gaios/sm-base';
+import { invalid } from '../protocol/errors.ts';
 import type { DefineFeed } from '../protocol/feeds.ts';
 import type {
   CommandContext,
@@ -166,5 +167,3 @@ export const collectMembers = (machine: object, base: object): ReadonlyMap<strin
 /** The optional methods of `StateMachine`, which no prototype has. */
 const ENGINE_HOOKS =
   /^(executeBatch|execute(Batch)?ForCheckpoint|beforePropose|(pin|lock|unlock|get|load)CheckpointState|(remove|setAside)Group|stateHash|beginSnapshot|loadCheckpoint)$/;
-
-const invalid = (detail: string): GaiosError => new GaiosError('INVALID_ARGUMENT', detail);

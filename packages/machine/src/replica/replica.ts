@@ -21,8 +21,8 @@ import { DONE, resultReply, statusReply } from './replies.ts';
 import { NO_OBSERVER, type Adapted, type Observer, type Operation } from './rules.ts';
 import { closeSession, openSession } from './sessions.ts';
 import { countsOf, type MachineStatus } from './status.ts';
-import type { Header, Store, StoredEffect } from './store.ts';
-import { isNew, strictVersionOf, versionRecords, Versions, type VersionRecord } from './versions.ts';
+import { strictOf, type Header, type Store, type StoredEffect } from './store.ts';
+import { isNew, versionRecords, Versions, type VersionRecord } from './versions.ts';
 
 /** The `query` that a machine answers. The argument has passed `check`. */
 export interface ViewQuery {
@@ -181,7 +181,7 @@ export class MachineReplica {
   /** Undefined if the entry was made for another version, or an upgrade for a machine that was new. It is void then. */
   #definitionFor(store: Store, header: Header, entry: Entry): Definition | undefined {
     const { versions } = this;
-    const version = strictVersionOf(header);
+    const { version } = strictOf(header);
     if ((entry.version ?? 0) !== version) return undefined;
     if (entry.kind !== 'upgrade') return versions.inForce(store, header) ?? versions.named(0);
     const isItsTurn = entry.from === 0 ? isNew(header) : version === 0 || version === entry.from;
@@ -213,7 +213,7 @@ export class MachineReplica {
   /** The strict versions that were in force, oldest first. */
   history(groupIdx: number): readonly VersionRecord[] {
     return this.read(groupIdx, (store) =>
-      strictVersionOf(store.readHeader()) === 0 ? [] : versionRecords(store).first(Infinity),
+      strictOf(store.readHeader()).version === 0 ? [] : versionRecords(store).first(Infinity),
     );
   }
 

@@ -31,7 +31,7 @@ export interface Header {
 }
 
 export interface StrictHeader {
-  /** The version of the class that is in force. */
+  /** The version of the class that is in force. Entries must name it to be executed. */
   version: number;
   /** Timers that are due, and wait for room in the outbox. */
   timersWaiting: number;

@@ -16,14 +16,11 @@ export interface VersionRecord extends Pick<UpgradeEntry, 'from' | 'to' | 'field
 /** By `to`, oldest first. */
 export const versionRecords = (store: Store): Table<VersionRecord> => store.table('versions');
 
-/** What entries must name to be executed now. */
-export const strictVersionOf = (header: Header): number => strictOf(header).version;
-
 /** How entries and the header name a version. 0 stands for a class that is not strict. */
 export const entryVersionOf = ({ isStrict, version }: Definition): number => (isStrict ? version : 0);
 
 /** Whether the machine has executed no entry. */
-export const isNew = (header: Header): boolean => header.nowMs === 0 && strictVersionOf(header) === 0;
+export const isNew = (header: Header): boolean => header.nowMs === 0 && strictOf(header).version === 0;
 
 export class Versions {
   /** Oldest first. Only the oldest may be a class that is not strict. */
@@ -57,7 +54,7 @@ export class Versions {
    * @throws GaiosError MACHINE_VERSION_NEWER, MACHINE_VERSION_MISSING, MACHINE_FIELDS_CHANGED
    */
   inForce(store: Store, header: Header): Definition | undefined {
-    const version = strictVersionOf(header);
+    const { version } = strictOf(header);
     if (version === 0) return isNew(header) ? this.plain : this.named(0);
     if (this.#verified?.version === version) return this.#verified;
     const definition = this.named(version);

@@ -7,9 +7,8 @@ import { appendEvent } from '../replica/feed.ts';
 import { changedLimits, type MachineLimits } from '../replica/limits.ts';
 import { addEffect, nextEffectId } from '../replica/outbox.ts';
 import type { Changes, Operation } from '../replica/rules.ts';
-import { timerKey, type StoredEffect, type StoredTimer } from '../replica/store.ts';
+import { strictOf, timerKey, type StoredEffect, type StoredTimer } from '../replica/store.ts';
 import { cancelTimer, setTimer } from '../replica/timers.ts';
-import { strictVersionOf } from '../replica/versions.ts';
 import { addMessage, type StoredMessage } from './channels.ts';
 import { addDuration, cancelDuration, hasDuration } from './durations.ts';
 import { isWaiting, stopWaiting } from './waiting-timers.ts';
@@ -71,7 +70,7 @@ export class PendingChanges implements Changes {
 
   send(to: MachineTarget, message: Omit<StoredMessage, 'id' | 'version'>): string {
     const id = nextEffectId(this.#operation);
-    (this.#messages ??= []).push([to, { id, ...message, version: strictVersionOf(this.#operation.header) }]);
+    (this.#messages ??= []).push([to, { id, ...message, version: strictOf(this.#operation.header).version }]);
     return id;
   }
 

@@ -22,7 +22,7 @@ import { replicaOf, type MachineReplica } from '../replica/replica.ts';
 import { DONE, resultReply, statusReply, viewReply } from '../replica/replies.ts';
 import { NO_OBSERVER, type Observer, type Operation, type Rules } from '../replica/rules.ts';
 import { runOnce } from '../replica/sessions.ts';
-import type { Header, Store } from '../replica/store.ts';
+import { strictOf, type Header, type Store } from '../replica/store.ts';
 import { checkFields, groupsFields, versionRecords } from '../replica/versions.ts';
 import { withCloneDraft } from '../transaction/clone-draft.ts';
 import { stepChannel } from './channels.ts';
@@ -34,7 +34,6 @@ import { report, Transactions, withContext, type Verdict } from './transactions.
 import { BackgroundHandlers } from './background-handlers.ts';
 import { migrating, previousClassOf, recordCommands, recordUpgrade, retireNames } from './upgrade.ts';
 import type { UserState } from './user-state.ts';
-import { countWaiting } from './waiting-timers.ts';
 
 /** A trial has no entry, and so no seed. */
 const NO_ENTRY = new Uint8Array(64);
@@ -98,7 +97,7 @@ export class StrictRules implements Rules {
   }
 
   nextTimerMs(store: Store, header: Header): number {
-    if (countWaiting(header) > 0 && !isBacklogFull(header)) return header.nowMs;
+    if (strictOf(header).timersWaiting > 0 && !isBacklogFull(header)) return header.nowMs;
     if ((firstDuration(store, header)?.leftMs ?? 1) <= 0) return header.nowMs;
     return (header.timers === 0 ? undefined : store.firstTimer()?.dueMs) ?? Infinity;
   }

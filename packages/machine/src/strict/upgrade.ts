@@ -3,13 +3,14 @@
 import { GaiosError } from '@gaios/sm-base';
 import { staticGroupsOf } from '../protocol/classes.ts';
 import type { UpgradeEntry } from '../protocol/entry-kinds.ts';
+import { invalid } from '../protocol/errors.ts';
 import type { Definition } from '../replica/definition.ts';
 import { reasonOf } from '../replica/handlers.ts';
 import { removeEffect } from '../replica/outbox.ts';
 import type { Operation } from '../replica/rules.ts';
-import { EMPTY_STRICT_HEADER, type StoredEffect } from '../replica/store.ts';
+import { EMPTY_STRICT_HEADER, strictOf, type StoredEffect } from '../replica/store.ts';
 import { cancelTimer } from '../replica/timers.ts';
-import { strictVersionOf, versionRecords, type VersionRecord } from '../replica/versions.ts';
+import { versionRecords, type VersionRecord } from '../replica/versions.ts';
 import { addDeadLetter } from './dead-letters.ts';
 import { allDurations, cancelDuration } from './durations.ts';
 import { firstWaiting, stopWaiting } from './waiting-timers.ts';
@@ -26,7 +27,7 @@ export const recordUpgrade = (
 };
 
 export const recordCommands = ({ store, header }: Operation, commands: readonly string[]): void => {
-  const version = strictVersionOf(header);
+  const { version } = strictOf(header);
   const record = versionRecords(store).get(`${version}`) as VersionRecord;
   const all = [...new Set([...record.commands, ...commands])];
   versionRecords(store).put(`${version}`, { ...record, commands: all }, version);
@@ -98,5 +99,3 @@ export const previousClassOf = ({
     );
   return previous;
 };
-
-const invalid = (detail: string): GaiosError => new GaiosError('INVALID_ARGUMENT', detail);

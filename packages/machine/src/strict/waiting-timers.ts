@@ -16,20 +16,18 @@ export type DueTimer = Pick<StoredTimer, 'name' | 'key' | 'payload'>;
 
 const waiting = (store: Store): Table<DueTimer> => store.table('waiting timers');
 
-export const countWaiting = (header: Header): number => strictOf(header).timersWaiting;
-
 export const startWaiting = (store: Store, header: Header, { name, key, payload }: DueTimer): void => {
   waiting(store).put(timerKey(name, key), { name, key, payload });
   strictOf(header).timersWaiting++;
 };
 
 export const isWaiting = (store: Store, header: Header, name: string, key: string): boolean =>
-  countWaiting(header) > 0 && waiting(store).get(timerKey(name, key)) !== undefined;
+  strictOf(header).timersWaiting > 0 && waiting(store).get(timerKey(name, key)) !== undefined;
 
 export const stopWaiting = (store: Store, header: Header, name: string, key: string): void => {
-  if (countWaiting(header) > 0 && waiting(store).delete(timerKey(name, key)))
+  if (strictOf(header).timersWaiting > 0 && waiting(store).delete(timerKey(name, key)))
     strictOf(header).timersWaiting--;
 };
 
 export const firstWaiting = (store: Store, header: Header, countMax: number): readonly DueTimer[] =>
-  countWaiting(header) > 0 ? waiting(store).first(countMax) : [];
+  strictOf(header).timersWaiting > 0 ? waiting(store).first(countMax) : [];

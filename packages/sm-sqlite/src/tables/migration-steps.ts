@@ -1,7 +1,8 @@
 /** Runs the steps of a schema within one transaction, and gives effect to their PRAGMAs (README.md, "Schema migrations"). */
 
 import { inspect, types } from 'node:util';
-import { GaiosError, printable } from '@gaios/sm-base';
+import { invalid } from '@gaios/machine/internal';
+import { printable } from '@gaios/sm-base';
 
 import { brokenKey, dependentTable, tableWithBrokenKey } from '../sql/foreign-keys.ts';
 import type { MachineDatabase, Migration } from '../base/machine-database.ts';
@@ -109,5 +110,3 @@ const isUnfinished = (result: unknown): boolean => {
   result.catch(() => {});
   return /^[^{]*\{\s*<(pending|rejected)>/.test(inspect(result, { depth: 0, colors: false }));
 };
-
-const invalid = (detail: string): GaiosError => new GaiosError('INVALID_ARGUMENT', detail);

@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { fingerprintOf, replicaOf, STRICT, type Transaction, type UserState } from '@gaios/machine';
+import { invalid } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 
 import { isOfStorage, messageOf, toGaiosError } from '../base/errors.ts';
@@ -161,5 +162,3 @@ const recording = (database: MachineDatabase, calls: unknown[]): MachineDatabase
         return database[name](...parameters);
       },
   });
-
-const invalid = (detail: string): GaiosError => new GaiosError('INVALID_ARGUMENT', detail);
