@@ -36,7 +36,7 @@ import {
   type NodeStatus,
   type OwnStatus,
 } from '@gaios/operations/internal';
-import { ClientPort, machineGauges, MachineHost, typedMachines } from '@gaios/services/internal';
+import { ClientPort, machineGauges, MachineServices, typedMachines } from '@gaios/services/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import type { GuardedEmitter } from './guarded-emitter.ts';
 import { closePorts, openPorts } from './open-ports.ts';
@@ -47,7 +47,7 @@ type AssembledNode = GuardedEmitter & AdminSource;
 
 export class Assembly<N extends AssembledNode = AssembledNode> {
   readonly telemetry: Telemetry;
-  runtime!: Runtime<MachineHost>;
+  runtime!: Runtime<MachineServices>;
   backups!: NodeBackups;
   admin: AdminServer | undefined;
   clients: ClientPort | undefined;
@@ -166,7 +166,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       version: gaiosVersion,
       filesAreGiven: options.ports?.files !== undefined,
       typedMachines,
-      services: (context) => new MachineHost({ ...context, options: checked }),
+      services: (context) => new MachineServices({ ...context, options: checked }),
     });
     this.backups = backupsOf(this.runtime, this.#node, options.backups);
     this.admin = await openAdmin(this.#node, options, this.#certificate?.tls, {

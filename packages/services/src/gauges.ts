@@ -3,9 +3,9 @@
 import type { MachineStatus } from '@gaios/machine';
 import type { Reading } from '@gaios/engine/internal';
 import type { ServiceMetricName } from './api/service-metrics.ts';
-import type { MachineHost } from './machines/host.ts';
+import type { MachineServices } from './machines/machine-services.ts';
 
-type Host = Pick<MachineHost, 'status'>;
+type Host = Pick<MachineServices, 'status'>;
 
 const sum = (a: number, b: number): number => a + b;
 

@@ -35,7 +35,7 @@ export { parseArgument, toJson } from './clients/json.ts';
 export { ClientPort } from './clients/port.ts';
 export { tlsOf } from './clients/server.ts';
 export { machineGauges } from './gauges.ts';
-export { MachineHost } from './machines/host.ts';
+export { MachineServices } from './machines/machine-services.ts';
 export { machineAdmin } from './machines/machine-admin.ts';
 export type { MessagePause } from './machines/receiving.ts';
 export { typedMachines } from './typed-machines.ts';

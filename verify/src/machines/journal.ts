@@ -34,7 +34,7 @@ interface Alarm {
   readonly again: boolean;
 }
 
-/** What the two kinds of machine lend to the handlers that they share. */
+/** What the two kinds of machine give to the handlers that they share. */
 interface Parts {
   readonly length: () => number;
   readonly append: (text: string) => void;

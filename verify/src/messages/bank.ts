@@ -45,7 +45,7 @@ export type Line =
   | { readonly kind: 'answered'; readonly letter: Letter; readonly outcome: MessageOutcome<Credited> }
   | { readonly kind: 'granted' | 'expired'; readonly lease: Lease };
 
-/** What the two kinds of machine lend to the handlers that they share. */
+/** What the two kinds of machine give to the handlers that they share. */
 interface Parts {
   readonly version: number;
   /** Returns the new value of the counter. */

@@ -144,7 +144,7 @@ export const machineBugs = {
     does: 'a view does not wait for a read index',
     change: [
       {
-        file: services('machines/hosted-machine'),
+        file: services('machines/local-machine'),
         find: 'this.replica.smId, query, options });',
         replace: "this.replica.smId, query, options: { ...options, consistency: 'local' } });",
       },

@@ -290,8 +290,8 @@ export const readBugs = {
     change: [
       {
         file: engine('peers/liveness'),
-        find: 'if (connected.length === 0 || !this.#lendsLife(readingMs)) return;',
-        replace: 'if (connected.length === 0 || !this.#lendsLife(-Infinity)) return;',
+        find: 'if (connected.length === 0 || !this.#isHealthy(readingMs)) return;',
+        replace: 'if (connected.length === 0 || !this.#isHealthy(-Infinity)) return;',
       },
     ],
     detectors: [

@@ -32,7 +32,7 @@ const TRANSACTIONS = machine('strict/transactions');
 const RULES = machine('strict/strict-rules');
 const BACKGROUND = machine('strict/background-handlers');
 const UPGRADES = services('machines/upgrades');
-const BACKLOG = services('machines/backlog');
+const BACKLOG = services('machines/legacy/backlog');
 
 const bug = (rule: PlantedBug['rule'], does: string, change: Mutation, detector: Detector): PlantedBug => ({
   rule,

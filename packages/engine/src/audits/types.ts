@@ -84,6 +84,6 @@ export interface AuditedCheckpoints {
   trust(): Promise<void>;
   /** Has all replicas make a checkpoint at the same instance. */
   request(): void;
-  /** Lends a machine's folder in the checkpoint that was made at a marker. */
+  /** Gives access to a machine's folder in the checkpoint that was made at a marker. */
   withFolder<T>(instanceId: number, smId: number, use: (directory: string) => Promise<T>): Promise<T>;
 }

@@ -294,7 +294,7 @@ export class PeerLiveness implements Due {
   #beat(nodeIds: readonly number[]): void {
     const connected = nodeIds.filter((nodeId) => this.#peers.get(nodeId)?.identity !== undefined);
     const readingMs = this.#parts.clock.monotonicMs();
-    if (connected.length === 0 || !this.#lendsLife(readingMs)) return;
+    if (connected.length === 0 || !this.#isHealthy(readingMs)) return;
     const own = this.#read();
     const agreedMs = this.hasSlept ? undefined : this.clusterClock.agreedMs(own);
     const agreed = agreedMs === undefined ? undefined : sendable(agreedMs);
@@ -307,7 +307,7 @@ export class PeerLiveness implements Due {
     return { nowMs: clock.monotonicMs(), wallMs: clock.wallMs() };
   }
 
-  #lendsLife(nowMs: number): boolean {
+  #isHealthy(nowMs: number): boolean {
     const { limits, writingSinceMs } = this.#parts;
     const sinceMs = writingSinceMs();
     return (

@@ -16,8 +16,9 @@ export interface VersionRecord extends Pick<UpgradeEntry, 'from' | 'to' | 'field
 /** By `to`, oldest first. */
 export const versionRecords = (store: Store): Table<VersionRecord> => store.table('versions');
 
-/** How entries and the header name a version. 0 stands for a class that is not strict. */
-export const entryVersionOf = ({ isStrict, version }: Definition): number => (isStrict ? version : 0);
+/** How entries and the header name a version. 0 stands for none, and for a class that is not strict. */
+export const entryVersionOf = (definition: Definition | undefined): number =>
+  definition?.isStrict === true ? definition.version : 0;
 
 /** Whether the machine has executed no entry. */
 export const isNew = (header: Header): boolean => header.nowMs === 0 && strictOf(header).version === 0;

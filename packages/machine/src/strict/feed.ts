@@ -12,7 +12,7 @@ import { followLateWork } from './late-work.ts';
 const ALL = '';
 const KEYS_OF_ALL = [ALL];
 
-/** Each method throws MACHINE_QUERY_FAILED if the user's function fails. Call them while the state is lent. */
+/** Each method throws MACHINE_QUERY_FAILED if the user's function fails. Call them within `MachineReplica.read`. */
 export class Feed {
   readonly isByPrefix: boolean;
   /** Whether watchers with the same key may get different events. */

@@ -2,7 +2,7 @@
 
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { isRejection, reject, unchecked } from '../../../node/src/index.ts';
-import { HostedMachine } from '../../../services/src/machines/hosted-machine.ts';
+import { LocalMachine } from '../../../services/src/machines/local-machine.ts';
 import { commandsOf, decodeEntry } from '../../src/index.ts';
 import { range, start } from './kinds.ts';
 import { onEveryNode, strictKinds } from './strict.ts';
@@ -25,7 +25,7 @@ describe.each(strictKinds)('%s', (_, Base) => {
     const stage = await start(Numbers, options);
     await stage.done(stage.list.count('first'));
     await stage.cluster.waitForConvergence();
-    const propose = jest.spyOn(HostedMachine.prototype, 'propose');
+    const propose = jest.spyOn(LocalMachine.prototype, 'propose');
     const entries = () => propose.mock.calls.map(([value]) => commandsOf(decodeEntry(value)));
     const sizes = () => entries().flatMap(({ length }) => length || []);
     const all = async (hows) => {

@@ -4,7 +4,7 @@ import { quorumSystem, type Member } from '@gaios/core';
 import { replicaOf } from '@gaios/machine';
 import { printable } from '@gaios/sm-base';
 import type { Group, Runtime } from '@gaios/engine/internal';
-import type { MachineHost } from '@gaios/services/internal';
+import type { MachineServices } from '@gaios/services/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import { runs } from '../health/cluster.ts';
 import { summarizeBackups } from './backups.ts';
@@ -24,7 +24,7 @@ const SHARED = { factor: 20, minMs: 400, maxMs: 4_000 };
 export type OwnStatus = Pick<NodeStatus, 'state' | 'version' | 'notices' | 'backups'>;
 
 export class NodeConsole {
-  readonly #runtime: Runtime<MachineHost>;
+  readonly #runtime: Runtime<MachineServices>;
   readonly #own: () => OwnStatus;
   readonly #nodeId: number;
   readonly #survey: Survey;
@@ -32,7 +32,7 @@ export class NodeConsole {
   #shared: Promise<Overview> | undefined;
   #sharedUntilMs = Infinity;
 
-  constructor(runtime: Runtime<MachineHost>, own: () => OwnStatus) {
+  constructor(runtime: Runtime<MachineServices>, own: () => OwnStatus) {
     this.#runtime = runtime;
     this.#own = own;
     this.#nodeId = runtime.options.nodeId;

@@ -1,7 +1,7 @@
 /** The names by which HTTP and the `gaios` command address machines: `static smName` (docs/clients.md, "HTTP"). */
 
 import type { Definition, MachineReplica } from '@gaios/machine';
-import { GaiosError } from '@gaios/sm-base';
+import { invalid } from '@gaios/machine/internal';
 
 /** It begins with a letter, so that it is never taken for an smId, and needs no escapes in a URL or a shell. */
 const NAME = /^[A-Za-z][\w-]{0,63}$/;
@@ -10,8 +10,6 @@ interface Statics {
   readonly smId?: unknown;
   readonly smName?: unknown;
 }
-
-const invalid = (detail: string): GaiosError => new GaiosError('INVALID_ARGUMENT', detail);
 
 /** A subclass with another smId is another machine, and so does not inherit the name. */
 const declaredName = ({ machine, smId, name: className }: Definition): string | undefined => {

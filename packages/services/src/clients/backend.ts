@@ -6,7 +6,7 @@ import type { NodeUrl, Welcome } from '@gaios/proto/client';
 import { GaiosError, printable, type ErrorCode } from '@gaios/sm-base';
 import { andThen, reasonOf, type Runtime } from '@gaios/engine/internal';
 import type { Guard } from '../machines/requests.ts';
-import type { MachineHost } from '../machines/host.ts';
+import type { MachineServices } from '../machines/machine-services.ts';
 import type { Admitted, Hooks } from './hooks.ts';
 import { ALL_CALL_BYTES_MAX, ATTEMPT_MS_MAX, CALL_BYTES } from './limits.ts';
 import { Shares } from './shares.ts';
@@ -57,12 +57,12 @@ const withCause = (answer: MachineAnswer): Reply => {
 export class Backend {
   /** The node is closing, and takes no new calls. */
   isClosing = false;
-  readonly #runtime: Runtime<MachineHost>;
+  readonly #runtime: Runtime<MachineServices>;
   readonly #hooks: Hooks;
   readonly #log: SparseLog;
   readonly #callBytes = new Shares(ALL_CALL_BYTES_MAX);
 
-  constructor(runtime: Runtime<MachineHost>, hooks: Hooks, log: SparseLog) {
+  constructor(runtime: Runtime<MachineServices>, hooks: Hooks, log: SparseLog) {
     this.#log = log;
     this.#runtime = runtime;
     this.#hooks = hooks;

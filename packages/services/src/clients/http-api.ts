@@ -6,6 +6,7 @@ import type { Socket } from 'node:net';
 import { decodeState, encodePooled, encodeValue } from '@gaios/codec';
 import { cursorsOf, isRejection, resultOf } from '@gaios/machine/caller';
 import type { EventPage, MachineAnswer, MachineRequest, RequestKind } from '@gaios/machine/caller';
+import { invalid } from '@gaios/machine/internal';
 import { isPoll } from '@gaios/proto/client';
 import { GaiosError, printable, type Clock } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';
@@ -113,19 +114,13 @@ export class HttpApi {
     }
     if (!allowed.includes(request.method ?? '')) {
       response.setHeader('allow', allowed.join(', '));
-      return exchange.fail(new GaiosError('INVALID_ARGUMENT', `use ${allowed.join(' or ')} here`), 405);
+      return exchange.fail(invalid(`use ${allowed.join(' or ')} here`), 405);
     }
     if (isPost && target.argument !== undefined)
-      throw new GaiosError(
-        'INVALID_ARGUMENT',
-        'a POST takes its argument in the request body, not in the URL',
-      );
+      throw invalid('a POST takes its argument in the request body, not in the URL');
     const isStream = member === undefined ? name === 'watch' : member.kind === 'feed';
     if (target.hasToken && !isStream)
-      throw new GaiosError(
-        'INVALID_ARGUMENT',
-        'access_token is only for watching: send an Authorization header instead',
-      );
+      throw invalid('access_token is only for watching: send an Authorization header instead');
     if (name === undefined)
       return exchange.answer(200, { members, groups: backend.staticGroups.get(machine.smId) });
     if (groups !== 0) await checkGroups(ask, target);
@@ -156,9 +151,9 @@ export class HttpApi {
     const { list, timeoutMs, openApi } = this.#parts;
     if (exchange.request.method !== 'GET') {
       exchange.response.setHeader('allow', 'GET');
-      return exchange.fail(new GaiosError('INVALID_ARGUMENT', 'use GET here'), 405);
+      return exchange.fail(invalid('use GET here'), 405);
     }
-    if (url.includes('?')) throw new GaiosError('INVALID_ARGUMENT', `/${overview} takes no parameters`);
+    if (url.includes('?')) throw invalid(`/${overview} takes no parameters`);
     const machines = await list.all(timeoutMs);
     exchange.answer(200, overview === 'machines' ? { machines } : openApiOf(machines, openApi));
   }

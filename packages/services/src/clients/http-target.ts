@@ -1,6 +1,7 @@
 /** Reads what the URL of an HTTP request names: `/machines/<smName or smId>/<name>?<parameters>`. */
 
 import { groupOfKey, type MachineTarget } from '@gaios/machine/caller';
+import { invalid } from '@gaios/machine/internal';
 import { GaiosError, printable, RESERVED_SM_ID } from '@gaios/sm-base';
 import { GROUP_COUNT_MAX } from '@gaios/engine/internal';
 import { ATTEMPT_MS_MAX } from './limits.ts';
@@ -21,8 +22,6 @@ export interface HttpTarget {
 }
 
 const PARAMETERS = ['groupIdx', 'key', 'groups', 'timeoutMs', 'argument', 'after', 'access_token'];
-
-const invalid = (detail: string): GaiosError => new GaiosError('INVALID_ARGUMENT', detail);
 
 const integer = (name: string, text: string, least: number, most: number): number => {
   if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);

@@ -2,14 +2,14 @@
 
 import type { Runtime } from '@gaios/engine/internal';
 import { keyOf, type ListedMachine } from '../catalog/catalog.ts';
-import type { MachineHost } from '../machines/host.ts';
+import type { MachineServices } from '../machines/machine-services.ts';
 import type { Backend } from './backend.ts';
 
 export class MachineList {
-  readonly #runtime: Runtime<MachineHost>;
+  readonly #runtime: Runtime<MachineServices>;
   readonly #backend: Backend;
 
-  constructor(runtime: Runtime<MachineHost>, backend: Backend) {
+  constructor(runtime: Runtime<MachineServices>, backend: Backend) {
     this.#runtime = runtime;
     this.#backend = backend;
   }

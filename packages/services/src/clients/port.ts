@@ -9,7 +9,7 @@ import type { ServiceMetricName } from '../api/service-metrics.ts';
 import { afterPromises } from '../adapters/after-promises.ts';
 import { advertisedUrl, isWildcard } from '../api/client-options.ts';
 import type { ClientListener, ClientsOptions } from '../api/client-types.ts';
-import type { MachineHost } from '../machines/host.ts';
+import type { MachineServices } from '../machines/machine-services.ts';
 import { Access, type Peer } from './access.ts';
 import { Backend } from './backend.ts';
 import { Buffers } from './buffers.ts';
@@ -25,7 +25,7 @@ import { WebSockets } from './websockets.ts';
 export class ClientPort {
   /** Where clients reach this node. Undefined while the user's server does not listen. */
   url: string | undefined;
-  readonly #runtime: Runtime<MachineHost>;
+  readonly #runtime: Runtime<MachineServices>;
   readonly #options: ClientsOptions;
   readonly #version: string;
   readonly #parts: ConnectionParts;
@@ -34,7 +34,7 @@ export class ClientPort {
   #sockets: Sockets | undefined;
   #stop: (() => Promise<void>) | undefined;
 
-  constructor(runtime: Runtime<MachineHost>, options: ClientsOptions, version: string) {
+  constructor(runtime: Runtime<MachineServices>, options: ClientsOptions, version: string) {
     const { clock } = runtime.ports;
     this.#runtime = runtime;
     this.#options = options;

@@ -7,14 +7,15 @@ import {
   type Idempotency,
   type ViewQuery,
 } from '@gaios/machine';
-import { SESSION_WINDOW, type AttemptOptions, type Reply, type SessionId } from '@gaios/machine/caller';
-import { GaiosError, NO_BYTES, printable } from '@gaios/sm-base';
+import type { AttemptOptions, Reply, SessionId } from '@gaios/machine/caller';
+import { GaiosError, printable } from '@gaios/sm-base';
 import { andThen, isThenable, notExecuted, timeLeft, type TimeLeft } from '@gaios/engine/internal';
 import type { ServiceMetricName } from '../api/service-metrics.ts';
 import type { CommandOrder } from './commands/order.ts';
-import { checkTakesKeys, firstAnswer, idempotencyOf } from './idempotency.ts';
+import { firstAnswer, idempotencyOf } from './idempotency.ts';
+import { keyRefusal, proposeLegacy } from './legacy/commands.ts';
 import type { CallRequest, Guard, NodeAnswer, NodeRequest, RequestOptions } from './requests.ts';
-import type { ServedMachine } from './served-machine.ts';
+import type { MachineEndpoint } from './endpoint.ts';
 
 interface Unchecked {
   readonly kind: CallRequest['kind'];
@@ -35,7 +36,7 @@ interface Admitted extends Checked {
 }
 
 export const command = (
-  machine: ServedMachine,
+  machine: MachineEndpoint,
   request: CallRequest<'command'>,
   options: RequestOptions,
   order: CommandOrder,
@@ -54,7 +55,7 @@ export const command = (
 
 /** Nothing is awaited on the usual way, so that commands reach the log in the order in which they came. */
 const start = (
-  machine: ServedMachine,
+  machine: MachineEndpoint,
   request: CallRequest<'command'>,
   options: RequestOptions,
   order: CommandOrder,
@@ -82,7 +83,7 @@ const start = (
 };
 
 export const view = async (
-  machine: ServedMachine,
+  machine: MachineEndpoint,
   request: CallRequest<'view'>,
   options: RequestOptions,
 ): Promise<Reply> => {
@@ -100,7 +101,7 @@ export const view = async (
 };
 
 export const checkForPeer = async (
-  machine: ServedMachine,
+  machine: MachineEndpoint,
   { of: kind, name, argument }: NodeRequest<'check'>,
   options: AttemptOptions,
 ): Promise<NodeAnswer<'check'>> => {
@@ -110,7 +111,7 @@ export const checkForPeer = async (
 
 /** Runs the schema and the guard, within the time that is left. */
 export const allowed = (
-  machine: ServedMachine,
+  machine: MachineEndpoint,
   request: Unchecked,
   left: TimeLeft,
   guard?: Guard,
@@ -127,7 +128,7 @@ const guarded = (
     ? pending
     : andThen(pending, (checked) => andThen(guard(checked.argument), () => checked));
 
-const check = (machine: ServedMachine, request: Unchecked, left: TimeLeft): Checked | Promise<Checked> => {
+const check = (machine: MachineEndpoint, request: Unchecked, left: TimeLeft): Checked | Promise<Checked> => {
   const { kind, name, argument, checkedBy } = request;
   if (checkedBy !== undefined) return { definition: checkerOf(machine, request), argument };
   const by = (definition: Definition): Checked | Promise<Checked> =>
@@ -146,26 +147,29 @@ const check = (machine: ServedMachine, request: Unchecked, left: TimeLeft): Chec
 };
 
 /** The process may have restarted with other code since it checked the argument, and an unknown name stalls a replica. */
-const checkerOf = ({ replica, facts }: ServedMachine, { kind, name, checkedBy }: Unchecked): Definition => {
+const checkerOf = ({ replica, facts }: MachineEndpoint, { kind, name, checkedBy }: Unchecked): Definition => {
   const definition = replica.versions.all.find((each) => each.version === checkedBy);
   if (definition?.find(kind, name) !== undefined) return definition;
   throw new GaiosError('UNAVAILABLE', `the code of ${replica.name} changed during the call`, { facts });
 };
 
 const admit = (
-  machine: ServedMachine,
+  machine: MachineEndpoint,
   request: CallRequest<'command'>,
   checked: Checked,
   idempotency: Idempotency | undefined,
 ): Admitted | Promise<Admitted> => {
   const { definition, argument } = checked;
-  if (idempotency !== undefined) checkTakesKeys(machine, definition);
-  const ignores = machine.backlog.isIgnoredBy(definition, request.name, request.isOfPerformer === true);
+  // A performer that books its result with a command must get past a full outbox, or that would never drain.
+  const isOfPerformer = request.isOfPerformer === true;
+  if (definition.isStrict) return { definition, argument, ignoresBacklog: isOfPerformer, idempotency };
+  if (idempotency !== undefined) throw keyRefusal(machine, definition);
+  const ignores = machine.backlog.isIgnoredBy(request.name, isOfPerformer);
   return andThen(ignores, (ignoresBacklog) => ({ definition, argument, ignoresBacklog, idempotency }));
 };
 
 const propose = (
-  machine: ServedMachine,
+  machine: MachineEndpoint,
   { name, sequence, owner, caller }: CallRequest<'command'>,
   { definition, argument, ignoresBacklog, idempotency }: Admitted,
   options: AttemptOptions,
@@ -184,7 +188,7 @@ const propose = (
   const { version, isStrict } = definition;
   const reply = isStrict
     ? machine.batches.propose(one, { version, owner, caller }, options)
-    : proposePlain(machine, one, options);
+    : proposeLegacy(machine, one, options);
   // The check has found the name in the class, so callers cannot invent labels.
   const { telemetry } = machine.shared;
   if (telemetry.measures)
@@ -195,18 +199,9 @@ const propose = (
   return reply;
 };
 
-/** Writes format 1 as long as it will do, since Gaios 0.2.0 reads no other. */
-const proposePlain = (machine: ServedMachine, one: CommandEntry, options: AttemptOptions): Promise<Reply> => {
-  // The session was opened under a strict version, which this replica has not reached yet.
-  if (one.number - one.floor >= SESSION_WINDOW) return Promise.resolve({ status: 'early', value: NO_BYTES });
-  const entry =
-    one.ignoresBacklog === true ? ({ kind: 'commands', commands: [one], version: 0 } as const) : one;
-  return machine.propose(machine.encode(entry), options);
-};
-
 /** Waits for the checks, and for the commands of the session that came earlier. */
 const proposeInTurn = async (
-  machine: ServedMachine,
+  machine: MachineEndpoint,
   request: CallRequest<'command'>,
   pending: Admitted | Promise<Admitted>,
   left: TimeLeft,
@@ -230,7 +225,7 @@ const proposeInTurn = async (
 
 /** Makes sure that a session of another gid is foreign, and not this node behind. */
 const confirmSession = async (
-  machine: ServedMachine,
+  machine: MachineEndpoint,
   { gid }: SessionId,
   options: AttemptOptions,
 ): Promise<void> => {
@@ -240,7 +235,7 @@ const confirmSession = async (
 
 /** The gid is read when the query runs, since a node that has just joined does not know it before. */
 const queryOf = (
-  { group }: ServedMachine,
+  { group }: MachineEndpoint,
   { name, caller }: CallRequest,
   { definition, argument }: Checked,
 ): ViewQuery => ({
@@ -254,7 +249,7 @@ const queryOf = (
 });
 
 /** A user's schema may never answer. */
-const bounded = <T>({ shared }: ServedMachine, promise: Promise<T>, options: AttemptOptions): Promise<T> =>
+const bounded = <T>({ shared }: MachineEndpoint, promise: Promise<T>, options: AttemptOptions): Promise<T> =>
   new Promise((resolve, reject) => {
     const { timeoutMs, signal } = options;
     const abort = (): void => reject(new GaiosError('ABORTED', undefined, { cause: signal?.reason }));

@@ -6,7 +6,7 @@ import { GaiosError, printable } from '@gaios/sm-base';
 import type { EventRows } from '@gaios/engine/internal';
 import type { ServiceMetricName } from '../api/service-metrics.ts';
 import type { ServiceEvents } from '../api/service-types.ts';
-import type { HostedMachine } from './hosted-machine.ts';
+import type { LocalMachine } from './local-machine.ts';
 
 const eventRows: EventRows<ServiceEvents> = {
   handlerFailed: { message: 'a handler of a machine failed', level: 'error' },
@@ -18,14 +18,14 @@ const LOG_EVERY_MS = 10_000;
 const TEXT_MAX = 4_096;
 
 export class Failures {
-  readonly #machine: HostedMachine;
+  readonly #machine: LocalMachine;
   readonly #byReply = new WeakMap<Reply, Failure>();
   readonly #latest = new Map<
     string,
     { readonly failure: Failure; readonly count: number; readonly wallMs: number }
   >();
 
-  constructor(machine: HostedMachine) {
+  constructor(machine: LocalMachine) {
     this.#machine = machine;
   }
 

@@ -4,7 +4,7 @@ import type { ForwardMessageOf } from '@gaios/proto';
 import { GaiosError } from '@gaios/sm-base';
 import { notExecuted } from '@gaios/engine/internal';
 import { decodeRequest, encodeAnswer, encodeError } from './forward-codec.ts';
-import { FORWARDED_BYTES_MAX, FORWARDED_CALLS_MAX } from './forwarder.ts';
+import { FORWARDED_BYTES_MAX, FORWARDED_CALLS_MAX } from './router.ts';
 import type { Locator } from './locator.ts';
 import type { NodeService, PeerHandler } from './requests.ts';
 import type { MachinesContext } from './context.ts';

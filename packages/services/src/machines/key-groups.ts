@@ -7,17 +7,17 @@ import { isNew, type Definition } from '@gaios/machine';
 import { resultOf, type AttemptOptions } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
 import { GROUP_COUNT_MAX } from '@gaios/engine/internal';
-import { LACKS_CLASS, type HostedMachine } from './hosted-machine.ts';
+import { LACKS_CLASS, type LocalMachine } from './local-machine.ts';
 
 /** How long the first call of a group waits for group 0 before it does without, ms. */
 const ASK_MS = 500;
 
 /** Answers the request `groups`. `register` proposes its entry. */
 export const groupsOf = async (
-  machine: HostedMachine,
+  machine: LocalMachine,
   groups: number,
   options: AttemptOptions,
-  register: () => ReturnType<HostedMachine['submit']>,
+  register: () => ReturnType<LocalMachine['submit']>,
 ): Promise<number> => {
   if (!Number.isInteger(groups) || groups < 1 || groups > GROUP_COUNT_MAX)
     throw new GaiosError('INVALID_ARGUMENT', `groups must be an integer from 1 to ${GROUP_COUNT_MAX}`);
@@ -47,7 +47,7 @@ export const groupsOf = async (
 
 /** Before a version with `static groups` takes effect. Rejects with GROUP_COUNT_DIFFERS, and as the request does. */
 export const confirmGroups = async (
-  machine: HostedMachine,
+  machine: LocalMachine,
   { name, smId, groups }: Definition,
   options: AttemptOptions,
 ): Promise<void> => {
@@ -61,7 +61,7 @@ export const confirmGroups = async (
  * Before the first entry in a group, which has no record of its own. A raised number would lead keys to such groups. No call
  * may depend on group 0, so only a refusal counts, or a stall that is caused by this class.
  */
-export const confirmGroupsIfPossible = async (machine: HostedMachine, first: Definition): Promise<void> => {
+export const confirmGroupsIfPossible = async (machine: LocalMachine, first: Definition): Promise<void> => {
   if (first.groups === 0 || machine.group.groupIdx === 0) return;
   try {
     await confirmGroups(machine, first, { timeoutMs: ASK_MS });
@@ -77,7 +77,7 @@ export const isRefusal = ({ code }: GaiosError): boolean =>
   code === 'GROUP_COUNT_DIFFERS' || code === 'UNKNOWN_GROUP';
 
 const ask = (
-  { shared, replica: { smId } }: HostedMachine,
+  { shared, replica: { smId } }: LocalMachine,
   groups: number,
   options: AttemptOptions,
 ): Promise<number> => shared.service.request({ kind: 'groups', groupIdx: 0, smId, groups }, options);

@@ -11,7 +11,7 @@ import {
   type Entry,
 } from '@gaios/machine';
 import { resultOf, type AttemptOptions, type MachineTarget } from '@gaios/machine/caller';
-import { GaiosError } from '@gaios/sm-base';
+import { invalid } from '@gaios/machine/internal';
 import { notExecuted } from '@gaios/engine/internal';
 import type { Catalog } from '../catalog/catalog.ts';
 import { checkForPeer, command, view } from './calls.ts';
@@ -19,13 +19,13 @@ import { CommandOrder } from './commands/order.ts';
 import { allEvents, eventsOfFeed } from './watchers/feed.ts';
 import { groupsOf } from './key-groups.ts';
 import type { NodeAnswer, NodeKind, NodeRequest, NodeService, RequestOptions } from './requests.ts';
-import type { ServedMachine } from './served-machine.ts';
+import type { MachineEndpoint } from './endpoint.ts';
 
 /** @throws GaiosError UNKNOWN_GROUP, NOT_A_MEMBER, UNKNOWN_STATE_MACHINE, CLOSED */
-type MachineAt = (target: MachineTarget) => ServedMachine;
+type MachineAt = (target: MachineTarget) => MachineEndpoint;
 
 type Handler<K extends NodeKind> = (
-  machine: ServedMachine,
+  machine: MachineEndpoint,
   request: NodeRequest<K>,
   options: RequestOptions,
   order: CommandOrder,
@@ -75,7 +75,7 @@ const handlers: { readonly [K in Exclude<NodeKind, 'named' | 'list'>]: Handler<K
   },
 
   close: async (machine, { session, owner }, options) => {
-    if (!isSessionId(session.id)) throw new GaiosError('INVALID_ARGUMENT', 'the session id is not valid');
+    if (!isSessionId(session.id)) throw invalid('the session id is not valid');
     await submit(machine, { kind: 'close', session: session.id, owner }, options);
     return undefined;
   },
@@ -103,9 +103,9 @@ const handlers: { readonly [K in Exclude<NodeKind, 'named' | 'list'>]: Handler<K
 
   messagesInDoubt: async (machine, { to, countMax }, options) => {
     if (!Number.isInteger(to?.groupIdx) || !Number.isInteger(to.smId))
-      throw new GaiosError('INVALID_ARGUMENT', 'identify the receiver as { groupIdx, smId }');
+      throw invalid('identify the receiver as { groupIdx, smId }');
     if (!Number.isInteger(countMax) || countMax < 1 || countMax > IN_DOUBT_MAX)
-      throw new GaiosError('INVALID_ARGUMENT', `countMax must be an integer from 1 to ${IN_DOUBT_MAX}`);
+      throw invalid(`countMax must be an integer from 1 to ${IN_DOUBT_MAX}`);
     await machine.read(options);
     machine.check();
     return machine.replica.read(machine.group.groupIdx, (store) => listInDoubt(store, to, countMax));
@@ -114,21 +114,18 @@ const handlers: { readonly [K in Exclude<NodeKind, 'named' | 'list'>]: Handler<K
   resumeMessages: async (machine, { to, resends }, options) => {
     const entry = { kind: 'channel', to, step: 'resume', resends } as const;
     if (!isChannelEntry(entry))
-      throw new GaiosError(
-        'INVALID_ARGUMENT',
-        'identify the receiver as { groupIdx, smId }, and say whether to `resend`',
-      );
+      throw invalid('identify the receiver as { groupIdx, smId }, and say whether to `resend`');
     await machine.read(options);
-    if (machine.inForce()?.isStrict !== true) return false;
+    if (machine.entryVersion() === 0) return false;
     const { reply } = await machine.submit(entry, options);
     return resultOf('resume', reply.status, reply.value) as boolean;
   },
 
   deadLetters: async (machine, { countMax, afterId = 0 }, options) => {
     if (!Number.isSafeInteger(afterId) || afterId < 0)
-      throw new GaiosError('INVALID_ARGUMENT', 'afterId must be the id of a dead letter');
+      throw invalid('afterId must be the id of a dead letter');
     if (!Number.isInteger(countMax) || countMax < 1 || countMax > DEAD_LETTERS_MAX)
-      throw new GaiosError('INVALID_ARGUMENT', `countMax must be an integer from 1 to ${DEAD_LETTERS_MAX}`);
+      throw invalid(`countMax must be an integer from 1 to ${DEAD_LETTERS_MAX}`);
     await machine.read(options);
     machine.check();
     return machine.replica.read(machine.group.groupIdx, (store) => listDeadLetters(store, countMax, afterId));
@@ -137,12 +134,9 @@ const handlers: { readonly [K in Exclude<NodeKind, 'named' | 'list'>]: Handler<K
   settleDeadLetters: async (machine, { action, ids }, options) => {
     const isId = (id: unknown): boolean => Number.isSafeInteger(id) && (id as number) > 0;
     if (!Array.isArray(ids) || ids.length > DEAD_LETTERS_MAX || !ids.every(isId))
-      throw new GaiosError(
-        'INVALID_ARGUMENT',
-        `pass the dead letters as an array of up to ${DEAD_LETTERS_MAX} ids`,
-      );
+      throw invalid(`pass the dead letters as an array of up to ${DEAD_LETTERS_MAX} ids`);
     await machine.read(options);
-    if (machine.inForce()?.isStrict !== true) return { removed: [], failed: [] };
+    if (machine.entryVersion() === 0) return { removed: [], failed: [] };
     const { reply } = await machine.submit({ kind: 'deadLetters', action, ids }, options);
     return resultOf(action, reply.status, reply.value) as DeadLettersResult;
   },
@@ -150,10 +144,10 @@ const handlers: { readonly [K in Exclude<NodeKind, 'named' | 'list'>]: Handler<K
 
 /** For an entry that may be the first of its machine. */
 const submit = async (
-  machine: ServedMachine,
+  machine: MachineEndpoint,
   entry: Entry,
   options: AttemptOptions,
-): ReturnType<ServedMachine['submit']> => {
+): ReturnType<MachineEndpoint['submit']> => {
   try {
     if (!machine.upgrades.isBegun) await machine.upgrades.begin(options);
   } catch (error) {

@@ -1,15 +1,12 @@
 /** Asks the running processes of other nodes which code they have for a machine. */
 
 import { ENTRY_FORMAT, type Definition, type MachineReplica } from '@gaios/machine';
-import type { AttemptOptions, MachineTarget } from '@gaios/machine/caller';
+import type { MachineTarget } from '@gaios/machine/caller';
 import { REVISION, revisionOf } from '@gaios/machine/internal';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
-import type { Code, NodeRequest, VersionCode } from './requests.ts';
+import type { Code, VersionCode } from './requests.ts';
+import type { Router } from './router.ts';
 import type { MachinesContext } from './context.ts';
-
-interface Forwarder {
-  ask(to: number, request: NodeRequest<'code'>, options: AttemptOptions): Promise<Code>;
-}
 
 /** By node. Undefined: it is down, or has not answered. */
 export type Survey = ReadonlyMap<number, Code | undefined>;
@@ -21,13 +18,13 @@ const MEANS_NO_CODE: ReadonlySet<ErrorCode> = new Set(['NOT_DEPLOYED', 'UNKNOWN_
 
 export class PeerCode {
   readonly #context: MachinesContext;
-  readonly #forwarder: Forwarder;
+  readonly #router: Router;
   /** The peers that were found to read format 2 of entries, since they last came up. */
   readonly #readers = new Set<number>();
 
-  constructor(context: MachinesContext, forwarder: Forwarder) {
+  constructor(context: MachinesContext, router: Router) {
     this.#context = context;
-    this.#forwarder = forwarder;
+    this.#router = router;
   }
 
   own({ versions }: MachineReplica): Code {
@@ -59,11 +56,7 @@ export class PeerCode {
   async #ask(nodeId: number, { groupIdx, smId }: MachineTarget): Promise<Code | undefined> {
     if (!this.#context.peers.liveness.isUp(nodeId)) return undefined;
     try {
-      const code = await this.#forwarder.ask(
-        nodeId,
-        { kind: 'code', groupIdx, smId },
-        { timeoutMs: ANSWER_MS },
-      );
+      const code = await this.#router.ask(nodeId, { kind: 'code', groupIdx, smId }, { timeoutMs: ANSWER_MS });
       if (code.entryFormat >= 2) this.#readers.add(nodeId);
       return code;
     } catch (error) {

@@ -10,7 +10,7 @@ import {
 } from '@gaios/machine';
 import { resultOf, type AttemptOptions } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
-import type { HostedMachine } from './hosted-machine.ts';
+import type { LocalMachine } from './local-machine.ts';
 import type { NodeRequest } from './requests.ts';
 import type { Upgrades } from './upgrades.ts';
 
@@ -23,12 +23,12 @@ export interface MessagePause {
 const NOT_YET: Receipt = { outcomes: [] };
 
 export class Receiving {
-  readonly #machine: HostedMachine;
+  readonly #machine: LocalMachine;
   readonly #upgrades: Upgrades;
   /** When this process first saw the last entry of each pause, on its monotonic clock. */
   #seenMs = new Map<string, number>();
 
-  constructor(machine: HostedMachine, upgrades: Upgrades) {
+  constructor(machine: LocalMachine, upgrades: Upgrades) {
     this.#machine = machine;
     this.#upgrades = upgrades;
   }
@@ -88,8 +88,8 @@ export class Receiving {
   async pause({ id, forMs }: MessagePause, options: AttemptOptions): Promise<number> {
     const machine = this.#machine;
     if (!machine.replica.definition.isStrict) return 0;
-    if (machine.inForce()?.isStrict !== true) await machine.read(options);
-    if (machine.inForce()?.isStrict !== true) return 0;
+    if (machine.entryVersion() === 0) await machine.read(options);
+    if (machine.entryVersion() === 0) return 0;
     const entry = { kind: 'pause', id, gid: machine.group.gid, forMs } as const;
     const { reply } = await machine.submit(entry, { waitForRoom: true, ...options });
     return resultOf('pause', reply.status, reply.value) as number;

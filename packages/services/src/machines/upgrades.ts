@@ -7,10 +7,10 @@
 import { votersOf } from '@gaios/core';
 import { isNew, type Definition, type MachineStatus, type PendingUpgrade } from '@gaios/machine';
 import type { AttemptOptions } from '@gaios/machine/caller';
-import { REVISION, revisionOf } from '@gaios/machine/internal';
+import { entryVersionOf, REVISION, revisionOf } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { type Due, limited, reasonOf } from '@gaios/engine/internal';
-import type { HostedMachine } from './hosted-machine.ts';
+import type { LocalMachine } from './local-machine.ts';
 import { confirmGroups, confirmGroupsIfPossible, isRefusal } from './key-groups.ts';
 import { codeFor, commonCommands, commonRevision, hasVersion, nodesText, type Survey } from './peer-code.ts';
 import type { Code } from './requests.ts';
@@ -27,7 +27,7 @@ const isRead = (kind: Called): boolean => kind === 'view' || kind === 'feed';
 export class Upgrades implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  readonly #machine: HostedMachine;
+  readonly #machine: LocalMachine;
   /** The machine has executed an entry, or needs no first one. */
   #hasBegun: boolean;
   /** The commands of this version that the log has recorded, as last read. */
@@ -43,7 +43,7 @@ export class Upgrades implements Due {
   #foundForRules: PendingUpgrade | undefined;
   #upgradedAt = 0;
 
-  constructor(machine: HostedMachine) {
+  constructor(machine: LocalMachine) {
     this.#machine = machine;
     this.#hasBegun = this.#isSettled = !machine.replica.definition.isStrict;
   }
@@ -139,7 +139,7 @@ export class Upgrades implements Due {
     this.#led = group.leads;
     const definition = this.#machine.peek((replica, at) => replica.inForce(at));
     if (definition !== undefined) {
-      if (definition.isStrict && this.#recorded?.definition !== definition) this.#readRecord(definition);
+      if (this.#recorded?.definition !== definition) this.#readRecord(definition);
       this.#isSettled = this.#next === undefined && !this.#hasNewCommands(definition) && !this.#hasOldRules;
     } else if (this.isBegun) return;
     if (!this.#isSettled && !this.#isAdvancing && this.heapIndex < 0) this.#wait();
@@ -200,7 +200,7 @@ export class Upgrades implements Due {
     const { group } = this.#machine;
     const definition = this.#machine.inForce();
     if (!group.hasReplayed) return;
-    if (definition?.isStrict === true) {
+    if (definition !== undefined) {
       this.#readRecord(definition);
       if (group.leads && this.#hasNewCommands(definition)) await this.#record(definition);
     }
@@ -299,7 +299,7 @@ export class Upgrades implements Due {
       const at = { groupIdx, nowMs: machine.shared.clock.wallMs(), revision };
       return isItsTurn ? to.rules.prepareUpgrade?.(at, from?.version ?? 0, common.commands) : undefined;
     });
-    const version = from?.isStrict === true ? from.version : 0;
+    const version = entryVersionOf(from);
     if (entry !== undefined) await machine.propose(machine.encode({ ...entry, version }), options, true);
   }
 

@@ -1,7 +1,7 @@
 /** The leader proposes no more ticks than timers need, whatever is wrong with its clock or its group. */
 
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { HostedMachine } from '../../src/machines/hosted-machine.ts';
+import { LocalMachine } from '../../src/machines/local-machine.ts';
 import { Ticker } from '../../src/machines/leader/ticker.ts';
 import { kinds, MemoryList, range, start } from '../../../machine/test/classes/kinds.ts';
 
@@ -11,7 +11,7 @@ afterEach(() => void jest.restoreAllMocks());
 
 /** Counts on all nodes. The log would show neither a tick that is refused nor a ticker that spins. */
 const within = async (cluster, ms) => {
-  const encode = jest.spyOn(HostedMachine.prototype, 'encode');
+  const encode = jest.spyOn(LocalMachine.prototype, 'encode');
   const onDue = jest.spyOn(Ticker.prototype, 'onDue');
   await cluster.advance(ms);
   const ticks = encode.mock.calls.filter(([{ kind }]) => kind === 'tick').length;

@@ -6,7 +6,7 @@
 import type { CommandEntry, CommandsEntry } from '@gaios/machine';
 import type { AttemptOptions, Reply } from '@gaios/machine/caller';
 import { notExecuted } from '@gaios/engine/internal';
-import type { HostedMachine } from '../hosted-machine.ts';
+import type { LocalMachine } from '../local-machine.ts';
 
 const COMMANDS_MAX = 16;
 const BYTES_MAX = 64 * 1024;
@@ -28,14 +28,14 @@ interface Batch {
 }
 
 export class CommandBatches {
-  readonly #machine: HostedMachine;
+  readonly #machine: LocalMachine;
   readonly #explained: (reply: Reply) => Reply;
   /** The names of the commands whose last run was quick. */
   readonly #quick = new Set<string>();
   #open: Batch | undefined;
   #beganMs = 0;
 
-  constructor(machine: HostedMachine, explained: (reply: Reply) => Reply) {
+  constructor(machine: LocalMachine, explained: (reply: Reply) => Reply) {
     this.#explained = explained;
     this.#machine = machine;
   }

@@ -11,7 +11,7 @@ import type { Due } from '@gaios/engine/internal';
 import { GiveUp, type Performer } from '../../api/machine-types.ts';
 import { EffectLine, type Turn } from './effect-line.ts';
 import { Mastership } from './mastership.ts';
-import type { ServedMachine } from '../served-machine.ts';
+import type { MachineEndpoint } from '../endpoint.ts';
 
 /** A call of `perform`. */
 export interface Registration {
@@ -47,7 +47,7 @@ const PERFORMER_GRACE_MS = 5_000;
 export class EffectRunner implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  readonly #machine: ServedMachine;
+  readonly #machine: MachineEndpoint;
   readonly #registrationOf: (name: string) => Registration | undefined;
   readonly #mastership: Mastership;
   #term: Term | undefined;
@@ -58,7 +58,7 @@ export class EffectRunner implements Due {
   readonly #loggedMs = new Map<string, number>();
   #hasWarnedOfMaster = false;
 
-  constructor(machine: ServedMachine, registrationOf: (name: string) => Registration | undefined) {
+  constructor(machine: MachineEndpoint, registrationOf: (name: string) => Registration | undefined) {
     this.#machine = machine;
     this.#registrationOf = registrationOf;
     this.#mastership = new Mastership(machine.group, machine.shared, () => this.review());

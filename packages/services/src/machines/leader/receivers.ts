@@ -1,21 +1,21 @@
-/** How the couriers of a node reach the groups to which they take messages, and what it knows of their incarnations. */
+/** How the relays of a node reach the groups to which they take messages, and what it knows of their incarnations. */
 
 import type { AttemptOptions } from '@gaios/machine/caller';
-import type { Forwarder } from '../forwarder.ts';
+import type { Router } from '../router.ts';
 import type { Locator } from '../locator.ts';
 import type { NodeAnswer, NodeKind, NodeRequest, NodeService } from '../requests.ts';
 import type { MachinesContext } from '../context.ts';
 
 export class Receivers implements NodeService {
   readonly #context: MachinesContext;
-  readonly #forwarder: Forwarder;
+  readonly #router: Router;
   readonly #locator: Locator;
   /** The groups whose replica on this node has failed a request. It may be stalled, while the others are well. */
   readonly #avoided = new Set<number>();
 
-  constructor(context: MachinesContext, forwarder: Forwarder, locator: Locator) {
+  constructor(context: MachinesContext, router: Router, locator: Locator) {
     this.#context = context;
-    this.#forwarder = forwarder;
+    this.#router = router;
     this.#locator = locator;
   }
 
@@ -29,8 +29,8 @@ export class Receivers implements NodeService {
     const peer = isAvoided ? (this.#locator.peerFor(groupIdx) ?? 0) : 0;
     try {
       return await (peer === 0
-        ? this.#forwarder.request(request, options)
-        : this.#forwarder.ask(peer, request, options));
+        ? this.#router.request(request, options)
+        : this.#router.ask(peer, request, options));
     } catch (error) {
       if (peer === 0) this.#avoided.add(groupIdx);
       else this.#avoided.delete(groupIdx);

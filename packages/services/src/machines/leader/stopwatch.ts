@@ -7,7 +7,7 @@ import { votersOf } from '@gaios/core';
 import { firstDuration } from '@gaios/machine';
 import { resultOf } from '@gaios/machine/caller';
 import { delay, type Due } from '@gaios/engine/internal';
-import type { HostedMachine } from '../hosted-machine.ts';
+import type { LocalMachine } from '../local-machine.ts';
 
 /** How often the leader looks whether it still has a quorum, ms. */
 const LOOK_MS = 250;
@@ -33,19 +33,18 @@ interface Measurement {
 export class Stopwatch implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  readonly #machine: HostedMachine;
+  readonly #machine: LocalMachine;
   #measurement: Measurement | undefined;
   #isUnderWay = false;
   #isStopped = false;
 
-  constructor(machine: HostedMachine) {
+  constructor(machine: LocalMachine) {
     this.#machine = machine;
   }
 
   /** Called when the state or the leader may have changed. It only sets a deadline, as the group may be in its turn. */
   review(): void {
-    const { replica, shared } = this.#machine;
-    if (!replica.definition.isStrict) return;
+    const { shared } = this.#machine;
     const waitMs = this.#look();
     if (waitMs === Infinity) shared.deadlines.remove(this);
     else shared.deadlines.set(this, shared.clock.monotonicMs() + Math.min(LOOK_MS, Math.max(0, waitMs)));

@@ -1,7 +1,7 @@
 /** At the leader: proposes a tick when a timer of the machine is due, one at a time (docs/timers.md). */
 
 import type { Due } from '@gaios/engine/internal';
-import type { HostedMachine } from '../hosted-machine.ts';
+import type { LocalMachine } from '../local-machine.ts';
 
 /** The wall clock may be set forward during a wait, ms. */
 const WAIT_MAX_MS = 5_000;
@@ -11,13 +11,13 @@ const RETRY_MS = 50;
 export class Ticker implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  readonly #machine: HostedMachine;
+  readonly #machine: LocalMachine;
   /** The time of the timer for which the deadline is set. */
   #timerMs = Infinity;
   #isUnderWay = false;
   #isStopped = false;
 
-  constructor(machine: HostedMachine) {
+  constructor(machine: LocalMachine) {
     this.#machine = machine;
   }
 

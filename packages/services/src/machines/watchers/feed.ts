@@ -8,9 +8,9 @@ import type { AttemptOptions, Cursor, EventPage, MachineRequest } from '@gaios/m
 import { GaiosError } from '@gaios/sm-base';
 import { timeLeft } from '@gaios/engine/internal';
 import { allowed } from '../calls.ts';
-import type { HostedMachine } from '../hosted-machine.ts';
+import type { LocalMachine } from '../local-machine.ts';
 import type { CallRequest, RequestOptions } from '../requests.ts';
-import type { ServedMachine } from '../served-machine.ts';
+import type { MachineEndpoint } from '../endpoint.ts';
 import type { Found } from './subscription.ts';
 
 /** All events of a machine, or those of a feed. */
@@ -23,7 +23,7 @@ interface Source {
 type Lookup = ReturnType<Source['after']> | 'foreign';
 
 export const allEvents = async (
-  machine: HostedMachine,
+  machine: LocalMachine,
   { after, isOfNode }: MachineRequest<'events'>,
   options: AttemptOptions,
 ): Promise<EventPage> => {
@@ -53,7 +53,7 @@ export const allEvents = async (
 };
 
 export const eventsOfFeed = async (
-  machine: ServedMachine,
+  machine: MachineEndpoint,
   request: CallRequest<'feed'>,
   options: RequestOptions,
 ): Promise<EventPage> => {
@@ -78,7 +78,7 @@ export const eventsOfFeed = async (
   }
 };
 
-const presentPage = (machine: HostedMachine): EventPage => {
+const presentPage = (machine: LocalMachine): EventPage => {
   machine.check();
   const { groupIdx, gid } = machine.group;
   const number = machine.replica.header(groupIdx).eventsEmitted;
@@ -86,7 +86,7 @@ const presentPage = (machine: HostedMachine): EventPage => {
 };
 
 const pageAfter = async (
-  machine: HostedMachine,
+  machine: LocalMachine,
   source: Source,
   after: string,
   options: AttemptOptions,
@@ -111,7 +111,7 @@ const pageAfter = async (
 const isNothing = (found: Lookup): boolean =>
   typeof found !== 'string' && found.isAll && found.events.length === 0;
 
-const lookUp = (machine: HostedMachine, source: Source, { gid, groupIdx, smId, number }: Cursor): Lookup => {
+const lookUp = (machine: LocalMachine, source: Source, { gid, groupIdx, smId, number }: Cursor): Lookup => {
   machine.check();
   const { group, replica } = machine;
   if (gid !== group.gid || groupIdx !== group.groupIdx || smId !== replica.smId) return 'foreign';

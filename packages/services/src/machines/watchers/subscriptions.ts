@@ -9,7 +9,7 @@ import { Feed, type Definition, type Failure, type Header, type Store } from '@g
 import { EVENTS_WAIT_MS } from '@gaios/machine/caller';
 import type { Due } from '@gaios/engine/internal';
 import { FeedIndex } from './feed-index.ts';
-import type { HostedMachine } from '../hosted-machine.ts';
+import type { LocalMachine } from '../local-machine.ts';
 import { PageOfFeed, Subscription, type Found } from './subscription.ts';
 
 /** A subscription ends between one and two of these after its last request, ms. */
@@ -45,7 +45,7 @@ interface Held {
 export class Subscriptions implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  readonly #machine: HostedMachine;
+  readonly #machine: LocalMachine;
   readonly #failed: (failure: Failure) => void;
   /** By the name of the feed. They are all of this version. */
   readonly #indexes = new Map<string, FeedIndex>();
@@ -56,7 +56,7 @@ export class Subscriptions implements Due {
   #last = 0;
   #emitted: Uint8Array[] = [];
 
-  constructor(machine: HostedMachine, failed: (failure: Failure) => void) {
+  constructor(machine: LocalMachine, failed: (failure: Failure) => void) {
     this.#machine = machine;
     this.#failed = failed;
   }

@@ -2,6 +2,7 @@
 
 import { encodeEntry, type Definition, type Entry, type MachineReplica } from '@gaios/machine';
 import type { AttemptOptions, Reply } from '@gaios/machine/caller';
+import { entryVersionOf } from '@gaios/machine/internal';
 import { EXECUTED_BEFORE, GaiosError, type ErrorCode } from '@gaios/sm-base';
 import {
   type Group,
@@ -17,7 +18,7 @@ import type { PerformerCalls } from './performer-calls.ts';
 import type { NodeService } from './requests.ts';
 
 /** What all machines of a node share. */
-export interface HostedShared extends MachinesContext {
+export interface SharedServices extends MachinesContext {
   /** Serves all groups of the cluster, wherever they run. */
   readonly service: NodeService;
   readonly peerCode: PeerCode;
@@ -37,16 +38,16 @@ export const LACKS_CLASS: ReadonlySet<ErrorCode> = new Set([
 
 const NO_CONTEXTS: readonly undefined[] = [];
 
-export class HostedMachine {
+export class LocalMachine {
   readonly group: Group;
   readonly replica: MachineReplica;
-  readonly shared: HostedShared;
+  readonly shared: SharedServices;
   /** Watchers that wait for an event. */
   readonly #watchers = new Set<() => void>();
   /** The number of events when they were last woken. */
   #eventsEmitted = 0;
 
-  constructor(group: Group, replica: MachineReplica, shared: HostedShared) {
+  constructor(group: Group, replica: MachineReplica, shared: SharedServices) {
     this.group = group;
     this.replica = replica;
     this.shared = shared;
@@ -77,6 +78,11 @@ export class HostedMachine {
     return this.replica.inForce(this.group.groupIdx);
   }
 
+  /** That version as entries name it; 0 until a strict one is in force. @throws GaiosError as `inForce` does */
+  entryVersion(): number {
+    return entryVersionOf(this.inForce());
+  }
+
   /** Proposes an entry under the version in force, and again if another has taken effect before it. The machine has begun. */
   async submit(
     entry: Entry,
@@ -86,10 +92,8 @@ export class HostedMachine {
     for (;;) {
       let value: Uint8Array;
       try {
-        const definition = this.inForce();
-        value = this.encode(
-          definition?.isStrict === true ? { ...entry, version: definition.version } : entry,
-        );
+        const version = this.entryVersion();
+        value = this.encode(version === 0 ? entry : { ...entry, version });
       } catch (error) {
         throw notExecuted(error);
       }

@@ -2,6 +2,7 @@
 
 import { replicaOf, smIdOf, type MachineReplica, type MachineStatus } from '@gaios/machine';
 import { Handles, type AttemptOptions, type MachineService, type MachineTarget } from '@gaios/machine/caller';
+import { invalid } from '@gaios/machine/internal';
 import type { ForwardMessage } from '@gaios/proto';
 import { GaiosError, printable, type StateMachine } from '@gaios/sm-base';
 import { type Group, noMachine, type Services, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
@@ -9,12 +10,12 @@ import type { MasterTask, Performer, PerformOptions } from '../api/machine-types
 import type { MachinesStatus } from '../api/service-types.ts';
 import { Catalog } from '../catalog/catalog.ts';
 import { smNameOf } from '../catalog/names.ts';
-import { Courier } from './leader/courier.ts';
+import { MessageRelay } from './leader/message-relay.ts';
 import { Receivers } from './leader/receivers.ts';
 import { EffectRunner, type Registration } from './leader/effect-runner.ts';
 import { ForwardedRequests } from './forwarded.ts';
-import { Forwarder } from './forwarder.ts';
-import type { HostedShared } from './hosted-machine.ts';
+import { Router } from './router.ts';
+import type { SharedServices } from './local-machine.ts';
 import { LocalService } from './local-service.ts';
 import { Locator, type Location } from './locator.ts';
 import { MasterTaskRunner } from './leader/master-task.ts';
@@ -22,15 +23,15 @@ import { PeerCode } from './peer-code.ts';
 import { PerformerCalls } from './performer-calls.ts';
 import type { MessagePause } from './receiving.ts';
 import type { NodeService, PeerHandler } from './requests.ts';
-import { ServedMachine } from './served-machine.ts';
+import { MachineEndpoint } from './endpoint.ts';
 import { Stopwatch } from './leader/stopwatch.ts';
 import { Ticker } from './leader/ticker.ts';
 import type { MachinesContext } from './context.ts';
 
 interface Running {
-  readonly machine: ServedMachine;
+  readonly machine: MachineEndpoint;
   readonly effects: EffectRunner;
-  readonly courier: Courier;
+  readonly relay: MessageRelay;
   /** All that the leader does for the machine, including these two. */
   readonly workers: readonly { review(): void; stop(): void }[];
 }
@@ -49,7 +50,7 @@ const PERFORM_DEFAULTS = {
   receiver: undefined,
 };
 
-export class MachineHost implements Services {
+export class MachineServices implements Services {
   readonly options: MachinesContext['options'];
   /** Serves all groups of the cluster, wherever they run. */
   readonly service: MachineService & NodeService;
@@ -64,10 +65,10 @@ export class MachineHost implements Services {
     },
   });
   readonly #context: MachinesContext;
-  readonly #shared: HostedShared;
+  readonly #shared: SharedServices;
   readonly #receivers: Receivers;
   readonly #locator: Locator;
-  readonly #forwarder: Forwarder;
+  readonly #router: Router;
   readonly #forwarded: ForwardedRequests;
   /** By group. Groups without `Machine`s have no entry, and cost nothing. */
   readonly #running = new Map<number, readonly Running[]>();
@@ -84,13 +85,13 @@ export class MachineHost implements Services {
     this.#context = context;
     const local = new LocalService(this.catalog, (target) => this.#machineAt(target));
     this.#locator = new Locator(context);
-    this.#forwarder = new Forwarder(context, local, this.#locator);
+    this.#router = new Router(context, local, this.#locator);
     this.#forwarded = new ForwardedRequests(context, local, this.#locator);
-    this.#receivers = new Receivers(context, this.#forwarder, this.#locator);
-    this.service = this.#forwarder;
+    this.#receivers = new Receivers(context, this.#router, this.#locator);
+    this.service = this.#router;
     this.#shared = {
       service: this.service,
-      peerCode: new PeerCode(context, this.#forwarder),
+      peerCode: new PeerCode(context, this.#router),
       performerCalls: new PerformerCalls(),
       loggedFailures: new Map(),
       ...context,
@@ -111,7 +112,7 @@ export class MachineHost implements Services {
     body: { readonly groupIdx: number },
     options: AttemptOptions,
   ): Promise<unknown> {
-    return this.#forwarder.send(to, { kind: 'peer', topic, groupIdx: body.groupIdx, body }, options);
+    return this.#router.send(to, { kind: 'peer', topic, groupIdx: body.groupIdx, body }, options);
   }
 
   answerPeers(topic: string, handler: PeerHandler): void {
@@ -119,7 +120,7 @@ export class MachineHost implements Services {
   }
 
   received(from: number, message: ForwardMessage): void {
-    if (message.kind === 'ForwardedAnswer') this.#forwarder.received(from, message);
+    if (message.kind === 'ForwardedAnswer') this.#router.received(from, message);
     else void this.#forwarded.received(from, message);
   }
 
@@ -130,7 +131,7 @@ export class MachineHost implements Services {
   }
 
   peerDown(nodeId: number): void {
-    this.#forwarder.peerDown(nodeId);
+    this.#router.peerDown(nodeId);
   }
 
   // What users ask for
@@ -158,15 +159,11 @@ export class MachineHost implements Services {
     options: PerformOptions<never>,
   ): () => void {
     const smId = smIdOf(machineClass);
-    if (typeof name !== 'string')
-      throw new GaiosError('INVALID_ARGUMENT', 'the name of the effect must be a string');
+    if (typeof name !== 'string') throw invalid('the name of the effect must be a string');
     const key = `${smId}/${name}`;
     const registration = registrationOf(performer, options);
     if (this.#registrations.has(key))
-      throw new GaiosError(
-        'INVALID_ARGUMENT',
-        `the effect ${printable(name)} of machine ${smId} already has a performer`,
-      );
+      throw invalid(`the effect ${printable(name)} of machine ${smId} already has a performer`);
     const concerned = [...this.#running.values()]
       .flat()
       .filter(({ machine }) => machine.replica.smId === smId);
@@ -184,7 +181,7 @@ export class MachineHost implements Services {
   /** @throws GaiosError INVALID_ARGUMENT, UNKNOWN_GROUP, MASTER_NOT_USED */
   whileMaster(groupIdx: number, task: MasterTask): () => void {
     const { groups } = this.#context;
-    if (typeof task !== 'function') throw new GaiosError('INVALID_ARGUMENT', 'the task must be a function');
+    if (typeof task !== 'function') throw invalid('the task must be a function');
     if (!Number.isInteger(groupIdx) || !this.#context.directory.exists(groupIdx))
       throw this.#context.directory.absence(groupIdx);
     if (!this.#context.options.useMaster(groupIdx))
@@ -217,10 +214,10 @@ export class MachineHost implements Services {
     if (running === undefined) return {};
     const machines: MachineStatus[] = [];
     const unreadableMachines = [];
-    for (const { machine, courier } of running) {
+    for (const { machine, relay } of running) {
       const status = machine.status();
       if (status === undefined) unreadableMachines.push(namesOf(machine.replica));
-      else machines.push({ ...status, ...courier.status() });
+      else machines.push({ ...status, ...relay.status() });
     }
     return unreadableMachines.length === 0 ? { machines } : { machines, unreadableMachines };
   }
@@ -250,12 +247,14 @@ export class MachineHost implements Services {
     const replica = replicaOf(stateMachine);
     if (replica === undefined) return;
     this.#noteGroups(replica);
-    const machine = new ServedMachine(group, replica, this.#shared);
+    const machine = new MachineEndpoint(group, replica, this.#shared);
     const effects = new EffectRunner(machine, (name) => this.#registrations.get(`${replica.smId}/${name}`));
     const others = this.#running.get(group.groupIdx) ?? [];
-    const courier = new Courier(machine, this.#receivers);
-    const workers = [new Ticker(machine), new Stopwatch(machine), effects, courier];
-    this.#running.set(group.groupIdx, [...others, { machine, effects, courier, workers }]);
+    const relay = new MessageRelay(machine, this.#receivers);
+    const workers = replica.definition.isStrict
+      ? [new Ticker(machine), new Stopwatch(machine), effects, relay]
+      : [new Ticker(machine), effects];
+    this.#running.set(group.groupIdx, [...others, { machine, effects, relay, workers }]);
     machine.executed();
   }
 
@@ -267,13 +266,13 @@ export class MachineHost implements Services {
   }
 
   stalled(groupIdx: number): void {
-    this.#forwarder.stalled(groupIdx);
+    this.#router.stalled(groupIdx);
   }
 
   listed({ state, life }: { readonly state: string; readonly life: number }): void {
     // A node that loads a checkpoint of the directory may see only the successor of a destroyed group.
     if (state !== 'destroyed' && life === 0) return;
-    for (const running of this.#running.values()) for (const { courier } of running) courier.groupDestroyed();
+    for (const running of this.#running.values()) for (const { relay } of running) relay.groupDestroyed();
   }
 
   ended(groupIdx: number): void {
@@ -293,7 +292,7 @@ export class MachineHost implements Services {
   async close(shutdown: () => Promise<void>): Promise<void> {
     const replicas = [...this.#running.values()].flat().map(({ machine }) => machine.replica);
     this.#isClosed = true;
-    this.#forwarder.close();
+    this.#router.close();
     for (const groupIdx of this.#running.keys()) this.ended(groupIdx);
     try {
       await shutdown();
@@ -320,7 +319,7 @@ export class MachineHost implements Services {
     }
   }
 
-  #machineAt({ groupIdx, smId }: MachineTarget): ServedMachine {
+  #machineAt({ groupIdx, smId }: MachineTarget): MachineEndpoint {
     if (this.#isClosed) throw new GaiosError('CLOSED');
     const found = this.#running.get(groupIdx)?.find(({ machine }) => machine.replica.smId === smId);
     if (found !== undefined) return found.machine;
@@ -347,25 +346,20 @@ const review = ({ machine, workers }: Running): void => {
 
 /** @throws GaiosError INVALID_ARGUMENT */
 const registrationOf = (performer: Performer<never>, options: PerformOptions<never>): Registration => {
-  if (typeof performer !== 'function')
-    throw new GaiosError('INVALID_ARGUMENT', 'the performer must be a function');
+  if (typeof performer !== 'function') throw invalid('the performer must be a function');
   const given = Object.entries(options ?? {}).filter(([, value]) => value !== undefined);
   for (const [name, value] of given) {
     if (!Object.hasOwn(PERFORM_DEFAULTS, name))
-      throw new GaiosError(
-        'INVALID_ARGUMENT',
+      throw invalid(
         `${name} is not an option of perform; the options are ${Object.keys(PERFORM_DEFAULTS).join(', ')}`,
       );
     if (name === 'receiver') {
       if (typeof value === 'function') continue;
-      throw new GaiosError(
-        'INVALID_ARGUMENT',
-        'receiver must be a function that returns a string for a payload',
-      );
+      throw invalid('receiver must be a function that returns a string for a payload');
     }
     const max = name === 'ageMsMax' ? Number.MAX_SAFE_INTEGER : TIMEOUT_MAX_MS;
     if (!Number.isInteger(value) || value < 1 || value > max)
-      throw new GaiosError('INVALID_ARGUMENT', `${name} must be an integer from 1 to ${max}`);
+      throw invalid(`${name} must be an integer from 1 to ${max}`);
   }
   return { performer, ...PERFORM_DEFAULTS, ...Object.fromEntries(given) };
 };

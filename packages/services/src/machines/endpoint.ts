@@ -1,19 +1,19 @@
-/** A hosted machine together with the parts that decide about its calls. */
+/** Where the calls of one machine arrive: a local machine, together with the parts that decide about them. */
 
 import type { MachineReplica, MachineStatus } from '@gaios/machine';
 import { NO_OBSERVER } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { Group } from '@gaios/engine/internal';
 import { smNameOf } from '../catalog/names.ts';
-import { Backlog } from './backlog.ts';
+import { Backlog } from './legacy/backlog.ts';
 import { CommandBatches } from './commands/batches.ts';
 import { Failures } from './failures.ts';
-import { HostedMachine, LACKS_CLASS, type HostedShared } from './hosted-machine.ts';
+import { LocalMachine, LACKS_CLASS, type SharedServices } from './local-machine.ts';
 import { Receiving } from './receiving.ts';
 import { Subscriptions } from './watchers/subscriptions.ts';
 import { Upgrades } from './upgrades.ts';
 
-export class ServedMachine extends HostedMachine {
+export class MachineEndpoint extends LocalMachine {
   readonly upgrades = new Upgrades(this);
   readonly receiving = new Receiving(this, this.upgrades);
   readonly backlog = new Backlog(this);
@@ -21,7 +21,7 @@ export class ServedMachine extends HostedMachine {
   readonly failures = new Failures(this);
   readonly batches = new CommandBatches(this, this.failures.explained);
 
-  constructor(group: Group, replica: MachineReplica, shared: HostedShared) {
+  constructor(group: Group, replica: MachineReplica, shared: SharedServices) {
     super(group, replica, shared);
     const { failures, backlog, subscriptions, batches } = this;
     replica.observer = {

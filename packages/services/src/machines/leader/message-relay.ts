@@ -16,7 +16,7 @@ import type { Channel, ChannelStep, MachineStatus, Message, Store } from '@gaios
 import type { AttemptOptions, MachineTarget } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
 import { delay, type Due } from '@gaios/engine/internal';
-import type { HostedMachine } from '../hosted-machine.ts';
+import type { LocalMachine } from '../local-machine.ts';
 import type { Receivers } from './receivers.ts';
 
 const ATTEMPT: AttemptOptions = { timeoutMs: 5_000 };
@@ -33,10 +33,10 @@ interface Progress {
   error?: unknown;
 }
 
-export class Courier implements Due {
+export class MessageRelay implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  readonly #machine: HostedMachine;
+  readonly #machine: LocalMachine;
   readonly #receivers: Receivers;
   /** The channels that are being worked on, by `groupIdx/smId`. */
   readonly #active = new Map<string, Progress>();
@@ -47,7 +47,7 @@ export class Courier implements Due {
   #warnedMs = -Infinity;
   #isStopped = false;
 
-  constructor(machine: HostedMachine, receivers: Receivers) {
+  constructor(machine: LocalMachine, receivers: Receivers) {
     this.#machine = machine;
     this.#receivers = receivers;
   }
@@ -55,7 +55,7 @@ export class Courier implements Due {
   /** Called when the state or the leader may have changed. It only sets a deadline, as the group may be in its turn. */
   review(): void {
     const machine = this.#machine;
-    if (!machine.replica.definition.isStrict || this.heapIndex >= 0) return;
+    if (this.heapIndex >= 0) return;
     const strict = this.#mayWork ? machine.peek((replica, at) => replica.header(at).strict) : undefined;
     if (strict === undefined) this.#looksAtAll = true;
     else if (strict.messagesSent > 0 && (strict.messagesSent !== this.#seen || this.#looksAtAll)) {

@@ -1,6 +1,6 @@
 /**
- * Passes the requests for groups that this node does not serve to a node that does (docs/scaling.md). It makes one
- * attempt for each, and keeps nothing but the calls that wait: handles repeat what fails, and sessions make that safe.
+ * Routes each request: to this node if it serves the group, and otherwise to a node that does (docs/scaling.md). It makes
+ * one attempt, and keeps nothing but the calls that wait: handles repeat what fails, and sessions make that safe.
  */
 
 import { decodeValue } from '@gaios/codec';
@@ -65,7 +65,7 @@ interface Waiting extends Due {
   readonly reject: (error: unknown) => void;
 }
 
-export class Forwarder implements NodeService {
+export class Router implements NodeService {
   readonly #context: MachinesContext;
   readonly #local: NodeService;
   readonly #locator: Locator;

@@ -1,18 +1,17 @@
 /**
- * Decides which commands run although the outbox is full (docs/effects.md, "The backlog"). If all were refused, a performer
- * that books its result with a command could never finish, and the outbox would never drain. The decision is written into
- * the entry, so it need not be the same on all nodes.
+ * Decides which commands of a `Machine` or `SqliteMachine` run although the outbox is full (docs/effects.md, "The
+ * backlog"). The decision is written into the entry, so it need not be the same on all nodes.
  */
 
-import { isBacklogFull, type Definition } from '@gaios/machine';
-import type { HostedMachine } from './hosted-machine.ts';
-import { nodesText } from './peer-code.ts';
+import { isBacklogFull } from '@gaios/machine';
+import type { LocalMachine } from '../local-machine.ts';
+import { nodesText } from '../peer-code.ts';
 
 /** The least time between two attempts to learn whether all members read the entry, ms. */
 const ASK_AGAIN_MS = 1_000;
 
 export class Backlog {
-  readonly #machine: HostedMachine;
+  readonly #machine: LocalMachine;
   /** The commands that have added effects in this process. A `Machine` cannot try one out and undo it. */
   readonly #adding = new Set<string>();
   #wasFull = false;
@@ -21,7 +20,7 @@ export class Backlog {
   #askedMs = -Infinity;
   #hasWarned = false;
 
-  constructor(machine: HostedMachine) {
+  constructor(machine: LocalMachine) {
     this.#machine = machine;
   }
 
@@ -42,8 +41,7 @@ export class Backlog {
   }
 
   /** Whether the command is to run even if the outbox is full. The promise never rejects. */
-  isIgnoredBy(definition: Definition, name: string, isOfPerformer: boolean): boolean | Promise<boolean> {
-    if (definition.isStrict) return isOfPerformer;
+  isIgnoredBy(name: string, isOfPerformer: boolean): boolean | Promise<boolean> {
     if (!this.wasFull || (this.#adding.has(name) && !isOfPerformer)) return false;
     if (this.#doubtful.length === 0) return true;
     const nowMs = this.#machine.shared.clock.monotonicMs();
