@@ -1,12 +1,15 @@
 /** Asks the running processes of other nodes which code they have for a machine. */
 
 import { ENTRY_FORMAT, type Definition, type MachineReplica } from '@gaios/machine';
-import type { MachineTarget } from '@gaios/machine/caller';
+import type { AttemptOptions, MachineTarget } from '@gaios/machine/caller';
 import { REVISION, revisionOf } from '@gaios/machine/internal';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
-import type { Code, VersionCode } from './requests.ts';
-import type { Router } from './router.ts';
+import type { Code, NodeRequest, VersionCode } from './requests.ts';
 import type { MachinesContext } from './context.ts';
+
+interface Router {
+  ask(to: number, request: NodeRequest<'code'>, options: AttemptOptions): Promise<Code>;
+}
 
 /** By node. Undefined: it is down, or has not answered. */
 export type Survey = ReadonlyMap<number, Code | undefined>;
