@@ -46,7 +46,7 @@ export const answerConsole = async (
     return failure(405, 'this path accepts only GET and HEAD');
   // Relative, as are all addresses in the page, so that a proxy may put the port under a path.
   if (path === '/') return redirect('console');
-  if (path === '/console/') return redirect('../../../operations/src/console');
+  if (path === '/console/') return redirect('../console');
   // The files hold no data, and the page has to run to ask for the token.
   const file = files[path];
   if (file !== undefined) return { code: 200, body: file.text, type: file.type, headers: FILE_HEADERS };
