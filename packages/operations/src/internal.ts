@@ -68,6 +68,7 @@ export type {
 } from './console/data.ts';
 export { entryText } from './console/entry-text.ts';
 export { summarizeMachines } from './console/machines.ts';
-export { clusterHealth, lacksQuorum, runs } from './health/cluster.ts';
+export { clusterHealth, lacksQuorum } from './health/cluster.ts';
+export { runs } from './health/group.ts';
 export { NodeMetrics } from './metrics/node-metrics.ts';
 export { distinct, groupBy, grouped, groupsText, nodesText, ranges } from './util/lists.ts';

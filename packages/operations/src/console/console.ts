@@ -6,7 +6,7 @@ import { printable } from '@gaios/sm-base';
 import type { Group, Runtime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import type { NodeStatus } from '../api/node-types.ts';
-import { runs } from '../health/cluster.ts';
+import { runs } from '../health/group.ts';
 import { summarizeBackups } from './backups.ts';
 import type { Condition, Entry, Grid, GroupDetail, MemberRow, NodeRow, Overview } from './data.ts';
 import { newestEntries } from './entries.ts';

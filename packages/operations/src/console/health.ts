@@ -2,7 +2,7 @@
 
 import type { ForkStatus, GroupState, StallStatus } from '@gaios/engine/internal';
 import type { NodeStatus } from '../api/node-types.ts';
-import { hasStopped } from '../health/cluster.ts';
+import { isStalledOn, isStoppedByFork, outageOf, stalledByError, type Outage } from '../health/group.ts';
 import { groupBy } from '../util/lists.ts';
 import type { Finding, Health, Link, NodeRow } from './data.ts';
 
@@ -62,12 +62,16 @@ export const healthOf = (facts: ClusterFacts): Health => {
   return { level: 'degraded', sentence: `The cluster is degraded: ${first.text}.`, findings };
 };
 
-/** Whether calls to the group fail on every node that this one reaches. A stopped replica knows nothing of that. */
-export const isOut = ({ state, master, hasQuorum, stall }: GroupHealth): boolean =>
-  !hasQuorum || stall?.extent === 'all' || (master === 0 && state !== 'elsewhere' && state !== 'stopped');
+/** A replica that is stopped, or elsewhere, knows nothing of a master. */
+const outageIn = (group: GroupHealth): Outage | undefined => {
+  const outage = outageOf(group, group.hasQuorum, group.master);
+  return outage === 'leader' && ['elsewhere', 'stopped'].includes(group.state) ? undefined : outage;
+};
+
+/** Whether calls to the group fail on every node that this one reaches. */
+export const isOut = (group: GroupHealth): boolean => outageIn(group) !== undefined;
 
 const outagesOf = (facts: ClusterFacts): Finding[] => {
-  const out = facts.groups.filter(isOut);
   const lacking = (what: string, some: readonly GroupHealth[], why = ''): Finding[] =>
     about(some, facts, (name) => {
       if (some.length === 1) return `${name} has no ${what}${why}`;
@@ -75,8 +79,8 @@ const outagesOf = (facts: ClusterFacts): Finding[] => {
         ? `no group has a ${what}${why}`
         : `${name} have no ${what}${why}`;
     });
-  const withoutQuorum = out.filter(({ hasQuorum }) => !hasQuorum);
-  const withoutMaster = out.filter(({ hasQuorum, stall }) => hasQuorum && stall?.extent !== 'all');
+  const withoutQuorum = facts.groups.filter((group) => outageIn(group) === 'quorum');
+  const withoutMaster = facts.groups.filter((group) => outageIn(group) === 'leader');
   return [
     ...lacking('quorum', withoutQuorum, whyNoQuorum(facts)),
     ...stallsOf(facts, 'all'),
@@ -106,10 +110,6 @@ const whyNoMaster = (some: readonly GroupHealth[], { nodeId }: ClusterFacts): st
 
 const inBrackets = (reason: string | undefined): string => (reason === undefined ? '' : ` (${reason})`);
 
-/** Whether a fork has stopped the replica of this node. */
-const isStoppedByFork = ({ forks = [] }: GroupHealth, nodeId: number): boolean =>
-  forks.some((fork) => fork.nodeId === nodeId && hasStopped(fork));
-
 /**
  * One finding for each node, whose other groups most likely differ for the same reason. If none has a majority, all nodes
  * share one. A fork that has stopped all replicas is told as an outage.
@@ -128,7 +128,7 @@ const forksOf = ({ groups }: ClusterFacts): Finding[] => {
 /** One finding for each set of stalled nodes. */
 const stallsOf = (facts: ClusterFacts, extent: StallStatus['extent']): Finding[] => {
   const stalledIn = (group: GroupHealth): readonly number[] =>
-    group.stall?.nodeIds.filter((nodeId) => extent === 'all' || !isStoppedByFork(group, nodeId)) ?? [];
+    extent === 'all' ? (group.stall?.nodeIds ?? []) : stalledByError([group]);
   const stalled = facts.groups.filter(
     (group) => group.stall?.extent === extent && (extent === 'all' || stalledIn(group).length > 0),
   );
@@ -149,7 +149,7 @@ const replicaFaults = (facts: ClusterFacts): Finding[] =>
   (['stopped', 'stalled', 'joining'] as const).flatMap((state) => {
     const isExplained = (group: GroupHealth): boolean =>
       (isOut(group) && group.hasQuorum) ||
-      group.stall?.nodeIds.includes(facts.nodeId) === true ||
+      isStalledOn(group, facts.nodeId) ||
       isStoppedByFork(group, facts.nodeId);
     const some = facts.groups.filter((group) => group.state === state && !isExplained(group));
     const why = inBrackets(some[0]?.reason);
@@ -176,10 +176,10 @@ const memberFaults = (facts: ClusterFacts): Finding[] =>
     const silent = facts.groups.filter((group) => group.silent.includes(nodeId));
     const rebuilding = facts.groups.filter((group) => group.rebuilding.includes(nodeId));
     // That a replica does not run is a finding already, and says more than its lag.
-    const runs = ({ state, stall }: GroupHealth): boolean =>
-      (nodeId !== facts.nodeId || state === 'running') &&
-      stall?.extent !== 'all' &&
-      stall?.nodeIds.includes(nodeId) !== true;
+    const runs = (group: GroupHealth): boolean =>
+      (nodeId !== facts.nodeId || group.state === 'running') &&
+      group.stall?.extent !== 'all' &&
+      !isStalledOn(group, nodeId);
     const behind = facts.groups.filter((group) => lagOf(group) > 0 && runs(group));
     const most = behind.reduce((max, group) => Math.max(max, lagOf(group)), 0);
     const by = `${behind.length > 1 ? 'up to ' : ''}${counted(most, 'instance')}`;

@@ -3,10 +3,10 @@
  * however many nodes and groups report it.
  */
 
-import type { ForkStatus } from '@gaios/engine/internal';
 import type { GroupStatus } from '@gaios/services/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import { grouped, groupsText, nodesText, ranges } from '../util/lists.ts';
+import { isStalledOn, outageOf, runs, stalledByError, type Outage } from './group.ts';
 
 export interface ClusterHealth {
   /** None if it is healthy. A cluster that still serves, but has lost a member, is not: the next failure may stop it. */
@@ -22,14 +22,11 @@ interface Fault {
   readonly text: string;
 }
 
-export const runs = ({ state }: { readonly state: string }): boolean =>
-  state === 'running' || state === 'draining';
+/** Only a replica that runs can tell. */
+const outageIn = (group: GroupStatus): Outage | undefined =>
+  runs(group) ? outageOf(group, group.quorumWaitsFor === undefined, group.leader) : undefined;
 
-export const lacksQuorum = (group: GroupStatus): boolean => runs(group) && group.quorumWaitsFor !== undefined;
-
-/** Whether `stalls` or `forks` says why the replica of this node does not run. */
-const isToldOnce = ({ stall }: GroupStatus, nodeId: number): boolean =>
-  stall?.nodeIds.includes(nodeId) === true;
+export const lacksQuorum = (group: GroupStatus): boolean => outageIn(group) === 'quorum';
 
 /** An error stands for a node that has not answered. */
 export const clusterHealth = (nodes: readonly (NodeStatus | Error)[]): ClusterHealth => {
@@ -51,12 +48,11 @@ const problemsOfNode = ({ nodeId, state, groups, peers }: NodeStatus): string[] 
   };
   // A removed node stays among the peers for a while.
   const members = new Set(groups.flatMap((group) => group.members.map((member) => member.nodeId)));
-  const hasCause = ({ stall, quorumWaitsFor }: GroupStatus): boolean =>
-    stall?.extent === 'all' || quorumWaitsFor !== undefined;
   return [
     ...(state === 'running' ? [] : [`node ${nodeId} is ${state}`]),
-    ...about('does not serve', (group) => !runs(group) && !isToldOnce(group, nodeId)),
-    ...about('has no leader for', (group) => runs(group) && group.leader === 0 && !hasCause(group)),
+    // `stalls` or `forks` tells of a stalled replica, once for all nodes.
+    ...about('does not serve', (group) => !runs(group) && !isStalledOn(group, nodeId)),
+    ...about('has no leader for', (group) => outageIn(group) === 'leader'),
     ...peers
       .filter((peer) => members.has(peer.nodeId) && peer.state !== 'up')
       .map((peer) => `node ${nodeId} has no link to node ${peer.nodeId}`),
@@ -69,7 +65,7 @@ const remarksOfNode = ({ nodeId, peers, groups, notices }: NodeStatus): string[]
     .filter(({ reason }) => reason !== undefined)
     .map((peer) => `node ${nodeId}: link to ${peer.nodeId} is ${peer.state}: ${peer.reason}`),
   ...groups
-    .filter((group) => group.reason !== undefined && !isToldOnce(group, nodeId))
+    .filter((group) => group.reason !== undefined && !isStalledOn(group, nodeId))
     .map(({ groupIdx, state, reason }) => `node ${nodeId}: group ${groupIdx} is ${state}: ${reason}`),
   ...groups.flatMap(({ groupIdx, membershipSteps }) =>
     membershipSteps.map((step) => `node ${nodeId}: group ${groupIdx}: ${step}`),
@@ -102,15 +98,10 @@ const forks = (answers: readonly NodeStatus[]): Fault[] => {
 const stalls = (answers: readonly NodeStatus[]): Fault[] => {
   const all = answers.flatMap(({ nodeId, groups }) => groups.map((group) => ({ nodeId, ...group })));
   const found = grouped(all, ({ groupIdx }) => `${groupIdx}`).flatMap((views) => {
-    const differing = views
-      .flatMap(({ forks: each = [] }) => each.filter(hasStopped))
-      .map(({ nodeId }) => nodeId);
+    const nodeIds = stalledByError(views);
     // Only a stalled node knows its error.
-    const own = views.find((view) => isToldOnce(view, view.nodeId) && !differing.includes(view.nodeId));
+    const own = views.find((view) => isStalledOn(view, view.nodeId) && nodeIds.includes(view.nodeId));
     const { stall, groupIdx } = own ?? views.find((view) => view.stall !== undefined) ?? views[0];
-    const nodeIds = views
-      .flatMap((view) => view.stall?.nodeIds ?? [])
-      .filter((id) => !differing.includes(id));
     if (stall === undefined || nodeIds.length === 0) return [];
     const where = stall.extent === 'all' ? 'all voters' : nodesText([...new Set(nodeIds)]);
     return { groupIdx, where, advice: stall.advice, own };
@@ -126,8 +117,6 @@ const stalls = (answers: readonly NodeStatus[]): Fault[] => {
     };
   });
 };
-
-export const hasStopped = ({ reaction }: ForkStatus): boolean => reaction !== 'serves';
 
 type InGroups = readonly { readonly groupIdx: number }[];
 
