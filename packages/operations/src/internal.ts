@@ -42,17 +42,12 @@ export { type SettingRow, settingRows } from './config/settings.ts';
 export { summarizeBackups } from './console/backups.ts';
 export { NodeConsole, type OwnStatus } from './console/console.ts';
 export type {
-  BackupSummary,
   Condition,
   Entry,
   EventRow,
-  FailingHandler,
   FailureText,
-  Finding,
   Grid,
   GroupDetail,
-  Health,
-  Link,
   LogTail,
   MachineCounts,
   MachineRow,
@@ -60,10 +55,7 @@ export type {
   MemberRow,
   NodeRow,
   Overview,
-  Progress,
-  ShownValue,
   SomeGroups,
-  WaitingRules,
   WaitingUpgrade,
 } from './console/data.ts';
 export { entryText } from './console/entry-text.ts';

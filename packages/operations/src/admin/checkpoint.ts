@@ -2,20 +2,13 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { isCheckpointId, piecesOf, type CheckpointStore, type StoredCheckpoint } from '@gaios/checkpoint';
-import { GROUP_MAX } from '@gaios/engine/internal';
-import { integerField, invalid, onlyFields, requiredInteger, type Fields } from './body.ts';
+import { invalid, onlyFields, requiredInteger } from './body.ts';
 import { Download } from './download.ts';
-import { timeoutOf, type Action } from './source.ts';
-
-const groupOf = (fields: Fields): number => {
-  const groupIdx = integerField(fields, 'group', 0, GROUP_MAX);
-  if (groupIdx === undefined) throw invalid('group is missing');
-  return groupIdx;
-};
+import { requiredGroup, timeoutOf, type Action } from './source.ts';
 
 export const createCheckpoint: Action = async ({ source, fields, signal }) => {
   onlyFields(fields, ['group', 'timeoutMs'], 'a checkpoint');
-  const groupIdx = groupOf(fields);
+  const groupIdx = requiredGroup(fields);
   return { groupIdx, ...(await source.checkpoint(groupIdx, { ...timeoutOf(fields), signal })) };
 };
 
@@ -25,7 +18,7 @@ const PAUSE_ID_LENGTH_MAX = 64;
 /** A backup holds back the messages to a group while it makes its checkpoints. */
 export const pauseForBackup: Action = async ({ pauseMessages, fields }) => {
   onlyFields(fields, ['group', 'id', 'forMs', 'timeoutMs'], 'a pause');
-  const groupIdx = groupOf(fields);
+  const groupIdx = requiredGroup(fields);
   const { id } = fields;
   if (typeof id !== 'string' || id.length > PAUSE_ID_LENGTH_MAX)
     throw invalid(`id must be a string of up to ${PAUSE_ID_LENGTH_MAX} characters`);
@@ -41,7 +34,7 @@ export const pauseForBackup: Action = async ({ pauseMessages, fields }) => {
  */
 export const fetchCheckpoint: Action = async ({ checkpoints: store, checkSound, fields }) => {
   onlyFields(fields, ['group', 'id'], 'a download');
-  const groupIdx = groupOf(fields);
+  const groupIdx = requiredGroup(fields);
   const { id } = fields;
   if (typeof id !== 'string' || !isCheckpointId(id)) throw invalid('id is not a valid checkpoint id');
   const facts = { groupIdx, id };

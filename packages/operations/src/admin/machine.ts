@@ -9,7 +9,7 @@ import type { NodeStatus } from '../api/node-types.ts';
 import type { FailureText } from '../console/data.ts';
 import { failure } from './answer.ts';
 import { integerField, invalid, onlyFields, requiredInteger, type Fields } from './body.ts';
-import { timeoutOf, type Action, type AdminSource, type Query } from './source.ts';
+import { requiredGroup, timeoutOf, type Action, type AdminSource, type Query } from './source.ts';
 
 /** A dead letter as the port sends it. Only an answer with values has `key`, `payload` and `outcome`. */
 export interface WireDeadLetter extends Pick<DeadLetter, 'id' | 'kind' | 'name' | 'failedMs'> {
@@ -141,5 +141,5 @@ export const dropDeadLetters = settle('dropDeadLetters');
 
 const adminOf = (source: AdminSource, fields: Fields): MachineAdmin =>
   source.machineAdmin(requiredInteger(fields, 'machine', 1, RESERVED_SM_ID - 1), {
-    groupIdx: requiredInteger(fields, 'group', 0, GROUP_MAX),
+    groupIdx: requiredGroup(fields),
   });

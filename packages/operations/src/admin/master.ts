@@ -1,10 +1,10 @@
 /** `/master`: shows the masters of the groups, hands groups over, drops them, and distributes them evenly. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { GROUP_MAX, NODE_ID_MAX } from '@gaios/engine/internal';
-import { integerField, invalid, onlyFields, type Fields } from './body.ts';
+import { NODE_ID_MAX } from '@gaios/engine/internal';
+import { onlyFields, requiredInteger } from './body.ts';
 import { movesToBalance, type Move } from './balance.ts';
-import { queriedGroups, timeoutOf, type Action, type Query } from './source.ts';
+import { queriedGroups, requiredGroup, timeoutOf, type Action, type Query } from './source.ts';
 
 export const showMasters: Query = (source, query) => {
   const wanted = new Set(queriedGroups(source, query));
@@ -15,17 +15,10 @@ export const showMasters: Query = (source, query) => {
   return { code: 200, body: { nodeId: source.nodeId, groups } };
 };
 
-const required = (value: number | undefined, name: string): number => {
-  if (value === undefined) throw invalid(`${name} is missing`);
-  return value;
-};
-
-const groupOf = (fields: Fields): number => required(integerField(fields, 'group', 0, GROUP_MAX), 'group');
-
 export const transferMaster: Action = async ({ source, fields, signal }) => {
   onlyFields(fields, ['group', 'nodeId', 'timeoutMs'], 'a transfer');
-  const groupIdx = groupOf(fields);
-  const nodeId = required(integerField(fields, 'nodeId', 1, NODE_ID_MAX), 'nodeId');
+  const groupIdx = requiredGroup(fields);
+  const nodeId = requiredInteger(fields, 'nodeId', 1, NODE_ID_MAX);
   await source.transferMaster(groupIdx, nodeId, { ...timeoutOf(fields), signal });
   return { groupIdx, ...source.getMasterWithVersion(groupIdx) };
 };
@@ -36,7 +29,7 @@ export const transferMaster: Action = async ({ source, fields, signal }) => {
  */
 export const dropMaster: Action = ({ source, fields }) => {
   onlyFields(fields, ['group'], 'a drop');
-  const groupIdx = groupOf(fields);
+  const groupIdx = requiredGroup(fields);
   const { node } = source.getMasterWithVersion(groupIdx);
   if (node !== source.nodeId) {
     throw new GaiosError('NOT_MASTER', undefined, { facts: { groupIdx, leader: node } });

@@ -4,11 +4,11 @@
  */
 
 import { GaiosError } from '@gaios/sm-base';
-import { GROUP_MAX, NODE_ID_MAX, type TargetMember } from '@gaios/engine/internal';
+import { NODE_ID_MAX, type TargetMember } from '@gaios/engine/internal';
 import type { NodeEvents } from '../api/node-types.ts';
 import { failure } from './answer.ts';
 import { invalid, onlyFields, requiredInteger, type Fields } from './body.ts';
-import { timeoutOf, type Action, type PlacementSource, type Query } from './source.ts';
+import { requiredGroup, timeoutOf, type Action, type PlacementSource, type Query } from './source.ts';
 
 const offered = (placement: PlacementSource | undefined): PlacementSource => {
   if (placement === undefined) throw invalid('this node cannot move replicas');
@@ -43,7 +43,7 @@ export const foundDirectory: Action = async ({ placement, fields, signal }) => {
 /** Gives a group these voters and learners, with the addresses that they have in group 0. */
 export const placeMembers: Action = async ({ source, placement, fields, signal, progress }) => {
   onlyFields(fields, ['group', 'voters', 'learners', 'timeoutMs'], 'a placement');
-  const groupIdx = requiredInteger(fields, 'group', 0, GROUP_MAX);
+  const groupIdx = requiredGroup(fields);
   const options = { ...timeoutOf(fields), signal };
   // This node may not have heard yet of one that was just added.
   await source.readBarrier(0, options);
@@ -77,7 +77,7 @@ export const placeMembers: Action = async ({ source, placement, fields, signal, 
  */
 export const placeMaster: Action = async ({ source, placement: given, fields, signal }) => {
   onlyFields(fields, ['group', 'nodeId', 'timeoutMs'], 'a placement');
-  const groupIdx = requiredInteger(fields, 'group', 0, GROUP_MAX);
+  const groupIdx = requiredGroup(fields);
   const nodeId = requiredInteger(fields, 'nodeId', 1, NODE_ID_MAX);
   const placement = offered(given);
   const options = { ...timeoutOf(fields), signal };

@@ -23,10 +23,8 @@ import { liveness } from './probes.ts';
 import { foundDirectory, placeMaster, placeMembers, showPlacement } from './placement.ts';
 import type { Action, Query } from './source.ts';
 
-const withoutQuery = (query: URLSearchParams): Answer | undefined => {
-  const [name] = query.keys();
-  return name === undefined ? undefined : failure(400, 'unknown parameter');
-};
+const withoutQuery = (query: URLSearchParams): Answer | undefined =>
+  query.size > 0 ? failure(400, 'unknown parameter') : undefined;
 
 const status: Query = (source, query) =>
   withoutQuery(query) ?? { code: 200, body: withoutFailureTexts(source.status()) };

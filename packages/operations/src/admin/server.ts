@@ -194,12 +194,8 @@ export class AdminServer {
     setMaxListeners(0, gone.signal);
     response.on('close', () => gone.abort(new Error('the client has disconnected')));
     const result = await action({
+      ...this.#internals,
       source: this.#source,
-      checkpoints: this.#internals.checkpoints,
-      checkSound: this.#internals.checkSound,
-      pauseMessages: this.#internals.pauseMessages,
-      logOf: this.#internals.logOf,
-      placement: this.#internals.placement,
       fields: parseBody(body),
       signal: gone.signal,
       progress: (event) => reply.progress(event),

@@ -16,7 +16,7 @@ import type { NodeApi, NodeEvents } from '../api/node-types.ts';
 import type { PauseMessages } from '../backups/requests.ts';
 import type { NodeConsole } from '../console/console.ts';
 import type { Answer } from './answer.ts';
-import { integerField, invalid, type Fields } from './body.ts';
+import { integerField, invalid, requiredInteger, type Fields } from './body.ts';
 import type { MetricsPage } from './metrics.ts';
 
 export interface AdminSource
@@ -56,13 +56,8 @@ export type Query = (
   internals: AdminInternals,
 ) => Answer | Promise<Answer>;
 
-export interface ActionCall {
+export interface ActionCall extends AdminInternals {
   readonly source: AdminSource;
-  readonly checkpoints: AdminInternals['checkpoints'];
-  readonly checkSound: AdminInternals['checkSound'];
-  readonly pauseMessages: AdminInternals['pauseMessages'];
-  readonly logOf: AdminInternals['logOf'];
-  readonly placement: AdminInternals['placement'];
   readonly fields: Fields;
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
@@ -80,6 +75,8 @@ export const timeoutOf = (fields: Fields): { readonly timeoutMs?: number } => {
   const timeoutMs = integerField(fields, 'timeoutMs', 0, TIMEOUT_MAX_MS);
   return timeoutMs === undefined ? {} : { timeoutMs };
 };
+
+export const requiredGroup = (fields: Fields): number => requiredInteger(fields, 'group', 0, GROUP_MAX);
 
 export const groupsOf = (source: AdminSource): number[] =>
   source.status().groups.map(({ groupIdx }) => groupIdx);
