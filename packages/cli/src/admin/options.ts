@@ -27,6 +27,11 @@ export interface AdminFlags {
   readonly json?: true;
 }
 
+export interface TimedFlags extends AdminFlags {
+  /** ms. */
+  readonly timeout: number;
+}
+
 export const withAdmin = (command: Command): Command =>
   command
     .option(

@@ -52,6 +52,19 @@ export const withCallOptions = (command: Command, timeout = 'how long to keep tr
       .addOption(timeoutOption(timeout, 10_000)),
   );
 
+export interface WatchFlags extends CallFlags {
+  readonly after?: string;
+  readonly count?: number;
+}
+
+export const withWatchOptions = (command: Command): Command =>
+  withCallOptions(
+    command
+      .option('--after <cursor>', 'start after this event (default: now); --json prints the cursors')
+      .option('--count <events>', 'exit after this many events', integer(1, 1e15)),
+    'how long to keep trying to connect; once connected, the command waits through outages',
+  );
+
 export const usage = (message: string): CliError => usageError(printable(message));
 
 /** @throws CliError usage */

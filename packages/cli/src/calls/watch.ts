@@ -6,16 +6,10 @@ import { printable } from '@gaios/sm-base';
 import { withExamples, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { integer } from '../parse.ts';
 import { argumentOf } from './argument.ts';
 import { ALL_EVENTS, findMachine, list } from './machines.ts';
-import { portsOf, usage, withCallOptions, type CallFlags } from './options.ts';
+import { portsOf, usage, withWatchOptions, type WatchFlags } from './options.ts';
 import { errorIn, objectIn, PassingError, PAUSE_MS, type ClientPorts, type PortRequest } from './ports.ts';
-
-interface Flags extends CallFlags {
-  readonly after?: string;
-  readonly count?: number;
-}
 
 export const registerWatch: Register = (parent, io) => {
   const command = parent
@@ -27,14 +21,12 @@ export const registerWatch: Register = (parent, io) => {
       'the feed to watch (default: all events, or a list of the feeds if the machine offers only feeds)',
     )
     .argument('[json]', 'the argument of the feed; - reads it from standard input')
-    .option('--after <cursor>', 'start after this event (default: now); --json prints the cursors')
-    .option('--count <events>', 'exit after this many events', integer(1, 1e15))
     .action(
       async (
         wanted: string | undefined,
         feed: string | undefined,
         json: string | undefined,
-        flags: Flags,
+        flags: WatchFlags,
       ) => {
         const ports = portsOf(flags, io);
         const listFeeds = (): Promise<void> => list(ports, { wanted, kinds: ['feed'] }, flags, io);
@@ -53,27 +45,20 @@ export const registerWatch: Register = (parent, io) => {
         await new Watcher(ports, { path, query: { ...query, argument } }, flags, io).run();
       },
     );
-  withExamples(
-    withCallOptions(
-      command,
-      'how long to keep trying to connect; once connected, the command waits through outages',
-    ),
-    'gaios watch queues',
-    'gaios watch wallet mine --key ann --json',
-  );
+  withExamples(withWatchOptions(command), 'gaios watch queues', 'gaios watch wallet mine --key ann --json');
 };
 
 class Watcher {
   readonly #ports: ClientPorts;
   readonly #request: PortRequest;
-  readonly #flags: Flags;
+  readonly #flags: WatchFlags;
   readonly #io: CliIo;
   /** Everything up to this cursor is printed. */
   #after: string | undefined;
   #left: number;
   #state: 'starting' | 'connected' | 'waiting' = 'starting';
 
-  constructor(ports: ClientPorts, request: PortRequest, flags: Flags, io: CliIo) {
+  constructor(ports: ClientPorts, request: PortRequest, flags: WatchFlags, io: CliIo) {
     this.#ports = ports;
     this.#request = request;
     this.#flags = flags;

@@ -2,7 +2,7 @@
 
 import { printable } from '@gaios/sm-base';
 import type { BackupResult } from 'gaios';
-import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
+import { clientsOf, finishAdmin, type TimedFlags } from '../admin/options.ts';
 import { adminSources } from '../checkpoint/admin-source.ts';
 import { bytesText } from '../checkpoint/bar.ts';
 import { save, tellSaved, withTarget, type SaveFlags } from '../checkpoint/save.ts';
@@ -10,10 +10,7 @@ import { jsonLine, type Register } from '../command.ts';
 import { timeoutOption } from '../parse.ts';
 import { table } from '../table.ts';
 
-interface Flags extends AdminFlags, SaveFlags {
-  /** ms. */
-  readonly timeout: number;
-}
+type Flags = TimedFlags & SaveFlags;
 
 /** As for `checkpoint create`. */
 const CREATE_MS = 300_000;

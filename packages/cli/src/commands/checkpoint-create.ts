@@ -3,18 +3,13 @@
 import { distinct } from 'gaios/internal';
 import { answersOf, askAll, askFirst } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
-import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
+import { clientsOf, finishAdmin, type TimedFlags } from '../admin/options.ts';
 import type { CheckpointAnswer } from '../admin/wire.ts';
 import { bytesText } from '../checkpoint/bar.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { groupIdx, timeoutOption } from '../parse.ts';
 import { ranges, table } from '../table.ts';
-
-interface Flags extends AdminFlags {
-  /** ms. */
-  readonly timeout: number;
-}
 
 /** Enough to write a gigabyte at the default rate, and some waiting. */
 const CREATE_MS = 300_000;
@@ -29,7 +24,7 @@ export const registerCheckpointCreate: Register = (parent, io) => {
       (text: string, before: readonly number[] | undefined) => [...(before ?? []), groupIdx(text)],
     )
     .addOption(timeoutOption('time limit for each group', CREATE_MS))
-    .action(async (groups: readonly number[], flags: Flags) => {
+    .action(async (groups: readonly number[], flags: TimedFlags) => {
       const clients = await clientsOf(flags, io);
       const options = { signal: io.signal, timeoutMs: flags.timeout };
       const create = (client: AdminClient, group: number): Promise<CheckpointAnswer> =>

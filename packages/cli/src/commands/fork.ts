@@ -5,19 +5,17 @@ import type { GroupStatus, NodeStatus } from 'gaios';
 import { distinct } from 'gaios/internal';
 import { answersOf, askAll } from '../admin/ask.ts';
 import type { AnsweringNode } from '../admin/cluster.ts';
-import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
+import { clientsOf, finishAdmin, type TimedFlags } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { groupIdx as parseGroup, nodeId as parseNode, timeoutOption } from '../parse.ts';
 import { ranges } from '../table.ts';
 
-interface Flags extends AdminFlags {
+interface Flags extends TimedFlags {
   readonly keep: number;
   readonly group?: number;
   readonly overruleMajority?: true;
-  /** ms. */
-  readonly timeout: number;
 }
 
 interface Plan {

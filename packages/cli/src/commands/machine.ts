@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { printable } from '@gaios/sm-base';
 import type { FailureText, MachineSummary } from 'gaios/internal';
 import { answersOf, askAll, askFirst } from '../admin/ask.ts';
-import { finishAdmin } from '../admin/options.ts';
+import { finishAdmin, type TimedFlags } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -139,10 +139,7 @@ const failureText = ({
   return lines.map((line) => `${printable(line)}\n`).join('');
 };
 
-interface UpgradeFlags extends MachineFlags {
-  /** ms. */
-  readonly timeout: number;
-}
+type UpgradeFlags = MachineFlags & TimedFlags;
 
 type Upgraded = { readonly machine: string; readonly smId: number; readonly groupIdx: number } & (
   | { readonly version: number; readonly hasNewRules?: true }

@@ -5,18 +5,13 @@ import type { Command } from 'commander';
 import { grouped } from 'gaios/internal';
 import { askAll, askFirst } from '../admin/ask.ts';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
-import { clientsOf, finishAdmin, withAdmin, type AdminFlags } from '../admin/options.ts';
+import { clientsOf, finishAdmin, withAdmin, type AdminFlags, type TimedFlags } from '../admin/options.ts';
 import type { BalanceAnswer, MasterAnswer } from '../admin/wire.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { groupIdx, nodeId, timeoutOption } from '../parse.ts';
 import { groupRanges, table, type Cell } from '../table.ts';
-
-interface TimedFlags extends AdminFlags {
-  /** ms. */
-  readonly timeout: number;
-}
 
 const TRANSFER_MS = 10_000;
 /** Short, because a drop does not wait for other nodes. */

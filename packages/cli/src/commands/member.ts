@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { askFirst } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
-import { clientsOf, withAdmin, type AdminFlags } from '../admin/options.ts';
+import { clientsOf, withAdmin, type AdminFlags, type TimedFlags } from '../admin/options.ts';
 import type { ChangeAnswer, MembershipAnswer, PlanAnswer, WireProgress } from '../admin/wire.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
@@ -18,11 +18,9 @@ interface Flags extends AdminFlags {
   readonly group?: number;
 }
 
-interface ChangeFlags extends Flags {
+interface ChangeFlags extends Flags, TimedFlags {
   readonly force?: true;
   readonly fromVersion?: number;
-  /** ms. */
-  readonly timeout: number;
 }
 
 /** Enough for a new node to start and catch up. */

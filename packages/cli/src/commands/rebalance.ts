@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { printable } from '@gaios/sm-base';
 import type { Command } from 'commander';
-import { clientsOf, withAdmin, type AdminFlags } from '../admin/options.ts';
+import { clientsOf, withAdmin, type TimedFlags } from '../admin/options.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import type { CliIo } from '../io.ts';
 import { integer, nodeId, timeoutOption } from '../parse.ts';
@@ -12,11 +12,9 @@ import { planDrain, planRebalance, type GroupPlan, type Layout } from '../placem
 import { survey, type Survey } from '../placement/survey.ts';
 import { isMove, movesText, sharesOf, sharesText, summaryText } from '../placement/text.ts';
 
-interface Flags extends AdminFlags {
+interface Flags extends TimedFlags {
   readonly plan?: true;
   readonly concurrency: number;
-  /** ms. */
-  readonly timeout: number;
 }
 
 /** As many as a cluster can have nodes. */

@@ -6,7 +6,7 @@ import type { DeadLettersResult } from '@gaios/machine';
 import { printable } from '@gaios/sm-base';
 import type { MachineSummary, WireDeadLetter } from 'gaios/internal';
 import { askFirst } from '../admin/ask.ts';
-import { finishAdmin } from '../admin/options.ts';
+import { finishAdmin, type TimedFlags } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -22,11 +22,9 @@ interface ListFlags extends MachineFlags {
   readonly limit: number;
 }
 
-interface SettleFlags extends MachineFlags {
+interface SettleFlags extends MachineFlags, TimedFlags {
   readonly all?: true;
   readonly yes?: true;
-  /** ms. */
-  readonly timeout: number;
 }
 
 interface Place {

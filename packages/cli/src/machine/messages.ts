@@ -9,7 +9,7 @@ import type { MachineStatus, StoppedChannel, StuckChannel } from '@gaios/machine
 import { printable } from '@gaios/sm-base';
 import type { MachineSummary, WireMessage } from 'gaios/internal';
 import { askFirst } from '../admin/ask.ts';
-import { finishAdmin } from '../admin/options.ts';
+import { finishAdmin, type TimedFlags } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -26,12 +26,10 @@ interface Place {
   readonly toMachine: number;
 }
 
-interface Flags extends MachineFlags {
+interface Flags extends MachineFlags, TimedFlags {
   readonly limit: number;
   readonly resend?: Place;
   readonly giveUp?: Place;
-  /** ms. */
-  readonly timeout: number;
 }
 
 type Named<T> = Place & { readonly machine: string; readonly smId: number } & Omit<T, 'groupIdx' | 'smId'>;

@@ -3,7 +3,13 @@
 import { ReplicatedMap, type MapEvent } from '@gaios/recipes/client';
 import { printable } from '@gaios/sm-base';
 import { Option } from 'commander';
-import { usage, withCallOptions, type CallFlags } from '../calls/options.ts';
+import {
+  usage,
+  withCallOptions,
+  withWatchOptions,
+  type CallFlags,
+  type WatchFlags,
+} from '../calls/options.ts';
 import { withExamples, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -19,11 +25,6 @@ interface ChangeFlags extends CallFlags {
   readonly ttl?: number;
   readonly prefix?: true;
   readonly yes?: true;
-}
-
-interface WatchFlags extends CallFlags {
-  readonly after?: string;
-  readonly count?: number;
 }
 
 const open: Open<ReplicatedMap> = (client, where) => new ReplicatedMap(client, where);
@@ -144,18 +145,10 @@ const registerWatch: Register = (family, io) => {
     .command('watch')
     .description('print the changes of the keys with a prefix as they happen')
     .argument('[prefix]', 'default: all keys')
-    .option('--after <cursor>', 'start after this event (default: now); --json prints the cursors')
-    .option('--count <events>', 'exit after this many events', integer(1, 1e15))
     .action((prefix: string | undefined, flags: WatchFlags) =>
       withRecipe(open, flags, io, (map) => watch(map, prefix ?? '', flags, io)),
     );
-  withExamples(
-    withCallOptions(
-      command,
-      'how long to keep trying to connect; once connected, the command waits through outages',
-    ),
-    'gaios map watch limits/',
-  );
+  withExamples(withWatchOptions(command), 'gaios map watch limits/');
 };
 
 const watch = async (map: ReplicatedMap, prefix: string, flags: WatchFlags, io: CliIo): Promise<void> => {
