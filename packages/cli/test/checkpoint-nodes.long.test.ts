@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Node, type NodeAddress, type QueryContext } from 'gaios';
 import { SqliteStateMachine, type MachineDatabase } from '@gaios/sm-sqlite';
+import { must } from '../../core/test/support.ts';
 import { localAddresses } from '../../node/test/socket-nodes.ts';
 import { until } from '../../node/test/sockets.ts';
 import { List, MACHINE } from './list.ts';
@@ -84,10 +85,6 @@ const stop = async (node: Node): Promise<void> => {
 };
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-const must = <T>(value: T | undefined): T => {
-  if (value === undefined) throw new Error('it is not there');
-  return value;
-};
 
 /** Options for `gaios` to ask this node. */
 const adminOf = (node: Node): string[] => {

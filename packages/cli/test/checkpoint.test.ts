@@ -17,6 +17,7 @@ import { decodeConcluded } from '@gaios/core';
 import { decodeFrameworkState } from '@gaios/proto';
 import { DIRECTORY_SM_ID, SYSTEM_SM_ID } from '@gaios/sm-base';
 import { OfflineFolder } from '@gaios/storage-sqlite';
+import { must } from '../../core/test/support.ts';
 import { LIST_SM_ID, oldGid, OLD_BALLOT, openStore, writeCheckpoint } from './checkpoint-folders.ts';
 import { disk, member } from './repair-folders.ts';
 import { gaios } from './support.ts';
@@ -33,11 +34,6 @@ beforeEach(() => {
 });
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-
-const must = <T>(value: T | undefined): T => {
-  if (value === undefined) throw new Error('it is not there');
-  return value;
-};
 
 const lines = (text: string): string[] => text.trimEnd().split('\n');
 

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Node } from 'gaios';
 import { NodeAndMachine, SocketNodes } from '../../node/test/socket-nodes.ts';
 import { List, MACHINE } from './list.ts';
-import { gaios } from './support.ts';
+import { repairFolders } from './support.ts';
 
 const LONG_MS = 120_000;
 
@@ -66,11 +66,8 @@ test(
     await write(1, 3);
     await Promise.all([1, 3, 4, 5].map(stop));
 
-    const folders = [1, 2].map(folderOf);
-    const plan = await gaios(['repair', 'plan', ...folders]);
-    expect(plan.out).toContain(`its log will begin at instance ${made.instanceId + 1}`);
-    const hash = /--plan-hash ([0-9a-f]{32})/.exec(plan.out)?.[1] ?? '';
-    expect(await gaios(['repair', 'apply', '--plan-hash', hash, ...folders])).toMatchObject({ code: 0 });
+    const plan = await repairFolders([1, 2].map(folderOf));
+    expect(plan).toContain(`its log will begin at instance ${made.instanceId + 1}`);
 
     await Promise.all([1, 2].map(boot));
     await until('node 2 to have installed a checkpoint', () => installed.includes(2));

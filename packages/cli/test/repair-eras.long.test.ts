@@ -11,7 +11,7 @@ import { SqliteLogStorage } from '@gaios/storage-sqlite';
 import { Node, type Snapshot } from 'gaios';
 import { NodeAndMachine, SocketNodes } from '../../node/test/socket-nodes.ts';
 import { List, MACHINE } from './list.ts';
-import { gaios } from './support.ts';
+import { repairFolders } from './support.ts';
 
 const LONG_MS = 120_000;
 
@@ -72,14 +72,7 @@ const write = async (nodeId: number, from: number, to: number): Promise<void> =>
 
 const written = (count: number): string[] => Array.from({ length: count }, (_, at) => `v${at}`);
 
-/** Repairs the cluster with these nodes, and returns the text of the plan. */
-const repair = async (...nodeIds: readonly number[]): Promise<string> => {
-  const folders = nodeIds.map(folderOf);
-  const plan = await gaios(['repair', 'plan', ...folders]);
-  const hash = /--plan-hash ([0-9a-f]{32})/.exec(plan.out)?.[1] ?? '';
-  expect(await gaios(['repair', 'apply', '--plan-hash', hash, ...folders])).toMatchObject({ code: 0 });
-  return plan.out;
-};
+const repair = (...nodeIds: number[]): Promise<string> => repairFolders(nodeIds.map(folderOf));
 
 beforeEach(() => {
   isFull = false;

@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { GaiosError, Node, StateMachine, type GroupStatus, type NodeAddress } from 'gaios';
 import { SocketNodes } from '../../node/test/socket-nodes.ts';
-import { gaios } from './support.ts';
+import { gaios, repairFolders } from './support.ts';
 
 const LONG_MS = 120_000;
 const MACHINE = 1;
@@ -54,15 +54,7 @@ const groupAt = (nodeId: number): GroupStatus => {
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-/** Repairs the cluster as an operator does, with the hash from the plan. Returns the text of the plan. */
-const repair = async (...nodeIds: number[]): Promise<string> => {
-  const folders = nodeIds.map(folderOf);
-  const plan = await gaios(['repair', 'plan', ...folders]);
-  const hash = /--plan-hash ([0-9a-f]{32})/.exec(plan.out)?.[1] ?? '';
-  const applied = await gaios(['repair', 'apply', '--plan-hash', hash, ...folders]);
-  expect(applied).toMatchObject({ code: 0 });
-  return plan.out;
-};
+const repair = (...nodeIds: number[]): Promise<string> => repairFolders(nodeIds.map(folderOf));
 
 const itemsAt = async (nodeId: number): Promise<readonly string[]> =>
   (await nodeOf(nodeId).read<string[]>(0, MACHINE, undefined)).result;
