@@ -16,7 +16,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     execution: ['util', 'api', 'adapters', 'recovery'],
     requests: ['util', 'api', 'context', 'driver', 'peers', 'execution'],
     audits: ['util', 'api', 'execution', 'requests'],
-    membership: ['util', 'api', 'recovery', 'requests'],
+    membership: ['util', 'api', 'context', 'recovery', 'requests'],
     checkpoints: [
       'util',
       'api',

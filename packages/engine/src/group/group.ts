@@ -38,7 +38,6 @@ import { GroupSteadyState, TICK_MIN_MS } from './steady-state.ts';
 import { Installations } from '../execution/installation.ts';
 import { GroupMaster } from '../leadership/master.ts';
 import { GroupMembership } from '../membership/membership.ts';
-import { membershipHost } from '../membership/membership-host.ts';
 import type { Tuning } from '../api/tuning.ts';
 import type { GroupView } from '../requests/group-view.ts';
 import { Overload } from '../requests/overload.ts';
@@ -47,7 +46,7 @@ import type { Query } from '../execution/queries.ts';
 import { Reads } from '../requests/reads.ts';
 import { replicaOptions } from './replica-options.ts';
 import { ReplayState } from '../execution/replay-state.ts';
-import { LogRepair, logRepairHost } from '../recovery/log-repair.ts';
+import { LogRepair } from '../recovery/log-repair.ts';
 import { Timestamps } from '../peers/timestamps.ts';
 import { Waiters } from '../requests/waiters.ts';
 
@@ -117,18 +116,12 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     this.#replayTo = replayTo;
     this.leadership = new GroupLeadership(this, shared);
     this.master = new GroupMaster(shared, this.leadership, replayTo);
-    this.membership = new GroupMembership({
-      host: membershipHost(this, shared),
-      deadlines,
-      bootstrap,
-      replayTo,
-      limits: tuning,
-    });
+    this.membership = new GroupMembership(this, shared, replayTo);
     this.disk = new DiskBinding(self, (step, line) => telemetry.emit('diskStep', { groupIdx, step, line }), {
       groupIdx,
       isPlaced: stored.joinsAt !== undefined,
     });
-    this.logRepair = new LogRepair(logRepairHost(this, shared, () => this.#repairDelayed()));
+    this.logRepair = new LogRepair(this, shared, () => this.#repairDelayed());
     this.audit = new GroupAudit({
       group: this,
       self,

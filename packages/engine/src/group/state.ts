@@ -5,7 +5,7 @@ import type { ReplicaView } from '@gaios/core';
 import type { GroupState } from '../api/types.ts';
 import type { LongLoad, Stall } from '../execution/stalls.ts';
 import { LEARNS_ONLY, silentLine } from '../requests/no-leader.ts';
-import { unboundReason } from '../membership/membership-host.ts';
+import { unboundReason } from '../membership/disk-binding.ts';
 import { reasonOf } from '../util/errors.ts';
 
 export interface StateAndReason {

@@ -102,3 +102,17 @@ const lineOf = (
     bound: `this disk is bound, since instance ${configuration.version}`,
   }[step];
 };
+
+/** Why this node, whose disk is not bound, does not take part yet. For people. */
+export const unboundReason = (
+  groupIdx: number,
+  configuration: Configuration,
+  self: Identity,
+  notVoting: string | undefined,
+): string => {
+  const { nodeId, storageId } = self;
+  const isMember = configuration.members.some((member) => member.nodeId === nodeId);
+  if (configuration.formerDisks?.includes(storageId) !== true)
+    return notVoting ?? (isMember ? 'disk not bound yet' : `node ${nodeId} is not a member of the group`);
+  return isMember ? formerLine(groupIdx, self, configuration) : `node ${nodeId} was removed from the group`;
+};

@@ -20,6 +20,7 @@ import {
   type MembershipOperation,
   type Plan,
   type ProposalFate,
+  type TargetMember,
 } from '@gaios/config-sm';
 import {
   applyChange,
@@ -31,22 +32,38 @@ import {
   votersOf,
   type Configuration,
   type ConfigurationChange,
+  type ReplicaView,
   type Speaker,
 } from '@gaios/core';
-import type { ChangeOptions } from '../api/types.ts';
-import type { Deadlines, Due } from '../util/deadlines.ts';
+import type { ChangeOptions, EngineEvents } from '../api/types.ts';
+import type { NodeContext } from '../context/node-context.ts';
+import type { Due } from '../util/deadlines.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
-import type { MembershipHost } from './membership-host.ts';
+import type { Proposals } from '../requests/proposals.ts';
 import { MemberProbe, type MemberProbeHost } from './member-probe.ts';
 import { isRemoval, RemovalNotices } from './removal-notices.ts';
 
-export interface GroupMembershipParts {
-  readonly host: MembershipHost;
-  readonly deadlines: Deadlines;
-  readonly bootstrap: Pick<GroupBootstrap, 'members' | 'gid' | 'life'>;
-  /** The last instance that is replayed from the log on disk at the start. */
-  readonly replayTo: number;
-  readonly limits: { readonly heartbeatIntervalMs: number; readonly timeoutMs: number };
+interface MembershipGroup {
+  readonly groupIdx: number;
+  readonly bootstrap: GroupBootstrap;
+  readonly tuning: { readonly heartbeatIntervalMs: number; readonly timeoutMs: number };
+  readonly leads: boolean;
+  readonly view: ReplicaView;
+  readonly replica: { campaign(mayStand: boolean): void };
+  readonly executor: { readonly executedUpTo: number; readonly availableUpTo: number };
+  readonly proposals: Pick<Proposals, 'start'>;
+  readonly leadership: {
+    transfer(nodeId: number): boolean;
+    fortifiersCover(configuration: Configuration): boolean;
+  };
+  refusal(forProposal: boolean): GaiosError | undefined;
+}
+
+interface MembershipShared extends NodeContext {
+  readonly liveness: Pick<MemberProbeHost, 'speaker'>;
+  readonly sender: { facts(to: number, message: FactMessage): void };
+  readonly listener: { membershipChanged(change: EngineEvents['membershipChange'][0]): void };
+  readonly checkMembers: (groupIdx: number, members: readonly TargetMember[]) => void;
 }
 
 /** The change that a user asked this node for. */
@@ -71,7 +88,8 @@ export class GroupMembership implements Due, MemberProbeHost {
   readonly machine: SystemVSM;
   /** The last thing that this node, as leader, did about the disk of each node. For people. */
   readonly steps = new Map<number, string>();
-  readonly #parts: GroupMembershipParts;
+  readonly #group: MembershipGroup;
+  readonly #shared: MembershipShared;
   readonly #duties: LeaderDuties;
   readonly #probe: MemberProbe;
   readonly #notices: RemovalNotices;
@@ -85,26 +103,28 @@ export class GroupMembership implements Due, MemberProbeHost {
   #again = false;
   #ended = false;
 
-  constructor(parts: GroupMembershipParts) {
-    const { host, bootstrap, replayTo, limits } = parts;
-    this.#parts = parts;
-    this.#intervalMs = limits.heartbeatIntervalMs;
+  /** `replayTo` is the last instance that is replayed from the log on disk at the start. */
+  constructor(group: MembershipGroup, shared: MembershipShared, replayTo: number) {
+    const { bootstrap } = group;
+    this.#group = group;
+    this.#shared = shared;
+    this.#intervalMs = group.tuning.heartbeatIntervalMs;
     this.#duties = new LeaderDuties({
-      self: host.self.nodeId,
+      self: shared.self.nodeId,
       retryMs: this.#intervalMs,
       covers: (change) => this.#isCovered(change),
       isPlaced: this.#isPlaced,
     });
     this.#probe = new MemberProbe(this, this.#intervalMs);
-    this.#notices = new RemovalNotices(host, (nodeId) => this.#tell(nodeId, 0));
+    this.#notices = new RemovalNotices(this, (nodeId) => this.#tell(nodeId, 0));
     this.machine = new SystemVSM({
-      groupIdx: host.groupIdx,
+      groupIdx: group.groupIdx,
       initialMembers: bootstrap.members,
       life: bootstrap.life,
       rules,
       replayedUpTo: replayTo,
       onMembershipChange: (groupIdx, members, version, configuration, isLoaded = false) => {
-        host.membershipChanged({ groupIdx, members, version });
+        shared.listener.membershipChanged({ groupIdx, members, version });
         this.#configured(configuration, isLoaded);
       },
     });
@@ -121,10 +141,9 @@ export class GroupMembership implements Due, MemberProbeHost {
     options: ChangeOptions,
     readmit: readonly string[] = [],
   ): Promise<ChangeReport> {
-    const { host, limits } = this.#parts;
-    const { groupIdx } = host;
-    const { signal, force = false, version, timeoutMs = limits.timeoutMs } = options;
-    const refusal = host.refusal(true) ?? this.#stranger();
+    const { groupIdx, tuning } = this.#group;
+    const { signal, force = false, version, timeoutMs = tuning.timeoutMs } = options;
+    const refusal = this.#group.refusal(true) ?? this.#stranger();
     if (refusal !== undefined) return Promise.reject(refusal);
     if (signal?.aborted === true) return Promise.reject(this.#error('ABORTED', signal.reason));
     if (this.#call !== undefined) {
@@ -134,13 +153,13 @@ export class GroupMembership implements Due, MemberProbeHost {
     const changer = new MembershipChanger({
       groupIdx,
       request: { operation, force, readmit, ...(version === undefined ? {} : { fromVersion: version }) },
-      startMs: host.nowMs(),
+      startMs: this.nowMs(),
       timeoutMs,
       factsIntervalMs: this.#intervalMs,
       retryMs: this.#intervalMs,
       refuseAfterMs: REFUSE_AFTER_ROUNDS * this.#intervalMs,
-      checkPeers: (peers) => host.checkPeers(peers),
-      checkMembers: (members) => host.checkMembers(members),
+      checkPeers: (peers) => this.#shared.transport.checkPeers?.(peers),
+      checkMembers: (members) => this.#shared.checkMembers(groupIdx, members),
     });
     const abort = (): void => this.#cancel(changer, this.#error('ABORTED', signal?.reason));
     signal?.addEventListener('abort', abort, { once: true });
@@ -160,7 +179,7 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   /** What a change would do, according to a new round of answers from the members. */
   async plan(operation: MembershipOperation): Promise<Plan> {
-    const refusal = this.#parts.host.refusal(false);
+    const refusal = this.#group.refusal(false);
     if (refusal !== undefined) throw refusal;
     await new Promise<void>((resolve) => {
       this.#planners.push(resolve);
@@ -169,7 +188,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     });
     const { configuration } = this.machine;
     const plan = planMembership(configuration, operation, this.#probe.facts());
-    this.#parts.host.checkPeers(newAddresses(configuration, plan.target));
+    this.#shared.transport.checkPeers?.(newAddresses(configuration, plan.target));
     return plan;
   }
 
@@ -178,7 +197,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     const { version, members } = this.machine.configuration;
     const own = members.find(({ nodeId }) => nodeId === this.self.nodeId);
     if (version > 0 || own?.role === 'voter') return undefined;
-    return new GaiosError('NOT_A_MEMBER', undefined, { facts: { groupIdx: this.#parts.host.groupIdx } });
+    return new GaiosError('NOT_A_MEMBER', undefined, { facts: { groupIdx: this.#group.groupIdx } });
   }
 
   endAll(code: ErrorCode, cause?: unknown): void {
@@ -186,16 +205,16 @@ export class GroupMembership implements Due, MemberProbeHost {
     const call = this.#call;
     if (call !== undefined) this.#cancel(call.changer, this.#error(code, cause));
     for (const planner of this.#planners.splice(0)) planner();
-    this.#parts.deadlines.remove(this);
+    this.#shared.deadlines.remove(this);
   }
 
   // ---------------------------------------------------------------- what comes in
 
   receive(from: Identity, message: FactMessage): void {
-    const { host, bootstrap } = this.#parts;
+    const { view, bootstrap, replica } = this.#group;
     // A message from another incarnation of the group is ignored. Until this node knows the group's gid, the gid that
     // it is to be founded with decides.
-    const gid = host.view.gid || bootstrap.gid;
+    const gid = view.gid || bootstrap.gid;
     if (message.gid !== 0 && gid !== 0 && message.gid !== gid) return;
     if (message.kind === 'AskForFacts') return this.#tell(from.nodeId, message.version);
     const { version } = this.machine.configuration;
@@ -204,7 +223,9 @@ export class GroupMembership implements Due, MemberProbeHost {
     // Its disk may be bound now (`#askForBinding`). Any other answer must not begin a round, which brings more answers.
     if (this.#isPlaced && lacked && message.chosenUpTo >= version && !this.#probe.isAsking) this.#check();
     const { configuration: told } = this.#probe.facts();
-    if (told !== undefined && isRemoval(this.machine.configuration, told, this.self.nodeId)) host.inquire();
+    // Asks the other members which instances they know to be chosen.
+    if (told !== undefined && isRemoval(this.machine.configuration, told, this.self.nodeId)) 
+      replica.campaign(false);
     this.#work();
   }
 
@@ -215,7 +236,7 @@ export class GroupMembership implements Due, MemberProbeHost {
   #tell(nodeId: number, version: number): void {
     const { configuration } = this.machine;
     const isNews = configuration.version > version;
-    this.#parts.host.sendFacts(nodeId, {
+    this.#shared.sender.facts(nodeId, {
       ...this.own,
       configuration: isNews ? encodeMembership(configuration) : NO_BYTES,
     });
@@ -223,7 +244,7 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   /** Called after events of the replica, which may have made this node the leader or deposed it. */
   turned(): void {
-    const { leads } = this.#parts.host;
+    const { leads } = this.#group;
     if (leads === this.#leads) return;
     this.#leads = leads;
     this.#duties.leads(leads);
@@ -258,13 +279,12 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   /** Asks the other members that are up, outside of a round, and returns them. `answerOf` has what they say. */
   askHowFar(): readonly number[] {
-    const { host } = this.#parts;
-    const { groupIdx, view } = host;
+    const { groupIdx, view } = this.#group;
     const { configuration } = this.machine;
     if (this.#ended || view.gid === 0) return [];
     const asked = membersOf(configuration).filter((nodeId) => this.speaker(nodeId) !== undefined);
     for (const to of asked)
-      host.sendFacts(to, { kind: 'AskForFacts', groupIdx, gid: view.gid, version: configuration.version });
+      this.#shared.sender.facts(to, { kind: 'AskForFacts', groupIdx, gid: view.gid, version: configuration.version });
     return asked;
   }
 
@@ -273,19 +293,20 @@ export class GroupMembership implements Due, MemberProbeHost {
   }
 
   nowMs(): number {
-    return this.#parts.host.nowMs();
+    return this.#shared.clock.monotonicMs();
   }
 
   speaker(nodeId: number): Identity | undefined {
-    return this.#parts.host.speaker(nodeId);
+    return this.#shared.liveness.speaker(nodeId);
   }
 
   get self(): Identity {
-    return this.#parts.host.self;
+    return this.#shared.self;
   }
 
   get own(): FactMessageOf<'Facts'> {
-    const { groupIdx, view, executedUpTo, availableUpTo, leads } = this.#parts.host;
+    const { groupIdx, view, executor, leads } = this.#group;
+    const { executedUpTo, availableUpTo } = executor;
     const { gid, leader } = view;
     // A disk is bound for what it holds, which a crash must not undo (M9).
     const chosenUpTo = this.#isPlaced && !view.bound ? availableUpTo : view.chosenUpTo;
@@ -313,7 +334,7 @@ export class GroupMembership implements Due, MemberProbeHost {
       const member = all.find((each) => each.nodeId === nodeId);
       return (
         member !== undefined &&
-        this.#parts.host.fortifiersCover({ ...rest, members: [{ ...member, role: 'voter' }] })
+        this.#group.leadership.fortifiersCover({ ...rest, members: [{ ...member, role: 'voter' }] })
       );
     });
   }
@@ -336,12 +357,12 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   /** The directory may take every group but its own from a node. */
   get #isPlaced(): boolean {
-    return this.#parts.host.groupIdx !== 0;
+    return this.#group.groupIdx !== 0;
   }
 
   /** The leader waits until this disk holds the present configuration (M9), and would ask again only after a while. */
   #askForBinding(configuration: Configuration): void {
-    const { leader, bound } = this.#parts.host.view;
+    const { leader, bound } = this.#group.view;
     if (!this.#isPlaced || bound || leader === 0 || memberOf(configuration, this.self.nodeId) === undefined)
       return;
     this.#tell(leader, configuration.version);
@@ -367,9 +388,8 @@ export class GroupMembership implements Due, MemberProbeHost {
   }
 
   #ask(): void {
-    const { host } = this.#parts;
     if (this.#ended) return;
-    const { gid } = host.view;
+    const { gid } = this.#group.view;
     const { version } = this.machine.configuration;
     const told = this.#probe.facts().configuration;
     const nodeIds = new Set([
@@ -377,7 +397,7 @@ export class GroupMembership implements Due, MemberProbeHost {
       ...(told === undefined ? [] : membersOf(told)),
     ]);
     for (const to of this.#probe.ask([...nodeIds])) {
-      host.sendFacts(to, { kind: 'AskForFacts', groupIdx: host.groupIdx, gid, version });
+      this.#shared.sender.facts(to, { kind: 'AskForFacts', groupIdx: this.#group.groupIdx, gid, version });
     }
     this.#nextRoundMs = this.nowMs() + this.#intervalMs;
   }
@@ -428,7 +448,7 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   #arm(): void {
     if (this.#ended) return;
-    const { deadlines } = this.#parts;
+    const { deadlines } = this.#shared;
     const dueMs = Math.min(
       this.#probe.deadlineMs,
       this.#leads ? this.#duties.deadlineMs : Infinity,
@@ -441,14 +461,14 @@ export class GroupMembership implements Due, MemberProbeHost {
   }
 
   #doDuties(): void {
-    const { host } = this.#parts;
+    const { groupIdx, leadership } = this.#group;
     const { propose, transferTo, events } = this.#duties.take();
     for (const event of events) {
       const line = statusLine(event);
       if ('nodeId' in event) this.steps.set(event.nodeId, line);
-      host.membershipDuty(event, line);
+      this.#shared.telemetry.emit('membershipDuty', { groupIdx, line, ...event });
     }
-    if (transferTo !== 0) host.transfer(transferTo);
+    if (transferTo !== 0) leadership.transfer(transferTo);
     if (propose !== undefined) {
       this.#propose(propose, (fate) => this.#duties.proposed(propose.fromVersion, fate));
     }
@@ -459,7 +479,8 @@ export class GroupMembership implements Due, MemberProbeHost {
     if (call === undefined) return;
     const { changer } = call;
     const { propose, askFacts, events, outcome } = changer.take();
-    for (const event of events) this.#parts.host.membershipProgress(event);
+    const { groupIdx } = this.#group;
+    for (const event of events) this.#shared.telemetry.emit('membershipProgress', { groupIdx, ...event });
     if (outcome !== undefined) {
       this.#call = undefined;
       call.release();
@@ -486,8 +507,7 @@ export class GroupMembership implements Due, MemberProbeHost {
       settled(fate);
       this.#work();
     };
-    const { host, limits } = this.#parts;
-    host.proposeTo(SYSTEM_SM_ID, encodeChange(change), limits.timeoutMs).then(
+    this.#start(encodeChange(change)).then(
       () => end({ kind: 'executed' }),
       (error: unknown) =>
         end({
@@ -498,16 +518,23 @@ export class GroupMembership implements Due, MemberProbeHost {
     );
   }
 
+  async #start(payload: Uint8Array): Promise<unknown> {
+    const refusal = this.#group.refusal(true);
+    if (refusal !== undefined) throw refusal;
+    const requests = [{ smId: SYSTEM_SM_ID, payload }];
+    const options = { timeoutMs: this.#group.tuning.timeoutMs, waitForRoom: true };
+    return this.#group.proposals.start({ requests, contexts: [], single: true, options });
+  }
+
   /**
    * Whether the members that have fortified the leader are a quorum of the changed configuration too. If not, the
    * change would end the leader's lease, so it waits for them unless it is forced.
    */
   #isCovered(change: ConfigurationChange): boolean {
-    const { host } = this.#parts;
     const { configuration } = this.machine;
     const target: Configuration = { ...change, version: configuration.version };
-    if (host.leads) return host.fortifiersCover(target);
-    const fortifiers = this.#probe.fortifiersOf(host.view.leader);
+    if (this.#group.leads) return this.#group.leadership.fortifiersCover(target);
+    const fortifiers = this.#probe.fortifiersOf(this.#group.view.leader);
     return [target.members, target.outgoing ?? target.members].every((members) => {
       const voters = votersOf({ ...configuration, members, outgoing: [] });
       return voters.filter((nodeId) => fortifiers.has(nodeId)).length * 2 > voters.length;
@@ -521,7 +548,7 @@ export class GroupMembership implements Due, MemberProbeHost {
   }
 
   #error(code: ErrorCode, cause?: unknown): GaiosError {
-    const { groupIdx } = this.#parts.host;
+    const { groupIdx } = this.#group;
     return new GaiosError(code, undefined, {
       facts: { groupIdx },
       ...(cause === undefined ? {} : { cause }),

@@ -6,15 +6,17 @@
  */
 
 import { membersOf, memberOf, type Configuration, type Speaker } from '@gaios/core';
-import type { MembershipHost } from './membership-host.ts';
+import type { MemberProbeHost } from './member-probe.ts';
+
+type NoticesHost = Pick<MemberProbeHost, 'self' | 'speaker'>;
 
 export class RemovalNotices {
-  readonly #host: MembershipHost;
+  readonly #host: NoticesHost;
   /** Sends the node the configuration that is executed here. */
   readonly #tell: (nodeId: number) => void;
   #members: readonly number[] = [];
 
-  constructor(host: MembershipHost, tell: (nodeId: number) => void) {
+  constructor(host: NoticesHost, tell: (nodeId: number) => void) {
     this.#host = host;
     this.#tell = tell;
   }

@@ -49,17 +49,19 @@ const setUp = (minChosen = 1, availableUpTo = 5) => {
     },
     clock,
   );
-  const host = { groupIdx: 0, life: 0, gid: 7, minChosen, availableUpTo, peersUp: [2, 3] };
-  const rest = {
-    storage,
-    clock,
-    telemetry,
-    delayed: () => told.push(['delayed']),
-    gone: () => told.push(['gone']),
-    lost: (error: GaiosError) => told.push(['lost', error.message]),
+  const group = {
+    groupIdx: 0,
+    bootstrap: { life: 0 },
+    view: { gid: 7, minChosen },
+    executor: { availableUpTo },
+    members: [1, 2, 3].map(speaker),
+    stop: (error: GaiosError) => told.push(['lost', error.message]),
   };
-  const send = (to: number, message: RowMessage): void => void sent.push({ to, message });
-  const repairs = new LogRepair({ ...host, ...rest, send });
+  const sender = { rows: (to: number, message: RowMessage) => sent.push({ to, message }) };
+  const listener = { rowsGone: () => told.push(['gone']) };
+  const liveness = { isUp: () => true };
+  const shared = { self: speaker(1), storage, clock, telemetry, liveness, sender, listener };
+  const repairs = new LogRepair(group, shared, () => told.push(['delayed']));
   const answer = (from: number, minKept: number, ids: readonly number[], gid = 7): void => {
     const entries = ids.map((instanceId) => ({ instanceId, value: Uint8Array.of(instanceId) }));
     repairs.receive(speaker(from), {

@@ -16,6 +16,7 @@ import {
   type Identity,
   type LogRecord,
   type LogStorage,
+  type ReadRange,
   type Timer,
 } from '@gaios/sm-base';
 import type { Member, ReplicaView, RowMessage, RowMessageOf } from '@gaios/core';
@@ -34,27 +35,6 @@ const WAIT_MS = 5_000;
 const ROWS_MAX = 32;
 /** Bytes of values in one answer, which has at least one value. */
 const ANSWER_BYTES = 256 * 1024;
-
-export interface LogRepairHost {
-  readonly groupIdx: number;
-  readonly life: number;
-  readonly gid: number;
-  readonly minChosen: number;
-  /** Chosen, and on this node's disk. */
-  readonly availableUpTo: number;
-  /** Members that are up, without this node. */
-  readonly peersUp: readonly number[];
-  readonly storage: LogStorage;
-  readonly clock: Clock;
-  readonly telemetry: Telemetry;
-  send(to: number, message: RowMessage): void;
-  /** The repair may take long, so the start of this group should not be waited for. */
-  delayed(): void;
-  /** No live peer has some instance any more. Called again after each round. */
-  gone(): void;
-  /** The damage may have hit a vote. This disk counts as lost, and the group must not go on with it. */
-  lost(error: GaiosError): void;
-}
 
 interface RepairedGroup {
   readonly groupIdx: number;
@@ -75,42 +55,7 @@ interface RepairShared {
   readonly listener: { rowsGone(groupIdx: number): void };
 }
 
-/** Connects the repair to its group. */
-export const logRepairHost = (
-  group: RepairedGroup,
-  { self, storage, clock, telemetry, liveness, sender, listener }: RepairShared,
-  delayed: () => void,
-): LogRepairHost => ({
-  groupIdx: group.groupIdx,
-  life: group.bootstrap.life,
-  get gid() {
-    return group.view.gid;
-  },
-  get minChosen() {
-    return group.view.minChosen;
-  },
-  get availableUpTo() {
-    return group.executor.availableUpTo;
-  },
-  get peersUp() {
-    const ids = group.members.map(({ nodeId }) => nodeId);
-    return ids.filter((nodeId) => nodeId !== self.nodeId && liveness.isUp(nodeId));
-  },
-  storage,
-  clock,
-  telemetry,
-  send: (to, message) => sender.rows(to, message),
-  delayed,
-  gone: () => listener.rowsGone(group.groupIdx),
-  // The promise is intact, so the group may still announce that it no longer leads.
-  lost: (error) => group.stop(error, true),
-});
-
-interface Range {
-  readonly from: number;
-  readonly to: number;
-  readonly bytesMax: number;
-}
+type Range = Omit<ReadRange, 'groupIdx'>;
 
 /** What is still readable in the damaged row. */
 interface Damaged {
@@ -136,19 +81,24 @@ interface Job extends Damaged {
 }
 
 export class LogRepair {
-  readonly #host: LogRepairHost;
+  readonly #group: RepairedGroup;
+  readonly #shared: RepairShared;
+  readonly #delayed: () => void;
   readonly #jobs = new Map<number, Job>();
   #repaired = 0;
   #last = '';
   #stopped = false;
 
-  constructor(host: LogRepairHost) {
-    this.#host = host;
+  /** `delayed`: the repair may take long, so the start of this group should not be waited for. */
+  constructor(group: RepairedGroup, shared: RepairShared, delayed: () => void) {
+    this.#group = group;
+    this.#shared = shared;
+    this.#delayed = delayed;
   }
 
   /** For people: what was repaired and what is still damaged. Undefined: there was no damage. */
   get line(): string | undefined {
-    const { groupIdx } = this.#host;
+    const { groupIdx } = this.#group;
     const parts: string[] = [];
     if (this.#repaired > 0) parts.push(`${this.#repaired} damaged log values were restored, ${this.#last}`);
     for (const { instanceId, told } of this.#jobs.values()) parts.push(lineOf(instanceId, told));
@@ -189,9 +139,8 @@ export class LogRepair {
   }
 
   async #stored(range: Range): Promise<readonly LogRecord[]> {
-    const { storage, groupIdx } = this.#host;
     try {
-      return await storage.read({ groupIdx, ...range });
+      return await this.#shared.storage.read({ groupIdx: this.#group.groupIdx, ...range });
     } catch (error) {
       throw repairableOf(error) === undefined ? this.#lost(error) : error;
     }
@@ -205,7 +154,8 @@ export class LogRepair {
       `${message}; it may have been a vote, so this disk counts as lost: the next start rebuilds it from the others`,
       { facts, cause: error },
     );
-    this.#host.lost(lost);
+    // The promise is intact, so the group may still announce that it no longer leads.
+    this.#group.stop(lost, true);
     return lost;
   }
 
@@ -220,8 +170,8 @@ export class LogRepair {
   }
 
   receive({ nodeId }: Identity, message: RowMessage): void {
-    const { life, gid } = this.#host;
-    if (this.#stopped || message.life !== life || message.gid !== gid) return;
+    const { bootstrap, view } = this.#group;
+    if (this.#stopped || message.life !== bootstrap.life || message.gid !== view.gid) return;
     if (message.kind === 'AskForRows') void this.#answer(nodeId, message);
     else void this.#take(nodeId, message);
   }
@@ -234,7 +184,8 @@ export class LogRepair {
   // ---------------------------------------------------------------- for others
 
   async #answer(peer: number, { from, to, ballot }: RowMessageOf<'AskForRows'>): Promise<void> {
-    const { availableUpTo, minChosen } = this.#host;
+    const { availableUpTo } = this.#group.executor;
+    const { minChosen } = this.#group.view;
     const upTo = Math.max(from, Math.min(to, availableUpTo, from + ROWS_MAX - 1));
     // An error is ignored here. A reader on this node will report it.
     const records =
@@ -248,7 +199,7 @@ export class LogRepair {
     this.#send(peer, {
       kind: 'Rows',
       from,
-      minChosen: this.#host.minChosen,
+      minChosen: this.#group.view.minChosen,
       entries: entries.map(({ instanceId, value }) => ({ instanceId, value })),
     });
   }
@@ -259,8 +210,8 @@ export class LogRepair {
       | Omit<RowMessageOf<'Rows'>, 'groupIdx' | 'life' | 'gid'>
       | Omit<RowMessageOf<'AskForRows'>, 'groupIdx' | 'life' | 'gid'>,
   ): void {
-    const { groupIdx, life, gid } = this.#host;
-    this.#host.send(peer, { ...message, groupIdx, life, gid });
+    const { groupIdx, bootstrap, view } = this.#group;
+    this.#shared.sender.rows(peer, { ...message, groupIdx, life: bootstrap.life, gid: view.gid });
   }
 
   // ---------------------------------------------------------------- for this node
@@ -290,22 +241,24 @@ export class LogRepair {
 
   #askNext(job: Job): void {
     const { instanceId, ballot, tried } = job;
-    const { minChosen, availableUpTo, peersUp, clock } = this.#host;
+    const { view, executor, members } = this.#group;
+    const { self, liveness, clock } = this.#shared;
     job.timer?.cancel();
     // A checkpoint has replaced the instance.
-    if (this.#stopped || instanceId < minChosen) return this.#end(job, false);
-    const peer = peersUp.find((each) => !tried.has(each));
+    if (this.#stopped || instanceId < view.minChosen) return this.#end(job, false);
+    const peer = members.find(({ nodeId }) => nodeId !== self.nodeId && liveness.isUp(nodeId) && !tried.has(nodeId))?.nodeId;
     if (peer === undefined) return this.#roundOver(job);
     tried.add(peer);
     job.asked = peer;
-    const to = Math.max(instanceId, Math.min(availableUpTo, instanceId + ROWS_MAX - 1));
+    const to = Math.max(instanceId, Math.min(executor.availableUpTo, instanceId + ROWS_MAX - 1));
     this.#send(peer, { kind: 'AskForRows', from: instanceId, to, ballot });
     job.timer = clock.setTimer(ANSWER_MS, () => this.#askNext(job));
   }
 
   #roundOver(job: Job): void {
     const { instanceId, tried, without, lacking } = job;
-    const { groupIdx, telemetry, clock } = this.#host;
+    const { groupIdx } = this.#group;
+    const { telemetry, clock, listener } = this.#shared;
     const isGone = without.size > 0 && without.size + lacking.size === tried.size;
     const why = isGone ? 'truncated' : 'unanswered';
     job.asked = 0;
@@ -318,15 +271,16 @@ export class LogRepair {
     tried.clear();
     without.clear();
     lacking.clear();
-    if (!isTooEarly) this.#host.delayed();
-    if (this.isGone(instanceId)) this.#host.gone();
+    if (!isTooEarly) this.#delayed();
+    if (this.isGone(instanceId)) listener.rowsGone(groupIdx);
     job.timer = clock.setTimer(PAUSE_MS, () => this.#askNext(job));
   }
 
   async #take(peer: number, { from, minChosen, entries }: RowMessageOf<'Rows'>): Promise<void> {
     const job = this.#jobs.get(from);
     if (job === undefined || job.asked !== peer) return;
-    const { groupIdx, storage, telemetry } = this.#host;
+    const { groupIdx } = this.#group;
+    const { storage, telemetry } = this.#shared;
     job.asked = 0;
     job.timer?.cancel();
     if (minChosen > from) job.without.add(peer);
@@ -364,7 +318,7 @@ export class LogRepair {
   async #within({ ended }: Job): Promise<boolean> {
     let timer: Timer | undefined;
     const late = new Promise<boolean>((resolve) => {
-      timer = this.#host.clock.setTimer(WAIT_MS, () => resolve(false));
+      timer = this.#shared.clock.setTimer(WAIT_MS, () => resolve(false));
     });
     const repaired = await Promise.race([ended, late]);
     timer?.cancel();
