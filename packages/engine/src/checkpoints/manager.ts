@@ -19,13 +19,12 @@ import {
 import { manifestCodec } from '@gaios/proto';
 import { systemClock } from '../adapters/system-ports.ts';
 import type { CallOptions, EngineOptions, ProposeResult } from '../api/types.ts';
-import type { FrameworkMachine } from '../execution/framework-state.ts';
-import { limited, type Limits } from '../util/with-timeout.ts';
+import { limited } from '../util/with-timeout.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { checkAdded, endOf, machinesAhead, setAsideAhead } from './ahead-of-log.ts';
 import type { CheckpointInfo, CheckpointStatus } from '../api/checkpoint-types.ts';
 import { GroupCheckpoints } from './group-checkpoints.ts';
-import { CheckpointMarker, markerOf } from './marker.ts';
+import { markerOf } from './marker.ts';
 import { PatientFiles } from './retrying-files.ts';
 import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
 import { Semaphore } from '../util/semaphore.ts';
@@ -122,11 +121,6 @@ export class CheckpointManager {
     throw new GaiosError('CHECKPOINT_NOT_OFFERED', 'this node keeps no checkpoints');
   }
 
-  /** The built-in machine for a new group. */
-  builtIn(): StateMachine & FrameworkMachine {
-    return new CheckpointMarker();
-  }
-
   /** Call when a group begins to run, before it executes anything. */
   add(group: CheckpointedGroup, stored: StoredReplica): void {
     const { groupIdx, machines } = group;
@@ -184,7 +178,7 @@ export class CheckpointManager {
     // must have ended.
     const group = this.#ending.get(groupIdx);
     const ended = group?.stop() ?? Promise.resolve();
-    await this.limited(ended, { timeoutMs: LAST_WORK_MS, facts: { groupIdx } }).catch(() => {});
+    await limited(this.#node.clock, ended, { timeoutMs: LAST_WORK_MS, facts: { groupIdx } }).catch(() => {});
     await group?.replay.stop();
     await this.removeStates(groupIdx, async () => {
       await this.#store?.removeGroup(groupIdx);
@@ -249,7 +243,7 @@ export class CheckpointManager {
     const leftMs = Math.max(0, untilMs - clock.monotonicMs());
     const facts = { groupIdx, instanceId };
     const made = checkpoints.creation.at(instanceId);
-    return infoOf(await this.limited(made, { timeoutMs: leftMs, signal, facts }));
+    return infoOf(await limited(clock, made, { timeoutMs: leftMs, signal, facts }));
   }
 
   /**
@@ -302,20 +296,8 @@ export class CheckpointManager {
     group?.transfer.heard(from.nodeId, facts);
   }
 
-  executed(groupIdx: number): void {
-    this.#groups.get(groupIdx)?.executed();
-  }
-
-  upgraded(groupIdx: number, instanceId: number): void {
-    this.#groups.get(groupIdx)?.upgraded(instanceId);
-  }
-
   peerUp(peer: number): void {
     for (const group of this.#groups.values()) group.transfer.reconnected(peer);
-  }
-
-  membersChanged(groupIdx: number): void {
-    this.#groups.get(groupIdx)?.membersChanged();
   }
 
   /** A group lacks log, from this instance on, that nobody has any more. */
@@ -328,11 +310,6 @@ export class CheckpointManager {
     this.#node.telemetry.log('error', detail, { groupIdx, from });
   }
 
-  /** The machines of the group differ from those of the others, and need their state. */
-  differs(groupIdx: number): void {
-    this.#groups.get(groupIdx)?.differs();
-  }
-
   /**
    * Damaged values in the log of a group cannot be repaired any more. The group needs a checkpoint if it still has to
    * execute them. Otherwise the log up to them may be deleted, since nobody can learn it.
@@ -341,11 +318,6 @@ export class CheckpointManager {
     const group = this.#groups.get(groupIdx);
     if (group?.isLost === true) this.#need(groupIdx);
     else group?.cleaning.check();
-  }
-
-  /** Rejects with TIMEOUT or ABORTED if the caller no longer waits. The work continues. */
-  limited<T>(work: Promise<T>, limits: Limits): Promise<T> {
-    return limited(this.#node.clock, work, limits);
   }
 
   async stop(): Promise<void> {

@@ -11,6 +11,7 @@ import {
   type OpenFile,
   type OpenMode,
 } from '@gaios/sm-base';
+import { sleep } from '../util/sleep.ts';
 
 /** Only opening a file fails like this. */
 const NO_DESCRIPTOR: readonly unknown[] = ['EMFILE', 'ENFILE'];
@@ -84,7 +85,7 @@ export class PatientFiles implements FileSystem {
           if (!passes || waitedMs >= this.patienceMs) throw error;
           if (waitedMs === 0 && this.#waiting++ === 0) this.#warn(error);
         }
-        await new Promise<void>((resolve) => void this.#clock.setTimer(RETRY_MS, resolve));
+        await sleep(this.#clock, RETRY_MS);
       }
     } finally {
       if (waitedMs > 0) this.#waiting--;

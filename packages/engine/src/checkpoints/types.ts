@@ -1,6 +1,6 @@
 /** What the checkpoints of all groups of a node share, and the part of a group that its checkpoints use. */
 
-import type { Identity, LogRecord, Random, SMFac } from '@gaios/sm-base';
+import type { Identity, Random, SMFac } from '@gaios/sm-base';
 import type { FactMessage } from '@gaios/config-sm';
 import type { Member, ReplicaView } from '@gaios/core';
 import type {
@@ -18,6 +18,7 @@ import type {
 import type { GroupAudit } from '../audits/group-audit.ts';
 import type { Executor } from '../execution/executor.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
+import type { LogRepair } from '../recovery/log-repair.ts';
 import type { Installations } from '../execution/installation.ts';
 import type { Proposals } from '../requests/proposals.ts';
 import type { Telemetry } from '../api/telemetry.ts';
@@ -87,14 +88,7 @@ export interface CheckpointedGroup {
   /** The group needs a checkpoint before it can execute its log. */
   waitsForCheckpoint(): void;
   stop(error: unknown): void;
-  readonly logRepair: {
-    readonly lostUpTo: number;
-    read(range: {
-      readonly from: number;
-      readonly to: number;
-      readonly bytesMax: number;
-    }): Promise<readonly LogRecord[]>;
-  };
+  readonly logRepair: Pick<LogRepair, 'lostUpTo' | 'read'>;
 }
 
 export const infoOf = ({ id, manifest }: StoredCheckpoint): CheckpointInfo => ({

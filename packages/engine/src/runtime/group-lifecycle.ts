@@ -7,6 +7,7 @@ import { abandon } from '../api/hooks.ts';
 import { whatIs } from '../api/option-shapes.ts';
 import { invalidOptions } from '../api/options.ts';
 import type { GroupInfo } from '../api/types.ts';
+import { CheckpointMarker } from '../checkpoints/marker.ts';
 import type { GroupHost } from '../directory/context.ts';
 import { Group } from '../group/group.ts';
 import type { GroupListener, GroupShared } from '../group/types.ts';
@@ -83,7 +84,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
       typedMachines: user.typedMachines,
       groupCount: () => groups.size,
       checkMembers: (groupIdx, members) => components.directory.checkMembers(groupIdx, members),
-      builtIn: (groupIdx) => [...components.directory.builtIn(groupIdx), components.checkpoints.builtIn()],
+      builtIn: (groupIdx) => [...components.directory.builtIn(groupIdx), new CheckpointMarker()],
     };
   }
 
@@ -179,14 +180,14 @@ export class GroupLifecycle implements GroupHost, GroupListener {
   membersChanged(groupIdx: number, members: readonly Member[]): void {
     const { peers, checkpoints, directory } = this.#components;
     peers.setMembers(groupIdx, members);
-    checkpoints.membersChanged(groupIdx);
+    checkpoints.at(groupIdx)?.membersChanged();
     directory.check({ groupIdx });
   }
 
   executed(groupIdx: number, upTo: number): void {
     const { directory, checkpoints, services } = this.#components;
     directory.executed(groupIdx, upTo);
-    checkpoints.executed(groupIdx);
+    checkpoints.at(groupIdx)?.executed();
     services.changed(groupIdx);
   }
 
@@ -200,7 +201,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
   }
 
   differs(groupIdx: number): void {
-    this.#components.checkpoints.differs(groupIdx);
+    this.#components.checkpoints.at(groupIdx)?.differs();
   }
 
   strangerMet(nodeId: number, groupIdx: number): void {

@@ -118,7 +118,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       lifecycle.machinesFor(groupIdx),
     );
     const upgraded = (groupIdx: number, instanceId: number): void =>
-      this.checkpoints.upgraded(groupIdx, instanceId);
+      this.checkpoints.at(groupIdx)?.upgraded(instanceId);
     this.services = parts.services({ peers, groups, directory, upgraded, ...node });
     try {
       directory.reconciler.begin();
