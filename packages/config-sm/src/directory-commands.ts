@@ -4,16 +4,15 @@
  */
 
 import { GaiosError } from '@gaios/sm-base';
-import { fromBytes, isRecord, toBytes } from './json-bytes.ts';
+import { fromBytes, isCount, isRecord, toBytes } from './json-bytes.ts';
 import { toTarget, type Target } from './members.ts';
-import { requireTarget } from './validate.ts';
+import { isNodeId, isTarget, NODE_ID_MAX, requireTarget } from './validate.ts';
 
 /** Limit for the name of a kind. The kind determines which state machines a group has. */
 export const GROUP_KIND_LENGTH_MAX = 64;
 /** The directory is kept by every node, so it must not grow too long. */
 export const GROUP_KINDS_MAX = 256;
 export const GROUP_IDX_MAX = 65_535;
-const NODE_ID_MAX = 65_535;
 
 /** The incarnation of a group that is to end. */
 interface Ending {
@@ -79,21 +78,12 @@ export const decodeCommand = (bytes: Uint8Array): DirectoryCommand | undefined =
   if (command === undefined || problemOf(command) !== undefined) return undefined;
   const { op, members } = command as unknown as { op: DirectoryCommandKind; members: unknown };
   if (!WITH_MEMBERS.has(op)) return command as unknown as DirectoryCommand;
-  return isMembership(members)
+  return isTarget(members)
     ? ({ ...command, members: toTarget(members) } as unknown as DirectoryCommand)
     : undefined;
 };
 
 const WITH_MEMBERS: ReadonlySet<DirectoryCommandKind> = new Set(['found', 'create', 'update']);
-
-const isMembership = (members: unknown): members is Target => {
-  try {
-    requireTarget(members);
-    return true;
-  } catch {
-    return false;
-  }
-};
 
 type Problem = string | undefined;
 type Checks = {
@@ -145,7 +135,7 @@ const kindProblem = ({ kind }: Readonly<Record<string, unknown>>): Problem =>
     : `kind is a text of at most ${GROUP_KIND_LENGTH_MAX} characters`;
 
 const nodeProblem = ({ nodeId }: Readonly<Record<string, unknown>>): Problem =>
-  isCount(nodeId) && nodeId >= 1 && nodeId <= NODE_ID_MAX
+  isNodeId(nodeId)
     ? undefined
     : `a node id is an integer from 1 to ${NODE_ID_MAX}`;
 
@@ -160,5 +150,3 @@ const kindsProblem = ({ kinds }: Readonly<Record<string, unknown>>): Problem => 
 /** The list may be absent. */
 export const areGids = (gids: unknown): boolean =>
   gids === undefined || (Array.isArray(gids) && gids.every(isCount));
-
-const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;

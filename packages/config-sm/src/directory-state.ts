@@ -11,9 +11,9 @@ import {
   type DirectoryCommandKind,
   type DirectoryCommandMap,
 } from './directory-commands.ts';
-import { fromBytes, isRecord, toBytes } from './json-bytes.ts';
+import { fromBytes, isCount, isRecord, toBytes } from './json-bytes.ts';
 import type { Target } from './members.ts';
-import { requireTarget } from './validate.ts';
+import { isTarget } from './validate.ts';
 
 export type GroupState = 'live' | 'draining' | 'destroyed';
 
@@ -199,14 +199,7 @@ const isEntry = (entry: unknown): entry is GroupEntry => {
   if (![groupIdx, gid, life, version].every(isCount) || !STATES.has(state) || typeof kind !== 'string') {
     return false;
   }
-  try {
-    requireTarget(members);
-    return true;
-  } catch {
-    return false;
-  }
+  return isTarget(members);
 };
-
-const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 
 const damaged = (): GaiosError => new GaiosError('STORAGE_DAMAGED', 'not a directory of groups');

@@ -5,10 +5,10 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { Configuration, FormerEra, Member } from '@gaios/core';
-import { fromBytes, isRecord, toBytes } from './json-bytes.ts';
+import { fromBytes, isCount, isRecord, toBytes } from './json-bytes.ts';
+import { isNodeId } from './validate.ts';
 
 const FORMAT = 1;
-const NODE_ID_MAX = 65_535;
 const STORAGE_ID = /^([0-9a-f]{32})?$/;
 
 export const encodeMembership = (configuration: Configuration): Uint8Array => {
@@ -80,8 +80,6 @@ const areGenerations = (generations: unknown): generations is readonly FormerEra
       typeof generation['plan'] === 'string',
   );
 
-const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
-
 const isSide = (side: unknown): side is readonly Member[] =>
   Array.isArray(side) &&
   side.every(isMember) &&
@@ -92,9 +90,7 @@ const isMember = (member: unknown): member is Member => {
   if (!isRecord(member)) return false;
   const { nodeId, address, role, storageId } = member;
   return (
-    isCount(nodeId) &&
-    nodeId >= 1 &&
-    nodeId <= NODE_ID_MAX &&
+    isNodeId(nodeId) &&
     typeof address === 'string' &&
     (role === 'voter' || role === 'learner') &&
     typeof storageId === 'string' &&

@@ -1,12 +1,15 @@
 /** Checks whether a desired membership is valid. Each kind of mistake has its own error code. */
 
 import { formatAddress, GaiosError, parseAddress, requireAddress } from '@gaios/sm-base';
+import { isCount } from './json-bytes.ts';
 import { find, voterIds, type Target, type TargetMember } from './members.ts';
 
-const NODE_ID_MAX = 65_535;
+export const NODE_ID_MAX = 65_535;
+
+export const isNodeId = (value: unknown): boolean => isCount(value) && value >= 1 && value <= NODE_ID_MAX;
 
 export const requireNodeId = (nodeId: unknown): void => {
-  if (Number.isInteger(nodeId) && (nodeId as number) >= 1 && (nodeId as number) <= NODE_ID_MAX) return;
+  if (isNodeId(nodeId)) return;
   throw new GaiosError('INVALID_NODE_ID', undefined, { facts: { nodeId } });
 };
 
@@ -29,6 +32,15 @@ export const requireTarget = (target: unknown, known: Target = []): Target => {
     throw new GaiosError('NO_VOTERS', undefined, { facts: { members: members.map(({ nodeId }) => nodeId) } });
   }
   return members;
+};
+
+export const isTarget = (members: unknown): members is Target => {
+  try {
+    requireTarget(members);
+    return true;
+  } catch {
+    return false;
+  }
 };
 
 const requireMember = (member: TargetMember | null, known: Target): void => {
