@@ -90,12 +90,6 @@ export class MemberProbe {
     return true;
   }
 
-  forget(): void {
-    this.#answers.clear();
-    this.#waitingFor = undefined;
-    this.#roundEndsMs = Infinity;
-  }
-
   /** The last answer of a node, unless it has arrived before `sinceMs`. */
   answerOf(nodeId: number, sinceMs: number): FactMessageOf<'Facts'> | undefined {
     const answer = this.#answers.get(nodeId);

@@ -1,6 +1,6 @@
 /** Reads chosen values back from the log, for `readLog` and `getInstanceValue`. */
 
-import { decodeBatch, GaiosError, RESERVED_SM_ID, unwrapRequest, type LogRecord } from '@gaios/sm-base';
+import { decodeBatch, GaiosError, RESERVED_SM_ID, unwrapRequest, type LogRecord, type ReadRange } from '@gaios/sm-base';
 import type { LoggedInstance } from '../api/types.ts';
 
 export interface LogSource {
@@ -8,11 +8,7 @@ export interface LogSource {
   /** The last instance that is chosen and on this node's disk. */
   readonly availableUpTo: number;
   readonly minChosen: number;
-  read(range: {
-    readonly from: number;
-    readonly to: number;
-    readonly bytesMax: number;
-  }): Promise<readonly LogRecord[]>;
+  read(range: Omit<ReadRange, 'groupIdx'>): Promise<readonly LogRecord[]>;
 }
 
 /**
