@@ -135,9 +135,7 @@ const kindProblem = ({ kind }: Readonly<Record<string, unknown>>): Problem =>
     : `kind is a text of at most ${GROUP_KIND_LENGTH_MAX} characters`;
 
 const nodeProblem = ({ nodeId }: Readonly<Record<string, unknown>>): Problem =>
-  isNodeId(nodeId)
-    ? undefined
-    : `a node id is an integer from 1 to ${NODE_ID_MAX}`;
+  isNodeId(nodeId) ? undefined : `a node id is an integer from 1 to ${NODE_ID_MAX}`;
 
 const kindsProblem = ({ kinds }: Readonly<Record<string, unknown>>): Problem => {
   if (kinds === undefined) return undefined;

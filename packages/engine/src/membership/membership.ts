@@ -224,7 +224,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     if (this.#isPlaced && lacked && message.chosenUpTo >= version && !this.#probe.isAsking) this.#check();
     const { configuration: told } = this.#probe.facts();
     // Asks the other members which instances they know to be chosen.
-    if (told !== undefined && isRemoval(this.machine.configuration, told, this.self.nodeId)) 
+    if (told !== undefined && isRemoval(this.machine.configuration, told, this.self.nodeId))
       replica.campaign(false);
     this.#work();
   }
@@ -284,7 +284,12 @@ export class GroupMembership implements Due, MemberProbeHost {
     if (this.#ended || view.gid === 0) return [];
     const asked = membersOf(configuration).filter((nodeId) => this.speaker(nodeId) !== undefined);
     for (const to of asked)
-      this.#shared.sender.facts(to, { kind: 'AskForFacts', groupIdx, gid: view.gid, version: configuration.version });
+      this.#shared.sender.facts(to, {
+        kind: 'AskForFacts',
+        groupIdx,
+        gid: view.gid,
+        version: configuration.version,
+      });
     return asked;
   }
 

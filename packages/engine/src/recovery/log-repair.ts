@@ -246,7 +246,9 @@ export class LogRepair {
     job.timer?.cancel();
     // A checkpoint has replaced the instance.
     if (this.#stopped || instanceId < view.minChosen) return this.#end(job, false);
-    const peer = members.find(({ nodeId }) => nodeId !== self.nodeId && liveness.isUp(nodeId) && !tried.has(nodeId))?.nodeId;
+    const peer = members.find(
+      ({ nodeId }) => nodeId !== self.nodeId && liveness.isUp(nodeId) && !tried.has(nodeId),
+    )?.nodeId;
     if (peer === undefined) return this.#roundOver(job);
     tried.add(peer);
     job.asked = peer;

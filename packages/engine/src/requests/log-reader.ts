@@ -1,6 +1,13 @@
 /** Reads chosen values back from the log, for `readLog` and `getInstanceValue`. */
 
-import { decodeBatch, GaiosError, RESERVED_SM_ID, unwrapRequest, type LogRecord, type ReadRange } from '@gaios/sm-base';
+import {
+  decodeBatch,
+  GaiosError,
+  RESERVED_SM_ID,
+  unwrapRequest,
+  type LogRecord,
+  type ReadRange,
+} from '@gaios/sm-base';
 import type { LoggedInstance } from '../api/types.ts';
 
 export interface LogSource {

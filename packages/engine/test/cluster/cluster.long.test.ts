@@ -1,19 +1,18 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import {
   bounded,
-  GaiosError,
   session,
   SMCtx,
   type Consistency,
   type ErrorCode,
   type Node,
-  type Outcome,
   type ReadResult,
 } from '../../../node/src/index.ts';
 import { VALUE_BYTES_MAX } from '@gaios/proto';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { optionRows } from '../../src/api/tuning.ts';
 import { Counter, COUNTER, text, untext } from '../../../node/test/machines.ts';
+import { helpersOf } from '../cluster-helpers.ts';
 
 /** Default of electionTimeoutMs. */
 const SUPPORT_MS = 1_000;
@@ -21,6 +20,7 @@ const SUPPORT_MS = 1_000;
 let cluster: TestCluster;
 /** The machines of the latest start of each node, by node and group. */
 let machines: Map<string, Counter>;
+const { failure } = helpersOf(() => cluster);
 
 const start = async (options: TestClusterOptions = {}): Promise<TestCluster> => {
   machines = new Map();
@@ -40,19 +40,6 @@ const logOf = (nodeId: number, groupIdx = 0): readonly string[] =>
 
 const add = (nodeId: number, value: string, options = {}): Promise<{ result: number; instanceId: number }> =>
   cluster.node(nodeId).propose<number>(0, text(value), COUNTER, options);
-
-/** How a call failed. */
-const failure = async (
-  call: Promise<unknown>,
-): Promise<{ code: ErrorCode; outcome: Outcome | undefined }> => {
-  try {
-    await cluster.complete(call);
-  } catch (error) {
-    if (!(error instanceof GaiosError)) throw error;
-    return { code: error.code, outcome: error.outcome };
-  }
-  throw new Error('it succeeded');
-};
 
 const leaderId = (groupIdx = 0): number => cluster.leaderOf(groupIdx)?.nodeId ?? 0;
 const followerId = (): number => cluster.nodeIds.find((id) => id !== leaderId()) ?? 0;

@@ -1,16 +1,12 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import {
-  GaiosError,
-  type ErrorCode,
-  type Node,
-  type NodeEvents,
-  type Outcome,
-} from '../../../node/src/index.ts';
+import { GaiosError, type Node, type NodeEvents } from '../../../node/src/index.ts';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { helpersOf } from '../cluster-helpers.ts';
 
 let cluster: TestCluster;
 let machines: Map<string, Counter>;
+const { failure, leader, follower } = helpersOf(() => cluster);
 
 const start = async (options: TestClusterOptions = {}): Promise<TestCluster> => {
   machines = new Map();
@@ -33,29 +29,6 @@ const machineOf = (nodeId: number, groupIdx = 0): Counter => {
 
 const add = (node: Node, value: string, groupIdx = 0, options = {}): Promise<unknown> =>
   node.propose(groupIdx, text(value), COUNTER, options);
-
-const failure = async (
-  call: Promise<unknown>,
-): Promise<{ code: ErrorCode; outcome: Outcome | undefined }> => {
-  try {
-    await cluster.complete(call);
-  } catch (error) {
-    if (!(error instanceof GaiosError)) throw error;
-    return { code: error.code, outcome: error.outcome };
-  }
-  throw new Error('it succeeded');
-};
-
-const leader = (groupIdx = 0): Node => {
-  const node = cluster.leaderOf(groupIdx);
-  if (node === undefined) throw new Error('no leader');
-  return node;
-};
-const follower = (): Node => {
-  const node = cluster.nodes.find((each) => each !== leader());
-  if (node === undefined) throw new Error('no follower');
-  return node;
-};
 
 const collect = <K extends keyof NodeEvents>(node: Node, name: K): NodeEvents[K][0][] => {
   const seen: NodeEvents[K][0][] = [];

@@ -1,16 +1,11 @@
 /** Groups at run time, in whole nodes on virtual time (docs/membership.md, "Groups at run time"). */
 
 import { afterEach, describe, expect, test } from '@jest/globals';
-import {
-  GaiosError,
-  type ErrorCode,
-  type GroupInfo,
-  type NewGroup,
-  type Node,
-} from '../../../node/src/index.ts';
+import type { ErrorCode, GroupInfo, NewGroup, Node } from '../../../node/src/index.ts';
 import { decodePayload } from '@gaios/proto';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { helpersOf } from '../cluster-helpers.ts';
 
 /** Groups of the kind `pair` have this machine as well. */
 const SECOND = 2;
@@ -20,6 +15,7 @@ let cluster: TestCluster;
 let machines: Map<string, Counter>;
 /** The arguments with which node 1 called `stateMachines`. */
 let asked: string[];
+const { refusedWith } = helpersOf(() => cluster);
 
 const machinesOf = (groupIdx: number, nodeId: number, kind: string, life: number): Counter[] => {
   if (nodeId === 1) asked.push(`${groupIdx} ${kind} ${life}`);
@@ -55,13 +51,6 @@ const isEmpty = (nodeId: number, groupIdx = 5): boolean => {
 };
 const runsAt = (nodeId: number, groupIdx = 5): boolean =>
   statusAt(cluster.node(nodeId), groupIdx)?.state === 'running';
-
-const refusedWith = async (promise: Promise<unknown>, code: ErrorCode): Promise<GaiosError> => {
-  const error: unknown = await cluster.complete(promise.catch((reason: unknown) => reason));
-  expect(error).toBeInstanceOf(GaiosError);
-  expect((error as GaiosError).code).toBe(code);
-  return error as GaiosError;
-};
 
 afterEach(async () => {
   cluster.heal();

@@ -8,10 +8,12 @@ import { decodePayload } from '@gaios/proto';
 import { GaiosError, type Node } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { COUNTER, countersIn, text, type Counter } from '../../../node/test/machines.ts';
+import { helpersOf, votersAt } from '../cluster-helpers.ts';
 
 let cluster: TestCluster;
 let machines: Map<number, Counter>;
 let last = 0;
+const { leader, followers } = helpersOf(() => cluster);
 
 const start = async (voters = 3, learners = 0): Promise<void> => {
   machines = new Map();
@@ -24,20 +26,8 @@ const start = async (voters = 3, learners = 0): Promise<void> => {
 
 afterEach(() => cluster.close());
 
-const leader = (): Node => {
-  const node = cluster.leaderOf(0);
-  if (node === undefined) throw new Error('nobody leads');
-  return node;
-};
-const followers = (): number[] =>
-  cluster.nodes.filter((each) => each !== leader()).map(({ nodeId }) => nodeId);
 const target = (...ids: number[]): { nodeId: number; address: string; role: 'voter' }[] =>
   ids.map((nodeId) => ({ nodeId, address: cluster.addressOf(nodeId), role: 'voter' }));
-const votersAt = (node: Node): number[] =>
-  node
-    .showMembership(0)
-    .members.filter(({ role }) => role === 'voter')
-    .map(({ nodeId }) => nodeId);
 const runs = (nodeId: number): boolean => cluster.node(nodeId).status().groups[0]?.state === 'running';
 const isJoint = (node: Node): boolean => node.showMembership(0).outgoing !== undefined;
 /** How a call ends. Does not advance the time. */

@@ -5,19 +5,19 @@ import {
   bounded,
   session,
   GaiosError,
-  type ErrorCode,
   type MembershipOperation,
-  type Node,
   type NodeEvents,
 } from '../../../node/src/index.ts';
 import { decodePayload } from '@gaios/proto';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
 import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { helpersOf, votersAt } from '../cluster-helpers.ts';
 
 let cluster: TestCluster;
 let machines: Map<number, Counter>;
 /** The versions that `onMembershipChange` told each node, in order, with one list per start. */
 let told: Map<number, number[][]>;
+const { leader, follower, refusedWith } = helpersOf(() => cluster);
 
 const start = async (options: TestClusterOptions = {}): Promise<void> => {
   machines = new Map();
@@ -34,34 +34,12 @@ const start = async (options: TestClusterOptions = {}): Promise<void> => {
   });
 };
 
-const leader = (): Node => {
-  const node = cluster.leaderOf(0);
-  if (node === undefined) throw new Error('nobody leads');
-  return node;
-};
-const follower = (): Node => {
-  const node = cluster.nodes.find((each) => each !== leader());
-  if (node === undefined) throw new Error('there is only one node');
-  return node;
-};
 const at = (nodeId: number): { readonly nodeId: number; readonly address: string } => ({
   nodeId,
   address: cluster.addressOf(nodeId),
 });
 const voters = (...ids: number[]): { nodeId: number; address: string; role: 'voter' }[] =>
   ids.map((nodeId) => ({ ...at(nodeId), role: 'voter' }));
-const votersAt = (node: Node): number[] =>
-  node
-    .showMembership(0)
-    .members.filter(({ role }) => role === 'voter')
-    .map(({ nodeId }) => nodeId);
-
-const refusedWith = async (promise: Promise<unknown>, code: ErrorCode): Promise<GaiosError> => {
-  const error: unknown = await cluster.complete(promise.catch((reason: unknown) => reason));
-  expect(error).toBeInstanceOf(GaiosError);
-  expect((error as GaiosError).code).toBe(code);
-  return error as GaiosError;
-};
 
 /** Clients that propose through any running node until they are stopped. Remembers what was acknowledged. */
 class Load {

@@ -2,13 +2,15 @@
 
 import { afterEach, expect, test } from '@jest/globals';
 import { decodePayload } from '@gaios/proto';
-import { session, type Consistency, type GaiosError, type Node } from '../../../node/src/index.ts';
+import { session, type Consistency, type GaiosError } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { helpersOf } from '../cluster-helpers.ts';
 
 let cluster: TestCluster;
 /** The versions that `onMembershipChange` told each node, over all its starts. */
 let told: Map<number, number[]>;
+const { leader, followers } = helpersOf(() => cluster);
 
 const start = async (voters = 3, learners = 0, tuning = {}): Promise<void> => {
   told = new Map();
@@ -22,13 +24,6 @@ const start = async (voters = 3, learners = 0, tuning = {}): Promise<void> => {
   });
 };
 
-const leader = (): Node => {
-  const node = cluster.leaderOf(0);
-  if (node === undefined) throw new Error('nobody leads');
-  return node;
-};
-const followers = (): number[] =>
-  cluster.nodes.filter((each) => each !== leader()).map(({ nodeId }) => nodeId);
 const knowsItIsGone = (nodeId: number): boolean =>
   cluster
     .node(nodeId)

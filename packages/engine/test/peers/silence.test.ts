@@ -6,8 +6,10 @@ import { afterEach, expect, test } from '@jest/globals';
 import type { ExecuteContext, Node, NodeEvents } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
+import { helpersOf } from '../cluster-helpers.ts';
 
 let cluster: TestCluster;
+const { leader } = helpersOf(() => cluster);
 afterEach(() => cluster.close());
 
 /** Executes an operation only when the promise of `wait` has resolved. */
@@ -49,12 +51,6 @@ const makeGate = (): { readonly gate: Promise<void>; readonly open: () => void }
     open = resolve;
   });
   return { gate, open };
-};
-
-const leader = (): Node => {
-  const node = cluster.leaderOf(0);
-  if (node === undefined) throw new Error('no leader');
-  return node;
 };
 
 /** Starts a cluster. Returns its leader, the leader's machine, and the events about that machine. */
