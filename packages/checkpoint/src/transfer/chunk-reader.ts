@@ -97,10 +97,6 @@ export class Chunks {
     this.#skipWhole();
   }
 
-  get isAtEnd(): boolean {
-    return this.#current === undefined;
-  }
-
   get position(): Position {
     return { fileIdx: this.#fileIdx, offset: this.#offset };
   }

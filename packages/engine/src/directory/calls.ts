@@ -25,20 +25,9 @@ type Allowance = CallOptions & { readonly timeoutMs: number };
  */
 const ANNOUNCE_BEATS = 10;
 
-class Wait implements Due {
-  dueMs = Infinity;
-  heapIndex = -1;
-  readonly isOver: () => boolean;
-  readonly end: (code?: ErrorCode, cause?: unknown) => void;
-
-  constructor(isOver: () => boolean, end: (code?: ErrorCode, cause?: unknown) => void) {
-    this.isOver = isOver;
-    this.end = end;
-  }
-
-  onDue(): void {
-    this.end('TIMEOUT');
-  }
+interface Wait extends Due {
+  isOver(): boolean;
+  end(code?: ErrorCode, cause?: unknown): void;
 }
 
 export class DirectoryCalls {
@@ -252,14 +241,15 @@ export class DirectoryCalls {
     return new Promise((resolve, reject) => {
       const abort = (): void => wait.end('ABORTED', signal?.reason);
       const waits = this.#waits.get(groupIdx) ?? new Set();
-      const wait = new Wait(isOver, (code, cause) => {
+      const end: Wait['end'] = (code, cause) => {
         waits.delete(wait);
         if (waits.size === 0) this.#waits.delete(groupIdx);
         deadlines.remove(wait);
         signal?.removeEventListener('abort', abort);
         if (code === undefined) resolve();
         else reject(toError(code, cause));
-      });
+      };
+      const wait: Wait = { dueMs: Infinity, heapIndex: -1, isOver, end, onDue: () => end('TIMEOUT') };
       this.#waits.set(groupIdx, waits.add(wait));
       deadlines.set(wait, this.#context.clock.monotonicMs() + timeoutMs);
       signal?.addEventListener('abort', abort, { once: true });

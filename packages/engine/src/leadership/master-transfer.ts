@@ -80,7 +80,7 @@ export class MasterTransfer implements Due {
     if (this.#host.view.transferTo === this.#call.to) this.#host.keepLeading();
     const { groupIdx, view } = this.#host;
     const facts = { groupIdx, to: this.#call.to, leader: view.leader };
-    this.#reject(new GaiosError(code, detail, { facts, ...(cause === undefined ? {} : { cause }) }));
+    this.#reject(new GaiosError(code, detail, { facts, cause }));
   }
 
   #done(): void {

@@ -175,6 +175,6 @@ export class GroupMaster {
   ): GaiosError {
     const { groupIdx, view } = this.#host;
     const facts = { groupIdx, to, leader: view.leader };
-    return new GaiosError(code, detail, { facts, ...(cause === undefined ? {} : { cause }) });
+    return new GaiosError(code, detail, { facts, cause });
   }
 }

@@ -554,9 +554,6 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   #error(code: ErrorCode, cause?: unknown): GaiosError {
     const { groupIdx } = this.#group;
-    return new GaiosError(code, undefined, {
-      facts: { groupIdx },
-      ...(cause === undefined ? {} : { cause }),
-    });
+    return new GaiosError(code, undefined, { facts: { groupIdx }, cause });
   }
 }

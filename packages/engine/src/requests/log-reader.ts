@@ -10,32 +10,33 @@ import {
 } from '@gaios/sm-base';
 import type { LoggedInstance } from '../api/types.ts';
 
-export interface LogSource {
+interface LoggingGroup {
   readonly groupIdx: number;
-  /** The last instance that is chosen and on this node's disk. */
-  readonly availableUpTo: number;
-  readonly minChosen: number;
-  read(range: Omit<ReadRange, 'groupIdx'>): Promise<readonly LogRecord[]>;
+  readonly tuning: { readonly readLogBytesMax: number };
+  readonly executor: { readonly availableUpTo: number };
+  readonly view: { readonly minChosen: number };
+  readonly logRepair: { read(range: Omit<ReadRange, 'groupIdx'>): Promise<readonly LogRecord[]> };
 }
 
 /**
- * Returns the instances `from` to `to`. If their values exceed `bytesMax` in total, returns fewer, but at least one.
+ * Returns the instances `from` to `to`. If their values exceed `readLogBytesMax`, returns fewer, but at least one.
  * @throws GaiosError INVALID_ARGUMENT, INSTANCE_NOT_FOUND, INSTANCE_NOT_CHOSEN, STORAGE_DAMAGED
  */
 export const readInstances = async (
-  source: LogSource,
+  group: LoggingGroup,
   from: number,
   to: number,
-  bytesMax: number,
 ): Promise<LoggedInstance[]> => {
-  const { groupIdx, availableUpTo, minChosen } = source;
+  const { groupIdx, executor, view, tuning } = group;
+  const { availableUpTo } = executor;
+  const { minChosen } = view;
   const facts = { groupIdx, from, to, minChosen, chosenUpTo: availableUpTo };
   if (!Number.isSafeInteger(from) || !Number.isSafeInteger(to) || from < 1 || to < from) {
     throw new GaiosError('INVALID_ARGUMENT', `invalid range of instances: ${from} to ${to}`, { facts });
   }
   if (to > availableUpTo) throw new GaiosError('INSTANCE_NOT_CHOSEN', undefined, { facts });
   if (from < minChosen) throw new GaiosError('INSTANCE_NOT_FOUND', undefined, { facts });
-  const records = await source.read({ from, to, bytesMax });
+  const records = await group.logRepair.read({ from, to, bytesMax: tuning.readLogBytesMax });
   if (records[0]?.instanceId !== from) throw new GaiosError('INSTANCE_NOT_FOUND', undefined, { facts });
   return records.map(toInstance);
 };

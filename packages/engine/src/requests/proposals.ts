@@ -448,11 +448,7 @@ export class Proposals implements Due, WaitingProposals {
     const { groupIdx } = this.#parts.group;
     // The message includes the cause, for readers who see nothing but the message.
     const withCause = cause instanceof GaiosError ? `${errorCodes[code]}: ${cause.message}` : undefined;
-    return new GaiosError(code, detail ?? withCause, {
-      facts: { groupIdx, ...facts },
-      outcome,
-      ...(cause === undefined ? {} : { cause }),
-    });
+    return new GaiosError(code, detail ?? withCause, { facts: { groupIdx, ...facts }, outcome, cause });
   }
 
   #loadFacts(): Record<string, unknown> {

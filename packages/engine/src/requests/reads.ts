@@ -337,9 +337,6 @@ export class Reads implements Due {
 
   #error(code: ErrorCode, facts: Readonly<Record<string, unknown>>, cause?: unknown): GaiosError {
     const { groupIdx } = this.#parts.group;
-    return new GaiosError(code, undefined, {
-      facts: { groupIdx, ...facts },
-      ...(cause === undefined ? {} : { cause }),
-    });
+    return new GaiosError(code, undefined, { facts: { groupIdx, ...facts }, cause });
   }
 }

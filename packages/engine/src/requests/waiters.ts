@@ -100,6 +100,6 @@ export class Waiters {
 
   #error(code: ErrorCode, target: WaitTarget, cause?: unknown): GaiosError {
     const facts = { ...target, executedUpToNow: this.#group.executor.executedUpTo };
-    return new GaiosError(code, undefined, { facts, ...(cause === undefined ? {} : { cause }) });
+    return new GaiosError(code, undefined, { facts, cause });
   }
 }

@@ -125,14 +125,7 @@ export class Calls {
   }
 
   async readLog(groupIdx: number, from: number, to: number): Promise<LoggedInstance[]> {
-    const group = this.group(groupIdx);
-    const source = {
-      groupIdx,
-      availableUpTo: group.executor.availableUpTo,
-      minChosen: group.view.minChosen,
-      read: (range: { from: number; to: number; bytesMax: number }) => group.logRepair.read(range),
-    };
-    return readInstances(source, from, to, group.tuning.readLogBytesMax);
+    return readInstances(this.group(groupIdx), from, to);
   }
 
   /** @throws GaiosError */

@@ -17,11 +17,7 @@ export const reasonOf = (error: unknown): string => {
 export const notExecuted = (error: unknown): unknown => {
   if (!(error instanceof GaiosError) || error.outcome !== undefined) return error;
   const { code, message, facts, cause } = error;
-  return new GaiosError(code, message, {
-    facts,
-    outcome: 'not-executed',
-    ...(cause === undefined ? {} : { cause }),
-  });
+  return new GaiosError(code, message, { facts, outcome: 'not-executed', cause });
 };
 
 const CAUSES_MAX = 8;
