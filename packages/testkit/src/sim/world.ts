@@ -2,7 +2,7 @@
 
 import type { StateMachine } from '@gaios/sm-base';
 import { decodeConcluded, type Member } from '@gaios/core';
-import { optionRows, type Node, type NodeOptions, type OptionName } from 'gaios';
+import { optionRows, type Node, type OptionName } from 'gaios';
 import type { Pace } from './checkers/leadership.ts';
 import { MemoryNetwork } from '../ports/memory-transport.ts';
 import { SeededRandom } from '../ports/seeded-random.ts';
@@ -15,19 +15,15 @@ import { Mover } from './cluster/mover.ts';
 import { Operator } from './cluster/operator.ts';
 import { Roster, votersIn } from './cluster/roster.ts';
 import { losable, nodeIdsOf, type Shape } from './cluster/shape.ts';
-import { SimNode } from './cluster/sim-node.ts';
+import { SimNode, type NodeSettings } from './cluster/sim-node.ts';
 import { Trace } from './checkers/trace.ts';
 import { AgreedTime } from './checkers/time.ts';
 import { SimViolation } from './checkers/violation.ts';
 import { timeFacts } from './time-facts.ts';
 import { Watcher } from './cluster/watcher.ts';
 
-export interface WorldOptions extends Shape {
+export interface WorldOptions extends Shape, NodeSettings {
   readonly seed: number;
-  readonly tuning: NonNullable<NodeOptions['tuning']>;
-  readonly leaseReads: boolean;
-  readonly balanceMasters: boolean;
-  readonly forgetsSupport: boolean;
   readonly stateMachine: (
     groupIdx: number,
     nodeId: number,
@@ -36,8 +32,6 @@ export interface WorldOptions extends Shape {
   ) => StateMachine | StateMachine[];
   /** Called when a node has started. */
   readonly started?: (node: Node, process: Process) => void;
-  /** Nodes have volumes for checkpoints. */
-  readonly hasFiles: boolean;
   readonly clocksGoOn: boolean;
   readonly print?: ((line: string) => void) | undefined;
 }
@@ -96,14 +90,10 @@ export class World implements FaultyWorld {
     this.nodes = nodeIdsOf(options).map(
       (nodeId) =>
         new SimNode({
+          ...options,
           nodeId,
           members: initial,
           groupCount: groups,
-          tuning,
-          leaseReads: options.leaseReads,
-          balanceMasters: options.balanceMasters,
-          forgetsSupport: options.forgetsSupport,
-          hasFiles: options.hasFiles,
           clock: this.clock,
           network: this.network,
           random: random.fork(),

@@ -28,10 +28,8 @@ import { SimTransport } from '../machine/transport.ts';
 import type { Watcher } from './watcher.ts';
 import type { Recorder } from '../machine/recorder.ts';
 
-export interface SimNodeParts {
-  readonly nodeId: number;
-  readonly members: readonly NodeAddress[];
-  readonly groupCount: number;
+/** What is the same for all nodes of a run. */
+export interface NodeSettings {
   readonly tuning: NonNullable<NodeOptions['tuning']>;
   readonly leaseReads: boolean;
   readonly balanceMasters: boolean;
@@ -39,6 +37,12 @@ export interface SimNodeParts {
   readonly forgetsSupport: boolean;
   /** The machine has a volume for checkpoints. */
   readonly hasFiles: boolean;
+}
+
+export interface SimNodeParts extends NodeSettings {
+  readonly nodeId: number;
+  readonly members: readonly NodeAddress[];
+  readonly groupCount: number;
   readonly clock: VirtualClock;
   readonly network: MemoryNetwork;
   readonly random: SeededRandom;
@@ -76,7 +80,6 @@ export class SimNode {
   /** A row on its disk may be damaged. The next start must detect the damage. */
   suspect = false;
   crashAt: CrashAtCommit | undefined;
-  /** Probability that a received payload is also delivered to a wrong group. */
   /** The share of arriving payloads that are also delivered to the wrong group. */
   strayRate = 0;
   readonly checkpoints: CheckpointVolume;
@@ -352,7 +355,7 @@ export class SimNode {
     this.suspect = this.disk.hasLostVotes;
     this.#absent.clear();
     node.on('leaderChange', ({ groupIdx }) => this.#absent.delete(groupIdx));
-    node.on('storageError', ({ error }) => this.#storageFailed(process, error));
+    node.on('storageError', ({ error }) => this.#operate(process, error));
     node.on('groupStopped', ({ error }) => this.#groupStopped(process, error));
     watcher.started(this, node);
     this.#parts.started(node, process);
@@ -375,10 +378,6 @@ export class SimNode {
     if (damaged && code === 'STORAGE_DAMAGED') this.lose();
     else if (code === 'STORAGE_IO' || code === 'STORAGE_FULL') this.#later(() => this.boot());
     else this.#parts.watcher.broke(this, error);
-  }
-
-  #storageFailed(process: Process, error: unknown): void {
-    this.#operate(process, error);
   }
 
   #groupStopped(process: Process, error: unknown): void {

@@ -5,7 +5,17 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
-import { drawNodes, drawUnderWay, type FaultDraw, type FaultRow, type FaultyWorld } from './fault.ts';
+import {
+  drawing,
+  drawUnderWay,
+  oneNode,
+  onOne,
+  restart,
+  undoAll,
+  type FaultDraw,
+  type FaultRow,
+  type FaultyWorld,
+} from './fault.ts';
 import type { Shape } from '../cluster/shape.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 
@@ -17,21 +27,10 @@ const LOOK_MS = 7;
 /** Range of the number that selects a checkpoint file and a position in it. Larger than any such file. */
 const POSITIONS = 1 << 20;
 
-const onOne = (random: SeededRandom, shape: Shape, durationMs: number, amount: number): FaultDraw => ({
-  durationMs,
-  nodes: drawNodes(random, shape, 1),
-  amount,
-});
-
 const dying = (random: SeededRandom, shape: Shape, countMax: number): FaultDraw => ({
   ...onOne(random, shape, random.between(100, 4_000), 1 + random.below(countMax)),
   underWay: drawUnderWay(random),
 });
-
-const again = (node: SimNode): void => {
-  node.crash('lost');
-  node.boot();
-};
 
 /** Errors with which a request of an operator may fail under faults. */
 const CALL_CODES = [
@@ -87,14 +86,12 @@ const strike =
     if (amount % 3 === 2) {
       const others = world.nodeIds.filter((id) => id !== node.nodeId);
       const undos = others.map((id) => world.links.cut(node.nodeId, id));
-      return () => {
-        for (const undo of undos) undo();
-      };
+      return undoAll(undos);
     }
     if (amount % 3 === 1) node.close();
     else node.crash('kept');
     return () => {
-      if (!node.off && !node.lost) again(node);
+      if (!node.off && !node.lost) restart(node, 'lost');
     };
   };
 
@@ -126,7 +123,7 @@ export const checkpointFaults = {
       node.checkpoints.dieAtFile(amount, underWay);
       return () => {
         volume.crashAt = Infinity;
-        again(node);
+        restart(node, 'lost');
       };
     },
   },
@@ -139,7 +136,7 @@ export const checkpointFaults = {
       node.checkpoints.trouble.diesOf = amount;
       return () => {
         node.checkpoints.trouble.diesOf = Infinity;
-        again(node);
+        restart(node, 'lost');
       };
     },
   },
@@ -186,7 +183,7 @@ export const checkpointFaults = {
   noDescriptors: {
     does: 'no file of a checkpoint can be opened until the fault ends',
     weight: 2,
-    draw: (random, shape) => onOne(random, shape, random.between(50, 3_000), 0),
+    draw: drawing(oneNode, [50, 3_000]),
     begin: (world, { nodes: [nodeId = 0] }) => {
       const { scarcity } = world.node(nodeId).checkpoints;
       scarcity.noDescriptors = true;
@@ -247,12 +244,10 @@ export const checkpointFaults = {
   leftBehind: {
     does: 'the node is cut off from all others, which continue and cut off their logs',
     weight: 6,
-    draw: (random, shape) => onOne(random, shape, random.between(500, 4_000), 0),
+    draw: drawing(oneNode, [500, 4_000]),
     begin: (world, { nodes: [nodeId = 0] }) => {
       const undos = world.nodeIds.filter((id) => id !== nodeId).map((id) => world.links.cut(nodeId, id));
-      return () => {
-        for (const undo of undos) undo();
-      };
+      return undoAll(undos);
     },
   },
   damagedFile: {
@@ -270,13 +265,13 @@ export const checkpointFaults = {
       if (path === undefined || !mayBeImpaired(world, node) || !disk.damageFile(path, amount))
         return undefined;
       world.checkpoints.excuses.give('damage', nodeId, Number(path.split('/')[2]));
-      return () => again(node);
+      return () => restart(node, 'lost');
     },
   },
   lostFiles: {
     does: 'the folder of the checkpoints is lost while the process is down, and the log is not; the process restarts at the end',
     weight: 2,
-    draw: (random, shape) => onOne(random, shape, random.between(1, 2_000), 0),
+    draw: drawing(oneNode, [1, 2_000]),
     begin: (world, { nodes: [nodeId = 0] }) => {
       const node = world.node(nodeId);
       if (!mayBeImpaired(world, node)) return undefined;
@@ -284,13 +279,13 @@ export const checkpointFaults = {
       node.crash('kept');
       node.disk.loseFiles();
       node.checkpoints.lacksFiles = true;
-      return () => again(node);
+      return () => restart(node, 'lost');
     },
   },
   failingMachines: {
     does: 'machines cannot provide checkpoints until the fault ends',
     weight: 2,
-    draw: (random, shape) => onOne(random, shape, random.between(100, 3_000), 0),
+    draw: drawing(oneNode, [100, 3_000]),
     begin: (world, { nodes: [nodeId = 0] }) => {
       const node = world.node(nodeId);
       world.checkpoints.excuses.give('machines', nodeId);

@@ -3,7 +3,7 @@
  * any way.
  */
 
-import { drawNodes, type FaultRow } from './fault.ts';
+import { drawing, drawNodes, oneGroup, oneNode, type FaultRow } from './fault.ts';
 
 const MILLION = 1_000_000;
 const YEAR_MS = 365 * 86_400_000;
@@ -17,11 +17,7 @@ export const clockFaults = {
   drift: {
     does: 'the clock drifts by amount parts per million, within the bound that leases assume',
     weight: 3,
-    draw: (random, shape) => ({
-      durationMs: random.between(2_000, 30_000),
-      nodes: drawNodes(random, shape, 1),
-      amount: random.between(-DRIFT_MAX_PPM, DRIFT_MAX_PPM),
-    }),
+    draw: drawing(oneNode, [2_000, 30_000], (random) => random.between(-DRIFT_MAX_PPM, DRIFT_MAX_PPM)),
     begin: (world, { nodes: [nodeId = 0], amount }) => {
       const { machineClock } = world.node(nodeId);
       machineClock.setRate(1 + amount / MILLION);
@@ -31,11 +27,7 @@ export const clockFaults = {
   driftBeyond: {
     does: 'the clock runs at amount times its normal rate, beyond the bound that leases assume',
     weight: 2,
-    draw: (random, shape) => ({
-      durationMs: random.between(500, 6_000),
-      nodes: drawNodes(random, shape, 1),
-      amount: random.between(0.2, 4),
-    }),
+    draw: drawing(oneNode, [500, 6_000], (random) => random.between(0.2, 4)),
     begin: (world, { nodes: [nodeId = 0], amount }) => {
       const { machineClock } = world.node(nodeId);
       machineClock.setRate(amount);
@@ -58,11 +50,7 @@ export const clockFaults = {
   wallJump: {
     does: 'the time of day is wrong by amount ms until the fault ends',
     weight: 2,
-    draw: (random, shape) => ({
-      durationMs: random.between(100, 10_000),
-      nodes: drawNodes(random, shape, 1),
-      amount: Math.floor(random.between(-3_600_000, 3_600_000)),
-    }),
+    draw: drawing(oneNode, [100, 10_000], (random) => Math.floor(random.between(-3_600_000, 3_600_000))),
     begin: (world, { nodes: [nodeId = 0], amount }) => {
       const { machineClock } = world.node(nodeId);
       machineClock.setWallOffset(amount);
@@ -73,11 +61,7 @@ export const clockFaults = {
     does: 'the time of day at the leader of a group is wrong by amount ms, up to a year, until the fault ends',
     weight: 1,
     namesGroup: true,
-    draw: (random, { groups }) => ({
-      durationMs: random.between(10, 3_000),
-      nodes: [random.below(groups)],
-      amount: Math.floor(random.between(-YEAR_MS / 2, YEAR_MS)),
-    }),
+    draw: drawing(oneGroup, [10, 3_000], (random) => Math.floor(random.between(-YEAR_MS / 2, YEAR_MS))),
     begin: (world, { nodes: [groupIdx = 0], amount }) => {
       const leader = world.leaderOf(groupIdx);
       if (leader === 0) return undefined;
@@ -89,11 +73,7 @@ export const clockFaults = {
   clockFreeze: {
     does: 'the monotonic clock and its timers stop',
     weight: 2,
-    draw: (random, shape) => ({
-      durationMs: random.between(50, 3_000),
-      nodes: drawNodes(random, shape, 1),
-      amount: 0,
-    }),
+    draw: drawing(oneNode, [50, 3_000]),
     begin: (world, { nodes: [nodeId = 0] }) => {
       const { machineClock } = world.node(nodeId);
       machineClock.setRate(0);

@@ -71,6 +71,8 @@ export interface FaultyWorld {
   wasAlone(disk: SimDisk): boolean;
 }
 
+export type Undo = () => void;
+
 /** What a row draws. `drawFaults` adds the time. */
 export type FaultDraw = Omit<FaultPlan, 'atMs'>;
 
@@ -100,3 +102,62 @@ export const drawNodes = (random: SeededRandom, shape: Shape, count: number): nu
   }
   return picked;
 };
+
+/** Draws what a fault affects. */
+type Target = (random: SeededRandom, shape: Shape) => number[];
+
+export const oneNode: Target = (random, shape) => drawNodes(random, shape, 1);
+export const twoNodes: Target = (random, shape) => drawNodes(random, shape, 2);
+export const oneOrTwoNodes: Target = (random, shape) => drawNodes(random, shape, 1 + random.below(2));
+export const someNodes: Target = (random, shape) =>
+  drawNodes(random, shape, 1 + random.below(nodeIdsOf(shape).length));
+export const allNodes: Target = (random, shape) => drawNodes(random, shape, nodeIdsOf(shape).length);
+export const oneGroup: Target = (random, { groups }) => [random.below(groups)];
+
+/** The `draw` of most rows: a duration within a range, then the target, then the amount. */
+export const drawing =
+  (target: Target, rangeMs: readonly [number, number], amount?: (random: SeededRandom) => number) =>
+  (random: SeededRandom, shape: Shape): FaultDraw => ({
+    durationMs: random.between(...rangeMs),
+    nodes: target(random, shape),
+    amount: amount?.(random) ?? 0,
+  });
+
+/** Draws the node for a duration and an amount that are drawn already. */
+export const onOne = (random: SeededRandom, shape: Shape, durationMs: number, amount: number): FaultDraw => ({
+  durationMs,
+  nodes: drawNodes(random, shape, 1),
+  amount,
+});
+
+export const undoAll = (undos: readonly Undo[]) => (): void => {
+  for (const undo of undos) undo();
+};
+
+export const restart = (node: SimNode, underWay: UnderWay | undefined): void => {
+  node.crash(underWay);
+  node.boot();
+};
+
+/** The steps of one fault. At its end, all of them are undone, and steps that have not run yet are cancelled. */
+export class Steps {
+  readonly #world: FaultyWorld;
+  readonly #undos: Undo[] = [];
+
+  constructor(world: FaultyWorld) {
+    this.#world = world;
+  }
+
+  after(ms: number, step: () => void): void {
+    const timer = this.#world.clock.setTimer(ms, step);
+    this.#undos.push(() => timer.cancel());
+  }
+
+  undo(undo: Undo): void {
+    this.#undos.push(undo);
+  }
+
+  readonly end: Undo = () => {
+    for (const undo of this.#undos.splice(0)) undo();
+  };
+}

@@ -6,10 +6,19 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { SeededRandom } from '../../ports/seeded-random.ts';
-import { drawNodes, drawUnderWay, type FaultRow, type FaultyWorld } from './fault.ts';
-import { nodeIdsOf } from '../cluster/shape.ts';
-
-type Undo = () => void;
+import {
+  allNodes,
+  drawing,
+  drawUnderWay,
+  oneGroup,
+  oneNode,
+  restart,
+  Steps,
+  undoAll,
+  type FaultRow,
+  type FaultyWorld,
+  type Undo,
+} from './fault.ts';
 
 /** Number of different courses that a fault with several steps can take. */
 const WAYS = 1_000_000;
@@ -19,29 +28,6 @@ const DRIFT = 89_999 / 1_000_000;
 const OTHER_SUPPORT: readonly [number, number] = [0.4, 2];
 /** Slightly more than the options require of an election timeout, so that leases survive a lost heartbeat. */
 const leastSupportMs = (heartbeatMs: number): number => Math.max(3 * heartbeatMs, 2.4 * heartbeatMs + 60);
-
-/** The steps of one fault. At its end, all of them are undone, and steps that have not run yet are cancelled. */
-class Steps {
-  readonly #world: FaultyWorld;
-  readonly #undos: Undo[] = [];
-
-  constructor(world: FaultyWorld) {
-    this.#world = world;
-  }
-
-  after(ms: number, step: () => void): void {
-    const timer = this.#world.clock.setTimer(ms, step);
-    this.#undos.push(() => timer.cancel());
-  }
-
-  undo(undo: Undo): void {
-    this.#undos.push(undo);
-  }
-
-  readonly end: Undo = () => {
-    for (const undo of this.#undos.splice(0)) undo();
-  };
-}
 
 /** What happens to the last supporter. `ms` is a share of the support time. */
 const fates: readonly ((world: FaultyWorld, nodeId: number, ms: number, steps: Steps) => void)[] = [
@@ -59,14 +45,8 @@ const fates: readonly ((world: FaultyWorld, nodeId: number, ms: number, steps: S
   (world, nodeId, ms, steps) => {
     const node = world.node(nodeId);
     node.close();
-    steps.after(ms, () => {
-      node.crash('lost');
-      node.boot();
-    });
-    steps.undo(() => {
-      node.crash('lost');
-      node.boot();
-    });
+    steps.after(ms, () => restart(node, 'lost'));
+    steps.undo(() => restart(node, 'lost'));
   },
   () => {},
 ];
@@ -150,11 +130,7 @@ export const leaseFaults = {
     does: 'the leader of a group keeps only as many supporters as it needs; then one of them is restarted, paused, closed or left alone, and its link to the leader is cut; amount: seed of the details',
     weight: 5,
     namesGroup: true,
-    draw: (random, { groups }) => ({
-      durationMs: random.between(1_000, 5_000),
-      nodes: [random.below(groups)],
-      amount: random.below(WAYS),
-    }),
+    draw: drawing(oneGroup, [1_000, 5_000], (random) => random.below(WAYS)),
     begin: (world, { nodes: [groupIdx = 0], amount }) => {
       const leader = world.leaderOf(groupIdx);
       return leader === 0 ? undefined : lastSupporter(world, leader, amount);
@@ -163,20 +139,14 @@ export const leaseFaults = {
   chain: {
     does: 'each node can reach only its neighbours in a line; amount: 1 if connections stay open',
     weight: 2,
-    draw: (random, shape) => ({
-      durationMs: random.between(1_000, 8_000),
-      nodes: drawNodes(random, shape, nodeIdsOf(shape).length),
-      amount: random.below(2),
-    }),
+    draw: drawing(allNodes, [1_000, 8_000], (random) => random.below(2)),
     begin: ({ links }, { nodes, amount }) => {
       const undos = nodes.flatMap((a, at) =>
         nodes
           .slice(at + 2)
           .flatMap((b) => (amount === 1 ? [links.block(a, b), links.block(b, a)] : [links.cut(a, b)])),
       );
-      return () => {
-        for (const undo of undos) undo();
-      };
+      return undoAll(undos);
     },
   },
   handOver: {
@@ -195,21 +165,14 @@ export const leaseFaults = {
       const node = world.node(leader);
       node.close();
       node.dieAfter(amount, underWay);
-      return () => {
-        node.crash(underWay);
-        node.boot();
-      };
+      return () => restart(node, underWay);
     },
   },
   transfer: {
     does: 'the master of a group hands over repeatedly; amount: seed of the details (the target, whether the call is aborted, and whether the two nodes are cut off from each other)',
     weight: 4,
     namesGroup: true,
-    draw: (random, { groups }) => ({
-      durationMs: random.between(50, 3_000),
-      nodes: [random.below(groups)],
-      amount: random.below(WAYS),
-    }),
+    draw: drawing(oneGroup, [50, 3_000], (random) => random.below(WAYS)),
     begin: (world, { nodes: [groupIdx = 0], amount, durationMs }) => {
       if (world.leaderOf(groupIdx) === 0) return undefined;
       const random = new SeededRandom(amount);
@@ -225,11 +188,7 @@ export const leaseFaults = {
     does: 'no commit of the node that leads a group finishes until the fault ends',
     weight: 2,
     namesGroup: true,
-    draw: (random, { groups }) => ({
-      durationMs: random.between(500, 12_000),
-      nodes: [random.below(groups)],
-      amount: 0,
-    }),
+    draw: drawing(oneGroup, [500, 12_000]),
     begin: (world, { nodes: [groupIdx = 0] }) => {
       const leader = world.leaderOf(groupIdx);
       if (leader === 0) return undefined;
@@ -241,11 +200,7 @@ export const leaseFaults = {
   otherSupport: {
     does: 'the process restarts, and from then on supports its peers for amount times the normal time',
     weight: 2,
-    draw: (random, shape) => ({
-      durationMs: random.between(1, 500),
-      nodes: drawNodes(random, shape, 1),
-      amount: random.between(...OTHER_SUPPORT),
-    }),
+    draw: drawing(oneNode, [1, 500], (random) => random.between(...OTHER_SUPPORT)),
     begin: (world, { nodes: [nodeId = 0], amount }) => {
       const node = world.node(nodeId);
       node.supportMs = Math.ceil(Math.max(leastSupportMs(world.heartbeatMs), world.supportMs * amount));

@@ -9,7 +9,7 @@
  * simulator (sim/machine/rolled-back-disk.ts).
  */
 
-import { drawNodes, type FaultRow } from './fault.ts';
+import { drawing, drawNodes, oneNode, restart, Steps, type FaultRow } from './fault.ts';
 import { RolledBackDisk } from '../machine/rolled-back-disk.ts';
 
 /** Time between two restarts, long enough for peers to see the new life, ms. */
@@ -39,11 +39,7 @@ export const lostDiskFaults = {
   formerDisk: {
     does: 'the node starts on a disk that it had before (amount selects which); at the end it returns to its latest disk',
     weight: 3,
-    draw: (random, shape) => ({
-      durationMs: random.between(50, 3_000),
-      nodes: drawNodes(random, shape, 1),
-      amount: random.below(8),
-    }),
+    draw: drawing(oneNode, [50, 3_000], (random) => random.below(8)),
     begin: (world, { nodes: [nodeId = 0], amount }) => {
       const node = world.node(nodeId);
       const { formerDisks } = node;
@@ -70,11 +66,7 @@ export const lostDiskFaults = {
   rolledBack: {
     does: 'the disk returns to a state before two restarts that its peers have seen; they refuse it, and at the end an empty disk replaces it',
     weight: 2,
-    draw: (random, shape) => ({
-      durationMs: random.between(500, 4_000),
-      nodes: drawNodes(random, shape, 1),
-      amount: 0,
-    }),
+    draw: drawing(oneNode, [500, 4_000]),
     begin: (world, { nodes: [nodeId = 0], durationMs }) => {
       const node = world.node(nodeId);
       const isWhole = node.isUp && !node.lost && !node.suspect && !node.isAway;
@@ -82,18 +74,10 @@ export const lostDiskFaults = {
       const { disk } = node;
       const copy = node.copyOfDisk();
       const logs = world.snapshotLogs(node);
-      const again = (): void => {
-        node.crash('kept');
-        node.boot();
-      };
-      again();
-      const undos: (() => void)[] = [];
-      const after = (ms: number, step: () => void): void => {
-        const timer = world.clock.setTimer(ms, step);
-        undos.push(() => timer.cancel());
-      };
-      after(LIFE_MS, again);
-      after(Math.max(3 * LIFE_MS, 0.5 * durationMs), () => {
+      restart(node, 'kept');
+      const steps = new Steps(world);
+      steps.after(LIFE_MS, () => restart(node, 'kept'));
+      steps.after(Math.max(3 * LIFE_MS, 0.5 * durationMs), () => {
         const isThere = node.disk === disk && !node.off && !node.lost && !node.suspect && !node.isAway;
         // A node that was a quorum by itself could continue alone, because there are no peers that would notice.
         if (!isThere || !world.roster.mayLose(nodeId) || world.wasAlone(copy)) return;
@@ -103,15 +87,13 @@ export const lostDiskFaults = {
         for (const restore of logs) restore();
         world.copies.set(copy.storageId, new RolledBackDisk(copy));
         node.boot();
-        undos.push(() => {
+        steps.undo(() => {
           world.copies.delete(copy.storageId);
           node.isAway = false;
           if (node.disk === copy) world.operator.setUp(node);
         });
       });
-      return () => {
-        for (const undo of undos) undo();
-      };
+      return steps.end;
     },
   },
 } satisfies Record<string, FaultRow>;

@@ -2,16 +2,22 @@
 
 import type { LinkBehaviour } from '../../ports/memory-transport.ts';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
-import { drawNodes, type FaultDraw, type FaultPlan, type FaultRow, type FaultyWorld } from './fault.ts';
-import { nodeIdsOf, type Shape } from '../cluster/shape.ts';
-
-type Undo = () => void;
-
-const all = (undos: readonly Undo[]): Undo => {
-  return () => {
-    for (const undo of undos) undo();
-  };
-};
+import {
+  allNodes,
+  drawing,
+  drawNodes,
+  oneGroup,
+  oneOrTwoNodes,
+  someNodes,
+  twoNodes,
+  undoAll,
+  type FaultDraw,
+  type FaultPlan,
+  type FaultRow,
+  type FaultyWorld,
+  type Undo,
+} from './fault.ts';
+import type { Shape } from '../cluster/shape.ts';
 
 /**
  * The directions that a fault affects: the one from the first node to the second if the plan names two nodes, else all.
@@ -24,7 +30,7 @@ const directionsOf = (world: FaultyWorld, { nodes }: FaultPlan): [number, number
 };
 
 const behave = (world: FaultyWorld, plan: FaultPlan, behaviour: Partial<LinkBehaviour>): Undo =>
-  all(directionsOf(world, plan).map(([from, to]) => world.links.behave(from, to, behaviour)));
+  undoAll(directionsOf(world, plan).map(([from, to]) => world.links.behave(from, to, behaviour)));
 
 /** Affects all links, or one direction of one link. */
 const onLinks = (random: SeededRandom, shape: Shape, amount: number): FaultDraw => ({
@@ -43,10 +49,10 @@ const separate = (
   others: readonly number[],
   silent: boolean,
 ): Undo =>
-  all(
+  undoAll(
     side.flatMap((a) =>
       others.map((b) =>
-        silent ? all([world.links.block(a, b), world.links.block(b, a)]) : world.links.cut(a, b),
+        silent ? undoAll([world.links.block(a, b), world.links.block(b, a)]) : world.links.cut(a, b),
       ),
     ),
   );
@@ -82,11 +88,7 @@ export const networkFaults = {
   clogging: {
     does: 'payloads pile up, and arrive when the fault ends',
     weight: 2,
-    draw: (random, shape) => ({
-      durationMs: random.between(200, 4_000),
-      nodes: drawNodes(random, shape, 2),
-      amount: 0,
-    }),
+    draw: drawing(twoNodes, [200, 4_000]),
     begin: (world, plan) => {
       const endMs = world.nowMs + plan.durationMs;
       // The delay is drawn when a payload is sent. So it is set again in short intervals, and all payloads arrive at
@@ -110,16 +112,12 @@ export const networkFaults = {
     weight: 2,
     draw: (random, shape) => onLinks(random, shape, random.between(0.002, 0.1)),
     begin: (world, plan) =>
-      all(directionsOf(world, plan).map(([from, to]) => world.links.corrupt(from, to, plan.amount))),
+      undoAll(directionsOf(world, plan).map(([from, to]) => world.links.corrupt(from, to, plan.amount))),
   },
   straying: {
     does: 'received payloads are also delivered to the next group, or, with a single group, as those of another life of it; amount: probability',
     weight: 1,
-    draw: (random, shape) => ({
-      durationMs: random.between(200, 6_000),
-      nodes: drawNodes(random, shape, 1 + random.below(nodeIdsOf(shape).length)),
-      amount: random.between(0.02, 0.3),
-    }),
+    draw: drawing(someNodes, [200, 6_000], (random) => random.between(0.02, 0.3)),
     begin: (world, { nodes, amount }) => {
       const hit = nodes.map((nodeId) => world.node(nodeId));
       for (const each of hit) each.strayRate = amount;
@@ -131,32 +129,22 @@ export const networkFaults = {
   partition: {
     does: 'the nodes cannot reach the others; amount: 1 if connections stay open, 0 if they break and both sides notice',
     weight: 4,
-    draw: (random, shape) => ({
-      durationMs: random.between(200, 6_000),
-      nodes: drawNodes(random, shape, 1 + random.below(nodeIdsOf(shape).length)),
-      amount: random.below(2),
-    }),
+    draw: drawing(someNodes, [200, 6_000], (random) => random.below(2)),
     begin: (world, { nodes, amount }) => separate(world, nodes, without(world, nodes), amount === 1),
   },
   oneWay: {
     does: 'messages from the first node to the second are dropped; if only one node is named, its messages to all others',
     weight: 3,
-    draw: (random, shape) => ({
-      durationMs: random.between(200, 6_000),
-      nodes: drawNodes(random, shape, 1 + random.below(2)),
-      amount: 0,
-    }),
+    draw: drawing(oneOrTwoNodes, [200, 6_000]),
     begin: (world, { nodes: [from = 0, to] }) =>
-      all((to === undefined ? without(world, [from]) : [to]).map((other) => world.links.block(from, other))),
+      undoAll(
+        (to === undefined ? without(world, [from]) : [to]).map((other) => world.links.block(from, other)),
+      ),
   },
   bridge: {
     does: 'two sides communicate only through the first node; amount: 1 if connections stay open',
     weight: 2,
-    draw: (random, shape) => ({
-      durationMs: random.between(500, 6_000),
-      nodes: drawNodes(random, shape, nodeIdsOf(shape).length),
-      amount: random.below(2),
-    }),
+    draw: drawing(allNodes, [500, 6_000], (random) => random.below(2)),
     begin: (world, { nodes, amount }) => {
       const others = nodes.slice(1);
       const half = Math.ceil(others.length / 2);
@@ -166,11 +154,7 @@ export const networkFaults = {
   flapping: {
     does: 'the link between two nodes breaks and recovers repeatedly; amount: ms between changes',
     weight: 2,
-    draw: (random, shape) => ({
-      durationMs: random.between(500, 5_000),
-      nodes: drawNodes(random, shape, 2),
-      amount: random.between(5, 700),
-    }),
+    draw: drawing(twoNodes, [500, 5_000], (random) => random.between(5, 700)),
     begin: (world, { nodes: [a = 0, b], amount }) => {
       if (b === undefined) return undefined;
       let mend: Undo | undefined;
@@ -193,17 +177,13 @@ export const networkFaults = {
     does: 'the leader of a group is cut off; amount: 0 connections break, 1 they stay open, 2 nobody hears the leader, 3 the leader hears nobody',
     weight: 4,
     namesGroup: true,
-    draw: (random, { groups }) => ({
-      durationMs: random.between(500, 6_000),
-      nodes: [random.below(groups)],
-      amount: random.below(4),
-    }),
+    draw: drawing(oneGroup, [500, 6_000], (random) => random.below(4)),
     begin: (world, { nodes: [groupIdx = 0], amount }) => {
       const leader = world.leaderOf(groupIdx);
       if (leader === 0) return undefined;
       const others = without(world, [leader]);
       if (amount < 2) return separate(world, [leader], others, amount === 1);
-      return all(
+      return undoAll(
         others.map((other) =>
           amount === 2 ? world.links.block(leader, other) : world.links.block(other, leader),
         ),
@@ -214,11 +194,7 @@ export const networkFaults = {
     does: 'the leader of a group is cut off, and each successor in its place as soon as it has led for amount ms',
     weight: 4,
     namesGroup: true,
-    draw: (random, { groups }) => ({
-      durationMs: random.between(1_000, 8_000),
-      nodes: [random.below(groups)],
-      amount: random.pick([0, 2, 10, 100, 500]),
-    }),
+    draw: drawing(oneGroup, [1_000, 8_000], (random) => random.pick([0, 2, 10, 100, 500])),
     begin: (world, { nodes: [groupIdx = 0], amount }) => {
       let cutOff = 0;
       let mend: Undo = () => {};

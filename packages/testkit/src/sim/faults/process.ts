@@ -1,6 +1,6 @@
 /** Faults of processes. A process that dies loses everything that was not on disk. */
 
-import { drawNodes, drawUnderWay, type FaultRow } from './fault.ts';
+import { drawing, drawNodes, drawUnderWay, oneNode, oneOrTwoNodes, restart, type FaultRow } from './fault.ts';
 import { nodeIdsOf } from '../cluster/shape.ts';
 
 /**
@@ -24,10 +24,7 @@ export const processFaults = {
     begin: (world, { nodes: [nodeId = 0], amount, underWay }) => {
       const node = world.node(nodeId);
       node.dieAfter(amount, underWay);
-      return () => {
-        node.crash(underWay);
-        node.boot();
-      };
+      return () => restart(node, underWay);
     },
   },
   stop: {
@@ -44,10 +41,7 @@ export const processFaults = {
       if (!node.isUp) return undefined;
       node.close();
       // A process that has not closed by now is killed.
-      return () => {
-        node.crash(underWay);
-        node.boot();
-      };
+      return () => restart(node, underWay);
     },
   },
   restartTwice: {
@@ -68,19 +62,14 @@ export const processFaults = {
       });
       return () => {
         timer.cancel();
-        node.crash(underWay);
-        node.boot();
+        restart(node, underWay);
       };
     },
   },
   pause: {
     does: 'the process is paused',
     weight: 4,
-    draw: (random, shape) => ({
-      durationMs: random.between(50, 5_000),
-      nodes: drawNodes(random, shape, 1 + random.below(2)),
-      amount: 0,
-    }),
+    draw: drawing(oneOrTwoNodes, [50, 5_000]),
     begin: (world, { nodes, durationMs }) => {
       const processes = nodes.map((nodeId) => world.node(nodeId).process);
       for (const process of processes) process?.pause(durationMs);
@@ -92,11 +81,7 @@ export const processFaults = {
   suspend: {
     does: 'the machine sleeps: its process and its monotonic clock stop, and its uptime continues',
     weight: 3,
-    draw: (random, shape) => ({
-      durationMs: random.between(SLEEP_MIN_MS, 5_000),
-      nodes: drawNodes(random, shape, 1 + random.below(2)),
-      amount: 0,
-    }),
+    draw: drawing(oneOrTwoNodes, [SLEEP_MIN_MS, 5_000]),
     begin: (world, { nodes }) => {
       const machines = nodes.map((nodeId) => world.node(nodeId));
       const fromMs = world.nowMs;
@@ -111,11 +96,7 @@ export const processFaults = {
   slow: {
     does: 'each callback of the process takes amount ms',
     weight: 2,
-    draw: (random, shape) => ({
-      durationMs: random.between(500, 4_000),
-      nodes: drawNodes(random, shape, 1),
-      amount: random.between(0.5, 30),
-    }),
+    draw: drawing(oneNode, [500, 4_000], (random) => random.between(0.5, 30)),
     begin: (world, { nodes: [nodeId = 0], amount }) => {
       const { process } = world.node(nodeId);
       if (process === undefined) return undefined;

@@ -1,15 +1,6 @@
 /** Faults of disks that the node keeps. Lost and swapped disks need spare machines, and are in lost-disk.ts. */
 
-import type { FaultDraw, FaultRow } from './fault.ts';
-import type { Shape } from '../cluster/shape.ts';
-import { drawNodes, drawUnderWay } from './fault.ts';
-import type { SeededRandom } from '../../ports/seeded-random.ts';
-
-const onOne = (random: SeededRandom, shape: Shape, durationMs: number, amount: number): FaultDraw => ({
-  durationMs,
-  nodes: drawNodes(random, shape, 1),
-  amount,
-});
+import { drawing, drawUnderWay, oneNode, onOne, restart, type FaultRow } from './fault.ts';
 
 const codes = ['STORAGE_IO', 'STORAGE_FULL'] as const;
 
@@ -26,8 +17,7 @@ export const storageFaults = {
       node.crashAt = { commit: node.disk.commits + amount, underWay };
       return () => {
         node.crashAt = undefined;
-        node.crash(underWay);
-        node.boot();
+        restart(node, underWay);
       };
     },
   },
@@ -48,7 +38,7 @@ export const storageFaults = {
   hungDisk: {
     does: 'no commit finishes until the fault ends',
     weight: 3,
-    draw: (random, shape) => onOne(random, shape, random.between(100, 5_000), 0),
+    draw: drawing(oneNode, [100, 5_000]),
     begin: (world, { nodes: [nodeId = 0] }) => {
       const { disk } = world.node(nodeId);
       disk.hang();
@@ -98,10 +88,7 @@ export const storageFaults = {
       // One time in five, more than the value is damaged.
       node.disk.damage(groupIdx, row?.instanceId, amount % 5 === 4 ? 'row' : 'value');
       node.suspect = true;
-      return () => {
-        node.crash('lost');
-        node.boot();
-      };
+      return () => restart(node, 'lost');
     },
   },
 } satisfies Record<string, FaultRow>;

@@ -129,17 +129,41 @@ const SHARDS = 3;
 
 const shardOf = (key: string): number => (key.codePointAt(key.length - 1) ?? 0) % SHARDS;
 
-/** Writes and reads the files of a state. */
-class KvFolder {
+/** A machine that keeps a state beyond the life of its process, and whose checkpoints are files. */
+abstract class DurableKv extends StateMachine<string> {
+  readonly smId: number;
   readonly #parts: KvParts;
   readonly #padding: Uint8Array;
+  protected readonly file: KvFile;
+  protected state: KvState;
 
   constructor(parts: KvParts) {
+    super();
+    const { smId, groupIdx, host, every, padBytes } = parts;
+    this.smId = smId;
     this.#parts = parts;
-    this.#padding = paddingOf(parts.padBytes);
+    this.#padding = paddingOf(padBytes);
+    this.file = host.kept(groupIdx, smId, () => new KvFile(every));
+    this.state = this.file.state.copy();
   }
 
-  async write(state: KvState): Promise<Omit<CheckpointFiles, 'instanceId'>> {
+  override getCheckpointInstanceId(): number {
+    return this.file.instanceId;
+  }
+
+  override query(query: unknown): string {
+    return this.state.get(String(query));
+  }
+
+  override stateHash(): Uint8Array {
+    return this.state.digest();
+  }
+
+  override removeGroup(): void {
+    this.file.clear();
+  }
+
+  protected async write(state: KvState): Promise<Omit<CheckpointFiles, 'instanceId'>> {
     const { host, groupIdx, smId } = this.#parts;
     refuses(host);
     const directory = `/machines/${groupIdx}-${smId}`;
@@ -163,7 +187,7 @@ class KvFolder {
     return { directory, files: written };
   }
 
-  async read(directory: string, files: readonly string[]): Promise<KvState> {
+  protected async read(directory: string, files: readonly string[]): Promise<KvState> {
     const entries: (readonly [string, string])[] = [];
     for (const path of files.filter((each) => each.startsWith('shards/'))) {
       const file = await this.#parts.host.files.open(`${directory}/${path}`, 'read');
@@ -181,52 +205,24 @@ class KvFolder {
  * A machine whose state outlives the process. A checkpoint is a copy of the state. Its instance may be higher than that
  * of the group's other machines.
  */
-export class FilesKv extends StateMachine<string> {
-  readonly smId: number;
-  readonly #folder: KvFolder;
-  readonly #file: KvFile;
-  #state: KvState;
+export class FilesKv extends DurableKv {
   /**
    * The state at the last instance that was certainly executed completely. The latest instance may be executed in part.
    */
-  #before: KvState;
-  #beforeAt: number;
-  #at: number;
+  #before = this.state.copy();
+  #beforeAt = this.file.instanceId;
+  #at = this.file.instanceId;
   #copy: { readonly state: KvState; readonly instanceId: number } | undefined;
-
-  constructor(parts: KvParts) {
-    super();
-    const { smId, groupIdx, host, every } = parts;
-    this.smId = smId;
-    this.#folder = new KvFolder(parts);
-    this.#file = host.kept(groupIdx, smId, () => new KvFile(every));
-    this.#state = this.#file.state.copy();
-    this.#before = this.#state.copy();
-    this.#beforeAt = this.#file.instanceId;
-    this.#at = this.#beforeAt;
-  }
-
-  override getCheckpointInstanceId(): number {
-    return this.#file.instanceId;
-  }
 
   execute(value: Uint8Array, { instanceId }: ExecuteContext): string {
     if (instanceId > this.#at) {
       this.#at = instanceId;
-      this.#before = this.#state.copy();
+      this.#before = this.state.copy();
       this.#beforeAt = instanceId - 1;
-      const { every } = this.#file;
-      if (instanceId - 1 - this.#file.instanceId >= every) this.#file.save(this.#state, instanceId - 1);
+      const { every } = this.file;
+      if (instanceId - 1 - this.file.instanceId >= every) this.file.save(this.state, instanceId - 1);
     }
-    return this.#state.execute(value);
-  }
-
-  override query(query: unknown): string {
-    return this.#state.get(String(query));
-  }
-
-  override stateHash(): Uint8Array {
-    return this.#state.digest();
+    return this.state.execute(value);
   }
 
   override lockCheckpointState(_groupIdx: number, executedUpTo = 0): void {
@@ -234,12 +230,8 @@ export class FilesKv extends StateMachine<string> {
       this.#copy = { state: this.#before, instanceId: this.#beforeAt };
       return;
     }
-    if (executedUpTo > this.#file.instanceId) this.#file.save(this.#state, executedUpTo);
-    this.#copy = { state: this.#state.copy(), instanceId: executedUpTo };
-  }
-
-  override removeGroup(): void {
-    this.#file.clear();
+    if (executedUpTo > this.file.instanceId) this.file.save(this.state, executedUpTo);
+    this.#copy = { state: this.state.copy(), instanceId: executedUpTo };
   }
 
   override unlockCheckpointState(): void {
@@ -249,7 +241,7 @@ export class FilesKv extends StateMachine<string> {
   override async getCheckpointState(): Promise<CheckpointFiles> {
     if (this.#copy === undefined) throw new Error('it is not locked');
     const { state, instanceId } = this.#copy;
-    return { ...(await this.#folder.write(state)), instanceId };
+    return { ...(await this.write(state)), instanceId };
   }
 
   override async loadCheckpointState(
@@ -258,12 +250,12 @@ export class FilesKv extends StateMachine<string> {
     files: readonly string[],
     instanceId: number,
   ): Promise<void> {
-    const state = await this.#folder.read(directory, files);
-    this.#state = state;
+    const state = await this.read(directory, files);
+    this.state = state;
     this.#before = state.copy();
     this.#beforeAt = instanceId;
     this.#at = instanceId;
-    this.#file.save(state, instanceId);
+    this.file.save(state, instanceId);
   }
 }
 
@@ -271,61 +263,30 @@ export class FilesKv extends StateMachine<string> {
  * Works like phxpaxos: a second state outlives the process. It is built by replaying the log behind the active state,
  * and serves as the checkpoint.
  */
-export class ReplayKv extends StateMachine<string> {
-  readonly smId: number;
-  readonly #folder: KvFolder;
-  readonly #file: KvFile;
-  #state: KvState;
-  #second: KvState;
-  #at: number;
+export class ReplayKv extends DurableKv {
+  #second = this.state.copy();
+  #at = this.file.instanceId;
   #locked = false;
 
-  constructor(parts: KvParts) {
-    super();
-    const { smId, groupIdx, host, every } = parts;
-    this.smId = smId;
-    this.#folder = new KvFolder(parts);
-    this.#file = host.kept(groupIdx, smId, () => new KvFile(every));
-    this.#state = this.#file.state.copy();
-    this.#second = this.#file.state.copy();
-    this.#at = this.#file.instanceId;
-  }
-
-  override getCheckpointInstanceId(): number {
-    return this.#file.instanceId;
-  }
-
   execute(value: Uint8Array): string {
-    return this.#state.execute(value);
+    return this.state.execute(value);
   }
 
   override executeForCheckpoint(value: Uint8Array, { instanceId }: ExecuteContext): void {
     if (this.#locked) throw new Error('it is locked');
     if (instanceId > this.#at) {
       this.#at = instanceId;
-      const { every } = this.#file;
-      if (instanceId - 1 - this.#file.instanceId >= every) this.#file.save(this.#second, instanceId - 1);
+      const { every } = this.file;
+      if (instanceId - 1 - this.file.instanceId >= every) this.file.save(this.#second, instanceId - 1);
     }
     this.#second.execute(value);
   }
 
-  override query(query: unknown): string {
-    return this.#state.get(String(query));
-  }
-
-  override stateHash(): Uint8Array {
-    return this.#state.digest();
-  }
-
   override lockCheckpointState(_groupIdx: number, executedUpTo = 0): void {
     // After a restart, the stored state may be ahead of `executedUpTo`.
-    if (this.#at > Math.max(executedUpTo, this.#file.instanceId)) throw new Error('the replay has passed it');
+    if (this.#at > Math.max(executedUpTo, this.file.instanceId)) throw new Error('the replay has passed it');
     this.#locked = true;
-    if (executedUpTo > this.#file.instanceId) this.#file.save(this.#second, executedUpTo);
-  }
-
-  override removeGroup(): void {
-    this.#file.clear();
+    if (executedUpTo > this.file.instanceId) this.file.save(this.#second, executedUpTo);
   }
 
   override unlockCheckpointState(): void {
@@ -333,7 +294,7 @@ export class ReplayKv extends StateMachine<string> {
   }
 
   override async getCheckpointState(): Promise<CheckpointFiles> {
-    return this.#folder.write(this.#file.state);
+    return this.write(this.file.state);
   }
 
   override async loadCheckpointState(
@@ -342,11 +303,11 @@ export class ReplayKv extends StateMachine<string> {
     files: readonly string[],
     instanceId: number,
   ): Promise<void> {
-    const state = await this.#folder.read(directory, files);
-    this.#state = state;
+    const state = await this.read(directory, files);
+    this.state = state;
     this.#second = state.copy();
     this.#at = instanceId;
-    this.#file.save(state, instanceId);
+    this.file.save(state, instanceId);
   }
 }
 
