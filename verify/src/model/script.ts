@@ -21,7 +21,7 @@ import { lifeOf, type Letter } from '@gaios/testkit';
 import { describeValue } from './check.ts';
 import type { ModelNode } from './model-node.ts';
 import type { Space } from './space.ts';
-import { HEAD, type Worlds, type WorldStep } from './world.ts';
+import { KINDS, HEAD, type Worlds, type WorldStep } from './world.ts';
 
 export const describeBallot = (ballot: number): string => `${ballotRound(ballot)}.${ballotNode(ballot)}`;
 
@@ -141,7 +141,8 @@ export class Scripts {
   }
 
   #parse(row: Uint32Array, text: string): WorldStep {
-    const [kind = '', first = '', , asked = ''] = text.split(' ');
+    const [word, first = '', , asked = ''] = text.split(' ');
+    const kind = KINDS.find((each) => each === word);
     if (kind === 'deliver' || kind === 'duplicate' || kind === 'drop') {
       return { kind, letter: this.#find(row, text.slice(kind.length + 1)) };
     }
@@ -150,25 +151,8 @@ export class Scripts {
       const answering = asked === '' ? [] : asked.split(',');
       return { kind, at, asked: answering.reduce((mask, each) => mask | (1 << this.#at(each)), 0) };
     }
-    const plain = [
-      'campaign',
-      'timeout',
-      'loseLeader',
-      'sync',
-      'slow',
-      'crash',
-      'restart',
-      'wipe',
-      'bind',
-      'leave',
-      'clean',
-      'delete',
-      'readmit',
-      'promote',
-    ] as const;
-    const step = plain.find((each) => each === kind);
-    if (step === undefined) throw new Error(`no such step: ${text}`);
-    return { kind: step, at };
+    if (kind === undefined) throw new Error(`no such step: ${text}`);
+    return { kind, at };
   }
 
   #at(nodeId: string): number {

@@ -42,7 +42,7 @@ const left = (packed: number, field: Bounded): boolean =>
 
 export const HEAD = 2;
 const LETTERS_MAX = 4096;
-const KINDS = [
+export const KINDS = [
   'deliver',
   'duplicate',
   'drop',

@@ -177,8 +177,22 @@ export interface PlantedBug {
   readonly sample?: true;
 }
 
+/** A bug that has one detector. */
+export const bug = (rule: Rule, does: string, detector: Detector, ...change: Mutation[]): PlantedBug => ({
+  rule,
+  does,
+  change,
+  detectors: [detector],
+});
+
 /** The detector of most bugs: whole nodes, with everything drawn from the seed. */
 export const simulator: BySimulator = { by: 'simulator' };
+
+/** Three voters of one group. The seed draws whatever else is not given. */
+export const threeVoters = (given: BySimulator['given']): BySimulator => ({
+  by: 'simulator',
+  given: { voters: 3, learners: 0, groups: 1, ...given },
+});
 
 /** Three voters of one busy group, whose leases expire soon. A run is short, and any of them may lead at first. */
 const busy = {
@@ -197,6 +211,18 @@ export const scheduled = (schedule: readonly Fault[], given: BySimulator['given'
   given: { ...busy, ...given },
   schedule,
 });
+
+/** A short run, for bugs that need no faults of nodes. */
+export const oneVoter = {
+  voters: 1,
+  learners: 0,
+  spares: 0,
+  groups: 1,
+  simulatedMs: 2_000,
+  operationsPerSecond: 60,
+  faults: false,
+  mix: 'default',
+} as const;
 
 /** The attack on leases, with this nemesis or with random faults. */
 export const leases = (nemesis?: NemesisName): ByLeases =>

@@ -1,34 +1,14 @@
 /** Planted bugs in callers, feeds and idempotency keys (docs/internals/invariants.md, "Callers"). */
 
-import { machine, services, type ByCallers, type PlantedBug } from './bug.ts';
-import type { Mutation } from './loader.ts';
+import { bug, oneVoter, machine, services, type ByCallers, type PlantedBug } from './bug.ts';
 
-/** These bugs need only the faults of clients, so the run is short. */
-const calm = {
-  voters: 1,
-  learners: 0,
-  spares: 0,
-  groups: 1,
-  simulatedMs: 2_000,
-  operationsPerSecond: 60,
-  faults: false,
-  mix: 'default',
-} as const;
-
-const inMemory: ByCallers = { by: 'callers', name: 'callers', given: calm };
+const inMemory: ByCallers = { by: 'callers', name: 'callers', given: oneVoter };
 const onSqlite: ByCallers = { ...inMemory, name: 'sqlite-callers' };
-const withCheckpoints: ByCallers = { ...inMemory, given: { ...calm, mix: 'checkpoints' } };
+const withCheckpoints: ByCallers = { ...inMemory, given: { ...oneVoter, mix: 'checkpoints' } };
 
 const SESSIONS = machine('replica/sessions');
 const KEYS = machine('strict/idempotency');
 const SUBSCRIPTIONS = services('machines/watchers/subscriptions');
-
-const bug = (rule: PlantedBug['rule'], does: string, detector: ByCallers, change: Mutation): PlantedBug => ({
-  rule,
-  does,
-  change: [change],
-  detectors: [detector],
-});
 
 export const callerBugs = {
   // A1

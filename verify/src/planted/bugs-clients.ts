@@ -1,16 +1,6 @@
 /** Planted bugs in the client, its port and the recipes (docs/internals/invariants.md, "Clients and recipes"). */
 
-import {
-  machine,
-  node,
-  services,
-  probe,
-  type ByRecipes,
-  type Detector,
-  type PlantedBug,
-  type Rule,
-} from './bug.ts';
-import type { Mutation } from './loader.ts';
+import { bug, machine, node, services, probe, type ByRecipes, type PlantedBug } from './bug.ts';
 
 const client = (name: string): string => `packages/client/src/${name}.ts`;
 const recipe = (name: string): string => `packages/recipes/src/${name}.ts`;
@@ -29,13 +19,6 @@ const recipes: ByRecipes = {
     tuning: {},
   },
 };
-
-const bug = (rule: Rule, does: string, detector: Detector, ...change: Mutation[]): PlantedBug => ({
-  rule,
-  does,
-  change,
-  detectors: [detector],
-});
 
 export const clientBugs = {
   'client-learns-no-nodes': bug(

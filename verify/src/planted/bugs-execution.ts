@@ -3,7 +3,7 @@
  * docs/internals/protocol.md, "Exactly once").
  */
 
-import { core, engine, scheduled, simulator, type PlantedBug } from './bug.ts';
+import { core, engine, scheduled, simulator, threeVoters, type PlantedBug } from './bug.ts';
 
 export const executionBugs = {
   'executed-out-of-order': {
@@ -18,18 +18,12 @@ export const executionBugs = {
     ],
     // Little memory and slow reads of the log.
     detectors: [
-      {
-        by: 'simulator',
-        given: {
-          voters: 3,
-          learners: 0,
-          groups: 1,
-          simulatedMs: 4_000,
-          operationsPerSecond: 200,
-          tuning: { executeQueueBytes: 1, executePageBytes: 1, batchCount: 1 },
-          faults: { kinds: ['slowDisk', 'crash', 'pause', 'isolateLeader'], everyMs: 400 },
-        },
-      },
+      threeVoters({
+        simulatedMs: 4_000,
+        operationsPerSecond: 200,
+        tuning: { executeQueueBytes: 1, executePageBytes: 1, batchCount: 1 },
+        faults: { kinds: ['slowDisk', 'crash', 'pause', 'isolateLeader'], everyMs: 400 },
+      }),
     ],
   },
   'executed-twice-after-restart': {
@@ -93,19 +87,13 @@ export const executionBugs = {
       },
     ],
     detectors: [
-      {
-        by: 'simulator',
-        // Of two proposals under way, the first is lost: once on its way, and once with its leader.
-        given: {
-          voters: 3,
-          learners: 0,
-          groups: 1,
-          simulatedMs: 6_000,
-          operationsPerSecond: 200,
-          tuning: { batchCount: 1, windowInstances: 64, heartbeatIntervalMs: 20, electionTimeoutMs: 110 },
-          faults: { kinds: ['succession', 'isolateLeader', 'loss', 'reordering'], everyMs: 200 },
-        },
-      },
+      // Of two proposals under way, the first is lost: once on its way, and once with its leader.
+      threeVoters({
+        simulatedMs: 6_000,
+        operationsPerSecond: 200,
+        tuning: { batchCount: 1, windowInstances: 64, heartbeatIntervalMs: 20, electionTimeoutMs: 110 },
+        faults: { kinds: ['succession', 'isolateLeader', 'loss', 'reordering'], everyMs: 200 },
+      }),
     ],
   },
   'old-boot-executed': {

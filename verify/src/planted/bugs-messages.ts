@@ -1,8 +1,7 @@
 /** Planted bugs in messages, their backups, and durations (docs/internals/invariants.md, "Messages and durations"). */
 
 import type { Fault } from '@gaios/testkit/sim';
-import { machine, operations, services, type ByBank, type PlantedBug } from './bug.ts';
-import type { Mutation } from './loader.ts';
+import { bug, machine, operations, services, type ByBank, type PlantedBug } from './bug.ts';
 
 /** For bugs that need no fault, so the run is short. */
 const calm: ByBank = {
@@ -55,31 +54,24 @@ const INBOX = machine('strict/inbox');
 const DURATIONS = machine('strict/durations');
 const STOPWATCH = services('machines/leader/stopwatch');
 
-const bug = (rule: PlantedBug['rule'], does: string, change: Mutation, detector: ByBank): PlantedBug => ({
-  rule,
-  does,
-  change: [change],
-  detectors: [detector],
-});
-
 export const messageBugs = {
   // G1
 
   'repeated-delivery-runs': bug(
     'messages',
     'the messages of a delivery that is repeated run again',
-    { file: INBOX, find: '(known ?? execute(message))', replace: 'execute(message)' },
     staleLeaders,
+    { file: INBOX, find: '(known ?? execute(message))', replace: 'execute(message)' },
   ),
   'messages-reversed': bug(
     'messages',
     'the messages of one handler leave in the reverse order',
+    onSqlite(calm),
     {
       file: machine('strict/pending-changes'),
       find: '(this.#messages ??= []).push(',
       replace: '(this.#messages ??= []).unshift(',
     },
-    onSqlite(calm),
   ),
 
   // G2
@@ -87,22 +79,22 @@ export const messageBugs = {
   'repeated-report-continues': bug(
     'messages',
     'outcomes that two leaders report run continuations twice',
+    staleLeaders,
     {
       file: CHANNELS,
       find: 'const start = entry.outcomes.findIndex(([id]) => id === first?.id);',
       replace: 'const start = first === undefined ? -1 : 0;',
     },
-    staleLeaders,
   ),
   'one-continuation-for-each-report': bug(
     'messages',
     'only the first outcome of a report gets its continuation',
+    onSqlite(calm),
     {
       file: CHANNELS,
       find: 'for (const { message, outcome } of ended) go(',
       replace: 'for (const { message, outcome } of ended.slice(0, 1)) go(',
     },
-    onSqlite(calm),
   ),
 
   // G3
@@ -110,26 +102,21 @@ export const messageBugs = {
   'failed-message-is-done': bug(
     'messages',
     'a message whose internal command throws counts as done, so its money is lost',
+    calm,
     {
       file: machine('strict/strict-rules'),
       find: "return refusal('COMMAND_FAILED');",
       replace: "return { status: 'done', value: undefined };",
     },
-    calm,
   ),
 
   // G4
 
-  'backup-without-pause': bug(
-    'messages',
-    'a backup makes its checkpoints while deliveries go on',
-    {
-      file: operations('backups/cut'),
-      find: 'if (all.some(({ hasMessages }) => hasMessages))',
-      replace: 'if (all.length === 0)',
-    },
-    calm,
-  ),
+  'backup-without-pause': bug('messages', 'a backup makes its checkpoints while deliveries go on', calm, {
+    file: operations('backups/cut'),
+    find: 'if (all.some(({ hasMessages }) => hasMessages))',
+    replace: 'if (all.length === 0)',
+  }),
   'pause-holds-nothing': {
     rule: 'messages',
     does: 'deliveries go on during a pause, and the backup does not notice',
@@ -153,23 +140,23 @@ export const messageBugs = {
   'full-outbox-takes-no-message': bug(
     'backlog',
     'a machine with a full outbox lets its messages wait, so a ring stands still',
+    calm,
     {
       file: INBOX,
       find: 'if (pausesIn(store).length > 0) return',
       replace:
         'if (pausesIn(store).length > 0 || (header.strict?.messages ?? 0) >= header.limits.effectsMax) return',
     },
-    calm,
   ),
   'full-outbox-refuses-message': bug(
     'backlog',
     'an internal command that would add to a full outbox is refused',
+    onSqlite(calm),
     {
       file: machine('strict/strict-rules'),
       find: '      ignoresBacklog: true,\n',
       replace: '      ignoresBacklog: false,\n',
     },
-    onSqlite(calm),
   ),
 
   // U1
@@ -177,44 +164,39 @@ export const messageBugs = {
   'void-advance-counts': bug(
     'durations',
     'the advance of an earlier leader counts, although its successor has measured the same time',
+    lateAdvances,
     {
       file: DURATIONS,
       find: 'if (after !== strict.advances) return false;',
       replace: 'if (after !== strict.advances) return (strict.elapsedMs += byMs) < 0;',
     },
-    lateAdvances,
   ),
   'own-advance-counts-twice': bug(
     'durations',
     'a leader goes on from the start of its last advance, and not from its end',
-    { file: STOPWATCH, find: '+= measurement.measuredMs - byMs;', replace: '+= measurement.measuredMs;' },
     onSqlite(calm),
+    { file: STOPWATCH, find: '+= measurement.measuredMs - byMs;', replace: '+= measurement.measuredMs;' },
   ),
 
   // U2
 
-  'duration-starts-in-the-past': bug(
-    'durations',
-    'the advance that starts a duration counts for it',
-    {
-      file: DURATIONS,
-      find: 'const endMs = strict.elapsedMs + durationMs;',
-      replace: 'const endMs = strict.elapsedMs - byMs + durationMs;',
-    },
-    calm,
-  ),
+  'duration-starts-in-the-past': bug('durations', 'the advance that starts a duration counts for it', calm, {
+    file: DURATIONS,
+    find: 'const endMs = strict.elapsedMs + durationMs;',
+    replace: 'const endMs = strict.elapsedMs - byMs + durationMs;',
+  }),
   'duration-on-the-wall-clock': bug(
     'durations',
     'a duration is a timer on the agreed time of day',
+    onSqlite({
+      ...calm,
+      schedule: [{ kind: 'wallJump', atMs: 400, durationMs: 200, nodes: [1], amount: 3_600_000 }],
+    }),
     {
       file: machine('strict/pending-changes'),
       find: 'dueMs: durationMs, payload, isDuration: true }',
       replace: 'dueMs: this.#operation.header.nowMs + durationMs, payload }',
     },
-    onSqlite({
-      ...calm,
-      schedule: [{ kind: 'wallJump', atMs: 400, durationMs: 200, nodes: [1], amount: 3_600_000 }],
-    }),
   ),
 
   // U3
@@ -222,16 +204,16 @@ export const messageBugs = {
   'outage-counts': bug(
     'durations',
     'a new leader counts the time since the last entry',
+    under([{ kind: 'powerLoss', atMs: 1_000, durationMs: 5_000, nodes: [1, 2, 3], amount: 0 }], {
+      groups: 1,
+      simulatedMs: 6_000,
+    }),
     {
       file: STOPWATCH,
       find: 'measuredMs: 0,',
       replace:
         'measuredMs: this.#measurement ? 0 : Math.max(0, shared.clock.wallMs() - (state?.header.nowMs ?? 0)),',
     },
-    under([{ kind: 'powerLoss', atMs: 1_000, durationMs: 5_000, nodes: [1, 2, 3], amount: 0 }], {
-      groups: 1,
-      simulatedMs: 6_000,
-    }),
   ),
   'advances-without-durations': {
     rule: 'durations',

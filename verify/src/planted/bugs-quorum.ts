@@ -3,7 +3,7 @@
  * 8; bootstrap).
  */
 
-import { core, simulator, type PlantedBug } from './bug.ts';
+import { core, simulator, threeVoters, type PlantedBug } from './bug.ts';
 
 export const quorumBugs = {
   'lowest-reported': {
@@ -42,17 +42,11 @@ export const quorumBugs = {
     ],
     // Many instances in flight, each of which fills a page.
     detectors: [
-      {
-        by: 'simulator',
-        given: {
-          voters: 3,
-          learners: 0,
-          groups: 1,
-          tuning: { pageBytes: 1024, batchCount: 1, payloadBytesMax: 1024 },
-          operationsPerSecond: 100,
-          faults: { kinds: ['succession', 'isolateLeader', 'slowDisk', 'crash', 'loss'], everyMs: 300 },
-        },
-      },
+      threeVoters({
+        tuning: { pageBytes: 1024, batchCount: 1, payloadBytesMax: 1024 },
+        operationsPerSecond: 100,
+        faults: { kinds: ['succession', 'isolateLeader', 'slowDisk', 'crash', 'loss'], everyMs: 300 },
+      }),
     ],
   },
   'truncated-ignored': {

@@ -1,6 +1,6 @@
 /** Planted bugs in reads that miss something (docs/requests.md, "What a read sees"), and in keeping groups apart. */
 
-import { core, engine, scheduled, simulator, type PlantedBug } from './bug.ts';
+import { core, engine, scheduled, simulator, threeVoters, type PlantedBug } from './bug.ts';
 
 /** A busy group. Faults isolate, pause and slow down its leader. */
 const leased = { voters: 3, learners: 0, groups: 1, simulatedMs: 6_000, operationsPerSecond: 200 } as const;
@@ -88,21 +88,15 @@ export const readBugs = {
       },
     ],
     detectors: [
-      {
-        by: 'simulator',
-        given: {
-          voters: 3,
-          learners: 0,
-          groups: 1,
-          simulatedMs: 5_000,
-          durable: 1,
-          operationsPerSecond: 80,
-          faults: {
-            kinds: ['crash', 'crashAtCommit', 'restartTwice', 'powerLoss', 'slowDisk'],
-            everyMs: 300,
-          },
+      threeVoters({
+        simulatedMs: 5_000,
+        durable: 1,
+        operationsPerSecond: 80,
+        faults: {
+          kinds: ['crash', 'crashAtCommit', 'restartTwice', 'powerLoss', 'slowDisk'],
+          everyMs: 300,
         },
-      },
+      }),
     ],
   },
   'read-joins-a-round': {
