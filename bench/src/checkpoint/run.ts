@@ -1,12 +1,11 @@
 /** `bench checkpoint`: the cost of shipping a state, of shipping its changes, and of starting from one. */
 
 import { join } from 'node:path';
-import { Child } from '../harness/child.ts';
+import { Child, profiled } from '../harness/child.ts';
 import type { SideOptions } from './child.ts';
 import { persistently, undisturbed } from '../harness/disturbance.ts';
-import { noBaselines } from '../harness/baselines.ts';
 import type { Plan } from '../harness/plan.ts';
-import type { Samples } from '../harness/samples.ts';
+import { noFigures, type Samples } from '../harness/samples.ts';
 import { shippingUnderLoad } from './shipping-load.ts';
 import { freePorts, makeFolder, removeFolder } from '../harness/work-dir.ts';
 
@@ -49,15 +48,14 @@ const withFolder = async <T>(plan: Plan, work: (folder: string) => Promise<T>): 
   }
 };
 
-const profiled = ({ cpuProfiles }: Plan): string[] =>
-  cpuProfiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${cpuProfiles}`];
-
 const withPair = (plan: Plan, compress: boolean, work: (pair: Pair) => Promise<Found>): Promise<Found> =>
   withFolder(plan, async (folder) => {
     const ports = await freePorts(2);
     const [one = '', two = ''] = ports.map((port) => `127.0.0.1:${port}`);
     const entry = new URL('child.js', import.meta.url);
-    const [sender, receiver] = ['sender', 'receiver'].map((title) => new Child(entry, title, profiled(plan)));
+    const [sender, receiver] = ['sender', 'receiver'].map(
+      (title) => new Child(entry, title, profiled(plan.cpuProfiles)),
+    );
     if (sender === undefined || receiver === undefined) throw new Error('there are two sides');
     const folders = { sender: join(folder, 'sender'), receiver: join(folder, 'receiver') };
     const sides: [Child, SideOptions][] = [
@@ -146,7 +144,11 @@ const restart = (plan: Plan): Promise<Found> =>
     const [port] = await freePorts(1);
     const operations = sized(plan, OPERATIONS);
     const start = async (): Promise<Child> => {
-      const child = new Child(new URL('restart-child.js', import.meta.url), 'node', profiled(plan));
+      const child = new Child(
+        new URL('restart-child.js', import.meta.url),
+        'node',
+        profiled(plan.cpuProfiles),
+      );
       await child.ask('start', { folder, address: `127.0.0.1:${port}` }, ASK_MS);
       return child;
     };
@@ -205,12 +207,7 @@ const addSample = (samples: Samples, round: number, row: string, found: Found, d
   samples.add({
     row,
     round,
-    floors: noBaselines,
-    rate: Number.NaN,
-    p50Ms: Number.NaN,
-    p99Ms: Number.NaN,
-    cpuMsPerOp: Number.NaN,
-    writtenPerOp: Number.NaN,
+    ...noFigures,
     value: found.values[row] ?? Number.NaN,
     ...(note === '' ? {} : { note }),
   });

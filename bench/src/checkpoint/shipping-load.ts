@@ -7,8 +7,9 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { optionRows } from 'gaios';
-import { Child } from '../harness/child.ts';
+import { Child, profiled } from '../harness/child.ts';
 import type { Plan } from '../harness/plan.ts';
 import type { ShippingCounts, ShippingLoad, ShippingOptions } from './shipping-child.ts';
 import { freePorts, makeFolder, removeFolder } from '../harness/work-dir.ts';
@@ -54,11 +55,6 @@ const RECEIVER = 3;
  */
 const otherDisk = (folder: string): string => (existsSync(MEMORY_FOLDER) ? MEMORY_FOLDER : folder);
 
-const sleep = (ms: number): Promise<void> =>
-  new Promise((resolve) => {
-    setTimeout(resolve, ms);
-  });
-
 const until = async (what: string, condition: () => Promise<boolean>): Promise<void> => {
   const endMs = performance.now() + UNTIL_MS;
   while (!(await condition())) {
@@ -92,7 +88,7 @@ class Nodes {
       return { nodeId, nodes, dataDir, groups: GROUPS, stateBytes, yields };
     };
     const { cpuProfiles } = plan;
-    this.#flags = cpuProfiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${cpuProfiles}`];
+    this.#flags = profiled(cpuProfiles);
   }
 
   get ids(): number[] {

@@ -5,6 +5,7 @@
  */
 
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeAddress } from 'gaios';
 import { launch, type Build } from '../harness/builds.ts';
 import { Child, onOneCore } from '../harness/child.ts';
@@ -44,11 +45,6 @@ const LEAD_MS = 60_000;
 /** If another node has led a group for this long, it will not stop by itself. */
 const STRAY_MS = 1_500;
 const POLL_MS = 50;
-
-const sleep = (ms: number): Promise<void> =>
-  new Promise((resolve) => {
-    setTimeout(resolve, ms);
-  });
 
 export class Cluster {
   readonly #options: ClusterOptions;

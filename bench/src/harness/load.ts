@@ -3,6 +3,7 @@
  * async frame per client. Its own cost is measured too (`loopCostNs`), so that it can be told apart.
  */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Histogram } from './histogram.ts';
 import { usageOf } from './usage.ts';
 
@@ -35,11 +36,6 @@ export type Call = (groupIdx: number, client: number) => Promise<unknown>;
 
 /** A client waits after a failed call, so that failing is not the fastest thing to do. */
 const AFTER_ERROR_MS = 20;
-
-const sleep = (ms: number): Promise<void> =>
-  new Promise((resolve) => {
-    setTimeout(resolve, ms);
-  });
 
 class Window {
   readonly histogram = new Histogram();

@@ -1,6 +1,6 @@
 /** The measurements: one sample per row and round. */
 
-import type { Baselines } from './baselines.ts';
+import { noBaselines, type Baselines } from './baselines.ts';
 
 export interface Sample {
   readonly row: string;
@@ -21,6 +21,16 @@ export interface Sample {
   /** Remarks, such as what disturbed the measurement. */
   readonly note?: string;
 }
+
+/** The figures of a row that is about its `value` alone. */
+export const noFigures = {
+  floors: noBaselines,
+  rate: Number.NaN,
+  p50Ms: Number.NaN,
+  p99Ms: Number.NaN,
+  cpuMsPerOp: Number.NaN,
+  writtenPerOp: Number.NaN,
+};
 
 export class Samples {
   readonly #all: Sample[] = [];

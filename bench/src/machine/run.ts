@@ -5,12 +5,11 @@ import { optionRows } from 'gaios';
 import { Cluster } from '../cluster/cluster.ts';
 import { SPREAD } from '../cluster/placement.ts';
 import { figuresOf, SETTLE_MS, WARM_TIMES } from '../cluster/rows.ts';
-import { noBaselines } from '../harness/baselines.ts';
 import { Child, profiled } from '../harness/child.ts';
 import type { Comparisons, Figures } from '../harness/comparisons.ts';
 import type { LoadOptions, LoadResult } from '../harness/load.ts';
 import type { Plan } from '../harness/plan.ts';
-import type { Samples } from '../harness/samples.ts';
+import { noFigures, type Samples } from '../harness/samples.ts';
 import { compareInTurns, type Running, type Side } from '../harness/turns.ts';
 import type { Pauses, Records } from './pause-child.ts';
 import type { Stock } from './replica-child.ts';
@@ -213,20 +212,12 @@ const blocks: readonly Block[] = [
 export const runMachine = async (plan: Plan, samples: Samples, comparisons: Comparisons): Promise<void> => {
   for (const [id, sides] of Object.entries(comparedRows(plan)))
     if (plan.wants(id)) await compareInTurns(plan, [{ id }], sides, comparisons);
-  const unknown = {
-    rate: NaN,
-    p50Ms: NaN,
-    p99Ms: NaN,
-    cpuMsPerOp: NaN,
-    writtenPerOp: NaN,
-    floors: noBaselines,
-  };
   for (const { rows, run } of blocks) {
     const wanted = rows.filter((row) => plan.wants(row));
     for (let round = 0; round < plan.rounds && wanted.length > 0; round++) {
       plan.say(`${wanted.join(', ')} (round ${round + 1} of ${plan.rounds})`);
       const values = await run(plan);
-      for (const row of wanted) samples.add({ ...unknown, row, round, value: values[row] ?? Number.NaN });
+      for (const row of wanted) samples.add({ ...noFigures, row, round, value: values[row] ?? Number.NaN });
     }
   }
 };

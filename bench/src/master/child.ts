@@ -4,6 +4,7 @@
  * answers.
  */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocketTransport } from '@gaios/transport-ws';
 import {
   Node,
@@ -111,11 +112,6 @@ const running = (): Node => {
   if (node === undefined) throw new Error('not started');
   return node;
 };
-
-const sleep = (ms: number): Promise<void> =>
-  new Promise((resolve) => {
-    setTimeout(resolve, ms);
-  });
 
 const nowMs = (): number => performance.timeOrigin + performance.now();
 

@@ -1,7 +1,7 @@
 /** Three nodes of `bench master` in three processes on loopback, with a master for every group. */
 
 import { join } from 'node:path';
-import { Child } from '../harness/child.ts';
+import { Child, profiled } from '../harness/child.ts';
 import type { LoopOptions, LoopResult, MasterChildOptions, Settled, Traffic } from './child.ts';
 import { residentBytes, usageOf } from '../harness/usage.ts';
 import { freePorts, makeFolder, removeFolder } from '../harness/work-dir.ts';
@@ -36,7 +36,7 @@ export class MasterCluster {
     this.#options = options;
     this.#folder = makeFolder(options.parentFolder);
     const { cpuProfiles } = options;
-    const flags = cpuProfiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${cpuProfiles}`];
+    const flags = profiled(cpuProfiles);
     this.#children = NODE_IDS.map(
       (id) => new Child(new URL('child.js', import.meta.url), `node ${id}`, flags),
     );

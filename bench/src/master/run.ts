@@ -1,11 +1,11 @@
 /** `bench master`: the cost of idle groups, of transfers and of reads, and the time until a lost master is replaced. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { persistently, undisturbed } from '../harness/disturbance.ts';
-import { noBaselines } from '../harness/baselines.ts';
 import type { LoopResult } from './child.ts';
 import { MasterCluster, NODE_IDS, type MasterClusterOptions } from './cluster.ts';
 import type { Plan } from '../harness/plan.ts';
-import type { Samples } from '../harness/samples.ts';
+import { noFigures, type Samples } from '../harness/samples.ts';
 
 /** The results of one block, by row. */
 interface Found {
@@ -34,11 +34,6 @@ const AFTER_MS = 100;
 const TRANSFER_CLIENTS = 20;
 const WARM_MS = 2_000;
 const GiB = 2 ** 30;
-
-const sleep = (ms: number): Promise<void> =>
-  new Promise((resolve) => {
-    setTimeout(resolve, ms);
-  });
 
 const sized = (plan: Plan, groups: number): number =>
   plan.quick ? Math.max(1, Math.floor(groups / QUICK_SHARE)) : groups;
@@ -210,12 +205,10 @@ const addSample = (samples: Samples, round: number, row: string, found: Found, n
   samples.add({
     row,
     round,
-    floors: noBaselines,
+    ...noFigures,
     rate: loop === undefined ? Number.NaN : (loop.calls * 1000) / loop.elapsedMs,
     p50Ms: loop?.p50Ms ?? Number.NaN,
     p99Ms: loop?.p99Ms ?? Number.NaN,
-    cpuMsPerOp: Number.NaN,
-    writtenPerOp: Number.NaN,
     value: values[row] ?? Number.NaN,
     ...(notes === '' ? {} : { note: notes }),
   });

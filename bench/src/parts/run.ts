@@ -3,7 +3,7 @@
  */
 
 import { join } from 'node:path';
-import { Child } from '../harness/child.ts';
+import { Child, profiled } from '../harness/child.ts';
 import { undisturbed } from '../harness/disturbance.ts';
 import { noBaselines } from '../harness/baselines.ts';
 import type { PartResult } from './part.ts';
@@ -67,7 +67,7 @@ export const runParts = async (plan: Plan, samples: Samples): Promise<void> => {
 /** Each part has its own process, so that code or memory that another part has left behind does not matter. */
 const runPart = async (plan: Plan, row: PartRow): Promise<{ value: PartResult; disturbances: string[] }> => {
   const folder = makeFolder(plan.folder);
-  const flags = plan.cpuProfiles === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${plan.cpuProfiles}`];
+  const flags = profiled(plan.cpuProfiles);
   const child = new Child(new URL('child.js', import.meta.url), row.id, flags);
   try {
     const measureMs = plan.measureMs * (row.handler === 'lateness' ? LATENESS_TIMES : OTHER_TIMES);
