@@ -6,9 +6,7 @@
 import { GaiosError } from '@gaios/sm-base';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
 import {
-  drawing,
   drawUnderWay,
-  oneNode,
   onOne,
   restart,
   undoAll,
@@ -183,7 +181,7 @@ export const checkpointFaults = {
   noDescriptors: {
     does: 'no file of a checkpoint can be opened until the fault ends',
     weight: 2,
-    draw: drawing(oneNode, [50, 3_000]),
+    draw: (random, shape) => onOne(random, shape, random.between(50, 3_000), 0),
     begin: (world, { nodes: [nodeId = 0] }) => {
       const { scarcity } = world.node(nodeId).checkpoints;
       scarcity.noDescriptors = true;
@@ -244,7 +242,7 @@ export const checkpointFaults = {
   leftBehind: {
     does: 'the node is cut off from all others, which continue and cut off their logs',
     weight: 6,
-    draw: drawing(oneNode, [500, 4_000]),
+    draw: (random, shape) => onOne(random, shape, random.between(500, 4_000), 0),
     begin: (world, { nodes: [nodeId = 0] }) => {
       const undos = world.nodeIds.filter((id) => id !== nodeId).map((id) => world.links.cut(nodeId, id));
       return undoAll(undos);
@@ -271,7 +269,7 @@ export const checkpointFaults = {
   lostFiles: {
     does: 'the folder of the checkpoints is lost while the process is down, and the log is not; the process restarts at the end',
     weight: 2,
-    draw: drawing(oneNode, [1, 2_000]),
+    draw: (random, shape) => onOne(random, shape, random.between(1, 2_000), 0),
     begin: (world, { nodes: [nodeId = 0] }) => {
       const node = world.node(nodeId);
       if (!mayBeImpaired(world, node)) return undefined;
@@ -285,7 +283,7 @@ export const checkpointFaults = {
   failingMachines: {
     does: 'machines cannot provide checkpoints until the fault ends',
     weight: 2,
-    draw: drawing(oneNode, [100, 3_000]),
+    draw: (random, shape) => onOne(random, shape, random.between(100, 3_000), 0),
     begin: (world, { nodes: [nodeId = 0] }) => {
       const node = world.node(nodeId);
       world.checkpoints.excuses.give('machines', nodeId);

@@ -117,7 +117,7 @@ export const oneGroup: Target = (random, { groups }) => [random.below(groups)];
 /** The `draw` of most rows: a duration within a range, then the target, then the amount. */
 export const drawing =
   (target: Target, rangeMs: readonly [number, number], amount?: (random: SeededRandom) => number) =>
-  (random: SeededRandom, shape: Shape): FaultDraw => ({
+  (random: SeededRandom, shape: Shape): { durationMs: number; nodes: number[]; amount: number } => ({
     durationMs: random.between(...rangeMs),
     nodes: target(random, shape),
     amount: amount?.(random) ?? 0,

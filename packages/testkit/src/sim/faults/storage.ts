@@ -1,6 +1,6 @@
 /** Faults of disks that the node keeps. Lost and swapped disks need spare machines, and are in lost-disk.ts. */
 
-import { drawing, drawUnderWay, oneNode, onOne, restart, type FaultRow } from './fault.ts';
+import { drawUnderWay, onOne, restart, type FaultRow } from './fault.ts';
 
 const codes = ['STORAGE_IO', 'STORAGE_FULL'] as const;
 
@@ -38,7 +38,7 @@ export const storageFaults = {
   hungDisk: {
     does: 'no commit finishes until the fault ends',
     weight: 3,
-    draw: drawing(oneNode, [100, 5_000]),
+    draw: (random, shape) => onOne(random, shape, random.between(100, 5_000), 0),
     begin: (world, { nodes: [nodeId = 0] }) => {
       const { disk } = world.node(nodeId);
       disk.hang();
