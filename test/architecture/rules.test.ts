@@ -68,6 +68,7 @@ const broken: readonly (readonly [string, Sources])[] = [
   [FORMS, core(`enum X { A }`)],
   [FORMS, core(`namespace X { export const a = 1; }`)],
   [LISTED, core(`export * from './y.ts';`)],
+  [LISTED, { 'packages/node/src/index.ts': `export * from './node.ts';` }],
   [LISTED, core(`export type * from './y.ts';`)],
   [PURE, core(`const now = Date.now();`)],
   [PURE, core(`const born = new Date();`)],
@@ -120,6 +121,7 @@ const kept: readonly (readonly [string, Sources])[] = [
     },
   ],
   [FORMS, core(`export const x = 1; export interface Y {}`)],
+  [LISTED, { 'packages/node/src/index.ts': `export * from './engine.ts';` }],
   [LISTED, core(`export { x, type Y } from './y.ts'; import * as z from './z.ts';`)],
   // Property names, words in comments and strings, and types do not count as uses.
   [

@@ -298,11 +298,15 @@ export const noCycles: Rule = ({ files }) => {
 export const namedExportsAndNoEnums: Rule = ({ files }) =>
   files.flatMap(({ path, forms }) => [...forms].map((form) => `${path} has a ${form}`));
 
-/** What an entry exports is public for ever, so no name may get there unnoticed. */
+/**
+ * What an entry exports is public for ever, so no name may get there unnoticed. Only `gaios` takes over a whole list:
+ * that of `gaios/engine`, which is public itself.
+ */
 export const exportsAreListed: Rule = ({ files }) =>
   files.flatMap(({ path, imports }) =>
     imports
       .filter(({ exportsAll }) => exportsAll)
+      .filter(({ specifier }) => path !== 'packages/node/src/index.ts' || specifier !== './engine.ts')
       .map(({ specifier }) => `${path} has an export * from ${specifier}`),
   );
 
