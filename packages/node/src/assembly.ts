@@ -72,7 +72,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     const checked = checkOptions(options);
     const logger = options.logger && guardLogger(options.logger);
     const users = options.metrics && guardMetrics(options.metrics, logger);
-    const metrics = new NodeMetrics({ users, hasAdminPort: options.adminAddress !== undefined });
+    const metrics = new NodeMetrics(users, { hasAdminPort: options.adminAddress !== undefined });
     // From here on, and in transport and storage, only the guarded ones are known.
     const quiet = { ...options, logger, metrics: metrics.port };
     const assembly = new Assembly(quiet, metrics, makeNode);
@@ -177,6 +177,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       pauseMessages: (...call) => this.runtime.services.pauseMessages(...call),
       logOf: (groupIdx) => readableLog(this.runtime.calls.group(groupIdx), checkpoints),
       metrics: (which) => this.#metrics.text(which),
+      changes: this.runtime.changes,
       placement: new Placement(this.#node, this.runtime, this.runtime.calls),
       console:
         options.adminAddress === undefined ? undefined : new NodeConsole(this.runtime, () => this.#own),

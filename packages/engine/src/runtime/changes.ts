@@ -30,13 +30,8 @@ export class Changes {
   }
 
   showMembership(groupIdx: number): Membership {
-    const {
-      gid,
-      version,
-      members,
-      outgoing,
-      formerDisks = [],
-    } = this.#calls.group(groupIdx).membership.machine.configuration;
+    const { configuration } = this.#calls.group(groupIdx).membership.machine;
+    const { gid, version, members, outgoing, formerDisks = [] } = configuration;
     return { groupIdx, gid, version, members, ...(outgoing === undefined ? {} : { outgoing }), formerDisks };
   }
 

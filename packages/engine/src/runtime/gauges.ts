@@ -1,26 +1,15 @@
 /** Reads the gauges from the state of a node. Nothing keeps them up to date in between, so they cost a proposal nothing. */
 
-import type { Clock, Transport } from '@gaios/sm-base';
 import { memberOf, quorumSystem } from '@gaios/core';
 import type { EngineMetricName, Reading } from '../api/metrics.ts';
-import type { CheckpointManager } from '../checkpoints/manager.ts';
 import type { Group } from '../group/group.ts';
-import type { StalledReplicas } from '../group/stalled-replicas.ts';
-import type { PeerLiveness } from '../peers/liveness.ts';
-
-export interface GaugeSource {
-  readonly options: { readonly nodeId: number };
-  readonly ports: { readonly clock: Clock; readonly transport: Pick<Transport, 'peers'> };
-  readonly groups: { readonly all: readonly Group[] };
-  readonly checkpoints: Pick<CheckpointManager, 'all'>;
-  readonly stalls: Pick<StalledReplicas, 'facts'>;
-  readonly liveness: Pick<PeerLiveness, 'nodeIds' | 'isUp' | 'clockOffsetMs'>;
-}
+import type { Components } from './components.ts';
 
 /** `certificateExpiresMs`: of this node; undefined without TLS. */
-export const readGauges = (source: GaugeSource, certificateExpiresMs: number | undefined): Reading[] => {
-  const { options, liveness, groups } = source;
-  const up = new Set([options.nodeId, ...liveness.nodeIds.filter((nodeId) => liveness.isUp(nodeId))]);
+export const readGauges = (source: Components, certificateExpiresMs: number | undefined): Reading[] => {
+  const { node, peers, groups } = source;
+  const { liveness } = peers;
+  const up = new Set([node.nodeId, ...liveness.nodeIds.filter((nodeId) => liveness.isUp(nodeId))]);
   const lags = new Map<number, number>();
   const totals = { ...NO_GROUPS };
   for (const group of groups.all) {
@@ -33,7 +22,7 @@ export const readGauges = (source: GaugeSource, certificateExpiresMs: number | u
     ['gaios_peers_up', up.size - 1],
     ...peerGauges(source, lags),
     ...checkpointGauges(source),
-    ...(certificateExpiresMs === undefined ? [] : [certificateGauge(options.nodeId, certificateExpiresMs)]),
+    ...(certificateExpiresMs === undefined ? [] : [certificateGauge(node.nodeId, certificateExpiresMs)]),
   ];
 };
 
@@ -70,8 +59,11 @@ const addGroup = (totals: typeof NO_GROUPS, group: Group, up: ReadonlySet<number
 const hasLeader = ({ leads, leadership, view }: Group, up: ReadonlySet<number>): boolean =>
   leads ? quorumSystem(view.configuration).isQuorum(up) : leadership.isKnown;
 
-const peerGauges = ({ ports, liveness }: GaugeSource, lags: ReadonlyMap<number, number>): Reading[] => {
-  const expiries = new Map(ports.transport.peers().map((peer) => [peer.nodeId, peer.certificateExpiresMs]));
+const peerGauges = (
+  { node, peers: { liveness } }: Components,
+  lags: ReadonlyMap<number, number>,
+): Reading[] => {
+  const expiries = new Map(node.transport.peers().map((peer) => [peer.nodeId, peer.certificateExpiresMs]));
   const readings: Reading[] = [];
   for (const nodeId of liveness.nodeIds) {
     const labels = { peer: String(nodeId) };
@@ -102,8 +94,8 @@ const certificateGauge = (nodeId: number, expiresMs: number): Reading => [
   { node_id: String(nodeId) },
 ];
 
-const checkpointGauges = ({ checkpoints, ports }: GaugeSource): Reading[] => {
-  const nowMs = ports.clock.monotonicMs();
+const checkpointGauges = ({ checkpoints, node }: Components): Reading[] => {
+  const nowMs = node.clock.monotonicMs();
   let [ageMs, lag] = [0, 0];
   for (const { creation } of checkpoints.all) {
     const { uncovered } = creation;

@@ -23,9 +23,8 @@ export const pauseForBackup: Action = async ({ pauseMessages, fields }) => {
   if (typeof id !== 'string' || id.length > PAUSE_ID_LENGTH_MAX)
     throw invalid(`id must be a string of up to ${PAUSE_ID_LENGTH_MAX} characters`);
   const forMs = requiredInteger(fields, 'forMs', 0, PAUSE_MS_MAX);
-  return {
-    mark: await pauseMessages?.(groupIdx, { id, forMs }, { timeoutMs: PAUSE_MS_MAX, ...timeoutOf(fields) }),
-  };
+  const options = { timeoutMs: PAUSE_MS_MAX, ...timeoutOf(fields) };
+  return { mark: await pauseMessages(groupIdx, { id, forMs }, options) };
 };
 
 /**
@@ -42,7 +41,7 @@ export const fetchCheckpoint: Action = async ({ checkpoints: store, checkSound, 
     throw new GaiosError('CHECKPOINT_NOT_OFFERED', 'this node keeps no checkpoints', { facts });
   const pin = store.pin(groupIdx, id);
   const { sealed, manifest } = pin.checkpoint;
-  await checkSound?.(groupIdx, manifest.instanceId).catch((error: unknown) => {
+  await checkSound(groupIdx, manifest.instanceId).catch((error: unknown) => {
     pin.release();
     throw error;
   });

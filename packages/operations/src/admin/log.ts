@@ -1,6 +1,6 @@
 /** `/log/fetch`: a page of a group's log, for `gaios log replay`. It holds users' data, so it needs the proof for a change. */
 
-import { invalid, onlyFields, requiredInteger } from './body.ts';
+import { onlyFields, requiredInteger } from './body.ts';
 import { requiredGroup, type Action } from './source.ts';
 
 const PAGE_BYTES = 512 * 1024;
@@ -20,8 +20,7 @@ export interface LogPage {
 export const fetchLog: Action = async ({ logOf, fields }): Promise<LogPage> => {
   onlyFields(fields, ['group', 'from'], 'a request for a page of the log');
   const wanted = requiredInteger(fields, 'from', 1, Number.MAX_SAFE_INTEGER);
-  const log = logOf?.(requiredGroup(fields));
-  if (log === undefined) throw invalid('this node does not serve its log');
+  const log = logOf(requiredGroup(fields));
   const { gid, life, minChosen, chosenUpTo, checkpoints } = log;
   const from = Math.max(wanted, minChosen);
   const records = from > chosenUpTo ? [] : await log.read({ from, to: chosenUpTo, bytesMax: PAGE_BYTES });

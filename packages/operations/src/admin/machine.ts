@@ -59,8 +59,8 @@ const fieldsIn = (query: URLSearchParams): Fields =>
     Array.from(query, ([name, text]) => [name, /^\d{1,15}$/.test(text) ? Number(text) : text]),
   );
 
-const showLetters =
-  (withValues: boolean): Query =>
+export const showDeadLetters =
+  ({ withValues }: { readonly withValues: boolean }): Query =>
   async (source, query) => {
     const fields = fieldsIn(query);
     onlyFields(fields, ['machine', 'group', 'after', 'limit'], 'the query');
@@ -70,9 +70,6 @@ const showLetters =
     });
     return { code: 200, body: { deadLetters: letters.map((each) => wireLetter(each, withValues)) } };
   };
-
-export const showDeadLetters = showLetters(false);
-export const showDeadLetterValues = showLetters(true);
 
 const wireLetter = (letter: DeadLetter, withValues: boolean): WireDeadLetter => {
   const { id, kind, name, failedMs, key, payload, outcome } = letter;
@@ -87,8 +84,8 @@ const wireLetter = (letter: DeadLetter, withValues: boolean): WireDeadLetter => 
 const encoded = (value: unknown): string =>
   Buffer.from(encodeState(value, { exact: true })).toString('base64');
 
-const showInDoubt =
-  (withValues: boolean): Query =>
+export const showMessages =
+  ({ withValues }: { readonly withValues: boolean }): Query =>
   async (source, query) => {
     const fields = fieldsIn(query);
     onlyFields(fields, ['machine', 'group', 'toMachine', 'toGroup', 'limit'], 'the query');
@@ -101,9 +98,6 @@ const showInDoubt =
     }));
     return { code: 200, body: { messages } };
   };
-
-export const showMessages = showInDoubt(false);
-export const showMessageValues = showInDoubt(true);
 
 export const resumeMessages: Action = async ({ source, fields, signal }) => {
   onlyFields(
@@ -127,7 +121,7 @@ export const upgradeMachine: Action = async ({ source, fields, signal }) => {
   return { version: await adminOf(source, fields).upgrade({ ...timeoutOf(fields), signal }) };
 };
 
-const settle =
+export const settleDeadLetters =
   (method: 'retryDeadLetters' | 'dropDeadLetters'): Action =>
   ({ source, fields, signal }) => {
     onlyFields(fields, ['machine', 'group', 'ids', 'timeoutMs'], 'a request to retry or drop dead letters');
@@ -135,9 +129,6 @@ const settle =
     if (!Array.isArray(ids)) throw invalid('ids is not a list of numbers');
     return adminOf(source, fields)[method](ids as number[], { ...timeoutOf(fields), signal });
   };
-
-export const retryDeadLetters = settle('retryDeadLetters');
-export const dropDeadLetters = settle('dropDeadLetters');
 
 const adminOf = (source: AdminSource, fields: Fields): MachineAdmin =>
   source.machineAdmin(requiredInteger(fields, 'machine', 1, RESERVED_SM_ID - 1), {

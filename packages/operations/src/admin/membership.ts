@@ -12,7 +12,7 @@ import {
 } from '@gaios/engine/internal';
 import type { NodeEvents } from '../api/node-types.ts';
 import { booleanField, integerField, invalid, onlyFields, type Fields } from './body.ts';
-import { carryOut, operationOf, restOf } from './operations.ts';
+import { operationOf, restOf } from './operations.ts';
 import {
   chosenGroup,
   groupsOf,
@@ -20,7 +20,6 @@ import {
   timeoutOf,
   type Action,
   type ActionCall,
-  type AdminSource,
   type Query,
 } from './source.ts';
 
@@ -55,7 +54,7 @@ export const planMembership: Action = async ({ source, fields }) => {
 };
 
 export const changeMembership: Action = async (call) => {
-  const { source, fields, signal } = call;
+  const { source, fields, signal, progress } = call;
   onlyFields(fields, ['group', 'operation', 'force', 'version', 'timeoutMs'], 'a change');
   const operation = operationOf(fields['operation'], source.nodeId);
   const options: ChangeOptions = { ...changeOptions(fields), signal };
@@ -63,10 +62,13 @@ export const changeMembership: Action = async (call) => {
   const all = group === 'all' ? groupsOf(source) : [group];
   if (options.version !== undefined && all.length > 1)
     throw invalid('`version` needs `group`, since each group has a version of its own');
-  const follow = progressOf(call, new Set(all));
+  const groups = new Set(all);
+  const follow = (event: NodeEvents['membershipProgress'][0]): void => {
+    if (groups.has(event.groupIdx)) progress(event);
+  };
   source.on('membershipProgress', follow);
   try {
-    const change = changer(source, operation, all, options);
+    const change = changer(call, operation, all, options);
     const ends = await (group === 'all'
       ? rollOut(source, operation, all, options, change)
       : inStages(operation, all, change));
@@ -84,18 +86,12 @@ const changeOptions = (fields: Fields): ChangeOptions => {
   return { ...timeoutOf(fields), force, ...(version === undefined ? {} : { version }) };
 };
 
-const progressOf =
-  ({ progress }: ActionCall, groups: ReadonlySet<number>) =>
-  (event: NodeEvents['membershipProgress'][0]): void => {
-    if (groups.has(event.groupIdx)) progress(event);
-  };
-
 /**
  * Skips the groups in which the operation is already done. If it is done in all of them, the call is a mistake, and is
  * made anyway to get its error.
  */
 const changer = (
-  source: AdminSource,
+  { source, changes }: ActionCall,
   operation: MembershipOperation,
   all: readonly number[],
   options: ChangeOptions,
@@ -108,7 +104,7 @@ const changer = (
     const rest = isDone ? operation : rests.get(groupIdx);
     if (rest === undefined)
       return { groupIdx, unchanged: true, version: source.showMembership(groupIdx).version };
-    return { groupIdx, changed: await carryOut(source, groupIdx, rest, options) };
+    return { groupIdx, changed: await changes.change(groupIdx, rest, options) };
   };
 };
 

@@ -2,7 +2,7 @@
 
 import { isSameAddress } from '@gaios/sm-base';
 import type { MembershipOperation, TargetMember } from '@gaios/config-sm';
-import type { ChangedMembership, ChangeOptions, Membership, MembershipApi } from '@gaios/engine/internal';
+import type { Membership } from '@gaios/engine/internal';
 import { fieldsOf, invalid, onlyFields } from './body.ts';
 
 /** The fields of each kind besides `kind`. The operation itself checks ids and addresses. */
@@ -54,14 +54,13 @@ export const restOf = (
     case 'addLearner':
       return isThere(operation, 'learner') ? undefined : operation;
     case 'removeMember':
+    case 'changeAddress':
+      // Not every group has to run on every node.
       return find(operation.nodeId) === undefined ? undefined : operation;
     case 'changeMember':
       return restOfReplacement(members, operation);
     case 'takeBack':
       return undefined;
-    case 'changeAddress':
-      // Not every group has to run on every node.
-      return find(operation.nodeId) === undefined ? undefined : operation;
     case 'promote':
     case 'demote':
     case 'changeMembership':
@@ -88,35 +87,3 @@ const restOfReplacement = (
     }));
   return { kind: 'changeMembership', target };
 };
-
-type Calls = {
-  readonly [K in MembershipOperation['kind']]: (
-    api: MembershipApi,
-    groupIdx: number,
-    operation: Extract<MembershipOperation, { kind: K }>,
-    options: ChangeOptions,
-  ) => Promise<ChangedMembership>;
-};
-
-const calls: Calls = {
-  addMember: (api, groupIdx, { nodeId, address }, options) =>
-    api.addMember(groupIdx, nodeId, address, options),
-  addLearner: (api, groupIdx, { nodeId, address }, options) =>
-    api.addLearner(groupIdx, nodeId, address, options),
-  removeMember: (api, groupIdx, { nodeId }, options) => api.removeMember(groupIdx, nodeId, options),
-  changeMember: (api, groupIdx, { from, to }, options) => api.changeMember(groupIdx, from, to, options),
-  promote: (api, groupIdx, { nodeId }, options) => api.promote(groupIdx, nodeId, options),
-  demote: (api, groupIdx, { nodeId }, options) => api.demote(groupIdx, nodeId, options),
-  changeAddress: (api, groupIdx, { nodeId, address }, options) =>
-    api.changeAddress(groupIdx, nodeId, address, options),
-  changeMembership: (api, groupIdx, { target }, options) => api.changeMembership(groupIdx, target, options),
-  takeBack: (api, groupIdx, _operation, options) => api.takeBack(groupIdx, options),
-};
-
-export const carryOut = (
-  api: MembershipApi,
-  groupIdx: number,
-  operation: MembershipOperation,
-  options: ChangeOptions,
-): Promise<ChangedMembership> =>
-  (calls[operation.kind] as Calls['takeBack'])(api, groupIdx, operation as { kind: 'takeBack' }, options);

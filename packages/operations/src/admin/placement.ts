@@ -8,12 +8,7 @@ import { NODE_ID_MAX, type TargetMember } from '@gaios/engine/internal';
 import type { NodeEvents } from '../api/node-types.ts';
 import { failure } from './answer.ts';
 import { invalid, onlyFields, requiredInteger, type Fields } from './body.ts';
-import { requiredGroup, timeoutOf, type Action, type PlacementSource, type Query } from './source.ts';
-
-const offered = (placement: PlacementSource | undefined): PlacementSource => {
-  if (placement === undefined) throw invalid('this node cannot move replicas');
-  return placement;
-};
+import { requiredGroup, timeoutOf, type Action, type Query } from './source.ts';
 
 export const showPlacement: Query = (source, query, { placement }) => {
   if (query.size > 0) return failure(400, 'unknown parameter');
@@ -27,7 +22,7 @@ export const showPlacement: Query = (source, query, { placement }) => {
   const entries = source.showGroups().filter(({ state }) => state === 'live');
   const live = entries.map(({ groupIdx }) => groupIdx);
   const listed = entries.map(({ members }) => members.map((member) => member.nodeId));
-  return { code: 200, body: { nodeId, zone, kinds: placement?.kinds, live, listed, groups } };
+  return { code: 200, body: { nodeId, zone, kinds: placement.kinds, live, listed, groups } };
 };
 
 const idsOf = (members: readonly TargetMember[], wanted: TargetMember['role']): number[] =>
@@ -36,7 +31,7 @@ const idsOf = (members: readonly TargetMember[], wanted: TargetMember['role']): 
 /** Without a directory, every node runs every initial group, whether it is a member or not. */
 export const foundDirectory: Action = async ({ placement, fields, signal }) => {
   onlyFields(fields, ['timeoutMs'], 'a request to found the directory');
-  await offered(placement).foundDirectory({ ...timeoutOf(fields), signal });
+  await placement.foundDirectory({ ...timeoutOf(fields), signal });
   return {};
 };
 
@@ -64,7 +59,7 @@ export const placeMembers: Action = async ({ source, placement, fields, signal, 
   };
   source.on('membershipProgress', follow);
   try {
-    await offered(placement).move(groupIdx, target, options);
+    await placement.move(groupIdx, target, options);
     return { groupIdx };
   } finally {
     source.off('membershipProgress', follow);
@@ -75,11 +70,10 @@ export const placeMembers: Action = async ({ source, placement, fields, signal, 
  * If this node leads the group, it hands it to `nodeId`, or keeps it against `balanceMasters` if it is that node.
  * Returns the leader as far as this node knows.
  */
-export const placeMaster: Action = async ({ source, placement: given, fields, signal }) => {
+export const placeMaster: Action = async ({ source, placement, fields, signal }) => {
   onlyFields(fields, ['group', 'nodeId', 'timeoutMs'], 'a placement');
   const groupIdx = requiredGroup(fields);
   const nodeId = requiredInteger(fields, 'nodeId', 1, NODE_ID_MAX);
-  const placement = offered(given);
   const options = { ...timeoutOf(fields), signal };
   const leader = placement.leaderOf(groupIdx);
   if (leader !== source.nodeId) return { groupIdx, leader };

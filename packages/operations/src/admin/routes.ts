@@ -5,16 +5,13 @@ import { createCheckpoint, fetchCheckpoint, pauseForBackup } from './checkpoint.
 import { keepState, reloadState } from './fork.ts';
 import { fetchLog } from './log.ts';
 import {
-  dropDeadLetters,
-  retryDeadLetters,
+  settleDeadLetters,
   showDeadLetters,
-  showDeadLetterValues,
   showFailures,
   upgradeMachine,
   withoutFailureTexts,
   resumeMessages,
   showMessages,
-  showMessageValues,
 } from './machine.ts';
 import { balanceMasters, dropMaster, showMasters, transferMaster } from './master.ts';
 import { changeMembership, planMembership, showMembership } from './membership.ts';
@@ -51,17 +48,16 @@ export const queries: Readonly<Record<string, Query>> = {
   '/membership': showMembership,
   '/master': showMasters,
   '/placement': showPlacement,
-  '/machine/dead-letters': showDeadLetters,
-  '/machine/messages': showMessages,
-  '/metrics': (_source, query, { metrics }) =>
-    metrics === undefined ? notFound() : showMetrics(metrics, query),
+  '/machine/dead-letters': showDeadLetters({ withValues: false }),
+  '/machine/messages': showMessages({ withValues: false }),
+  '/metrics': (_source, query, { metrics }) => showMetrics(metrics, query),
 };
 
 /** `GET`, for those who may see users' values (values.ts). */
 export const valueQueries: Readonly<Record<string, Query>> = {
   '/machine/failures': showFailures,
-  '/machine/dead-letters/values': showDeadLetterValues,
-  '/machine/messages/values': showMessageValues,
+  '/machine/dead-letters/values': showDeadLetters({ withValues: true }),
+  '/machine/messages/values': showMessages({ withValues: true }),
 };
 
 /** `POST`: the sender has proved that it may make changes (gate.ts). */
@@ -79,8 +75,8 @@ export const actions: Readonly<Record<string, Action>> = {
   '/checkpoint/fetch': fetchCheckpoint,
   '/log/fetch': fetchLog,
   '/machine/upgrade': upgradeMachine,
-  '/machine/retry': retryDeadLetters,
-  '/machine/drop': dropDeadLetters,
+  '/machine/retry': settleDeadLetters('retryDeadLetters'),
+  '/machine/drop': settleDeadLetters('dropDeadLetters'),
   '/machine/resume': resumeMessages,
   '/fork/keep': keepState,
   '/fork/reload': reloadState,

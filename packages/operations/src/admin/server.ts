@@ -63,18 +63,16 @@ const BAD_REQUEST = 'HTTP/1.1 400 Bad Request\r\nconnection: close\r\ncontent-ty
 
 export class AdminServer {
   readonly #source: AdminSource;
-  readonly #internals: AdminInternals;
+  readonly #ports: AdminPorts;
   readonly #gate: Gate;
   readonly #server: Server;
-  readonly #clock: AdminPorts['clock'];
   readonly #valuesNeed: ReadingRules['valuesNeed'];
 
   private constructor(source: AdminSource, options: AdminOptions, ports: AdminPorts) {
     const { token, secret, tls } = options;
     this.#valuesNeed = valuesNeedOf(options);
     this.#source = source;
-    this.#internals = ports;
-    this.#clock = ports.clock;
+    this.#ports = ports;
     const { nodesOnRecord } = ports;
     this.#gate = new Gate(
       { token, secret, tls: tls !== undefined, ownName: hostname(), nodesOnRecord },
@@ -134,7 +132,7 @@ export class AdminServer {
     const query = new URLSearchParams(at < 0 ? '' : url.slice(at + 1));
     try {
       const action = Object.hasOwn(actions, path) ? actions[path] : undefined;
-      const { console: shown } = this.#internals;
+      const { console: shown } = this.#ports;
       if (action !== undefined) await this.#act(action, request, response, reply);
       else if (shown !== undefined && isForConsole(request, path))
         reply.answer(await answerConsole(shown, this.#readingRules, { request, path, query }));
@@ -154,7 +152,7 @@ export class AdminServer {
 
   /** A client that never disconnects would occupy one of the few connections for good. */
   #endWithin(socket: Socket, limitMs: number): void {
-    const timer = this.#clock.setTimer(limitMs, () => socket.destroy());
+    const timer = this.#ports.clock.setTimer(limitMs, () => socket.destroy());
     socket.once('close', () => timer.cancel());
   }
 
@@ -169,7 +167,7 @@ export class AdminServer {
       return reply.answer(failure(405, 'this path accepts only GET and HEAD'));
     const table = hasValues ? valueQueries : queries;
     const handler = Object.hasOwn(table, path) ? table[path] : undefined;
-    reply.answer(handler === undefined ? notFound() : await handler(this.#source, query, this.#internals));
+    reply.answer(handler === undefined ? notFound() : await handler(this.#source, query, this.#ports));
   }
 
   #challenge(reply: Reply): void {
@@ -194,7 +192,7 @@ export class AdminServer {
     setMaxListeners(0, gone.signal);
     response.on('close', () => gone.abort(new Error('the client has disconnected')));
     const result = await action({
-      ...this.#internals,
+      ...this.#ports,
       source: this.#source,
       fields: parseBody(body),
       signal: gone.signal,

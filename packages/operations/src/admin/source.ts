@@ -4,11 +4,12 @@ import type { EventEmitter } from 'eventemitter3';
 import type { CheckpointStore } from '@gaios/checkpoint';
 import {
   type CallOptions,
+  type Changes,
   GROUP_MAX,
+  type Placement,
   type ReadableLog,
   type Readiness,
   type ReadinessOptions,
-  type TargetMember,
   TIMEOUT_MAX_MS,
 } from '@gaios/engine/internal';
 import type { MachineAdmin } from '@gaios/services/internal';
@@ -29,24 +30,16 @@ export interface AdminSource
 
 /** What the admin port needs of its node beyond the node's public methods. */
 export interface AdminInternals {
-  readonly placement?: PlacementSource;
-  readonly checkpoints?: CheckpointStore | undefined;
+  readonly placement: Placement;
+  readonly changes: Pick<Changes, 'change'>;
+  readonly checkpoints: CheckpointStore | undefined;
   /** Rejects with REPLICA_DIFFERS if a checkpoint of this instance must not go into a backup. */
-  readonly checkSound?: (groupIdx: number, instanceId: number) => Promise<void>;
-  readonly pauseMessages?: PauseMessages;
+  readonly checkSound: (groupIdx: number, instanceId: number) => Promise<void>;
+  readonly pauseMessages: PauseMessages;
   /** @throws GaiosError UNKNOWN_GROUP, NOT_A_MEMBER */
-  readonly logOf?: (groupIdx: number) => ReadableLog;
-  readonly metrics?: MetricsPage;
+  readonly logOf: (groupIdx: number) => ReadableLog;
+  readonly metrics: MetricsPage;
   readonly console?: NodeConsole | undefined;
-}
-
-/** See packages/engine/src/runtime/placement.ts. */
-export interface PlacementSource {
-  readonly kinds: readonly string[] | undefined;
-  foundDirectory(options: CallOptions): Promise<void>;
-  move(groupIdx: number, target: readonly TargetMember[], options: CallOptions): Promise<unknown>;
-  leaderOf(groupIdx: number): number;
-  keepMaster(groupIdx: number): void;
 }
 
 /** A `GET` endpoint, which changes nothing. */

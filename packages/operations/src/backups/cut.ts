@@ -11,6 +11,7 @@ import { GaiosError, type Clock } from '@gaios/sm-base';
 import { type CheckpointInfo, systemClock } from '@gaios/engine/internal';
 import type { SourceGroup } from './requests.ts';
 import { eachAtOnce } from '../util/at-once.ts';
+import { groupBy } from '../util/lists.ts';
 import { GROUPS_AT_ONCE, Pause } from './pause.ts';
 import type { BackupSource } from './ports.ts';
 
@@ -40,9 +41,7 @@ export interface CutGroup {
   readonly problem: string | undefined;
 }
 
-interface Candidates {
-  readonly groupIdx: number;
-  readonly kind: string | undefined;
+interface Candidates extends CutGroup {
   /** Undefined: no replica serves now, so nobody has said. */
   readonly hasMessages: boolean | undefined;
   /** The best first. The group stays with a source until that fails. */
@@ -220,13 +219,9 @@ export class Cut {
   }
 }
 
-const replicasOf = (sources: readonly BackupSource[]): Map<number, Replica[]> => {
-  const replicas = new Map<number, Replica[]>();
-  for (const source of sources) {
-    for (const group of source.groups)
-      replicas.set(group.groupIdx, [...(replicas.get(group.groupIdx) ?? []), { source, ...group }]);
-  }
-  return replicas;
+const replicasOf = (sources: readonly BackupSource[]): ReadonlyMap<number, Replica[]> => {
+  const replicas = sources.flatMap((source) => source.groups.map((group) => ({ source, ...group })));
+  return groupBy(replicas, ({ groupIdx }) => groupIdx);
 };
 
 const isSound = ({ state, isSuspect }: Replica): boolean => state === 'running' && isSuspect !== true;

@@ -1,7 +1,7 @@
 /** What a node that makes a backup asks of a peer. Gaios 0.2.0 refuses it. */
 
 import type { CheckpointInfo } from '@gaios/engine/internal';
-import type { GroupStatus, MessagePause } from '@gaios/services/internal';
+import type { GroupStatus, MachineServices } from '@gaios/services/internal';
 
 /** Names these requests between nodes. */
 export const BACKUP_TOPIC = 'backup';
@@ -28,11 +28,7 @@ export const isBackupRequest = ({
   typeof step === 'string' && typeof id === 'string' && [forMs, file, offset].every(Number.isInteger);
 
 /** Resolves with a mark, which stays the same for as long as the group takes no message. */
-export type PauseMessages = (
-  groupIdx: number,
-  pause: MessagePause,
-  options: { readonly timeoutMs: number },
-) => Promise<string>;
+export type PauseMessages = MachineServices['pauseMessages'];
 
 export interface BackupAnswer {
   /** For `pause`. */

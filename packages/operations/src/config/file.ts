@@ -11,7 +11,15 @@ import {
   type Document,
   type YAMLMap,
 } from 'yaml';
-import { CONFIG, settingRows, Unreadable, type Complain, type Entry, type Written } from './settings.ts';
+import {
+  attempt,
+  CONFIG,
+  settingRows,
+  Unreadable,
+  type Complain,
+  type Entry,
+  type Written,
+} from './settings.ts';
 import { readText } from './small-files.ts';
 import { whyUnknown } from './unknown.ts';
 
@@ -36,15 +44,8 @@ const pastingMistake = (line: string): string | undefined => {
   return line.includes('\u00a0') ? 'has a no-break space: replace it with a plain space' : undefined;
 };
 
-export const fileEntries = (path: string, complain: Complain): Entry[] => {
-  try {
-    return new SettingsFile(path, complain).entries();
-  } catch (error) {
-    if (!(error instanceof Unreadable)) throw error;
-    complain(path, error.message);
-    return [];
-  }
-};
+export const fileEntries = (path: string, complain: Complain): Entry[] =>
+  attempt(complain, path, () => new SettingsFile(path, complain).entries()) ?? [];
 
 /** Editors allow the comments of JavaScript in JSON. Blanks take their place, so that lines keep their numbers. */
 const withoutComments = (json: string): string =>
@@ -106,14 +107,11 @@ class SettingsFile {
       // Without a space after its colon, a key runs on into its value.
       const [shown = ''] = key.split(/[:=]/);
       const where = `${this.#at(name.range?.[0] ?? 0)}: ${shown.slice(0, 80)}`;
-      try {
+      const entries = attempt(this.#complain, where, () => {
         if (shown !== key) throw new Unreadable('needs a colon and a space before its value');
         return this.#entry(key, this.#resolved(value), where);
-      } catch (error) {
-        if (!(error instanceof Unreadable)) throw error;
-        this.#complain(where, error.message);
-        return [];
-      }
+      });
+      return entries ?? [];
     });
   }
 

@@ -13,7 +13,7 @@ import type { NodeOptions } from '../api/node-types.ts';
 import { fileEntries } from './file.ts';
 import { flagEntries, variableEntries } from './flags-and-variables.ts';
 import { idOfHost, nodesOfPattern } from './identity.ts';
-import { CONFIG, optionOf, settingRows, Unreadable, type Complain, type Entry } from './settings.ts';
+import { attempt, CONFIG, optionOf, settingRows, type Complain, type Entry } from './settings.ts';
 import { valueOf } from './values.ts';
 
 export interface OptionSources {
@@ -81,7 +81,10 @@ class Reading {
     ];
     // What is overridden is not parsed: the file of its secret need not exist.
     for (const [key, entry] of new Map(entries.map((each) => [each.row.key, each])))
-      this.#settings.set(key, { ...entry, value: this.#attempt(entry.where, () => valueOf(entry)) });
+      this.#settings.set(key, {
+        ...entry,
+        value: attempt(this.#complain, entry.where, () => valueOf(entry)),
+      });
   }
 
   options(): NodeOptions {
@@ -147,7 +150,7 @@ class Reading {
     if (setting?.value !== 'hostname') return setting?.value as number;
     const { hostname = ownHostname() } = this.#sources;
     const pattern = this.#settings.get('nodePattern')?.value as string | undefined;
-    return this.#attempt(setting.where, () => idOfHost(hostname, pattern)) as number;
+    return attempt(this.#complain, setting.where, () => idOfHost(hostname, pattern)) as number;
   }
 
   #nodes(nodeId: number): NodeOptions['nodes'] {
@@ -190,16 +193,6 @@ class Reading {
     const shown = isSecret || value === undefined ? '' : `${JSON.stringify(value)} `;
     const part = setting === undefined || name === option ? '' : `${option} `;
     this.#complain(setting?.where ?? option, `${part}${shown}${problem}`);
-  }
-
-  #attempt(where: string, read: () => unknown): unknown {
-    try {
-      return read();
-    } catch (error) {
-      if (!(error instanceof Unreadable)) throw error;
-      this.#complain(where, error.message);
-      return undefined;
-    }
   }
 }
 

@@ -158,3 +158,14 @@ export type Complain = (where: string, problem: string) => void;
 
 /** Thrown by the parsers. The message goes after the name of the setting or file. */
 export class Unreadable extends Error {}
+
+/** Returns undefined, after a complaint, if `read` throws Unreadable. */
+export const attempt = <T>(complain: Complain, where: string, read: () => T): T | undefined => {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof Unreadable)) throw error;
+    complain(where, error.message);
+    return undefined;
+  }
+};

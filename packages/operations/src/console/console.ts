@@ -60,7 +60,7 @@ export class NodeConsole {
 
   /** @throws GaiosError UNKNOWN_GROUP */
   group(groupIdx: number): GroupDetail {
-    const group = this.#group(groupIdx);
+    const group = this.#runtime.calls.group(groupIdx);
     this.#survey.watch(group);
     const { state, reason } = group.state;
     const { minChosen, chosenUpTo } = group.view;
@@ -81,13 +81,7 @@ export class NodeConsole {
 
   /** @throws GaiosError UNKNOWN_GROUP, STORAGE_DAMAGED */
   entries(groupIdx: number, withValues: boolean): Promise<Entry[]> {
-    return newestEntries(this.#group(groupIdx), withValues);
-  }
-
-  #group(groupIdx: number): Group {
-    const group = this.#runtime.groups.at(groupIdx);
-    if (group === undefined) throw this.#runtime.directory.reconciler.absence(groupIdx);
-    return group;
+    return newestEntries(this.#runtime.calls.group(groupIdx), withValues);
   }
 
   async #overview(): Promise<Overview> {

@@ -30,13 +30,7 @@ export class NodeMetrics {
   #gaugesTimer: Timer | undefined;
   #usageTimer: Timer | undefined;
 
-  constructor({
-    users,
-    hasAdminPort,
-  }: {
-    readonly users: Metrics | undefined;
-    readonly hasAdminPort: boolean;
-  }) {
+  constructor(users: Metrics | undefined, { hasAdminPort }: { readonly hasAdminPort: boolean }) {
     const registry = hasAdminPort ? new Registry() : undefined;
     this.#registry = registry;
     this.#hasUsers = users !== undefined;

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { connect, Server } from 'node:net';
 import { Node, type Timer } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
-import { AdminServer } from '../../src/admin/server.ts';
+import { AdminServer, type AdminPorts } from '../../src/admin/server.ts';
 import { systemClock as clock, systemRandom } from '../../../engine/src/adapters/system-ports.ts';
 import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
 import { Counter, COUNTER, text } from '../../../node/test/machines.ts';
@@ -85,7 +85,7 @@ describe('over a real socket', () => {
       ends.push(end);
       return { cancel: () => {} };
     };
-    const ports = { clock: { ...clock, setTimer }, random: systemRandom() };
+    const ports = { clock: { ...clock, setTimer }, random: systemRandom() } as AdminPorts;
     const admin = await AdminServer.listen(await runAlone(), { address: '127.0.0.1:0' }, ports);
     closesLater(() => admin.close());
     const [host = '', port = ''] = admin.address.split(':');
@@ -125,7 +125,7 @@ describe('over a real socket', () => {
   test('a port that is taken gives a typed error, and a closed node does not answer', async () => {
     const node = await runAlone();
     const address = node.adminAddress ?? '';
-    const ports = { clock, random: systemRandom() };
+    const ports = { clock, random: systemRandom() } as AdminPorts;
     await expect(AdminServer.listen(node, { address }, ports)).rejects.toMatchObject({
       code: 'TRANSPORT_ADDRESS',
     });

@@ -44,20 +44,13 @@ const REFUSALS: Readonly<Record<Exclude<ProofVerdict, 'proved'>, string>> = {
 export class Gate {
   readonly #token: Buffer | undefined;
   readonly #checker: ProofChecker | undefined;
-  readonly #tls: boolean;
-  readonly #ownName: string;
-  readonly #nodesOnRecord: GateOptions['nodesOnRecord'];
+  readonly #options: GateOptions;
 
-  constructor(
-    { token, secret, tls, ownName, nodesOnRecord }: GateOptions,
-    clock: Pick<Clock, 'monotonicMs'>,
-    random: Random,
-  ) {
+  constructor(options: GateOptions, clock: Pick<Clock, 'monotonicMs'>, random: Random) {
+    const { token, secret } = options;
     this.#token = token === undefined ? undefined : digest(token);
     this.#checker = secret === undefined ? undefined : new ProofChecker(secret, clock, random);
-    this.#tls = tls;
-    this.#ownName = ownName;
-    this.#nodesOnRecord = nodesOnRecord;
+    this.#options = options;
   }
 
   /** Returns undefined if this node accepts no proofs. */
@@ -81,7 +74,7 @@ export class Gate {
   /** Returns undefined if the request is allowed. */
   refusesChange(request: IncomingMessage, body: Uint8Array): Answer | undefined {
     if (this.#hasCertificate(request)) return undefined;
-    if (this.#tls && this.#checker === undefined)
+    if (this.#options.tls && this.#checker === undefined)
       return failure(403, 'a change needs a certificate that names a node or gaios://admin');
     if (this.#checker === undefined)
       return failure(
@@ -93,7 +86,7 @@ export class Gate {
   }
 
   #refusesHost(request: IncomingMessage): Answer | undefined {
-    if (!mayBeOfWebSite(request, this.#ownName) || this.#verdict(request, NO_BYTES) === 'proved')
+    if (!mayBeOfWebSite(request, this.#options.ownName) || this.#verdict(request, NO_BYTES) === 'proved')
       return undefined;
     // After a 401, the `gaios` command sends a proof.
     return failure(
@@ -109,7 +102,7 @@ export class Gate {
     // Node quotes names that contain a comma. None of ours does.
     if (subjectaltname.split(', ').some((name) => NAMED.test(name))) return true;
     const certificate = new X509Certificate(raw);
-    const nodes = this.#nodesOnRecord?.() ?? [];
+    const nodes = this.#options.nodesOnRecord?.() ?? [];
     return nodes.some(({ nodeId, address }) => namesNode(certificate, { nodeId, addresses: [address] }));
   }
 
