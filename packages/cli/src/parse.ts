@@ -20,6 +20,11 @@ export const integer =
     throw new InvalidArgumentError(`It must be an integer from ${min} to ${max}.`);
   };
 
+/** For a flag that may be repeated, or an argument with several values. */
+export const repeated =
+  <T>(parse: (text: string) => T) =>
+  (text: string, before: readonly T[] = []): readonly T[] => [...before, parse(text)];
+
 export const nodeId = integer(1, NODE_ID_MAX);
 export const groupIdx = integer(0, GROUP_MAX);
 export const instanceId = integer(0, INSTANCE_MAX);

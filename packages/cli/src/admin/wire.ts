@@ -1,6 +1,6 @@
 /** The answers of a node's admin port, as far as the commands use them (packages/operations/src/admin). */
 
-import type { ChangedMembership, GroupStatus, Membership, Plan, ProgressEvent } from 'gaios';
+import type { ChangedMembership, CheckpointInfo, GroupStatus, Membership, Plan, ProgressEvent } from 'gaios';
 
 export interface WireError {
   readonly code?: string;
@@ -47,9 +47,4 @@ export interface BalanceAnswer {
   readonly failed: readonly { readonly groupIdx: number; readonly to: number; readonly error: WireError }[];
 }
 
-export interface CheckpointAnswer {
-  readonly groupIdx: number;
-  readonly id: string;
-  readonly instanceId: number;
-  readonly bytes: number;
-}
+export type CheckpointAnswer = { readonly groupIdx: number } & CheckpointInfo;

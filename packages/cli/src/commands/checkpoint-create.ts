@@ -8,7 +8,7 @@ import type { CheckpointAnswer } from '../admin/wire.ts';
 import { bytesText } from '../checkpoint/bar.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
-import { groupIdx, timeoutOption } from '../parse.ts';
+import { groupIdx, repeated, timeoutOption } from '../parse.ts';
 import { ranges, table } from '../table.ts';
 
 /** Enough to write a gigabyte at the default rate, and some waiting. */
@@ -21,7 +21,7 @@ export const registerCheckpointCreate: Register = (parent, io) => {
     .argument(
       '[group...]',
       'indexes of the groups (default: all groups that the named nodes run)',
-      (text: string, before: readonly number[] | undefined) => [...(before ?? []), groupIdx(text)],
+      repeated(groupIdx),
     )
     .addOption(timeoutOption('time limit for each group', CREATE_MS))
     .action(async (groups: readonly number[], flags: TimedFlags) => {

@@ -1,7 +1,6 @@
 /** `gaios checkpoint import`: makes a new cluster from a backup, and perhaps from the log that came after it. */
 
 import { join } from 'node:path';
-import { Option } from 'commander';
 import { GaiosError, isSameAddress, printable } from '@gaios/sm-base';
 import { describeDisk } from '@gaios/storage-sqlite';
 import type { TargetMember } from 'gaios';
@@ -16,7 +15,7 @@ import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { timeText } from '../log/decode.ts';
-import { member } from '../parse.ts';
+import { member, repeated } from '../parse.ts';
 import { checkPoint, withPoint, type PointFlags } from '../restore/point-flags.ts';
 import { backUpAtPoint, type Point } from '../restore/point-in-time.ts';
 import { table } from '../table.ts';
@@ -33,13 +32,10 @@ export const registerCheckpointImport: Register = (parent, io) => {
   const command = parent
     .command('import')
     .description('build the data folders of a new cluster from a backup')
-    .addOption(
-      new Option(
-        '--node <id=address>',
-        'node of the new cluster: 1=host:port, or 1=host:port/learner; repeat it for each node',
-      )
-        .argParser((text, before: readonly TargetMember[] | undefined) => [...(before ?? []), member(text)])
-        .makeOptionMandatory(),
+    .requiredOption(
+      '--node <id=address>',
+      'node of the new cluster: 1=host:port, or 1=host:port/learner; repeat it for each node',
+      repeated(member),
     )
     .requiredOption(
       '--out <folder>',

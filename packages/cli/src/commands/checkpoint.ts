@@ -5,7 +5,7 @@
 import { printable } from '@gaios/sm-base';
 import { resolve } from 'node:path';
 import { Option } from 'commander';
-import type { ListedGroup, OnBytes } from 'gaios/internal';
+import type { ListedGroup } from 'gaios/internal';
 import { bytesText, ProgressBar } from '../checkpoint/bar.ts';
 import { BACKUP, fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
 import { findCheckpoints, type Found, type FoundCheckpoint, type Problem } from '../checkpoint/find.ts';
@@ -18,7 +18,7 @@ import { meant } from '../checkpoint/select.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { checkpointId, groupIdx } from '../parse.ts';
+import { checkpointId, groupIdx, repeated } from '../parse.ts';
 import { table } from '../table.ts';
 import { withScratch } from '../temporary.ts';
 import { registerCheckpointCreate } from './checkpoint-create.ts';
@@ -34,41 +34,13 @@ interface ExportFlags extends Flags, SaveFlags {}
 
 const FOLDER = 'data folder of a node (running or stopped), or the folder of a backup';
 
-const gathered =
-  <T>(parse: (text: string) => T) =>
-  (text: string, before: readonly T[] = []): readonly T[] => [...before, parse(text)];
-
 const groupOption = (what: string): Option =>
-  new Option('--group <index>', `${what}; may be repeated`).argParser(gathered(groupIdx));
-
-const idOption = (): Option =>
-  new Option('--id <id>', 'checkpoint id as shown by list (default: the newest of each group)').argParser(
-    checkpointId,
-  );
+  new Option('--group <index>', `${what}; may be repeated`).argParser(repeated(groupIdx));
 
 const selectionOf = ({ group, id }: Flags): { groups?: readonly number[]; id?: string } => ({
   ...(group !== undefined && { groups: group }),
   ...(id !== undefined && { id }),
 });
-
-interface Bar {
-  /** Called once for each attempt. */
-  readonly begin: (total: number) => OnBytes;
-  readonly end: () => void;
-}
-
-/** With `--json`, no progress is shown. */
-const barOf = (io: CliIo, what: string, { json }: Flags): Bar => {
-  let bar: ProgressBar | undefined;
-  const end = (): void => bar?.end();
-  const begin = (total: number): OnBytes => {
-    end();
-    if (json) return () => {};
-    bar = new ProgressBar(io, what, total);
-    return bar.add;
-  };
-  return { begin, end };
-};
 
 export const registerCheckpoint: Register = (parent, io) => {
   const checkpoint = parent
@@ -88,7 +60,7 @@ export const registerCheckpoint: Register = (parent, io) => {
     )
     .option('--partial', 'accept a backup in which groups are missing')
     .addOption(groupOption('only this group'))
-    .addOption(new Option('--id <id>', 'only the checkpoint with this id').argParser(checkpointId))
+    .option('--id <id>', 'only the checkpoint with this id', checkpointId)
     .argument('<folder>', `data folder of a node, or ${BACKUP}`)
     .action((given: string, flags: Flags) => withFound(given, flags, io, showVerified));
   withExamples(withJson(withS3(check)), 'gaios checkpoint verify /srv/gaios');
@@ -97,7 +69,7 @@ export const registerCheckpoint: Register = (parent, io) => {
       'copy the newest checkpoint of each group to a new folder, and verify it; if machines send messages, use `gaios backup`',
     )
     .addOption(groupOption('only this group'))
-    .addOption(idOption())
+    .option('--id <id>', 'checkpoint id as shown by list (default: the newest of each group)', checkpointId)
     .argument('<folder>', FOLDER)
     .action((folder: string, flags: ExportFlags) => runExport(folder, flags, io));
   withExamples(withJson(copy), 'gaios checkpoint export /srv/gaios --to /backup/monday');
@@ -189,8 +161,9 @@ const problemText = ({ path, why }: Problem): string => `${path}: ${why}`;
 const showVerified = async (found: Found, flags: Flags, io: CliIo): Promise<void> => {
   const broken = found.unusable.filter(inGroups(flags)).filter(({ state }) => state === 'damaged');
   const chosen = chosenOf(found, flags, broken.length > 0);
-  const bar = barOf(io, 'verifying', flags);
-  const onBytes = bar.begin(chosen.reduce((sum, { manifest }) => sum + manifest.bytesTotal, 0));
+  const bytesTotal = chosen.reduce((sum, { manifest }) => sum + manifest.bytesTotal, 0);
+  const bar = new ProgressBar(io, 'verifying', bytesTotal);
+  const onBytes = flags.json ? (): void => {} : bar.add;
   const verified: { readonly checkpoint: FoundCheckpoint; readonly problems: readonly Problem[] }[] = [];
   try {
     for (const checkpoint of chosen) {

@@ -8,7 +8,7 @@ import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { clientsOf, finishAdmin, withAdmin, type AdminFlags, type TimedFlags } from '../admin/options.ts';
 import type { BalanceAnswer, MasterAnswer } from '../admin/wire.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
-import { CliError, usageError } from '../failure.ts';
+import { CliError, reported, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { groupIdx, nodeId, timeoutOption } from '../parse.ts';
 import { groupRanges, table, type Cell } from '../table.ts';
@@ -112,9 +112,7 @@ const registerBalance = (parent: Command, io: CliIo): void => {
       const answers = await balance(await clientsOf(flags, io), flags, io);
       io.out(flags.json ? jsonLine({ nodes: answers }) : balanceText(answers));
       const failed = answers.flatMap((answer) => answer.failed);
-      if (failed.length > 0 && !flags.json)
-        throw new CliError(`${failed.length} groups could not be handed over`);
-      if (failed.length > 0) throw new CliError('', { exit: 'told' });
+      if (failed.length > 0) throw reported(flags, `${failed.length} groups could not be handed over`);
     });
   withExamples(
     withTimeout(withJson(withAdmin(command)), 'time limit for each group'),

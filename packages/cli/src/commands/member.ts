@@ -6,11 +6,11 @@ import type { AdminClient } from '../admin/client.ts';
 import { clientsOf, withAdmin, type AdminFlags, type TimedFlags } from '../admin/options.ts';
 import type { ChangeAnswer, MembershipAnswer, PlanAnswer, WireProgress } from '../admin/wire.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
-import { CliError, usageError } from '../failure.ts';
+import { reported, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { addOperation, operationRows, type OperationRow, type TypedOperation } from '../member/operations.ts';
 import { Progress } from '../member/progress.ts';
-import { changeText, failedGroups, membershipText, planText } from '../member/text.ts';
+import { changeText, membershipText, planText } from '../member/text.ts';
 import { progressWords } from '../member/words.ts';
 import { groupIdx, instanceId, timeoutOption } from '../parse.ts';
 
@@ -36,8 +36,10 @@ export const registerMember: Register = (parent, io) => {
   for (const row of operationRows) registerChange(member, row, io);
 };
 
-const withGroup = (command: Command): Command =>
-  command.option('--group <number>', 'this group only (default: all groups)', groupIdx);
+const finish = (command: Command, ...examples: readonly string[]): Command => {
+  withAdmin(command).option('--group <number>', 'this group only (default: all groups)', groupIdx);
+  return withExamples(withJson(command), ...examples);
+};
 
 const registerList = (parent: Command, io: CliIo): void => {
   const command = parent
@@ -50,34 +52,26 @@ const registerList = (parent: Command, io: CliIo): void => {
       );
       io.out(flags.json ? jsonLine(answer) : membershipText(answer));
     });
-  withExamples(
-    withJson(withGroup(withAdmin(command))),
-    'gaios member list --admin 127.0.0.1:7201',
-    'gaios member list --group 3 --json',
-  );
+  finish(command, 'gaios member list --admin 127.0.0.1:7201', 'gaios member list --group 3 --json');
 };
 
 const registerPlan = (parent: Command, row: OperationRow, io: CliIo): void => {
-  const command = addOperation(parent, row).action(async (...given: unknown[]) => {
-    const read = readArguments(row, given);
-    const { operation, flags } = { ...read, flags: read.flags as Flags };
-    const fields = { operation, ...(flags.group === undefined ? {} : { group: flags.group }) };
+  const command = addOperation(parent, row).action(async (): Promise<void> => {
+    const [operation, flags] = [operationOf(row, command), command.opts<Flags>()];
+    const fields = { operation, group: flags.group };
     const options = { signal: io.signal, timeoutMs: PLAN_MS };
     const answer = await askFirst(await chosen(operation, flags, io), (client) =>
       client.post<PlanAnswer>('/membership/plan', fields, options),
     );
     io.out(flags.json ? jsonLine(answer) : planText(answer));
     const refused = answer.groups.filter((each) => 'error' in each || each.plan.refusals.length > 0);
-    if (refused.length > 0 && !flags.json)
-      throw new CliError(
+    if (refused.length > 0)
+      throw reported(
+        flags,
         `the change would be refused in ${refused.length} of ${answer.groups.length} groups`,
       );
-    if (refused.length > 0) throw new CliError('', { exit: 'told' });
   });
-  withExamples(
-    withJson(withGroup(withAdmin(command))),
-    `gaios member plan ${row.name} ${row.example}`.trim(),
-  );
+  finish(command, `gaios member plan ${row.name} ${row.example}`.trim());
 };
 
 const registerChange = (parent: Command, row: OperationRow, io: CliIo): void => {
@@ -89,21 +83,19 @@ const registerChange = (parent: Command, row: OperationRow, io: CliIo): void => 
       instanceId,
     )
     .addOption(timeoutOption('time limit for each group; completed steps are not undone', CHANGE_MS))
-    .action(async (...given: unknown[]) => {
-      const read = readArguments(row, given);
-      const { operation, flags } = { ...read, flags: read.flags as ChangeFlags };
-      const answer = await change(operation, flags, io);
+    .action(async (): Promise<void> => {
+      const flags = command.opts<ChangeFlags>();
+      const answer = await change(operationOf(row, command), flags, io);
       io.out(flags.json ? jsonLine(answer) : changeText(answer));
-      const failed = failedGroups(answer);
-      if (failed.length > 0)
-        throw flags.json
-          ? new CliError('', { exit: 'told' })
-          : new CliError(
-              `failed in ${failed.length} of ${answer.groups.length} groups; run the command again to continue`,
-            );
+      const { length } = answer.groups.filter((each) => 'error' in each);
+      if (length > 0)
+        throw reported(
+          flags,
+          `failed in ${length} of ${answer.groups.length} groups; run the command again to continue`,
+        );
     });
-  withExamples(
-    withJson(withGroup(withAdmin(command))),
+  finish(
+    command,
     `gaios member ${row.name} ${row.example}`.trim(),
     `gaios member ${row.name} ${row.example} --group 0 --timeout 600 --json`.replaceAll('  ', ' '),
   );
@@ -133,11 +125,5 @@ const chosen = async ({ kind }: TypedOperation, flags: Flags, io: CliIo): Promis
   throw usageError('leave removes the node that is asked: name exactly one --admin');
 };
 
-/** Commander passes the arguments, then the options, then the command. */
-const readArguments = (
-  row: OperationRow,
-  given: readonly unknown[],
-): { operation: TypedOperation; flags: unknown } => {
-  const { length } = row.args;
-  return { operation: row.build(...(given.slice(0, length) as never[])), flags: given[length] };
-};
+const operationOf = ({ build }: OperationRow, { processedArgs }: Command): TypedOperation =>
+  build(...(processedArgs as never[]));

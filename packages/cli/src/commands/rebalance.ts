@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import { clientsOf, withAdmin, type TimedFlags } from '../admin/options.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import type { CliIo } from '../io.ts';
-import { integer, nodeId, timeoutOption } from '../parse.ts';
+import { integer, nodeId, repeated, timeoutOption } from '../parse.ts';
 import { execute } from '../placement/execute.ts';
 import { planDrain, planRebalance, type GroupPlan, type Layout } from '../placement/plan.ts';
 import { survey, type Survey } from '../placement/survey.ts';
@@ -45,11 +45,7 @@ export const registerDrain: Register = (parent, io) => {
   const drain = parent
     .command('drain')
     .description('move all replicas and masters of a node to the others')
-    .argument(
-      '<node...>',
-      'ids of the nodes to drain; they may be down',
-      (text: string, before: readonly number[] | undefined) => [...(before ?? []), nodeId(text)],
-    )
+    .argument('<node...>', 'ids of the nodes to drain; they may be down', repeated(nodeId))
     .action(async (nodeIds: readonly number[], flags: Flags) => {
       const before = await survey(await clientsOf(flags, io), nodeIds);
       await carryOut(before, (layout) => planDrain(layout, nodeIds), flags, io);

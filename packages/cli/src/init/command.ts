@@ -51,13 +51,8 @@ const checkEmpty = (folder: string): void => {
 
 /** As npm and Docker accept it. A package that is named `gaios` could not depend on Gaios. */
 const packageName = (folder: string): string => {
-  const name = (
-    basename(resolve(folder))
-      .toLowerCase()
-      .match(/[a-z\d]+/g) ?? []
-  )
-    .join('-')
-    .slice(0, 100);
+  const base = basename(resolve(folder)).toLowerCase();
+  const name = (base.match(/[a-z\d]+/g) ?? []).join('-').slice(0, 100);
   return name === '' || name === 'gaios' ? 'my-service' : name;
 };
 

@@ -87,8 +87,5 @@ const endOf = (group: ChangedGroup): string[] => {
   return [steps.length === 0 ? 'already done' : 'done', who.join(', ')];
 };
 
-export const failedGroups = ({ groups }: ChangeAnswer): ChangedGroup[] =>
-  groups.filter((group) => 'error' in group);
-
 const errorText = ({ code, message }: WireError): string =>
   printable(code === undefined ? message : `${code}: ${message}`);

@@ -7,6 +7,8 @@ import { currentReplica } from '../log/typed-machines.ts';
 import { groupsText } from '../table.ts';
 import type { Upgraded } from './migration.ts';
 
+type Handlers = Readonly<Record<'expected' | 'run', Set<string>>>;
+
 export interface MachineCoverage {
   readonly smId: number;
   readonly name: string;
@@ -25,7 +27,7 @@ export class Coverage {
   /** By text: the groups to which it applies. */
   readonly #omissions = new Map<string, Set<number>>();
   /** By class and version: the handlers that a deployment may have changed, and those that have run. */
-  readonly #handlers = new Map<string, { readonly expected: Set<string>; readonly run: Set<string> }>();
+  readonly #handlers = new Map<string, Handlers>();
 
   get machines(): readonly MachineCoverage[] {
     return [...this.#machines.values()];
@@ -85,10 +87,7 @@ export class Coverage {
     for (const [name] of codeOf(definition)) if (before?.members.has(name) !== false) expected.add(name);
   }
 
-  #handlersOf({ machine, version }: Definition): {
-    readonly expected: Set<string>;
-    readonly run: Set<string>;
-  } {
+  #handlersOf({ machine, version }: Definition): Handlers {
     const key = `${classNameOf(machine)}${version === 1 ? '' : ` (version ${version})`}`;
     const found = this.#handlers.get(key) ?? { expected: new Set(), run: new Set() };
     this.#handlers.set(key, found);

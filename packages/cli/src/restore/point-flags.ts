@@ -2,7 +2,7 @@
 
 import { InvalidArgumentError, type Command } from 'commander';
 import { usageError } from '../failure.ts';
-import { groupIdx, instanceId } from '../parse.ts';
+import { groupIdx, instanceId, repeated } from '../parse.ts';
 
 export interface PointFlags {
   readonly log?: readonly string[];
@@ -18,7 +18,7 @@ export const withPoint = (command: Command): Command =>
     .option(
       '--log <folder>',
       'continue from the backup with the log in this data folder of a stopped node; may be repeated',
-      (text: string, before: readonly string[] | undefined) => [...(before ?? []), text],
+      repeated(String),
     )
     .option(
       '--module <file>',
