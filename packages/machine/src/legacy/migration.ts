@@ -3,6 +3,7 @@
 import { decodeState, encodeState } from '@gaios/codec';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { SnapshotContents } from '../memory/snapshot.ts';
+import { invalid } from '../protocol/errors.ts';
 import { versionOf } from '../replica/members.ts';
 import { copyState } from '../transaction/state-transaction.ts';
 
@@ -18,10 +19,7 @@ export const legacyVersionOf = (machineClass: Versioned): number => {
   const { name, migrate } = machineClass;
   const version = versionOf(machineClass);
   if (version !== 1 && typeof migrate !== 'function')
-    throw new GaiosError(
-      'INVALID_ARGUMENT',
-      `${printable(name)} has a version above 1, and needs \`static migrate\``,
-    );
+    throw invalid(`${printable(name)} has a version above 1, and needs \`static migrate\``);
   return version;
 };
 
@@ -36,7 +34,7 @@ export const migratedState = (machineClass: Versioned, { version, state }: Snaps
   }
   const migrated = machineClass.migrate?.(state, version);
   if (migrated !== undefined && !(migrated instanceof Promise)) return migrated;
-  throw new GaiosError('INVALID_ARGUMENT', `${printable(name)}.migrate must return the new state`);
+  throw invalid(`${printable(name)}.migrate must return the new state`);
 };
 
 /**

@@ -6,15 +6,15 @@
 import Database from 'better-sqlite3';
 import { GaiosError } from '@gaios/sm-base';
 
-const REFUSED = {
-  random: 0,
-  randomblob: 1,
-  current_time: 0,
-  current_date: 0,
-  current_timestamp: 0,
-  // It counts from the opening of the connection, and cannot be reset.
-  total_changes: 0,
-} as const;
+/** `total_changes` counts from the opening of the connection, and cannot be reset. */
+const REFUSED = [
+  'random',
+  'randomblob',
+  'current_time',
+  'current_date',
+  'current_timestamp',
+  'total_changes',
+];
 
 const DATES = ['date', 'time', 'datetime', 'julianday', 'unixepoch', 'strftime', 'timediff'] as const;
 
@@ -22,7 +22,7 @@ const DATES = ['date', 'time', 'datetime', 'julianday', 'unixepoch', 'strftime',
 const firstTime = (name: string): number => (name === 'strftime' ? 1 : 0);
 
 export const refuseChance = (database: Database.Database): void => {
-  for (const name of Object.keys(REFUSED)) {
+  for (const name of REFUSED) {
     database.function(name, { varargs: true }, () => {
       throw notDeterministic(name);
     });

@@ -73,11 +73,7 @@ export class SqliteStore implements Store {
   }
 
   createTables(): void {
-    if (!this.#hasTables()) this.#database.exec(TABLES);
-  }
-
-  #hasTables(): boolean {
-    return hasTables(this.#database);
+    if (!hasTables(this.#database)) this.#database.exec(TABLES);
   }
 
   readHeader(): Header {
@@ -85,7 +81,9 @@ export class SqliteStore implements Store {
   }
 
   #storedHeader(): Header {
-    const row = this.#hasTables() ? this.#database.get('SELECT format, header FROM gaios_header') : undefined;
+    const row = hasTables(this.#database)
+      ? this.#database.get('SELECT format, header FROM gaios_header')
+      : undefined;
     if (row === undefined) return emptyHeader();
     const format = Number(row['format']);
     if (format <= FORMAT) return decodeValue(row['header'] as Uint8Array) as Header;
@@ -217,7 +215,7 @@ export class SqliteStore implements Store {
   }
 
   effectsAfter(position: number): readonly Pick<StoredEffect, 'position' | 'name'>[] {
-    if (!this.#hasTables()) return [];
+    if (!hasTables(this.#database)) return [];
     return this.#database
       .all('SELECT position, name FROM gaios_effects WHERE position > ? ORDER BY position', position)
       .map((row) => ({ position: Number(row['position']), name: row['name'] as string }));

@@ -1,9 +1,6 @@
 /** How much the machine of a recipe holds. Its snapshot stops the event loop, so it must not grow without a bound. */
 
-export interface Usage {
-  count: number;
-  bytes: number;
-}
+import type { Usage } from '../parts/limits.ts';
 
 /** These decide what commands do, so they never change. */
 const COUNT_MAX = 200_000;

@@ -4,6 +4,7 @@ import { Machine, reject } from 'gaios';
 import { MAP_SM_ID } from '../../shared/ids.ts';
 import { reserve } from './capacity.ts';
 import { data, DATA_BYTES_MAX, duration, integer, object, optional, sizeOf, text } from '../parts/schemas.ts';
+import { countBelow } from '../parts/sorted-keys.ts';
 
 export interface MapEntry<Value = unknown> {
   readonly key: string;
@@ -39,7 +40,7 @@ export class MapMachine extends Machine<MapEvent> {
       const bytes = sizeOf([key, value]);
       if (!reserve(usage, old === undefined ? 1 : 0, bytes - (old?.bytes ?? 0))) return reject('FULL');
       const version = ++this.state.version;
-      if (old === undefined) sortedKeys.splice(this.#indexOf(key), 0, key);
+      if (old === undefined) sortedKeys.splice(countBelow(sortedKeys, key), 0, key);
       entries.set(key, { key, value, version, bytes });
       if (ttlMs === undefined) this.expire.cancel(key);
       else this.expire.set(key, at.nowMs + ttlMs, key);
@@ -67,7 +68,7 @@ export class MapMachine extends Machine<MapEvent> {
     ({ prefix, after, limit = RANGE_MAX }, { cursor }) => {
       const { sortedKeys } = this.state;
       const entries: MapEntry[] = [];
-      let index = this.#indexOf(after === undefined || after < prefix ? prefix : `${after}\0`);
+      let index = countBelow(sortedKeys, after === undefined || after < prefix ? prefix : `${after}\0`);
       const next = (): (MapEntry & { readonly bytes: number }) | undefined => {
         const key = sortedKeys[index++];
         return key?.startsWith(prefix) === true ? this.state.entries.get(key) : undefined;
@@ -87,20 +88,8 @@ export class MapMachine extends Machine<MapEvent> {
     const { entries, sortedKeys, usage } = this.state;
     reserve(usage, -1, -(entries.get(key)?.bytes ?? 0));
     entries.delete(key);
-    sortedKeys.splice(this.#indexOf(key), 1);
+    sortedKeys.splice(countBelow(sortedKeys, key), 1);
     this.expire.cancel(key);
     this.emit({ type, key, version: ++this.state.version });
-  }
-
-  /** The position of the first key that is not before this one. */
-  #indexOf(key: string): number {
-    const { sortedKeys } = this.state;
-    let [low, high] = [0, sortedKeys.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((sortedKeys[middle] as string) < key) low = middle + 1;
-      else high = middle;
-    }
-    return low;
   }
 }

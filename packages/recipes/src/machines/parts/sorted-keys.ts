@@ -54,7 +54,7 @@ const leafOf = (bounds: readonly string[], key: string): number => {
   return bounds[below] === key ? below : below - 1;
 };
 
-const countBelow = (sorted: readonly string[], key: string): number => {
+export const countBelow = (sorted: readonly string[], key: string): number => {
   let [low, high] = [0, sorted.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
