@@ -54,7 +54,7 @@ export const encodeNodeFrame = (frame: gaios.client.v1.INodeFrame): Uint8Array =
 export const decodeClientFrame = (bytes: Uint8Array): gaios.client.v1.ClientFrame => {
   if (bytes.length > CLIENT_FRAME_BYTES_MAX)
     throw new WireError(`a frame may have ${CLIENT_FRAME_BYTES_MAX} bytes, and this has ${bytes.length}`);
-  const frame = parse(bytes, (reader) => ClientFrame.decode(reader), CLIENT_CALLS_MAX * REQUEST_FIELDS);
+  const frame = parse(bytes, ClientFrame, CLIENT_CALLS_MAX * REQUEST_FIELDS);
   if (frame.requests.length > CLIENT_CALLS_MAX)
     throw new WireError(`a frame may have ${CLIENT_CALLS_MAX} requests`);
   return frame;
@@ -62,4 +62,4 @@ export const decodeClientFrame = (bytes: Uint8Array): gaios.client.v1.ClientFram
 
 /** @throws WireError */
 export const decodeNodeFrame = (bytes: Uint8Array): gaios.client.v1.NodeFrame =>
-  parse(bytes, (reader) => NodeFrame.decode(reader), NODE_FRAME_FIELDS_MAX);
+  parse(bytes, NodeFrame, NODE_FRAME_FIELDS_MAX);

@@ -27,16 +27,18 @@ const integer = (min: number, max: number): Field<number, number> => ({
   },
 });
 
+/** An optional number: 0 on the wire, and undefined in our messages, if the sender has none or does not know the field. */
+const ifAny = ({ decode }: Field<number, number>): Field<number | undefined, number> => ({
+  decode: (wire, name) => (wire === 0 ? undefined : decode(wire, name)),
+  encode: (value) => value ?? 0,
+});
+
 export const instance = integer(1, INSTANCE_MAX);
 /** 0 stands for none. */
 export const instanceOrNone = integer(0, INSTANCE_MAX);
 export const node = integer(1, NODE_MAX);
 export const nodeOrNone = integer(0, NODE_MAX);
-/** An optional node. 0 on the wire, and undefined in our messages. */
-export const nodeIfAny: Field<number | undefined, number> = {
-  decode: (wire, name) => (wire === 0 ? undefined : node.decode(wire, name)),
-  encode: (value) => value ?? 0,
-};
+export const nodeIfAny = ifAny(node);
 export const group = integer(0, GROUP_MAX);
 /** 0 until the sender has concluded instance 1. */
 export const gid = integer(0, Number.MAX_SAFE_INTEGER);
@@ -45,11 +47,7 @@ export const unsigned32 = integer(0, U32_MAX);
 /** Counts from 1. `counterOrNone` is 0 before the first. */
 export const counter = integer(1, Number.MAX_SAFE_INTEGER);
 export const counterOrNone = integer(0, Number.MAX_SAFE_INTEGER);
-/** 0 on the wire, and undefined in our messages, if the sender has none or does not know the field. */
-export const counterIfAny: Field<number | undefined, number> = {
-  decode: (wire, name) => (wire === 0 ? undefined : counter.decode(wire, name)),
-  encode: (value) => value ?? 0,
-};
+export const counterIfAny = ifAny(counter);
 
 export const ballot: Field<number, number> = {
   decode: (wire, name) => {
@@ -75,15 +73,15 @@ export const duration: Field<number, number> = {
 export const flag: Field<boolean, boolean> = { decode: (wire) => wire };
 
 /** Decoded as a view of the payload. */
-export const bytes: Field<Uint8Array, Uint8Array> = {
+export const bytesUpTo = (bytesMax: number): Field<Uint8Array, Uint8Array> => ({
   decode: (wire, name) => {
-    if (wire.length > VALUE_BYTES_MAX) {
-      throw new WireError(`${name} has ${wire.length} bytes, more than ${VALUE_BYTES_MAX}`);
-    }
+    if (wire.length > bytesMax)
+      throw new WireError(`${name} has ${wire.length} bytes, more than ${bytesMax}`);
     // For empty fields, the generated code returns a Buffer.
     return wire.length === 0 ? NO_BYTES : wire;
   },
-};
+});
+export const bytes = bytesUpTo(VALUE_BYTES_MAX);
 
 /** Enough for a clientId, which is the longest text in our messages. */
 const TEXT_LENGTH_MAX = 256;
@@ -95,15 +93,6 @@ export const text: Field<string, string> = {
   },
 };
 
-/** Like `bytes`, but with a smaller limit. */
-export const bytesUpTo = (bytesMax: number): Field<Uint8Array, Uint8Array> => ({
-  decode: (wire, name) => {
-    if (wire.length > bytesMax)
-      throw new WireError(`${name} has ${wire.length} bytes, more than ${bytesMax}`);
-    return bytes.decode(wire, name);
-  },
-});
-
 /** A text that must match a regular expression. */
 export const formed = (form: RegExp, lengthMax: number): Field<string, string> => ({
   decode: (wire, name) => {
@@ -112,26 +101,25 @@ export const formed = (form: RegExp, lengthMax: number): Field<string, string> =
   },
 });
 
-const SHA256_BYTES = 32;
-
-/** 64 hexadecimal characters in our messages, 32 bytes on the wire. */
-export const sha256: Field<string, Uint8Array> = {
+/** Hexadecimal characters in our messages, `length` bytes on the wire. `what` and `fact` name a value that is wrong. */
+const hex = (length: number, what: string, fact: string): Converted<string, Uint8Array> => ({
   decode: (wire, name) => {
-    if (wire.length !== SHA256_BYTES) {
-      throw new WireError(`${name} has ${wire.length} bytes instead of ${SHA256_BYTES}`);
-    }
-    return Buffer.from(wire.buffer, wire.byteOffset, SHA256_BYTES).toString('hex');
+    if (wire.length !== length) throw new WireError(`${name} has ${wire.length} bytes instead of ${length}`);
+    return Buffer.from(wire.buffer, wire.byteOffset, length).toString('hex');
   },
   encode: (value) => {
     const wire = Buffer.from(value, 'hex');
-    if (wire.length !== SHA256_BYTES || value.length !== 2 * SHA256_BYTES) {
-      throw new InvariantViolation('a SHA-256 is 64 hexadecimal characters', { sha256: value });
+    if (wire.length !== length || value.length !== 2 * length) {
+      throw new InvariantViolation(`${what} is ${2 * length} hexadecimal characters`, { [fact]: value });
     }
     return wire;
   },
-};
+});
+
+export const sha256 = hex(32, 'a SHA-256', 'sha256');
 
 const STORAGE_ID_BYTES = 16;
+const uncachedId = hex(STORAGE_ID_BYTES, 'a storageId', 'storageId');
 
 /** The last storageId in each direction is cached: all votes in a payload name the same disk, that of the leader. */
 const lastDecoded = { text: '0'.repeat(2 * STORAGE_ID_BYTES), wire: new Uint8Array(STORAGE_ID_BYTES) };
@@ -144,48 +132,38 @@ const isSame = (some: Uint8Array, others: Uint8Array): boolean => {
 
 export const storageId: Converted<string, Uint8Array> = {
   decode: (wire, name) => {
-    if (wire.length !== STORAGE_ID_BYTES) {
-      throw new WireError(`${name} has ${wire.length} bytes instead of ${STORAGE_ID_BYTES}`);
-    }
-    if (!isSame(wire, lastDecoded.wire)) {
-      lastDecoded.text = Buffer.from(wire.buffer, wire.byteOffset, STORAGE_ID_BYTES).toString('hex');
+    if (wire.length !== STORAGE_ID_BYTES || !isSame(wire, lastDecoded.wire)) {
+      lastDecoded.text = uncachedId.decode(wire, name);
       lastDecoded.wire.set(wire);
     }
     return lastDecoded.text;
   },
   encode: (value) => {
     if (value !== lastEncoded.text) {
-      const wire = Buffer.from(value, 'hex');
-      if (wire.length !== STORAGE_ID_BYTES || value.length !== 2 * STORAGE_ID_BYTES) {
-        throw new InvariantViolation('a storageId is 32 hexadecimal characters', { storageId: value });
-      }
+      lastEncoded.wire = uncachedId.encode(value);
       lastEncoded.text = value;
-      lastEncoded.wire = wire;
     }
     return lastEncoded.wire;
   },
 };
 
-/** One of several words. `numbers` has the number of each word in the schema. */
-export const oneOf = <T extends string>(numbers: Readonly<Record<T, number>>): Converted<T, number> => {
+/**
+ * One of several words. `numbers` has the number of each word in the schema. With `fallback`, later versions may add
+ * words, and unknown ones are decoded as that.
+ */
+export const oneOf = <T extends string>(
+  numbers: Readonly<Record<T, number>>,
+  fallback?: T,
+): Converted<T, number> => {
   const words = new Map(Object.entries<number>(numbers).map(([word, number]) => [number, word as T]));
   return {
     decode: (wire, name) => {
-      const word = words.get(wire);
+      const word = words.get(wire) ?? fallback;
       if (word === undefined) throw new WireError(`${name} ${wire} is unknown`);
       return word;
     },
     encode: (value) => numbers[value],
   };
-};
-
-/** Like `oneOf`, but later versions may add words. Unknown ones are decoded as `fallback`. */
-export const oneOfOr = <T extends string>(
-  numbers: Readonly<Record<T, number>>,
-  fallback: T,
-): Field<T, number> => {
-  const words = new Map(Object.entries<number>(numbers).map(([word, number]) => [number, word as T]));
-  return { decode: (wire) => words.get(wire) ?? fallback, encode: (value) => numbers[value] };
 };
 
 /** A list with at least `min` elements. The maximum is given by PAYLOAD_FIELDS_MAX for the whole payload. */

@@ -158,7 +158,7 @@ export function* frameworkPieces(
 
 /** Byte arrays in the result are views of `encoded`. @throws WireError if the state is invalid */
 export const decodeFrameworkState = (encoded: Uint8Array): FrameworkState => {
-  const wire = parse(encoded, (reader) => gaios.v1.FrameworkState.decode(reader), FRAMEWORK_FIELDS_MAX);
+  const wire = parse(encoded, gaios.v1.FrameworkState, FRAMEWORK_FIELDS_MAX);
   const state = codec.decode(wire, 'state');
   if (new Set(state.clients.map(({ clientId }) => clientId)).size < state.clients.length)
     throw new WireError('a client is listed twice');

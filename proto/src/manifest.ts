@@ -65,25 +65,16 @@ const wireOf = <T, W>({ encode }: Field<T, W>, value: T): W => {
   return encode(value);
 };
 
-const withFormat = (wire: gaios.v1.Manifest.$Properties): gaios.v1.Manifest.$Properties => ({
-  ...wire,
-  format: FORMAT,
-});
-
 /** Used by `CheckpointStore` and by receivers. Decoding throws a WireError for invalid data. */
 export const manifestCodec: ManifestCodec = {
-  encode: (value) => gaios.v1.Manifest.encode(withFormat(wireOf(manifest, value))).finish(),
+  encode: (value) => gaios.v1.Manifest.encode({ ...wireOf(manifest, value), format: FORMAT }).finish(),
   decode: (body) => {
-    const wire = parse(body, (reader) => gaios.v1.Manifest.decode(reader));
+    const wire = parse(body, gaios.v1.Manifest);
     if (wire.format !== FORMAT) throw new WireError(`the manifest has the unknown format ${wire.format}`);
     const value = manifest.decode(wire, 'Manifest');
     // A view would keep the whole encoded manifest in memory.
     return { ...value, configuration: value.configuration.slice() };
   },
   seal: (value) => gaios.v1.SealedManifest.encode(wireOf(sealed, value)).finish(),
-  unseal: (wire) =>
-    sealed.decode(
-      parse(wire, (reader) => gaios.v1.SealedManifest.decode(reader)),
-      'SealedManifest',
-    ),
+  unseal: (wire) => sealed.decode(parse(wire, gaios.v1.SealedManifest), 'SealedManifest'),
 };

@@ -31,7 +31,6 @@ import {
   node,
   nodeOrNone,
   oneOf,
-  oneOfOr,
   type Spec,
   struct,
   formed,
@@ -104,7 +103,7 @@ const factSpecs: Specs<FactMessageMap> = {
   },
 };
 
-const reason = oneOfOr<FailReason>(
+const reason = oneOf<FailReason>(
   {
     none: 0,
     'unknown-transfer': 1,

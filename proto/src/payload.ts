@@ -77,7 +77,7 @@ export const encodePayload = (payload: PeerPayload): Uint8Array => {
 export const decodePayload = (bytes: Uint8Array): DecodedPayload => {
   if (bytes.length > PAYLOAD_BYTES_MAX)
     throw new WireError(`${bytes.length} bytes are too many for a payload`);
-  const wire = parse(bytes, (reader) => gaios.v1.Payload.decode(reader));
+  const wire = parse(bytes, gaios.v1.Payload);
   // Absent fields are not own properties of the decoded object.
   const present = Object.keys(wire)
     .filter((name) => name !== 'messages')

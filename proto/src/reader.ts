@@ -25,13 +25,13 @@ class BoundedReader extends protobuf.Reader {
 /** @throws WireError */
 export const parse = <T>(
   bytes: Uint8Array,
-  decode: (reader: protobuf.Reader) => T,
+  type: { decode(reader: protobuf.Reader): T },
   fieldsMax = PAYLOAD_FIELDS_MAX,
 ): T => {
   // Users get views of these bytes and expect Uint8Arrays. `slice` of a Buffer behaves differently.
   const plain = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   try {
-    return decode(new BoundedReader(plain, fieldsMax));
+    return type.decode(new BoundedReader(plain, fieldsMax));
   } catch (error) {
     if (error instanceof WireError) throw error;
     throw new WireError(error instanceof Error ? error.message : String(error));

@@ -53,9 +53,6 @@ type Handlers = {
 };
 
 interface Supports {
-  readonly storageId: string;
-  readonly boot: number;
-  readonly seq: number;
   readonly nodes: ReadonlySet<number>;
   readonly atMs: number;
 }
@@ -212,7 +209,7 @@ export class Support implements SupportTable {
       const answer = this.#grants.heartbeat(from, message, readingMs);
       if (answer === undefined) return;
       this.#send(from.nodeId, answer);
-      this.#heardSupports(from, message, readingMs);
+      this.#heardSupports(from.nodeId, message.supports, readingMs);
     },
     HeartbeatAnswer: (from, message, readingMs) => {
       // An answer to an earlier boot does not count: that boot had sent the same seq at another time.
@@ -227,11 +224,10 @@ export class Support implements SupportTable {
     },
   };
 
-  #heardSupports(from: Identity, { seq, supports }: PairMessageOf<'Heartbeat'>, readingMs: number): void {
-    const { nodeId, storageId, boot } = from;
+  #heardSupports(nodeId: number, supports: readonly number[], readingMs: number): void {
     const before = this.#supports.get(nodeId)?.nodes;
     const nodes = new Set(supports);
-    this.#supports.set(nodeId, { storageId, boot, seq, nodes, atMs: readingMs });
+    this.#supports.set(nodeId, { nodes, atMs: readingMs });
     const same = before !== undefined && before.size === nodes.size && supports.every((id) => before.has(id));
     if (!same) this.#events.push({ kind: 'supports', nodeId });
   }

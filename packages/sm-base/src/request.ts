@@ -102,17 +102,29 @@ export const wrapRequest = (requestId: RequestId, { smId, payload }: AddressedVa
 export const isWrapped = (smId: number): boolean => smId >= CONFIRM_FLAG;
 
 /** Removes the headers. The payload is a view of the given one. @throws GaiosError STORAGE_DAMAGED */
-export const unwrapRequest = ({ smId, payload }: AddressedValue): UnwrappedValue => {
-  if (smId < REQUEST_FLAG) return unwrapCondition({ smId, payload }, undefined);
-  const length = payload[0] ?? 0;
-  const head = 1 + length + 8;
-  if (length < 1 || payload.length < head) throw new GaiosError('STORAGE_DAMAGED', 'not a request id');
-  const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength);
-  const requestId = {
-    clientId: utf8Text(payload.subarray(1, 1 + length)),
-    number: view.getFloat64(1 + length, true),
-  };
-  return unwrapCondition({ smId: smId - REQUEST_FLAG, payload: payload.subarray(head) }, requestId);
+export const unwrapRequest = (value: AddressedValue): UnwrappedValue => {
+  let { smId, payload } = value;
+  let requestId: RequestId | undefined;
+  let ifMasterVersion: number | undefined;
+  if (smId >= REQUEST_FLAG) {
+    const length = payload[0] ?? 0;
+    const head = 1 + length + 8;
+    if (length < 1 || payload.length < head) throw new GaiosError('STORAGE_DAMAGED', 'not a request id');
+    requestId = {
+      clientId: utf8Text(payload.subarray(1, 1 + length)),
+      number: numberAt(payload, 1 + length),
+    };
+    smId -= REQUEST_FLAG;
+    payload = payload.subarray(head);
+  }
+  if (smId >= CONDITION_FLAG) {
+    if (payload.length < CONDITION_BYTES) throw new GaiosError('STORAGE_DAMAGED', 'not a version');
+    ifMasterVersion = numberAt(payload, 0);
+    smId -= CONDITION_FLAG;
+    payload = payload.subarray(CONDITION_BYTES);
+  }
+  if (smId < CONFIRM_FLAG) return { smId, payload, requestId, ifMasterVersion };
+  return { smId: smId - CONFIRM_FLAG, payload, requestId, ifMasterVersion, toConfirm: true };
 };
 
 /**
@@ -131,26 +143,8 @@ export const isSoundValue = (value: AddressedValue): boolean => {
   }
 };
 
-const unwrapCondition = (
-  { smId, payload }: AddressedValue,
-  requestId: RequestId | undefined,
-): UnwrappedValue => {
-  if (smId < CONDITION_FLAG) return unwrapToConfirm({ smId, payload }, requestId, undefined);
-  if (payload.length < CONDITION_BYTES) throw new GaiosError('STORAGE_DAMAGED', 'not a version');
-  const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength);
-  const ifMasterVersion = view.getFloat64(0, true);
-  const value = { smId: smId - CONDITION_FLAG, payload: payload.subarray(CONDITION_BYTES) };
-  return unwrapToConfirm(value, requestId, ifMasterVersion);
-};
-
-const unwrapToConfirm = (
-  { smId, payload }: AddressedValue,
-  requestId: RequestId | undefined,
-  ifMasterVersion: number | undefined,
-): UnwrappedValue =>
-  smId < CONFIRM_FLAG
-    ? { smId, payload, requestId, ifMasterVersion }
-    : { smId: smId - CONFIRM_FLAG, payload, requestId, ifMasterVersion, toConfirm: true };
+const numberAt = ({ buffer, byteOffset, byteLength }: Uint8Array, at: number): number =>
+  new DataView(buffer, byteOffset, byteLength).getFloat64(at, true);
 
 /**
  * Encodes without `TextEncoder`, which this package has no types for (`types: []`). Empty if `text` is not well-formed.

@@ -12,6 +12,7 @@
  */
 
 import { GaiosError } from './errors.ts';
+import type { Identity } from './ports.ts';
 import { SYSTEM_SM_ID } from './state-machine.ts';
 
 /** A proposal as it is in the log. */
@@ -46,18 +47,12 @@ export const PROPOSAL_OVERHEAD_BYTES = ORIGIN_BYTES + ENTRY_BYTES;
 /** The size of a frame without proposals. */
 export const BATCH_OVERHEAD_BYTES = HEADER_BYTES;
 
-interface Origin {
-  readonly nodeId: number;
-  readonly storageId: string;
-  readonly boot: number;
-}
-
-const isSameOrigin = (a: Origin, b: Origin): boolean =>
+const isSameOrigin = (a: Identity, b: Identity): boolean =>
   a.nodeId === b.nodeId && a.boot === b.boot && a.storageId === b.storageId;
 
 /** The distinct origins, and for each proposal the index of its origin; undefined if there is only one. */
 interface Origins {
-  readonly origins: readonly Origin[];
+  readonly origins: readonly Identity[];
   readonly indexes: readonly number[] | undefined;
 }
 
@@ -68,7 +63,7 @@ const originsOf = (proposals: readonly Proposal[]): Origins => {
   if (proposals.every((proposal) => isSameOrigin(first, proposal))) {
     return { origins: [first], indexes: undefined };
   }
-  const origins: Origin[] = [];
+  const origins: Identity[] = [];
   const indexes = proposals.map((proposal) => {
     const index = origins.findIndex((origin) => isSameOrigin(origin, proposal));
     return index < 0 ? origins.push(proposal) - 1 : index;
