@@ -103,70 +103,42 @@ const kindOf = (stats: Awaited<ReturnType<typeof lstat>>): FileStat['kind'] => {
   return stats.isFile() ? 'file' : 'other';
 };
 
-class NodeFiles implements FileSystem {
-  /** The permissions of new folders. New files get them without the right to execute. */
-  readonly #mode: number;
-
-  constructor(mode: number) {
-    this.#mode = mode;
-  }
-
-  async makeFolder(path: string): Promise<void> {
-    await attempt('makeFolder', path, () => mkdir(path, { recursive: true, mode: this.#mode }));
-  }
-
-  list(path: string): Promise<readonly string[]> {
-    return attempt('list', path, () =>
-      unlessMissing<string[]>([], async () => (await readdir(path)).toSorted()),
-    );
-  }
-
-  stat(path: string): Promise<FileStat | undefined> {
-    return attempt('stat', path, () =>
+/** `permissions` are those of new folders. New files get them without the right to execute. */
+const filesWith = (permissions: number): FileSystem => ({
+  makeFolder: async (path) => {
+    await attempt('makeFolder', path, () => mkdir(path, { recursive: true, mode: permissions }));
+  },
+  list: (path) =>
+    attempt('list', path, () => unlessMissing<string[]>([], async () => (await readdir(path)).toSorted())),
+  stat: (path) =>
+    attempt('stat', path, () =>
       unlessMissing<FileStat | undefined>(undefined, async () => {
         const stats = await lstat(path);
         return { kind: kindOf(stats), size: stats.size };
       }),
-    );
-  }
-
-  open(path: string, mode: OpenMode): Promise<OpenFile> {
-    return attempt(
-      'open',
-      path,
-      async () => new NodeFile(await open(path, FLAGS[mode], this.#mode & 0o666), path),
-    );
-  }
-
-  rename(from: string, to: string): Promise<void> {
-    return attempt('rename', from, () => rename(from, to));
-  }
-
-  remove(path: string): Promise<void> {
-    return attempt('remove', path, () => rm(path, { recursive: true, force: true }));
-  }
-
-  syncFolder(path: string): Promise<void> {
-    return attempt('syncFolder', path, async () => {
+    ),
+  open: (path, mode) =>
+    attempt('open', path, async () => new NodeFile(await open(path, FLAGS[mode], permissions & 0o666), path)),
+  rename: (from, to) => attempt('rename', from, () => rename(from, to)),
+  remove: (path) => attempt('remove', path, () => rm(path, { recursive: true, force: true })),
+  syncFolder: (path) =>
+    attempt('syncFolder', path, async () => {
       const handle = await open(path, O_RDONLY);
       try {
         await handle.sync();
       } finally {
         await handle.close();
       }
-    });
-  }
-
-  freeBytes(path: string): Promise<number> {
-    return attempt('freeBytes', path, async () => {
+    }),
+  freeBytes: (path) =>
+    attempt('freeBytes', path, async () => {
       const { blocks, bavail, bsize } = await statfs(path);
       // Some file systems report no sizes.
       return blocks === 0 ? Infinity : bavail * bsize;
-    });
-  }
-}
+    }),
+});
 
-export const nodeFiles: FileSystem = new NodeFiles(0o777);
+export const nodeFiles: FileSystem = filesWith(0o777);
 
 /** Only the owner can read what this creates. For copies of data outside the data folder. */
-export const privateFiles: FileSystem = new NodeFiles(0o700);
+export const privateFiles: FileSystem = filesWith(0o700);

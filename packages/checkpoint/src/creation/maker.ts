@@ -244,21 +244,16 @@ export class Making {
     const present = await this.#ask(smId, () => instanceOf(machine, groupIdx));
     const own = state.instanceId ?? present;
     const needed = Math.max(lastOperations.get(smId) ?? 0, Math.min(held, instanceId));
-    if (own < needed) {
-      throw failed(
+    const refusal = (bound: string): GaiosError =>
+      failed(
         this.#frozen,
         smId,
-        new Error(`its checkpoint is at instance ${own}, but must be at instance ${needed} or later`),
+        new Error(`its checkpoint is at instance ${own}, but must be at instance ${bound}`),
       );
-    }
+    if (own < needed) throw refusal(`${needed} or later`);
     // A node that loads these files would skip all operations up to that instance.
     const most = Math.max(this.#chosenUpTo?.() ?? Infinity, held, present);
-    if (own > most) {
-      const error = new Error(
-        `its checkpoint is at instance ${own}, but must be at instance ${most} or earlier`,
-      );
-      throw failed(this.#frozen, smId, error);
-    }
+    if (own > most) throw refusal(`${most} or earlier`);
     return Math.max(own, instanceId);
   }
 

@@ -49,12 +49,10 @@ export const differenceOf = (bytes: Uint8Array, base: Uint8Array): Difference =>
   const own = base.length === 0 ? base : hashBlocks(bytes);
   const blocks = Math.ceil(bytes.length / BLOCK_BYTES);
   const kept = new Uint8Array(Math.ceil(blocks / 8));
-  let missing = bytes.length;
   for (let block = 0; block < blocks; block++) {
-    if (!isSame(own, base, block)) continue;
-    kept[block >> 3] = (kept[block >> 3] ?? 0) | (1 << (block & 7));
-    missing -= blockLength(bytes.length, block);
+    if (isSame(own, base, block)) kept[block >> 3] = (kept[block >> 3] ?? 0) | (1 << (block & 7));
   }
+  const missing = missingBytes(bytes.length, kept);
   if (missing === bytes.length) return { kept: new Uint8Array(0), data: bytes };
   const data = new Uint8Array(missing);
   let to = 0;

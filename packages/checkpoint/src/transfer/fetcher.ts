@@ -11,7 +11,7 @@
 
 import { GaiosError, type Random } from '@gaios/sm-base';
 import { chooseSender, helps, type Offer } from './sender-choice.ts';
-import type { CheckpointMessage, CheckpointMessageOf, FailReason } from './messages.ts';
+import type { CheckpointMessageOf } from './messages.ts';
 import type { TransferOptions } from '../base/options.ts';
 import { Receiver, type ReceiverEnd, type ReceiverPorts } from './receiver.ts';
 import { ReceivingFolder } from './staging.ts';
@@ -103,20 +103,11 @@ export class Fetcher {
     // If this transfer is complete, the last acknowledgement was lost. Repeat it.
     const isThrough = this.#source?.from === from && this.#source.transfer === message.transfer;
     const { groupIdx, transfer } = message;
-    const next = message.kind === 'SendFile' ? message.seq + 1 : 0;
-    if (isThrough && message.kind === 'SendFile') {
-      this.#ports.send(from, {
-        kind: 'SendFileAck',
-        groupIdx,
-        transfer,
-        verdict: 'ok',
-        next,
-        reason: 'none',
-      });
-    } else {
-      const reason = 'unknown-transfer';
-      this.#ports.send(from, { kind: 'SendFileAck', groupIdx, transfer, verdict: 'fail', next: 0, reason });
-    }
+    const answer =
+      isThrough && message.kind === 'SendFile'
+        ? ({ verdict: 'ok', next: message.seq + 1, reason: 'none' } as const)
+        : ({ verdict: 'fail', next: 0, reason: 'unknown-transfer' } as const);
+    this.#ports.send(from, { kind: 'SendFileAck', groupIdx, transfer, ...answer });
   }
 
   reconnected(peer: number): void {
@@ -239,24 +230,20 @@ export class Fetcher {
    * received again if it is damaged.
    */
   async #takeOwn(offer: Offer, transfer: number, own: Pin): Promise<void> {
-    const { groupIdx, store } = this.#ports;
-    const { from: peer, id } = offer;
-    const failed = (reason: FailReason, error: unknown): void =>
-      this.#ports.event({ kind: 'failed', side: 'receiver', groupIdx, peer, id, reason, error });
     try {
-      const damage = await store.removeIfDamaged(own.checkpoint);
+      const damage = await this.#ports.store.removeIfDamaged(own.checkpoint);
       if (damage === undefined) {
         await this.#removeHalf();
         return this.#received(offer, transfer, own);
       }
       own.release();
       if (this.#stopped) return;
-      failed('hash', damage);
+      this.#tellFailed(offer, 'hash', damage);
       this.#receive(offer);
     } catch (error) {
       own.release();
       if (this.#stopped) return;
-      failed('io', error);
+      this.#tellFailed(offer, 'io', error);
       this.#retry();
     }
   }
@@ -277,10 +264,8 @@ export class Fetcher {
     if ('received' in end) return this.#received(offer, transfer, end.received);
     this.#folder = end.folder;
     if (this.#stopped) return;
-    const { groupIdx } = this.#ports;
-    const { from: peer, id } = offer;
     const { reason, error } = end;
-    this.#ports.event({ kind: 'failed', side: 'receiver', groupIdx, peer, id, reason, error });
+    this.#tellFailed(offer, reason, error);
     // The base may be damaged: try again with the same sender, but without a base.
     if (reason === 'hash' && usedBase) {
       this.#useBase = false;
@@ -291,9 +276,14 @@ export class Fetcher {
     if (again && this.#takes < this.#options.takesMax && stillHelps) return this.#receive(offer);
     // Errors of the own disk are not the sender's fault.
     if (reason !== 'full' && reason !== 'io') {
-      this.#failed.set(peer, this.#ports.time.nowMs() + this.#options.retryMaxMs);
+      this.#failed.set(offer.from, this.#ports.time.nowMs() + this.#options.retryMaxMs);
     }
     this.#retry();
+  }
+
+  #tellFailed({ from: peer, id }: Pick<Offer, 'from' | 'id'>, reason: string, error: unknown): void {
+    const { groupIdx } = this.#ports;
+    this.#ports.event({ kind: 'failed', side: 'receiver', groupIdx, peer, id, reason, error });
   }
 
   #retry(): void {
@@ -325,15 +315,7 @@ export class Fetcher {
     } catch (error) {
       // The group has stopped and needs no checkpoint.
       if (this.#stopped || (error instanceof GaiosError && error.code === 'CLOSED')) return;
-      this.#ports.event({
-        kind: 'failed',
-        side: 'receiver',
-        groupIdx,
-        peer: from,
-        id,
-        reason: 'install',
-        error,
-      });
+      this.#tellFailed({ from, id }, 'install', error);
       // The checkpoint itself is bad or gone. Fetch it again, or another one.
       if (error instanceof GaiosError && error.code.startsWith('CHECKPOINT_')) this.#letGo();
       return this.#retry();
@@ -376,14 +358,7 @@ export class Fetcher {
     if (this.#source === undefined) return;
     const { groupIdx } = this.#ports;
     const { from, transfer } = this.#source;
-    const message: CheckpointMessage = {
-      kind: 'InstalledCheckpoint',
-      groupIdx,
-      gid: this.#ports.gid(),
-      transfer,
-      chosenUpTo,
-      caughtUp,
-    };
-    this.#ports.send(from, message);
+    const gid = this.#ports.gid();
+    this.#ports.send(from, { kind: 'InstalledCheckpoint', groupIdx, gid, transfer, chosenUpTo, caughtUp });
   }
 }

@@ -8,6 +8,7 @@ import type { Manifest } from '../store/manifest.ts';
 import type { CheckpointMessageOf, FailReason } from './messages.ts';
 import type { TransferOptions } from '../base/options.ts';
 import { Sender, type SenderPorts } from './sender.ts';
+import type { Position } from './staging.ts';
 import type { StoredCheckpoint } from '../store/store.ts';
 
 /** The number of transfers in progress. Shared by all groups of a node. */
@@ -198,10 +199,7 @@ export class Provider {
   }
 }
 
-const isPosition = (
-  { fileIdx, offset }: { readonly fileIdx: number; readonly offset: number },
-  { files }: Manifest,
-): boolean => {
+const isPosition = ({ fileIdx, offset }: Position, { files }: Manifest): boolean => {
   if (offset === 0) return fileIdx <= files.length;
   return offset % BLOCK_BYTES === 0 && offset < (files[fileIdx]?.size ?? 0);
 };

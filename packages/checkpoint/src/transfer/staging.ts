@@ -137,7 +137,7 @@ export class ReceivingFolder implements IdentifiedManifest {
    * CHECKPOINT_DAMAGED if it is now complete and does not match its hash, and with STORAGE_IO, STORAGE_FULL.
    */
   async append(bytes: Uint8Array): Promise<void> {
-    const file = this.manifest.files[this.#fileIdx];
+    const file = this.#next;
     if (file === undefined || this.#offset + bytes.length > file.size) {
       throw new GaiosError('CHECKPOINT_BAD_CHUNK', 'a chunk exceeds its file', {
         facts: { ...this.position },
@@ -222,13 +222,9 @@ export class ReceivingFolder implements IdentifiedManifest {
     await files.syncFolder(this.#side);
   }
 
-  #pathOf({ smId, path }: ManifestFile): string {
-    return join(this.#side, machineFolder(smId), path);
-  }
-
   async #create(file: ManifestFile): Promise<OpenFile> {
     const relative = join(machineFolder(file.smId), file.path);
-    const path = this.#pathOf(file);
+    const path = join(this.#side, relative);
     for (const folder of ['', ...foldersWithin(relative)]) this.#unsynced.add(folder);
     await this.#store.files.makeFolder(parentOf(path));
     // It may exist from an earlier attempt.
@@ -279,7 +275,7 @@ export class ReceivingFolder implements IdentifiedManifest {
     if (offset === 0 || file === undefined) return this.#skipEmpty();
     const size = await checkIsFile(files, join(this.#side, machineFolder(file.smId)), file.path);
     if (size < offset) throw new GaiosError('CHECKPOINT_DAMAGED');
-    this.#file = await files.open(this.#pathOf(file), 'update');
+    this.#file = await files.open(this.#store.pathOf({ folder: this.#side }, file), 'update');
     await this.#file.truncate(offset);
     for await (const piece of piecesOf(this.#file, offset)) this.#hash.update(piece);
     this.#offset = offset;
