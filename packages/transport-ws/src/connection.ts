@@ -26,7 +26,7 @@ export interface ConnectionOwner {
   onUp(connection: Connection): void;
   onPayload(connection: Connection, payload: Buffer): void;
   onFault(connection: Connection, fault: FrameFault): void;
-  onUnknownType(connection: Connection, type: number): void;
+  onUnknownType(type: number): void;
   onClosed(connection: Connection, closed: Closed): void;
 }
 
@@ -34,8 +34,6 @@ export interface ConnectionParts {
   readonly ws: WebSocket;
   readonly socket: Socket;
   readonly handshake: Handshake;
-  /** Whether this side dialled. The dialler sends the first message. */
-  readonly dialled: boolean;
   readonly tuning: TransportTuning;
   readonly clock: Clock;
   readonly owner: ConnectionOwner;
@@ -97,8 +95,9 @@ export class Connection {
     return this.#up !== undefined;
   }
 
+  /** Whether this side dialled. The dialler sends the first message. */
   get dialled(): boolean {
-    return this.#parts.dialled;
+    return this.#parts.handshake.role === 'dialler';
   }
 
   /** Valid only after `onUp`. */
@@ -297,7 +296,7 @@ export class Connection {
         this.#parts.owner.onPayload(this, received.payload);
         return;
       case 'none':
-        if (received.unknownType !== undefined) this.#parts.owner.onUnknownType(this, received.unknownType);
+        if (received.unknownType !== undefined) this.#parts.owner.onUnknownType(received.unknownType);
         return;
       case 'fault':
         this.#draining = false;

@@ -14,7 +14,6 @@
 
 import type { Channel, Clock, LinkState, Random, Timer } from '@gaios/sm-base';
 import type { Closed, Connection, ConnectionOwner } from './connection.ts';
-import type { FrameFault } from './frame.ts';
 import type { TransportTuning } from './options.ts';
 import { SendQueue, type QueueBounds } from './queue.ts';
 
@@ -27,9 +26,6 @@ export interface DialAttempt {
 export interface LinkObserver {
   onLinkUp(link: Link, connection: Connection): void;
   onLinkDown(link: Link, reason: string): void;
-  onPayload(connection: Connection, payload: Buffer): void;
-  onFault(connection: Connection, fault: FrameFault): void;
-  onUnknownType(connection: Connection, type: number): void;
   /** Payloads that will not be sent. */
   onDropped(link: Link, count: number, why: string): void;
   /** A dial failed. `closed` is set if it got as far as a handshake. */

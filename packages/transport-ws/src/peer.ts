@@ -3,21 +3,18 @@
  * copy of one seen before (docs/recovery.md), and only one process may run as the peer.
  */
 
-import { isSameAddress, type Clock, type PeerStatus } from '@gaios/sm-base';
+import { isSameAddress, type PeerStatus } from '@gaios/sm-base';
 import { duplicate, type Refusal } from './close-codes.ts';
 import type { Connection } from './connection.ts';
 import type { Hello } from './hello.ts';
 import { Link, type LinkParts } from './link.ts';
-import type { TransportTuning } from './options.ts';
 
 export interface PeerParts extends Omit<LinkParts, 'channel'> {
-  readonly tuning: TransportTuning;
-  readonly clock: Clock;
   /**
    * Where this node's options say that the peer is. It is dialled in turn with the peer's address: if all nodes of a
    * cluster move at once, the addresses in the log reach nobody who could change them.
    */
-  readonly otherAddress?: string;
+  readonly otherAddress: string | undefined;
   /** Returns why the peer is refused if this node remembers more of the peer's disk than the disk has now. */
   readonly refuses: (hello: Hello) => string | undefined;
   readonly hasOtherDisk: (hello: Hello) => boolean;
@@ -133,7 +130,7 @@ export class Peer {
     if (refusal) return refusal;
     this.#remember(hello);
     this.#closeSilent(others);
-    const link = hello.channel === 'consensus' ? this.consensus : this.bulk;
+    const link = this[hello.channel];
     if (link.wants(dialledBySelf, replaces)) return undefined;
     // The peer dials although it seems to be connected. Perhaps it lost that connection, and this side has not noticed
     // yet.

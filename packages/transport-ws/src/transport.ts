@@ -24,7 +24,6 @@ import { duplicate, kindOf, type Refusal } from './close-codes.ts';
 import { Connection, type Closed, type ConnectionOwner } from './connection.ts';
 import { authOf, Credentials, type Credential } from './credentials.ts';
 import { Dial } from './dial.ts';
-import type { FrameFault } from './frame.ts';
 import { Handshake, type HandshakeOptions } from './handshake.ts';
 import { protocolVersions, type Hello } from './hello.ts';
 import type { DialAttempt, Link, LinkObserver } from './link.ts';
@@ -164,9 +163,8 @@ export class WebSocketTransport implements Transport {
   /** The payload must not be changed afterwards, because large ones are not copied. */
   send(to: number, channel: Channel, payload: Uint8Array): void {
     const peer = this.#peerToSend(to, channel);
-    if (!peer) return;
-    if (channel === 'consensus') peer.consensus.send(payload);
-    else peer.bulk.send(payload);
+    if (channel === 'consensus') peer?.consensus.send(payload);
+    else peer?.bulk.send(payload);
   }
 
   sendUrgent(to: number, payload: Uint8Array): void {
@@ -223,17 +221,16 @@ export class WebSocketTransport implements Transport {
       return;
     }
     const { clock, random } = this.#ports;
-    const refuses = (hello: Hello): string | undefined => this.#handlers?.refuses?.(hello, hello.commits);
-    const hasOtherDisk = (hello: Hello): boolean => this.#handlers?.hasOtherDisk?.(hello) ?? false;
-    const shared = { tuning: this.#tuning, clock, random, observer: this.#observer };
-    const otherAddress = this.#options.peers.find((peer) => peer.nodeId === nodeId)?.address;
     const peer = new Peer(address, {
       selfId: this.#self!.nodeId,
       peerId: nodeId,
-      refuses,
-      hasOtherDisk,
-      ...(otherAddress !== undefined && { otherAddress }),
-      ...shared,
+      otherAddress: this.#options.peers.find((each) => each.nodeId === nodeId)?.address,
+      tuning: this.#tuning,
+      clock,
+      random,
+      observer: this.#observer,
+      refuses: (hello) => this.#handlers?.refuses?.(hello, hello.commits),
+      hasOtherDisk: (hello) => this.#handlers?.hasOtherDisk?.(hello) ?? false,
     });
     this.#peers.set(nodeId, peer);
     peer.start();
@@ -293,7 +290,7 @@ export class WebSocketTransport implements Transport {
     const connection = this.#connection(ws, socket, handshake, {
       onUp: (up) => {
         this.#handshaking.delete(up);
-        link = this.#linkOf(up);
+        link = this.#peers.get(up.peer.nodeId)?.[up.channel];
         // The peer was admitted just before. Only close() or setPeers() could have removed it since.
         if (link) link.onUp(up);
         else up.close('forgotten', 'no longer a peer');
@@ -328,15 +325,21 @@ export class WebSocketTransport implements Transport {
   ): Connection {
     const owner: ConnectionOwner = {
       ...ends,
-      onPayload: (from, payload) => this.#observer.onPayload(from, payload),
-      onFault: (from, fault) => this.#observer.onFault(from, fault),
-      onUnknownType: (from, type) => this.#observer.onUnknownType(from, type),
+      onPayload: ({ peer, channel }, payload) => {
+        this.#tell((handlers) => handlers.onMessage(peer, payload, channel));
+      },
+      onFault: ({ remoteAddress: from }, fault) => {
+        this.#count('bad_frames', { fault });
+        this.#complain('bad frame', { fault, from });
+      },
+      onUnknownType: (type) => {
+        this.#count('unknown_frames', {});
+        this.#complain('a frame of an unknown type was ignored', { type });
+      },
     };
     this.#open.add(ws);
     ws.on('close', () => this.#open.delete(ws));
-    const { clock } = this.#ports;
-    const dialled = handshake.role === 'dialler';
-    return new Connection({ ws, socket, handshake, dialled, tuning: this.#tuning, clock, owner });
+    return new Connection({ ws, socket, handshake, tuning: this.#tuning, clock: this.#ports.clock, owner });
   }
 
   #handshake(socket: Socket, credential: Credential, dialled?: Dialled): Handshake {
@@ -401,11 +404,6 @@ export class WebSocketTransport implements Transport {
     return { code: 'unknownNode', reason };
   }
 
-  #linkOf(connection: Connection): Link | undefined {
-    const peer = this.#peers.get(connection.peer.nodeId);
-    return connection.channel === 'consensus' ? peer?.consensus : peer?.bulk;
-  }
-
   /** Schedules a sweep, which pings connections, and replaces or closes silent ones. One timer serves all. */
   #sweepLater(): void {
     const { pingIntervalMs, redialAfterMs } = this.#tuning;
@@ -460,14 +458,6 @@ export class WebSocketTransport implements Transport {
         this.#log('warn', 'link down', { nodeId: link.peerId, channel: link.channel, reason });
         if (link.channel === 'consensus') this.#tell((handlers) => handlers.onPeerDown(link.peerId, reason));
       },
-      onPayload: ({ peer, channel }, payload) => {
-        this.#tell((handlers) => handlers.onMessage(peer, payload, channel));
-      },
-      onFault: (connection, fault) => this.#fault(connection, fault),
-      onUnknownType: (_connection, type) => {
-        this.#count('unknown_frames', {});
-        this.#complain('a frame of an unknown type was ignored', { type });
-      },
       onDropped: (link, count, why) => this.#count('dropped', { channel: link.channel, why }, count),
       onDialFailed: (link, reason, refused, closed) => {
         if (!refused) return;
@@ -483,11 +473,6 @@ export class WebSocketTransport implements Transport {
       },
       dial: (link) => this.#dial(link),
     };
-  }
-
-  #fault(connection: Connection, fault: FrameFault): void {
-    this.#count('bad_frames', { fault });
-    this.#complain('bad frame', { fault, from: connection.remoteAddress });
   }
 
   /** An incoming connection ended before it was authenticated. Its claimed identity is not trusted. */
