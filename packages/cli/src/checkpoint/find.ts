@@ -156,22 +156,24 @@ const lookAt = async (
   }
 };
 
-const sizeProblems = async (folder: string, { manifest }: IdentifiedManifest): Promise<Problem[]> => {
+const sizeProblems = async (folder: string, { id, manifest }: IdentifiedManifest): Promise<Problem[]> => {
   const problems: Problem[] = [];
   for (const file of manifest.files) {
-    const problem = await sizeProblem(folder, file);
-    if (problem !== undefined) problems.push(problem);
+    await checkSize({ folder, id }, file).catch((error: unknown) =>
+      problems.push(problemOf(pathOf(file), error)),
+    );
   }
   return problems;
 };
 
-const sizeProblem = async (folder: string, file: ManifestFile): Promise<Problem | undefined> => {
-  const path = pathOf(file);
-  try {
-    const size = await checkIsFile(files, join(folder, machineFolder(file.smId)), file.path);
-    if (size === file.size) return undefined;
-    return { path, code: 'CHECKPOINT_DAMAGED', why: `it has ${size} bytes, not ${file.size}` };
-  } catch (error) {
-    return problemOf(path, error);
-  }
+/** Rejects with CHECKPOINT_DAMAGED, CHECKPOINT_NOT_A_FILE, STORAGE_IO. */
+export const checkSize = async (
+  { folder, id }: Pick<FoundCheckpoint, 'folder' | 'id'>,
+  { smId, path, size }: ManifestFile,
+): Promise<void> => {
+  const found = await checkIsFile(files, join(folder, machineFolder(smId)), path);
+  if (found === size) return;
+  throw new GaiosError('CHECKPOINT_DAMAGED', `it has ${found} bytes, not ${size}`, {
+    facts: { id, smId, path },
+  });
 };

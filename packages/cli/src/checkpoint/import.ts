@@ -23,7 +23,7 @@ import { fillTarget, type ListedGroup, type OnBytes } from 'gaios/internal';
 import { findCheckpoints, type Found, type FoundCheckpoint } from './find.ts';
 import { incomplete, lacksOf } from './lacks.ts';
 import { newIncarnations, type NewGroup } from './new-incarnation.ts';
-import { readGroup, verifiedPieces } from './read.ts';
+import { readGroup, verifiedPieces, type Progress } from './read.ts';
 import { drawing, seededDisk, seededGids } from './seed.ts';
 import { newest } from './select.ts';
 
@@ -163,23 +163,18 @@ const makeSeededDisk = async (
   return new Map(nodes.map((node) => [node.nodeId, seededDisk(seed, node.nodeId)]));
 };
 
-interface FillOptions {
-  readonly onBytes: OnBytes;
-  readonly signal: AbortSignal;
-}
-
 const fillFolder = async (
   dataDir: string,
   nodeId: number,
   found: readonly FoundCheckpoint[],
   groups: readonly NewGroup[],
-  options: FillOptions,
+  progress: Progress,
 ): Promise<void> => {
   const root = join(dataDir, 'checkpoints');
   await makeDurableFolder(files, root);
   const store = await CheckpointStore.open({ files, codec: manifestCodec }, { root });
   const byGroup = new Map(found.map((each) => [each.groupIdx, each]));
-  for (const group of groups) await writeCheckpoint(store, byGroup.get(group.groupIdx), group, options);
+  for (const group of groups) await writeCheckpoint(store, byGroup.get(group.groupIdx), group, progress);
   const storage = await SqliteLogStorage.open({ dataDir, nodeId, ifMoved: 'refuse' });
   try {
     await storage.commit(groups.map(writeOf));
@@ -192,22 +187,15 @@ const writeCheckpoint = async (
   store: CheckpointStore,
   found: FoundCheckpoint | undefined,
   { groupIdx, instanceId, checksum, concluded, framework }: NewGroup,
-  { onBytes, signal }: FillOptions,
+  progress: Progress,
 ): Promise<void> => {
   const { machines = [], files: named = [] } = found?.manifest ?? {};
   const writer = await CheckpointWriter.begin(store, groupIdx);
   await writer.addFramework([framework]);
   for (const machine of machines) writer.addMachine(machine.smId, machine.instanceId);
-  const told = async function* (pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    for await (const piece of pieces) {
-      signal.throwIfAborted();
-      yield piece;
-      onBytes(piece.length);
-    }
-  };
   for (const file of named) {
     if (file.smId === FRAMEWORK_SM_ID) continue;
-    await writer.addFile(file.smId, file.path, told(verifiedPieces(found!, file)));
+    await writer.addFile(file.smId, file.path, verifiedPieces(found!, file, progress));
   }
   const configuration = encodeConcluded(concluded);
   await writer.finish({ gid: concluded.configuration.gid, instanceId, checksum, configuration });

@@ -3,10 +3,9 @@
 import { createHash } from 'node:crypto';
 import { GaiosError } from '@gaios/sm-base';
 import {
-  checkIsFile,
+  FRAMEWORK_BYTES_MAX,
   FRAMEWORK_SM_ID,
   join,
-  machineFolder,
   makeDurableFolder,
   MANIFEST_NAME,
   nodeFiles as files,
@@ -18,26 +17,24 @@ import {
   type ManifestFile,
 } from '@gaios/checkpoint';
 import { oldGroup, type OldGroup, type OnBytes } from 'gaios/internal';
-import { pathOf, problemOf, type FoundCheckpoint, type Problem } from './find.ts';
+import { checkSize, pathOf, problemOf, type FoundCheckpoint, type Problem } from './find.ts';
 
-/** Limit for the framework's state, bytes. It is read into memory as a whole, as in a node. */
-const FRAMEWORK_BYTES_MAX = 1024 * 1024 * 1024;
+export interface Progress {
+  readonly onBytes: OnBytes;
+  readonly signal: AbortSignal;
+}
 
 /** Reads all files. Returns a problem for each damaged file. */
 export const verify = async (
   checkpoint: FoundCheckpoint,
-  { onBytes, signal }: { readonly onBytes: OnBytes; readonly signal: AbortSignal },
+  progress: Progress,
 ): Promise<readonly Problem[]> => {
   const problems: Problem[] = [];
   for (const file of checkpoint.manifest.files) {
     try {
-      const pieces = verifiedPieces(checkpoint, file);
-      for await (const { length } of pieces) {
-        signal.throwIfAborted();
-        onBytes(length);
-      }
+      for await (const piece of verifiedPieces(checkpoint, file, progress)) void piece;
     } catch (error) {
-      signal.throwIfAborted();
+      progress.signal.throwIfAborted();
       problems.push(problemOf(pathOf(file), error));
     }
   }
@@ -52,23 +49,23 @@ export const verify = async (
 export async function* verifiedPieces(
   { folder, id }: Pick<FoundCheckpoint, 'folder' | 'id'>,
   file: ManifestFile,
+  progress?: Progress,
 ): AsyncGenerator<Uint8Array> {
-  const facts = { id, smId: file.smId, path: file.path };
-  const size = await checkIsFile(files, join(folder, machineFolder(file.smId)), file.path);
-  if (size !== file.size) {
-    throw new GaiosError('CHECKPOINT_DAMAGED', `it has ${size} bytes, not ${file.size}`, { facts });
-  }
+  await checkSize({ folder, id }, file);
   const hash = createHash('sha256');
   const open = await files.open(join(folder, pathOf(file)), 'read');
   try {
-    for await (const piece of piecesOf(open, size)) {
+    for await (const piece of piecesOf(open, file.size)) {
+      progress?.signal.throwIfAborted();
       hash.update(piece);
       yield piece;
+      progress?.onBytes(piece.length);
     }
   } finally {
     await open.close().catch(() => {});
   }
   if (hash.digest('hex') === file.sha256) return;
+  const facts = { id, smId: file.smId, path: file.path };
   throw new GaiosError('CHECKPOINT_DAMAGED', 'its content does not match its hash', { facts });
 }
 
@@ -89,7 +86,7 @@ export const readGroup = async (checkpoint: FoundCheckpoint): Promise<OldGroup> 
 export const copyCheckpoint = async (
   checkpoint: FoundCheckpoint,
   target: string,
-  { onBytes, signal }: { readonly onBytes: OnBytes; readonly signal: AbortSignal },
+  progress: Progress,
 ): Promise<void> => {
   await makeDurableFolder(files, target);
   const folders = new Set<string>([target]);
@@ -99,11 +96,9 @@ export const copyCheckpoint = async (
     folders.add(parentOf(path));
     await withFile(files.open(path, 'create'), async (open) => {
       let at = 0;
-      for await (const piece of verifiedPieces(checkpoint, file)) {
-        signal.throwIfAborted();
+      for await (const piece of verifiedPieces(checkpoint, file, progress)) {
         await open.write(piece, at);
         at += piece.length;
-        onBytes(piece.length);
       }
       await open.sync();
     });

@@ -36,20 +36,18 @@ export const save = async (
   const destination =
     flags.to === '-' ? { to: outputOf(flags, io) } : { to: flags.to, s3: s3Of(flags.to, flags, io) };
   let bar: ProgressBar | undefined;
+  const tellRetry = (problem: string): void => {
+    bar?.end();
+    if (!flags.json) io.err(`${printable(problem)}; trying again\n`);
+  };
   try {
     return await backUpTo(destination, findSources, {
       partial: flags.partial,
       signal: io.signal,
       nowMs: Date.now(),
       onBegin: (bytesTotal) => (flags.json ? () => {} : (bar = new ProgressBar(io, doing, bytesTotal)).add),
-      onRetry: (groupIdx, { message }) => {
-        bar?.end();
-        if (!flags.json) io.err(`group ${groupIdx}: ${printable(message)}; trying again\n`);
-      },
-      onS3Retry: ({ message }) => {
-        bar?.end();
-        if (!flags.json) io.err(`${printable(message)}; trying again\n`);
-      },
+      onRetry: (groupIdx, { message }) => tellRetry(`group ${groupIdx}: ${message}`),
+      onS3Retry: ({ message }) => tellRetry(message),
     });
   } catch (error) {
     if (!(error instanceof GaiosError) || !('groups' in error.facts) || flags.partial) throw error;

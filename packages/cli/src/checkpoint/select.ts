@@ -11,19 +11,15 @@ export interface Selection {
   readonly id?: string;
 }
 
-const inGroups =
-  ({ groups }: Selection) =>
-  ({ groupIdx }: { readonly groupIdx: number }): boolean =>
-    groups === undefined || groups.includes(groupIdx);
-
 /** All selected checkpoints. @throws GaiosError CHECKPOINT_NOT_FOUND if there is none, or none of a named group */
 export const meant = (
   { checkpoints }: FoundCheckpoints,
-  selection: Selection,
+  { id, groups }: Selection,
 ): readonly FoundCheckpoint[] => {
-  const { id, groups = [] } = selection;
-  const found = checkpoints.filter(inGroups(selection)).filter((each) => id === undefined || each.id === id);
-  const missing = groups.filter((groupIdx) => found.every((each) => each.groupIdx !== groupIdx));
+  const found = checkpoints
+    .filter(({ groupIdx }) => groups === undefined || groups.includes(groupIdx))
+    .filter((each) => id === undefined || each.id === id);
+  const missing = (groups ?? []).filter((groupIdx) => found.every((each) => each.groupIdx !== groupIdx));
   if (found.length > 0 && missing.length === 0) return found;
   const what = id === undefined ? 'no complete checkpoint' : `no complete checkpoint ${id}`;
   const where = missing.length === 0 ? '' : ` of group ${missing.join(', ')}`;

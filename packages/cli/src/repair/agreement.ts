@@ -1,7 +1,7 @@
 /** Decides which data folders hold the same history of a group, and which ones a repair must leave out. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { boundStorage, type Configuration, type FormerEra } from '@gaios/core';
+import { boundStorage, type FormerEra } from '@gaios/core';
 import type { Excluded, GroupSight } from './model.ts';
 
 export interface Witness {
@@ -90,9 +90,8 @@ const ofOneEra = (
   const kept: Witness[] = [];
   const unfinished: Witness[] = [];
   if (newest === undefined) return { kept, unfinished };
-  const configuration = newest.sight.concluded?.configuration;
   for (const each of witnesses) {
-    const place = placeOf(each, newest.sight, configuration);
+    const place = placeOf(each, newest.sight);
     if (place === 'kept') kept.push(each);
     else if (place === 'unfinished') unfinished.push(each);
     else excluded.push({ nodeId: each.nodeId, why: place });
@@ -106,14 +105,11 @@ const isNewer = (a: GroupSight, b: GroupSight): boolean => {
   return a.meta.chosenUpTo > b.meta.chosenUpTo;
 };
 
-const placeOf = (
-  { nodeId, storageId, sight }: Witness,
-  newest: GroupSight,
-  configuration: Configuration | undefined,
-): string => {
+const placeOf = ({ nodeId, storageId, sight }: Witness, newest: GroupSight): string => {
   const gid = gidOf(sight);
   if (gid === gidOf(newest)) return 'kept';
   const eras = erasOf(newest);
+  const configuration = newest.concluded?.configuration;
   const isBound = configuration !== undefined && boundStorage(configuration, nodeId) === storageId;
   if (gid === 0) return isBound && eras.length > 0 ? 'unfinished' : 'kept';
   const era = eras.find((each) => each.gid === gid);

@@ -92,8 +92,8 @@ const applyTo = async (
     checkUnchanged(survivor, storage.identity.boot, stored);
     const writes: GroupWrite[] = [];
     for (const outcome of own) {
-      const { groupIdx, source, givers, copiedUpTo: upTo } = outcome;
-      const filling = fillingOf({ groupIdx, source, nodeIds: givers, upTo }, nodeId, survivors);
+      const { groupIdx } = outcome;
+      const filling = fillingOf(outcome, nodeId, survivors);
       await copyRows(storage, groupIdx, filling, survivors);
       const meta = stored.find((each) => each.groupIdx === groupIdx)?.meta;
       const open = await openAbove(storage, outcome);

@@ -23,20 +23,14 @@ import {
   type ConfigurationChange,
 } from '@gaios/core';
 import { chainChecksum } from 'gaios';
+import type { Wanted } from './fill.ts';
 import { NO_OP } from './tail.ts';
 import type { FinishedGroup, RepairedGroup, Survivor } from './model.ts';
 import { nextGid } from './plan.ts';
 
-/** The state of a group that all its folders share after the repair. */
-export interface Outcome {
-  readonly groupIdx: number;
-  readonly nodeIds: readonly number[];
-  readonly source: number;
-  /** Nodes whose rows match those of the source. */
-  readonly givers: readonly number[];
-  /** Rows up to this instance are copies of the source's rows. */
-  readonly copiedUpTo: number;
-  /** Rows after `copiedUpTo`. */
+/** The state of a group that all its folders share after the repair. Rows up to `upTo` are copies of the source's. */
+export interface Outcome extends Wanted {
+  /** Rows after `upTo`. */
   readonly records: readonly LogRecord[];
   readonly chosenUpTo: number;
   readonly checksum: number;
@@ -49,17 +43,7 @@ export const outcomeOf = (
   survivors: readonly Survivor[],
 ): Outcome => (group.kind === 'repair' ? repaired(plan, group, survivors) : finished(group));
 
-const finished = ({ groupIdx, nodeIds, source, upTo, checksum, concluded }: FinishedGroup): Outcome => ({
-  groupIdx,
-  nodeIds,
-  source,
-  givers: nodeIds,
-  copiedUpTo: upTo,
-  records: [],
-  chosenUpTo: upTo,
-  checksum,
-  concluded,
-});
+const finished = (group: FinishedGroup): Outcome => ({ ...group, records: [], chosenUpTo: group.upTo });
 
 const repaired = (plan: string, group: RepairedGroup, survivors: readonly Survivor[]): Outcome => {
   const { groupIdx, source, certainUpTo, tail, current, members, ballot } = group;
@@ -80,8 +64,7 @@ const repaired = (plan: string, group: RepairedGroup, survivors: readonly Surviv
     groupIdx,
     nodeIds: members.map((member) => member.nodeId),
     source,
-    givers: members.map((member) => member.nodeId),
-    copiedUpTo: certainUpTo,
+    upTo: certainUpTo,
     records: values.map((value, index) => ({
       instanceId: certainUpTo + 1 + index,
       ballot,
@@ -106,7 +89,7 @@ const repaired = (plan: string, group: RepairedGroup, survivors: readonly Surviv
 export const lastWriteOf = (
   outcome: Outcome,
   meta: GroupMeta | undefined,
-  { open = [], beginsAt }: { readonly open?: readonly number[]; readonly beginsAt?: number | undefined } = {},
+  { open, beginsAt }: { readonly open: readonly number[]; readonly beginsAt: number | undefined },
 ): GroupWrite => {
   const { groupIdx, records, chosenUpTo, checksum, concluded } = outcome;
   const promised = meta?.promised ?? 0;

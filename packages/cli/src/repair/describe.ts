@@ -2,8 +2,8 @@
 
 import { printable } from '@gaios/sm-base';
 import { table } from '../table.ts';
-import { fillingOf } from './fill.ts';
-import type { FinishedGroup, GroupPlan, RepairedGroup, RepairPlan, Survivor, TailInstance } from './model.ts';
+import { fillingOf, type Wanted } from './fill.ts';
+import type { GroupPlan, RepairedGroup, RepairPlan, Survivor, TailInstance } from './model.ts';
 import { nextGid } from './plan.ts';
 
 export const planText = (plan: RepairPlan): string => {
@@ -54,26 +54,17 @@ const linesOf = (plan: RepairPlan, group: GroupPlan): string[] => {
   return [
     `a repair (${group.plan}) was interrupted: node ${group.source} is already in the new era`,
     `to be finished on nodes ${group.nodeIds.join(', ')}, up to instance ${group.upTo}`,
-    ...cutLines(plan, { ...group, givers: group.nodeIds }),
+    ...cutLines(plan, group),
   ];
 };
 
 /** Lines about the nodes whose log gets a later beginning. */
-const cutLines = (
-  { survivors }: RepairPlan,
-  {
-    groupIdx,
-    source,
-    upTo,
-    nodeIds,
-    givers,
-  }: Pick<FinishedGroup, 'groupIdx' | 'source' | 'upTo' | 'nodeIds'> & { readonly givers: readonly number[] },
-): string[] =>
-  nodeIds.flatMap((nodeId) => {
-    const { beginsAt } = fillingOf({ groupIdx, source, nodeIds: givers, upTo }, nodeId, survivors);
+const cutLines = ({ survivors }: RepairPlan, wanted: Wanted): string[] =>
+  wanted.nodeIds.flatMap((nodeId) => {
+    const { beginsAt } = fillingOf(wanted, nodeId, survivors);
     if (beginsAt === undefined) return [];
     return [
-      `node ${nodeId} is missing instances that are no longer in any log: its log will begin at instance ${beginsAt}, and node ${source} will send it a checkpoint`,
+      `node ${nodeId} is missing instances that are no longer in any log: its log will begin at instance ${beginsAt}, and node ${wanted.source} will send it a checkpoint`,
     ];
   });
 
@@ -100,11 +91,11 @@ const sightsText = (survivors: readonly Survivor[], groupIdx: number): string =>
 const repairLines = (plan: RepairPlan, group: RepairedGroup): string[] => {
   const { certainUpTo, source, tail, members, removed, voters, votersLeft, current } = group;
   const at = certainUpTo + tail.length + 1;
-  const ids = members.map(({ nodeId }) => nodeId);
+  const nodeIds = members.map(({ nodeId }) => nodeId);
   return [
     `${votersLeft} of ${voters} voters are left, which is not a quorum`,
     ...(certainUpTo === 0 ? [] : [`certain: instances 1-${certainUpTo}, as node ${source} has them`]),
-    ...cutLines(plan, { groupIdx: group.groupIdx, source, upTo: certainUpTo, nodeIds: ids, givers: ids }),
+    ...cutLines(plan, { groupIdx: group.groupIdx, source, upTo: certainUpTo, nodeIds }),
     ...tail.map(tailLine),
     ...beyondLines(plan, group),
     `MAY BE LOST: anything chosen after instance ${lastKept(group)} that is on none of these disks; nobody can tell what or how much`,

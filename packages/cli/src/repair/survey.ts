@@ -65,13 +65,10 @@ const endsOf = (stored: readonly StoredGroup[]): Map<number, Set<number>> => {
   return found;
 };
 
-const sightOf = (
-  folder: OfflineFolder,
-  { groupIdx, meta }: StoredGroup,
-  ends: ReadonlySet<number>,
-): GroupSight => {
-  const chain = chainOf(folder, { groupIdx, meta }, ends);
-  const concluded = concludedOf(folder, { groupIdx, meta });
+const sightOf = (folder: OfflineFolder, stored: StoredGroup, ends: ReadonlySet<number>): GroupSight => {
+  const { groupIdx, meta } = stored;
+  const chain = chainOf(folder, stored, ends);
+  const concluded = concludedOf(folder, stored);
   const tail = [...recordsOf(folder, groupIdx, meta.chosenUpTo + 1, INSTANCE_MAX)];
   const ballotMax = tail.reduce(
     (highest, { ballot }) => Math.max(highest, ballot),
