@@ -10,7 +10,7 @@ import type { MachineServices } from '../machines/machine-services.ts';
 import type { Admitted, Hooks } from './hooks.ts';
 import { ALL_CALL_BYTES_MAX, ATTEMPT_MS_MAX, CALL_BYTES } from './limits.ts';
 import { Shares } from './shares.ts';
-import type { SparseLog } from './sparse-log.ts';
+import type { SparseLog } from '../util/sparse-log.ts';
 
 export interface GroupRoute {
   readonly groupIdx: number;

@@ -15,7 +15,7 @@ import type {
 import { causesOf, expiryIn, isOutage } from './hook-errors.ts';
 import { AUTHENTICATE_MS, AUTHORIZE_MS, TOKEN_RENEWAL_MS } from './limits.ts';
 import { redactor, type Credentials } from './redact.ts';
-import type { SparseLog } from './sparse-log.ts';
+import type { SparseLog } from '../util/sparse-log.ts';
 
 /** A client that was let in. */
 export interface Admitted {

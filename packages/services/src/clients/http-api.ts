@@ -59,25 +59,11 @@ export class HttpApi {
   /** `url` is what follows the path of the port. Never rejects. */
   async respond(request: IncomingMessage, response: ServerResponse, url: string): Promise<void> {
     try {
-      await this.#respondOrFail(
-        new HttpExchange(request, response, this.#parts.buffers, this.#parts.clock),
-        url,
-      );
+      const exchange = new HttpExchange(request, response, this.#parts.buffers, this.#parts.clock);
+      await this.#respond(exchange, url).catch((thrown: unknown) => exchange.fail(failureOf(thrown)));
     } catch {
       // Somebody else has answered, such as a listener for the streams of an HTTP/2 server.
       response.destroy();
-    }
-  }
-
-  async #respondOrFail(exchange: HttpExchange, url: string): Promise<void> {
-    try {
-      await this.#respond(exchange, url);
-    } catch (thrown) {
-      const error =
-        thrown instanceof GaiosError
-          ? thrown
-          : new GaiosError('UNAVAILABLE', reasonOf(thrown), { outcome: 'unknown' });
-      exchange.fail(error);
     }
   }
 
@@ -212,6 +198,11 @@ export class HttpApi {
     return ask as Ask;
   }
 }
+
+const failureOf = (thrown: unknown): GaiosError =>
+  thrown instanceof GaiosError
+    ? thrown
+    : new GaiosError('UNAVAILABLE', reasonOf(thrown), { outcome: 'unknown' });
 
 /** The IETF's draft puts the key in quotes, and most clients do not. */
 const idempotencyKeyOf = ({ headers }: IncomingMessage): string | undefined =>

@@ -19,7 +19,7 @@ import { HttpApi } from './http-api.ts';
 import { MachineList } from './machine-list.ts';
 import { attach, listen, makeServer, pathOf, tlsOf } from './server.ts';
 import { Sockets } from './sockets.ts';
-import { SparseLog } from './sparse-log.ts';
+import { SparseLog } from '../util/sparse-log.ts';
 import { WebSockets } from './websockets.ts';
 
 export class ClientPort {
@@ -39,7 +39,7 @@ export class ClientPort {
     this.#runtime = runtime;
     this.#options = options;
     this.#version = version;
-    const log = new SparseLog(clock, (...line) => runtime.telemetry.log(...line));
+    const log = new SparseLog({ clock, telemetry: runtime.telemetry });
     const hooks = new Hooks(options, clock, log);
     this.#parts = {
       clock,

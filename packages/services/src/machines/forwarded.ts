@@ -26,27 +26,22 @@ export class ForwardedRequests {
 
   /** Never rejects. Nothing is awaited before the service has the request, which keeps the order of commands. */
   async received(from: number, { id, timeoutMs, body }: ForwardMessageOf<'ForwardedRequest'>): Promise<void> {
-    const kind = 'ForwardedAnswer';
+    const send = (leader: number, isError: boolean, encoded: Uint8Array): void =>
+      this.#context.peers.sender.forward(from, {
+        kind: 'ForwardedAnswer',
+        id,
+        leader,
+        isError,
+        body: encoded,
+      });
     this.#calls++;
     this.#bytes += body.length;
     try {
       const { groupIdx, answer } = this.#start(body, timeoutMs);
       const encoded = encodeAnswer(await answer);
-      this.#context.peers.sender.forward(from, {
-        kind,
-        id,
-        leader: this.#locator.leaderOf(groupIdx),
-        isError: false,
-        body: encoded,
-      });
+      send(this.#locator.leaderOf(groupIdx), false, encoded);
     } catch (error) {
-      this.#context.peers.sender.forward(from, {
-        kind,
-        id,
-        leader: 0,
-        isError: true,
-        body: encodeError(error),
-      });
+      send(0, true, encodeError(error));
     }
     this.#calls--;
     this.#bytes -= body.length;

@@ -9,6 +9,7 @@ import type { EffectOutcome } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
 import type { Due } from '@gaios/engine/internal';
 import { GiveUp, type Performer } from '../../api/machine-types.ts';
+import { SparseLog } from '../../util/sparse-log.ts';
 import { EffectLine, type Turn } from './effect-line.ts';
 import { Mastership } from './mastership.ts';
 import type { MachineEndpoint } from '../endpoint.ts';
@@ -39,8 +40,6 @@ const BACKOFF_MAX_MS = 30_000;
 const REMOVALS_MAX = 1_000;
 /** More than the head of such a proposal takes, and more than each entry in it besides its outcome. */
 const REMOVAL_BYTES = 64;
-/** An outage of what the performer calls fails every entry, so there is one line in the log for this long, ms. */
-const LOG_EVERY_MS = 10_000;
 /** Performers are registered after the node has started, so they may be missing for this long, ms. */
 const PERFORMER_GRACE_MS = 5_000;
 
@@ -55,12 +54,14 @@ export class EffectRunner implements Due {
   readonly #performed: EffectRef[] = [];
   #isRemoving = false;
   #isStopped = false;
-  readonly #loggedMs = new Map<string, number>();
+  /** An outage of what the performer calls fails every entry. */
+  readonly #log: SparseLog;
   #hasWarnedOfMaster = false;
 
   constructor(machine: MachineEndpoint, registrationOf: (name: string) => Registration | undefined) {
     this.#machine = machine;
     this.#registrationOf = registrationOf;
+    this.#log = new SparseLog(machine.shared);
     this.#mastership = new Mastership(machine.group, machine.shared, () => this.review());
   }
 
@@ -240,26 +241,20 @@ export class EffectRunner implements Due {
   }
 
   #warn(message: string, { effect: { name, id }, failures }: Attempt, more: object): void {
-    const { clock, telemetry } = this.#machine.shared;
-    if (clock.monotonicMs() - (this.#loggedMs.get(message) ?? -Infinity) < LOG_EVERY_MS) return;
-    this.#loggedMs.set(message, clock.monotonicMs());
-    telemetry.log('warn', message, { ...this.#machine.facts, name, id, attempt: failures + 1, ...more });
+    const { facts } = this.#machine;
+    this.#log.write('warn', message, () => ({ ...facts, name, id, attempt: failures + 1, ...more }));
   }
 
   #failed(line: EffectLine, attempt: Attempt, error: unknown): void {
     const { clock, random } = this.#machine.shared;
-    const {
-      effect: { position },
-      failures,
-      registration,
-    } = attempt;
+    const { effect, failures, registration } = attempt;
     if (error instanceof GiveUp) return this.#conclude(attempt, { status: 'unknown', reason: error.reason });
     if (failures + 1 >= registration.attemptsMax)
       return this.#conclude(attempt, { status: 'unknown', reason: 'attempts' }, error);
     this.#warn('an effect failed, and will be retried', attempt, { error });
     const backoffMs = Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** failures) * (0.5 + random.next() / 2);
     clock.setTimer(backoffMs, () => {
-      line.arrived.push({ position, failures: failures + 1 });
+      line.arrived.push({ position: effect.position, failures: failures + 1 });
       this.review();
     });
   }

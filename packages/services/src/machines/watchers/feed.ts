@@ -11,14 +11,10 @@ import { allowed } from '../calls.ts';
 import type { LocalMachine } from '../local-machine.ts';
 import type { CallRequest, RequestOptions } from '../requests.ts';
 import type { MachineEndpoint } from '../endpoint.ts';
-import type { Found } from './subscription.ts';
+import type { Watch } from './subscriptions.ts';
 
 /** All events of a machine, or those of a feed. */
-interface Source {
-  /** @throws GaiosError */
-  after(number: number): Found | 'compacted' | 'ahead';
-  next(signal: AbortSignal | undefined): Promise<void>;
-}
+type Source = Pick<Watch, 'after' | 'next'>;
 
 type Lookup = ReturnType<Source['after']> | 'foreign';
 
