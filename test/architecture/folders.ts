@@ -81,7 +81,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     catalog: [],
     'machines/commands': ['machines'],
     'machines/watchers': ['machines'],
-    'machines/leader': ['api', 'machines'],
+    'machines/leader': ['util', 'api', 'machines'],
     'machines/legacy': ['machines'],
     machines: [
       'api',
