@@ -67,7 +67,10 @@ const wireOf = <T, W>({ encode }: Field<T, W>, value: T): W => {
 
 /** Used by `CheckpointStore` and by receivers. Decoding throws a WireError for invalid data. */
 export const manifestCodec: ManifestCodec = {
-  encode: (value) => gaios.v1.Manifest.encode({ ...wireOf(manifest, value), format: FORMAT }).finish(),
+  encode: (value) => {
+    const wire: gaios.v1.Manifest.$Properties = wireOf(manifest, value);
+    return gaios.v1.Manifest.encode({ ...wire, format: FORMAT }).finish();
+  },
   decode: (body) => {
     const wire = parse(body, gaios.v1.Manifest);
     if (wire.format !== FORMAT) throw new WireError(`the manifest has the unknown format ${wire.format}`);
