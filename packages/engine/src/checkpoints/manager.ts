@@ -180,21 +180,27 @@ export class CheckpointManager {
     const ended = group?.stop() ?? Promise.resolve();
     await limited(this.#node.clock, ended, { timeoutMs: LAST_WORK_MS, facts: { groupIdx } }).catch(() => {});
     await group?.replay.stop();
-    await this.removeStates(groupIdx, async () => {
-      await this.#store?.removeGroup(groupIdx);
-      // If the group has not run since the start, an earlier process had begun to delete it.
-      return this.#begun.get(groupIdx)?.machines.users() ?? this.#machinesOf(groupIdx);
-    });
+    await this.#deleting(groupIdx, () => this.#store?.removeGroup(groupIdx));
+    // If the group has not run since the start, an earlier process had begun to delete it.
+    await this.removeStates(
+      groupIdx,
+      () => this.#begun.get(groupIdx)?.machines.users() ?? this.#machinesOf(groupIdx),
+    );
     this.#begun.delete(groupIdx);
   }
 
   /** Lets these machines delete what they keep of a group that is gone. */
-  async removeStates(
-    groupIdx: number,
-    machinesOf: () => readonly StateMachine[] | Promise<readonly StateMachine[]>,
-  ): Promise<void> {
+  removeStates(groupIdx: number, machinesOf: () => readonly StateMachine[]): Promise<void> {
+    return this.#deleting(groupIdx, async () => {
+      for (const machine of machinesOf())
+        await this.#deleting(groupIdx, () => machine.removeGroup?.(groupIdx));
+    });
+  }
+
+  /** A failure keeps nothing else from being deleted. A state that outlives its log would stop the group if it returned. */
+  async #deleting(groupIdx: number, remove: () => void | Promise<void>): Promise<void> {
     try {
-      for (const machine of await machinesOf()) await machine.removeGroup?.(groupIdx);
+      await remove();
     } catch (error) {
       const detail = 'the remaining files of a destroyed group could not be deleted';
       this.#node.telemetry.log('error', detail, { groupIdx, error });
