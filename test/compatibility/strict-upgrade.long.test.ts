@@ -53,8 +53,8 @@ const expectClocksKnown = async (cluster) => {
 const upgradeWallets = async (cluster) => {
   const upgrade = (nodeId, where) => cluster.running.get(nodeId).call('upgrade', where);
   for (const where of WALLETS) {
-    if (where.smId === IN_SQLITE) await upgrade(3, where);
-    else await expect(upgrade(1, where)).rejects.toMatchObject({ code: 'NOT_DEPLOYED' });
+    expect(await upgrade(where.smId === IN_SQLITE ? 3 : 1, where)).toBe(2);
+    await expect(upgrade(1, where)).rejects.toMatchObject({ code: 'NOT_DEPLOYED' });
   }
   for (const node of cluster.running.values()) await untilHold(node, WALLETS, { version: 2 });
 };
