@@ -101,7 +101,8 @@ class Workload extends Tally {
     this.#name = name;
     this.#effectsMax = new SeededRandom(seed).pick([1, 3, 100]);
     const kinds = faults.map(({ kind }) => kind);
-    const drift = kinds.includes('drift') ? optionRows.maxClockDriftPpm.default / 1e6 : 0;
+    const drifts = kinds.includes('drift') || kinds.includes('lastSupporter');
+    const drift = drifts ? optionRows.maxClockDriftPpm.default / 1e6 : 0;
     const rateMax = kinds.some((kind) => clockFaultsBeyond.includes(kind)) ? Infinity : 1 + drift;
     // A pause of the leader counts if it is shorter than an election.
     const silenceMs =
