@@ -4,4 +4,9 @@ import { FIRST_RELEASE } from '../../bench/src/harness/release.ts';
 
 export { buildRelease } from '../../bench/src/harness/release.ts';
 
-export const COMMITS = { '0.1.0': FIRST_RELEASE, '0.2.0': '6f5b8442', '0.3.0': 'b164368d' };
+export const COMMITS = {
+  '0.1.0': FIRST_RELEASE,
+  '0.2.0': '6f5b8442',
+  '0.3.0': 'b164368d',
+  '0.4.0': '5276a2d9',
+};
