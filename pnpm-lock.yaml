@@ -9,9 +9,6 @@ catalogs:
     aws4fetch:
       specifier: ^1.0.20
       version: 1.0.20
-    better-sqlite3:
-      specifier: ^12.11.1
-      version: 12.11.1
     commander:
       specifier: 14.0.3
       version: 14.0.3
@@ -48,6 +45,7 @@ catalogs:
 
 overrides:
   '@types/node': ^20.19.43
+  better-sqlite3: link:scripts/better-sqlite3
 
 importers:
 
@@ -57,8 +55,8 @@ importers:
         specifier: ^1.0.20
         version: 1.0.20
       better-sqlite3:
-        specifier: ^12.11.1
-        version: 12.11.1
+        specifier: link:scripts/better-sqlite3
+        version: link:scripts/better-sqlite3
       commander:
         specifier: 14.0.3
         version: 14.0.3
@@ -700,8 +698,8 @@ importers:
         specifier: workspace:*
         version: link:../storage-sqlite
       better-sqlite3:
-        specifier: 'catalog:'
-        version: 12.11.1
+        specifier: link:../../scripts/better-sqlite3
+        version: link:../../scripts/better-sqlite3
 
   packages/storage-sqlite:
     dependencies:
@@ -709,8 +707,8 @@ importers:
         specifier: workspace:*
         version: link:../sm-base
       better-sqlite3:
-        specifier: 'catalog:'
-        version: 12.11.1
+        specifier: link:../../scripts/better-sqlite3
+        version: link:../../scripts/better-sqlite3
 
   packages/testkit:
     dependencies:
@@ -794,6 +792,15 @@ importers:
       protobufjs-cli:
         specifier: 'catalog:'
         version: 2.7.1(protobufjs@8.8.1)
+
+  scripts/better-sqlite3:
+    dependencies:
+      better-sqlite3-12:
+        specifier: npm:better-sqlite3@^12.11.1
+        version: better-sqlite3@12.11.1
+      better-sqlite3-13:
+        specifier: npm:better-sqlite3@^13.2.0
+        version: better-sqlite3@13.2.0
 
   verify:
     dependencies:
@@ -2220,6 +2227,10 @@ packages:
     resolution: {integrity: sha512-dq9AtApgg5PGFtBzPFSBl3HZQjHok5gaQCM6zh2Yk0aSmDCs1CbnVI8/HgASQkNKsWFpseIO9beg5xxpYhbIfA==}
     engines: {node: 20.x || 22.x || 23.x || 24.x || 25.x || 26.x}
 
+  better-sqlite3@13.2.0:
+    resolution: {integrity: sha512-Z8Q/9x/uNyKxA1v4FNodyItRVRw1TeKBrmj32JhxhR0ceNcBY+wMobt/Bv7M7TzwPAXjnZRtNaEsATnUZSKWZQ==}
+    engines: {node: '>=22'}
+
   bindings@1.5.0:
     resolution: {integrity: sha512-p2q/t/mhvuOj/UeLlV6566GD/guowlr0hHxClI0W9m7MWYkL1F0hLo+0Aexs9HSPCtR1SXQ0TD3MMKrXZajbiQ==}
 
@@ -2976,6 +2987,10 @@ packages:
 
   node-addon-api@7.1.1:
     resolution: {integrity: sha512-5m3bsyrjFWE1xf7nz7YXdN4udnVtXK6/Yfgn5qnahL6bCkf2yKt4k3nuTKAtT4r3IG8JNR2ncsIMdZuAzJjHQQ==}
+
+  node-addon-api@8.9.2:
+    resolution: {integrity: sha512-VijLXbi3UACN69I0JVXJsX4tjACjNoQDgv2gTF6sx2wWEi8tkSg2eX8p5gSIFi8z2+DL3oHmY6OyKce38SDolg==}
+    engines: {node: ^18 || ^20 || >= 21}
 
   node-int64@0.4.0:
     resolution: {integrity: sha512-O5lz91xSOeoXP6DulyHfllpq+Eg00MWitZIbtPfoSEvqIHdl5gfcY6hYzDWnj0qD5tz52PI08u9qUvSVeUBeHw==}
@@ -4729,6 +4744,10 @@ snapshots:
       bindings: 1.5.0
       prebuild-install: 7.1.3
 
+  better-sqlite3@13.2.0:
+    dependencies:
+      node-addon-api: 8.9.2
+
   bindings@1.5.0:
     dependencies:
       file-uri-to-path: 1.0.0
@@ -5638,6 +5657,8 @@ snapshots:
       semver: 7.8.6
 
   node-addon-api@7.1.1: {}
+
+  node-addon-api@8.9.2: {}
 
   node-int64@0.4.0: {}
 

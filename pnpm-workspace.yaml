@@ -4,6 +4,7 @@ packages:
   - examples/*
   - bench
   - verify
+  - scripts/better-sqlite3
 
 # Packages that these two depend on use them in their tests. As development dependencies they would
 # form cycles, so they are linked into the root's node_modules, where every test finds them.
@@ -12,10 +13,10 @@ publicHoistPattern:
   - '@gaios/testkit'
 disallowWorkspaceCycles: true
 
-# Dependencies whose install scripts may run. pnpm 12 fails on any that is not listed, so the
-# refusals are listed too: these ship their binaries as optional packages.
+# No dependency runs its install script, and pnpm 12 fails on any script that is not listed. These ship their binaries,
+# except for the SQLite of Node.js 20, which scripts/workspace.mjs compiles.
 allowBuilds:
-  better-sqlite3: true
+  better-sqlite3: false
   '@parcel/watcher': false
   '@swc/core': false
   esbuild: false
@@ -24,6 +25,7 @@ allowBuilds:
 
 overrides:
   '@types/node': ^20.19.43
+  better-sqlite3: link:scripts/better-sqlite3
 
 # openapi-typescript needs the compiler's JavaScript API, which TypeScript 7 does not have. So `packages/services` has
 # TypeScript 6 for its tests.
@@ -33,7 +35,8 @@ peerDependencyRules:
 
 catalog:
   aws4fetch: ^1.0.20
-  better-sqlite3: ^12.11.1
+  # npm chooses by `engines`. Version 13 needs no compiler, but Node.js 22.
+  better-sqlite3: ^12.11.1 || ^13.2.0
   commander: 14.0.3
   # Handlers use it, so another version may change what a log means (packages/recipes/src/machines/parts/cron.ts).
   croner: 11.2.0

@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { assemble } from './assemble.mjs';
-import { build, install, root } from './workspace.mjs';
+import { build, compileSqlite, install, root } from './workspace.mjs';
 
 const { npm_command, npm_config_user_agent, npm_config_local_prefix, _PACOTE_NO_PREPARE_ } = process.env;
 const isPacking = npm_command === 'pack' || npm_command === 'publish';
@@ -23,8 +23,8 @@ const prepare = async () => {
   return code;
 };
 
-// `pnpm install` runs this script too, and is itself a step of it.
-if (!isPnpm || isPacking) process.exitCode = await prepare();
+// `pnpm install` runs this script too, and has installed the dependencies by then.
+process.exitCode = await (isPnpm && !isPacking ? compileSqlite() : prepare());
 
 // Without a lockfile of its own, a later `npm install` would start from pnpm's node_modules, on which it crashes.
 writeFileSync(join(root, 'package-lock.json'), '{ "lockfileVersion": 3, "packages": {} }\n');

@@ -1,10 +1,10 @@
 /**
- * Installs and builds the workspace for `npm start` and `npm test`, on a machine that has Node, npm and a C++ compiler
- * but not pnpm. Both steps do nothing if they are up to date, and then need no network.
+ * Installs and builds the workspace for `npm start` and `npm test`, on a machine that has Node and npm but not pnpm.
+ * Both steps do nothing if they are up to date, and then need no network.
  */
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -99,27 +99,42 @@ const forwardSignals = (child) => {
  * does not need SQLite compiled; what `compile: false` leaves out, a later call makes up for.
  */
 export const install = async ({ compile = true, stdout = process.stdout } = {}) => {
-  const compiled = fingerprint();
-  const wanted = compile ? compiled : `${compiled}not compiled\n`;
-  if (existsSync(STAMP) && [compiled, wanted].includes(readFileSync(STAMP, 'utf8'))) return 0;
-  const note = compile ? ' (the first time compiles SQLite, about a minute)' : '';
-  stdout.write(`Installing dependencies with ${PNPM}${note}\n`);
-  rmSync(STAMP, { force: true });
-  const pnpm = (...args) => run('npx', ['--yes', PNPM, ...args], { ...nodeHeaders(), ...NOT_DRY }, stdout);
-  let code = await pnpm('install', '--frozen-lockfile', ...(compile ? [] : ['--ignore-scripts']));
-  if (code === 0 && compile) code = await pnpm('rebuild', '--recursive', '--pending');
-  if (code === 0) writeFileSync(STAMP, wanted);
-  return code;
+  const wanted = fingerprint();
+  if (!existsSync(STAMP) || readFileSync(STAMP, 'utf8') !== wanted) {
+    stdout.write(`Installing dependencies with ${PNPM}\n`);
+    rmSync(STAMP, { force: true });
+    const args = ['--yes', PNPM, 'install', '--frozen-lockfile', '--ignore-scripts'];
+    const code = await run('npx', args, NOT_DRY, stdout);
+    if (code !== 0) return code;
+    writeFileSync(STAMP, wanted);
+  }
+  return compile ? compileSqlite(stdout) : 0;
 };
 
-/**
- * Identifies an installation. The compiled addon depends on the platform and the ABI of Node, the rest on the lockfile.
- */
+/** Identifies an installation, which serves every version of Node. */
 const fingerprint = () => {
   const hash = createHash('sha256');
   for (const file of ['pnpm-lock.yaml', 'pnpm-workspace.yaml']) hash.update(readFileSync(join(root, file)));
-  const { platform, arch, versions } = process;
-  return `${hash.digest('hex')} ${platform} ${arch} ${versions.modules}\n`;
+  return `${hash.digest('hex')} ${process.platform} ${process.arch}\n`;
+};
+
+/** Later versions of Node use better-sqlite3 13, which comes compiled. */
+export const needsCompiler = Number.parseInt(process.versions.node) < 22;
+
+/** The folder of the better-sqlite3 that Node 20 uses. */
+export const sqlite12 = () =>
+  realpathSync(join(root, 'scripts/better-sqlite3/node_modules/better-sqlite3-12'));
+
+/** Compiles SQLite if this Node needs that, and has no addon that it can load. Resolves with an exit code. */
+export const compileSqlite = async (stdout = process.stdout) => {
+  if (!needsCompiler) return 0;
+  const probe = ['-e', 'new (require(process.argv[1]))()', sqlite12()];
+  if (spawnSync(process.execPath, probe).status === 0) return 0;
+  stdout.write('Compiling SQLite for Node.js 20, which takes about a minute\n');
+  const code = await run('npm', ['run', '--prefix', sqlite12(), 'install'], nodeHeaders(), stdout);
+  if (code !== 0 && !wasInterrupted(code))
+    console.error('SQLite did not compile. Install python3, make and g++, or use Node.js 22 or later.');
+  return code;
 };
 
 /** If this Node comes with its headers, compiling the addon needs no download of them. */

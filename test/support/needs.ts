@@ -1,11 +1,12 @@
 /**
- * For tests that need more than Node, npm and a compiler. Where it is missing they are skipped, and their titles say
+ * For tests that need more than Node and npm. Where it is missing they are skipped, and their titles say
  * what to install. `npm test` repeats that in its last lines, and with `CI=true` it counts a skip as a failure.
  */
 
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { test } from '@jest/globals';
+import { findOtherNode } from './other-node.ts';
 
 interface Requirement {
   readonly isMet: () => boolean;
@@ -38,6 +39,10 @@ const requirements = {
   'systemd-analyze': program('systemd', 'systemd-analyze', '--version'),
   tar: program('tar', 'tar', '--version'),
   weed: program('seaweedfs of conda-forge', 'weed', 'version'),
+  'other-node': {
+    isMet: () => findOtherNode() !== undefined,
+    remedy: 'put both Node.js 20 and a later version on the PATH, and run npm install with version 20',
+  },
   history: {
     isMet: () => spawnSync('git', ['cat-file', '-e', 'd9f09a4'], { stdio: 'ignore' }).status === 0,
     remedy: 'use a clone that is not shallow',
