@@ -19,6 +19,16 @@ const restart = async (options: Parameters<typeof startFake>[0]): Promise<void> 
   client = await RawClient.open(service.respPort);
 };
 
+/** Holds the next `count` proposals. Resolves once all have arrived, with a function that lets them go on. */
+const hold = async (count: number): Promise<() => void> => {
+  const { node } = service;
+  let open;
+  node.gate = new Promise((resolve) => (open = resolve));
+  for (let tries = 0; tries < 2_000 && node.proposed.length < count; tries++) await sleep(5);
+  node.gate = undefined;
+  return open;
+};
+
 beforeEach(async () => {
   service = await startFake();
   client = await RawClient.open(service.respPort);
@@ -70,12 +80,11 @@ describe('order', () => {
 
 describe('concurrency', () => {
   test('writes to different groups run at the same time', async () => {
-    service.node.delayMs = 50;
-    const started = performance.now();
     client.send(Array.from({ length: 16 }, (_, index) => `SET k${index * 7} x\r\n`).join(''));
+    const open = await hold(16);
+    expect(service.node.concurrentMax).toBe(16);
+    open();
     await client.expect('+OK\r\n'.repeat(16));
-    // One after the other, they would take 800 ms.
-    expect(performance.now() - started).toBeLessThan(600);
   });
 
   test('GETs of one turn share a read of their group', async () => {
@@ -342,7 +351,10 @@ describe('failures', () => {
     client.send('SET k 1\r\nGET k\r\nSET k 2\r\nMGET k j\r\nPING\r\nDBSIZE\r\n');
     await client.contains('+PONG\r\n-');
     expect(performance.now() - started).toBeGreaterThan(250);
-    expect(performance.now() - started).toBeLessThan(800);
+    // No read of the SET's group begins with a timeout of its own after the SET has used it up.
+    const [{ groupIdx }] = service.node.proposed;
+    const later = service.node.reads.filter((read) => read.groupIdx === groupIdx);
+    expect(later.reduce((sum, { timeoutMs }) => sum + timeoutMs, 0)).toBeLessThan(150);
     const kinds = client.received.split('\r\n').map((line) => line.split(' ')[0]);
     expect(kinds).toEqual([...Array.from({ length: 4 }, () => '-CLUSTERDOWN'), '+PONG', '-CLUSTERDOWN', '']);
     // Commands that had to wait for the SET were never proposed.
@@ -360,19 +372,14 @@ describe('failures', () => {
   });
 
   test('a slow group does not delay another one', async () => {
-    await restart({ timeoutMs: 2_000 });
-    const slow = service.node.proposed.length;
-    service.node.proposalFault = () => undefined;
-    service.node.delayMs = 300;
     client.send('SET {slow} 1\r\n');
-    await sleep(20);
-    service.node.delayMs = 0;
+    const open = await hold(1);
     const other = await RawClient.open(service.respPort);
-    const started = performance.now();
     other.send('SET other 1\r\nGET other\r\n');
     await other.expect('+OK\r\n$1\r\n1\r\n');
-    expect(performance.now() - started).toBeLessThan(250);
-    expect(service.node.proposed.length - slow).toBe(2);
+    expect(service.node.proposed.length).toBe(2);
+    expect(client.received).toBe('');
+    open();
     other.close();
     await client.expect('+OK\r\n');
   });

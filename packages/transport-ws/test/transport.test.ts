@@ -254,15 +254,23 @@ test('closes at once, twice, before start, and while dialling; sends what is que
 
   const options = { clusterName: 'test', listenAddress: '127.0.0.1:0', peers: [], secret };
   await new WebSocketTransport(options, { clock: realClock, random: realRandom }).close();
-  const three = await startNode({
+});
+
+test('closing ends the dials that a peer never answers', async () => {
+  const sockets: Socket[] = [];
+  const silent = createServer((socket) => sockets.push(socket.on('error', () => {}).resume()));
+  await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve));
+  const { transport } = await startNode({
     identity: identity(3),
     secret,
-    peers: [{ nodeId: 9, address: '192.0.2.1:9' }],
+    peers: [{ nodeId: 9, address: `127.0.0.1:${(silent.address() as AddressInfo).port}` }],
+    // Longer than the test may take, so no dial ends by itself.
+    tuning: { handshakeTimeoutMs: 60_000 },
   });
-  await pause(20);
-  const began = Date.now();
-  await three.transport.close();
-  expect(Date.now() - began).toBeLessThan(2_000);
+  await eventually(() => sockets.length > 0);
+  await transport.close();
+  await new Promise((resolve) => silent.close(resolve));
+  expect(sockets.filter((socket) => !socket.destroyed)).toEqual([]);
 });
 
 test('closing while starting leaves nothing behind', async () => {

@@ -35,7 +35,15 @@ test.each([
 });
 
 test('many stars do not take exponential time', () => {
-  const started = performance.now();
-  expect(globMatches(`${'a*'.repeat(50)}b`, 'a'.repeat(10_000))).toBe(false);
-  expect(performance.now() - started).toBeLessThan(2_000);
+  const pattern = `${'a*'.repeat(50)}b`;
+  let reads = 0;
+  const text = {
+    length: 10_000,
+    charAt: () => {
+      if (++reads > pattern.length * text.length) throw new Error('too many comparisons');
+      return 'a';
+    },
+  };
+  expect(globMatches(pattern, text)).toBe(false);
+  expect(reads).toBeGreaterThanOrEqual(text.length);
 });

@@ -42,6 +42,8 @@ export class FakeNode implements NodeApi {
   /** Duration of each proposal, ms. */
   delayMs = 0;
   readDelayMs = 0;
+  /** Proposals that arrive while this is set wait for it. */
+  gate: Promise<void> | undefined;
   /** How far the agreed time is ahead of the wall clock. */
   aheadMs = 0;
   /** Returns the error with which a proposal fails. `executes`: the failed proposal is executed all the same. */
@@ -86,7 +88,9 @@ export class FakeNode implements NodeApi {
     }
     this.#concurrent += values.length;
     this.concurrentMax = Math.max(this.concurrentMax, this.#concurrent);
+    const { gate } = this;
     const executed = group.tail.then(async () => {
+      if (gate !== undefined) await gate;
       if (this.delayMs > 0) await sleep(this.delayMs);
       const instanceId = ++group.executedUpTo;
       const results: ProposeResult<R>[] = [];
