@@ -1,6 +1,6 @@
 /** Packs the installed Gaios again. It is on no registry, and a project needs a copy that also a Docker build can reach. */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
@@ -19,10 +19,10 @@ export const packOwnPackage = async (): Promise<Uint8Array> => {
       'this command is not running from the package `gaios`, so it cannot copy that package: pass a git URL or an archive with --gaios',
     );
   const root = here.slice(0, -IN_PACKAGE.length);
-  const sources = ['README.md', 'LICENSE', 'NOTICE', 'dist']
+  const sources = ['README.md', 'LICENSE', 'NOTICE', 'dist', 'docs']
     .filter((name) => existsSync(join(root, name)))
     .map((name) => ({
-      type: name === 'dist' ? ('directory' as const) : ('file' as const),
+      type: statSync(join(root, name)).isDirectory() ? ('directory' as const) : ('file' as const),
       source: join(root, name),
       target: `package/${name}`,
     }));
