@@ -1,9 +1,10 @@
 /**
  * Assembles the package that the root manifest describes: all published packages of the workspace as one, `gaios`. Each
- * is copied once, so each class exists once, and their imports of each other become relative. Needs a build.
+ * is copied and bundled by itself, so each class exists once, and their imports of each other become relative. Needs a build.
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
+import { bundle } from './bundle.mjs';
 import { manifestOf, publishedExports, publishedFolders } from './workspace.mjs';
 
 /** `gaios/sqlite` is `@gaios/sm-sqlite`. A package's own subpaths come along, as in `gaios/testkit/cluster`. */
@@ -33,7 +34,7 @@ export const subpathEntries = () => {
 /** A module's name in an import, an export, a dynamic import or `import.meta.resolve`. */
 const SPECIFIER = /(\bfrom |\bimport |\bimport\(|\bimport\.meta\.resolve\()(['"])([^'"\n]+)\2/g;
 
-export const assemble = (destination) => {
+export const assemble = async (destination) => {
   const packages = publishedFolders().map((folder) => ({
     folder,
     manifest: manifestOf(folder),
@@ -42,6 +43,7 @@ export const assemble = (destination) => {
   const entries = new Map(packages.flatMap((each) => targetsOf(each, 'exports')));
   rmSync(destination, { recursive: true, force: true });
   for (const each of packages) copy(each, new Map([...entries, ...targetsOf(each, 'imports')]), destination);
+  await Promise.all(packages.map((each) => bundle(each.copy, [...entries.values()])));
 
   const writeEntry = (name, target) => {
     const file = join(destination, name);
@@ -54,7 +56,13 @@ export const assemble = (destination) => {
   const cli = packages.find(({ manifest }) => manifest.bin?.gaios !== undefined);
   const bin = join(destination, 'bin.js');
   const main = specifierOf(join(cli.copy, cli.manifest.bin.gaios), bin, destination);
-  write(bin, `#!/usr/bin/env node\nimport '${main}';\n`, { mode: 0o755 });
+  const lines = [
+    '#!/usr/bin/env node',
+    '// The version needs none of Gaios loaded.',
+    `if (['--version', '-V'].includes(process.argv[2])) console.log('${cli.manifest.version}');`,
+    `else await import('${main}');`,
+  ];
+  write(bin, `${lines.join('\n')}\n`, { mode: 0o755 });
 };
 
 /** The `exports` or `imports` of a manifest, as pairs of a specifier and the file that it means in the copy. */

@@ -12,9 +12,9 @@ import { build, install, manifestOf, root } from './workspace.mjs';
 const PACKAGES = ['client', 'codec', 'machine', 'proto', 'sm-base'];
 const LIBRARIES = ['long', 'protobufjs', 'ws'];
 
-const pack = (folder, destination) => {
+const pack = async (folder, destination) => {
   const dist = join(folder, 'dist');
-  assemble(dist);
+  await assemble(dist);
   const keep = (parent, names) => {
     for (const name of readdirSync(parent))
       if (!names.includes(name)) rmSync(join(parent, name), { recursive: true });
@@ -46,7 +46,7 @@ process.exitCode = (await install({ compile: false, stdout })) || (await build({
 if (process.exitCode === 0) {
   const folder = mkdtempSync(join(tmpdir(), 'gaios-client-'));
   try {
-    console.log(pack(folder, resolve(process.argv[2] ?? '.')));
+    console.log(await pack(folder, resolve(process.argv[2] ?? '.')));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -31,7 +31,7 @@ await node.close();`;
 
 test('a view runs in a reader, and the program ends by itself', async () => {
   const gaios = join(folder, 'node_modules/gaios');
-  assemble(join(gaios, 'dist'));
+  await assemble(join(gaios, 'dist'));
   cpSync(join(root, 'package.json'), join(gaios, 'package.json'));
   symlinkSync(join(root, 'node_modules'), join(gaios, 'node_modules'));
   writeFileSync(join(folder, 'machines.mjs'), MACHINES);
