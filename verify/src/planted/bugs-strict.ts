@@ -124,8 +124,8 @@ export const strictBugs = {
     probe('ownErrors'),
     {
       file: machine('strict/out-of-resources'),
-      find: 'suspects.some((each) => !made.has(each))',
-      replace: 'suspects.length > 0',
+      find: '!made.has(each) && !isTooLargeForAnyStack(each)',
+      replace: '!isTooLargeForAnyStack(each)',
     },
   ),
   'full-disk-as-verdict': bug(

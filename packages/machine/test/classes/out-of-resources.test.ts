@@ -26,12 +26,16 @@ const WORDS = [
   'Failed to allocate memory',
   'Maximum call stack size exceeded',
   'Invalid regular expression: /a/: Stack overflow',
+  'Invalid regular expression: /a/: Regular expression too large',
 ];
 
 const quoting = {
   'JSON.parse': (text) => JSON.parse(text),
   BigInt: (text) => BigInt(text),
   'a regular expression': (text) => new RegExp(`(${text}`),
+  'a regular expression beyond the fixed limit': (text) => new RegExp(text.repeat(4000), 'i').test(''),
+  'such an expression with escaped brackets': (text) =>
+    new RegExp(`\\([(]€${text}`.repeat(4000), 'i').test('€'),
   'the flags of a regular expression': (text) => new RegExp('', text),
   'a time zone': (text) => new Intl.DateTimeFormat('en', { timeZone: text }),
   'a RangeError': (text) => fail(new RangeError(text)),
@@ -49,7 +53,12 @@ let runs = 0;
 const failingBuffer = (Kept) => () =>
   fail(Object.assign(new Kept('Failed to allocate memory'), { code: 'ERR_MEMORY_ALLOCATION_FAILED' }));
 
+/** What Node.js 26 throws if a handler has used up the stack. Earlier versions end the process instead. */
+const failingPattern = (Kept) => () =>
+  fail(new Kept('Invalid regular expression: /(a|b)*/u: Regular expression too large'));
+
 const real = {
+  'a small regular expression at the end of the stack': failingPattern(SyntaxError),
   'the RangeError of a Buffer': failingBuffer(RangeError),
   'the Error of a Buffer': failingBuffer(Error),
   recursion: recurse,
