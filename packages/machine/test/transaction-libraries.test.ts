@@ -30,7 +30,12 @@ const shop = () => ({
   bytes: Buffer.alloc(2, 'ab'),
 });
 
-const textOf = (value) => inspect(value, { depth: 9, maxArrayLength: 50 });
+/** A frozen draft must have the real prototype, so it has no hook for `inspect`. Node.js 26 then prints `Proxy(…)`. */
+const textOf = (value) =>
+  inspect(value, { depth: 9, maxArrayLength: 50, compact: true, breakLength: Infinity }).replaceAll(
+    /Proxy\(|(?<=[\]}])\)/g,
+    '',
+  );
 
 const outcomeOf = (handler, state) => {
   try {

@@ -82,6 +82,8 @@ test('in a plain process, a stack names the source, and releases that are no lon
         load(packRelease({ code: ${JSON.stringify(codeOf('0'))} + '//' + Math.random() + ' '.repeat(2 ** 20) }));
       await new Promise(setImmediate);
       gc();
+      // Since Node.js 22, V8 caches the source, and gives it up when it is old or when memory is short.
+      gc({ type: 'major', execution: 'sync', flavor: 'last-resort' });
       return process.memoryUsage().heapUsed / 2 ** 20;
     };
     console.log(JSON.stringify({ stack, grownMiB: -(await heapAfter(5)) + (await heapAfter(20)) }));`;
