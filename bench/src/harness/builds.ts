@@ -75,9 +75,8 @@ export const commandOf = ({ root = fileURLToPath(new URL('../..', OWN_BUILD)) }:
   join(root, 'packages', 'cli', 'dist', 'main.js');
 
 /** Node's flags for a process of a build. Its CPU profile goes into a folder that is named after `title`. */
-export const flagsOf = ({ node, cpuProfiles, flags = [] }: Omit<Build, 'name'>, title: string): string[] => [
+export const flagsOf = ({ cpuProfiles, flags = [] }: Omit<Build, 'name'>, title: string): string[] => [
   ...profiled(cpuProfiles && join(cpuProfiles, title.replaceAll(' ', '-'))),
-  ...(node?.flags ?? []),
   ...flags,
 ];
 

@@ -98,7 +98,7 @@ export const usage = `pnpm bench [headline] [${suites.join('] [')}] [options]
   --cpu-prof FOLDER  write CPU profiles of Gaios's processes to FOLDER; name one row with --only
   --pin           cluster and kv: keep the node with the clients on one core (taskset)
   --against VERSION  measure in turns with a commit or a built checkout
-  --node FOLDER   also run Gaios under FOLDER/bin/node, with FOLDER/node_modules/better-sqlite3;
+  --node FOLDER   also run Gaios under FOLDER/bin/node;
                   may be repeated
   --alone         leave out the peers, and propose where it serves for comparison
   --dir FOLDER    a folder on the disk to measure; default: that for temporary files

@@ -31,7 +31,6 @@ export interface OtherNode {
   /** Such as 24.16.0. */
   readonly version: string;
   readonly program: string;
-  readonly flags: readonly string[];
 }
 
 const variableOf = (peer: Peer): string => `BENCH_${peer.toUpperCase().replace('-', '_')}`;
@@ -95,18 +94,9 @@ export const leftOut = (
   return [`${side} was not measured. Pass ${flags}, or set ${missing.map(variableOf).join(' and ')}.`];
 };
 
-/** @throws RangeError unless the folder has a Node, and the checkout's version of better-sqlite3 compiled for it */
+/** @throws RangeError unless the folder has a Node */
 export const otherNodeOf = (folder: string): OtherNode => {
   const program = resolve(folder, 'bin', 'node');
   if (!isFile(program)) throw new RangeError(`--node ${folder}: there is no bin/node in that folder`);
-  const ofStorage = createRequire(createRequire(import.meta.url).resolve('@gaios/storage-sqlite'));
-  const { version } = ofStorage('better-sqlite3/package.json') as { version: string };
-  const addon = resolve(folder, 'node_modules/better-sqlite3/build/Release/better_sqlite3.node');
-  if (!isFile(addon) || packageVersion(folder, 'better-sqlite3') !== version)
-    throw new RangeError(
-      `--node ${folder}: with that Node, run npm install --prefix ${folder} better-sqlite3@${version}`,
-    );
-  const preload = new URL('sqlite-preload.js', import.meta.url);
-  preload.searchParams.set('addon', addon);
-  return { version: programVersion(program), program, flags: ['--import', preload.href] };
+  return { version: programVersion(program), program };
 };
