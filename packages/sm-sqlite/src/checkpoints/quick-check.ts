@@ -4,6 +4,7 @@
 import NodeModule from 'node:module';
 import { Worker } from 'node:worker_threads';
 import { GaiosError } from '@gaios/sm-base';
+import { checkAddonVersion } from '@gaios/storage-sqlite/internal';
 
 import type { Verdict } from '../database/damage.ts';
 
@@ -25,6 +26,7 @@ try {
 
 /** Returns the file from which the thread loads SQLite. @throws GaiosError `STORAGE_NOT_COMPILED` */
 export const findSqlite = (): string => {
+  checkAddonVersion();
   try {
     // A CommonJS bundle has no `import.meta`.
     const here = (import.meta as Partial<ImportMeta>).url ?? __filename;

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { expect, test } from '@jest/globals';
+import { needsCompiler, sqlite12 } from '../../../../scripts/workspace.mjs';
 import { toStorageError } from './errors.ts';
 
 const thrownBy = (act: () => unknown): unknown => {
@@ -17,13 +18,22 @@ const thrownBy = (act: () => unknown): unknown => {
 };
 const notCompiled = {
   code: 'STORAGE_NOT_COMPILED',
-  message: expect.stringContaining('npm rebuild better-sqlite3'),
+  message: expect.stringContaining(
+    needsCompiler ? 'npm rebuild better-sqlite3' : 'npm install better-sqlite3@13',
+  ),
 };
 
 test('an addon that was never compiled', () => {
-  const ofSqlite = createRequire(createRequire(import.meta.url).resolve('better-sqlite3'));
+  const ofSqlite = createRequire(join(sqlite12(), 'package.json'));
   const bindings = ofSqlite('bindings') as (name: string) => unknown;
   expect(toStorageError(thrownBy(() => bindings('never_compiled.node')))).toMatchObject(notCompiled);
+});
+
+test('a system for which version 13 has no binary', () => {
+  const nativeBinding = join(tmpdir(), 'absent/better-sqlite3/build/Release/better_sqlite3.node');
+  expect(toStorageError(thrownBy(() => new Database(':memory:', { nativeBinding })))).toMatchObject(
+    notCompiled,
+  );
 });
 
 test('an addon that this Node.js cannot load', () => {

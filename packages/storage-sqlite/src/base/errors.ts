@@ -2,6 +2,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { ErrorCode, LogRecord } from '@gaios/sm-base';
+import { checkAddonVersion } from './addon-version.ts';
 import { formatVersion } from './format.ts';
 import { isShortage } from './shortage.ts';
 
@@ -32,26 +33,35 @@ export function toStorageError(error: unknown, facts: Readonly<Record<string, un
   return new GaiosError(errorCode, `${told} (${code})`, { facts: all, cause: error });
 }
 
-/** Windows cannot sync a folder (EPERM), so the name of a new file could be lost after it was relied on. */
+/** Throws if the store cannot work in this process. */
 export function checkPlatform(): void {
   const { platform } = process;
+  // Windows cannot sync a folder (EPERM), so the name of a new file could be lost after it was relied on.
   if (platform === 'win32') throw new GaiosError('STORAGE_UNSUPPORTED', undefined, { facts: { platform } });
+  checkAddonVersion();
 }
 
-/** The addon could not be loaded, or the package `bindings` found none in any of the places that it tried. */
+/** The addon could not be loaded, or is missing. Version 12 then lists the places that it tried, and 13 names one. */
 function isOfAddon(error: unknown): boolean {
+  if (codeOf(error) === 'MODULE_NOT_FOUND')
+    return String(propertyOf(error, 'message')).includes('/better-sqlite3/build/');
   return codeOf(error) === 'ERR_DLOPEN_FAILED' || propertyOf(error, 'tries') !== undefined;
 }
 
-/** How the package `bindings` fails inside a bundle: in an ES module, and in CommonJS without a package.json. */
+/** How versions 12 and 13 fail to find their addon from inside a bundle: in an ES module, and in CommonJS. */
 function isOfBundledAddon(error: unknown): boolean {
-  return /^(__filename is not defined|Could not find module root)/.test(String(propertyOf(error, 'message')));
+  return /^(__(file|dir)name is not defined|Could not find module root|Cannot find module '.*better_sqlite3\.node')/.test(
+    String(propertyOf(error, 'message')),
+  );
 }
 
-/** Package managers that run install scripts only on request leave the addon uncompiled, and barely mention it. */
+/** Package managers that run install scripts only on request leave version 12 uncompiled, and barely mention it. */
 function notCompiled(error: unknown, facts: Readonly<Record<string, unknown>>): GaiosError {
-  const way = 'let better-sqlite3 run its install script (npm install-scripts approve, pnpm approve-builds)';
-  const detail = `SQLite is not compiled for Node.js ${process.version}: ${way}, then npm rebuild better-sqlite3`;
+  const way =
+    Number.parseInt(process.versions.node) < 22
+      ? 'let better-sqlite3 run its install script (npm install-scripts approve, pnpm approve-builds), then run `npm rebuild better-sqlite3 --ignore-scripts=false`'
+      : 'run `npm install better-sqlite3@13`, which comes compiled for most systems (docs/installing.md)';
+  const detail = `SQLite is not compiled for Node.js ${process.version}: ${way}`;
   return new GaiosError('STORAGE_NOT_COMPILED', detail, { facts, cause: error });
 }
 
