@@ -53,10 +53,10 @@ export class Service {
   readonly #isReleased: boolean;
   #lastId = 0;
 
-  private constructor(checkout: string, options: object, file: string) {
+  private constructor(checkout: string, { execPath, ...options }: { execPath?: string }, file: string) {
     this.#isReleased = checkout !== thisCheckout;
     const program = fileURLToPath(new URL(file, import.meta.url));
-    const settings = { execArgv: [], serialization: 'advanced' as const };
+    const settings = { execPath, execArgv: [], serialization: 'advanced' as const };
     this.#child = track(fork(program, [checkout, JSON.stringify(options)], settings));
     this.#child.on('message', (message) => this.#receive(message));
     this.#child.on('exit', (code, signal) => {
@@ -65,7 +65,7 @@ export class Service {
     });
   }
 
-  /** `options` are those of `Node.run`. */
+  /** `options` are those of `Node.run`, and `execPath` for another Node.js. */
   static async start(checkout: string, options: object, file = 'service.mjs'): Promise<Service> {
     const service = new Service(checkout, options, file);
     await new Promise((resolve, reject) => service.#calls.set(0, { resolve, reject }));

@@ -90,6 +90,7 @@ const close = async () => {
 serveParent(node, {
   close,
   executed: () => executed,
+  nodeMajor: () => Number.parseInt(process.versions.node),
   ...ledgers?.methodsOf(node),
   ...wallets?.methodsOf(node, options.clients.address),
 });
