@@ -1,8 +1,7 @@
 # Build it in the root of the repository: docker build -f deploy/Dockerfile -t gaios:0.5.0 .
 # It serves the recipes. For your own machines, use the Dockerfile that `gaios init` writes: see docs/kubernetes.md.
 
-# The full image has the compiler that SQLite needs. Both stages must have the same version of Node.js.
-FROM node:22-bookworm AS build
+FROM node:26-trixie-slim AS build
 WORKDIR /src
 COPY . .
 RUN mkdir -p /app && npm pack --pack-destination /app
@@ -10,10 +9,10 @@ WORKDIR /app
 # The archive stays, so that `npm install` still works in an image that is made from this one.
 RUN npm init -y \
   && npm pkg set type=module \
-  && npm pkg set --json allowScripts.better-sqlite3=true \
-  && npm_config_nodedir=/usr/local npm install ./gaios-*.tgz
+  && npm pkg set --json allowScripts.better-sqlite3=false \
+  && npm install --ignore-scripts ./gaios-*.tgz
 
-FROM node:22-bookworm-slim
+FROM node:26-trixie-slim
 COPY --from=build /app /app
 RUN install -d -o 1000 -g 1000 -m 0700 /data
 ENV PATH=/app/node_modules/.bin:$PATH NODE_ENV=production

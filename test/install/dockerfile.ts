@@ -33,8 +33,8 @@ export class Image {
       if (instruction === 'RUN') {
         // All files of the image belong to root.
         if (this.#user !== 'root') throw new Error(`user ${this.#user} cannot write: ${line}`);
-        // Node.js need not be in /usr/local here, and only root may give a folder away.
-        const command = rest.replace('npm_config_nodedir=/usr/local', '').replace('-o 1000 -g 1000', '');
+        // Only root may give a folder away.
+        const command = rest.replace('-o 1000 -g 1000', '');
         await new Project(this.#workdir, this.#env).run(this.path(command));
       } else if (instruction === 'COPY' && !rest.startsWith('--from=')) {
         const target = resolve(this.#workdir, words.pop()!);

@@ -1,6 +1,6 @@
 /**
  * Installs Gaios as the manual says, from a copy of the working tree, and runs the manual's code with it. Needs the npm
- * registry. The tests build on each other, since an installation takes long.
+ * registry. The tests build on each other, since an installation takes long. There is no compiler on their PATH.
  */
 
 import { cpSync, existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
@@ -8,12 +8,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect } from '@jest/globals';
 import { freePort } from '../../packages/node/test/sockets.ts';
+import { needsCompiler, sqlite12 } from '../../scripts/workspace.mjs';
 import { needs } from '../support/needs.ts';
+import { oldAndNewNode } from '../support/other-node.ts';
 import { isFull } from '../support/share.ts';
 import { Image } from './dockerfile.ts';
 import { followGuide } from './guide.ts';
 import { engineCopies, exportedNames, threeNodes, typed } from './programs.ts';
-import { codeBlocks, freePorts, offerCompiledSqlite, Project, root } from './project.ts';
+import { codeBlocks, freePorts, offerCompiledSqlite, Project, root, withoutCompiler } from './project.ts';
 
 const LONG_MS = 900_000;
 const GUIDE = 'docs/getting-started.md';
@@ -26,9 +28,27 @@ const ON_BYTES = ['docs/state-machines.md', 'docs/requests.md'];
 let scratch: string;
 let env: NodeJS.ProcessEnv;
 
+const envOf = (node: string): NodeJS.ProcessEnv => ({
+  ...withoutCompiler(scratch, node),
+  npm_config_audit: 'false',
+  npm_config_prefer_offline: 'true',
+});
+
+/** The images have Node.js 26, whose npm obeys `allowScripts`. */
+const imageIn = (name: string): Image => {
+  const { path, major } = needsCompiler
+    ? oldAndNewNode()[1]
+    : { path: process.execPath, major: Number.parseInt(process.versions.node) };
+  return new Image(join(scratch, name), {
+    ...envOf(path),
+    ...(major < 26 && { npm_config_ignore_scripts: 'true' }),
+  });
+};
+const testOfImage = needsCompiler ? needs('git', 'other-node') : needs('git');
+
 beforeAll(() => {
   scratch = realpathSync(mkdtempSync(join(tmpdir(), 'gaios-install-')));
-  env = { ...offerCompiledSqlite(scratch), npm_config_audit: 'false', npm_config_prefer_offline: 'true' };
+  env = { ...envOf(process.execPath), ...(needsCompiler && offerCompiledSqlite(scratch)) };
 });
 afterEach(() => Project.killAll());
 afterAll(() => rmSync(scratch, { recursive: true, force: true }), LONG_MS);
@@ -66,29 +86,36 @@ const clone = lazy(async () => {
   return project;
 });
 
+const installedClone = lazy(async () => {
+  const project = await clone();
+  await project.run('npm install');
+  return project;
+});
+
 const install = async (name: string, installing: string): Promise<Project> => {
   const project = new Project(join(scratch, name), env);
-  await project.run(command(GUIDE, 'npm init'));
+  await project.run('npm init -y');
   await project.run(installing);
   return project;
 };
 
+/** The project that the one command of the README makes. */
 const fromGit = lazy(async () => {
   await clone();
-  return install('from-git', command('README.md', 'npm install git+'));
+  // npx keeps what it installs, so it gets a cache of its own.
+  const parent = new Project(scratch, { ...env, npm_config_cache: join(scratch, 'cache') });
+  await parent.run(command('README.md', 'npx --yes git+').replace('wallet', `'My Wallet'`));
+  return new Project(join(scratch, 'My Wallet'), env);
 });
 
 /** To install from git, npm builds and packs a fresh clone. Only the full run does that a second time. */
 const archive = lazy(async () => {
   const project = await clone();
   if (isFull) return join(project.folder, (await project.run('npm pack --silent')).trim());
-  const installed = join((await fromGit()).folder, 'node_modules/gaios');
-  const { version } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8'));
-  const file = join(scratch, `gaios-${version}.tgz`);
-  await new Project(join(scratch, 'packing')).run(
-    `cp -R ${installed} package && rm -rf package/node_modules && tar -czf ${file} package`,
-  );
-  return file;
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const name = `gaios-${version}.tgz`;
+  cpSync(join((await fromGit()).folder, name), join(scratch, name));
+  return join(scratch, name);
 });
 
 const fromArchive = lazy(async () => install('from-archive', `npm install ${await archive()} zod`));
@@ -116,18 +143,19 @@ const expectWholePackage = async (project: Project): Promise<void> => {
     errors: [true, true, true],
   });
   expect(await project.run(`node -p "typeof require('gaios').Node"`)).toBe('function\n');
+  expect(await project.run(`cat node_modules/gaios/${INSTALLING}`)).toContain('# Installing');
   project.write('typed.mts', typed);
   const types = `--types node --typeRoots ${root}node_modules/@types`;
   await project.run(
-    `node ${root}node_modules/typescript/bin/tsc --noEmit --strict --module nodenext ${types} typed.mts`,
+    `node ${root}node_modules/typescript/bin/tsc --ignoreConfig --noEmit --strict --module nodenext ${types} typed.mts`,
   );
 };
 
 needs('git')(
   'the git URL gives the whole package',
   async () => {
-    expect(command(GUIDE, 'npm install git+')).toBe(
-      command('README.md', 'npm install git+').replace(/ +#.*/, ''),
+    expect(command(GUIDE, 'npx --yes git+')).toBe(
+      command('README.md', 'npx --yes git+').replace(/ +#.*/, ''),
     );
     await expectWholePackage(await fromGit());
   },
@@ -147,10 +175,10 @@ needs('git')(
   LONG_MS,
 );
 
-needs('git')(
+testOfImage(
   'the steps of the image serve the recipes',
   async () => {
-    const image = new Image(join(scratch, 'image'), env);
+    const image = imageIn('image');
     const dockerfile = readFileSync(join(root, 'deploy/Dockerfile'), 'utf8')
       // The archive is there already.
       .replace('COPY . .\n', '')
@@ -164,24 +192,29 @@ needs('git')(
 
 if (isFull)
   needs('git')(
-    'npm install in a clone that pnpm has installed compiles SQLite, and changes no file of the repository',
+    'an existing project can depend on the git URL',
     async () => {
-      await archive();
-      const project = await clone();
-      await project.run('npm install');
-      const use = `new (require('better-sqlite3'))().prepare('SELECT 6 * 7').pluck().get()`;
-      expect(await project.run(`cd packages/storage-sqlite && node -p "${use}"`)).toBe('42\n');
-      expect(await project.run('git status --porcelain')).toBe('');
+      await clone();
+      await expectWholePackage(await install('from-git', command(INSTALLING, 'npm install git+')));
     },
     LONG_MS,
   );
 
 needs('git')(
+  'npm install in a clone provides SQLite, and changes no file of the repository',
+  async () => {
+    const project = await installedClone();
+    const use = `new (require('better-sqlite3'))().prepare('SELECT 6 * 7').pluck().get()`;
+    expect(await project.run(`cd packages/storage-sqlite && node -p "${use}"`)).toBe('42\n');
+    expect(await project.run('git status --porcelain')).toBe('');
+  },
+  LONG_MS,
+);
+
+needs('git')(
   'the separate packages work, and export the same names',
   async () => {
-    await archive();
-    // Only the full run has built the clone.
-    const built = isFull ? await clone() : new Project(root, env);
+    const built = await installedClone();
     await built.run(`npm_config_yes=true ${command(INSTALLING, '-r pack')}`);
     const project = await install('from-archives', command(INSTALLING, '*.tgz'));
     await expectThreeNodes(project, '@gaios/sm-sqlite');
@@ -213,21 +246,67 @@ needs('git')(
   LONG_MS,
 );
 
-needs('git')(
+testOfImage(
   'the project of gaios init follows the guide to its second release, and starts as its Dockerfile says',
   async () => {
-    await (await fromArchive()).run(command(GUIDE, 'gaios init').replace('wallet', `'${scratch}/My Wallet'`));
-    const project = new Project(join(scratch, 'My Wallet'), env);
-    await project.run('npm install');
+    const project = await fromGit();
+    // From a lockfile, npm would run node-gyp even for the SQLite that comes compiled.
+    await project.run('npm ci');
     await followGuide(project);
 
-    const image = new Image(join(scratch, 'own-image'), env);
+    const image = imageIn('own-image');
     await image.build(readFileSync(join(project.folder, 'Dockerfile'), 'utf8'), project.folder);
     const [, module] = /module=(\S+)/.exec(command(DEPLOYING, '--set module='))!;
     await image
       .run(await optionsOfDockerRun(), ['serve', module, '--check'])
       .prints(/are valid[^]*release: /);
     await image.run(await optionsOfDockerRun()).prints(/node runs/);
+  },
+  LONG_MS,
+);
+
+needs('git', 'other-node')(
+  'on Node.js 20, a new project gets the SQLite that is compiled already, and its image gets version 13',
+  async () => {
+    const on20 = envOf(oldAndNewNode()[0].path);
+    const first = new Project(join(scratch, 'node-20'), { ...on20, ...offerCompiledSqlite(scratch) });
+    await first.run(`npm init -y && npm install ${await archive()}`);
+    const printed = await new Project(first.folder, on20).run(
+      'npx --no -- gaios init ../old --install --json',
+    );
+    const project = new Project(JSON.parse(printed).folder, on20);
+    const [ours, its] = [sqlite12(), join(project.folder, 'node_modules/better-sqlite3')].map((folder) =>
+      readFileSync(join(folder, 'build/Release/better_sqlite3.node')),
+    );
+    expect(its.equals(ours)).toBe(true);
+    await project.run('npm install');
+    await expectThreeNodes(project, 'gaios/sqlite');
+
+    const image = imageIn('image-of-20');
+    await image.build(readFileSync(join(project.folder, 'Dockerfile'), 'utf8'), project.folder);
+    await image.run(await optionsOfDockerRun()).prints(/node runs/);
+  },
+  LONG_MS,
+);
+
+needs('git', 'other-node')(
+  'a node with the SQLite of another Node.js says what to install, and that helps',
+  async () => {
+    const [on20, onLater] = oldAndNewNode().map(
+      ({ path }) =>
+        new Project(join(scratch, 'switching'), { ...envOf(path), ...offerCompiledSqlite(scratch) }),
+    );
+    await onLater.run(`npm init -y && npm install ${await archive()}`);
+    on20.write('main.mjs', (await freePorts())(threeNodes('gaios/sqlite')));
+    expect(await failureOf(on20, 'node main.mjs')).toContain('does not run on Node.js 20');
+
+    const serve = `npx --no -- gaios serve --node-id 1 --nodes 1=127.0.0.1:${await freePort()} --data-dir alone`;
+    for (const project of [on20, onLater]) {
+      const [, remedy] = /`(npm install .*?)`/.exec(await failureOf(project, serve))!;
+      await project.run(remedy);
+      await project.start(serve).prints(/node runs/);
+      await Project.killAll();
+    }
   },
   LONG_MS,
 );

@@ -2,10 +2,11 @@
 
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { sqlite12 } from '../../scripts/workspace.mjs';
 
 export const root = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -96,18 +97,29 @@ export class Project {
   }
 }
 
+const PROGRAMS =
+  'node npm npx git sh env cat chmod cp dirname install ln mkdir mv openssl readlink rm sed tar gzip uname';
+
+/** An environment whose PATH has this Node.js and a few common programs, but no python3, make or compiler. */
+export const withoutCompiler = (folder: string, node: string): NodeJS.ProcessEnv => {
+  const PATH = mkdtempSync(join(folder, 'path-'));
+  const searched = [dirname(node), ...process.env['PATH']!.split(delimiter)];
+  for (const name of PROGRAMS.split(' ')) {
+    const found = searched.map((each) => join(each, name)).find((each) => existsSync(each));
+    if (found !== undefined) symlinkSync(found, join(PATH, name));
+  }
+  return { PATH };
+};
+
 /**
- * Offers the SQLite that this workspace has compiled as a prebuilt binary, which spares each installation a minute.
- * Returns the environment in which the install script of better-sqlite3 finds it. Another version is compiled as usual.
+ * Offers the SQLite that this workspace has compiled for Node.js 20 as a prebuilt binary, which spares a minute.
+ * Returns the environment in which the install script of better-sqlite3 finds it.
  */
 export const offerCompiledSqlite = (folder: string): NodeJS.ProcessEnv => {
-  const sqlite = join(root, 'node_modules/better-sqlite3');
+  const sqlite = sqlite12();
   const { version } = JSON.parse(readFileSync(join(sqlite, 'package.json'), 'utf8'));
-  const { versions, platform, arch } = process;
-  const archive = join(
-    folder,
-    `better-sqlite3-v${version}-node-v${versions.modules}-${platform}-${arch}.tar.gz`,
-  );
+  const { platform, arch } = process;
+  const archive = join(folder, `better-sqlite3-v${version}-node-v115-${platform}-${arch}.tar.gz`);
   spawnSync('tar', ['-czf', archive, '-C', sqlite, 'build/Release/better_sqlite3.node']);
   return { npm_config_better_sqlite3_local_prebuilds: folder };
 };

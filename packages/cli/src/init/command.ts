@@ -7,10 +7,12 @@ import { printable } from '@gaios/sm-base';
 import { version } from 'gaios';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
+import { installProject, needsCompiler } from './install.ts';
 import { packOwnPackage } from './own-package.ts';
 
 interface Flags {
   readonly gaios?: string;
+  readonly install?: true;
   readonly json?: true;
 }
 
@@ -30,16 +32,26 @@ export const registerInit: Register = (parent, io) => {
       '--gaios <source>',
       'where npm gets Gaios, such as a git URL (default: a copy of this installation)',
     )
+    .option('--install', 'also install the dependencies with npm')
     .action(async (folder: string, flags: Flags) => {
       checkEmpty(folder);
-      const files = filledTemplates({ name: packageName(folder), gaios: flags.gaios ?? `file:${ARCHIVE}` });
-      if (flags.gaios === undefined) files.set(ARCHIVE, await packOwnPackage());
+      const hasCopy = flags.gaios === undefined;
+      const files = filledTemplates({
+        name: packageName(folder),
+        gaios: flags.gaios ?? `file:${ARCHIVE}`,
+        compiles: String(needsCompiler()),
+        ignoresScripts: String(!needsCompiler() && (flags.gaios ?? ARCHIVE).endsWith('.tgz')),
+      });
+      if (hasCopy) files.set(ARCHIVE, await packOwnPackage());
       write(folder, files);
+      if (flags.install) await installProject({ folder, hasCopy, say: (text) => io.err(text) });
       io.out(
-        flags.json ? jsonLine({ folder: resolve(folder), files: [...files.keys()] }) : nextSteps(folder),
+        flags.json
+          ? jsonLine({ folder: resolve(folder), files: [...files.keys()] })
+          : nextSteps(folder, flags),
       );
     });
-  withExamples(withJson(command), 'gaios init wallet');
+  withExamples(withJson(command), 'gaios init wallet --install');
 };
 
 const checkEmpty = (folder: string): void => {
@@ -81,13 +93,13 @@ const write = (folder: string, files: ReadonlyMap<string, string | Uint8Array>):
   }
 };
 
-const nextSteps = (folder: string): string => {
+const nextSteps = (folder: string, { install }: Flags): string => {
   const shown = printable(folder);
   return [
     `Your project is in ${shown}. Its machine is in src/machines.ts. Next:`,
     '',
     `  cd ${/^[\w./][\w./-]*$/.test(shown) ? shown : `-- '${shown.replaceAll("'", "'\\''")}'`}`,
-    '  npm install',
+    ...(install ? [] : ['  npm install']),
     '  npm run dev      three nodes, which reload when you save',
     '  npm run client   in another terminal',
     '  npm run page     a page that stays current',
