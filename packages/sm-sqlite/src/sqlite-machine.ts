@@ -14,6 +14,7 @@ import { GaiosError, type ExecuteContext, type QueryContext, type Slices } from 
 import { adaptCheckpoint } from './checkpoints/adapt.ts';
 import { CHECKPOINT_FILE, setAsideFolders } from './database/folder.ts';
 import type { MachineDatabase, ReadDatabase } from './base/machine-database.ts';
+import { withOptions, withoutOptions, type ResultOptions } from './base/safe-integers.ts';
 import type { SqliteMachineOptions } from './base/settings.ts';
 import { purgeDerivedTables } from './purge/derived-tables.ts';
 import { cacheOf } from './sql/cache.ts';
@@ -53,6 +54,7 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
   protected readonly view: DefineView<ViewContext> = defineView;
 
   readonly #replica: MachineReplica;
+  readonly #options: ResultOptions;
   /** @internal */
   [LENT]: SharedDatabase = {
     database: undefined,
@@ -63,11 +65,13 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
   /** @throws GaiosError INVALID_ARGUMENT without `static smId`, and as `SqliteStateMachine` does */
   constructor(options: SqliteMachineOptions) {
     super(options);
+    this.#options = { safeIntegers: options.safeIntegers };
     this.#replica = new MachineReplica({
       machine: this,
       base: SqliteMachine.prototype,
       read: (groupIdx, body) =>
-        this.read(groupIdx, (database) => {
+        this.read(groupIdx, (given) => {
+          const database = withoutOptions(given);
           const reads = withoutWrites(database);
           return this.#with(reads, () => body(new SqliteStore(reads, cacheOf(database))));
         }),
@@ -84,7 +88,7 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
   /** Available in the handlers of commands, timers and views. */
   protected get database(): MachineDatabase {
     const { database } = this[LENT];
-    if (database !== undefined) return database;
+    if (database !== undefined) return withOptions(database, this.#options);
     throw new GaiosError('INVALID_ARGUMENT', 'the database is available only in a command, timer or view');
   }
 
@@ -115,10 +119,11 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
   }
 
   protected override apply(
-    database: MachineDatabase,
+    given: MachineDatabase,
     value: Uint8Array,
     { nowMs, instanceId, batchIndex }: ExecuteContext,
   ): unknown {
+    const database = withoutOptions(given);
     return this.#with(database, () => {
       const store = new EntryStore(database);
       store.createTables();

@@ -25,6 +25,7 @@ import { removeGroupFolder, setAsideGroupFolder } from './database/folder.ts';
 import { GroupState } from './group-state.ts';
 import type { MachineDatabase, Migration, ReadDatabase } from './base/machine-database.ts';
 import { findSqlite } from './checkpoints/quick-check.ts';
+import { withOptions } from './base/safe-integers.ts';
 import { toSettings, type Settings, type SqliteMachineOptions } from './base/settings.ts';
 import type { StrictBatches } from './sql/strict-batches.ts';
 
@@ -73,7 +74,7 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
   protected read<T>(groupIdx: number, body: (database: ReadDatabase) => T): T {
     const group = this.#group(groupIdx);
     try {
-      return group.read(body);
+      return group.read((database) => body(withOptions(database, this.#settings)));
     } catch (error) {
       throw toGaiosError(error, 'MACHINE_QUERY_FAILED', { groupIdx, smId: this.smId });
     }
@@ -186,7 +187,11 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
     const owner = { groupIdx, smId: this.smId };
     const rules = { ownsPrefix: REPLICA in this };
     const replica = (this as { [REPLICA]?: () => MachineReplica })[REPLICA]?.();
-    const isShared = this.#allowsReaders || replica?.loadRelease !== undefined;
+    // Only a shared connection can close the temporary files of a migration.
+    const mayMigrate =
+      replica?.loadRelease !== undefined ||
+      (replica?.definition.isStrict === true && replica.versions.all.length > 1);
+    const isShared = this.#allowsReaders || mayMigrate;
     return { settings: this.#settings, owner, migrations: this[MIGRATIONS_AT_OPEN](), rules, isShared };
   }
 
@@ -221,7 +226,7 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
     const { groupIdx, instanceId, batchIndex } = context;
     const facts = { groupIdx, smId: this.smId, instanceId, batchIndex };
     try {
-      const result = this.apply(database, value, context);
+      const result = this.apply(withOptions(database, this.#settings), value, context);
       if (!isThenable(result)) return result;
       // Its next write is refused, which must not end the process.
       Promise.resolve(result).catch(() => {});

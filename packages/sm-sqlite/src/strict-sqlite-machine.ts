@@ -98,9 +98,10 @@ export abstract class StrictSqliteMachine<Types extends MachineTypes = MachineTy
       name: definition.name,
       migrations: this.migrations,
       shared,
-      construct: (otherClass) => {
+      options: this.#options,
+      construct: (otherClass, options) => {
         if (!(otherClass.prototype instanceof SqliteMachine)) return undefined;
-        const other = Reflect.construct(otherClass, [this.#options]) as SqliteMachine;
+        const other = Reflect.construct(otherClass, [options]) as SqliteMachine;
         other[LENT] = shared;
         return other;
       },

@@ -41,7 +41,13 @@ class Renamed extends Notes {
   twice = this.view(() => this.database.value("SELECT 'texts: ' || count(*) FROM texts"));
 }
 
-const CLASSES = [Notes, Renamed];
+class Exact extends Notes {
+  constructor(options) {
+    super({ ...options, safeIntegers: true });
+  }
+}
+
+const CLASSES = [Notes, Renamed, Exact];
 const loadRelease = (bytes, hash) => ({ hash, bytes, classes: new Map([[1, CLASSES[bytes[0]]]]) });
 
 const open = (options = {}, directory = bench.folder()) => {
@@ -165,7 +171,9 @@ test('a view has one snapshot and the release in it, while commands and a switch
 });
 
 test('SQL in a reader has the rules and bindings of the node, and cannot write', () => {
-  const { view } = open({ safeIntegers: true });
+  const { view, switchTo } = open({ safeIntegers: true });
+  expect(view('sql', ['SELECT 1'])).toBe(1);
+  switchTo(2);
   expect(view('sql', ['SELECT typeof(?)', 8])).toBe('integer');
   expect(view('sql', ['SELECT 9007199254740993'])).toBe(9_007_199_254_740_993n);
   expect(() => view('sql', ['SELECT random()'])).toThrow('differs between replicas');

@@ -49,7 +49,13 @@ export const adaptCheckpoint = (
   // A machine that has executed nothing gets its schema as every new one does.
   const steps = isNew(old.header) ? [] : migrations;
   const run = ({ raw, writes }: Connection, count = steps.length): void =>
-    migrate(raw, writes, steps.slice(0, count), { ...given.owner }, target.isStrict);
+    migrate(
+      raw,
+      writes,
+      { migrations: steps.slice(0, count), options: given.settings },
+      { ...given.owner },
+      target.isStrict,
+    );
   const isRebuilt = using(rebuiltPath, (rebuilt) => {
     run(rebuilt, old.done);
     if (old.done <= steps.length && schemaOf(rebuilt.raw) === old.schema) return false;
@@ -139,7 +145,7 @@ interface Column {
   readonly name: string;
   readonly type: string;
   /** NOT NULL, without a default, and not the row id. */
-  readonly isRequired: number | bigint;
+  readonly isRequired: number;
 }
 
 const COLUMNS = `SELECT name, type, "notnull" AND dflt_value IS NULL AND NOT (pk AND upper(type) = 'INTEGER') AS isRequired

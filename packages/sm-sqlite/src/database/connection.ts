@@ -61,6 +61,13 @@ const lockIfAlone = (raw: Database.Database): void => {
   }
 };
 
+/** SQLite closes it at the end of a transaction in normal mode. */
+const closeStatementJournal = (raw: Database.Database): void => {
+  if (raw.pragma('locking_mode', { simple: true }) !== 'exclusive') return;
+  setLocking(raw, 'normal');
+  lockIfAlone(raw);
+};
+
 /** Opens a database that a node shares, in a read transaction. It keeps its state until it is closed. */
 export const openSnapshot = (path: string, settings: Settings): Database.Database => {
   const raw = new Database(path, { readonly: true, fileMustExist: true });
@@ -78,7 +85,6 @@ export const readSnapshot = <T>(path: string, settings: Settings, body: (databas
   const raw = openSnapshot(path, settings);
   try {
     refuseChance(raw);
-    raw.defaultSafeIntegers(settings.safeIntegers);
     return body(
       new OpenDatabase(raw, new Statements(raw, settings.statementsMax), { ownsPrefix: true }).reads,
     );
@@ -95,7 +101,14 @@ const openOnce = (path: string, options: ConnectionOptions, facts: Facts, isShar
     // Exclusive from the start, SQLite does without the shared-memory file, and can never let go of its lock.
     if (!isShared) set(raw, 'locking_mode', 'exclusive');
     const connection = setUp(raw, options, facts);
-    if (isShared) lockIfAlone(raw);
+    // A migration may have left a temporary file open, which only ends with the connection.
+    if (connection.writes.temporary.closeFiles !== undefined) {
+      raw.close();
+      return openOnce(path, options, facts, isShared);
+    }
+    if (!isShared) return connection;
+    lockIfAlone(raw);
+    connection.writes.temporary.closeFiles = () => closeStatementJournal(connection.raw);
     return connection;
   } catch (error) {
     raw?.close();
@@ -130,17 +143,20 @@ const setUp = (
   }
   refuseChance(raw);
   if (isNew) createOwnTable(raw, owner);
-  raw.defaultSafeIntegers(settings.safeIntegers);
   const statements = new Statements(raw, settings.statementsMax);
   const writes = new OpenDatabase(raw, statements, rules);
   const isStrict = rules.ownsPrefix && hasStrictTables(writes);
-  if (migrations !== undefined && !isStrict) migrate(raw, writes, migrations, facts);
+  if (migrations !== undefined && !isStrict) {
+    if (!isNew && Number(raw.pragma('user_version', { simple: true })) < migrations.length)
+      writes.temporary.closeFiles = () => {};
+    migrate(raw, writes, { migrations, options: settings }, facts);
+  }
   return { raw, writes, reads: writes.reads };
 };
 
 const setUpReads = (raw: Database.Database, settings: Settings): void => {
-  // Statement journals, sorts and temporary tables would go to the system's temp folder, which may be read-only. SQLite
-  // cannot be given another folder for one connection.
+  // Statement journals, sorts and temporary tables would go to the system's temp folder, which may be read-only.
+  // Migrations use files elsewhere (temporary-storage.ts).
   set(raw, 'temp_store', 2);
   set(raw, 'cache_size', -Math.ceil(settings.cacheBytes / 1024));
   set(raw, 'mmap_size', 0); // with mmap, an I/O error would be a signal

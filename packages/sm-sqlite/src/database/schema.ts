@@ -10,6 +10,7 @@ import { GaiosError } from '@gaios/sm-base';
 import type { Owner } from './connection-options.ts';
 import { toGaiosError, type Facts } from '../base/errors.ts';
 import type { Migration } from '../base/machine-database.ts';
+import type { ResultOptions } from '../base/safe-integers.ts';
 import { MigrationSteps } from '../tables/migration-steps.ts';
 import { PositionRow } from './position.ts';
 import type { OpenDatabase } from './statements.ts';
@@ -82,7 +83,7 @@ const foreign = (detail: string, facts: Facts): GaiosError =>
 export const migrate = (
   raw: Database.Database,
   writes: OpenDatabase,
-  migrations: readonly Migration[],
+  { migrations, options }: { readonly migrations: readonly Migration[]; readonly options: ResultOptions },
   facts: Facts,
   isStrict = false,
 ): void => {
@@ -97,7 +98,7 @@ export const migrate = (
   const transaction = raw.transaction(() => {
     const isNew = version === 0 && new PositionRow(raw).read().instanceId === 0;
     const rules = { revision: isStrict ? REVISION : 1, isNew, isChosen: false };
-    const steps = new MigrationSteps(rules);
+    const steps = new MigrationSteps(rules, options);
     for (const [index, migration] of migrations.entries()) {
       if (index < version) continue;
       try {

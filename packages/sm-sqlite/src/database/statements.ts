@@ -18,11 +18,13 @@ import type {
   SqlParameters,
   SqlValue,
 } from '../base/machine-database.ts';
+import { AS_BIGINTS } from '../base/safe-integers.ts';
 import { hasIntegerBinding, withIntegers } from '../tables/parameters.ts';
 import { ROLLS_BACK, type SqlRules } from '../sql/rules.ts';
 import { summarize, type Summary } from '../sql/summary.ts';
 import { refused, UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
 import { StrictBatches } from '../sql/strict-batches.ts';
+import { TemporaryStorage } from './temporary-storage.ts';
 import { Transactions } from './transactions.ts';
 
 /** Longer SQL is a script, which is rarely repeated. Its summary is not cached. */
@@ -79,12 +81,14 @@ export class OpenDatabase implements OwnDatabase {
   readonly cache: Cache;
   readonly batches: StrictBatches = new StrictBatches(this);
   readonly transactions: Transactions;
+  readonly temporary: TemporaryStorage;
   bindsIntegers = false;
   readonly #user: UserDatabase;
   readonly #ownsPrefix: boolean;
   #fault: { readonly error: unknown } | undefined;
   #isInStep = false;
-  #keys: 'on' | 'to turn off' | 'off' = 'on';
+  /** What the transaction of `migrating` has turned out to need. It runs again for each. */
+  readonly #needs = new Set<'keys off' | 'savepoint'>();
   /** Set during a dry run. Throwing it rolls the transaction back. */
   #endOfDryRun: Error | undefined;
 
@@ -94,6 +98,7 @@ export class OpenDatabase implements OwnDatabase {
     this.#user = new UserDatabase(this, rules);
     this.#ownsPrefix = rules.ownsPrefix;
     this.transactions = new Transactions(database);
+    this.temporary = new TemporaryStorage(database, rules);
     const forget = forgetter(database);
     this.forget = () => {
       forget();
@@ -113,7 +118,11 @@ export class OpenDatabase implements OwnDatabase {
   }
 
   get enforcesKeys(): boolean {
-    return this.#keys !== 'off';
+    return !this.#needs.has('keys off');
+  }
+
+  get needsSavepoint(): boolean {
+    return this.#needs.has('savepoint');
   }
 
   /**
@@ -145,23 +154,36 @@ export class OpenDatabase implements OwnDatabase {
     this.transactions.commit();
     this.transactions.requireCommit();
     try {
-      return this.#restoring(SET_BY_MIGRATIONS, transaction);
-    } catch (error) {
-      if (this.#keys === 'on') throw error;
-      return this.#restoring(SET_BY_MIGRATIONS, () => {
-        this.#database.pragma('foreign_keys = 0');
-        this.#keys = 'off';
-        return transaction();
-      });
+      return this.#attempt(transaction);
     } finally {
-      this.#keys = 'on';
+      this.#needs.clear();
       this.#readBinding();
     }
   }
 
+  #attempt<T>(transaction: () => T): T {
+    const known = this.#needs.size;
+    try {
+      return this.#restoring(SET_BY_MIGRATIONS, () => {
+        if (!this.enforcesKeys) this.#database.pragma('foreign_keys = 0');
+        this.cache.forgetSchema();
+        return this.temporary.renewed(this.#endOfDryRun === undefined ? 'files' : 'memory', transaction);
+      });
+    } catch (error) {
+      if (this.#needs.size === known) throw error;
+      return this.#attempt(transaction);
+    }
+  }
+
+  requireSavepoint(): never {
+    this.#check();
+    this.#needs.add('savepoint');
+    this.abort(new GaiosError('INVALID_ARGUMENT', 'a migration cannot be undone without a savepoint'));
+  }
+
   requireKeysOff(): void {
-    if (this.#keys === 'off') return;
-    this.#keys = 'to turn off';
+    if (!this.enforcesKeys) return;
+    this.#needs.add('keys off');
     this.abort(new GaiosError('INVALID_ARGUMENT', 'foreign keys cannot be turned off within a transaction'));
   }
 
@@ -319,17 +341,28 @@ class ReadOnlyDatabase implements ReadDatabase {
 
 type Method<T> = (statement: Database.Statement, parameters: readonly unknown[]) => T;
 
-const runOnly: Method<RunResult> = (statement, parameters) => statement.run(...parameters);
-const allRows: Method<Row[]> = (statement, parameters) => statement.all(...parameters) as Row[];
-const firstRow: Method<Row | undefined> = (statement, parameters) =>
-  statement.get(...parameters) as Row | undefined;
+const methodOf =
+  <T>(execute: Method<T>): Method<T> =>
+  (statement, parameters) => {
+    if (parameters[0] !== AS_BIGINTS) return execute(statement, parameters);
+    statement.safeIntegers();
+    try {
+      return execute(statement, parameters.slice(1));
+    } finally {
+      statement.safeIntegers(false);
+    }
+  };
+
+const runOnly = methodOf((statement, parameters): RunResult => statement.run(...parameters));
+const allRows = methodOf((statement, parameters) => statement.all(...parameters) as Row[]);
+const firstRow = methodOf((statement, parameters) => statement.get(...parameters) as Row | undefined);
 
 /** Does not use a `Row`, because objects list a column called `1` first and merge columns with the same name. */
-const firstColumn: Method<SqlValue | undefined> = (statement, parameters) => {
+const firstColumn = methodOf((statement, parameters) => {
   statement.pluck();
   try {
     return statement.get(...parameters) as SqlValue | undefined;
   } finally {
     statement.pluck(false);
   }
-};
+});

@@ -2,6 +2,11 @@
 
 import type Database from 'better-sqlite3';
 
+export const DETECTOR_TABLE = `CREATE TEMP TABLE gaios_deferred (
+  id INTEGER PRIMARY KEY,
+  parent AS (gaios_parent(id)) REFERENCES gaios_deferred DEFERRABLE INITIALLY DEFERRED
+); INSERT INTO temp.gaios_deferred VALUES (0)`;
+
 /**
  * Returns a function that tells in constant time whether a deferred foreign key would fail the commit.
  *
@@ -15,10 +20,7 @@ export const violationDetector = (database: Database.Database): (() => boolean) 
     hasLooked ||= id === 0;
     return null;
   });
-  database.exec(`CREATE TEMP TABLE gaios_deferred (
-    id INTEGER PRIMARY KEY,
-    parent AS (gaios_parent(id)) REFERENCES gaios_deferred DEFERRABLE INITIALLY DEFERRED
-  ); INSERT INTO temp.gaios_deferred VALUES (0)`);
+  database.exec(DETECTOR_TABLE);
   const insert = database.prepare('INSERT INTO temp.gaios_deferred VALUES (1)');
   const remove = database.prepare('DELETE FROM temp.gaios_deferred WHERE id = 1');
   return () => {

@@ -43,12 +43,14 @@ const CLOCK = new Set(['now', 'subsec', 'subsecond']);
 /** Modifiers that use the local time zone, and `now` as the second time of `timediff`. */
 const LOCAL = new Set(['now', 'localtime', 'utc']);
 
+export const FORGET_TABLE = 'CREATE TEMP TABLE gaios_forget (id INTEGER PRIMARY KEY)';
+
 /**
  * Returns a function that resets `last_insert_rowid()`, `changes()` and `lastInsertRowid` to the values of a new
  * connection. Only an INSERT can reset the row id, so it writes into a temporary table if that is needed.
  */
 export const forgetter = (database: Database.Database): (() => void) => {
-  database.exec('CREATE TEMP TABLE gaios_forget (id INTEGER PRIMARY KEY)');
+  database.exec(FORGET_TABLE);
   const insert = database.prepare('REPLACE INTO temp.gaios_forget VALUES (0)');
   const changeNothing = database.prepare('DELETE FROM temp.gaios_forget WHERE 0');
   return () => {

@@ -36,6 +36,9 @@ export interface OwnDatabase extends MachineDatabase, BatchDatabase {
   /** Only within `migrating`. */
   requireKeysOff(): void;
   readonly enforcesKeys: boolean;
+  /** Only within `migrating`: fails the transaction, which then runs again with `needsSavepoint`. */
+  requireSavepoint(): never;
+  readonly needsSavepoint: boolean;
 }
 
 /** Called before each statement that the rules allow. It may throw. */
@@ -145,6 +148,8 @@ export class UserDatabase implements MachineDatabase {
   }
 
   #execute({ sql, control }: Summary): void {
+    // A migration may be using temporary files, and SQLite would refuse to change that.
+    if (control?.kind === 'pragma' && control.name === 'temp_store') return;
     if (control?.kind === 'release' || control?.kind === 'rollbackTo') {
       const index = this.#savepoints.findLastIndex(({ name }) => name === control.name);
       if (index < 0) throw refused(sql, 'this operation has set no savepoint with that name');

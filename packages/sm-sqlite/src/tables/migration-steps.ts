@@ -6,6 +6,7 @@ import { printable } from '@gaios/sm-base';
 
 import { brokenKey, dependentTable, tableWithBrokenKey } from '../sql/foreign-keys.ts';
 import type { MachineDatabase, Migration } from '../base/machine-database.ts';
+import { withOptions, type ResultOptions } from '../base/safe-integers.ts';
 import type { Summary } from '../sql/summary.ts';
 import { refused, UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
 
@@ -28,10 +29,12 @@ const WITHOUT_EFFECT =
 
 export class MigrationSteps {
   readonly #rules: StepRules;
+  readonly #options: ResultOptions;
   /** SQLite may have let a broken key pass, and does not count it. */
   #mustCheckKeys = false;
 
-  constructor(rules: StepRules) {
+  constructor(rules: StepRules, options: ResultOptions) {
+    this.#options = options;
     this.#rules = rules;
   }
 
@@ -42,7 +45,8 @@ export class MigrationSteps {
     const guard = isNew || (isChosen && revision === 1) ? undefined : lossGuard(own, isStrict);
     const before = isRevised ? (summary: Summary): void => this.#obey(own, summary) : guard;
     UserDatabase.beginPart(user, 'migration', isStrict, before);
-    const result: unknown = typeof step === 'string' ? user.exec(step) : step(user);
+    const result: unknown =
+      typeof step === 'string' ? user.exec(step) : step(withOptions(user, this.#options));
     if (isUnfinished(result) && !(isChosen && revision === 1))
       throw invalid('a step must be synchronous, but it returned a promise; remove async and await');
     // The next step must do the same, whether it runs now or in a later upgrade.

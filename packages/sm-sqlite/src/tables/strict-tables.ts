@@ -7,6 +7,8 @@ import { GaiosError } from '@gaios/sm-base';
 import { isOfStorage, messageOf, toGaiosError } from '../base/errors.ts';
 import { brokenKey, tableWithBrokenKey } from '../sql/foreign-keys.ts';
 import type { MachineDatabase, Migration } from '../base/machine-database.ts';
+import { AS_BIGINTS } from '../base/safe-integers.ts';
+import type { SqliteMachineOptions } from '../base/settings.ts';
 import { MigrationSteps, type StepRules } from './migration-steps.ts';
 import { recordIntegerBinding } from './parameters.ts';
 import { UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
@@ -26,15 +28,24 @@ export interface SharedDatabase {
 export interface StrictTablesParts {
   readonly name: string;
   readonly migrations: readonly Migration[];
+  readonly options: SqliteMachineOptions;
   readonly shared: SharedDatabase;
   /** Makes an object of the class that uses the same `shared`. Undefined if the class is not on SQLite. */
-  readonly construct: (other: new () => object) => { readonly migrations: readonly Migration[] } | undefined;
+  readonly construct: (
+    other: new () => object,
+    options: SqliteMachineOptions,
+  ) => { readonly migrations: readonly Migration[] } | undefined;
 }
+
+/** Only after a change of the schema does a rollback drop the statistics that ANALYZE has loaded. */
+const CHANGE_OF_SCHEMA = 'CREATE TEMP TABLE gaios_change (id); DROP TABLE temp.gaios_change';
 
 export class StrictTables implements UserState {
   readonly fields: readonly string[];
   readonly entryFields: readonly string[];
   readonly #parts: StrictTablesParts;
+  /** The whole transaction is going to be rolled back. */
+  #isRehearsing = false;
 
   /** @throws GaiosError INVALID_ARGUMENT */
   constructor(parts: StrictTablesParts) {
@@ -45,8 +56,8 @@ export class StrictTables implements UserState {
   }
 
   construct(previousClass: new () => object): object {
-    const { name, construct } = this.#parts;
-    const previous = construct(previousClass);
+    const { name, construct, options } = this.#parts;
+    const previous = construct(previousClass, options);
     if (previous === undefined || replicaOf(previous) === undefined)
       throw invalid(`${name}.previous must extend StrictSqliteMachine or SqliteMachine`);
     if (!(STRICT in previous)) this.#parts.shared.legacySteps = previous.migrations.length;
@@ -64,7 +75,11 @@ export class StrictTables implements UserState {
     const calls: unknown[] = [];
     own.run('SAVEPOINT gaios_handler');
     const watch = own.batches.watch(handler);
-    UserDatabase.beginPart(user, 'operation', true, watch.beforeStatement);
+    let mayHaveAnalyzed = false;
+    UserDatabase.beginPart(user, 'operation', true, ({ isAboutRows }) => {
+      mayHaveAnalyzed ||= !isAboutRows;
+      watch.beforeStatement();
+    });
     if (isTrial) shared.database = recording(user, calls);
     // After an error of the disk, each further statement throws that error. So these do, even if the handler caught it.
     return {
@@ -84,6 +99,7 @@ export class StrictTables implements UserState {
         shared.database = user;
         UserDatabase.end(user);
         watch.beforeRollback();
+        if (mayHaveAnalyzed) own.exec(CHANGE_OF_SCHEMA);
         own.run('ROLLBACK TO gaios_handler');
         own.run('RELEASE gaios_handler');
       },
@@ -119,15 +135,15 @@ export class StrictTables implements UserState {
   }
 
   sibling(released: new () => object): object | undefined {
-    return this.#parts.construct(released);
+    // The other options come from the constructor of this process's class, which must not reach another release.
+    return this.#parts.construct(released, { directory: this.#parts.options.directory });
   }
 
   takeOver({ old, revision }: TakeoverPlan): Takeover {
     const user = this.#parts.shared.database as MachineDatabase;
     const own = UserDatabase.unrestricted(user);
-    own.run('SAVEPOINT gaios_switch');
-    // Only after a change of the schema does a rollback drop the statistics that ANALYZE has loaded.
-    own.exec('CREATE TEMP TABLE gaios_switch (id); DROP TABLE temp.gaios_switch');
+    // A savepoint copies every page that changes. So only a switch that has failed runs with one, a second time.
+    if (own.needsSavepoint) own.exec(`SAVEPOINT gaios_switch; ${CHANGE_OF_SCHEMA}`);
     const watch = own.batches.watch(0);
     const rules = {
       isNew: old === undefined,
@@ -142,10 +158,12 @@ export class StrictTables implements UserState {
         // A new savepoint makes a full-text index write its changes.
         own.run('SAVEPOINT gaios_flush');
       },
-      commit: () => void own.run('RELEASE gaios_switch'),
+      commit: () => void own.run('RELEASE gaios_flush'),
       // After an error of the disk, these throw that error. So it stalls the replica, and does not void the switch.
       rollback: () => {
         watch.beforeRollback();
+        if (this.#isRehearsing) return;
+        if (!own.needsSavepoint) own.requireSavepoint();
         own.run('ROLLBACK TO gaios_switch');
         own.run('RELEASE gaios_switch');
       },
@@ -156,12 +174,14 @@ export class StrictTables implements UserState {
     const { shared } = this.#parts;
     const outer = shared.database;
     let result: T | undefined;
+    this.#isRehearsing = true;
     try {
       shared.rehearse(groupIdx, (user) => {
         shared.database = user;
         result = body();
       });
     } finally {
+      this.#isRehearsing = false;
       shared.database = outer;
     }
     return result as T;
@@ -171,7 +191,7 @@ export class StrictTables implements UserState {
     const { migrations } = this.#parts;
     const own = UserDatabase.unrestricted(user);
     const done = Number(own.value('SELECT user_version FROM pragma_user_version'));
-    const steps = new MigrationSteps(rules);
+    const steps = new MigrationSteps(rules, this.#parts.options);
     // Not by `done`: a node that still has a `SqliteMachine` as its oldest class has run that class's steps at its start.
     const beginsWithIntegers = rules.isNew && rules.revision > 1;
     if (rules.isNew) own.bindsIntegers = beginsWithIntegers;
@@ -213,7 +233,7 @@ const recording = (database: MachineDatabase, calls: unknown[]): MachineDatabase
     get:
       (_, name: keyof MachineDatabase) =>
       (...parameters: [string]): unknown => {
-        calls.push(parameters);
+        calls.push(parameters.filter((each: unknown) => each !== AS_BIGINTS));
         return database[name](...parameters);
       },
   });

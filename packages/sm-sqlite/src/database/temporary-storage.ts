@@ -1,0 +1,59 @@
+/**
+ * Where SQLite keeps sorts, statement journals and temporary tables. Normally that is memory. For work on whole tables, it
+ * is files beside the database: the system's temporary folder may be small, read-only, or itself in memory.
+ */
+
+import { dirname } from 'node:path';
+import type Database from 'better-sqlite3';
+
+import { DETECTOR_TABLE } from '../sql/deferred-keys.ts';
+import { FORGET_TABLE } from '../sql/determinism.ts';
+import type { SqlRules } from '../sql/rules.ts';
+
+export class TemporaryStorage {
+  /**
+   * SQLite unlinks a temporary file as it opens it, so a crash leaves none. But in exclusive mode it keeps the statement
+   * journal open, with rows that no purge would reach. So no files are used without this function.
+   */
+  closeFiles: (() => void) | undefined;
+  readonly #raw: Database.Database;
+  readonly #tables: string;
+
+  constructor(raw: Database.Database, { ownsPrefix }: SqlRules) {
+    this.#raw = raw;
+    // Without the last table, no operation begins. So an error in between stalls the replica, and fails no handler.
+    this.#tables = ownsPrefix ? `${DETECTOR_TABLE}; ${FORGET_TABLE}` : FORGET_TABLE;
+  }
+
+  /**
+   * Runs a whole transaction, which finds the connection as a restart leaves it. SQLite drops its temporary tables, and
+   * reads the schema and the statistics again. It also forgets which tables were queried, by which `PRAGMA optimize` goes.
+   */
+  renewed<T>(place: 'files' | 'memory', transaction: () => T): T {
+    const raw = this.#raw;
+    if (place === 'memory' || this.closeFiles === undefined) {
+      this.#moveTo('memory');
+      return transaction();
+    }
+    // The folder is a setting of the process, but nothing else runs on this thread meanwhile.
+    const folder = raw.pragma('temp_store_directory', { simple: true }) as string | undefined;
+    this.#setFolder(dirname(raw.name));
+    try {
+      this.#moveTo('file');
+      return transaction();
+    } finally {
+      this.#setFolder(folder ?? '');
+      this.#moveTo('memory');
+      this.closeFiles();
+    }
+  }
+
+  /** Only a change of the setting resets the connection. */
+  #moveTo(store: 'file' | 'memory'): void {
+    this.#raw.exec(`PRAGMA temp_store = default; PRAGMA temp_store = ${store}; ${this.#tables}`);
+  }
+
+  #setFolder(path: string): void {
+    this.#raw.exec(`PRAGMA temp_store_directory = '${path.replaceAll("'", "''")}'`);
+  }
+}
