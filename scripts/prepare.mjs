@@ -37,7 +37,7 @@ const prepare = async () => {
   announce('building the package');
   const built = await build(options);
   if (built !== 0) return built;
-  assemble(join(root, 'dist'));
+  await assemble(join(root, 'dist'));
   if (isFirst) writeFileSync(PREPARED, '');
   if (needsCompiler)
     announce('npm now compiles SQLite, which takes about a minute. Node.js 22 and later skip that');

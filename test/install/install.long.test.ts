@@ -44,7 +44,7 @@ const imageIn = (name: string): Image => {
     ...(major < 26 && { npm_config_ignore_scripts: 'true' }),
   });
 };
-const testOfImage = needsCompiler ? needs('git', 'other-node') : needs('git');
+const FOR_IMAGES = needsCompiler ? (['other-node'] as const) : [];
 
 beforeAll(() => {
   scratch = realpathSync(mkdtempSync(join(tmpdir(), 'gaios-install-')));
@@ -175,7 +175,7 @@ needs('git')(
   LONG_MS,
 );
 
-testOfImage(
+needs('git', ...FOR_IMAGES)(
   'the steps of the image serve the recipes',
   async () => {
     const image = imageIn('image');
@@ -246,7 +246,7 @@ needs('git')(
   LONG_MS,
 );
 
-testOfImage(
+needs('git', ...FOR_IMAGES)(
   'the project of gaios init follows the guide to its second release, and starts as its Dockerfile says',
   async () => {
     const project = await fromGit();

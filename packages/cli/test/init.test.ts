@@ -1,7 +1,9 @@
 /** `gaios init`. test/install runs the project that it writes. */
 
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { newFolder } from './log/support.ts';
 import { gaios } from './support.ts';
@@ -23,6 +25,8 @@ test.each([
     name: packageName,
     dependencies: { gaios: SOURCE },
   });
+  // Otherwise npm would not build the package of a git URL.
+  expect(readFileSync(join(folder, '.npmrc'), 'utf8')).toContain('ignore-scripts=false');
 });
 
 test('nothing is written into a folder that has files, or without a source of Gaios', async () => {
@@ -35,4 +39,19 @@ test('nothing is written into a folder that has files, or without a source of Ga
       err: expect.stringContaining('is not an empty folder'),
     });
   expect(readdirSync(folder)).toEqual(['notes']);
+});
+
+test.each([
+  ['is missing', undefined, 'npm could not be started'],
+  ['fails', '#!/bin/sh\nexit 7\n', 'npm ended with 7'],
+])('if npm %s, --install keeps the project and says how to go on', (_, npm, reason) => {
+  const [folder, PATH] = [newFolder(), newFolder()];
+  if (npm !== undefined) writeFileSync(join(PATH, 'npm'), npm, { mode: 0o755 });
+  const main = fileURLToPath(new URL('../dist/main.js', import.meta.url));
+  const args = [main, 'init', folder, '--gaios', SOURCE, '--install'];
+  const { status, stderr } = spawnSync(process.execPath, args, { env: { PATH }, encoding: 'utf8' });
+  expect(status).toBe(1);
+  expect(stderr).toContain(reason);
+  expect(stderr).toContain(`run \`npm install\` in ${folder}`);
+  expect(readdirSync(folder)).toContain('package.json');
 });

@@ -578,8 +578,8 @@ export const errorCodes = {
   /**
    * The native addon better-sqlite3 is missing, or was compiled for another version of Node.js.
    *
-   * What to do: Run `npm rebuild better-sqlite3`. If you bundle your service, keep the addon out of the bundle
-   * (docs/getting-started.md, "Installation").
+   * What to do: Install version 13 on Node.js 22 and later. On Node.js 20, install version 12 and let it compile. If you
+   * bundle your service, keep the addon out of the bundle (docs/installing.md).
    */
   STORAGE_NOT_COMPILED: 'SQLite is not compiled for this version of Node.js',
   /**
