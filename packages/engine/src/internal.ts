@@ -119,3 +119,4 @@ export { delay, type Due } from './util/deadlines.ts';
 export { notExecuted, reasonOf } from './util/errors.ts';
 export { andThen, isThenable } from './util/thenable.ts';
 export { limited, timeLeft, type TimeLeft } from './util/with-timeout.ts';
+export { sleep } from './util/sleep.ts';

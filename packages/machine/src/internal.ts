@@ -12,6 +12,7 @@ export { changeInPlace } from './memory/strict-state.ts';
 export { revisionInForce } from './strict/revision-in-force.ts';
 export type { SwitchEntry } from './protocol/entry-kinds.ts';
 export type { LoadRelease, Release, ReleasedClass, SwitchTrial, VoidSwitch } from './replica/releases.ts';
+export { costText, highestCost, measureCost, type MigrationCost } from './replica/migration-cost.ts';
 export type { MigrationsCompared, Takeover, TakeoverPlan } from './strict/user-state.ts';
 export { NO_OBSERVER, type HandlerKind, type Operation } from './replica/rules.ts';
 export { entryVersionOf } from './replica/versions.ts';

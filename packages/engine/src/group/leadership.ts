@@ -175,10 +175,10 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
   }
 
   /** Hands leadership to a live voter. Returns whether one will probably take it. */
-  handOver(): boolean {
+  handOver(why: 'CLOSED' | 'UNAVAILABLE' = 'CLOSED'): boolean {
     if (!this.leads) return false;
     // Ends a transfer that the user asked for, because its target may not be able to take over.
-    this.#group.master.endAll('CLOSED');
+    this.#group.master.endAll(why);
     const laggards = this.laggards();
     const ready = inRank(this.groupIdx, votersOf(this.view.configuration)).filter(
       (id) => !laggards.includes(id),

@@ -119,7 +119,9 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     );
     const upgraded = (groupIdx: number, instanceId: number): void =>
       this.checkpoints.at(groupIdx)?.upgraded(instanceId);
-    this.services = parts.services({ peers, groups, directory, upgraded, ...node });
+    const wantsCheckpoint = (groupIdx: number, instanceId: number): void =>
+      this.checkpoints.at(groupIdx)?.creation.owe(instanceId);
+    this.services = parts.services({ peers, groups, directory, upgraded, wantsCheckpoint, ...node });
     try {
       directory.reconciler.begin();
     } catch (error) {

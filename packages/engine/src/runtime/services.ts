@@ -18,6 +18,8 @@ export interface ServicesContext extends NodeContext {
   readonly directory: Pick<DirectoryManager, 'entryOf' | 'exists' | 'absence' | 'startGroups' | 'show'>;
   /** A machine has a new version from this instance on, so its group needs a checkpoint. */
   readonly upgraded: (groupIdx: number, instanceId: number) => void;
+  /** The log up to this instance is slow to replay. */
+  readonly wantsCheckpoint: (groupIdx: number, instanceId: number) => void;
 }
 
 export interface Services {

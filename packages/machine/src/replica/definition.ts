@@ -12,7 +12,7 @@ import { isSameMachine, targetOf } from './address.ts';
 import type { StrictLimits } from './limits.ts';
 import { asMember, checkHandler, collectMembers, smIdOf, versionOf } from './members.ts';
 import type { EffectMember, KeyFunction, Member, MemberOf, MessageMember, TimerMember } from './members.ts';
-import type { Release, SwitchTrial } from './releases.ts';
+import type { Release, SwitchTrial, TrialOptions } from './releases.ts';
 import type { Changes, Operation, Rules } from './rules.ts';
 import type { Header, Store } from './store.ts';
 import { validate } from './validate.ts';
@@ -38,7 +38,7 @@ export interface ReleaseRules {
   switchFrom(old: Definition | undefined, operation: Operation, entry: SwitchEntry): boolean;
   trySwitchFrom(
     old: Definition | undefined,
-    at: { readonly groupIdx: number; readonly nowMs: number },
+    at: { readonly groupIdx: number } & TrialOptions,
     read: <T>(body: (store: Store) => T) => T,
   ): Omit<SwitchTrial, 'version'>;
 }

@@ -3,6 +3,7 @@
  * store keeps it. So whoever has a state or a log also has the code that it needs.
  */
 
+import type { MigrationCost } from './migration-cost.ts';
 import type { Store, Table } from './store.ts';
 
 export type ReleasedClass = new (...options: never[]) => object;
@@ -31,6 +32,19 @@ export interface SwitchTrial {
   readonly needsConfirmation?: string;
   /** If the only such reason is that steps of the schema have run here with another text: the first, counted from 1. */
   readonly changedStep?: number;
+  /** With `skipsMigrations`: there are migrations to run on existing data. */
+  readonly needsTrial?: true;
+  /** With `error`: a process has ended during the trial. The numbers above are unknown. */
+  readonly isInterrupted?: true;
+  readonly cost?: MigrationCost;
+}
+
+export interface TrialOptions {
+  readonly nowMs: number;
+  /** Leaves out the work that grows with the data. */
+  readonly skipsMigrations?: boolean;
+  /** Called when the migrations have passed, before they are undone. */
+  readonly migrated?: () => void;
 }
 
 /** A switch that has changed nothing. The reason is not stored, since messages differ between builds. */

@@ -24,6 +24,7 @@ import {
   type LoadRelease,
   type Release,
   type SwitchTrial,
+  type TrialOptions,
   type VoidSwitch,
 } from './releases.ts';
 import { DONE, resultReply, statusReply } from './replies.ts';
@@ -249,8 +250,8 @@ export class MachineReplica {
     return resultReply(hasSwitched);
   }
 
-  #migrating<T extends object>(body: () => T): T {
-    return this.observer.migrating?.(body) ?? body();
+  #migrating<T extends object>(body: () => T, name?: 'check' | 'trial'): T {
+    return this.observer.migrating?.(body, name) ?? body();
   }
 
   /** @throws GaiosError MACHINE_VERSION_MISSING, and what the loader throws */
@@ -298,7 +299,7 @@ export class MachineReplica {
   /** What a switch to this release would do now. It changes nothing, and must be called between two operations. */
   trySwitch(
     groupIdx: number,
-    { release, to, nowMs }: { readonly release: Release; readonly to: number; readonly nowMs: number },
+    { release, to, ...options }: { readonly release: Release; readonly to: number } & TrialOptions,
   ): SwitchTrial {
     const header = this.header(groupIdx);
     const { version } = strictOf(header);
@@ -309,8 +310,9 @@ export class MachineReplica {
     const read = <T>(body: (store: Store) => T): T => this.read(groupIdx, body);
     try {
       const { releases } = this.#releases.definitionIn(release, to);
-      const trial = this.#migrating(() =>
-        (releases as ReleaseRules).trySwitchFrom(old, { groupIdx, nowMs }, read),
+      const trial = this.#migrating(
+        () => (releases as ReleaseRules).trySwitchFrom(old, { ...options, groupIdx }, read),
+        options.skipsMigrations === true ? 'check' : 'trial',
       );
       return { version, ...trial };
     } catch (error) {

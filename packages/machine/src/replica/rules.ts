@@ -63,8 +63,8 @@ export interface Observer {
   failed(failure: Failure, reply?: Reply): void;
   /** A check has found a mistake. The handler was executed all the same, as it is on replicas that do not check. */
   mistaken(mistake: Failure, reply?: Reply): void;
-  /** Runs `body`, which has the migrations of a switch or of its trial. */
-  migrating?<T>(body: () => T): T;
+  /** Runs `body`, which has the migrations of a switch or of its trial. A `check` migrates no existing data. */
+  migrating?<T>(body: () => T, name?: 'migrations' | 'check' | 'trial'): T;
   /** A switch is void. */
   switchFailed?(failure: Failure): void;
   /** The last entry of a purge is being executed. It is not committed yet. */

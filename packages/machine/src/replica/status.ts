@@ -22,6 +22,10 @@ export interface MachineStatus {
     readonly to: number;
     readonly error?: string;
     readonly needsConfirmation?: true;
+    /** A process has ended during the trial. Only `gaios machine upgrade` repeats that trial. */
+    readonly isInterrupted?: true;
+    /** The most time and extra memory that the trial of the migration took in any group. */
+    readonly cost?: { readonly durationMs: number; readonly memoryBytes: number };
   };
   readonly sessions: number;
   readonly timers: number;

@@ -3,7 +3,7 @@
 import type { SwitchEntry } from '../protocol/entry-kinds.ts';
 import { invalid } from '../protocol/errors.ts';
 import type { Definition, ReleaseRules } from '../replica/definition.ts';
-import type { Release, ReleasedClass, SwitchTrial } from '../replica/releases.ts';
+import type { Release, ReleasedClass, SwitchTrial, TrialOptions } from '../replica/releases.ts';
 import { REPLICA, type MachineReplica } from '../replica/replica.ts';
 import type { Operation } from '../replica/rules.ts';
 import type { Store } from '../replica/store.ts';
@@ -45,10 +45,11 @@ export class StrictReleases implements ReleaseRules, Side {
 
   trySwitchFrom(
     old: Definition | undefined,
-    { groupIdx, nowMs }: { readonly groupIdx: number; readonly nowMs: number },
+    options: { readonly groupIdx: number } & TrialOptions,
     read: <T>(body: (store: Store) => T) => T,
   ): Omit<SwitchTrial, 'version'> {
-    return trySwitch({ groupIdx, context: { value: NO_ENTRY, header: { nowMs } } }, read, this.#from(old));
+    const context = { value: NO_ENTRY, header: { nowMs: options.nowMs } };
+    return trySwitch({ context, ...options }, read, this.#from(old));
   }
 
   #from(old: Definition | undefined): Switch {

@@ -10,7 +10,7 @@ import { revisionOf } from '../protocol/revisions.ts';
 import type { Definition } from '../replica/definition.ts';
 import { reasonOf } from '../replica/handlers.ts';
 import { versionOf } from '../replica/members.ts';
-import { releaseRows, type SwitchTrial } from '../replica/releases.ts';
+import { releaseRows, type SwitchTrial, type TrialOptions } from '../replica/releases.ts';
 import { NO_OBSERVER, type Observer, type Operation } from '../replica/rules.ts';
 import { EMPTY_STRICT_HEADER, strictOf, type Header, type Store } from '../replica/store.ts';
 import { formOf, groupsFields, isGroupsField, versionRecords } from '../replica/versions.ts';
@@ -63,17 +63,19 @@ export const executeSwitch = (operation: Operation, entry: SwitchEntry, sides: S
 
 /** Changes nothing. `read` gives the committed store. */
 export const trySwitch = (
-  { groupIdx, context }: { readonly groupIdx: number; readonly context: Context },
+  { groupIdx, context, ...options }: { readonly groupIdx: number; readonly context: Context } & TrialOptions,
   read: <T>(body: (store: Store) => T) => T,
   sides: Switch,
-): Objections & Pick<SwitchTrial, 'migrations'> => {
-  const { takeover, record: _, ...objections } = read((store) => planOf(store, store.readHeader(), sides));
+): Objections & Pick<SwitchTrial, 'migrations' | 'needsTrial'> => {
+  const { takeover, record, ...objections } = read((store) => planOf(store, store.readHeader(), sides));
   const trial = { ...objections, migrations: takeover.ran.length };
   if (objections.error !== undefined) return trial;
+  const migratesData = sides.old !== undefined && record.length > takeover.ran.length;
+  if (options.skipsMigrations === true && migratesData) return { ...trial, needsTrial: true };
   const { definition, state } = sides.next;
   const begin = (): Takeover => state.takeOver(takeover);
   const failure = state.rehearsing(groupIdx, () =>
-    migrate(definition, begin, { context, observer: NO_OBSERVER, isTrial: true }),
+    migrate(definition, begin, { context, observer: NO_OBSERVER, isTrial: true, ...options }),
   );
   return failure === undefined ? trial : { ...trial, error: failure.message };
 };
@@ -138,7 +140,7 @@ const changedCall = (old: Definition, next: Definition): string | undefined => {
   return undefined;
 };
 
-interface Run {
+interface Run extends Pick<TrialOptions, 'migrated'> {
   readonly context: Context;
   readonly observer: Observer;
   readonly isTrial: boolean;
@@ -163,7 +165,7 @@ const migrate = (
 const attempt = (
   name: string,
   begin: () => Takeover,
-  { context, observer, isTrial }: Run,
+  { context, observer, isTrial, migrated }: Run,
 ): { readonly reason: string; readonly cause: unknown } | undefined => {
   const takeover = begin();
   const member = ['migration', name, 'migrations'] as const;
@@ -177,6 +179,7 @@ const attempt = (
     takeover.rollback();
     return failure;
   }
+  migrated?.();
   if (isTrial) takeover.rollback();
   return undefined;
 };

@@ -1,5 +1,6 @@
 /** The releases of a cluster in a table and a few sentences, for the console, `gaios status` and `gaios machine list`. */
 
+import { costText } from '@gaios/machine/internal';
 import { printable } from '@gaios/sm-base';
 import type { GroupStatus, ReleasesStatus, ReleaseTarget, ReleaseWait } from '@gaios/services/internal';
 import { distinct, grouped, groupsText, nodesText } from '../util/lists.ts';
@@ -50,7 +51,8 @@ const machinesOf = (nodes: readonly ReleasesOfNode[]): Placed[] => {
   const all = nodes.flatMap(({ groups }) =>
     groups.flatMap(({ groupIdx, machines = [] }) => machines.map((each) => ({ ...each, groupIdx }))),
   );
-  const knows = ({ pendingSwitch }: Placed): number => Object.keys(pendingSwitch ?? {}).length;
+  const knows = ({ pendingSwitch }: Placed): number =>
+    Object.keys(pendingSwitch ?? {}).filter((key) => key !== 'cost').length;
   return grouped(all, ({ groupIdx, smId }) => `${groupIdx}/${smId}`).map((replicas) =>
     replicas.reduce((best, each) =>
       (each.version - best.version || knows(each) - knows(best)) > 0 ? each : best,
@@ -101,6 +103,7 @@ const waitingReleases = (
 /** The messages of a hold and of a confirmation name their command themselves. */
 const waitRemark = ({ reason, message }: ReleaseWait): ReleaseRemark => {
   const text = printable(`${message.charAt(0).toUpperCase()}${message.slice(1)}.`);
+  if (reason === 'trial') return { level: 'info', text };
   return reason === 'migration' ? { level: 'error', text, remedy: SEE_WHY } : { level: 'warn', text };
 };
 
@@ -123,11 +126,11 @@ const removedMachines = (
 const pendingSwitches = (machines: readonly Placed[]): ReleaseRemark[] => {
   const pending = machines.flatMap(({ name, groupIdx, pendingSwitch }) => {
     if (pendingSwitch === undefined) return [];
-    const { to, error, needsConfirmation = false } = pendingSwitch;
-    return { name, groupIdx, to, needsConfirmation, fails: error !== undefined };
+    const { to, error, cost, needsConfirmation = false } = pendingSwitch;
+    return { name, groupIdx, to, cost, needsConfirmation, fails: error !== undefined };
   });
   return grouped(pending, ({ groupIdx: _groupIdx, ...alike }) => JSON.stringify(alike)).map((some) => {
-    const [{ name, to, needsConfirmation, fails }] = some;
+    const [{ name, to, cost, needsConfirmation, fails }] = some;
     const what = `The switch of ${printable(name)} to release ${to} in ${groupsText(some.map(({ groupIdx }) => groupIdx))}`;
     if (needsConfirmation)
       return {
@@ -137,7 +140,7 @@ const pendingSwitches = (machines: readonly Placed[]): ReleaseRemark[] => {
       };
     return fails
       ? { level: 'error', text: `${what} fails. The machine serves on under its old code.`, remedy: SEE_WHY }
-      : { level: 'info', text: `${what} is under way.` };
+      : { level: 'info', text: `${what} is under way.${cost ? ` Expect ${costText(cost)}.` : ''}` };
   });
 };
 

@@ -34,18 +34,21 @@ export interface ReleaseWait {
    * - `deployment`: the nodes are down, or run other code.
    * - `held`: `holdUpgrades` or `static holdUpgrade` leaves the release to an operator.
    * - `confirmation`: the release may not understand the state, so an operator has to confirm it.
+   * - `trial`: the node in `nodeIds` was asked to try a migration, and has not finished.
    * - `migration`: its trial has failed in a group.
    * - `group`: it cannot be tried in a group at the moment.
    * - `adoption`: the nodes are down, or still have log that needs the classes.
    */
-  readonly reason: 'deployment' | 'held' | 'confirmation' | 'migration' | 'group' | 'adoption';
+  readonly reason: 'deployment' | 'held' | 'confirmation' | 'trial' | 'migration' | 'group' | 'adoption';
   /** Says the same to people. It quotes no data. */
   readonly message: string;
   /** The nodes that it waits for. Empty if it waits for something else. */
   readonly nodeIds: readonly number[];
-  /** Where the trial has failed, or could not be made. */
+  /** Where the trial runs, has failed, or could not be made. */
   readonly groupIdx?: number;
   readonly smId?: number;
   /** With `migration`: why it has failed. It may quote the data. */
   readonly error?: string;
+  /** With `migration`: a process has ended during the trial. Only `gaios machine upgrade` repeats that trial. */
+  readonly isInterrupted?: true;
 }

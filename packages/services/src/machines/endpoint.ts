@@ -61,7 +61,12 @@ export class MachineEndpoint extends LocalMachine {
       },
       mistaken: (mistake, reply) => failures.mistaken(mistake, reply),
       switchFailed: (failure) => switches?.failed(failure),
-      migrating: (body) => watched.run('migration', 'migrations', body),
+      migrating: (body, name = 'migrations') =>
+        watched.run(
+          'migration',
+          name,
+          switches && name === 'migrations' ? () => switches.executing(body) : body,
+        ),
       purged: (instanceId) => this.purging.executed(instanceId),
       addedEffect: (command) => backlog.addedEffect(command),
       emitted: (number, event) => subscriptions.emitted(number, event),

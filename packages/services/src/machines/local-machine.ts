@@ -19,6 +19,7 @@ import type { LiveQueues } from './live/fair-queue.ts';
 import type { PeerCode } from './peer-code.ts';
 import type { PerformerCalls } from './performer-calls.ts';
 import type { NodeService } from './requests.ts';
+import type { TrialMarkers } from './trials/markers.ts';
 import type { UpgradeTrials } from './trials/upgrade-trials.ts';
 
 /** What all machines of a node share. */
@@ -29,6 +30,7 @@ export interface SharedServices extends MachinesContext {
   readonly linger: Linger;
   readonly peerCode: PeerCode;
   readonly liveQueues: LiveQueues;
+  readonly trialMarkers: TrialMarkers;
   readonly upgradeTrials: UpgradeTrials;
   /** By smId, for the classes that have it. */
   readonly staticGroups: Map<number, number>;

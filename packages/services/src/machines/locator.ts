@@ -84,9 +84,12 @@ export class Locator {
 
   readonly #isUp = (nodeId: number): boolean => this.#context.peers.liveness.isUp(nodeId);
 
+  votersOf(groupIdx: number): number[] {
+    return this.#membersOf(groupIdx).flatMap(({ role, nodeId }) => (role === 'voter' ? nodeId : []));
+  }
+
   #otherVoters(groupIdx: number): number[] {
-    const voters = this.#membersOf(groupIdx).filter(({ role }) => role === 'voter');
-    return voters.map(({ nodeId }) => nodeId).filter((nodeId) => nodeId !== this.#context.nodeId);
+    return this.votersOf(groupIdx).filter((nodeId) => nodeId !== this.#context.nodeId);
   }
 
   /** The group's own log is ahead of the directory, unless this node is still learning it or has left. */

@@ -20,6 +20,7 @@ import { Register, type KeptRelease } from './releases/register.ts';
 import type { ReleasedMachines } from './releases/released-machines.ts';
 import { Switches } from './releases/switches.ts';
 import { Targets } from './releases/targets.ts';
+import { TrialMarkers } from './trials/markers.ts';
 import { UpgradeTrials } from './trials/upgrade-trials.ts';
 import { ForwardedRequests } from './forwarded.ts';
 import { Router } from './router.ts';
@@ -135,6 +136,7 @@ export class MachineServices implements Services {
       this.#register.onChange = (kept) => this.#registerChanged(kept);
     }
     this.#shared = {
+      trialMarkers: new TrialMarkers(skips.folder),
       upgradeTrials: new UpgradeTrials(groups),
       staticGroups: this.staticGroups,
       derivingKeys: this.derivingKeys,
@@ -406,6 +408,8 @@ export class MachineServices implements Services {
       await this.skips.close(shutdown);
     } finally {
       if (readersEnded !== undefined) await readersEnded;
+      const { removed } = this.#shared.trialMarkers;
+      if (removed !== undefined) await removed;
       for (const replica of replicas) replica.release();
       this.release();
     }

@@ -99,9 +99,16 @@ interface Exchanges {
     request: { readonly from: string; readonly to: string; readonly revision: number },
     answer: { readonly isUpgraded?: boolean; readonly error?: string },
   ];
-  /** Tries the node's own release, if that has this hash. With `skipsClass`, a machine that runs a class only says so. */
+  /** Tries the node's own release or the target, by its hash. With `skipsClass`, a machine that runs a class only says so. */
   trySwitch: [
-    request: { readonly hash: string; readonly to: number; readonly skipsClass: boolean },
+    request: {
+      readonly hash: string;
+      readonly to: number;
+      readonly skipsClass: boolean;
+      /** Gaios 0.4.0 ignores these two, and always runs the migrations. */
+      readonly skipsMigrations?: boolean;
+      readonly retries?: boolean;
+    },
     answer: SwitchTrial & { readonly runsClass?: 'newest' | 'older' },
   ];
   /** These two concern the whole group, so `smId` is 0. `list` also tells of the node's other groups. */

@@ -4,9 +4,11 @@
  */
 
 import type { MachineTarget } from '@gaios/machine/caller';
+import { highestCost } from '@gaios/machine/internal';
 import type { Group, ProposeResult } from '@gaios/engine/internal';
 import type { ReleaseWait } from '../../api/release-types.ts';
 import type { AllGroups } from '../trials/all-groups.ts';
+import type { TrialRequests } from '../trials/trial-requests.ts';
 import type { MachinesContext } from '../context.ts';
 import { nodesText } from '../peer-code.ts';
 import type { Decision } from '../requests.ts';
@@ -19,6 +21,7 @@ export interface ChoiceParts {
   readonly context: MachinesContext;
   readonly released: ReleasedMachines;
   readonly groups: AllGroups;
+  readonly trials: TrialRequests;
   readonly peers: PeerReleases;
 }
 
@@ -62,12 +65,20 @@ export const choose = async (
   if (early !== undefined) return { waiting: early, asksAgain };
 
   const ifAdoption = deployment(members.filter(lacks)) ?? held;
-  const plan = { to: after + 1, firstIdx: last?.groupIdx, ifAdoption };
-  const { made, obstacle } = await tryEverywhere(groups, own, plan);
+  const isWanted = (): boolean => register.number === after;
+  const plan = { to: after + 1, firstIdx: last?.groupIdx, ifAdoption, decision, isWanted };
+  const { made, obstacle } = await tryEverywhere(parts, own, plan);
+  if (!isWanted()) return choose(parts, undefined, decision);
   const isAdoption = made.some(({ runsClass }) => runsClass !== undefined);
   if (obstacle !== undefined)
     return { waiting: obstacle, isAdoption, asksAgain: asksAgain || obstacle !== ifAdoption };
 
+  if (made.some(({ needsTrial }) => needsTrial)) {
+    // During a long trial, the operator may have begun to go back.
+    const now = await peers.survey(voters.filter((nodeId) => !lacks(nodeId) && !isExcused(nodeId)));
+    const waiting = deployment([...now.keys()].filter((nodeId) => now.get(nodeId)?.hash !== own.hash));
+    if (waiting !== undefined) return { waiting, isAdoption, asksAgain: true };
+  }
   if (register.adoption === 'underWay' && !isTarget) {
     // A group that has not adopted the last target needs this one.
     const needsThis = new Set(made.filter(({ runsClass }) => runsClass !== undefined).map(keyOf));
@@ -84,6 +95,10 @@ export const choose = async (
   if (isTarget && confirmed.every((smId) => register.keptFor(smId)?.confirmed.includes(smId))) return {};
   const number = 1 + made.reduce((highest, { version }) => Math.max(highest, version), after);
   const { hash, label, bytes } = own;
+  const costs = [...own.classes.keys()].flatMap((smId) => {
+    const cost = highestCost(made.filter((each) => each.smId === smId));
+    return cost === undefined ? [] : { smId, cost };
+  });
   const release = {
     number,
     hash,
@@ -91,6 +106,7 @@ export const choose = async (
     bytes,
     smIds: [...own.classes.keys()],
     confirmed,
+    ...(costs.length > 0 && { costs }),
   };
   if (!(await proposeToRegister(context, { kind: 'target', after, release, isAdoption })))
     return choose(parts, undefined, decision);

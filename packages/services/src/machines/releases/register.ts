@@ -4,6 +4,7 @@
  */
 
 import { decodeState, encodeState } from '@gaios/codec';
+import type { MigrationCost } from '@gaios/machine/internal';
 import { GaiosError, NO_BYTES, StateMachine, type ExecuteContext } from '@gaios/sm-base';
 import type { ReleaseTarget } from '../../api/release-types.ts';
 
@@ -16,6 +17,8 @@ export interface KeptRelease extends Pick<ReleaseTarget, 'number' | 'hash' | 'la
   readonly smIds: readonly number[];
   /** The machines that switch even if their trial asks for a confirmation. */
   readonly confirmed: readonly number[];
+  /** The highest cost that the trials of each machine have measured. Gaios 0.4.0 stores it without reading it. */
+  readonly costs?: readonly { readonly smId: number; readonly cost: MigrationCost }[];
 }
 
 /** Each is void unless `after` is the number of the present target, or 0 if there is none. */

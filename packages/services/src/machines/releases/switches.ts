@@ -5,22 +5,28 @@
 
 import type { Definition, Failure, MachineStatus, VersionRecord } from '@gaios/machine';
 import { resultOf, type AttemptOptions, type MachineTarget } from '@gaios/machine/caller';
-import type { Release, SwitchTrial } from '@gaios/machine/internal';
+import type { MigrationCost, Release, SwitchTrial } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { Due } from '@gaios/engine/internal';
 import type { LocalMachine } from '../local-machine.ts';
 import type { Decision, NodeAnswer, NodeRequest } from '../requests.ts';
-import { SlowTrials } from '../trials/slow-trials.ts';
+import { LocalTrial } from '../trials/local-trial.ts';
 import { ASK_AGAIN_MS, OWN_WORK, Upgrades, type Called } from '../upgrades.ts';
 import type { KeptRelease } from './register.ts';
 import type { ReleasedReplica, Targets } from './targets.ts';
 
 type Pending = NonNullable<MachineStatus['pendingSwitch']>;
 
+/**
+ * A restart replays the switches of a machine in memory. Once they add up to `max`, the group makes a checkpoint. Each counts
+ * for at least `min`, since a replay has to load its release.
+ */
+const REPLAY_MS = { min: 125, max: 1_000 };
+
 export class Switches extends Upgrades implements ReleasedReplica {
   readonly #machine: LocalMachine;
   readonly #targets: Targets;
-  readonly #slowTrials: SlowTrials<SwitchTrial>;
+  readonly #trial: LocalTrial;
   readonly #next: Due = { dueMs: Infinity, heapIndex: -1, onDue: () => this.#advance() };
   /** What the last review has seen. */
   #seen: {
@@ -31,10 +37,11 @@ export class Switches extends Upgrades implements ReleasedReplica {
   /** Switches up to this instance were logged, or come from before the start. */
   #loggedUpTo: number;
   #beginning: Promise<void> | undefined;
+  #replayMs = 0;
   #isAdvancing = false;
   #isStopped = false;
   #waitMs = ASK_AGAIN_MS.min;
-  /** The last trial of this node before a switch, if it failed. */
+  /** Why this node has not proposed the switch. */
   #objection: Pending | undefined;
   #voidReason: string | undefined;
   /** The switch that has put this definition in force, so that a status need not read the history. */
@@ -45,7 +52,7 @@ export class Switches extends Upgrades implements ReleasedReplica {
     this.#machine = machine;
     this.#targets = targets;
     this.#loggedUpTo = machine.group.view.chosenUpTo;
-    this.#slowTrials = new SlowTrials(machine.shared.clock);
+    this.#trial = new LocalTrial(machine);
   }
 
   get facts(): MachineTarget {
@@ -112,22 +119,34 @@ export class Switches extends Upgrades implements ReleasedReplica {
     await machine.read(options);
     if (this.#runsOlderClass) return super.upgradeNow(options, decision);
     await this.within(options, this.#targets.decide(decision));
-    await this.#switch(options);
+    await this.#switch(options, decision);
     return machine.inForce()?.version ?? 0;
   }
 
   override async trySwitch(
-    { hash, to, skipsClass }: NodeRequest<'trySwitch'>,
+    { hash, to, skipsClass, skipsMigrations, retries }: NodeRequest<'trySwitch'>,
     options: AttemptOptions,
   ): Promise<NodeAnswer<'trySwitch'>> {
     const machine = this.#machine;
-    const { own } = this.#targets.released;
-    if (hash !== own.hash) throw this.notDeployed('this node runs another release');
+    const wanted = { release: this.#releaseWith(hash), to };
+    const verdict = async (): Promise<SwitchTrial> =>
+      skipsMigrations === true
+        ? this.#trial.check(wanted)
+        : this.#trial.run(wanted, retries === true, options);
+    // Only a node that has already made the checks below sends `retries`.
+    if (retries !== undefined) return verdict();
     await machine.read(options);
-    if (!this.runsClass) return this.#try(own, to);
+    if (!this.runsClass) return verdict();
     const { version } = machine.inForce() as Definition;
     if (this.#runsOlderClass) return { version, migrations: 0, runsClass: 'older' };
-    return { ...(skipsClass ? { version, migrations: 0 } : await this.#try(own, to)), runsClass: 'newest' };
+    return { ...(skipsClass ? { version, migrations: 0 } : await verdict()), runsClass: 'newest' };
+  }
+
+  #releaseWith(hash: string): Release {
+    const { own, load } = this.#targets.released;
+    if (hash === own.hash) return own;
+    if (hash === this.#kept?.hash) return load(this.#kept.bytes, hash);
+    throw this.notDeployed('this node runs another release');
   }
 
   // In the background
@@ -143,11 +162,22 @@ export class Switches extends Upgrades implements ReleasedReplica {
     this.#schedule();
   }
 
+  /** Runs a switch of the log. */
+  executing<T>(body: () => T): T {
+    const { shared, facts, group } = this.#machine;
+    const expected = group.hasReplayed ? this.#cost : undefined;
+    if (expected !== undefined)
+      shared.telemetry.log('info', 'a migration begins, and blocks this node', { ...facts, expected });
+    const startMs = shared.clock.monotonicMs();
+    const result = body();
+    this.#replayMs += Math.max(REPLAY_MS.min, shared.clock.monotonicMs() - startMs);
+    return result;
+  }
+
   /** A switch in the log was void. */
   failed({ message, cause: error }: Failure): void {
     const { group, shared, facts } = this.#machine;
     this.#voidReason = message;
-    this.#slowTrials.forget();
     if (group.hasReplayed)
       shared.telemetry.log('error', 'a switch was void, and the machine stays as it was', {
         ...facts,
@@ -181,7 +211,7 @@ export class Switches extends Upgrades implements ReleasedReplica {
     const to = this.#kept?.number ?? 0;
     if (to <= this.#version) return undefined;
     if (this.#objection?.to === to && group.leads) return this.#objection;
-    if (replica.voidSwitch(group.groupIdx)?.to !== to) return { to };
+    if (replica.voidSwitch(group.groupIdx)?.to !== to) return { to, ...(this.#cost && { cost: this.#cost }) };
     return { to, error: this.#voidReason ?? 'the switch was void' };
   }
 
@@ -215,6 +245,10 @@ export class Switches extends Upgrades implements ReleasedReplica {
     const adoption = history.find(({ isAdoption }) => isAdoption === true);
     if (adoption !== undefined) shared.upgraded(group.groupIdx, adoption.instanceId);
     const { label, instanceId = 0 } = history.at(-1) ?? {};
+    if (this.#replayMs >= REPLAY_MS.max && !replica.hasFiles) {
+      this.#replayMs = 0;
+      shared.wantsCheckpoint(group.groupIdx, instanceId);
+    }
     const about = { ...facts, number: version, hash: release?.hash, label, instanceId };
     if (instanceId <= this.#loggedUpTo) return;
     this.#loggedUpTo = instanceId;
@@ -230,7 +264,7 @@ export class Switches extends Upgrades implements ReleasedReplica {
   }
 
   /** Rejects with MACHINE_MIGRATION_FAILED if the trial fails or the switch is void, and as a proposal does. */
-  async #switch(options: AttemptOptions): Promise<void> {
+  async #switch(options: AttemptOptions, decision?: Decision): Promise<void> {
     const machine = this.#machine;
     const { smId } = machine.replica;
     await machine.read(options);
@@ -238,12 +272,9 @@ export class Switches extends Upgrades implements ReleasedReplica {
     if (kept === undefined || kept.number <= this.#version) return;
     const { number: to, hash, bytes, label } = kept;
     const isConfirmed = kept.confirmed.includes(smId);
-    const { version, error, needsConfirmation } = await this.#try(
-      this.#targets.released.load(bytes, hash),
-      to,
-    );
+    const { version, error, needsConfirmation, isInterrupted } = await this.#verdict(kept, options, decision);
     if (version >= to) return;
-    if (error !== undefined) throw this.#object({ to, error });
+    if (error !== undefined) throw this.#object({ to, error, ...(isInterrupted && { isInterrupted }) });
     if (needsConfirmation !== undefined && !isConfirmed)
       throw this.#object({ to, error: needsConfirmation, needsConfirmation: true });
     this.#objection = undefined;
@@ -254,13 +285,20 @@ export class Switches extends Upgrades implements ReleasedReplica {
     if (resultOf('switch', status, value) !== true) throw this.#failure(to, this.#voidReason);
   }
 
-  #try(release: Release, to: number): Promise<SwitchTrial> {
-    const { replica, group, shared } = this.#machine;
-    return group.executor.between(() =>
-      this.#slowTrials.run(`${this.#version} ${release.hash}`, () =>
-        replica.trySwitch(group.groupIdx, { release, to, nowMs: shared.clock.wallMs() }),
-      ),
-    );
+  /** The target has passed its trials. A migration needs another trial only after its switch was void. */
+  async #verdict(
+    kept: KeptRelease,
+    options: AttemptOptions,
+    decision: Decision | undefined,
+  ): Promise<SwitchTrial> {
+    const { replica, group, facts } = this.#machine;
+    const { number: to, hash } = kept;
+    const checked = await this.#trial.check({ release: this.#releaseWith(hash), to });
+    if (checked.needsTrial !== true || replica.voidSwitch(group.groupIdx)?.to !== to) return checked;
+    const isWanted = (): boolean => !this.#isStopped && this.#kept?.number === to && this.#version < to;
+    const request = { kind: 'trySwitch', ...facts, hash, to, skipsClass: false } as const;
+    const verdict = this.#targets.trials.verdict(request, { decision, isWanted });
+    return decision === undefined ? verdict : this.within(options, verdict);
   }
 
   #object(objection: Pending): GaiosError {
@@ -300,6 +338,10 @@ export class Switches extends Upgrades implements ReleasedReplica {
 
   get #kept(): KeptRelease | undefined {
     return this.#targets.released.register.keptFor(this.#machine.replica.smId);
+  }
+
+  get #cost(): MigrationCost | undefined {
+    return this.#kept?.costs?.find(({ smId }) => smId === this.facts.smId)?.cost;
   }
 
   /** The machine cannot take the target's number. Usually, this node's register only lags. */

@@ -8,6 +8,7 @@ import { GaiosError } from '@gaios/sm-base';
 import type { Due } from '@gaios/engine/internal';
 import type { ReleasesStatus, ReleaseWait } from '../../api/release-types.ts';
 import type { AllGroups, PeerAsker } from '../trials/all-groups.ts';
+import { TrialRequests } from '../trials/trial-requests.ts';
 import type { MachinesContext } from '../context.ts';
 import type { Decision } from '../requests.ts';
 import { ASK_AGAIN_MS, holdsUpgrade } from '../upgrades.ts';
@@ -37,6 +38,7 @@ export class Targets implements Due {
   heapIndex = -1;
   readonly released: ReleasedMachines;
   readonly peers: PeerReleases;
+  readonly trials: TrialRequests;
   readonly #parts: ChoiceParts;
   readonly #replicas: TargetsParts['replicas'];
   #choosing: Promise<Outcome> | undefined;
@@ -56,7 +58,8 @@ export class Targets implements Due {
       holdsUpgrades: context.options.holdUpgrades || [...released.own.classes.values()].some(holdsUpgrade),
       needClasses: replicas().flatMap((each) => (each.needsClasses ? each.facts : [])),
     }));
-    this.#parts = { context, released, groups, peers: this.peers };
+    this.trials = new TrialRequests(groups, context.clock);
+    this.#parts = { context, released, groups, trials: this.trials, peers: this.peers };
   }
 
   /**
@@ -129,6 +132,7 @@ export class Targets implements Due {
 
   stop(): void {
     this.#isStopped = true;
+    this.trials.stop();
     this.reconsider();
   }
 
@@ -137,12 +141,13 @@ export class Targets implements Due {
     const { target, history } = register;
     const isPending = this.#replicas().some((each) => each.runsClass && !register.keptFor(each.facts.smId));
     const adoption = isPending ? 'pending' : register.adoption;
+    const waiting = this.trials.waiting ?? this.#waiting;
     return {
       own: { hash: own.hash, ...(own.label !== undefined && { label: own.label }) },
       smIds: [...own.classes.keys()],
       ...(target && { target }),
       history,
-      ...(this.#waiting && { waiting: this.#waiting }),
+      ...(waiting && { waiting }),
       ...(adoption !== 'none' && { adoption }),
     };
   }

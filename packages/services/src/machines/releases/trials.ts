@@ -4,6 +4,7 @@ import { GaiosError } from '@gaios/sm-base';
 import type { MachineTarget } from '@gaios/machine/caller';
 import type { ReleaseWait } from '../../api/release-types.ts';
 import type { AllGroups } from '../trials/all-groups.ts';
+import type { Asking, TrialRequests } from '../trials/trial-requests.ts';
 import type { NodeAnswer } from '../requests.ts';
 import type { OwnRelease } from './released-machines.ts';
 
@@ -15,7 +16,7 @@ export interface Trials {
   readonly obstacle?: ReleaseWait;
 }
 
-export interface TrialPlan {
+export interface TrialPlan extends Asking {
   readonly to: number;
   /** The group to begin with. If it still has an obstacle, the other groups are not tried in vain. */
   readonly firstIdx: number | undefined;
@@ -25,9 +26,9 @@ export interface TrialPlan {
 
 /** Never rejects. One after the other, since each trial holds its node. */
 export const tryEverywhere = async (
-  groups: AllGroups,
+  { groups, trials }: { readonly groups: AllGroups; readonly trials: TrialRequests },
   { hash, classes }: OwnRelease,
-  { to, firstIdx, ifAdoption }: TrialPlan,
+  { to, firstIdx, ifAdoption, ...asking }: TrialPlan,
 ): Promise<Trials> => {
   const made: Trial[] = [];
   const all = groups.groupIdxs;
@@ -36,8 +37,9 @@ export const tryEverywhere = async (
       const at = { groupIdx, smId };
       let trial: Trial;
       try {
-        const skipsClass = ifAdoption !== undefined;
-        trial = { ...at, ...(await groups.ask({ kind: 'trySwitch', ...at, hash, to, skipsClass })) };
+        const request = { kind: 'trySwitch', ...at, hash, to, skipsClass: ifAdoption !== undefined } as const;
+        trial = { ...at, ...(await groups.ask({ ...request, skipsMigrations: true })) };
+        if (trial.needsTrial === true) trial = { ...trial, ...(await trials.verdict(request, asking)) };
       } catch (error) {
         const why = error instanceof GaiosError ? error.code : 'an error';
         const message = `the release cannot be tried in group ${groupIdx}, which answers with ${why}`;
@@ -50,13 +52,20 @@ export const tryEverywhere = async (
   return { made };
 };
 
-const obstacleIn = ({ groupIdx, smId, runsClass, error }: Trial, name: string): ReleaseWait | undefined => {
+const obstacleIn = (
+  { groupIdx, smId, runsClass, error, isInterrupted }: Trial,
+  name: string,
+): ReleaseWait | undefined => {
   const at = { nodeIds: [], groupIdx, smId };
   if (runsClass === 'older') {
     const message = `the release waits until the newest class of ${name} is in force in group ${groupIdx}`;
     return { reason: 'group', message, ...at };
   }
   if (error === undefined) return undefined;
+  if (isInterrupted === true) {
+    const message = `a process has ended during the trial of ${name} in group ${groupIdx}`;
+    return { reason: 'migration', message, error, isInterrupted, ...at };
+  }
   return {
     reason: 'migration',
     message: `the switch of ${name} would fail in group ${groupIdx}`,

@@ -47,6 +47,21 @@ export class AllGroups {
     return { members: sorted([...voters, ...all.map(({ nodeId }) => nodeId)]), voters: sorted(voters) };
   }
 
+  votersOf(groupIdx: number): number[] {
+    return this.#locator.votersOf(groupIdx);
+  }
+
+  /** `nodeId` may be this node. */
+  async askNode<K extends NodeKind>(
+    nodeId: number,
+    request: NodeRequest<K> & { readonly kind: K },
+  ): Promise<NodeAnswer<K>> {
+    if (nodeId === this.#context.nodeId) return this.#local.request(request, ATTEMPT);
+    if (!this.#context.peers.liveness.isUp(nodeId))
+      throw new GaiosError('UNAVAILABLE', `node ${nodeId} is down`);
+    return (await this.#router.send(nodeId, request, ATTEMPT)) as NodeAnswer<K>;
+  }
+
   /**
    * Asks the nodes that run the group in turn, this node first, until one answers. Rejects with the error of the first. That
    * of an earlier Gaios, which does not know the request, counts only if all that were asked have it.
@@ -58,9 +73,7 @@ export class AllGroups {
     const errors: Error[] = [];
     for (const nodeId of this.#locator.serves(groupIdx) ? [self, ...others] : others) {
       try {
-        if (nodeId === self) return await this.#local.request(request, ATTEMPT);
-        if (peers.liveness.isUp(nodeId))
-          return (await this.#router.send(nodeId, request, ATTEMPT)) as NodeAnswer<K>;
+        if (nodeId === self || peers.liveness.isUp(nodeId)) return await this.askNode(nodeId, request);
       } catch (error) {
         errors.push(error as Error);
       }

@@ -5,9 +5,9 @@
 
 import type { Clock } from '@gaios/sm-base';
 
-const SLOW_MS = 500;
+export const SLOW_MS = 500;
 /** A result is kept for this many times as long as its trial took. */
-const KEPT_FACTOR = 100;
+export const KEPT_FACTOR = 100;
 
 export class SlowTrials<Result> {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
@@ -25,9 +25,5 @@ export class SlowTrials<Result> {
     const tookMs = this.#clock.monotonicMs() - startMs;
     this.#last = tookMs < SLOW_MS ? undefined : { key, untilMs: startMs + KEPT_FACTOR * tookMs, result };
     return result;
-  }
-
-  forget(): void {
-    this.#last = undefined;
   }
 }

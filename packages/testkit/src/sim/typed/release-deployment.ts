@@ -115,7 +115,10 @@ export class ReleaseDeployment implements Deployer {
     const { objected = refuse } = plan;
     for (const status of this.#statuses) {
       const confirm = objectionsIn(status).map(objected).includes(true);
-      if (confirm || status.releases?.waiting?.reason === 'held') this.#upgrade(status, confirm);
+      const waiting = status.releases?.waiting;
+      const waits = [waiting, ...machinesIn(status).map(({ pendingSwitch }) => pendingSwitch)];
+      const retries = waits.some((each) => each?.isInterrupted);
+      if (confirm || retries || waiting?.reason === 'held') this.#upgrade(status, confirm);
     }
   }
 
@@ -123,12 +126,17 @@ export class ReleaseDeployment implements Deployer {
   #upgrade(status: NodeStatus, confirm: boolean): void {
     const { nodes, watcher } = this.#parts.world;
     const { node, process } = nodes.find(({ nodeId }) => nodeId === status.nodeId) as SimNode;
-    const { groupIdx, machines: [machine] = [] } = status.groups[0] ?? {};
+    const all = status.groups.flatMap(({ groupIdx, machines = [] }) =>
+      machines.map((each) => ({ groupIdx, ...each })),
+    );
+    const machine = all.find(({ pendingSwitch }) => pendingSwitch?.isInterrupted) ?? all[0];
     if (node === undefined || process === undefined || machine === undefined || this.#asked.has(process))
       return;
     this.#asked.add(process);
     watcher.tell(status.nodeId, `the operator ${confirm ? 'confirms' : 'lets go'} the release`);
     const ended = (): void => void this.#asked.delete(process);
+    const { groupIdx } = machine;
+    this.#parts.releases.plan.upgrading?.();
     process.enter(
       () => void node.machineAdmin(machine.smId, { groupIdx }).upgrade({ confirm }).then(ended, ended),
     );
@@ -150,11 +158,11 @@ const objectionsIn = (status: NodeStatus): Objection[] => {
   if (status.releases === undefined) return [];
   const { own, waiting, history } = status.releases;
   const objections: Objection[] = [];
-  if (waiting?.reason === 'confirmation' || waiting?.reason === 'migration')
+  if (waiting?.reason === 'confirmation' || (waiting?.reason === 'migration' && !waiting.isInterrupted))
     objections.push({ hash: own.hash, reason: waiting.reason, message: waiting.error ?? waiting.message });
   for (const { pendingSwitch } of machinesIn(status)) {
     const target = history.find(({ number }) => number === pendingSwitch?.to);
-    if (target === undefined || pendingSwitch?.error === undefined) continue;
+    if (target === undefined || pendingSwitch?.error === undefined || pendingSwitch.isInterrupted) continue;
     const reason = pendingSwitch.needsConfirmation === true ? 'confirmation' : 'migration';
     objections.push({ hash: target.hash, reason, message: pendingSwitch.error });
   }

@@ -22,6 +22,8 @@ export interface ReleasePlan {
    * @throws SimViolation
    */
   readonly objected?: (objection: Objection) => boolean;
+  /** Called whenever the operator runs `gaios machine upgrade`. */
+  readonly upgrading?: () => void;
 }
 
 export class Releases {

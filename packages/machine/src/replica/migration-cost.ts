@@ -1,0 +1,39 @@
+/** Measures a migration for the operator. No outcome depends on it. */
+
+import type { MachineStatus } from './status.ts';
+
+export type MigrationCost = NonNullable<NonNullable<MachineStatus['pendingSwitch']>['cost']>;
+
+/** Returns a function that gives the cost since this call. The memory is an estimate, since garbage comes and goes. */
+export const measureCost = (): (() => MigrationCost) => {
+  const before = usage();
+  return () => {
+    const { atMs, rss, heapUsed, peak } = usage();
+    const highest = peak > before.peak ? peak : rss;
+    return {
+      durationMs: Math.round(atMs - before.atMs),
+      memoryBytes: Math.max(0, highest - before.rss, heapUsed - before.heapUsed),
+    };
+  };
+};
+
+const usage = (): Readonly<Record<'atMs' | 'peak' | 'rss' | 'heapUsed', number>> => ({
+  atMs: performance.now(),
+  peak: 1024 * process.resourceUsage().maxRSS,
+  ...process.memoryUsage(),
+});
+
+/** The longest time and the most memory. Undefined if nothing was measured. */
+export const highestCost = (
+  all: readonly { readonly cost?: MigrationCost | undefined }[],
+): MigrationCost | undefined => {
+  const costs = all.flatMap(({ cost }) => cost ?? []);
+  if (costs.length === 0) return undefined;
+  return costs.reduce((a, b) => ({
+    durationMs: Math.max(a.durationMs, b.durationMs),
+    memoryBytes: Math.max(a.memoryBytes, b.memoryBytes),
+  }));
+};
+
+export const costText = ({ durationMs, memoryBytes }: MigrationCost): string =>
+  `a pause of about ${(durationMs / 1000).toFixed(1)} s, and ${Math.ceil(memoryBytes / 1e6)} MB of extra memory`;

@@ -1,0 +1,59 @@
+/**
+ * While a trial runs, the data folder has the empty folder `trials/<group>-<smId>/<hash of the release>`. A process that
+ * finds such a marker knows that an earlier process has ended in that trial.
+ */
+
+import type { MachineTarget } from '@gaios/machine/caller';
+import type { FileSystem } from '@gaios/sm-base';
+
+/** Undefined for a node without files. */
+type DataFolder = { readonly files: FileSystem; readonly path: string } | undefined;
+
+export class TrialMarkers {
+  readonly #data: DataFolder;
+  /** The folders that this process has written. If a marker remains there, only its removal has failed. */
+  readonly #written = new Set<string>();
+  readonly #underWay = new Set<Promise<unknown>>();
+
+  constructor(data: DataFolder) {
+    this.#data = data;
+  }
+
+  /** A node that closes waits for this, so that it leaves no marker. */
+  get removed(): Promise<unknown> | undefined {
+    return this.#underWay.size === 0 ? undefined : Promise.allSettled(this.#underWay);
+  }
+
+  async wasInterrupted(target: MachineTarget, hash: string): Promise<boolean> {
+    const folder = this.#folderOf(target);
+    return !this.#written.has(folder) && (await this.#data?.files.stat(`${folder}/${hash}`)) !== undefined;
+  }
+
+  /** Rejects with the errors of storage if the marker cannot be written. The trial has not run then. */
+  around<T>(target: MachineTarget, hash: string, trial: () => Promise<T>): Promise<T> {
+    const work = this.#around(this.#folderOf(target), hash, trial).finally(() => this.#underWay.delete(work));
+    this.#underWay.add(work);
+    return work;
+  }
+
+  async #around<T>(folder: string, hash: string, trial: () => Promise<T>): Promise<T> {
+    if (this.#data === undefined) return trial();
+    const { files, path } = this.#data;
+    this.#written.add(folder);
+    try {
+      await files.makeFolder(`${folder}/${hash}`);
+      // A trial that exhausts the memory may take the whole computer down.
+      for (const each of [folder, `${path}/trials`, path || '/']) await files.syncFolder(each);
+      return await trial();
+    } finally {
+      await files
+        .remove(folder)
+        .then(() => files.syncFolder(`${path}/trials`))
+        .catch(() => {});
+    }
+  }
+
+  #folderOf({ groupIdx, smId }: MachineTarget): string {
+    return `${this.#data?.path}/trials/${groupIdx}-${smId}`;
+  }
+}

@@ -1,0 +1,80 @@
+/**
+ * Asks for the trial of a migration in one group, and waits for its verdict (docs/internals/machines.md, "Trials"). Every
+ * node asks the same voter, so a new leader finds the verdict that its predecessor has asked for.
+ */
+
+import { sleep } from '@gaios/engine/internal';
+import { GaiosError, type Clock, type ErrorCode } from '@gaios/sm-base';
+import type { ReleaseWait } from '../../api/release-types.ts';
+import type { Decision, NodeAnswer, NodeRequest } from '../requests.ts';
+import type { AllGroups } from './all-groups.ts';
+
+const POLL_MS = 250;
+/** Status leaves out shorter trials, so that the retries of a failing one do not hide its error. */
+const SHOWN_FROM_MS = 1_000;
+/** A node that runs a trial looks as if it were down. */
+const SILENCE: ReadonlySet<ErrorCode> = new Set(['TIMEOUT', 'UNAVAILABLE']);
+
+type Request = NodeRequest<'trySwitch'>;
+
+export interface Asking {
+  readonly decision: Decision | undefined;
+  /** False ends the wait. */
+  readonly isWanted: () => boolean;
+}
+
+export class TrialRequests {
+  readonly #groups: AllGroups;
+  readonly #clock: Clock;
+  readonly #underWay = new Set<{ readonly request: Request; readonly sinceMs: number; nodeId: number }>();
+  #isStopped = false;
+
+  constructor(groups: AllGroups, clock: Clock) {
+    this.#groups = groups;
+    this.#clock = clock;
+  }
+
+  /** The trial for which this node has waited longest. */
+  get waiting(): ReleaseWait | undefined {
+    const [oldest] = this.#underWay;
+    if (oldest === undefined) return undefined;
+    const { request, nodeId, sinceMs } = oldest;
+    const { groupIdx, smId } = request;
+    const waitedMs = this.#clock.monotonicMs() - sinceMs;
+    if (waitedMs < SHOWN_FROM_MS) return undefined;
+    const message =
+      `node ${nodeId} was asked ${Math.round(waitedMs / 1000)} s ago to try the migration of machine ${smId} in group ${groupIdx}. ` +
+      'That node does not answer during the trial';
+    return { reason: 'trial', message, nodeIds: [nodeId], groupIdx, smId };
+  }
+
+  /** It has no time limit. Silence must not pass the trial on, or a fatal one would end one node after the other. */
+  async verdict(request: Request, { decision, isWanted }: Asking): Promise<NodeAnswer<'trySwitch'>> {
+    const passedOver = [...(decision?.without ?? [])];
+    const asked = { request, sinceMs: this.#clock.monotonicMs(), nodeId: 0 };
+    this.#underWay.add(asked);
+    try {
+      // An operator's word is good for one trial.
+      for (let retries = decision !== undefined; !this.#isStopped && isWanted(); retries = false) {
+        const voters = this.#groups.votersOf(request.groupIdx).filter((each) => !passedOver.includes(each));
+        if (voters.length === 0) break;
+        asked.nodeId = Math.max(...voters);
+        try {
+          return await this.#groups.askNode(asked.nodeId, { ...request, retries });
+        } catch (error) {
+          if (!(error instanceof GaiosError)) throw error;
+          if (error.code === 'GROUP_STALLED' && voters.length > 1) passedOver.push(asked.nodeId);
+          else if (SILENCE.has(error.code)) await sleep(this.#clock, POLL_MS);
+          else throw error;
+        }
+      }
+      throw new GaiosError('UNAVAILABLE', `no voter of group ${request.groupIdx} has tried the release`);
+    } finally {
+      this.#underWay.delete(asked);
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+}
