@@ -8,6 +8,7 @@ import type { LoadRelease, Release, ReleasedClass } from '@gaios/machine/interna
 import { GaiosError, printable } from '@gaios/sm-base';
 import { API_LEVEL, PROCESS, type ReleaseModules } from './api.ts';
 import { classesOf } from './classes.ts';
+import { inScope, ownScope } from './own-global.ts';
 import { unpackRelease, type UnpackedRelease } from './pack.ts';
 import { locator, type Locate } from './positions.ts';
 import { registerScript } from './stacks.ts';
@@ -39,7 +40,7 @@ export const releaseLoader = (modules: ReleaseModules): LoadRelease => {
 
 const locatorOf = (bytes: Uint8Array): Locate => {
   const locate = locator(() => unpackRelease(bytes).map);
-  // `compile` puts one line before the code.
+  // There is one line before the code.
   return (line, column) => locate(line - 1, column);
 };
 
@@ -63,7 +64,7 @@ const load = (unpacked: UnpackedRelease, given: Locate, modules: ReleaseModules)
   const placeOf = (name?: string): string => placeOfExport(unpacked.map, name);
   let exports: unknown;
   try {
-    exports = evaluate(unpacked.code, filename, modules);
+    exports = evaluate(unpacked, filename, modules);
   } catch (cause) {
     const why = cause instanceof Error ? ownFrames(cause) : printable(String(cause));
     throw new GaiosError('INVALID_RELEASE', `${placeOf()} throws when it is loaded: ${why}`, { cause });
@@ -92,7 +93,10 @@ const placeOfExport = (map: string | undefined, name: string | undefined): strin
 };
 
 /** Each process evaluates the code at another time, so its top level sees a fixed clock and fixed chance. */
-const evaluate = (code: string, filename: string, modules: ReleaseModules): unknown => {
+const evaluate = (unpacked: UnpackedRelease, filename: string, modules: ReleaseModules): unknown => {
+  const { level } = unpacked;
+  // A hashbang is valid only on the first line.
+  const code = unpacked.code.replace(/^#!/, '//');
   const env = {};
   const ownProcess = new Proxy(process, {
     get: (real, key): unknown => (key === 'env' ? env : Reflect.get(real, key)),
@@ -106,7 +110,14 @@ const evaluate = (code: string, filename: string, modules: ReleaseModules): unkn
     });
   };
   const module = { exports: {} };
-  const body = compile(code, filename);
+  const body =
+    level < 2
+      ? compile(`\n${code}`, PARAMETERS, filename)
+      : (compile(
+          inScope(code, PARAMETERS),
+          ['gaios$scope'],
+          filename,
+        )(ownScope({ process: ownProcess })) as Body);
   const realEnv = process.env;
   // Some libraries find `process` in the global object, which the build cannot see.
   process.env = env;
@@ -122,15 +133,15 @@ const evaluate = (code: string, filename: string, modules: ReleaseModules): unkn
 
 const PARAMETERS = ['module', 'exports', 'require', 'process', PROCESS];
 
-type Body = (...given: unknown[]) => void;
+type Body = (...given: unknown[]) => unknown;
 
 /**
  * `node:vm` compiles in the main realm even if Gaios runs in another, such as the sandbox of jest, whose globals the release
  * must see. Only there is `eval` used, since V8 keeps its sources in a cache.
  */
-const compile = (code: string, filename: string): Body => {
+const compile = (code: string, parameters: string[], filename: string): Body => {
   if (runInThisContext('globalThis') === globalThis)
-    return compileFunction(code, PARAMETERS, { filename, lineOffset: 1 }) as Body;
+    return compileFunction(code, parameters, { filename }) as Body;
   // oxlint-disable-next-line no-eval
-  return (0, eval)(`(function (${PARAMETERS.join()}) {\n${code}\n})\n//# sourceURL=${filename}`) as Body;
+  return (0, eval)(`(function (${parameters.join()}) {${code}\n})\n//# sourceURL=${filename}`) as Body;
 };

@@ -12,7 +12,7 @@ const OTHER_NODE = 'gaiosProbeHasOtherNode';
 const releaseWith = (edit = ''): Uint8Array =>
   packRelease({
     code: `
-      const lastDigit = globalThis.${OTHER_NODE} ? Number.EPSILON : 0;
+      const lastDigit = process.${OTHER_NODE} ? Number.EPSILON : 0;
       exports.Loan = class Loan extends require('gaios').StrictMachine {
         static smId = 1;
         state = { factor: 0 };
@@ -64,12 +64,12 @@ class Loans {
   async restart(nodeIds: readonly number[], machines: Uint8Array, hasOtherNode = false): Promise<void> {
     const { cluster } = this;
     for (const nodeId of nodeIds) await cluster.stop(nodeId);
-    Reflect.set(globalThis, OTHER_NODE, hasOtherNode);
+    Reflect.set(process, OTHER_NODE, hasOtherNode);
     try {
       for (const nodeId of nodeIds) await cluster.complete(cluster.boot(nodeId, { machines }));
       await cluster.advance(3 * SOON_MS);
     } finally {
-      Reflect.deleteProperty(globalThis, OTHER_NODE);
+      Reflect.deleteProperty(process, OTHER_NODE);
     }
   }
 
