@@ -5,6 +5,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { runBank } from './bank/run.ts';
+import { runCapacity } from './capacity/run.ts';
 import { runCheckpoint } from './checkpoint/run.ts';
 import { runClients } from './clients/run.ts';
 import { compareCluster } from './cluster/compare.ts';
@@ -27,6 +28,7 @@ import { runParts } from './parts/run.ts';
 import { needsNamespace, runInNamespace } from './peers/namespace.ts';
 import { describeMachine, isMemory, type Machine } from './report/machine.ts';
 import { baselineLines, machineText, toJson, toMarkdown, toText, type Report } from './report/report.ts';
+import { runStart } from './start/run.ts';
 
 /** Grows during a step, so that a run that ends early has something to report. */
 interface Found {
@@ -57,6 +59,7 @@ const runs: Record<Suite, Run> = {
   http: (plan, builds, { comparisons }) => runHttp(plan, builds, comparisons),
   master: (plan, _, { samples }) => runMaster(plan, samples),
   checkpoint: (plan, _, { samples }) => runCheckpoint(plan, samples),
+  start: (plan, _, { samples }) => runStart(plan, samples),
   parts: (plan, _, { samples }) => runParts(plan, samples),
 };
 
@@ -153,6 +156,7 @@ const main = async (): Promise<number> => {
     process.stdout.write(`${usage}\n`);
     return 0;
   }
+  if (process.argv[2] === 'capacity') return runCapacity(process.argv.slice(3)).then(() => 0);
   const plan = planOrUsage();
   if (plan === undefined) return 2;
   return needsNamespace(plan) ? runInNamespace(plan) : measure(plan);

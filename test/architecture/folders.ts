@@ -274,6 +274,8 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     jobs: ['harness', 'peers', 'clients'],
     http: ['harness', 'cluster', 'peers', 'clients'],
     master: ['harness'],
+    capacity: ['harness'],
+    start: ['harness'],
     checkpoint: ['harness'],
     parts: ['harness'],
     report: ['harness'],

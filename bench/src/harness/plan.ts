@@ -19,6 +19,7 @@ export const suites = [
   'master',
   'checkpoint',
   'parts',
+  'start',
 ] as const;
 export type Suite = (typeof suites)[number];
 
@@ -112,7 +113,9 @@ Peers run only if you name them, by a flag or by a variable such as BENCH_ETCD:
   --restate FOLDER    http; it has restate-server, restatectl and restate-sdk of @restatedev
   --restate-node PROGRAM  http: Node 22 or later for Restate's SDK; default: this Node
   --phxpaxos PROGRAM  cluster; a driver of your own, as described in bench/README.md
-  --redisraft MODULE  kv`;
+  --redisraft MODULE  kv
+pnpm bench capacity [--only memory|sqlite] [--scale 0.1,1] [--dir FOLDER]
+  The tables of docs/capacity.md. The scale 1 is 3 million objects, or 10 million rows.`;
 
 const MEMORY = 'cluster/memory';
 /** Ten minutes, less the time to print and to clean up. */

@@ -8,8 +8,8 @@ import { promisify } from 'node:util';
 
 /** 0.1.0 */
 export const FIRST_RELEASE = 'd9f09a4';
-/** 0.3.0 */
-export const LAST_RELEASE = 'b164368d';
+/** 0.4.0 */
+export const LAST_RELEASE = '5276a2d9';
 
 const thisCheckout = fileURLToPath(new URL('../../..', import.meta.url));
 const run = promisify(execFile);
