@@ -72,6 +72,7 @@ export {
   type Excerpt,
   type ExcerptContainer,
   type KeptRelease,
+  hasMoved,
   makeReleased,
   Register,
   RELEASES_SM_ID,

@@ -58,7 +58,12 @@ export {
   Register,
   RELEASES_SM_ID,
 } from './machines/releases/register.ts';
-export { makeReleased, type OwnRelease, ReleasedMachines } from './machines/releases/released-machines.ts';
+export {
+  hasMoved,
+  makeReleased,
+  type OwnRelease,
+  ReleasedMachines,
+} from './machines/releases/released-machines.ts';
 export { decodeSkips, openLedger, SKIPS_FILE } from './machines/skips/ledger-file.ts';
 export type { SkipRecord } from './machines/skips/ledger.ts';
 export { typedMachines } from './typed-machines.ts';

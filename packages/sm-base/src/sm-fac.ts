@@ -57,6 +57,12 @@ export class SMFac {
     this.#machines.set(smId, machine);
   }
 
+  /** @internal Only for a machine that has executed nothing. */
+  remove(smId: number): void {
+    this.#machines.delete(smId);
+    this.#latest = undefined;
+  }
+
   get(smId: number): StateMachine | undefined {
     if (this.#latest?.smId !== smId) this.#latest = this.#machines.get(smId);
     return this.#latest;

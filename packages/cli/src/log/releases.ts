@@ -1,7 +1,7 @@
 /** The machines that a module with releases stands for. No other module ever runs code from a log or a backup. */
 
 import type { StateMachine } from '@gaios/sm-base';
-import { makeReleased, OfflineState, Register } from 'gaios/internal';
+import { hasMoved, makeReleased, OfflineState, Register } from 'gaios/internal';
 import type { MachinesModule } from '../module/machines-module.ts';
 import { isDamage } from './group-log.ts';
 import type { LogSource } from './source.ts';
@@ -19,12 +19,15 @@ export const releasedMachines = async (
   const { load } = own;
   if (!registers.has(source)) registers.set(source, registerOf(source));
   const { kept } = await registers.get(source)!;
-  const others = kept.flatMap(({ smIds, bytes, hash }) =>
-    smIds
-      .filter((smId) => !own.classes.has(smId) && !taken.includes(smId))
+  const others = kept.flatMap(({ smIds: ids, bytes, hash }) =>
+    ids
+      .filter((smId) =>
+        own.classes.has(smId) ? hasMoved(smId, own, load(bytes, hash)) : !taken.includes(smId),
+      )
       .map((smId) => makeReleased(load(bytes, hash), smId, directory, load)),
   );
-  return [...[...own.classes.keys()].map((smId) => makeReleased(own, smId, directory, load)), ...others];
+  const smIds = [...own.classes.keys()].filter((smId) => !others.some((each) => each.smId === smId));
+  return [...smIds.map((smId) => makeReleased(own, smId, directory, load)), ...others];
 };
 
 /** As at the end of the log of group 0, or at its first damage. The register forgets no machine, so it serves for any earlier time. */

@@ -339,7 +339,7 @@ export class MachineServices implements Services {
     if (this.#isClosed) return;
     for (const machine of group.machines.users()) this.added(group, machine);
     // A start that is repeated has the machines of its first attempt.
-    this.#released?.complete([], [group]);
+    this.#released?.complete([], [group], this.#remove);
     for (const each of this.#tasks.get(group.groupIdx) ?? [])
       each.runner = new MasterTaskRunner(group, this.#context, each.task, each.runner);
   }
@@ -422,11 +422,25 @@ export class MachineServices implements Services {
 
   #registerChanged(kept: readonly KeptRelease[]): void {
     if (this.#isClosed) return;
-    this.#released?.complete(kept, this.#context.groups.all);
+    this.#released?.complete(kept, this.#context.groups.all, this.#remove);
     for (const running of this.#running.values())
       for (const { machine } of running) machine.upgrades.review();
     this.targets?.reconsider();
   }
+
+  /** For a machine that has executed nothing. */
+  readonly #remove = ({ groupIdx, machines, audit }: Group, smId: number): void => {
+    const running = this.#running.get(groupIdx) ?? [];
+    const removed = running.find(({ machine }) => machine.replica.smId === smId);
+    if (removed !== undefined) {
+      stop(removed);
+      removed.machine.ended();
+      removed.machine.replica.release();
+      this.#running.set(groupIdx, running.toSpliced(running.indexOf(removed), 1));
+    }
+    machines.remove(smId);
+    audit.comparison.machines.changed();
+  };
 
   #noteGroups({ smId, definition: { groups, keyFunctions } }: MachineReplica): void {
     if (keyFunctions.size > 0) this.derivingKeys.add(smId);
@@ -435,11 +449,7 @@ export class MachineServices implements Services {
 
   #stopWork(groupIdx: number): void {
     for (const { runner } of this.#tasks.get(groupIdx) ?? []) runner?.stop();
-    for (const { machine, workers } of this.#running.get(groupIdx) ?? []) {
-      machine.batches.flush();
-      machine.upgrades.stop();
-      for (const worker of workers) worker.stop();
-    }
+    for (const each of this.#running.get(groupIdx) ?? []) stop(each);
   }
 
   #machineAt({ groupIdx, smId }: MachineTarget): MachineEndpoint {
@@ -460,6 +470,12 @@ const namesOf = (replica: MachineReplica): NonNullable<MachinesStatus['unreadabl
   const smName = smNameOf(replica);
   const versions = replica.versions.all.map(({ version }) => version);
   return { smId, name, ...(smName !== undefined && { smName }), ...(versions.length > 1 && { versions }) };
+};
+
+const stop = ({ machine, workers }: Running): void => {
+  machine.batches.flush();
+  machine.upgrades.stop();
+  for (const worker of workers) worker.stop();
 };
 
 const review = ({ machine, workers }: Running): void => {

@@ -3,7 +3,7 @@
  * object holds the machine's state. The code that executes an entry comes from the log.
  */
 
-import { replicaOf } from '@gaios/machine';
+import { Machine, replicaOf } from '@gaios/machine';
 import type { LoadRelease, Release } from '@gaios/machine/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import { reasonOf, type Group, type Telemetry } from '@gaios/engine/internal';
@@ -36,13 +36,23 @@ export const makeReleased = (
   return machine;
 };
 
+/** Whether the two releases keep the state of this machine in different places: in memory, and on SQLite. */
+export const hasMoved = (smId: number, one: Release, other: Release): boolean =>
+  isInMemory(one.classes.get(smId)?.prototype) !== isInMemory(other.classes.get(smId)?.prototype);
+
+const isInMemory = (machine: unknown): boolean => machine instanceof Machine;
+
 export class ReleasedMachines {
   readonly register = new Register();
   readonly own: OwnRelease;
   readonly load: LoadRelease;
   readonly #parts: ReleasedMachinesParts;
-  /** By smId: a release that has the machine, if this node's own has not. */
+  /** By smId: a release that has the machine, if this node's own has not, or has moved it. */
   readonly #others = new Map<number, KeptRelease>();
+  /** By smId: whether this node's own release has moved the machine. No target does that, so any of them tells. */
+  readonly #moved = new Map<number, boolean>();
+  /** The objects that were made from this node's own release. */
+  readonly #ofOwn = new WeakSet<StateMachine>();
 
   constructor(parts: ReleasedMachinesParts) {
     this.#parts = parts;
@@ -57,22 +67,46 @@ export class ReleasedMachines {
 
   /** For a group that starts: `given`, which come from `stateMachines`, and the released ones. */
   beside(given: readonly StateMachine[], groupIdx: number, life: number): StateMachine[] {
-    const own = [...this.own.classes.keys()].map((smId) => this.#make(this.own, smId, groupIdx, life));
+    const own = [...this.own.classes.keys()]
+      .filter((smId) => !this.#others.has(smId))
+      .map((smId) => this.#make(this.own, smId, groupIdx, life));
+    for (const machine of own) this.#ofOwn.add(machine);
     const others = [...this.#others.keys()].filter((smId) => !given.some((each) => each?.smId === smId));
     return [...given, ...own, ...others.flatMap((smId) => this.#makeOther(smId, groupIdx, life) ?? [])];
   }
 
-  /** Gives the running groups the machines of these releases that they lack. */
-  complete(kept: readonly KeptRelease[], groups: readonly Group[]): void {
+  /**
+   * Gives the running groups the machines of these releases that they lack. An object that keeps its state in the wrong
+   * place cannot have executed anything, and goes to `remove` first.
+   */
+  complete(
+    kept: readonly KeptRelease[],
+    groups: readonly Group[],
+    remove: (group: Group, smId: number) => void,
+  ): void {
     for (const release of kept)
-      for (const smId of release.smIds) if (!this.own.classes.has(smId)) this.#others.set(smId, release);
+      for (const smId of release.smIds)
+        if (!this.own.classes.has(smId) || this.#hasMoved(smId, release)) this.#others.set(smId, release);
     for (const smId of this.#others.keys())
-      for (const { groupIdx, bootstrap, machines, isStopped } of groups) {
-        if (isStopped || machines.get(smId) !== undefined) continue;
+      for (const group of groups) {
+        const { groupIdx, bootstrap, machines, isStopped } = group;
+        if (isStopped) continue;
+        const present = machines.get(smId);
+        if (present !== undefined && this.#ofOwn.has(present)) remove(group, smId);
+        else if (present !== undefined) continue;
         const machine = this.#makeOther(smId, groupIdx, bootstrap.life);
         if (machine !== undefined)
           this.#add(groupIdx, machine).catch((error: unknown) => this.#failed(smId, groupIdx, error));
       }
+  }
+
+  #hasMoved(smId: number, { bytes, hash }: KeptRelease): boolean {
+    try {
+      if (!this.#moved.has(smId)) this.#moved.set(smId, hasMoved(smId, this.own, this.load(bytes, hash)));
+    } catch {
+      // The replicas that need this release report it.
+    }
+    return this.#moved.get(smId) === true;
   }
 
   /** As at the start of a group, a state that is ahead of the log is set aside. Without one, nothing is awaited. */
