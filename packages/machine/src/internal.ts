@@ -14,6 +14,7 @@ export type { SwitchEntry } from './protocol/entry-kinds.ts';
 export type { LoadRelease, Release, ReleasedClass, SwitchTrial, VoidSwitch } from './replica/releases.ts';
 export { costText, highestCost, measureCost, type MigrationCost } from './replica/migration-cost.ts';
 export type { MigrationsCompared, Takeover, TakeoverPlan } from './strict/user-state.ts';
+export { checksOrder } from './strict/user-state.ts';
 export { NO_OBSERVER, type HandlerKind, type Operation } from './replica/rules.ts';
 export { entryVersionOf } from './replica/versions.ts';
 export { errorTypeOf, type Span, Tracer } from './handle/tracer.ts';

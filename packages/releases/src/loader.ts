@@ -29,7 +29,12 @@ export const releaseLoader = (modules: ReleaseModules): LoadRelease => {
       // The given bytes may be a part of a larger buffer, or change later.
       const bytes = new Uint8Array(given);
       const unpacked = checked(bytes, hash);
-      release = { hash, bytes, classes: release?.classes ?? load(unpacked, locatorOf(bytes), modules) };
+      release = {
+        hash,
+        bytes,
+        level: unpacked.level,
+        classes: release?.classes ?? load(unpacked, locatorOf(bytes), modules),
+      };
     }
     cache.delete(hash);
     cache.set(hash, release);

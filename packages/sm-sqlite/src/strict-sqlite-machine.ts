@@ -5,7 +5,7 @@ import type { Definition, Rules, StrictLimits, StrictMachine } from '@gaios/mach
 import type { CallerOf, Continuation, EffectOutcome, EventOf, MachineEffect } from '@gaios/machine/caller';
 import type { CallerContext, DefineSqliteView, ViewContext } from '@gaios/machine/caller';
 import type { MachineTypes, StrictContext, StrictTimer, TimerHandler } from '@gaios/machine/caller';
-import { invalid } from '@gaios/machine/internal';
+import { checksOrder, invalid } from '@gaios/machine/internal';
 import type { ExecuteContext } from '@gaios/sm-base';
 
 import type { Migration, StrictDatabase } from './base/machine-database.ts';
@@ -97,6 +97,7 @@ export abstract class StrictSqliteMachine<Types extends MachineTypes = MachineTy
     const tables = new StrictTables({
       name: definition.name,
       migrations: this.migrations,
+      checksOrder: checksOrder(definition),
       shared,
       options: this.#options,
       construct: (otherClass, options) => {

@@ -18,6 +18,7 @@ const onSqlite = (detector: ByReleases): ByReleases => ({ ...detector, name: 'sq
 const LOADER = 'packages/releases/src/loader.ts';
 const SWITCH = machine('strict/switch');
 const TAKEOVER = machine('memory/takeover');
+const ORDER = machine('memory/migration-order');
 const TABLES = 'packages/sm-sqlite/src/tables/strict-tables.ts';
 const CHOICE = services('machines/releases/choice');
 
@@ -33,6 +34,16 @@ export const releaseBugs = {
       find: 'this.#load(bytes, release as string), version',
       replace:
         '{ bytes, hash: release as string, classes: new Map([[this.smId, this.definition.machine.constructor as never]]) }, version',
+    },
+  ),
+  'options-of-the-process': bug(
+    'releases',
+    'a release runs with the options of a later one',
+    probe('otherOptions'),
+    {
+      file: TABLES,
+      find: '{ directory: this.#parts.options.directory }',
+      replace: 'this.#parts.options',
     },
   ),
 
@@ -136,7 +147,32 @@ export const releaseBugs = {
     'releases',
     'a rollback makes a group forget a migration, so it runs again',
     calm('migration', 'rollback', 'field'),
-    { file: TAKEOVER, find: '[...new Set([...ran, ...own])]', replace: 'own' },
+    { file: ORDER, find: '[...new Set([...ran, ...own])]', replace: 'own' },
+  ),
+  'numbers-out-of-order': bug('releases', "the migration '10' runs before '09'", probe('migrationsInOrder'), {
+    file: TAKEOVER,
+    find: 'inOrder(Object.keys(given))',
+    replace: 'Object.keys(given)',
+  }),
+  'old-migration-on-new-data': bug(
+    'releases',
+    'a migration runs after a later one',
+    probe('migrationsInOrder'),
+    {
+      file: SWITCH,
+      find: '[...skipped, ...ran]',
+      replace: 'ran',
+    },
+  ),
+  'inserted-step-accepted': bug(
+    'releases',
+    'a step behind an inserted one may run again',
+    probe('insertedStep'),
+    {
+      file: 'packages/sm-sqlite/src/tables/step-record.ts',
+      find: 'if (moved !== undefined)',
+      replace: "if (moved === '')",
+    },
   ),
   'schema-version-shrinks': bug(
     'releases',

@@ -72,7 +72,6 @@ export type Change = keyof typeof changes | 'rollback';
 
 const CHANGES: readonly Change[] = ['field', 'migration', 'correction', 'addition', 'removal', 'rollback'];
 
-/** Digits in a step on SQLite do not count as a change of its text, so the names are letters. */
 export const withStep = (edition: Edition, step: Omit<Step, 'name'>): Edition => ({
   ...edition,
   steps: [...edition.steps, { ...step, name: String.fromCodePoint(97 + edition.steps.length) }],

@@ -27,6 +27,21 @@ const tillWith = (members = '', level?: number): Uint8Array =>
     };`,
   });
 
+const onSqlite = (members: string): Uint8Array =>
+  packRelease({
+    code: `exports.Till = class Till extends require('gaios/sqlite').StrictSqliteMachine {
+      static smId = 1;
+      migrations = [];
+      add = this.command(() => this.database.value('SELECT 100'));
+      ${members}
+    };`,
+  });
+
+const pricesOf = (...years: number[]): Uint8Array =>
+  onSqlite(
+    `migrations = [${years.map((year) => `(db) => db.exec('CREATE TABLE IF NOT EXISTS prices_${year} (cents)')`).join()}];`,
+  );
+
 const WITH_FEE = 'add = this.command(() => (this.state.cents += 99));';
 
 const hashOf = (bytes: Uint8Array): string => describeRelease(bytes).hash;
@@ -106,6 +121,33 @@ export const releaseProbes = {
       'MACHINE_MIGRATION_FAILED',
     );
   },
+
+  /** Each migration throws if it runs at the wrong time. */
+  migrationsInOrder: async () => {
+    const machine = ByHand.underRelease();
+    const step = (number: string, from: number): string =>
+      `'${number}': ({ cents }) => (cents === ${from} ? { cents: cents + 1 } : undefined)`;
+    const switchTo = (...steps: string[]): Promise<unknown> =>
+      machine.switchTo(tillWith(`static migrations = { ${steps.join()} };`));
+    expectEqual("a switch with '09' and '10'", await switchTo(step('09', 0), step('10', 1)), true);
+    expectEqual('a switch with an older migration', await switchTo(step('08', -1), step('10', 1)), true);
+    expectEqual('a switch with a migration of unknown age', await switchTo(step('07', 2)), false);
+  },
+
+  insertedStep: () =>
+    onCluster({ voters: 1, machines: pricesOf(2026) }, async (cluster) => {
+      await add(cluster);
+      await cluster.deploy(pricesOf(2025, 2026));
+      expectEqual('a release with an inserted step', await progressOf(cluster, 2_000), [1, 'migration']);
+    }),
+
+  otherOptions: () =>
+    onCluster({ voters: 1, machines: pricesOf() }, async (cluster) => {
+      await add(cluster);
+      const option = 'constructor(options) { super({ ...options, safeIntegers: true }); }';
+      await cluster.deploy(onSqlite(option), { holdUpgrades: true });
+      expectEqual('the type of an INTEGER before the switch', typeof (await add(cluster)), 'number');
+    }),
 
   otherGroups: async () =>
     expectEqual(

@@ -57,7 +57,7 @@ const stateForRelease = (
   const Class = target.machine.constructor as new () => WithState;
   const initial = copyOf(new Class().state);
   const ran = releaseRows(store).get('migrations') ?? [];
-  const migrations = new Map([...migrationsOf(Class)].filter(([name]) => !ran.includes(name)));
+  const migrations = new Map([...migrationsOf(target)].filter(([name]) => !ran.includes(name)));
   if (migrations.size === 0)
     return fit(state, initial, 'state', {
       recorded: old.rules.fields,

@@ -5,9 +5,11 @@ import { InvariantViolation } from '@gaios/sm-base';
 import { copyOfLegacyState } from '../legacy/migration.ts';
 import { STRICT } from '../protocol/classes.ts';
 import { invalid } from '../protocol/errors.ts';
+import type { Definition } from '../replica/definition.ts';
 import { synchronous } from '../replica/handlers.ts';
-import { replicaOf } from '../replica/replica.ts';
+import { REPLICA, replicaOf, type MachineReplica } from '../replica/replica.ts';
 import { fingerprintOf } from '../strict/checks.ts';
+import { checksOrder } from '../strict/user-state.ts';
 import type {
   MigrationsCompared,
   Takeover,
@@ -17,10 +19,11 @@ import type {
 } from '../strict/user-state.ts';
 import { copyState, StateTransaction } from '../transaction/state-transaction.ts';
 import { initialStateVaries } from './initial-state.ts';
+import { compareNames, compareNamesInOrder } from './migration-order.ts';
 import { addNewFields, outlineOf, type Outline } from './new-fields.ts';
 import { addFieldsOfShape, fieldsOf, isObject, shapeOf, type Shape } from './shape.ts';
 import { guardState, unguarded, type WithState } from './state-field.ts';
-import { compareNames, convertState, migrationsOf } from './takeover.ts';
+import { convertState, migrationsOf } from './takeover.ts';
 
 /** By machine. */
 const states = new WeakMap<object, StrictState>();
@@ -38,6 +41,7 @@ export class StrictState implements UserState {
   readonly entryFields: readonly string[];
   readonly ranByClass = [];
   readonly #class: new () => WithState;
+  readonly #definition: Definition;
   readonly #holder: WithState;
   readonly #name: string;
   /** Encoded, so that each use gets a copy that shares nothing with a constant of the user's module. */
@@ -55,6 +59,7 @@ export class StrictState implements UserState {
   constructor(machine: WithState) {
     const { constructor } = machine;
     this.#class = constructor as new () => WithState;
+    this.#definition = (machine as WithState & { [REPLICA](): MachineReplica })[REPLICA]().definition;
     this.#holder = guardState(machine);
     this.#name = constructor.name;
     states.set(machine, this);
@@ -184,11 +189,11 @@ export class StrictState implements UserState {
 
   /** Read only under a release. In any other class, that name is the user's own. */
   get migrations(): readonly string[] {
-    return [...migrationsOf(this.#class).keys()];
+    return [...migrationsOf(this.#definition).keys()];
   }
 
   compareMigrations(ran: readonly string[]): MigrationsCompared {
-    return compareNames(this.migrations, ran);
+    return (checksOrder(this.#definition) ? compareNamesInOrder : compareNames)(this.migrations, ran);
   }
 
   sibling(released: new () => object): object | undefined {
@@ -198,7 +203,7 @@ export class StrictState implements UserState {
   takeOver({ old, isAdoption, ran, revision }: TakeoverPlan): Takeover {
     const from = old as StrictState | undefined;
     const holder = from === undefined ? { state: undefined } : from.#holder;
-    const migrations = new Map([...migrationsOf(this.#class)].filter(([name]) => !ran.includes(name)));
+    const migrations = new Map([...migrationsOf(this.#definition)].filter(([name]) => !ran.includes(name)));
     const transaction = new StateTransaction(holder.state, revision);
     const build = (): void => {
       // A new object, so that initial values get the time and chance of the entry.

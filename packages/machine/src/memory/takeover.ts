@@ -1,9 +1,10 @@
 /** Carries a state in memory into a release: its migrations run, and each new field gets its initial value. */
 
-import { printable } from '@gaios/sm-base';
 import { invalid } from '../protocol/errors.ts';
+import type { Definition } from '../replica/definition.ts';
 import { reasonOf, synchronous } from '../replica/handlers.ts';
-import type { MigrationsCompared } from '../strict/user-state.ts';
+import { checksOrder } from '../strict/user-state.ts';
+import { inOrder } from './migration-order.ts';
 import { addNewFields, outlineOf } from './new-fields.ts';
 import { isObject, kindOf, shapeOf } from './shape.ts';
 
@@ -11,22 +12,15 @@ import { isObject, kindOf, shapeOf } from './shape.ts';
 export type Migrations = ReadonlyMap<string, (old: unknown) => unknown>;
 
 /** The `static migrations` of a class. @throws GaiosError INVALID_ARGUMENT */
-export const migrationsOf = (machineClass: { readonly name: string }): Migrations => {
+export const migrationsOf = (definition: Definition): Migrations => {
+  const machineClass = definition.machine.constructor;
   const given: unknown = Reflect.get(machineClass, 'migrations') ?? {};
   if (!isObject(given) || !Object.values(given).every((each) => typeof each === 'function'))
     throw invalid(
       `${machineClass.name}.migrations must be an object with a function for each name, such as { 'to-cents': (old) => next }`,
     );
-  return new Map(Object.entries(given as Record<string, (old: unknown) => unknown>));
-};
-
-/** A name stands for its migration, so one that has run may be edited, and deleted once a later one has run. */
-export const compareNames = (own: readonly string[], ran: readonly string[]): MigrationsCompared => {
-  const record = [...new Set([...ran, ...own])];
-  const last = ran.at(-1);
-  if (last === undefined || own.includes(last)) return { record };
-  const needsConfirmation = `the release lacks the migration "${printable(last)}", which has converted the state, so its code may not understand that state`;
-  return { record, needsConfirmation };
+  const names = checksOrder(definition) ? inOrder(Object.keys(given)) : Object.keys(given);
+  return new Map(names.map((name) => [name, given[name] as (old: unknown) => unknown]));
 };
 
 interface Conversion {

@@ -13,6 +13,8 @@ export interface Release {
   readonly hash: string;
   /** As a `switch` entry carries it. */
   readonly bytes: Uint8Array;
+  /** The API level for which it was built. Default: that of this process. */
+  readonly level?: number;
   /** The strict classes that it exports, by smId. */
   readonly classes: ReadonlyMap<number, ReleasedClass>;
 }

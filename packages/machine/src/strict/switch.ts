@@ -89,11 +89,12 @@ const planOf = (store: Store, header: Header, { old, next }: Switch): Plan => {
   const recorded = versionRecords(store).get(`${version}`)?.fields ?? [];
   const isAdoption = release === undefined;
   const ran = isAdoption ? next.state.ranByClass : (releaseRows(store).get('migrations') ?? []);
-  const { record, ...objections } = next.state.compareMigrations(ran);
-  const plan = { takeover: { old: old.state, isAdoption, ran, revision }, record };
+  const { record, skipped = [], ...objections } = next.state.compareMigrations(ran);
+  const plan = { takeover: { old: old.state, isAdoption, ran: [...skipped, ...ran], revision }, record };
   const error =
     groupsError(next.definition, recorded) ??
-    (isAdoption ? adoptionError(next.definition, version, recorded) : undefined);
+    (isAdoption ? adoptionError(next.definition, version, recorded) : undefined) ??
+    objections.error;
   if (error !== undefined) return { ...plan, error };
   const changed = isAdoption ? undefined : changedCall(old.definition, next.definition);
   if (changed === undefined) return { ...plan, ...objections };

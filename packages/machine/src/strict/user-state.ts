@@ -1,5 +1,7 @@
 /** What the strict rules need of the place where the user's state is: an object's `state`, or a database. */
 
+import type { Definition } from '../replica/definition.ts';
+
 export interface Transaction {
   /** Calls the handler. It may undo that call and make another, whose result counts. Absent if one call is always enough. */
   run?<T>(handler: () => T): T;
@@ -29,9 +31,16 @@ export interface Takeover extends Pick<Transaction, 'commit' | 'rollback'> {
   check?(): void;
 }
 
+/** A release of API level 1 switches as it did in Gaios 0.4.0, which let migrations run out of order. */
+export const checksOrder = ({ release }: Definition): boolean => release?.level !== 1;
+
 export interface MigrationsCompared {
   /** The record once the release has taken effect. */
   readonly record: readonly string[];
+  /** These enter the record without running. */
+  readonly skipped?: readonly string[];
+  /** No confirmation overrules it. */
+  readonly error?: string;
   readonly needsConfirmation?: string;
   readonly changedStep?: number;
 }

@@ -12,7 +12,13 @@ import type { SqliteMachineOptions } from '../base/settings.ts';
 import { MigrationSteps, type StepRules } from './migration-steps.ts';
 import { recordIntegerBinding } from './parameters.ts';
 import { UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
-import { compareSteps, fieldsOf, recordOf } from './step-record.ts';
+import {
+  compareShortRecords,
+  compareStepsInOrder,
+  fieldsOf,
+  recordOf,
+  shortRecordOf,
+} from './step-record.ts';
 import { createStrictTables } from './sqlite-store.ts';
 
 /** What the object that a node runs, which alone opens the database, shares with its previous versions. */
@@ -28,6 +34,7 @@ export interface SharedDatabase {
 export interface StrictTablesParts {
   readonly name: string;
   readonly migrations: readonly Migration[];
+  readonly checksOrder: boolean;
   readonly options: SqliteMachineOptions;
   readonly shared: SharedDatabase;
   /** Makes an object of the class that uses the same `shared`. Undefined if the class is not on SQLite. */
@@ -118,12 +125,15 @@ export class StrictTables implements UserState {
 
   rehearse(groupIdx: number, previous: object | undefined, revision: number): void {
     const { shared } = this.#parts;
+    const { migrations = [] } = (previous ?? {}) as { readonly migrations?: readonly Migration[] };
+    const { error } = this.compareMigrations(recordOf(migrations));
+    if (error !== undefined) throw invalid(error);
     const rules = { isNew: previous === undefined, revision, isChosen: false };
     shared.rehearse(groupIdx, (user) => this.#migrate(user, rules, shared.legacySteps));
   }
 
   get migrations(): readonly string[] {
-    return recordOf(this.#parts.migrations);
+    return (this.#parts.checksOrder ? recordOf : shortRecordOf)(this.#parts.migrations);
   }
 
   get ranByClass(): readonly string[] {
@@ -131,7 +141,7 @@ export class StrictTables implements UserState {
   }
 
   compareMigrations(ran: readonly string[]): MigrationsCompared {
-    return compareSteps(this.migrations, ran);
+    return (this.#parts.checksOrder ? compareStepsInOrder : compareShortRecords)(this.migrations, ran);
   }
 
   sibling(released: new () => object): object | undefined {
@@ -153,7 +163,7 @@ export class StrictTables implements UserState {
     };
     return {
       run: (agreed) => {
-        agreed(() => this.#migrate(user, rules, 0));
+        agreed(() => this.#migrate(user, rules, 0, !this.#parts.checksOrder));
         watch.beforeCommit();
         // A new savepoint makes a full-text index write its changes.
         own.run('SAVEPOINT gaios_flush');
@@ -187,7 +197,7 @@ export class StrictTables implements UserState {
     return result as T;
   }
 
-  #migrate(user: MachineDatabase, rules: StepRules, legacySteps: number): void {
+  #migrate(user: MachineDatabase, rules: StepRules, legacySteps: number, alwaysChecksKeys = true): void {
     const { migrations } = this.#parts;
     const own = UserDatabase.unrestricted(user);
     const done = Number(own.value('SELECT user_version FROM pragma_user_version'));
@@ -211,7 +221,8 @@ export class StrictTables implements UserState {
         UserDatabase.end(user);
       }
     }
-    steps.checkKeys(own);
+    // It reads whole tables. Gaios 0.4.0 did that even without a new step, so its entries still do.
+    if (done < migrations.length || alwaysChecksKeys) steps.checkKeys(own);
     own.exec(`PRAGMA user_version = ${Math.max(done, migrations.length)}`);
     createStrictTables(own);
     if (beginsWithIntegers) recordIntegerBinding(own);
