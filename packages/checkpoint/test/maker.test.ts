@@ -215,6 +215,14 @@ describe('making a checkpoint', () => {
     expectNothingLeft();
   });
 
+  test('tells a machine that is an instance behind how to record the last one', async () => {
+    files.instanceId = frozen.instanceId - 1;
+    const lastOperations = new Map([[files.smId, frozen.instanceId]]);
+    await expect(Making.freeze({ ...frozen, lastOperations }, [files]).run({ store })).rejects.toThrow(
+      'executedUpTo',
+    );
+  });
+
   const names = ['../outside', '/etc/passwd', 'a\0b'];
   test.each(names)('refuses the file name %j of a machine', async (name) => {
     files.names = [name];

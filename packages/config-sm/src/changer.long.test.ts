@@ -444,7 +444,11 @@ describe('a group', () => {
     run(world, { operation: replace });
     expect(world.outcome).toMatchObject({
       ok: false,
-      error: { code: 'TIMEOUT', facts: { done: ['prepare'] } },
+      error: {
+        code: 'TIMEOUT',
+        message: expect.stringContaining('node 4 has not caught up'),
+        facts: { done: ['prepare'] },
+      },
     });
     expect(world.history.map(({ members }) => members.filter(({ role }) => role === 'voter').length)).toEqual(
       [3, 3],

@@ -20,6 +20,7 @@ import type { GroupFacts } from './facts.ts';
 import { newAddresses, shapeOf, type Target } from './members.ts';
 import { executedAt, isExecutedByQuorum, planMembership, unmetOf } from './plan.ts';
 import { changeFor, readmissionOf, stepsTo, takingBack, type Step, type StepKind } from './steps.ts';
+import { waitReason } from './wait-reason.ts';
 
 /**
  * Errors after which the proposal is made again. A repeated change has no effect, since it names the version that it
@@ -65,6 +66,7 @@ export class MembershipChanger {
   readonly #unseen: StepKind[] = [];
   #events: ProgressEvent[] = [];
   #told = '';
+  #last: ProgressEvent | undefined;
   #propose: ChangerEffects['propose'];
   #askFacts = true;
   #outcome: ChangerOutcome | undefined;
@@ -130,7 +132,7 @@ export class MembershipChanger {
     if (this.#ended) return;
     if (nowMs >= this.#deadlineMs) {
       if (this.#refusal !== undefined) return this.#fail(this.#refusal.error);
-      const detail = `the membership change did not finish in ${this.#options.timeoutMs} ms`;
+      const detail = `the membership change did not finish in ${this.#options.timeoutMs} ms: ${waitReason(this.#last)}`;
       return this.#fail(new GaiosError('TIMEOUT', detail, this.#facing()));
     }
     if (nowMs >= this.#factsAtMs) {
@@ -285,6 +287,7 @@ export class MembershipChanger {
     const text = JSON.stringify(event, (key, value: unknown) => (key === 'behind' ? undefined : value));
     if (text === this.#told) return;
     this.#told = text;
+    this.#last = event;
     this.#events.push(event);
   }
 

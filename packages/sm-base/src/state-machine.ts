@@ -118,7 +118,8 @@ export abstract class StateMachine<R = unknown> {
    *
    * An instance has several operations, and the process may end between two of them. So a state machine that records
    * its position in `execute` returns the instance before that, and `execute` returns `EXECUTED_BEFORE` for the
-   * operations that the state already contains.
+   * operations that the state already contains. A checkpoint needs the last instance, too, so such a state machine
+   * also records the `executedUpTo` that `lockCheckpointState` gets.
    */
   getCheckpointInstanceId(_groupIdx: number): number {
     return 0;

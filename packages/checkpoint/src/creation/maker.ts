@@ -250,7 +250,10 @@ export class Making {
         smId,
         new Error(`its checkpoint is at instance ${own}, but must be at instance ${bound}`),
       );
-    if (own < needed) throw refusal(`${needed} or later`);
+    // Only the state machine knows whether its files have the last instance, or end just before it.
+    const advice =
+      'If its files contain all operations so far, let lockCheckpointState record its argument executedUpTo as their instance';
+    if (own < needed) throw refusal(`${needed} or later. ${advice}`);
     // A node that loads these files would skip all operations up to that instance.
     const most = Math.max(this.#chosenUpTo?.() ?? Infinity, held, present);
     if (own > most) throw refusal(`${most} or earlier`);
