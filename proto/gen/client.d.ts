@@ -113,6 +113,12 @@ export namespace gaios {
                 /** NodeFrame nodes. */
                 nodes: gaios.client.v1.NodeUrl[];
 
+                /** NodeFrame fragment. */
+                fragment: Uint8Array;
+
+                /** NodeFrame isLastFragment. */
+                isLastFragment: boolean;
+
                 /**
                  * Encodes the specified NodeFrame message. Does not implicitly {@link gaios.client.v1.NodeFrame.verify|verify} messages.
                  * @param message NodeFrame message or plain object to encode
@@ -152,6 +158,12 @@ export namespace gaios {
                     /** NodeFrame nodes */
                     nodes?: gaios.client.v1.NodeUrl.$Properties[];
 
+                    /** NodeFrame fragment */
+                    fragment?: Uint8Array;
+
+                    /** NodeFrame isLastFragment */
+                    isLastFragment?: boolean;
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
@@ -188,6 +200,9 @@ export namespace gaios {
                 /** Hello token. */
                 token: string;
 
+                /** Hello takesFragments. */
+                takesFragments: boolean;
+
                 /**
                  * Encodes the specified Hello message. Does not implicitly {@link gaios.client.v1.Hello.verify|verify} messages.
                  * @param message Hello message or plain object to encode
@@ -220,6 +235,9 @@ export namespace gaios {
 
                     /** Hello token */
                     token?: string;
+
+                    /** Hello takesFragments */
+                    takesFragments?: boolean;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -269,6 +287,9 @@ export namespace gaios {
                 /** Welcome machines. */
                 machines: gaios.client.v1.KeyedMachine[];
 
+                /** Welcome expiresMs. */
+                expiresMs: number;
+
                 /**
                  * Encodes the specified Welcome message. Does not implicitly {@link gaios.client.v1.Welcome.verify|verify} messages.
                  * @param message Welcome message or plain object to encode
@@ -313,6 +334,9 @@ export namespace gaios {
 
                     /** Welcome machines */
                     machines?: gaios.client.v1.KeyedMachine.$Properties[];
+
+                    /** Welcome expiresMs */
+                    expiresMs?: number;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

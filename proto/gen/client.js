@@ -219,6 +219,8 @@ export const gaios = $root.gaios = (() => {
                  * @property {Array.<gaios.client.v1.Answer.$Properties>} [answers] NodeFrame answers
                  * @property {Array.<gaios.client.v1.Route.$Properties>} [routes] NodeFrame routes
                  * @property {Array.<gaios.client.v1.NodeUrl.$Properties>} [nodes] NodeFrame nodes
+                 * @property {Uint8Array} [fragment] NodeFrame fragment
+                 * @property {boolean} [isLastFragment] NodeFrame isLastFragment
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -294,6 +296,22 @@ export const gaios = $root.gaios = (() => {
                 NodeFrame.prototype.nodes = $util.emptyArray;
 
                 /**
+                 * NodeFrame fragment.
+                 * @member {Uint8Array} fragment
+                 * @memberof gaios.client.v1.NodeFrame
+                 * @instance
+                 */
+                NodeFrame.prototype.fragment = $util.newBuffer([]);
+
+                /**
+                 * NodeFrame isLastFragment.
+                 * @member {boolean} isLastFragment
+                 * @memberof gaios.client.v1.NodeFrame
+                 * @instance
+                 */
+                NodeFrame.prototype.isLastFragment = false;
+
+                /**
                  * Encodes the specified NodeFrame message. Does not implicitly {@link gaios.client.v1.NodeFrame.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.NodeFrame
@@ -322,6 +340,10 @@ export const gaios = $root.gaios = (() => {
                     if (message.nodes != null && message.nodes.length)
                         for (let i = 0; i < message.nodes.length; ++i)
                             $root.gaios.client.v1.NodeUrl.encode(message.nodes[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                    if (message.fragment != null && $Object.hasOwnProperty.call(message, "fragment") && message.fragment.length)
+                        writer.uint32(/* id 6, wireType 2 =*/50).bytes(message.fragment);
+                    if (message.isLastFragment != null && $Object.hasOwnProperty.call(message, "isLastFragment") && message.isLastFragment !== false)
+                        writer.uint32(/* id 7, wireType 0 =*/56).bool(message.isLastFragment);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -402,6 +424,24 @@ export const gaios = $root.gaios = (() => {
                                 message.nodes.push($root.gaios.client.v1.NodeUrl.decode(reader, reader.size(), $undefined, _depth + 1));
                                 continue;
                             }
+                        case 6: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.bytes()).length)
+                                    message.fragment = value;
+                                else
+                                    delete message.fragment;
+                                continue;
+                            }
+                        case 7: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.isLastFragment = value;
+                                else
+                                    delete message.isLastFragment;
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -430,6 +470,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {number} [versionMin] Hello versionMin
                  * @property {number} [versionMax] Hello versionMax
                  * @property {string} [token] Hello token
+                 * @property {boolean} [takesFragments] Hello takesFragments
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -486,6 +527,14 @@ export const gaios = $root.gaios = (() => {
                 Hello.prototype.token = "";
 
                 /**
+                 * Hello takesFragments.
+                 * @member {boolean} takesFragments
+                 * @memberof gaios.client.v1.Hello
+                 * @instance
+                 */
+                Hello.prototype.takesFragments = false;
+
+                /**
                  * Encodes the specified Hello message. Does not implicitly {@link gaios.client.v1.Hello.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.Hello
@@ -507,6 +556,8 @@ export const gaios = $root.gaios = (() => {
                         writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.versionMax);
                     if (message.token != null && $Object.hasOwnProperty.call(message, "token") && message.token !== "")
                         writer.uint32(/* id 3, wireType 2 =*/26).string(message.token);
+                    if (message.takesFragments != null && $Object.hasOwnProperty.call(message, "takesFragments") && message.takesFragments !== false)
+                        writer.uint32(/* id 4, wireType 0 =*/32).bool(message.takesFragments);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -578,6 +629,15 @@ export const gaios = $root.gaios = (() => {
                                     delete message.token;
                                 continue;
                             }
+                        case 4: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.takesFragments = value;
+                                else
+                                    delete message.takesFragments;
+                                continue;
+                            }
                         }
                         reader.skipType(wireType, _depth, tag);
                         if (!reader.discardUnknown) {
@@ -610,6 +670,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {number} [maxClockDriftPpm] Welcome maxClockDriftPpm
                  * @property {string} [subject] Welcome subject
                  * @property {Array.<gaios.client.v1.KeyedMachine.$Properties>} [machines] Welcome machines
+                 * @property {number} [expiresMs] Welcome expiresMs
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -699,6 +760,14 @@ export const gaios = $root.gaios = (() => {
                 Welcome.prototype.machines = $util.emptyArray;
 
                 /**
+                 * Welcome expiresMs.
+                 * @member {number} expiresMs
+                 * @memberof gaios.client.v1.Welcome
+                 * @instance
+                 */
+                Welcome.prototype.expiresMs = 0;
+
+                /**
                  * Encodes the specified Welcome message. Does not implicitly {@link gaios.client.v1.Welcome.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.Welcome
@@ -729,6 +798,8 @@ export const gaios = $root.gaios = (() => {
                     if (message.machines != null && message.machines.length)
                         for (let i = 0; i < message.machines.length; ++i)
                             $root.gaios.client.v1.KeyedMachine.encode(message.machines[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                    if (message.expiresMs != null && $Object.hasOwnProperty.call(message, "expiresMs") && !$Object.is(message.expiresMs, 0))
+                        writer.uint32(/* id 8, wireType 1 =*/65).double(message.expiresMs);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -833,6 +904,15 @@ export const gaios = $root.gaios = (() => {
                                 if (!(message.machines && message.machines.length))
                                     message.machines = [];
                                 message.machines.push($root.gaios.client.v1.KeyedMachine.decode(reader, reader.size(), $undefined, _depth + 1));
+                                continue;
+                            }
+                        case 8: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.expiresMs = value;
+                                else
+                                    delete message.expiresMs;
                                 continue;
                             }
                         }

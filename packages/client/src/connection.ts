@@ -49,6 +49,7 @@ export class Connection {
   #isTokenOld = false;
   readonly #listener: ConnectionListener;
   #socket: FrameSocket | undefined;
+  #fragments: Uint8Array[] = [];
   #unsent: Attempt[] = [];
   /** Includes those that were given up, which still count against the node's limit. */
   readonly #sent = new Map<number, Attempt>();
@@ -85,9 +86,8 @@ export class Connection {
     this.#tokenText = '';
     const greet = (token: string): void => {
       this.#tokenText = token;
-      socket.send(
-        encodeClientFrame({ hello: { versionMin: CLIENT_VERSION, versionMax: CLIENT_VERSION, token } }),
-      );
+      const hello = { versionMin: CLIENT_VERSION, versionMax: CLIENT_VERSION, token, takesFragments: true };
+      socket.send(encodeClientFrame({ hello }));
     };
     const { text, isPending } = (this.#token = this.#tokens.get());
     this.#isTokenOld = !isPending && this.#tokens.isRenewable;
@@ -137,7 +137,7 @@ export class Connection {
     const detail = `${this.url}: ${printable(reason)}${awaited}`;
     const hasExpired = facts['reason'] === TOKEN_EXPIRED;
     const wantsToken = code === 'UNAUTHENTICATED' ? this.#isTokenOld : hasExpired;
-    if (hasExpired && wasOpen) this.#tokens.noteExpiry(this.#tokenText);
+    if (hasExpired || code === 'UNAUTHENTICATED') this.#tokens.refused(this.#tokenText, facts);
     if (wantsToken || code === 'UNAUTHENTICATED') this.#tokens.drop(this.#token);
     this.failure = new GaiosError(this.#codeOf(code, hasExpired), detail, {
       facts: { ...facts, url: this.url },
@@ -145,6 +145,7 @@ export class Connection {
     this.state = 'closed';
     this.#socket?.close();
     this.#socket = undefined;
+    this.#fragments = [];
     this.#isFrameOwed = false;
     this.silentTicks = 0;
     const waitMs = Math.min(REDIAL_MS[1], REDIAL_MS[0] * 2 ** this.#failures++) * (0.5 + random.next() / 2);
@@ -211,7 +212,13 @@ export class Connection {
     this.silentTicks = 0;
     this.heardMs = this.#ports.clock.monotonicMs();
     try {
-      const { welcome, refusal, answers, routes, nodes } = decodeNodeFrame(bytes);
+      let frame = decodeNodeFrame(bytes);
+      if (frame.fragment.length > 0) {
+        this.#fragments.push(frame.fragment);
+        if (!frame.isLastFragment) return;
+        frame = decodeNodeFrame(joined(this.#fragments.splice(0)));
+      }
+      const { welcome, refusal, answers, routes, nodes } = frame;
       if (refusal) throw failureFromWire(refusal);
       const isFirst = this.state === 'dialling';
       if (isFirst) this.#welcome(welcome);
@@ -235,6 +242,7 @@ export class Connection {
       throw new GaiosError('CONNECTION_REFUSED', detail);
     }
     this.#listener.welcomed(this, welcome);
+    this.#tokens.accepted(this.#tokenText, welcome.expiresMs || Infinity);
     this.nodeId = welcome.nodeId;
     this.state = 'open';
     this.failure = undefined;
@@ -273,6 +281,16 @@ export class Connection {
     });
   }
 }
+
+const joined = (pieces: readonly Uint8Array[]): Uint8Array => {
+  const whole = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const piece of pieces) {
+    whole.set(piece, at);
+    at += piece.length;
+  }
+  return whole;
+};
 
 const watchedBy = (request: Attempt['request']): string =>
   `${request.groupIdx}/${request.smId}${request.kind === 'feed' ? `/${request.argument.join()}/${request.name}` : ''}`;

@@ -6,7 +6,7 @@
 
 import type { AttemptOptions, MachineAnswer, MachineRequest } from '@gaios/machine/caller';
 import type { MachineService, RequestKind } from '@gaios/machine/caller';
-import type { NodeUrl, Route, Welcome } from '@gaios/proto/client';
+import { isPoll, type NodeUrl, type Route, type Welcome } from '@gaios/proto/client';
 import { GaiosError, printable, type Timer } from '@gaios/sm-base';
 import { Attempt } from './attempt.ts';
 import { Connection, type ConnectionListener } from './connection.ts';
@@ -20,7 +20,7 @@ const TICK_MS = 250;
 const SUSPECT_TICKS = 2;
 /** After this many, its connection is closed. */
 const SILENCE_TICKS = 5;
-/** A large frame on a slow network looks like silence, so the timeout doubles this often while nothing succeeds. */
+/** A very slow network looks like silence, so the timeout doubles this often while nothing succeeds. */
 const DOUBLINGS_MAX = 4;
 const DIAL_TICKS = 20;
 /** A node that has failed a group does not get it back for this long, even if others call it the leader, ms. */
@@ -269,6 +269,8 @@ export class RemoteService implements MachineService, ConnectionListener {
     let unreached: GaiosError | undefined;
     for (const attempt of this.#attempts) {
       if (attempt.dueMs > nowMs) nextMs = Math.min(nextMs, attempt.dueMs);
+      // The node ends a poll in time, so its answer is on the way. Asking again would only add to a slow link's load.
+      else if (attempt.isSent && isPoll(attempt.request)) nextMs = Math.min(nextMs, nowMs + TICK_MS);
       else if (attempt.isSent || this.#waiting.length === 0) attempt.giveUp('TIMEOUT');
       else attempt.giveUp('UNAVAILABLE', (unreached ??= this.#pool.failure).message);
     }

@@ -1,6 +1,6 @@
 /** The token of a client. One that comes from a function is kept until a node no longer takes it. */
 
-import { CLIENT_TOKEN_LENGTH_MAX } from '@gaios/proto/client';
+import { CLIENT_TOKEN_LENGTH_MAX, TOKEN_EXPIRED } from '@gaios/proto/client';
 import { GaiosError } from '@gaios/sm-base';
 import type { ClientPorts, ConnectOptions } from './types.ts';
 
@@ -17,13 +17,24 @@ export interface Token {
 const TOKEN_TIMEOUT_MS = 4_000;
 /** How long the function may go on returning a token that has expired, ms. A node is as patient if it knows the expiry. */
 const TOKEN_RENEWAL_MS = 30_000;
+/** A longer gap between two refusals counts only this much, ms. The client was offline, and could get no new token. */
+const REFUSAL_GAP_MS = 2_000;
+
+interface Accepted {
+  readonly text: string;
+  /** By the nodes' clocks. */
+  readonly expiresMs: number;
+  /** When it was last refused, once it has expired. */
+  refusedMs: number | undefined;
+  waitedMs: number;
+}
 
 export class Tokens {
   readonly #source: ConnectOptions['token'];
   readonly #clock: ClientPorts['clock'];
   #current: Token | undefined;
-  /** The last token for whose expiry a node has closed a connection. */
-  #expired: { readonly text: string; readonly atMs: number } | undefined;
+  /** The last token that a node has accepted. */
+  #accepted: Accepted | undefined;
 
   constructor(source: ConnectOptions['token'], clock: ClientPorts['clock']) {
     this.#clock = clock;
@@ -47,18 +58,26 @@ export class Tokens {
     return (this.#current = token);
   }
 
-  noteExpiry(text: string): void {
-    if (this.#expired?.text !== text) this.#expired = { text, atMs: this.#clock.monotonicMs() };
+  accepted(text: string, expiresMs: number): void {
+    this.#accepted = { text, expiresMs, refusedMs: undefined, waitedMs: 0 };
   }
 
-  /** Whether the function has returned a token again that has just expired, and may soon have a new one. */
+  /** Goes by the node's time, since this clock may have stood still, and `authenticate` need not give a reason. */
+  refused(text: string, { reason, nowMs }: GaiosError['facts']): void {
+    const token = this.#accepted;
+    if (token?.text !== text) return;
+    const hasExpired = reason === TOKEN_EXPIRED || Number(nowMs) >= token.expiresMs;
+    if (!hasExpired && token.refusedMs === undefined) return;
+    const atMs = this.#clock.monotonicMs();
+    token.waitedMs += Math.min(REFUSAL_GAP_MS, atMs - (token.refusedMs ?? atMs));
+    token.refusedMs = atMs;
+  }
+
+  /** Whether this token has expired, and a new one may come soon. Without a token, a browser may get a new cookie. */
   awaitsRenewal(text: string): boolean {
-    const expired = this.#expired;
-    return (
-      this.isRenewable &&
-      expired?.text === text &&
-      this.#clock.monotonicMs() < expired.atMs + TOKEN_RENEWAL_MS
-    );
+    const token = this.#accepted;
+    if (token?.text !== text || token.refusedMs === undefined) return false;
+    return (this.isRenewable || text === '') && token.waitedMs < TOKEN_RENEWAL_MS;
   }
 
   /** The next connection asks the function again, unless another has done so since. */

@@ -1,8 +1,8 @@
 /** The node as clients see it: the machines' service, who leads a group, and which failures another node could mend. */
 
 import { decodeValue, encodeValue } from '@gaios/codec';
-import type { MachineAnswer, MachineRequest, Reply } from '@gaios/machine/caller';
-import type { NodeUrl, Welcome } from '@gaios/proto/client';
+import type { EventPage, LiveAnswer, MachineAnswer, MachineRequest, Reply } from '@gaios/machine/caller';
+import { isPoll, type NodeUrl, type Welcome } from '@gaios/proto/client';
 import { GaiosError, printable, type ErrorCode } from '@gaios/sm-base';
 import { andThen, reasonOf, type Runtime } from '@gaios/engine/internal';
 import type { Guard } from '../machines/requests.ts';
@@ -44,6 +44,9 @@ const isPassing = ({ code }: GaiosError): boolean => code === 'TIMEOUT' || code 
 /** The reason of a stall is what a handler has thrown, during the call of any user. A proposal's timeout has it as its cause. */
 const quotesStall = ({ code, cause }: GaiosError): boolean =>
   code === 'GROUP_STALLED' || (code === 'TIMEOUT' && cause !== undefined);
+
+const hasData = (answer: EventPage | LiveAnswer): boolean =>
+  'events' in answer ? answer.events.length > 0 : answer.reply !== undefined;
 
 /** The wire has only the status and the value of a reply. */
 const withCause = (answer: MachineAnswer): Reply => {
@@ -113,20 +116,26 @@ export class Backend {
 
   async #askIfAllowed(request: MachineRequest, timeoutMs: number, client: Admitted): Promise<MachineAnswer> {
     if (request.kind === 'route') return this.#route(request, timeoutMs, client);
-    if (!('argument' in request))
-      return andThen(this.#hooks.authorize(client, request), () => this.#ask(request, timeoutMs));
-    let wasAsked = false;
+    let checked: Parameters<Guard>[0] | undefined;
     const guard: Guard = (argument) => {
-      wasAsked = true;
+      checked = argument;
       return this.#hooks.authorize(client, request, argument);
     };
+    let answer: MachineAnswer;
     try {
-      return await this.#ask(request, timeoutMs, guard);
+      answer = await ('argument' in request
+        ? this.#ask(request, timeoutMs, guard)
+        : andThen(this.#hooks.authorize(client, request), () => this.#ask(request, timeoutMs)));
     } catch (error) {
       // A client that may not make the call learns that, and not what else is wrong with it.
-      if (!wasAsked && error instanceof GaiosError && !isPassing(error)) await guard(error);
+      const isUnasked = 'argument' in request && checked === undefined;
+      if (isUnasked && error instanceof GaiosError && !isPassing(error)) await guard(error);
       throw error;
     }
+    // Access may have ended while the request waited, and before its data were written.
+    if (isPoll(request) && hasData(answer as EventPage | LiveAnswer))
+      await this.#hooks.authorize(client, request, checked);
+    return answer;
   }
 
   /** `authorize` decides on the call that follows. If none follows, it decides whether the client may learn why. */

@@ -27,7 +27,7 @@ export interface ConnectionParts {
   readonly backend: Backend;
   readonly access: Access;
   readonly hooks: Hooks;
-  readonly clock: Pick<Clock, 'setTimer' | 'wallMs'>;
+  readonly clock: Pick<Clock, 'setTimer' | 'wallMs' | 'monotonicMs'>;
   /** Calls back when the answers of this turn have gathered. */
   readonly gather: (callback: () => void) => void;
   readonly ended: (connection: ClientConnection) => void;
@@ -53,6 +53,10 @@ interface GroupUse {
 const FRAME_BYTES = 256 * 1024;
 /** An answer of this size is no larger than the error that would replace it. */
 const SMALL_BYTES = 256;
+/** At 64 kbit/s, a fragment arrives before the client takes the node for silent. */
+const FRAGMENT_BYTES = 8 * 1024;
+/** How often a client hears from the node while its own frame is still arriving, ms. */
+const RECEIVING_MS = 250;
 
 export class ClientConnection implements FrameHandlers {
   readonly #socket: FrameSocket;
@@ -60,6 +64,8 @@ export class ClientConnection implements FrameHandlers {
   readonly #parts: ConnectionParts;
   readonly #seat: Seat | undefined;
   #wasGreeted = false;
+  #takesFragments = false;
+  #reassuredMs = -Infinity;
   #client: Admitted | undefined;
   #expiry: Timer | undefined;
   #isClosed = false;
@@ -109,6 +115,14 @@ export class ClientConnection implements FrameHandlers {
     if (frame.ping) this.#pong();
   }
 
+  /** A part of a frame has arrived. The client's ping waits behind the rest, so the node answers in advance. */
+  receiving(): void {
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (!this.isWelcomed || nowMs < this.#reassuredMs + RECEIVING_MS) return;
+    this.#reassuredMs = nowMs;
+    this.#flush();
+  }
+
   closed(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -137,6 +151,7 @@ export class ClientConnection implements FrameHandlers {
     }
     const refuse = (error: unknown): void => this.#turnAway(error as GaiosError);
     this.#wasGreeted = true;
+    this.#takesFragments = hello.takesFragments;
     this.#timer.cancel();
     let client: Admitted | Promise<Admitted>;
     try {
@@ -149,7 +164,9 @@ export class ClientConnection implements FrameHandlers {
   }
 
   #turnAway(error: GaiosError): void {
-    if (this.#isClosed || !hasJustExpired(error)) return this.#refuse(error);
+    const facts = { nowMs: this.#parts.clock.wallMs(), ...error.facts };
+    if (this.#isClosed || !hasJustExpired(error))
+      return this.#refuse(new GaiosError(error.code, error.message, { facts, outcome: 'not-executed' }));
     this.#timer = this.#parts.clock.setTimer(EXPIRED_PAUSE_MS, () => this.#expire());
   }
 
@@ -170,7 +187,13 @@ export class ClientConnection implements FrameHandlers {
       groups,
       derivesKeys: backend.derivesKeys(smId),
     }));
-    const welcome = { version: CLIENT_VERSION, subject: caller?.subject ?? '', machines, ...backend.welcome };
+    const welcome = {
+      version: CLIENT_VERSION,
+      subject: caller?.subject ?? '',
+      machines,
+      expiresMs: expiresMs ?? 0,
+      ...backend.welcome,
+    };
     this.#socket.send(encodeNodeFrame({ welcome, nodes: this.#news() }));
   }
 
@@ -261,6 +284,8 @@ export class ClientConnection implements FrameHandlers {
     backend.request(request, timeoutMs, client).then(
       (answer) => {
         this.#count(call, -1);
+        // The timer of the expiry is late if the node was busy, or its clock has jumped.
+        if (isPoll(request) && this.#parts.hooks.hasExpired(client)) return this.#expire();
         return this.#succeed(request, answerToWire(id, request.kind, answer));
       },
       (error: unknown) => {
@@ -307,8 +332,18 @@ export class ClientConnection implements FrameHandlers {
     this.#answers = [];
     this.#routes = [];
     this.#answerBytes = 0;
-    this.#socket.send(frame);
+    if (this.#takesFragments && frame.length > FRAGMENT_BYTES) this.#sendFragments(frame);
+    else this.#socket.send(frame);
     if (this.#socket.bufferedBytes > 2 * UNREAD_BYTES_MAX) this.close();
+  }
+
+  #sendFragments(frame: Uint8Array): void {
+    for (let at = 0; at < frame.length; at += FRAGMENT_BYTES) {
+      const end = at + FRAGMENT_BYTES;
+      this.#socket.send(
+        encodeNodeFrame({ fragment: frame.subarray(at, end), isLastFragment: end >= frame.length }),
+      );
+    }
   }
 
   /** The URLs of the nodes, if they have changed since the client was told. */

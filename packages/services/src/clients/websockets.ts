@@ -71,6 +71,7 @@ export class WebSockets {
     };
     const connection = accept(frames, access.peerOf(request), (subject) => sockets.trust(socket, subject));
     socket.prependListener('data', ({ length }: Buffer) => {
+      if (partialBytes > 0) connection.receiving();
       partialBytes += length;
       // The second bound is for pings of WebSocket itself, whose answers `ws` sends without asking.
       if (frames.bufferedBytes > (connection.isWelcomed ? 3 * UNREAD_BYTES_MAX : HELLO_BYTES_MAX))

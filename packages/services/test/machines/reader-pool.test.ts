@@ -145,3 +145,14 @@ test('a slow view comes back after many quick runs in a row, and needs more of t
   slow.ranOnNode(Map, 'a', SLOW_VIEW_MS);
   expect(quickRuns()).toBe(6 + 10 * QUICK_RUNS);
 });
+
+test('the wait for a reader does not count towards the time of the run', async () => {
+  const { clock, readers, run } = start(1);
+  const job = run('a', { timeoutMs: 100, runMs: 50 });
+  await clock.advance(90);
+  readers[0].ready();
+  await clock.advance(49);
+  expect(readers[0].isKilled).toBe(false);
+  await clock.advance(1);
+  expect(await job).toBe('TIMEOUT');
+});

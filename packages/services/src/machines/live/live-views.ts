@@ -18,6 +18,8 @@ import { keysOf, Results, type Result } from './results.ts';
 const ANSWER_MS = 0.05;
 /** The time limit of a run in a reader, ms. */
 export const READER_RUN_MS = 10_000;
+/** After waiting this long for a reader, a run makes room for the next one, and its watcher asks again, ms. */
+const READER_WAIT_MS = 60_000;
 /** How often watchers look again while the state cannot be read, as during a checkpoint, ms. */
 const RETRY_MS = 20;
 
@@ -131,9 +133,9 @@ export class LiveViews implements Due {
         if (kept.failure !== undefined) throw kept.failure;
         if (kept.reply !== undefined || kept.tag === seen) return this.#offer(poll, kept);
       }
-      const call = { machine, definition, query, silences: poll.silences, left: this.#runTime() };
+      const call = { machine, definition, query, silences: poll.silences, left: this.#waitTime() };
       if (!machine.views.isForReader(call)) return this.#runOnNode(poll, call);
-      if (isReaderFree) return this.#run(poll, call);
+      if (isReaderFree) return this.#runInReader(poll, call);
       const run = (): number | Promise<number> => (poll.isOver ? 0 : this.#turn(poll, true));
       machine.shared.liveQueues.inReader.add({ subject: poll.subject, run });
       return 0;
@@ -143,10 +145,10 @@ export class LiveViews implements Due {
     }
   };
 
-  #runTime(): ViewCall['left'] {
+  #waitTime(): ViewCall['left'] {
     let left: ViewCall['left'] | undefined;
     // Most runs never ask, and reading the clock costs a good part of a quick one.
-    return () => (left ??= timeLeft(this.#machine.shared.clock, { timeoutMs: READER_RUN_MS }))();
+    return () => (left ??= timeLeft(this.#machine.shared.clock, { timeoutMs: READER_WAIT_MS }))();
   }
 
   /** The poll has passed its barrier, so the view runs at once, and the queue can measure it. */
@@ -157,6 +159,15 @@ export class LiveViews implements Due {
     this.#waiting.add(poll);
     if (this.heapIndex < 0) shared.deadlines.set(this, shared.clock.monotonicMs() + RETRY_MS);
     return 0;
+  }
+
+  /** The wait for a reader is no work, so the queue gets that time back. */
+  async #runInReader(poll: Poll, call: ViewCall): Promise<number> {
+    const { clock } = this.#machine.shared;
+    const beganMs = clock.monotonicMs();
+    const budget = { leftMs: READER_RUN_MS };
+    const laterMs = await this.#run(poll, { budget, ...call });
+    return laterMs + (READER_RUN_MS - budget.leftMs) - (clock.monotonicMs() - beganMs);
   }
 
   readonly #now = (query: ViewQuery): Reply => {

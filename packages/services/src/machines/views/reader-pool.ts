@@ -34,6 +34,8 @@ export interface PoolParts {
 export interface JobOptions extends AttemptOptions {
   /** Called when a reader gets the job. */
   readonly began?: () => void;
+  /** The time limit from then on. With it, `timeoutMs` limits only the wait. */
+  readonly runMs?: number | undefined;
 }
 
 interface Job {
@@ -67,7 +69,7 @@ export class ReaderPool {
   }
 
   /** Rejects with TIMEOUT, ABORTED, OVERLOADED, CLOSED, or UNAVAILABLE if no reader starts. */
-  run(file: SharedFile, message: unknown, { timeoutMs, signal, began }: JobOptions): Promise<JobEnd> {
+  run(file: SharedFile, message: unknown, { timeoutMs, signal, began, runMs }: JobOptions): Promise<JobEnd> {
     return new Promise((resolve, reject) => {
       if (this.#closing !== undefined) throw new GaiosError('CLOSED');
       if (this.#waiting.length >= WAITING_JOBS_MAX)
@@ -81,13 +83,20 @@ export class ReaderPool {
         if (how instanceof GaiosError) reject(how);
         else resolve(how);
       };
-      const job: Job = { file, message, began, end };
+      const begin = (): void => {
+        began?.();
+        if (runMs === undefined) return;
+        timer.cancel();
+        timer = this.#parts.clock.setTimer(runMs, timeOut);
+      };
+      const job: Job = { file, message, began: begin, end };
       const abort = (): void => end(new GaiosError('ABORTED', undefined, { cause: signal?.reason }));
-      const timer = this.#parts.clock.setTimer(timeoutMs, () => {
+      const timeOut = (): void => {
         const isInReader = this.#readerOf(job) !== undefined;
         const where = isInReader ? 'in a reader' : 'while it waited for a reader';
         end(new GaiosError('TIMEOUT', `the view timed out ${where}`, { facts: { timeoutMs, isInReader } }));
-      });
+      };
+      let timer = this.#parts.clock.setTimer(timeoutMs, timeOut);
       if (signal?.aborted === true) return abort();
       signal?.addEventListener('abort', abort);
       this.#waiting.push(job);

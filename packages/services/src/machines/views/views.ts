@@ -28,6 +28,8 @@ export interface ViewCall {
   /** As in the request. */
   readonly silences: number | undefined;
   readonly left: TimeLeft;
+  /** The time that it may still run in readers; each run is deducted. With it, `left` limits only the waits. */
+  readonly budget?: { leftMs: number };
   /** Runs a query on the present state, for a caller that has passed a read barrier itself. A reader does not use it. */
   readonly now?: (query: ViewQuery) => unknown;
 }
@@ -178,7 +180,7 @@ export class Views {
 
   /** Records the time of the run, also if it is cut short. */
   async #job(
-    { machine, definition, query, left }: ViewCall,
+    { machine, definition, query, left, budget }: ViewCall,
     pool: ReaderPool,
     file: SharedFile,
   ): Promise<JobEnd> {
@@ -187,12 +189,15 @@ export class Views {
     let beganMs: number | undefined;
     let answer: ViewAnswer | undefined;
     try {
-      const end = await pool.run(file, job, { began: () => (beganMs = clock.monotonicMs()), ...left() });
+      const began = (): void => void (beganMs = clock.monotonicMs());
+      const end = await pool.run(file, job, { began, runMs: budget?.leftMs, ...left() });
       if (end.kind === 'answered') answer = end.answer as ViewAnswer;
       return end;
     } finally {
       if (beganMs !== undefined) {
         const ms = answer?.tookMs ?? clock.monotonicMs() - beganMs;
+        if (budget !== undefined)
+          budget.leftMs = Math.max(1, budget.leftMs - (clock.monotonicMs() - beganMs));
         machine.times.ran('view', query.name, query.caller, ms, answer?.reply);
         this.#slow.ranInReader(classOf(definition), query.name, answer?.tookMs ?? Infinity);
       }
