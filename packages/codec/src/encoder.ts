@@ -10,6 +10,7 @@ import { describeUnknown, kindOf } from './kinds.ts';
 import { LazyArray, LazyBytes, longBytes, longString, PIECE_BYTES } from './lazy.ts';
 import type { Overlaps } from './overlaps.ts';
 import { pathOf, stepOf } from './path.ts';
+import type { KeptEntries, Pinned } from './pinned.ts';
 import type { Sharing } from './sharing.ts';
 import { LimitExceeded, type Writer } from './writer.ts';
 
@@ -36,6 +37,7 @@ export interface EncoderOptions {
   readonly sharing?: Sharing;
   readonly overlaps?: Overlaps;
   readonly inspector?: Inspector | undefined;
+  readonly pinned?: Pinned | undefined;
   /** An earlier walk has checked the properties. */
   readonly isChecked?: boolean;
 }
@@ -54,6 +56,10 @@ interface Frame {
   index: number;
   /** The entry of a map that is being written. */
   entry: readonly unknown[];
+  /** In place of the source, once that has changed. */
+  kept: KeptEntries | undefined;
+  /** `Pinned.changes` when `kept` was last looked for. */
+  changes: number;
 }
 
 const NONE: readonly unknown[] = [];
@@ -75,6 +81,8 @@ export class Encoder {
   private readonly options: EncoderOptions;
   /** The pieces of an item that is too long for one. They come before the next item. */
   private long: Iterable<Uint8Array> | undefined;
+  /** `Pinned.changes` during the present piece. */
+  private changes = 0;
 
   constructor(writer: Writer, options: EncoderOptions) {
     this.writer = writer;
@@ -113,6 +121,7 @@ export class Encoder {
 
   /** Writes one piece. Returns false after the last root. */
   private fill(waiting: unknown[]): boolean {
+    this.changes = this.options.pinned?.changes ?? 0;
     for (
       let left = PIECE_ITEMS;
       left > 0 && this.writer.length < PIECE_BYTES && this.long === undefined;
@@ -128,10 +137,26 @@ export class Encoder {
   private advance(): void {
     const { frames } = this;
     const frame = frames[frames.length - 1]!;
+    if (frame.changes !== this.changes) {
+      frame.kept ??= this.keptOf(frame.source);
+      frame.changes = this.changes;
+    }
     if (++frame.index >= frame.count) frames.pop();
+    else if (frame.kept !== undefined) this.writeKept(frame, frame.kept);
     else if (frame.iterator !== undefined) this.writeNext(frame, frame.iterator);
     else if (frame.kind === 'array') this.writeElement(frame);
     else this.writeProperty(frame.source, frame.items[frame.index]);
+  }
+
+  private keptOf(container: object): KeptEntries | undefined {
+    return this.changes === 0 ? undefined : this.options.pinned?.entriesOf(container);
+  }
+
+  private writeKept({ kind, index }: Frame, { keys, values }: KeptEntries): void {
+    if (kind === 'map') return this.write((index % 2 === 0 ? keys : values)[index >> 1]);
+    if (kind === 'object' || kind === 'dictionary')
+      this.writer.string((keys[index] as string | undefined) ?? this.refuse('it changed while it was read'));
+    this.write(values[index]);
   }
 
   private writeNext(frame: Frame, iterator: Iterator<unknown>): void {
@@ -196,7 +221,9 @@ export class Encoder {
     if (kind === 'buffer' && buffers === 'keep') this.writer.head(cbor.TAG, cbor.TAG_UINT8_ARRAY);
     if (kind === 'bytes' || kind === 'buffer') return this.writeBytes(object as Uint8Array);
     if (sharing === undefined) this.checkNesting(object);
-    if (kind === 'array') this.openArray(object as readonly unknown[]);
+    const kept = this.keptOf(object);
+    if (kept !== undefined) this.openKept(kind, object, kept);
+    else if (kind === 'array') this.openArray(object as readonly unknown[]);
     else if (kind === 'map' || kind === 'set') this.openCollection(kind, object as ReadonlySet<unknown>);
     else this.openObject(kind, object);
   }
@@ -216,16 +243,17 @@ export class Encoder {
   private writeDate(date: Date): void {
     if (keysOf(date).length > 0) this.refuse('it is a Date with properties; keep them beside the Date');
     this.hasDates = true;
-    this.writer.date(date);
+    this.writer.date(this.options.pinned?.leafOf(date) ?? date);
   }
 
   private writeBytes(bytes: Uint8Array): void {
     const { writer } = this;
-    if (this.options.overlaps?.add(bytes))
+    const { overlaps, pinned } = this.options;
+    if (overlaps?.add(bytes))
       this.refuse('it shares bytes with another Uint8Array of the state; copy it with Uint8Array.from()');
     writer.head(cbor.BYTES, bytes.length);
-    if (bytes.length <= PIECE_BYTES || writer.isBounded) writer.raw(bytes);
-    else this.long = longBytes(bytes);
+    if (bytes.length <= PIECE_BYTES || writer.isBounded) writer.raw(pinned?.leafOf(bytes) ?? bytes);
+    else this.long = longBytes(bytes, pinned);
   }
 
   private checkNesting(object: object): void {
@@ -235,9 +263,16 @@ export class Encoder {
       throw new LimitExceeded(cbor.VALUE_DEPTH_MAX, 'levels of nesting');
   }
 
+  private openKept(kind: cbor.Container, source: object, kept: KeptEntries): void {
+    const { length } = kept.values;
+    this.writeHead(kind, length);
+    this.push(kind, source, kind === 'map' ? 2 * length : length, kept.keys);
+    this.frames.at(-1)!.kept = kept;
+  }
+
   private openArray(array: readonly unknown[]): void {
     const { length } = array;
-    this.writeCount(cbor.ARRAY, length);
+    this.writeHead('array', length);
     if (
       length <= ARRAY_INSPECTED_MAX &&
       this.options.isChecked !== true &&
@@ -249,8 +284,7 @@ export class Encoder {
 
   private openObject(kind: 'object' | 'dictionary', object: object): void {
     const keys = this.options.isChecked === true ? Object.keys(object) : keysOf(object);
-    if (kind === 'dictionary') this.writer.head(cbor.TAG, cbor.TAG_TEXT_KEYS);
-    this.writeCount(cbor.MAP, keys.length);
+    this.writeHead(kind, keys.length);
     this.push(kind, object, keys.length, keys);
   }
 
@@ -258,8 +292,7 @@ export class Encoder {
     if (keysOf(collection).length > 0)
       this.refuse(`it is a ${kind} with properties; use its methods to add entries`);
     const { size } = collection;
-    this.writer.head(cbor.TAG, kind === 'map' ? cbor.TAG_MAP : cbor.TAG_SET);
-    this.writeCount(kind === 'map' ? cbor.MAP : cbor.ARRAY, size);
+    this.writeHead(kind, size);
     this.push(kind, collection, kind === 'map' ? 2 * size : size, NONE, collection[Symbol.iterator]());
   }
 
@@ -270,15 +303,19 @@ export class Encoder {
     items: readonly unknown[],
     iterator?: Iterator<unknown>,
   ): void {
-    this.frames.push({ kind, source, items, iterator, count, index: -1, entry: NONE });
+    const { frames, changes } = this;
+    frames.push({ kind, source, items, iterator, count, index: -1, entry: NONE, kept: undefined, changes });
   }
 
-  private writeCount(major: number, count: number): void {
+  private writeHead(kind: cbor.Container, count: number): void {
     const { writer } = this;
+    if (kind === 'dictionary') writer.head(cbor.TAG, cbor.TAG_TEXT_KEYS);
+    else if (kind === 'map') writer.head(cbor.TAG, cbor.TAG_MAP);
+    else if (kind === 'set') writer.head(cbor.TAG, cbor.TAG_SET);
     // Every entry takes a byte, so a container that cannot fit is refused before it is read.
     writer.requireRoom(count);
     if (count > cbor.ENTRIES_MAX && writer.isBounded) throw new LimitExceeded(cbor.ENTRIES_MAX, 'entries');
-    writer.head(major, count);
+    writer.head(kind === 'array' || kind === 'set' ? cbor.ARRAY : cbor.MAP, count);
   }
 
   private refuse(reason: string): never {

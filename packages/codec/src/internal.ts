@@ -2,3 +2,6 @@
 export { decodeArgument } from './decode.ts';
 export { Encoded } from './encoded.ts';
 export { KeyBudget } from './key-budget.ts';
+export { measurePinned } from './encode-pieces.ts';
+export { LargeMap } from './large-map.ts';
+export type { KeptEntries, Pinned } from './pinned.ts';

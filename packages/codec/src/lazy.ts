@@ -2,6 +2,7 @@
 
 import { NO_BYTES } from '@gaios/sm-base';
 import * as cbor from './format.ts';
+import type { Pinned } from './pinned.ts';
 import { byteLengthOf, hasLoneSurrogate, writeUtf8, writeWtf8 } from './text.ts';
 import type { Writer } from './writer.ts';
 
@@ -34,9 +35,9 @@ export class LazyBytes {
   }
 }
 
-export function* longBytes(bytes: Uint8Array): Generator<Uint8Array> {
+export function* longBytes(bytes: Uint8Array, pinned: Pinned | undefined): Generator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += PIECE_BYTES)
-    yield new Uint8Array(bytes.subarray(at, at + PIECE_BYTES));
+    yield new Uint8Array((pinned?.leafOf(bytes) ?? bytes).subarray(at, at + PIECE_BYTES));
 }
 
 /** The same bytes as those of `Writer.string`. The writer is empty by the time that the first piece is asked for. */

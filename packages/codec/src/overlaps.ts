@@ -1,10 +1,15 @@
 /** Finds byte views of a state that share bytes. After decoding, a write to one would no longer show in the other. */
 
 import { LargeMap } from './large-map.ts';
+import type { Pinned } from './pinned.ts';
 
 export class Overlaps {
   /** For each block of memory: its only view, or, once it has several, one bit for each byte that a view covers. */
-  private readonly blocks = new LargeMap<ArrayBufferLike, Uint8Array | Int32Array>();
+  private readonly blocks: LargeMap<ArrayBufferLike, Uint8Array | Int32Array>;
+
+  constructor(pinned?: Pinned) {
+    this.blocks = new LargeMap(pinned);
+  }
 
   /** Returns whether the view shares a byte with an earlier one. */
   add(view: Uint8Array): boolean {

@@ -14,6 +14,7 @@ import { adaptSnapshot } from './memory/adapt.ts';
 import { MemoryStore } from './memory/memory-store.ts';
 import { hashSnapshot, readSnapshot, writeSnapshot, type SnapshotContents } from './memory/snapshot.ts';
 import { unguarded } from './memory/state-field.ts';
+import { StateWalk } from './memory/state-walk.ts';
 import { STRICT } from './protocol/classes.ts';
 import type {
   AnyMachine,
@@ -106,7 +107,14 @@ export abstract class Machine<Event = never> extends SnapshotStateMachine implem
   }
 
   [CONTENTS](): Contents {
-    return { present: () => hashState(this.#contents().state) };
+    return {
+      present: () => hashState(this.#contents().state),
+      inBackground: (slices) => {
+        const { state } = this.#contents();
+        const walk = this.#walk(slices);
+        return walk.finish(hashState(state, walk.pin));
+      },
+    };
   }
 
   override execute(value: Uint8Array, { groupIdx, nowMs, instanceId, batchIndex }: ExecuteContext): unknown {
@@ -130,7 +138,7 @@ export abstract class Machine<Event = never> extends SnapshotStateMachine implem
   }
 
   override beginSnapshot(_groupIdx?: number, slices?: Slices): Snapshot {
-    return writeSnapshot(this.#contents(), slices);
+    return writeSnapshot(this.#contents(), this.#walk(slices));
   }
 
   override async loadSnapshot(
@@ -146,7 +154,12 @@ export abstract class Machine<Event = never> extends SnapshotStateMachine implem
   override stateHash(groupIdx?: number): Uint8Array;
   override stateHash(groupIdx: number, slices?: Slices): Uint8Array | Promise<Uint8Array>;
   override stateHash(_groupIdx?: number, slices?: Slices): Uint8Array | Promise<Uint8Array> {
-    return hashSnapshot(this.#contents(), slices);
+    return hashSnapshot(this.#contents(), this.#walk(slices));
+  }
+
+  #walk(slices: Slices | undefined): StateWalk {
+    const inForce = this.#replica.versions.inForce(this.#store, this.#store.readHeader());
+    return new StateWalk(inForce?.machine as Machine | undefined, slices);
   }
 
   /** The state is in the object of the version that is in force. A new strict machine has neither. */

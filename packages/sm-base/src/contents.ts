@@ -3,6 +3,8 @@
  * replicas"). Unlike `stateHash`, it leaves out what may rightly differ after an upgrade, and its work can be limited.
  */
 
+import type { Slices } from './slices.ts';
+
 /** Yields the work done since its last step, in units of about 0.1 µs, and returns the hash. It may be abandoned. */
 export type Hashing = Generator<number, string, void>;
 
@@ -11,6 +13,8 @@ export interface Contents {
   readonly schemaVersion?: number;
   /** Hashes the present state, which must not change meanwhile. */
   present(): Hashing;
+  /** The same hash as `present`, while operations go on. If they must not, it holds the group. */
+  readonly inBackground?: (slices: Slices) => string | Promise<string>;
   /** Hashes the state in the machine's folder of a checkpoint. Absent if that would take a second copy in memory. */
   readonly inCheckpoint?: (directory: string) => Hashing;
 }

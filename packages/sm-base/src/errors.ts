@@ -741,9 +741,11 @@ export const errorCodes = {
    */
   CHECKPOINT_BAD_CHUNK: 'a chunk does not match the checkpoint',
   /**
-   * The checkpoint is beyond a fixed limit, such as 20,000 files. `facts` has the numbers.
+   * The checkpoint is beyond a fixed limit, such as 20,000 files, or the heap has no room to make it. `facts` has the
+   * numbers.
    *
-   * What to do: Keep the state in fewer files, or spread it over more groups.
+   * What to do: Keep the state in fewer files, or spread it over more groups. If the message names the heap, raise
+   * `--max-old-space-size` or delete data.
    */
   CHECKPOINT_TOO_LARGE: 'the checkpoint is too large',
   /**

@@ -169,8 +169,8 @@ export const machineBugs = {
     change: [
       {
         file: machine('memory/snapshot'),
-        find: 'measureState(state, inspector)',
-        replace: 'measureState(JSON.parse(JSON.stringify(state)), inspector)',
+        find: 'measurePinned(state,',
+        replace: 'measurePinned(JSON.parse(JSON.stringify(state)),',
       },
     ],
     detectors: [probe('snapshots')],

@@ -3,6 +3,7 @@
  * replica that migrated a snapshot and one that replayed the log, and where they matter, the outcomes show it.
  */
 
+import { LargeMap, type KeptEntries, type Pinned } from '@gaios/codec/internal';
 import type { Hashing } from '@gaios/sm-base';
 import { hashText, mix, mixBytes, mixNumber, mixText } from './mix.ts';
 
@@ -27,30 +28,35 @@ const TAGS = {
 /** A container that is being walked. A state may be deeper than the call stack. */
 interface Frame {
   readonly container: object;
-  readonly values: Iterator<unknown>;
+  values: Iterator<unknown>;
   /** Only for a plain object. */
   readonly keys: readonly string[] | undefined;
+  /** How many values were added to the hash. */
   index: number;
+  /** `Pinned.changes` when `values` was last known to be right. */
+  changes: number;
   hash: number;
 }
 
-export function* hashState(state: unknown): Hashing {
-  const known = new Map<object, number>();
-  const root = frameOf([state]);
+export function* hashState(state: unknown, pinned?: Pinned): Hashing {
+  const known = new LargeMap<object, number>(pinned);
+  const root = frameOf([state], pinned);
+  known.add(root.container, TAGS.cycle);
   const frames = [root];
   let work = 0;
   for (let frame = frames.at(-1); frame !== undefined; frame = frames.at(-1)) {
+    if (pinned !== undefined && frame.changes !== pinned.changes) refresh(frame, pinned);
     const { done, value } = frame.values.next();
     if (done === true) {
       frames.pop();
-      known.set(frame.container, frame.hash);
+      known.replace(frame.container, frame.hash);
       add(frames.at(-1) ?? frame, frame.hash);
       continue;
     }
-    const hash = isContainer(value) ? known.get(value) : hashOfLeaf(value);
+    const hash = isContainer(value) ? known.get(value) : hashOfLeaf(value, pinned);
     if (hash === undefined) {
-      known.set(value as object, TAGS.cycle);
-      frames.push(frameOf(value as object));
+      known.add(value as object, TAGS.cycle);
+      frames.push(frameOf(value as object, pinned));
     } else add(frame, hash);
     work += hash === undefined ? OBJECT_WORK : workOf(value);
     if (work < STEP_WORK) continue;
@@ -63,19 +69,36 @@ export function* hashState(state: unknown): Hashing {
 const isContainer = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !(value instanceof Uint8Array || value instanceof Date);
 
-const frameOf = (container: object): Frame => {
-  const frame = (hash: number, values: Iterator<unknown>, keys?: string[]): Frame => ({
+const frameOf = (container: object, pinned: Pinned | undefined): Frame => {
+  const frame = (hash: number, values: Iterator<unknown>, keys?: readonly string[]): Frame => ({
     container,
     values,
     keys,
     index: 0,
+    changes: 0,
     hash,
   });
   if (Array.isArray(container)) return frame(TAGS.array, container.values());
   if (container instanceof Map) return frame(TAGS.map, keysAndValues(container));
   if (container instanceof Set) return frame(TAGS.set, container.values());
-  return frame(TAGS.object, Object.values(container).values(), Object.keys(container));
+  const { keys, values } = pinned?.entriesOf(container) ?? {
+    keys: Object.keys(container),
+    values: Object.values(container),
+  };
+  return frame(TAGS.object, values.values(), keys as readonly string[]);
 };
+
+/** Goes on in the copy, if the container has changed. The frame of a plain object already holds a copy. */
+const refresh = (frame: Frame, pinned: Pinned): void => {
+  const kept = frame.keys === undefined ? pinned.entriesOf(frame.container) : undefined;
+  if (kept !== undefined) frame.values = keptFrom(kept, frame.index);
+  frame.changes = pinned.changes;
+};
+
+function* keptFrom({ keys, values }: KeptEntries, start: number): Generator {
+  for (let index = start; index < keys.length + values.length; index++)
+    yield keys.length === 0 ? values[index] : (index % 2 === 0 ? keys : values)[index >> 1];
+}
 
 function* keysAndValues(map: ReadonlyMap<unknown, unknown>): Generator {
   for (const [key, value] of map) {
@@ -85,15 +108,16 @@ function* keysAndValues(map: ReadonlyMap<unknown, unknown>): Generator {
 }
 
 const add = (frame: Frame, hash: number): void => {
-  const key = frame.keys?.[frame.index++];
+  const key = frame.keys?.[frame.index];
+  frame.index++;
   frame.hash = key === undefined ? mix(mix(frame.hash, 0), hash) : (frame.hash + mixText(hash, key)) | 0;
 };
 
-const hashOfLeaf = (value: unknown): number => {
+const hashOfLeaf = (value: unknown, pinned: Pinned | undefined): number => {
   if (typeof value === 'string') return mixText(mix(0, TAGS.text), value);
   if (typeof value === 'number') return mixNumber(mix(0, TAGS.number), value);
-  if (value instanceof Uint8Array) return mixBytes(mix(0, TAGS.bytes), value);
-  if (value instanceof Date) return mixNumber(mix(0, TAGS.date), value.getTime());
+  if (value instanceof Uint8Array) return mixBytes(mix(0, TAGS.bytes), pinned?.leafOf(value) ?? value);
+  if (value instanceof Date) return mixNumber(mix(0, TAGS.date), (pinned?.leafOf(value) ?? value).getTime());
   // The text of a function differs between builds. A checkpoint refuses it anyway.
   return mixText(mix(0, TAGS.other), typeof value === 'function' ? '' : String(value));
 };

@@ -36,11 +36,16 @@ export interface StoreRows {
   readonly tables?: Iterable<TableRow>;
 }
 
-/** A list with one row for each value of a map. */
-const rowsOf = <Value, Row>(map: ReadonlyMap<unknown, Value>, rowOf: (value: Value) => Row): LazyArray<Row> =>
-  new LazyArray(map.size, function* () {
-    for (const value of map.values()) yield rowOf(value);
+/** A list with one row for each value that a map has now. */
+const rowsOf = <Value, Row>(
+  map: ReadonlyMap<unknown, Value>,
+  rowOf: (value: Value) => Row,
+): LazyArray<Row> => {
+  const values = [...map.values()];
+  return new LazyArray(values.length, function* () {
+    for (const value of values) yield rowOf(value);
   });
+};
 
 /** Linked in order of use. A Map has that order, too, but V8 takes linear time to find its first key after deletions. */
 interface Link {
@@ -85,15 +90,16 @@ export class MemoryStore implements Store {
     for (const [name, key, rank, row] of tables) this.table(name).put(key, row, rank);
   }
 
-  /** Reads the store itself, so encode it before the next operation. */
+  /** Later operations do not change the result. Only the header and the sessions change in place, so only they are copied. */
   rows(): StoreRows {
+    const { strict } = this.#header;
     return {
-      header: this.#header,
-      sessions: new LazyArray(this.#sessions.size, () => this.#sessionRows()),
+      header: { ...this.#header, ...(strict && { strict: { ...strict } }) },
+      sessions: [...this.#sessionRows()],
       timers: rowsOf(this.#timers.all(), ({ value: t }) => [t.name, t.key, t.dueMs, t.order, t.payload]),
       events: rowsOf(this.#events, (event) => event),
       effects: rowsOf(this.#effects, (e) => [e.position, e.id, e.name, e.addedMs, e.payload]),
-      ...(this.#header.strict === undefined ? {} : { tables: this.#tableRows() }),
+      ...(strict === undefined ? {} : { tables: this.#tableRows() }),
     };
   }
 
@@ -106,7 +112,7 @@ export class MemoryStore implements Store {
         last,
         usedMs,
         bytes,
-        link.replies,
+        [...link.replies],
         ...(owner === undefined ? [] : [owner]),
       ] as SessionRow;
     }
@@ -114,11 +120,13 @@ export class MemoryStore implements Store {
 
   /** Sorted, since a table comes into being when it is first read, and not all replicas read the same. */
   #tableRows(): LazyArray<TableRow> {
-    const tables = [...this.#tables].toSorted(([one], [other]) => (one < other ? -1 : 1));
-    const count = tables.reduce((sum, [, table]) => sum + table.all().size, 0);
+    const tables = [...this.#tables]
+      .toSorted(([one], [other]) => (one < other ? -1 : 1))
+      .map(([name, table]) => ({ name, keys: [...table.all().keys()], entries: [...table.all().values()] }));
+    const count = tables.reduce((sum, { keys }) => sum + keys.length, 0);
     return new LazyArray(count, function* (): Generator<TableRow> {
-      for (const [name, table] of tables)
-        for (const [key, { rank, value }] of table.all()) yield [name, key, rank, value];
+      for (const { name, keys, entries } of tables)
+        for (const [index, { rank, value }] of entries.entries()) yield [name, keys[index]!, rank, value];
     });
   }
 

@@ -8,9 +8,11 @@
  */
 
 import { createHash, type Hash } from 'node:crypto';
-import { encodeInPieces, measureState, PieceDecoder, type Inspector, type Reading } from '@gaios/codec';
-import { GaiosError, inSlices, type Slices, type Snapshot, type SnapshotDigest } from '@gaios/sm-base';
+import { encodeInPieces, PieceDecoder, type Inspector, type Reading } from '@gaios/codec';
+import { measurePinned, type Pinned } from '@gaios/codec/internal';
+import { GaiosError, type Slices, type Snapshot, type SnapshotDigest } from '@gaios/sm-base';
 import { MemoryStore } from './memory-store.ts';
+import type { StateWalk } from './state-walk.ts';
 import { restoreTraits, Traits } from './traits.ts';
 
 /**
@@ -36,55 +38,47 @@ export interface SnapshotContents {
 }
 
 /**
- * Without `slices`, and if the state is small, the snapshot is encoded at once. Otherwise it is encoded while it is read,
- * and the group is held until then.
+ * Unless the walk has to pause, the snapshot is encoded at once. Otherwise the rest is encoded while it is read.
  *
- * @throws GaiosError NOT_ENCODABLE, with the path in the state. So may the reading.
+ * @throws GaiosError NOT_ENCODABLE, with the path in the state; CHECKPOINT_TOO_LARGE. So may the reading.
  */
-export const writeSnapshot = (contents: SnapshotContents, slices?: Slices): Snapshot => {
+export const writeSnapshot = (contents: SnapshotContents, walk: StateWalk): Snapshot => {
   let digest: SnapshotDigest | undefined;
   const comparable = (): SnapshotDigest | undefined => digest;
-  const pieces = snapshotPieces(contents, (found) => (digest = found));
+  const pieces = walk.run(snapshotPieces(contents, walk.pin, (found) => (digest = found)));
   const first: Uint8Array[] = [];
   let paused: Promise<void> | undefined;
   while (paused === undefined) {
     const { done, value } = pieces.next();
     if (done === true) return { bytes: joined(first), abort: () => {}, comparable };
     first.push(value);
-    paused = slices?.pause();
+    paused = walk.pause();
   }
-  const release = slices?.hold();
-  let isAborted = false;
   async function* bytes(): AsyncGenerator<Uint8Array> {
     try {
       yield* joined(first.splice(0));
       await paused;
       for (const piece of pieces) {
-        if (isAborted) throw new GaiosError('ABORTED');
-        await slices?.pause();
+        await walk.pause();
         if (piece.length > 0) yield piece;
       }
     } finally {
-      release?.();
+      walk.end();
     }
   }
-  const abort = (): void => {
-    isAborted = true;
-    release?.();
-  };
-  return { bytes: bytes(), abort, comparable };
+  return { bytes: bytes(), abort: () => walk.end(), comparable };
 };
 
 /**
- * The SHA-256 of the snapshot without its traits. Nothing may be executed until it is returned.
+ * The SHA-256 of the snapshot without its traits.
  * @throws GaiosError NOT_ENCODABLE, with the path in the state
  */
-export const hashSnapshot = (contents: SnapshotContents, slices?: Slices): Uint8Array | Promise<Uint8Array> =>
-  inSlices(hashSteps(contents), slices);
+export const hashSnapshot = (contents: SnapshotContents, walk: StateWalk): Uint8Array | Promise<Uint8Array> =>
+  walk.finish(hashSteps(contents, walk.pin));
 
-function* hashSteps(contents: SnapshotContents): Generator<unknown, Uint8Array> {
+function* hashSteps(contents: SnapshotContents, pinned: Pinned): Generator<unknown, Uint8Array> {
   const hash = newHash();
-  for (const piece of yield* elementsOf(contents)) yield hash.update(piece);
+  for (const piece of yield* elementsOf(contents, pinned)) yield hash.update(piece);
   return hash.digest();
 }
 
@@ -93,22 +87,24 @@ const newHash = (): Hash => createHash('sha256').update(Uint8Array.of(WITHOUT_TR
 /** Yields empty pieces while it checks the state. Returns the pieces of the first four elements. */
 function* elementsOf(
   { version, state, store }: SnapshotContents,
+  pinned: Pinned,
   inspector?: Inspector,
 ): Generator<Uint8Array, Iterable<Uint8Array>> {
-  const { bytes, hasDates } = yield* measureState(state, inspector);
   const rows = store.rows();
+  const { bytes, hasDates } = yield* measurePinned(state, inspector, pinned);
   const isFormat1 = !hasDates && Object.keys(rows).every((key) => ROWS_OF_FORMAT_1.has(key));
-  const format = store.readHeader().revision !== undefined ? 3 : isFormat1 ? 1 : 2;
+  const format = rows.header.revision !== undefined ? 3 : isFormat1 ? 1 : 2;
   return encodeInPieces([format, version, bytes, rows]);
 }
 
 /** If there are traits, `digested` gets size and hash of the snapshot without them. */
 function* snapshotPieces(
   contents: SnapshotContents,
+  pinned: Pinned,
   digested: (digest: SnapshotDigest) => void,
 ): Generator<Uint8Array, void> {
   const traits = new Traits();
-  const elements = yield* elementsOf(contents, traits);
+  const elements = yield* elementsOf(contents, pinned, traits);
   const hasTraits = traits.bytes.length > 0;
   yield Uint8Array.of(hasTraits ? WITH_TRAITS : WITHOUT_TRAITS);
   if (!hasTraits) {

@@ -17,6 +17,7 @@ import type {
   Transaction,
   UserState,
 } from '../strict/user-state.ts';
+import { isPinned } from '../transaction/pin.ts';
 import { copyState, StateTransaction } from '../transaction/state-transaction.ts';
 import { initialStateVaries } from './initial-state.ts';
 import { compareNames, compareNamesInOrder } from './migration-order.ts';
@@ -128,7 +129,7 @@ export class StrictState implements UserState {
   changeInPlace(cannotFail: () => boolean): void {
     const holder = this.#holder;
     const draft = holder.state;
-    if (this.#plain === undefined) return;
+    if (this.#plain === undefined || isPinned(this.#plain)) return;
     holder.state = this.#plain;
     this.#isInPlace = cannotFail();
     if (!this.#isInPlace) holder.state = draft;

@@ -16,6 +16,8 @@ export type Adopt = (stored: unknown, parent: Place, at: unknown) => unknown;
 
 /** Something that is to be written to the state. All changes are prepared before the first is applied. */
 export interface Change {
+  /** The only object to which `apply` writes. */
+  readonly base: object;
   /** Throws if the change cannot be stored. Leaves the state as it is. */
   prepare(adopt: Adopt): void;
   /** Does not fail. */

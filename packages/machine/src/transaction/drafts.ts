@@ -17,6 +17,7 @@ import {
 } from './draft.ts';
 import { checkWithCodec, LeafDraft } from './leaf-draft.ts';
 import { ObjectDraft } from './object-draft.ts';
+import { keepForPins } from './pin.ts';
 import { pathTo, type Place } from './place.ts';
 import { checkStandIn } from './stand-in.ts';
 
@@ -74,9 +75,10 @@ export class Drafts implements Scope {
     return isObject(visible) ? (this.#baseOf(visible) ?? visible) : visible;
   }
 
-  /** Returns the plain state for the visible one. If it throws, nothing has been written. */
-  commit(root: unknown): unknown {
+  /** Returns the plain state for the visible one. `before` is the plain state so far. If it throws, nothing has been written. */
+  commit(root: unknown, before: unknown): unknown {
     const state = this.prepare(root);
+    keepForPins(this.changes, before, state);
     for (const change of this.changes) change.apply();
     return state;
   }

@@ -77,7 +77,7 @@ export class StateTransaction {
     if (drafts.status !== 'open') throw new InvariantViolation('only an open transaction is committed');
     drafts.status = 'read-only';
     try {
-      const state = drafts.commit(this.state);
+      const state = drafts.commit(this.state, this.#plain);
       this.#isCommitted = true;
       return state;
     } finally {

@@ -1,0 +1,54 @@
+/** V8 ends a process whose heap is full. So work that may as well fail asks for room before it takes much. */
+
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { GaiosError } from '@gaios/sm-base';
+
+const MiB = 2 ** 20;
+/** The gap between these two shares of the heap keeps collections rare. */
+const COLLECTED_ABOVE = 0.9;
+const REFUSED_ABOVE = 0.85;
+const YOUNG_BYTES_MAX = 192 * MiB;
+
+export interface HeapRoom {
+  limitBytes(): number;
+  /** @throws GaiosError CHECKPOINT_TOO_LARGE */
+  reserve(bytes: number): void;
+}
+
+/** The limit of the old generation. V8 reports only its sum with the young one, which holds no state for long. */
+const limitBytes = (): number => {
+  const sum = getHeapStatistics().heap_size_limit;
+  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
+  const given = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]) * MiB;
+  return given > 0 && given < sum ? given : sum - Math.min(YOUNG_BYTES_MAX, sum / 10);
+};
+
+const usedBytes = (): number =>
+  getHeapSpaceStatistics().reduce(
+    (sum, space) => sum + (space.space_name === 'new_space' ? 0 : space.space_used_size),
+    0,
+  );
+
+const collectGarbage = (): void => {
+  if (globalThis.gc !== undefined) return globalThis.gc();
+  setFlagsFromString('--expose-gc');
+  runInNewContext('globalThis.gc?.()');
+  setFlagsFromString('--no-expose-gc');
+};
+
+const reserve = (bytes: number): void => {
+  const limit = limitBytes();
+  if (usedBytes() + bytes <= COLLECTED_ABOVE * limit) return;
+  // Otherwise the garbage of one attempt would fail all later ones on an idle node.
+  collectGarbage();
+  const needed = usedBytes() + bytes;
+  if (needed <= REFUSED_ABOVE * limit) return;
+  throw new GaiosError(
+    'CHECKPOINT_TOO_LARGE',
+    `the heap is too full: reading the state would fill at least ${Math.round(needed / MiB)} of its ${Math.round(limit / MiB)} MiB. Restart the node with a larger --max-old-space-size in NODE_OPTIONS, or delete data`,
+    { facts: { neededBytes: needed, limitBytes: limit } },
+  );
+};
+
+export const processHeap: HeapRoom = { limitBytes, reserve };
