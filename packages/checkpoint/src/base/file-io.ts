@@ -62,9 +62,13 @@ export async function* piecesOf(file: OpenFile, size: number): AsyncGenerator<Ui
   }
 }
 
-export const hashFile = async (file: OpenFile, size: number): Promise<string> => {
+/** `kept` gets a copy of each piece. */
+export const hashFile = async (file: OpenFile, size: number, kept?: Uint8Array[]): Promise<string> => {
   const hash = createHash('sha256');
-  for await (const piece of piecesOf(file, size)) hash.update(piece);
+  for await (const piece of piecesOf(file, size)) {
+    hash.update(piece);
+    kept?.push(piece.slice());
+  }
   return hash.digest('hex');
 };
 

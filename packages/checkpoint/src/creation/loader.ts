@@ -21,12 +21,16 @@ export const machinesToLoad = (
  * continues after it. Rejects with CHECKPOINT_NOT_OFFERED if the checkpoint does not contain the state machine or it
  * cannot load checkpoints, with CHECKPOINT_DAMAGED or STORAGE_IO, or with the error of the state machine, which should
  * be retried.
+ *
+ * `verified` is the snapshot as `store.verify` has kept it, which spares reading it again. The list is emptied, so a retry
+ * reads the file.
  */
 export const loadMachine = async (
   store: CheckpointStore,
   checkpoint: StoredCheckpoint,
   machine: StateMachine,
   slices?: Slices,
+  verified: Uint8Array[] = [],
 ): Promise<number> => {
   const { groupIdx, folder, manifest, id } = checkpoint;
   const { smId } = machine;
@@ -40,12 +44,13 @@ export const loadMachine = async (
       { facts: { groupIdx, smId, id } },
     );
   }
-  await store.verify(checkpoint, [smId]);
+  const kept = verified.splice(0);
+  if (kept.length === 0) await store.verify(checkpoint, [smId]);
   if (isSnapshotMachine(machine)) {
     const reading = { isWaiting: false };
     await machine.loadCheckpoint(
       groupIdx,
-      watched(bytesOf(store, checkpoint, smId), reading),
+      watched(kept.length > 0 ? drained(kept) : bytesOf(store, checkpoint, smId), reading),
       held.instanceId,
       slices,
     );
@@ -70,9 +75,14 @@ const whyNotLoadable = (machine: StateMachine, paths: readonly string[]): string
   return `it contains ${paths.join(', ') || 'no files'}, instead of ${SNAPSHOT_PATH}, so it was made by another kind of machine`;
 };
 
+/** Lets go of each piece, so that the bytes shrink as the state grows. */
+function* drained(pieces: Uint8Array[]): Generator<Uint8Array> {
+  while (pieces.length > 0) yield pieces.shift() as Uint8Array;
+}
+
 /** Notes whether the reader waits for a piece. A reader that has taken all it wants does not. */
 async function* watched(
-  pieces: AsyncIterable<Uint8Array>,
+  pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   reading: { isWaiting: boolean },
 ): AsyncGenerator<Uint8Array> {
   try {

@@ -147,13 +147,13 @@ export class CheckpointStore {
 
   /**
    * Reads all files, or those of the given state machines, and compares them with their hashes. Rejects with
-   * CHECKPOINT_DAMAGED (`facts: { smId, path }`), CHECKPOINT_NOT_A_FILE, STORAGE_IO.
+   * CHECKPOINT_DAMAGED (`facts: { smId, path }`), CHECKPOINT_NOT_A_FILE, STORAGE_IO. `kept` gets the bytes that were read.
    */
-  async verify(checkpoint: StoredCheckpoint, smIds?: readonly number[]): Promise<void> {
+  async verify(checkpoint: StoredCheckpoint, smIds?: readonly number[], kept?: Uint8Array[]): Promise<void> {
     for (const file of checkpoint.manifest.files) {
       if (smIds !== undefined && !smIds.includes(file.smId)) continue;
       await this.#checkSize(checkpoint, file);
-      const sha256 = await withFile(this.open(checkpoint, file), (open) => hashFile(open, file.size));
+      const sha256 = await withFile(this.open(checkpoint, file), (open) => hashFile(open, file.size, kept));
       if (sha256 !== file.sha256) {
         const facts = { id: checkpoint.id, smId: file.smId, path: file.path };
         throw new GaiosError('CHECKPOINT_DAMAGED', `${file.path} does not match its hash`, { facts });

@@ -19,7 +19,7 @@ import type { AuditedCheckpoints } from '../audits/types.ts';
 import type { LocalCheckpoint } from '../execution/installation.ts';
 import { machinesAhead, setAsideAhead } from './ahead-of-log.ts';
 import type { CheckpointStatus } from '../api/checkpoint-types.ts';
-import { candidates, isUnusable, localCheckpoint, verifyForStart } from './startup.ts';
+import { candidates, isUnusable, localCheckpoint, verifiedForStart } from './startup.ts';
 import { GroupCleaning } from './cleaning.ts';
 import { CheckpointCreation } from './creation.ts';
 import type { CheckpointMarker } from './marker.ts';
@@ -412,8 +412,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     if (store.get(this.groupIdx, checkpoint.id) === undefined) return undefined;
     const pin = store.pin(this.groupIdx, checkpoint.id);
     try {
-      await verifyForStart(this.#shared, this.#group.machines.users(), checkpoint);
-      const local = await localCheckpoint(this.#shared, this.#group, checkpoint);
+      const local = await verifiedForStart(this.#shared, this.#group, checkpoint);
       this.#starting = pin;
       return local;
     } catch (error) {

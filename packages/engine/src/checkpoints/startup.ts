@@ -3,7 +3,7 @@
  * checkpoint above the log on disk belongs to an interrupted installation, which is completed.
  */
 
-import { GaiosError, type Slices, type StateMachine } from '@gaios/sm-base';
+import { CONTENTS, GaiosError, isSnapshotMachine, type Slices, type StateMachine } from '@gaios/sm-base';
 import { decodeConcluded, isStateOf, type CheckpointBase, type ReplicaView } from '@gaios/core';
 import { loadMachine, machinesToLoad, type StoredCheckpoint } from '@gaios/checkpoint';
 import { decodeFramework } from '../execution/framework-state.ts';
@@ -11,14 +11,15 @@ import type { LocalCheckpoint } from '../execution/installation.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 /**
- * `ready`: awaited before any machine loads. Rejects with CHECKPOINT_DAMAGED if the framework's part does not match its
- * hash, or is not a state of this group.
+ * `ready`: awaited before any machine loads. `snapshots`: by smId, as for `loadMachine`. Rejects with CHECKPOINT_DAMAGED
+ * if the framework's part does not match its hash, or is not a state of this group.
  */
 export const localCheckpoint = async (
   { store }: Pick<CheckpointShared, 'store'>,
   group: Pick<CheckpointedGroup, 'machines'>,
   checkpoint: StoredCheckpoint,
   ready?: () => Promise<void>,
+  snapshots?: ReadonlyMap<number, Uint8Array[]>,
 ): Promise<LocalCheckpoint> => {
   const base = baseOf(checkpoint);
   const state = await store.framework(checkpoint);
@@ -29,7 +30,7 @@ export const localCheckpoint = async (
     load: async (slices?: Slices): Promise<void> => {
       await ready?.();
       const machine = group.machines.get(smId);
-      if (machine !== undefined) await loadMachine(store, checkpoint, machine, slices);
+      if (machine !== undefined) await loadMachine(store, checkpoint, machine, slices, snapshots?.get(smId));
     },
   }));
   return { base, state, loads: [...loads, ...newcomers(group.machines.users(), checkpoint)] };
@@ -78,14 +79,19 @@ export const candidates = (
   };
 };
 
-/** Checks the parts that a start needs. Rejects with CHECKPOINT_DAMAGED. */
-export const verifyForStart = async (
-  { store }: Pick<CheckpointShared, 'store'>,
-  machines: readonly StateMachine[],
+/** Like `localCheckpoint`, but first checks the parts that a start needs. */
+export const verifiedForStart = async (
+  shared: Pick<CheckpointShared, 'store'>,
+  group: Pick<CheckpointedGroup, 'machines'>,
   checkpoint: StoredCheckpoint,
-): Promise<void> => {
-  const behind = machinesToLoad(checkpoint, machines).map(({ smId }) => smId);
-  await store.verify(checkpoint, behind);
+): Promise<LocalCheckpoint> => {
+  const snapshots = new Map<number, Uint8Array[]>();
+  for (const machine of machinesToLoad(checkpoint, group.machines.users())) {
+    // A `Machine` is about to hold all of it in memory anyway. A machine on bytes may not.
+    if (isSnapshotMachine(machine) && CONTENTS in machine) snapshots.set(machine.smId, []);
+    await shared.store.verify(checkpoint, [machine.smId], snapshots.get(machine.smId));
+  }
+  return localCheckpoint(shared, group, checkpoint, undefined, snapshots);
 };
 
 /** Whether the checkpoint itself is at fault, so that another one may work. */
