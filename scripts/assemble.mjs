@@ -13,6 +13,7 @@ const subpaths = {
   engine: 'gaios/engine',
   react: '@gaios/client/react',
   recipes: '@gaios/recipes',
+  register: '@gaios/releases/register',
   sqlite: '@gaios/sm-sqlite',
   testkit: '@gaios/testkit',
 };

@@ -108,3 +108,27 @@ test('an export `machines` that names no module is ignored', async () => {
   expect(JSON.parse((await check(server, ['--group-count=2'])).out)).not.toHaveProperty('release');
   expect((await check(server, ['--label=v1'])).out).toContain('does not export `machines`');
 });
+
+test('a strict class without a release is served with a warning', async () => {
+  expect(await check(machines, ['--group-count=2'])).toMatchObject({
+    code: 0,
+    err: expect.stringMatching(/^warning: .* serves Counter without a release.*export const machines/),
+  });
+  const server = saved('quiet.mjs', `${NAMES_RELEASE} export * from './machines.mjs';`);
+  expect(await check(server)).toMatchObject({ code: 0, err: '' });
+});
+
+test('the build and the check warn of migrations that a constructor reads from files', async () => {
+  const module = saved(
+    'reads.mjs',
+    `import fs from 'node:fs'; import { StrictSqliteMachine } from 'gaios/sqlite';
+     export class Shop extends StrictSqliteMachine { static smId = 1; migrations = [fs.readFileSync('${folder}/1.sql', 'utf8')]; }`,
+  );
+  writeFileSync(join(folder, '1.sql'), 'CREATE TABLE orders (cents INTEGER)');
+  const warned = {
+    code: 0,
+    err: expect.stringMatching(/^warning: \S*reads\.mjs:3: the release reads .*Import each/),
+  };
+  expect(await gaios(['build', module])).toMatchObject(warned);
+  expect(await check(join(folder, 'reads.release'))).toMatchObject(warned);
+});

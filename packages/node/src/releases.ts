@@ -1,11 +1,10 @@
 /** What a node does with the option `machines` before it starts: it builds and loads its own release. */
 
 import { join } from 'node:path';
-import { types } from 'node:util';
 import { invalidOptions, type Telemetry } from '@gaios/engine/internal';
 import type { LoadRelease } from '@gaios/machine/internal';
 import type { CheckedNodeOptions, NodeOptions } from '@gaios/operations/internal';
-import { buildRelease, describeRelease } from '@gaios/releases/internal';
+import { ownRelease } from '@gaios/releases/internal';
 import { ReleasedMachines, type OwnRelease } from '@gaios/services/internal';
 import type { StateMachine } from '@gaios/sm-base';
 import { nodeLoader } from './release-loader.ts';
@@ -20,10 +19,8 @@ const ENTRY_BYTES = 4_096;
 
 /** Rejects with INVALID_RELEASE, RELEASE_DAMAGED or MACHINE_VERSION_NEWER. */
 export const openRelease = async (machines: NonNullable<NodeOptions['machines']>): Promise<OpenedRelease> => {
-  const bytes = types.isUint8Array(machines) ? machines : await buildRelease(machines);
-  const { hash, label } = describeRelease(bytes);
   const load = nodeLoader();
-  return { own: { ...load(bytes, hash), label }, load };
+  return { own: await ownRelease(machines, load), load };
 };
 
 /** The options with as many groups as the classes need, unless they say otherwise. @throws GaiosError INVALID_OPTIONS */

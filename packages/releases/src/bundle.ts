@@ -6,9 +6,12 @@ import type * as Esbuild from 'esbuild';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { ReleaseModules } from './api.ts';
 import { addonsIn, importOf, isLibrary, mistakeOf, usesIn, type Mistake } from './mistakes.ts';
-import { MARKED, NO_ENVIRONMENT, OF_THE_SERVER, WARNINGS } from './mistakes.ts';
+import { codeByFile, hasComputedImport, ownFilesIn } from './mistakes.ts';
+import { MARKED, NO_ENVIRONMENT, OF_THE_SERVER, UNMARKED, WARNINGS } from './mistakes.ts';
+import { withNotes } from './notes.ts';
 import type { ReleaseParts } from './pack.ts';
 import { locator } from './positions.ts';
+import { readSqlFile } from './sql-files.ts';
 
 const MISTAKES_SHOWN_MAX = 10;
 
@@ -50,14 +53,17 @@ export const bundle = async (entry: string, onSource?: (path: string) => void): 
     esbuild,
     entry,
     root,
-    onSource === undefined ? [imports] : [imports, telling(onSource)],
+    onSource === undefined ? [imports, sqlFiles] : [imports, telling(onSource), sqlFiles],
   );
   const [map, code] = outputFiles.map(({ text }) => text) as [string, string];
-  const addons = addonsIn(metafile, root);
+  const parts = codeByFile(code, metafile);
+  const addons = addonsIn(parts, metafile, root);
   // An addon is found by a computed name, which is not worth a second message.
   if (addons.length > 0) throw refusal(addons, root);
   const mistakes = [
-    ...warnings.filter(({ id }) => id in WARNINGS).map((each) => atImport(mistakeOf(each), metafile, root)),
+    ...warnings
+      .filter(({ id, location }) => id in WARNINGS && hasComputedImport(parts.get(location?.file ?? '')))
+      .map((each) => atImport(mistakeOf(each), metafile, root)),
     ...usesIn(
       code,
       locator(() => map),
@@ -68,9 +74,10 @@ export const bundle = async (entry: string, onSource?: (path: string) => void): 
   // A second pass drops the comments and the layout, once the paths are gone.
   const mapUrl = `data:application/json;base64,${Buffer.from(map).toString('base64')}`;
   const pathless = `${code.replace(WRAPPER, '$1"module"')}//# sourceMappingURL=${mapUrl}`;
-  const compact = await esbuild.transform(pathless, { ...SYNTAX, minifyWhitespace: true });
-  const notes = { file: relative(root, entry), x_exports: exported };
-  return { code: compact.code, map: JSON.stringify({ ...(JSON.parse(compact.map) as object), ...notes }) };
+  const compact = await esbuild.transform(pathless, { ...SYNTAX, minifyWhitespace: true, define: UNMARKED });
+  const x_warnings = linesOf(ownFilesIn(parts, metafile, root), (file) => file);
+  const notes = { file: relative(root, entry), x_exports: exported, x_warnings };
+  return { code: compact.code, map: withNotes(compact.map, notes) };
 };
 
 const link = (esbuild: typeof Esbuild, entry: string, root: string, plugins: Esbuild.Plugin[]) =>
@@ -113,6 +120,18 @@ const imports: Esbuild.Plugin = {
   },
 };
 
+const sqlFiles: Esbuild.Plugin = {
+  name: 'sql',
+  setup: (build) =>
+    build.onLoad({ filter: /\.sql$/i, namespace: 'file' }, ({ path, with: { type = 'text' } }) => {
+      try {
+        return type === 'text' ? { contents: readSqlFile(path), loader: 'text' } : undefined;
+      } catch (error) {
+        return { errors: [{ text: (error as Error).message }] };
+      }
+    }),
+};
+
 const telling = (onSource: (path: string) => void): Esbuild.Plugin => ({
   name: 'sources',
   setup: (build) =>
@@ -146,16 +165,19 @@ const exportLines = (source: string): [string, number][] =>
     ]),
   );
 
-const refusal = (mistakes: readonly Mistake[], root: string): GaiosError => {
+const refusal = (mistakes: readonly Mistake[], root: string): GaiosError =>
+  new GaiosError('INVALID_RELEASE', linesOf(mistakes, (file) => shownPath(join(root, file))).join('\n'));
+
+const linesOf = (mistakes: readonly Mistake[], pathOf: (file: string) => string): string[] => {
   const lines = new Set(
     mistakes.map(({ file, line, text }) => {
       if (file === undefined) return printable(text);
-      return printable(`${shownPath(join(root, file))}${line === undefined ? '' : `:${line}`}: ${text}`);
+      return printable(`${pathOf(file)}${line === undefined ? '' : `:${line}`}: ${text}`);
     }),
   );
   const shown = [...lines].slice(0, MISTAKES_SHOWN_MAX);
   if (lines.size > shown.length) shown.push(`and ${lines.size - shown.length} more`);
-  return new GaiosError('INVALID_RELEASE', shown.join('\n'));
+  return shown;
 };
 
 export const shownPath = (path: string): string => {

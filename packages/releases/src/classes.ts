@@ -1,12 +1,10 @@
-/** Finds the machines among the exports of a release, and refuses the exports that belong elsewhere. */
+/** Finds the machines among the exports of a release, and refuses the classes that belong elsewhere. */
 
 import { Machine, smIdOf, STRICT } from '@gaios/machine';
 import type { ReleasedClass } from '@gaios/machine/internal';
 import { GaiosError, printable, StateMachine } from '@gaios/sm-base';
 
-/** What `gaios serve` looks for in its module. A hook that went unnoticed in a release would let everybody in. */
-const OF_THE_PROCESS = ['authenticate', 'authorize', 'performers', 'start', 'stateMachines'];
-const MOVE = 'Export it from the module of `gaios serve`, or pass it to `Node.run`';
+export const MOVE = 'Export it from the module of `gaios serve`, or pass it to `Node.run`';
 
 interface Context {
   /** The exports of `gaios/recipes`. */
@@ -20,10 +18,6 @@ export const classesOf = (exports: unknown, { recipes, placeOf }: Context): Map<
   const refusal = (why: string, name?: string): GaiosError =>
     new GaiosError('INVALID_RELEASE', printable(`${placeOf(name)}: ${why}`));
   const named = Object.entries((isMachineClass(exports) ? { default: exports } : exports) ?? {});
-  const [hook] = named.find(([name]) => OF_THE_PROCESS.includes(name)) ?? [];
-  if (hook !== undefined)
-    throw refusal(`\`${hook}\` belongs to the process, not to a release. ${MOVE}`, hook);
-
   const names = new Map(
     named.flatMap(([name, each]) => (isMachineClass(each) ? [[each, name] as const] : [])),
   );

@@ -1,5 +1,9 @@
 /** `@gaios/releases/internal`: wiring for the other packages of Gaios. It may change in any release. */
 export type { ReleaseModules } from './api.ts';
 export { buildRelease, isSource, type BuildOptions } from './build.ts';
+export { changedBuiltIns } from './built-ins.ts';
+export { exportsOf, type Exports, type ModuleExports } from './exports.ts';
 export { releaseLoader } from './loader.ts';
+export { ownRelease, warningsOf, type LabelledRelease } from './own-release.ts';
 export { describeRelease, packRelease, type ReleaseDescription } from './pack.ts';
+export { tsconfigOf } from './tsconfig.ts';

@@ -8,6 +8,8 @@ import type { LoadRelease, Release, ReleasedClass } from '@gaios/machine/interna
 import { GaiosError, printable } from '@gaios/sm-base';
 import { API_LEVEL, PROCESS, type ReleaseModules } from './api.ts';
 import { classesOf } from './classes.ts';
+import { noticingReads } from './file-reads.ts';
+import { notesOf } from './notes.ts';
 import { inScope, ownScope } from './own-global.ts';
 import { unpackRelease, type UnpackedRelease } from './pack.ts';
 import { locator, type Locate } from './positions.ts';
@@ -18,6 +20,19 @@ const CACHED_MAX = 4;
 
 /** Keeps the source map of a release as long as one of its classes is in use. */
 const locators = new WeakMap<ReleasedClass, Locate>();
+
+interface Findings {
+  readonly exports: unknown;
+  /** It may grow while the release runs. */
+  readonly warnings: readonly string[];
+  /** The file, and if possible the line, of the export with this name. */
+  readonly placeOf: (name?: string) => string;
+}
+
+const findings = new WeakMap<Release['classes'], Findings>();
+
+/** The release must come from a `releaseLoader`. */
+export const findingsOf = ({ classes }: Release): Findings => findings.get(classes)!;
 
 /** The loader throws GaiosError RELEASE_DAMAGED, MACHINE_VERSION_NEWER or INVALID_RELEASE. */
 export const releaseLoader = (modules: ReleaseModules): LoadRelease => {
@@ -66,15 +81,22 @@ const checked = (bytes: Uint8Array, hash: string): UnpackedRelease => {
 
 const load = (unpacked: UnpackedRelease, given: Locate, modules: ReleaseModules): Release['classes'] => {
   const { filename, locate } = registerScript(unpacked.hash, given);
-  const placeOf = (name?: string): string => placeOfExport(unpacked.map, name);
+  const { file = 'the release', x_exports: lines, x_warnings = [] } = notesOf(unpacked.map);
+  const placeOf = (name?: string): string => {
+    const line = lines?.find(([each]) => each === name)?.[1];
+    return printable(line === undefined ? file : `${file}:${line}`);
+  };
+  const warnings = x_warnings.map((each) => printable(each));
   let exports: unknown;
   try {
-    exports = evaluate(unpacked, filename, modules);
+    exports = evaluate(unpacked, filename, modules, (text) => warnings.push(text));
   } catch (cause) {
     const why = cause instanceof Error ? ownFrames(cause) : printable(String(cause));
-    throw new GaiosError('INVALID_RELEASE', `${placeOf()} throws when it is loaded: ${why}`, { cause });
+    const message = [`${placeOf()} throws when it is loaded: ${why}`, ...warnings].join('\n');
+    throw new GaiosError('INVALID_RELEASE', message, { cause });
   }
   const classes = classesOf(exports, { recipes: modules['gaios/recipes'], placeOf });
+  findings.set(classes, { exports, warnings, placeOf });
   for (const each of classes.values()) locators.set(each, locate);
   return classes;
 };
@@ -83,22 +105,13 @@ const load = (unpacked: UnpackedRelease, given: Locate, modules: ReleaseModules)
 const ownFrames = ({ stack = '', name, message }: Error): string =>
   printable(`${name}: ${message}${/\n {3}( at .*)/.exec(stack)?.[1] ?? ''}`);
 
-/** The build notes in the map where the module exports each name. */
-const placeOfExport = (map: string | undefined, name: string | undefined): string => {
-  try {
-    const { file, x_exports: lines } = JSON.parse(map ?? '') as {
-      file: string;
-      x_exports: [string, number][];
-    };
-    const line = new Map<unknown, number>(lines).get(name);
-    return printable(line === undefined ? file : `${file}:${line}`);
-  } catch {
-    return 'the release';
-  }
-};
-
 /** Each process evaluates the code at another time, so its top level sees a fixed clock and fixed chance. */
-const evaluate = (unpacked: UnpackedRelease, filename: string, modules: ReleaseModules): unknown => {
+const evaluate = (
+  unpacked: UnpackedRelease,
+  filename: string,
+  modules: ReleaseModules,
+  warn: (text: string) => void,
+): unknown => {
   const { level } = unpacked;
   // A hashbang is valid only on the first line.
   const code = unpacked.code.replace(/^#!/, '//');
@@ -106,10 +119,13 @@ const evaluate = (unpacked: UnpackedRelease, filename: string, modules: ReleaseM
   const ownProcess = new Proxy(process, {
     get: (real, key): unknown => (key === 'env' ? env : Reflect.get(real, key)),
   });
+  const builtIn = NodeModule.createRequire(process.execPath);
+  const fs = noticingReads(builtIn('node:fs') as object, warn);
   const require = (name: string): unknown => {
     if (Object.hasOwn(modules, name)) return modules[name as keyof ReleaseModules];
     if (name === 'process' || name === 'node:process') return ownProcess;
-    if (NodeModule.isBuiltin(name)) return NodeModule.createRequire(process.execPath)(name);
+    if (name === 'fs' || name === 'node:fs') return fs;
+    if (NodeModule.isBuiltin(name)) return builtIn(name);
     throw Object.assign(new Error(`the release does not contain the module ${name}`), {
       code: 'MODULE_NOT_FOUND',
     });

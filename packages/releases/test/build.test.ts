@@ -164,7 +164,6 @@ describe('a mistake is told with its file and line', () => {
   test.each([
     [`export { StrictMapMachine } from 'gaios/recipes';`, 'is a recipe.*gaios serve'],
     [`export class Old extends Machine { static smId = 2; }`, 'Old extends Machine.*gaios serve'],
-    [`export const authorize = () => true;`, '`authorize` belongs to the process'],
     [`export class Twin extends StrictMachine { static smId = 1; }`, 'have the same smId'],
     [`export class Nameless extends StrictMachine {}`, 'needs `static smId`'],
   ])('%s', (line, text) =>

@@ -2,7 +2,7 @@
 
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, format, parse, resolve } from 'node:path';
-import { isSource } from '@gaios/releases/internal';
+import { isSource, warningsOf } from '@gaios/releases/internal';
 import { printable } from 'gaios';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
@@ -29,11 +29,13 @@ export const registerBuild: Register = (parent, io) => {
         throw usageError(`--out: a release is not a module, so give it a name that ends in ${BUILT_SUFFIX}`);
       const release = await builtRelease(module, { label: flags.label });
       await checkRelease(release);
+      const warnings = warningsOf(release);
+      for (const warning of warnings) io.err(`warning: ${warning}\n`);
       const { hash, label, bytes, classes } = release;
       write(file, bytes);
       const machines = [...classes.values()].map((each) => each.name);
       const text = `${file}: release ${hash.slice(0, 12)}${label === undefined ? '' : ` (${label})`}, ${Math.ceil(bytes.length / 1000)} kB, with ${machines.join(', ')}`;
-      const facts = { file: resolve(file), hash, label, bytes: bytes.length, machines };
+      const facts = { file: resolve(file), hash, label, bytes: bytes.length, machines, warnings };
       io.out(flags.json ? jsonLine(facts) : `${printable(text)}\n`);
     });
   withExamples(

@@ -1,11 +1,12 @@
 /** `gaios serve`: runs one node in the foreground (docs/server.md). */
 
 import inspector from 'node:inspector';
+import { warningsOf } from '@gaios/releases/internal';
 import { printable } from 'gaios';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import { loadMachines, ModuleFailure } from '../module/machines-module.ts';
-import { checkGroupCount, checkMachines, summaryOf } from '../server/check.ts';
+import { checkGroupCount, checkMachines, checkReleased, summaryOf } from '../server/check.ts';
 import { runService, whenAborted } from '../server/service.ts';
 import { asUsage, optionsOf, withSettings } from '../server/setting-flags.ts';
 import { allTuningHelp, commonTuningHelp } from '../server/tuning-help.ts';
@@ -65,9 +66,12 @@ export const registerServe: Register = (parent, io) => {
       clients: module.clients,
       writeLog: (line) => io.out(line),
     });
-    const warning = checkGroupCount(options, module, flags.check !== undefined);
+    const warnings = [
+      checkGroupCount(options, module, flags.check !== undefined),
+      checkReleased(module),
+    ].filter((each) => each !== undefined);
     if (flags.check === undefined) {
-      if (warning !== undefined) options.logger?.log('warn', warning, {});
+      for (const warning of warnings) options.logger?.log('warn', warning, {});
       let hasStarted = false;
       const started = (): void => void (hasStarted = true);
       return runService(options, module, { signal: io.signal, started }).catch((error: unknown) => {
@@ -75,7 +79,8 @@ export const registerServe: Register = (parent, io) => {
       });
     }
     await checkMachines(module);
-    if (warning !== undefined) io.err(`warning: ${warning}\n`);
+    if (module.built !== undefined) warnings.push(...warningsOf(module.built));
+    for (const warning of warnings) io.err(`warning: ${warning}\n`);
     const summary = summaryOf(options, module);
     const lines = Object.entries(summary).map(([name, value]) => `  ${name}: ${printable(String(value))}\n`);
     io.out(flags.json ? jsonLine(summary) : `The options are valid.\n${lines.join('')}`);

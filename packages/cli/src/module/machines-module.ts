@@ -4,11 +4,10 @@ import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { REPLICA, STRICT } from '@gaios/machine';
-import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
-import type { BuildOptions } from '@gaios/releases/internal';
+import * as recipes from '@gaios/recipes';
+import { exportsOf, type BuildOptions, type Exports, type ModuleExports } from '@gaios/releases/internal';
 import { printable, StateMachine, type ClientsOptions, type Node, type NodeOptions } from 'gaios';
 import { CliError, usageError } from '../failure.ts';
-import { exportsOf, type Exports, type ModuleExports } from './exports.ts';
 import { BUILT_SUFFIX, builtRelease, releaseNamedBy, type BuiltRelease } from './release.ts';
 
 type MakeMachines = NonNullable<NodeOptions['stateMachines']>;
@@ -19,6 +18,8 @@ export interface MachinesModule {
   readonly name: string;
   /** The names of its classes, also those of its release. Empty if the module exports `stateMachines`. */
   readonly names: readonly string[];
+  /** The names of the user's strict classes that it exports outside a release. */
+  readonly unreleased?: readonly string[];
   /** How many groups the classes need: the highest `static groups`, or 1. */
   readonly groupCount: number;
   /** If the module exports `machines`, or is a built release. */
@@ -47,12 +48,13 @@ export const loadMachines = async (
   options: BuildOptions = {},
 ): Promise<MachinesModule> => {
   const name = printable(path ?? 'the recipes');
-  const exports = exportsOf(await namespaceOf(path), name);
+  const exports = exportsOf(await namespaceOf(path), (why) => usageError(`${name}: ${why}`));
   const source = releaseNamedBy(exports.named.machines, path ?? '');
   return moduleOf(exports, source === undefined ? undefined : await builtRelease(source, options), name);
 };
 
 const namespaceOf = async (path: string | undefined): Promise<Exports> => {
+  const { LockMachine, QueueMachine, MapMachine } = recipes;
   if (path === undefined) return { LockMachine, QueueMachine, MapMachine };
   return path.endsWith(BUILT_SUFFIX) ? { machines: resolve(path) } : importFile(path);
 };
@@ -133,11 +135,21 @@ const moduleOf = (
   return {
     ...common,
     names: all.map((each) => each.name),
+    unreleased: classes.filter(couldBeReleased).map((each) => each.name),
     groupCount: groupCountOf(all),
     open: (directory) =>
       closable((groupIdx, _kind, life) => instancesOf(classes, join(directory, `${groupIdx}-${life}`))),
   };
 };
+
+const RECIPES = new Set(Object.keys(recipes).filter((name) => name.endsWith('Machine')));
+
+/** Compares names, as `isMachineClass` does. */
+const isRecipe = (Class: { readonly name: string } | null): boolean =>
+  Class !== null && (RECIPES.has(Class.name) || isRecipe(Object.getPrototypeOf(Class) as typeof Class));
+
+const couldBeReleased = (Class: MachineClass): boolean =>
+  STRICT in Class.prototype && 'smId' in Class && !isRecipe(Class);
 
 export const groupCountOf = (classes: readonly object[]): number =>
   Math.max(1, ...classes.map((each) => Reflect.get(each, 'groups') as number).filter(Number.isInteger));

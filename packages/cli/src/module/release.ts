@@ -1,8 +1,8 @@
 /** Builds the release that a command is given, and loads it, so that all its mistakes show at once. */
 
 import { dirname, resolve } from 'node:path';
-import type { LoadRelease, Release } from '@gaios/machine/internal';
-import { buildRelease, describeRelease, type BuildOptions } from '@gaios/releases/internal';
+import type { LoadRelease } from '@gaios/machine/internal';
+import { ownRelease, type BuildOptions, type LabelledRelease } from '@gaios/releases/internal';
 import { GaiosError } from 'gaios';
 import { nodeLoader } from 'gaios/internal';
 import { usageError } from '../failure.ts';
@@ -10,8 +10,7 @@ import { usageError } from '../failure.ts';
 /** A command that is given a file with this ending serves or replays that release, and nothing else. */
 export const BUILT_SUFFIX = '.release';
 
-export interface BuiltRelease extends Release {
-  readonly label?: string;
+export interface BuiltRelease extends LabelledRelease {
   /** The loader that has it. */
   readonly load: LoadRelease;
 }
@@ -19,10 +18,8 @@ export interface BuiltRelease extends Release {
 /** Rejects with CliError `usage`. */
 export const builtRelease = async (module: URL | string, options: BuildOptions): Promise<BuiltRelease> => {
   try {
-    const bytes = await buildRelease(module, options);
-    const { hash, label } = describeRelease(bytes);
     const load = nodeLoader();
-    return { ...load(bytes, hash), ...(label !== undefined && { label }), load };
+    return { ...(await ownRelease(module, load, options)), load };
   } catch (error) {
     // Its message is printable, and has one line for each mistake.
     throw error instanceof GaiosError ? usageError(error.message, error) : error;

@@ -1,12 +1,32 @@
-/** Lets the command import modules that are written in TypeScript. */
+/** Lets the command import what the build can: TypeScript, the aliases of tsconfig.json, and `.sql` files. */
+
+import { resolve } from 'node:path';
 
 /**
- * Takes effect for the whole process, and only if one of `args` names such a file. Newer versions of Node.js strip types
+ * Takes effect for the whole process, and only if one of `args` names a module. Newer versions of Node.js strip types
  * themselves, but refuse enums, and imports of `./a.js` that mean `a.ts`. With tsx, a module loads alike on all of them.
  */
 export const enableTypeScript = async (args: readonly string[]): Promise<void> => {
-  if (!args.some((arg) => /\.[cm]?ts$/.test(arg))) return;
+  const module = args.find((arg) => /\.([cm]?ts|[jt]sx)$/.test(arg));
+  if (module !== undefined) await registerTsx(resolve(module.replace(/^--[\w-]+=/, '')));
+  // The hooks that are registered last are asked first.
+  if (args.some((arg) => /\.[cm]?[jt]sx?$/.test(arg))) await import('@gaios/releases/register');
+};
+
+/** By itself, tsx takes the compiler's options from the working directory. */
+const registerTsx = async (module: string): Promise<void> => {
   const [esm, cjs] = await Promise.all([import('tsx/esm/api'), import('tsx/cjs/api')]);
+  const { tsconfigOf } = await import('@gaios/releases/internal');
+  const tsconfig = process.env['TSX_TSCONFIG_PATH'] === undefined ? tsconfigOf(module) : undefined;
+  // Its hook for `require` has no option for that.
+  if (tsconfig !== undefined) process.env['TSX_TSCONFIG_PATH'] = tsconfig;
+  try {
+    cjs.register();
+  } catch {
+    // An image may lack the file that this tsconfig.json extends. tsx tolerates that only if it has looked for it itself.
+    delete process.env['TSX_TSCONFIG_PATH'];
+    cjs.register();
+  }
   esm.register();
-  cjs.register();
+  if (tsconfig !== undefined) delete process.env['TSX_TSCONFIG_PATH'];
 };

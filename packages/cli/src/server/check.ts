@@ -5,7 +5,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { replicaOf } from '@gaios/machine';
-import { SMFac, type NodeOptions, type StateMachine } from 'gaios';
+import { printable, SMFac, type NodeOptions, type StateMachine } from 'gaios';
 import { MachineNames, makeReleased } from 'gaios/internal';
 import { usageError } from '../failure.ts';
 import { groupCountOf, type MachinesModule } from '../module/machines-module.ts';
@@ -30,6 +30,14 @@ export const checkGroupCount = (
     throw usageError(`${problem}. Start every node of a new cluster with --group-count ${needed}`);
   return `${problem}. Its calls fail unless the cluster already has groups 0-${needed - 1}; see "groupCount" in docs/operating.md`;
 };
+
+/** Returns a warning if strict classes run without a release. Moving them to one is the user's decision. */
+export const checkReleased = ({ name, unreleased = [] }: MachinesModule): string | undefined =>
+  unreleased.length === 0
+    ? undefined
+    : `${name} serves ${printable(unreleased.join(', '))} without a release, so editing a deployed class changes what its old commands do. ` +
+      "Put the classes into a file of their own, and serve a module with `export const machines = new URL('./machines.js', import.meta.url)`. " +
+      'If the cluster has data, see "Moving to releases" in docs/versions.md';
 
 /**
  * Makes the machines of one group, away from the data folder, which a node may be using. A module's own `stateMachines`

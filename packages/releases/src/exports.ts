@@ -1,10 +1,10 @@
 /** Finds what a module exports, whatever its form. A hook that went unnoticed would let everybody in. */
 
-import { usageError } from '../failure.ts';
-
 export type Exports = Readonly<Record<string, unknown>>;
 
-const HOOKS = ['authenticate', 'authorize'] as const;
+type Refusal = (why: string) => Error;
+
+export const HOOKS = ['authenticate', 'authorize'] as const;
 const OTHERS = ['machines', 'stateMachines', 'start', 'performers'] as const;
 
 const holdsProperties = (value: unknown): value is Exports =>
@@ -21,9 +21,9 @@ const layersOf = (layer: unknown, above: readonly Exports[] = []): readonly Expo
 const read = (layer: Exports, key: string): unknown =>
   typeof layer === 'function' && !Object.keys(layer).includes(key) ? undefined : layer[key];
 
-const hookOf = (layers: readonly Exports[], key: (typeof HOOKS)[number], name: string): unknown => {
+const hookOf = (layers: readonly Exports[], key: (typeof HOOKS)[number], refusal: Refusal): unknown => {
   const refuse = (why: string): never => {
-    throw usageError(`${name}: ${why}`);
+    throw refusal(why);
   };
   const owners = layers.filter((layer) => read(layer, key) !== undefined);
   const [hook, other] = new Set(owners.map((layer) => layer[key]));
@@ -43,15 +43,15 @@ export interface ModuleExports {
   readonly values: readonly unknown[];
 }
 
-/** `name` is for messages. @throws CliError usage */
-export const exportsOf = (namespace: Exports, name: string): ModuleExports => {
+/** For the module of a server, and for a release. */
+export const exportsOf = (namespace: unknown, refusal: Refusal): ModuleExports => {
   const layers = layersOf(namespace);
   // With `Node.run`, the hooks are fields of `clients`.
   const withClients = [...layers, ...layers.map((layer) => read(layer, 'clients')).filter(holdsProperties)];
   const first = (key: string): unknown =>
     layers.find((layer) => Object.keys(layer).includes(key) && layer[key] !== undefined)?.[key];
   const named = Object.fromEntries([
-    ...HOOKS.map((key) => [key, hookOf(withClients, key, name)]),
+    ...HOOKS.map((key) => [key, hookOf(withClients, key, refusal)]),
     ...OTHERS.map((key) => [key, first(key)]),
   ]) as ModuleExports['named'];
   return { named, values: [...new Set(layers.flatMap((layer) => Object.values(layer)))] };

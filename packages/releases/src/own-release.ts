@@ -1,0 +1,77 @@
+/**
+ * Builds and checks the release that a process is started with. The checks are not the loader's, because a release that
+ * is in a log must load for good.
+ */
+
+import type { LoadRelease, Release } from '@gaios/machine/internal';
+import { GaiosError, printable } from '@gaios/sm-base';
+import { buildRelease, isSource, type BuildOptions } from './build.ts';
+import { changedBuiltIns } from './built-ins.ts';
+import { MOVE } from './classes.ts';
+import { exportsOf, HOOKS } from './exports.ts';
+import { findingsOf } from './loader.ts';
+import { notesOf, withNotes } from './notes.ts';
+import { describeRelease, packRelease, unpackRelease } from './pack.ts';
+
+export interface LabelledRelease extends Release {
+  readonly label?: string;
+}
+
+/** `machines` is a module, a built file, or its bytes. Rejects with INVALID_RELEASE, RELEASE_DAMAGED or MACHINE_VERSION_NEWER. */
+export const ownRelease = async (
+  machines: URL | string | Uint8Array,
+  load: LoadRelease,
+  options?: BuildOptions,
+): Promise<LabelledRelease> => {
+  const open = (bytes: Uint8Array): LabelledRelease => {
+    const { hash, label } = describeRelease(bytes);
+    return { ...load(bytes, hash), ...(label !== undefined && { label }) };
+  };
+  if (ArrayBuffer.isView(machines)) return withoutHooks(open(machines));
+  const bytes = await buildRelease(machines, options);
+  let release: LabelledRelease;
+  try {
+    release = open(bytes);
+  } catch (error) {
+    if (!isSource(String(machines)) || (error as Error).cause === undefined) throw error;
+    try {
+      release = open(withSharedGlobal(bytes, error as Error));
+    } catch {
+      throw error;
+    }
+  }
+  return withoutHooks(release);
+};
+
+/** Gaios 0.4.0 accepted a module that needs the global object of its process, so such a module keeps that API level. */
+const withSharedGlobal = (bytes: Uint8Array, { message }: Error): Uint8Array => {
+  const { map = '{}', ...parts } = unpackRelease(bytes);
+  const warning = `the release needs global variables of the process, so it runs by the rules of Gaios 0.4.0, and other code can change what its old commands do. Import what it needs. Without those variables, ${message.split('\n')[0]}`;
+  const x_warnings = [...(notesOf(map).x_warnings ?? []), warning];
+  return packRelease({ ...parts, level: 1, map: withNotes(map, { x_warnings }) });
+};
+
+/** Nothing calls a hook of a release, so it would let everybody in. */
+const withoutHooks = (release: LabelledRelease): LabelledRelease => {
+  const { exports, placeOf } = findingsOf(release);
+  const refusal = (why: string, name?: string): GaiosError =>
+    new GaiosError('INVALID_RELEASE', printable(`${placeOf(name)}: ${why}. ${MOVE}`));
+  const { named } = exportsOf(exports, refusal);
+  const name =
+    HOOKS.find((each) => named[each] !== undefined) ??
+    (['start', 'stateMachines'] as const).find((each) => typeof named[each] === 'function') ??
+    (Array.isArray(named.performers) ? 'performers' : undefined);
+  if (name !== undefined) throw refusal(`\`${name}\` belongs to the process, not to a release`, name);
+  return release;
+};
+
+/** What may change the results of a release from outside. Call it when its machines have been constructed. */
+export const warningsOf = (release: Release): string[] => {
+  const { warnings } = findingsOf(release);
+  const changed = changedBuiltIns();
+  if (changed === undefined) return [...warnings];
+  return [
+    ...warnings,
+    `your code or a library changes ${changed}. All releases in a process share the built-ins, so adding or removing such a change can alter what old commands do. Call a function of your own instead`,
+  ];
+};

@@ -1,0 +1,120 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { nodeLoader } from '../../node/src/release-loader.ts';
+import { describeRelease, ownRelease, packRelease, warningsOf } from '../src/internal.ts';
+import { unpackRelease } from '../src/pack.ts';
+import { build, load, machine, probe, project, type Files } from './project.ts';
+
+const openIn = (folder: string) => ownRelease(join(folder, 'machines.ts'), nodeLoader());
+const open = (files: Files, libraries?: string[]) => openIn(project(files, libraries));
+
+describe('a hook', () => {
+  test.each([
+    'export const authorize = () => false;',
+    'export default { authorize: () => false };',
+    'export default { default: { authenticate() {} } };',
+    'export default new (class { authorize() {} })();',
+    'export default function authorize() {}',
+    'export const clients = { authorize() {} };',
+    'export const authorise = () => false;',
+    'export default { start() {} };',
+    'export default { performers: [] };',
+  ])('is refused, but loads from a log: %s', async (line) => {
+    const bytes = await build({ 'machines.ts': machine(line) });
+    const old = packRelease({ ...unpackRelease(bytes), level: 1 });
+    for (const each of [bytes, old])
+      await expect(ownRelease(each, nodeLoader())).rejects.toThrow(/^machines\.ts.*`\w+`.*gaios serve/);
+    expect(probe(load(old))).toBe(0);
+  });
+
+  test('is not confused with data', async () => {
+    expect(probe(await open({ 'machines.ts': machine('export default { start: 1 };') }))).toBe(0);
+  });
+});
+
+describe('a warning', () => {
+  afterEach(() => {
+    Reflect.deleteProperty(BigInt.prototype, 'toJSON');
+    Reflect.deleteProperty(globalThis, 'config');
+  });
+
+  test('is not given for ordinary libraries, or an import of fs', async () => {
+    const head = `import { z } from 'zod'; import _ from 'lodash'; import fs from 'node:fs';`;
+    expect(warningsOf(await open({ 'machines.ts': machine(head, '[z, _, fs]') }, ['zod', 'lodash']))).toEqual(
+      [],
+    );
+  });
+
+  test('names a changed built-in, also if the process has imported the module before', async () => {
+    const files = { 'machines.ts': machine('BigInt.prototype.toJSON ??= () => 1;') };
+    for (const release of [await open(files), await open(files)])
+      expect(warningsOf(release)).toEqual([expect.stringContaining('changes BigInt.prototype.toJSON. ')]);
+  });
+
+  test('names a file that is read', async () => {
+    const release = await open({
+      'machines.ts': machine(`import { readdirSync } from 'fs';\nconst all = readdirSync('.');`, 'all'),
+    });
+    expect(probe(release)).toContain('package.json');
+    expect(warningsOf(release)).toEqual([
+      expect.stringMatching(/^machines\.ts:2: the release reads "\." .*\.sql/),
+    ]);
+  });
+
+  const withLibrary = (text: string) =>
+    open({
+      'machines.ts': machine(`import count from 'tokens';`, 'count()'),
+      'node_modules/tokens/index.js': text,
+    });
+
+  test('names a library that looks for its own files', async () => {
+    const release = await withLibrary(`module.exports = () => __dirname + '/core.wasm';`);
+    expect(warningsOf(release)).toEqual([
+      expect.stringMatching(/^machines\.ts:1: tokens looks for its own files/),
+    ]);
+    expect(() => probe(release)).toThrow(/^__dirname/);
+    await expect(withLibrary('export default import.meta.url;')).rejects.toThrow(
+      /^[^$]*tokens looks for[^$]*$/,
+    );
+  });
+
+  test('is given if the module loads only with the globals of the process', async () => {
+    Reflect.set(globalThis, 'config', { fee: 2 });
+    const release = await open({ 'machines.ts': machine('const { fee } = config;', 'fee') });
+    expect([probe(release), describeRelease(release.bytes).level]).toEqual([2, 1]);
+    expect(warningsOf(release)).toEqual([expect.stringMatching(/needs global variables.*machines\.ts:1/)]);
+  });
+});
+
+test.each([
+  ['export class Files { load(name) { return import(\nname); } }', 'computed name'],
+  [`import addon from './a.node'; export const Files = () => addon;`, 'native addon'],
+])('a part of a library is refused only if it is used: %s', async (text, message) => {
+  const using = (name: string) =>
+    open({
+      'machines.ts': machine(`import { ${name} } from 'builder';`, name),
+      'node_modules/builder/package.json': '{ "type": "module", "sideEffects": false }',
+      'node_modules/builder/index.js': `export const one = 1; export * from './files.js'; export const unused = (a) => import(a);`,
+      'node_modules/builder/files.js': text,
+      'node_modules/builder/a.node': '',
+    });
+  expect(probe(await using('one'))).toBe(1);
+  await expect(using('Files')).rejects.toThrow(message);
+});
+
+test('a .sql file is the same text, however it was saved', async () => {
+  const folder = project({ 'machines.ts': machine(`import first from './1.sql';`, 'first') });
+  const saved = (contents: string | Buffer) => {
+    writeFileSync(join(folder, '1.sql'), contents);
+    return openIn(folder);
+  };
+  const text = "-- Café\nSELECT '`${a}\\';\n";
+  const first = await saved(text);
+  expect(probe(first)).toBe(text);
+  const onWindows = `\uFEFF${text.replaceAll('\n', '\r\n')}`;
+  for (const each of [onWindows, Buffer.from(onWindows, 'utf16le')])
+    expect((await saved(each)).hash).toBe(first.hash);
+  expect((await saved(`${text};`)).hash).not.toBe(first.hash);
+  await expect(saved(Buffer.from(text, 'latin1'))).rejects.toThrow(/machines\.ts:1: .*1\.sql .*UTF-8/);
+});
