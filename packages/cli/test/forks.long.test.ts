@@ -126,13 +126,14 @@ test(
       live.node(1).on(name, () => events.push(name));
     await at(2).fill();
     expect(JSON.parse((await backUp('first')).out).checkpoints[0].from).toBe(live.adminOf(1));
-    expect(new Set(events)).toEqual(new Set(['checkpointDivergence']));
+    expect(events).toEqual([]);
     const [{ id }] = live.node(1).listCheckpoints(0);
     await live.node(1).verifyCheckpoint(0, id);
 
     await at(2).change();
     expect(JSON.parse((await backUp('second')).out).checkpoints[0].from).toBe(live.adminOf(2));
     await known(1);
+    expect(new Set(events)).toEqual(new Set(['checkpointDivergence', 'auditDivergence']));
   },
   LONG_MS,
 );

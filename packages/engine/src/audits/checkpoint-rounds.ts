@@ -8,7 +8,7 @@ import { waitUntil } from '../util/sleep.ts';
 import type { ComparedMachine, ComparedMachines } from './compared-machine.ts';
 import type { Compare, HashRow } from './comparison-values.ts';
 import type { Judge } from './judge.ts';
-import { FILES, PATIENCE_MS, ROUNDS_KEPT, STATE, type Round } from './round.ts';
+import { FILES, PATIENCE_MS, ROUNDS_KEPT, STATE, type Round, type RowVerdict } from './round.ts';
 import { report, say } from './say.ts';
 import type { AuditedCheckpoints, AuditParts } from './types.ts';
 
@@ -30,6 +30,11 @@ export interface MadeReport {
   readonly framework: string;
   /** Hashes of the files of each machine whose part is as of exactly this instance. */
   readonly machines: Readonly<Record<string, string>>;
+  /**
+   * The same for databases, whose files may differ although their rows are equal. Gaios 0.4.0 has these in `machines`,
+   * and would raise an alarm for any difference there.
+   */
+  readonly databases?: Readonly<Record<string, string>>;
 }
 
 interface CheckpointRound {
@@ -69,11 +74,20 @@ export class CheckpointRounds {
     this.#kept = [...this.#kept, added].slice(-ROUNDS_KEPT);
   }
 
-  /** This process has made its checkpoint at a marker. */
-  made(own: MadeReport): void {
+  /** This process has made its checkpoint at a marker. Returns the report for the others. */
+  made(files: MadeReport): MadeReport {
+    const part = (isDatabase: boolean): Record<string, string> =>
+      Object.fromEntries(
+        Object.entries(files.machines).filter(
+          ([smId]) => (this.#machines.get(Number(smId))?.hashesCheckpoints === true) === isDatabase,
+        ),
+      );
+    const databases = part(true);
+    const own = Object.keys(databases).length === 0 ? files : { ...files, machines: part(false), databases };
     keepLatest(this.#own, own.instanceId, own, REPORTS_KEPT);
-    this.#emitDivergences(own.instanceId);
+    this.emitDivergences(own.instanceId);
     this.#weigh(own, true);
+    return own;
   }
 
   /** Call for each report in the log, of this node or of another. */
@@ -81,11 +95,11 @@ export class CheckpointRounds {
     this.#weigh(said, false);
     if (said.nodeId === this.#parts.self.nodeId) return;
     this.#others = [...this.#others, said].slice(-REPORTS_KEPT);
-    this.#emitDivergences(said.instanceId);
+    this.emitDivergences(said.instanceId);
   }
 
-  /** What only one of two checkpoints reports is not compared. */
-  #emitDivergences(instanceId: number): void {
+  /** What only one of two checkpoints reports is not compared. Databases differ only if their rows do. */
+  emitDivergences(instanceId: number): void {
     const { group, telemetry } = this.#parts;
     const mine = this.#own.get(instanceId);
     if (mine === undefined) return;
@@ -93,17 +107,22 @@ export class CheckpointRounds {
       const differences = mine.framework === theirs.framework ? [] : ["the framework's state"];
       for (const [smId, hash] of Object.entries(mine.machines))
         if ((theirs.machines[smId] ?? hash) !== hash) differences.push(`the files of machine ${smId}`);
+      for (const smId of Object.keys(mine.databases ?? {}))
+        if (this.#at(instanceId)?.round.agreesWith(theirs.nodeId, Number(smId), STATE) === false)
+          differences.push(`the files of machine ${smId}`);
+      if (differences.length === 0) continue;
+      this.#others = this.#others.filter((each) => each !== theirs);
       const facts = { groupIdx: group.groupIdx, instanceId, peer: theirs.nodeId, differences };
-      if (differences.length > 0) telemetry.emit('checkpointDivergence', facts);
+      telemetry.emit('checkpointDivergence', facts);
     }
   }
 
-  #weigh({ nodeId, instanceId, version, framework, machines }: MadeReport, isOwn: boolean): void {
+  #weigh({ nodeId, instanceId, version, framework, machines, databases }: MadeReport, isOwn: boolean): void {
     const found = this.#at(instanceId);
     if (found === undefined) return;
     // Where the files alone decide, the same release must have written them.
     const release = typeof version === 'string' ? version : 'earlier';
-    const rows = Object.entries({ ...machines, 0: framework }).map(([smId, hash]): HashRow => {
+    const rows = Object.entries({ ...machines, ...databases, 0: framework }).map(([smId, hash]): HashRow => {
       const isHint = this.#machines.get(Number(smId))?.hashesState === true;
       return [Number(smId), FILES, isHint ? '' : release, hash];
     });
@@ -158,7 +177,14 @@ export class CheckpointRounds {
 
   #askForStates(found: CheckpointRound): void {
     const { round } = found;
-    const hints = round.verdicts().filter((each) => this.#judge.isHint(each) && !round.has(each.smId, STATE));
+    // A node with Gaios 0.4.0 does not see that its database differs from those of later versions, and so would not ask.
+    const isUnequal = ({ smId, aspect }: RowVerdict): boolean =>
+      aspect === FILES &&
+      this.#machines.get(smId)?.hashesCheckpoints === true &&
+      round.voters.some((nodeId) => round.agreesWith(nodeId, smId, FILES) === false);
+    const hints = round
+      .verdicts()
+      .filter((each) => (this.#judge.isHint(each) || isUnequal(each)) && !round.has(each.smId, STATE));
     if (hints.length === 0 || found.states !== 'not needed') return;
     found.states = 'asked for';
     const differing = { checkpoint: round.instanceId, smIds: hints.map(({ smId }) => smId) };
@@ -174,6 +200,7 @@ export class CheckpointRounds {
     if (round.isOver) return;
     round.mine.push(...rows);
     report(this.#parts, round, rows, [machine]);
+    this.emitDivergences(round.instanceId);
     this.#judge.judge(round);
   }
 

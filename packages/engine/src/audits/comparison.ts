@@ -86,6 +86,7 @@ export class Comparison {
     round.hear(hashes);
     this.#judge.judge(round, { isReplayed: instanceId <= this.#parts.replayTo });
     this.schedule.heard(round);
+    this.checkpointRounds.emitDivergences(round.instanceId);
   }
 
   /** Rounds are at the ends of instances, as checkpoints are. So a replay from a checkpoint misses no part of one. */

@@ -58,6 +58,14 @@ export class Round {
     return this.mine.some((row) => row[0] === smId && row[1] === aspect);
   }
 
+  /** Whether a voter has this process's hash. Undefined if either of them has none that can be compared. */
+  agreesWith(nodeId: number, smId: number, aspect: string): boolean | undefined {
+    const own = this.mine.find((row) => row[0] === smId && row[1] === aspect);
+    const said = this.#heard.flatMap((each) => (each.nodeId === nodeId ? each.rows : []));
+    const theirs = own && said.find((each) => isLike(each, own));
+    return theirs && theirs[3] === own?.[3];
+  }
+
   verdicts(): RowVerdict[] {
     return this.mine.map((row) => this.#verdict(row));
   }

@@ -377,8 +377,7 @@ export class CheckpointCreation {
       framework: framework.digest('hex'),
       machines,
     };
-    this.#group.audit.comparison.checkpointRounds.made(report);
-    this.#say(report);
+    this.#say(this.#group.audit.comparison.checkpointRounds.made(report));
   }
 
   /** Has all replicas make a checkpoint at the same instance. Nobody waits for it. */

@@ -22,7 +22,8 @@ const isReport = (value: Partial<MadeReport>): value is MadeReport =>
   isCount(value.nodeId) &&
   isCount(value.instanceId) &&
   isShortText(value.framework) &&
-  areHashes(value.machines);
+  areHashes(value.machines) &&
+  areHashes(value.databases ?? {});
 
 const decodeMarker = (bytes: Uint8Array): MarkerValue | undefined =>
   decodeJson(bytes, (value: Partial<MadeReport> | { readonly kind: 'take' }) =>
