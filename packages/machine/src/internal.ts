@@ -5,6 +5,7 @@ export { invalid } from './protocol/errors.ts';
 export { ALLOW_READERS, allowReaders, SHARED_FILE, sharedFileOf } from './protocol/readers.ts';
 export type { SharedFile, SqlQuery, SqlResult, SqlValue } from './protocol/readers.ts';
 export { REVISION, revisionOf } from './protocol/revisions.ts';
+export { agreedRandom } from './determinism/agreed-globals.ts';
 export { NO_ENTRY, withContext } from './strict/transactions.ts';
 export { derivedKey, haveKeysJustChanged, haveOtherKeys, type KeyedCall } from './strict/key-functions.ts';
 export { fittedClassOf } from './strict/adapt.ts';

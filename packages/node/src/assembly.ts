@@ -40,6 +40,7 @@ import {
   type NodeStatus,
   type OwnStatus,
 } from '@gaios/operations/internal';
+import { changedBuiltIns, warningsOf } from '@gaios/releases/internal';
 import {
   ClientPort,
   machineGauges,
@@ -209,7 +210,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       checkpoints,
       version: gaiosVersion,
       filesAreGiven: options.ports?.files !== undefined,
-      typedMachines,
+      typedMachines: { ...typedMachines, changedBuiltIns },
       services: (context) =>
         new MachineServices(
           { ...context, options: checked, watchdog, isRealTime, startReader },
@@ -249,6 +250,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       ],
     });
     await this.runtime.replayed();
+    for (const warning of release ? warningsOf(release.own) : []) this.telemetry.log('warn', warning, {});
     for (const each of options.performers ?? [])
       this.runtime.services.perform(each[0], each[1], each[2], each[3]);
     this.clients = options.clients && new ClientPort(this.runtime, options.clients, gaiosVersion);

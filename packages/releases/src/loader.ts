@@ -143,9 +143,14 @@ const evaluate = (
   // Some libraries find `process` in the global object, which the build cannot see.
   process.env = env;
   try {
-    withContext({ value: NO_ENTRY, header: { nowMs: 0 } }, 0, () => {
-      body.call(module.exports, module, module.exports, require, ownProcess, ownProcess);
-    });
+    withContext(
+      { value: NO_ENTRY, header: { nowMs: 0 } },
+      0,
+      () => {
+        body.call(module.exports, module, module.exports, require, ownProcess, ownProcess);
+      },
+      level,
+    );
   } finally {
     process.env = realEnv;
   }

@@ -3,6 +3,7 @@
  * A context of `node:vm` would also have built-ins of its own, and a `Map` of the state would be no `instanceof Map`.
  */
 
+import { agreedRandom } from '@gaios/machine/internal';
 import { builtInNames, NODE_GLOBALS } from './platform.ts';
 
 /** `Date` is exchanged for each handler, and the others cannot be declared without changing their meaning. */
@@ -43,14 +44,30 @@ export const ownScope = (replaced: Readonly<Record<string, unknown>>): Scope => 
   for (const name of [...builtInNames(), ...NODE_GLOBALS].filter((each) => each in globalThis))
     Object.defineProperty(fields, name, {
       get: (): unknown => Reflect.get(globalThis, name),
-      set: (value) => define(name, value),
+      set: (value) => {
+        define(name, value);
+      },
       configurable: true,
     });
-  for (const [name, value] of Object.entries({ ...replaced, globalThis: own, global: own }))
+  for (const [name, value] of Object.entries({ ...ownChance(), ...replaced, globalThis: own, global: own }))
     define(name, value);
   return {
     // It claims the process's names, so that they read as undefined. Any other name throws, as a typo should.
     names: new Proxy(fields, { has: (_, name) => name in fields || name in globalThis }),
     follow: (given) => (copy = given)(own),
   };
+};
+
+/** Code of the process may run within a handler on some nodes only, so it must not draw the release's random numbers. */
+const ownChance = (): object => {
+  const math = Object.defineProperties({}, Object.getOwnPropertyDescriptors(Math)) as Math;
+  math.random = () => agreedRandom()?.next() ?? Math.random();
+  if (!('crypto' in globalThis)) return { Math: math };
+  const randomUUID = (): string => agreedRandom()?.uuid() ?? crypto.randomUUID();
+  const get = (real: object, name: string | symbol): unknown => {
+    if (name === 'randomUUID') return randomUUID;
+    // Node.js checks the receiver.
+    return name === 'getRandomValues' ? crypto.getRandomValues.bind(real) : Reflect.get(real, name);
+  };
+  return { Math: math, crypto: new Proxy(crypto, { get }) };
 };

@@ -105,7 +105,7 @@ test.each([
 
 test('a .sql file is the same text, however it was saved', async () => {
   const folder = project({ 'machines.ts': machine(`import first from './1.sql';`, 'first') });
-  const saved = (contents: string | Buffer) => {
+  const saved = (contents: string | Uint8Array) => {
     writeFileSync(join(folder, '1.sql'), contents);
     return openIn(folder);
   };

@@ -47,6 +47,17 @@ export const releaseBugs = {
     },
   ),
 
+  'global-shared': bug('releases', 'all releases have the global object of the process', probe('ownGlobal'), {
+    file: LOADER,
+    find: 'level < 2',
+    replace: 'level < Infinity',
+  }),
+  'chance-shared': bug('releases', "a tracer draws a handler's random numbers", probe('ownChance'), {
+    file: machine('determinism/agreed-globals'),
+    find: '(agreed.ofProcess ?? agreed.random)().next()',
+    replace: 'agreed.random().next()',
+  }),
+
   // W2
 
   'level-ignored': bug('releases', 'a node runs a release that needs a newer Gaios', probe('higherLevel'), {
@@ -82,6 +93,16 @@ export const releaseBugs = {
     'a release becomes the target before all voters run it',
     probe('missingVoter'),
     { file: CHOICE, find: '(deployment(voters.filter(lacks)) ?? held)', replace: 'held' },
+  ),
+  'learner-level-ignored': bug(
+    'releases',
+    'a target has an API level that a running learner lacks',
+    probe('olderLearner'),
+    {
+      file: CHOICE,
+      find: 'members.filter(mayLackLevel)',
+      replace: 'voters.filter(mayLackLevel)',
+    },
   ),
   'trial-in-one-group': bug('releases', 'a release is tried only in group 0', probe('failingInOneGroup'), {
     file: services('machines/releases/trials'),

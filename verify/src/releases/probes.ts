@@ -207,6 +207,45 @@ export const releaseProbes = {
       expectEqual("the sum after the operator's word", await add(cluster), 299);
     }),
 
+  olderLearner: () =>
+    onCluster({ voters: 1, learners: 1, machines: tillWith('', 1) }, async (cluster) => {
+      await add(cluster);
+      await cluster.deploy(tillWith(WITH_FEE), { nodeIds: [1] });
+      expectEqual('a level that a learner may lack', await progressOf(cluster, 2_000), [1, 'deployment']);
+      await cluster.deploy(tillWith(WITH_FEE), { nodeIds: [2] });
+      await cluster.waitForRelease();
+      expectEqual('the sum after its upgrade', await add(cluster), 199);
+    }),
+
+  ownGlobal: () => {
+    const add100 = 'add = this.command(() => (this.state.cents += 100 - (globalThis.gaiosProbeFee ?? 0)));';
+    return onCluster({ voters: 1, machines: tillWith(add100) }, async (cluster) => {
+      await add(cluster);
+      const next = tillWith('static { globalThis.gaiosProbeFee = 1; }');
+      nodeLoader()(next, hashOf(next));
+      expectEqual('the sum after another release has set a global', await add(cluster), 200);
+    });
+  },
+
+  /** The field of `process` stands for a function that a tracer has wrapped. */
+  ownChance: async () => {
+    const drawn = async (level?: number): Promise<unknown> => {
+      const machines = tillWith(
+        'add = this.command(() => (process.gaiosProbeTrace?.(), Math.random() + crypto.randomUUID()));',
+        level,
+      );
+      let result: unknown;
+      await onCluster({ voters: 1, machines }, async (cluster) => void (result = await add(cluster)));
+      return result;
+    };
+    const untraced = await drawn(1);
+    const ids = new Set<unknown>();
+    Reflect.set(process, 'gaiosProbeTrace', () => ids.add(Math.random() + crypto.randomUUID()));
+    const traced = await drawn().finally(() => Reflect.deleteProperty(process, 'gaiosProbeTrace'));
+    expectEqual('what a traced handler draws', traced, untraced);
+    expectEqual("the tracer's ids, and whether they reveal that", [ids.size, ids.has(traced)], [1, false]);
+  },
+
   failingInOneGroup: () =>
     onCluster({ voters: 1, groupCount: 2, machines: tillWith() }, async (cluster) => {
       await add(cluster, 1);
@@ -236,10 +275,10 @@ export const releaseProbes = {
       await cluster.waitForRelease(120_000);
     }),
 
-  /** The global variable stands for what differs between two versions of Node. */
+  /** The field of `process` stands for what differs between two versions of Node. */
   otherRuntime: () => {
     const machines = tillWith(
-      'add = this.command(() => (this.state.cents += globalThis.gaiosProbeCents ?? 100));',
+      'add = this.command(() => (this.state.cents += process.gaiosProbeCents ?? 100));',
     );
     return onCluster({ machines }, async (cluster) => {
       await add(cluster);
@@ -250,8 +289,8 @@ export const releaseProbes = {
         for (const { text } of forks) texts.add(text);
         return texts.size > 0 && forks.length === 0;
       };
-      Reflect.set(globalThis, 'gaiosProbeCents', 99);
-      await cluster.restart(1).finally(() => Reflect.deleteProperty(globalThis, 'gaiosProbeCents'));
+      Reflect.set(process, 'gaiosProbeCents', 99);
+      await cluster.restart(1).finally(() => Reflect.deleteProperty(process, 'gaiosProbeCents'));
       const isMended = await cluster.clock.runUntil(look, 20_000);
       const namesNode = [...texts].every((text) => text.includes('another version of Node'));
       expectEqual('a replay that differs', { isMended, namesNode }, { isMended: true, namesNode: true });

@@ -13,6 +13,8 @@ export interface Fork extends Pick<ForkStatus, 'smId' | 'instanceId' | 'cause' |
    * `earlier`: a majority had this node's source before. `release`: the code came from the log.
    */
   readonly source?: 'same' | 'earlier' | 'release' | undefined;
+  /** Those that were changed in its process. */
+  readonly builtIns?: string;
   /** It would reload, but no node has offered its state. */
   readonly isUnanswered?: boolean;
 }
@@ -47,9 +49,14 @@ export const statusOf = (fork: Fork, nodeId: number, groupIdx: number): ForkStat
   const { smId, instanceId, cause } = fork;
   const reaction = fork.isUnanswered === true ? 'waits' : fork.reaction;
   const found = `${subjectOf(fork)} in group ${groupIdx}, since instance ${instanceId}`;
-  const text = `${findingOf(fork, nodeId, found)}. ${adviceOf(fork, nodeId, groupIdx)}`;
+  const text = `${findingOf(fork, nodeId, found)}. ${builtInsOf(fork)}${adviceOf(fork, nodeId, groupIdx)}`;
   return { nodeId, smId, instanceId, cause, reaction, text };
 };
+
+const builtInsOf = ({ builtIns }: Fork): string =>
+  typeof builtIns === 'string'
+    ? `Code in that process has changed ${printable(builtIns)}, which also affects old commands; if that change is new, remove it. `
+    : '';
 
 const findingOf = ({ cause, source }: Fork, nodeId: number, found: string): string => {
   if (source === 'earlier')

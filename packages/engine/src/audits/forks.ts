@@ -211,7 +211,15 @@ export class Forks implements Due {
     const aspects = { ...known?.aspects };
     for (const { aspect } of verdicts) aspects[aspect] = Math.max(aspects[aspect] ?? 0, instanceId);
     const first = Math.min(known?.instanceId ?? Infinity, instanceId);
-    const fork = { ...how, smId, name: machine?.name ?? '', instanceId: first, aspects };
+    const builtIns = machine?.replica && this.#parts.typedMachines.changedBuiltIns?.();
+    const fork = {
+      ...how,
+      ...(builtIns !== undefined && { builtIns }),
+      smId,
+      name: machine?.name ?? '',
+      instanceId: first,
+      aspects,
+    };
     this.#own.set(smId, fork);
     if (this.#inherited.delete(smId) || known?.cause !== fork.cause)
       this.#report(fork, this.#parts.self.nodeId);

@@ -53,6 +53,8 @@ export interface TypedMachines {
   sourcesOf(machine: StateMachine): readonly string[];
   /** The number of the release in force; 0 if there is none yet. Undefined if the node does not run it from releases. */
   releaseOf(machine: StateMachine, groupIdx: number): number | undefined;
+  /** Names the built-ins of JavaScript that code in this process has changed. */
+  changedBuiltIns?(): string | undefined;
 }
 
 export interface AuditParts {

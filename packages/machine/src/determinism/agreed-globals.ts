@@ -12,6 +12,8 @@ import type { SeededRandom } from './seeded-random.ts';
 interface Agreed {
   readonly nowMs: number;
   readonly random: () => SeededRandom;
+  /** If the code draws through `agreedRandom`: the stream for the rest of the process, such as a tracer that wraps `console`. */
+  readonly ofProcess?: (() => SeededRandom) | undefined;
 }
 
 type Uuid = Crypto['randomUUID'];
@@ -21,6 +23,9 @@ type Crypto = typeof globalThis.crypto;
 let agreed: Agreed | undefined;
 let clone: typeof structuredClone | undefined;
 let areCalendarsRedirected = false;
+
+/** For the `Math` and `crypto` of a release. Undefined while no body runs. */
+export const agreedRandom = (): SeededRandom | undefined => agreed?.random();
 
 /**
  * Returns a function that gives the replacement of a global. Fake timers and spies exchange globals, too, so the
@@ -55,13 +60,15 @@ const dateFor = replacer<DateConstructor>((real) => {
 const nowFor = replacer<() => number>((real) => () => (agreed === undefined ? real() : agreed.nowMs));
 
 const randomFor = replacer<() => number>(
-  (real) => () => (agreed === undefined ? real() : agreed.random().next()),
+  (real) => () => (agreed === undefined ? real() : (agreed.ofProcess ?? agreed.random)().next()),
 );
 
 const uuidFor = replacer<Uuid>(
   (real) =>
     (...given) =>
-      agreed === undefined ? real.apply(crypto, given) : (agreed.random().uuid() as ReturnType<Uuid>),
+      agreed === undefined
+        ? real.apply(crypto, given)
+        : ((agreed.ofProcess ?? agreed.random)().uuid() as ReturnType<Uuid>),
 );
 
 const cloneFor = replacer<typeof structuredClone>(

@@ -26,7 +26,7 @@ export class StrictReleases implements ReleaseRules, Side {
   definitionIn(release: Release, version: number): Definition {
     const { name, smId } = this.definition;
     const released = release.classes.get(smId) as ReleasedClass;
-    const machine = withContext(FIXED, 0, () => this.state.sibling(released));
+    const machine = withContext(FIXED, 0, () => this.state.sibling(released), release.level);
     if (machine === undefined)
       throw invalid(
         `${name} has moved between memory and SQLite, which a release cannot do. Extend the former base class again, and give the new class another smId`,

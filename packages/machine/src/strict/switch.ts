@@ -54,7 +54,12 @@ export const executeSwitch = (operation: Operation, entry: SwitchEntry, sides: S
   const begin = (): Takeover => sides.next.state.takeOver(plan.takeover);
   const failure =
     objection === undefined
-      ? migrate(sides.next.definition, begin, { context: operation, observer, isTrial: false })
+      ? migrate(sides.next.definition, begin, {
+          context: operation,
+          observer,
+          isTrial: false,
+          level: sides.next.definition.release?.level,
+        })
       : { message: objection };
   if (failure === undefined) recordSwitch(operation, entry, sides, plan);
   else observer.switchFailed?.({ name: 'migrations', ...failure });
@@ -75,7 +80,13 @@ export const trySwitch = (
   const { definition, state } = sides.next;
   const begin = (): Takeover => state.takeOver(takeover);
   const failure = state.rehearsing(groupIdx, () =>
-    migrate(definition, begin, { context, observer: NO_OBSERVER, isTrial: true, ...options }),
+    migrate(definition, begin, {
+      context,
+      observer: NO_OBSERVER,
+      isTrial: true,
+      level: definition.release?.level,
+      ...options,
+    }),
   );
   return failure === undefined ? trial : { ...trial, error: failure.message };
 };
@@ -145,6 +156,8 @@ interface Run extends Pick<TrialOptions, 'migrated'> {
   readonly context: Context;
   readonly observer: Observer;
   readonly isTrial: boolean;
+  /** The API level of the release. */
+  readonly level: number | undefined;
 }
 
 /** Runs the migrations, and undoes them if they fail or if it is a trial. Returns their failure. */
@@ -166,12 +179,12 @@ const migrate = (
 const attempt = (
   name: string,
   begin: () => Takeover,
-  { context, observer, isTrial, migrated }: Run,
+  { context, observer, isTrial, level, migrated }: Run,
 ): { readonly reason: string; readonly cause: unknown } | undefined => {
   const takeover = begin();
   const member = ['migration', name, 'migrations'] as const;
   try {
-    takeover.run((body) => followLateWork({ member, observer }, () => withContext(context, 0, body)));
+    takeover.run((body) => followLateWork({ member, observer }, () => withContext(context, 0, body, level)));
     if (isTrial) takeover.check?.();
     else takeover.commit();
   } catch (thrown) {

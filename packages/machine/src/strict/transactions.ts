@@ -160,7 +160,7 @@ export class Transactions {
     this.#definition.changes = changes;
     try {
       result = followLateWork({ member, observer: operation.observer }, () =>
-        synchronous(withContext(operation, number, call.invoke)),
+        synchronous(withContext(operation, number, call.invoke, this.#definition.release?.level)),
       );
     } catch (thrown) {
       if (!isRejection(thrown)) return this.#failed(call, 'threw', thrown);
@@ -206,12 +206,14 @@ export const report = (observer: Observer, verdict: Verdict, reply?: Reply): voi
 
 /**
  * Runs `body` with the agreed time and random numbers. Each handler of an entry has its own streams. The globals have
- * one more, so that a library which draws a number for itself does not change what `at.random` gives.
+ * one more, so that a library which draws a number for itself does not change what `at.random` gives. From API
+ * `level` 2, a release has that stream to itself.
  */
 export const withContext = <T>(
   { value, header: { nowMs } }: { readonly value: Uint8Array; readonly header: { readonly nowMs: number } },
   number: number,
   body: (at: StrictContext) => T,
+  level = 1,
 ): T => {
   // Most handlers draw nothing.
   let own: SeededRandom | undefined;
@@ -219,5 +221,8 @@ export const withContext = <T>(
   const ownStream = (): SeededRandom => (own ??= new SeededRandom(seedOf(value), `at ${number}`));
   const random = (): SeededRandom => (globals ??= new SeededRandom(seedOf(value), `globals ${number}`));
   const at = { nowMs, random: () => ownStream().next(), uuid: () => ownStream().uuid() };
-  return withAgreedGlobals({ nowMs, random }, cloneDraft, () => body(at));
+  let others: SeededRandom | undefined;
+  const ofProcess =
+    level < 2 ? undefined : () => (others ??= new SeededRandom(seedOf(value), `process ${number}`));
+  return withAgreedGlobals({ nowMs, random, ofProcess }, cloneDraft, () => body(at));
 };

@@ -58,10 +58,16 @@ export const choose = async (
   // A new cluster must begin with a quorum. But an earlier Gaios would stall at the first entry of the register.
   const blocksFirst = (nodeId: number): boolean =>
     !isDown(nodeId) && (voters.includes(nodeId) ? lacks(nodeId) : survey.get(nodeId)?.hash === undefined);
+  // A learner gets the code from the log, but would stall at an API level that its Gaios lacks.
+  const mayLackLevel = (nodeId: number): boolean => {
+    const { hash, level = 1 } = survey.get(nodeId) ?? {};
+    return hash !== undefined && level < (own.level ?? 1);
+  };
   const holdsUpgrades = voters.some((nodeId) => survey.get(nodeId)?.holdsUpgrades === true);
   const held = decision === undefined && holdsUpgrades ? HELD : undefined;
   const early =
-    after === 0 ? deployment(members.filter(blocksFirst)) : (deployment(voters.filter(lacks)) ?? held);
+    (after === 0 ? deployment(members.filter(blocksFirst)) : (deployment(voters.filter(lacks)) ?? held)) ??
+    deployment(members.filter(mayLackLevel));
   if (early !== undefined) return { waiting: early, asksAgain };
 
   const ifAdoption = deployment(members.filter(lacks)) ?? held;

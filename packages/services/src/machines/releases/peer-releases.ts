@@ -9,6 +9,8 @@ import type { PeerHandler } from '../requests.ts';
 export interface PeerRelease {
   /** Undefined: it runs without the option `machines`, or an earlier Gaios. */
   readonly hash?: string;
+  /** The API level of that release. Gaios 0.4.0 names none, and has level 1. */
+  readonly level?: number;
   readonly holdsUpgrades: boolean;
   /** Its replicas that have not adopted releases, or still have the log from before. */
   readonly needClasses: readonly MachineTarget[];

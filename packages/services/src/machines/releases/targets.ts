@@ -55,6 +55,7 @@ export class Targets implements Due {
     this.#replicas = replicas;
     this.peers = new PeerReleases(context, router, () => ({
       hash: released.own.hash,
+      level: released.own.level ?? 1,
       holdsUpgrades: context.options.holdUpgrades || [...released.own.classes.values()].some(holdsUpgrade),
       needClasses: replicas().flatMap((each) => (each.needsClasses ? each.facts : [])),
     }));
