@@ -62,18 +62,22 @@ test(
         .setProtectedHeader({ alg: 'ES256' })
         .sign(privateKey);
     const mail = `
-      import { performer } from 'gaios';
       export class Mail extends StrictMachine {
         static smId = 2;
         state = {};
         send = this.command(({ caller }) => void this.letter.add(caller.subject));
         letter = this.effect();
-      }
+      }`;
+    const performers = `
+      import { performer } from 'gaios';
+      import { Mail } from './notes.mjs';
       export const performers = [performer(Mail, 'letter', (to) => console.log('a letter to ' + to))];`;
-    project.write('notes.mjs', codeBlocks('docs/callers.md', 'js')[0] + mail);
+    const [module, notes] = codeBlocks('docs/callers.md', 'js');
+    project.write('server.mjs', module + performers);
+    project.write('notes.mjs', notes + mail);
     const [peer, clients] = [await freePort(), await freePort()];
     const flags = `--node-id 1 --nodes 1=127.0.0.1:${peer} --data-dir notes --clients-address 127.0.0.1:${clients}`;
-    const serve = `ISSUER=${issuer} node node_modules/gaios/dist/bin.js serve notes.mjs ${flags}`;
+    const serve = `ISSUER=${issuer} node node_modules/gaios/dist/bin.js serve server.mjs ${flags}`;
     // Beyond loopback, `authenticate` takes the place of a token.
     await project.run(`${serve} --clients-address 0.0.0.0:${clients} --check`);
     const server = project.start(serve);

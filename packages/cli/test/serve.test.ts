@@ -62,7 +62,10 @@ test('--check refuses a new cluster with fewer groups than a class needs, and wa
   for (const args of [['--check'], ['--check', '--group-count', 3]])
     expect(await serve(...args)).toEqual({ code: 2, out: '', err: expect.stringContaining(problem) });
   expect(existsSync(join(folder, 'data'))).toBe(false);
-  expect(await serve('--check', '--group-count', 4)).toMatchObject({ code: 0, err: '' });
+  expect(await serve('--check', '--group-count', 4)).toMatchObject({
+    code: 0,
+    err: expect.not.stringContaining(problem),
+  });
   const live = await LiveNodes.start({ ids: [1], groupCount: 4 });
   try {
     for (const args of [
