@@ -4,7 +4,6 @@
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { assemble } from './assemble.mjs';
 import { build, compileSqlite, install, needsCompiler, root } from './workspace.mjs';
 
 const { npm_command, npm_config_user_agent, npm_config_local_prefix, _PACOTE_NO_PREPARE_ } = process.env;
@@ -37,6 +36,8 @@ const prepare = async () => {
   announce('building the package');
   const built = await build(options);
   if (built !== 0) return built;
+  // It imports what has only just been installed.
+  const { assemble } = await import('./assemble.mjs');
   await assemble(join(root, 'dist'));
   if (isFirst) writeFileSync(PREPARED, '');
   if (needsCompiler)

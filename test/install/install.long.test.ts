@@ -121,7 +121,7 @@ const archive = lazy(async () => {
 const fromArchive = lazy(async () => install('from-archive', `npm install ${await archive()} zod`));
 
 /** A folder of its own for the data of one test, in which `gaios` resolves to the project's. */
-const folderIn = (project: Project, name: string): Project => new Project(join(project.folder, name), env);
+const folderIn = (project: Project, name: string): Project => project.within(name);
 
 const expectThreeNodes = async (project: Project, sqlite: string, mode = ''): Promise<void> => {
   const folder = folderIn(project, `three-nodes${mode}`);

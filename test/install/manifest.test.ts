@@ -25,6 +25,13 @@ test.each(['dependencies', 'peerDependencies'])('its %s are those of the publish
   expect(new Set(declared)).toEqual(new Set(needed));
 });
 
+// To build a git dependency, npm installs a temporary clone, where the range for development wins. Version 12 would compile.
+test('its SQLite for development is the one that comes compiled', () => {
+  expect(manifest.devDependencies['better-sqlite3']).toBe(
+    manifest.dependencies['better-sqlite3'].split(' || ')[1],
+  );
+});
+
 test('it has no range that only pnpm understands', () => {
   expect(JSON.stringify(manifest)).not.toMatch(/"(catalog|workspace):/);
 });

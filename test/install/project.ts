@@ -78,6 +78,11 @@ export class Project {
     await Promise.all(Project.#started.splice(0).map((each) => each.kill()));
   }
 
+  /** A subfolder, with the same environment. */
+  within(name: string): Project {
+    return new Project(join(this.folder, name), this.#env);
+  }
+
   write(file: string, text: string): void {
     writeFileSync(join(this.folder, file), text);
   }
