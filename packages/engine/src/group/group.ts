@@ -102,6 +102,8 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   #notVoting: string | undefined;
   /** Whether this disk is the one bound to this node, or none is bound yet. */
   #mayPropose = true;
+  /** The instance that has bound this disk to a group with a history, until it is executed. Otherwise 0. */
+  #boundAt = 0;
   #isRemoved = false;
   #onReplayed: (() => void) | undefined;
   readonly #foundsNothing: boolean;
@@ -259,6 +261,10 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     return this.logRepair.isGone(this.executor.executedUpTo + 1);
   }
 
+  get lacksState(): boolean {
+    return this.#boundAt > 0;
+  }
+
   get stopError(): unknown {
     return this.#stopped?.error;
   }
@@ -306,6 +312,7 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
       draining,
       stopReason,
       replayTo,
+      lacksState: this.lacksState,
       notVoting,
       groupIdx: this.groupIdx,
       isPlaced,
@@ -484,6 +491,10 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     const { telemetry } = this.#shared;
     telemetry.count('gaios_executed_total', instances);
     this.replica.executed(upTo, own);
+    if (this.#boundAt > 0 && upTo >= this.#boundAt) {
+      this.#boundAt = 0;
+      this.wake();
+    }
     this.reads.executed(upTo);
     this.master.executed(upTo);
     this.waiters.check();
@@ -588,6 +599,11 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
   #checkBinding(): void {
     const { view } = this;
     const { gid, bound } = view;
+    const { version } = view.configuration;
+    if (bound && !this.#mayPropose && this.executor.executedUpTo < version) {
+      this.#boundAt = version;
+      this.wake();
+    }
     this.#mayPropose = gid === 0 || bound;
     this.disk.check(view);
     const { nodeId, storageId } = this.#shared.self;

@@ -37,6 +37,7 @@ interface LedGroup {
   readonly state: StateAndReason;
   readonly executor: Readonly<Record<'isStalled' | 'isRestoring' | 'lacksLog', boolean>>;
   readonly lacksRow: boolean;
+  readonly lacksState: boolean;
 }
 
 export class GroupLeadership implements Candidate, Balanced, MasterHost {
@@ -96,10 +97,10 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
     return state.state === 'running' && votes && bound && !isBehind && !this.#isBlocked;
   }
 
-  /** Whether nothing can be executed until something else happens. */
+  /** Whether nothing new can be executed until something else happens. */
   get #isBlocked(): boolean {
     const { isStalled, isRestoring, lacksLog } = this.#group.executor;
-    return isStalled || isRestoring || lacksLog || this.#group.lacksRow;
+    return isStalled || isRestoring || lacksLog || this.#group.lacksRow || this.#group.lacksState;
   }
 
   /** The group may have lost or found its leader. */

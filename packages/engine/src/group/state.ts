@@ -22,11 +22,14 @@ export interface StateFacts {
     readonly longLoad: LongLoad | undefined;
     readonly executedUpTo: number;
     readonly lacksLog: boolean;
+    readonly isRestoring: boolean;
   };
   readonly draining: boolean;
   readonly stopReason: string | undefined;
   /** Up to this instance, the log on disk was known to be chosen at the start. */
   readonly replayTo: number;
+  /** A new disk is bound when it has the log, which may be long before it has executed that. */
+  readonly lacksState: boolean;
   readonly notVoting: string | undefined;
   /** Only for a group that is not founded: the voters that are up but have sent nothing about it. */
   readonly silent: readonly number[];
@@ -69,6 +72,8 @@ export const describeState = (facts: StateFacts): StateAndReason => {
   const { needsFrom } = view;
   if (bound && needsFrom > 0)
     return { state: 'joining', reason: `no peer has instance ${needsFrom} any more: it needs a checkpoint` };
+  if (bound && executor.isRestoring) return { state: 'joining', reason: 'loading a checkpoint' };
+  if (bound && facts.lacksState) return { state: 'joining', reason: 'executing the log that it has learned' };
   if (bound) return { state: draining ? 'draining' : 'running' };
   if (facts.isPlaced) return { state: 'joining', reason: 'learning the group, to which this node was added' };
   return { state: 'joining', reason: unboundReason(facts.groupIdx, configuration, self, notVoting) };
