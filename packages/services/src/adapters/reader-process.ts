@@ -27,13 +27,23 @@ parentPort.on('message', (bytesMax) => {
 });
 parentPort.postMessage('watching');`;
 
+const HEAP_FLAG = /^--max[-_](old[-_]space|semi[-_]space|heap)[-_]size([-_]percentage)?=[\d.]+$/;
+
+/** The limits of this process's heap. Those of the command line come last, since they override NODE_OPTIONS. */
+const heapFlags = (options = ''): string[] =>
+  [options.replaceAll('"', ''), ...process.execArgv]
+    .join(' ')
+    .replaceAll(/(?<=percentage)\s+/g, '=')
+    .split(/\s+/)
+    .filter((flag) => HEAP_FLAG.test(flag));
+
 /** `program`: the arguments for Node.js, which lead to a call of `serveJobs`. */
 export const readerStarter =
   (program: readonly string[]): StartReader =>
   (listener) => {
-    // These options would open the node's debugging port again, or load its agents.
-    const { NODE_OPTIONS: _, ...env } = process.env;
-    const child = spawn(process.execPath, program, {
+    // Other options would open the node's debugging port again, or load its agents.
+    const { NODE_OPTIONS: options, ...env } = process.env;
+    const child = spawn(process.execPath, [...heapFlags(options), ...program], {
       env,
       stdio: ['ignore', 'inherit', 'inherit', 'ipc', 'pipe'],
       serialization: 'advanced',
