@@ -90,9 +90,11 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'machines/trials': ['machines'],
     'machines/releases': ['api', 'machines', 'machines/trials'],
     'machines/skips': ['api', 'machines'],
-    'machines/views': ['api', 'adapters', 'machines', 'machines/load'],
+    'machines/views': ['api', 'machines', 'machines/load'],
+    'machines/hangs': ['util', 'api', 'adapters', 'machines'],
     machines: [
       'api',
+      'machines/hangs',
       'catalog',
       'machines/commands',
       'machines/watchers',
@@ -107,7 +109,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'machines/views',
       'machines/load',
     ],
-    clients: ['util', 'api', 'adapters', 'catalog', 'machines'],
+    clients: ['util', 'api', 'adapters', 'catalog', 'machines', 'machines/hangs'],
     '.': [
       'util',
       'api',

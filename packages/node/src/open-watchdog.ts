@@ -5,7 +5,8 @@ import type { NodeOptions } from '@gaios/operations/internal';
 import { ProcessWatchdog } from '@gaios/services/internal';
 import type { Logger } from '@gaios/sm-base';
 
-const MIGRATION_LIMIT_MS = 600_000;
+/** A migration that is in the log has no limit by default: every later process would have to run it again. */
+const TRIAL_LIMIT_MS = 600_000;
 
 export const openWatchdog = (
   { dataDir, ports: given, handlerLimitMs = 0, migrationLimitMs }: NodeOptions,
@@ -14,7 +15,11 @@ export const openWatchdog = (
 ): ProcessWatchdog | undefined => {
   const isReal = clock === systemClock && given?.storage === undefined && given?.files === undefined;
   if (!isReal || dataDir === undefined) return undefined;
-  const migrationMs = migrationLimitMs ?? (handlerLimitMs === 0 ? 0 : MIGRATION_LIMIT_MS);
-  const limits = { handlerMs: handlerLimitMs || Infinity, migrationMs: migrationMs || Infinity };
+  const trialMs = migrationLimitMs ?? (handlerLimitMs === 0 ? 0 : TRIAL_LIMIT_MS);
+  const limits = {
+    handlerMs: handlerLimitMs || Infinity,
+    migrationMs: migrationLimitMs || Infinity,
+    trialMs: trialMs || Infinity,
+  };
   return new ProcessWatchdog({ dataDir, ...storage.identity, limits, logger });
 };

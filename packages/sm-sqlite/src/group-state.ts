@@ -35,6 +35,8 @@ import type { Transactions } from './database/transactions.ts';
 import { zeroUnallocated } from './purge/unallocated.ts';
 import type { StrictBatches } from './sql/strict-batches.ts';
 
+const COMMIT_RETRY_MS = 1_000;
+
 export class GroupState {
   readonly #options: ConnectionOptions;
   readonly #folder: MachineFolder;
@@ -118,7 +120,7 @@ export class GroupState {
       });
     }
     if (writes.transactions.isWaiting)
-      this.#timer ??= this.#clock()?.setTimer(COMMIT_DELAY_MS, () => this.#endWait());
+      this.#timer ??= this.#clock()?.setTimer(COMMIT_DELAY_MS, () => this.#commitLate());
     return results;
   }
 
@@ -365,7 +367,21 @@ export class GroupState {
     return schema.isStrict && !schema.mayDeferKeys && !schema.hasVirtualTables;
   };
 
-  /** An error is left to the next batch. The group's log has all that the file lacks. */
+  #commitLate(): void {
+    const clock = this.#clock();
+    let failure: unknown;
+    this.#timer = undefined;
+    if (!this.#connection.raw.open) return;
+    try {
+      this.#commit();
+    } catch (error) {
+      failure = error;
+      this.#timer = clock?.setTimer(COMMIT_RETRY_MS, () => this.#commitLate());
+    }
+    clock?.committed?.(this.#options.owner.groupIdx, failure);
+  }
+
+  /** An error is ignored. The group's log has all that the file lacks. */
   #endWait(): void {
     this.#timer?.cancel();
     this.#timer = undefined;

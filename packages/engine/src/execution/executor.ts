@@ -70,6 +70,8 @@ export class Executor {
   #onIdle: (() => void)[] = [];
   /** The last `executedUpTo` that the group was told. */
   #reported = 0;
+  /** The stall that a failed commit has caused. */
+  #uncommitted: Stall | undefined;
   readonly #own: OwnProposals;
 
   constructor(parts: ExecutorParts) {
@@ -284,6 +286,20 @@ export class Executor {
   /** The code of this process cannot work with a machine's state. Nothing is executed until a checkpoint replaces it. */
   lacksMachine(smId: number, error: GaiosError): void {
     this.#fail({ instanceId: this.#executedUpTo + 1, smId }, error, 'machine');
+  }
+
+  /** A machine has tried to commit operations that it had answered. After an error, the group stalls until it succeeds. */
+  committed(smId: number, error?: unknown): void {
+    const { stall } = this;
+    if (this.#stopped) return;
+    if (error === undefined) {
+      if (stall !== this.#uncommitted || stall?.smId !== smId) return;
+      this.#stalls.end();
+      this.#parts.host.wake();
+    } else if (stall === undefined && !this.isRestoring) {
+      this.#fail({ instanceId: this.#executedUpTo + 1, smId }, error, 'machine');
+      this.#uncommitted = this.stall;
+    }
   }
 
   stop(): void {

@@ -21,9 +21,16 @@ export class Feed {
   readonly #name: string;
   readonly #member: FeedMember;
   readonly #failed: (failure: Failure) => void;
+  readonly #around: <T>(body: () => T) => T;
 
-  /** @throws GaiosError UNKNOWN_NAME */
-  constructor(definition: Definition, name: string, failed: (failure: Failure) => void) {
+  /** `around` calls each of the user's functions, and may stop it. @throws GaiosError UNKNOWN_NAME */
+  constructor(
+    definition: Definition,
+    name: string,
+    failed: (failure: Failure) => void,
+    around = <T>(body: () => T): T => body(),
+  ) {
+    this.#around = around;
     this.#definition = definition;
     this.#name = name;
     this.#member = definition.member('feed', name);
@@ -69,7 +76,9 @@ export class Feed {
     const { name: className, smId } = this.#definition;
     const name = this.#name;
     try {
-      return followLateWork({ member: ['feed', className, name], observer: { failed: this.#failed } }, body);
+      return followLateWork({ member: ['feed', className, name], observer: { failed: this.#failed } }, () =>
+        this.#around(body),
+      );
     } catch (cause) {
       this.#failed({ name, message: `the feed ${className}.${name} threw: ${reasonOf(cause)}`, cause });
       const detail = `the feed ${className}.${name} failed; see the node's log for the cause`;

@@ -126,7 +126,7 @@ export const settingRows: readonly SettingRow[] = [
   row('balanceMasters', 'boolean', 'ask other leaders for the groups that this node should lead'),
   row('holdUpgrades', 'boolean', 'whether a new version of a machine waits for an operator'),
   row('handlerLimitMs', 'ms', 'end the process if a handler takes longer; 0: never; under a release: 10s'),
-  row('migrationLimitMs', 'ms', 'end the process if migrations take longer; default: 10m'),
+  row('migrationLimitMs', 'ms', 'end the process if migrations take longer; default: 10m, for trials only'),
   row('development', 'boolean', 'check handlers for mistakes, and tell clients why a command failed'),
   row('followNodeId', 'count', 'for a learner: the node to learn the log from'),
   row('checkpoints', 'boolean', 'whether to make checkpoints, and delete the log that they cover'),

@@ -5,10 +5,19 @@
 
 import { closeSync, constants, fsyncSync, ftruncateSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
+import { isMainThread, Worker } from 'node:worker_threads';
 import type { Logger } from '@gaios/sm-base';
 import type { HandlerRun, OtherRun, UnfinishedHandler, Watchdog } from '../api/watchdog.ts';
-import { IDLE, KINDS, NAME_LENGTH_MAX, NOTING, PROGRAM, RUNNING } from './watchdog-thread.ts';
+import {
+  BEAT,
+  HANDLER_KINDS,
+  IDLE,
+  KINDS,
+  NAME_LENGTH_MAX,
+  NOTING,
+  PROGRAM,
+  RUNNING,
+} from './watchdog-thread.ts';
 import { SHARED_BYTES, sharedIn, STATE, type ThreadData } from './watchdog-thread.ts';
 
 const FILE = 'watchdog.json';
@@ -28,6 +37,7 @@ export interface ProcessWatchdogParts {
 
 interface Note extends Omit<UnfinishedHandler, 'isCertain' | 'kind'> {
   readonly kind: (typeof KINDS)[number];
+  readonly isLimited?: boolean;
   readonly storageId: string;
   readonly kernelBoot: string | undefined;
   /** The watchdog has ended the process. */
@@ -47,10 +57,12 @@ export class ProcessWatchdog implements Watchdog {
   };
 
   readonly unfinished: UnfinishedHandler | undefined;
+  readonly unfinishedOther: Watchdog['unfinishedOther'];
   readonly #parts: ProcessWatchdogParts;
   readonly #shared = sharedIn(new SharedArrayBuffer(SHARED_BYTES));
   /** Both are opened for the first handler, since many nodes have no strict machine. */
   #thread: { readonly fd: number; readonly worker: Worker } | undefined;
+  #beats: NodeJS.Timeout | undefined;
   #isClosed = false;
   #run = 0;
   #depth = 0;
@@ -62,14 +74,15 @@ export class ProcessWatchdog implements Watchdog {
     this.#parts = parts;
     const note = readNote(join(parts.dataDir, FILE));
     if (note?.storageId !== parts.storageId) return;
-    const { storageId: _, kernelBoot, limitMs, kind, ...run } = note;
+    const { storageId: _, kernelBoot, limitMs, kind, isLimited, ...run } = note;
     const { groupIdx, smId, name } = run;
     const facts = { groupIdx, smId, kind, name, ...(limitMs !== undefined && { limitMs }) };
     parts.logger.log('error', 'the last process of this node has ended within a handler', facts);
     // The file is not synced when a handler ends, so after a restart of the computer it may have an old note.
     const isCertain = limitMs !== undefined || (kernelBoot !== undefined && kernelBoot === kernelBootId());
-    if (kind !== 'view' && kind !== 'schema' && kind !== 'migration')
-      this.unfinished = { ...run, kind, isCertain };
+    const isUnstoppable = isLimited === true && limitMs !== undefined;
+    if (isOfHandler(kind)) this.unfinished = { ...run, kind, isCertain };
+    else this.unfinishedOther = { groupIdx, smId, kind, name, isUnstoppable };
   }
 
   began(run: HandlerRun, entry: Uint8Array): void {
@@ -83,8 +96,10 @@ export class ProcessWatchdog implements Watchdog {
     this.#begin(run);
   }
 
-  beganOther(run: OtherRun): void {
-    if (this.#depth++ === 0) this.#begin(run);
+  beganOther(run: OtherRun, isLimited = false): void {
+    if (this.#depth++ > 0) return;
+    this.#shared.numbers[8] = isLimited ? 1 : 0;
+    this.#begin(run);
   }
 
   /** @throws if the note cannot be removed. Nobody may hear of the handler's outcome then. */
@@ -105,6 +120,7 @@ export class ProcessWatchdog implements Watchdog {
   async close(): Promise<void> {
     const thread = this.#thread;
     this.#isClosed = true;
+    clearInterval(this.#beats);
     if (thread === undefined) return;
     ProcessWatchdog.#started.delete(this);
     if (ProcessWatchdog.#started.size === 0) process.off('exit', ProcessWatchdog.#onExit);
@@ -128,6 +144,13 @@ export class ProcessWatchdog implements Watchdog {
     Atomics.store(words, STATE, this.#run | RUNNING);
   }
 
+  /** Under a debugger, a breakpoint would look like a blocked event loop. */
+  #beat(): void {
+    const { words } = this.#shared;
+    if (process.getBuiltinModule('node:inspector').url() === undefined) Atomics.add(words, BEAT, 1);
+    else Atomics.store(words, BEAT, 0);
+  }
+
   /** A node that cannot start the thread serves all the same. */
   #start(): void {
     const { dataDir, storageId, boot, limits, logger } = this.#parts;
@@ -142,6 +165,8 @@ export class ProcessWatchdog implements Watchdog {
       const worker = new Worker(PROGRAM, { eval: true, workerData, execArgv: [], env: {} });
       worker.on('error', failed).unref();
       this.#thread = { fd, worker };
+      if (isMainThread && limits.handlerMs < Infinity && process.features.inspector)
+        this.#beats = setInterval(() => this.#beat(), Math.min(1000, limits.handlerMs / 4)).unref();
       if (ProcessWatchdog.#started.add(this).size === 1) process.on('exit', ProcessWatchdog.#onExit);
     } catch (error) {
       if (fd !== undefined) closeSync(fd);
@@ -150,6 +175,8 @@ export class ProcessWatchdog implements Watchdog {
     }
   }
 }
+
+const isOfHandler = (kind: string): kind is HandlerRun['kind'] => HANDLER_KINDS.some((each) => each === kind);
 
 /** An empty or torn file says nothing. */
 const readNote = (path: string): Note | undefined => {

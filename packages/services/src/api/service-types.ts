@@ -34,11 +34,11 @@ export interface ServiceOptions {
    */
   readonly development?: boolean | undefined;
   /**
-   * Ends the whole process when one handler, view or schema has run for this long, so that its supervisor starts it again
-   * (docs/failures.md). Default 0, which means never. Under a release, `gaios serve` sets 10,000.
+   * Ends the whole process when one handler or another function of yours has run for this long, so that its supervisor starts it
+   * again (docs/failures.md). Default 0, which means never. Under a release, `gaios serve` sets 10,000.
    */
   readonly handlerLimitMs?: number | undefined;
-  /** The same for the migrations of one machine. Default: 600,000 with `handlerLimitMs`, and otherwise 0. */
+  /** The same for the migrations of one machine. Default: none, but 600,000 for their trial with `handlerLimitMs`. */
   readonly migrationLimitMs?: number | undefined;
   /**
    * The module `@opentelemetry/api`. With it, the node makes spans for calls and performers (docs/monitoring.md, "Tracing").

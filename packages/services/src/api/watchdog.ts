@@ -17,7 +17,7 @@ export interface HandlerRun {
 
 /** Users' code that cannot be given up or skipped. A watchdog can only end the process, and say where it was. */
 export interface OtherRun extends Pick<HandlerRun, 'groupIdx' | 'smId' | 'name'> {
-  readonly kind: 'view' | 'schema' | 'migration';
+  readonly kind: 'view' | 'schema' | 'migration' | 'feed' | 'hook' | 'performer';
 }
 
 export interface UnfinishedHandler extends HandlerRun {
@@ -35,9 +35,11 @@ export interface UnfinishedHandler extends HandlerRun {
 export interface Watchdog {
   /** The handler that was running when the last process ended. It may be reported again at a later start. */
   readonly unfinished: UnfinishedHandler | undefined;
+  /** The other code that was running then. `isUnstoppable`: the watchdog had to end it, although it had a time limit. */
+  readonly unfinishedOther?: (OtherRun & { readonly isUnstoppable: boolean }) | undefined;
   /** Called before each handler, so it must be fast. `entry` has the nonce. Neither argument may be kept. */
   began(run: HandlerRun, entry: Uint8Array): void;
-  beganOther?(run: OtherRun): void;
+  beganOther?(run: OtherRun, isLimited?: boolean): void;
   /** Called before anybody hears of the handler's outcome. */
   ended(): void;
 }

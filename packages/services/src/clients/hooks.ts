@@ -12,6 +12,7 @@ import type {
   ClientIdentity,
   ClientsOptions,
 } from '../api/client-types.ts';
+import type { UserCode } from '../machines/hangs/user-code.ts';
 import { causesOf, expiryIn, isOutage } from './hook-errors.ts';
 import { AUTHENTICATE_MS, AUTHORIZE_MS, TOKEN_RENEWAL_MS } from './limits.ts';
 import { redactor, type Credentials } from './redact.ts';
@@ -51,8 +52,10 @@ export class Hooks {
   readonly #authorize: ClientsOptions['authorize'];
   readonly #clock: Clock;
   readonly #log: SparseLog;
+  readonly #userCode: UserCode;
 
-  constructor({ authorize }: ClientsOptions, clock: Clock, log: SparseLog) {
+  constructor({ authorize }: ClientsOptions, clock: Clock, log: SparseLog, userCode: UserCode) {
+    this.#userCode = userCode;
     this.#authorize = authorize;
     this.#clock = clock;
     this.#log = log;
@@ -67,7 +70,7 @@ export class Hooks {
     const { headers: _headers, ...identity } = credentials;
     const ask = async (): Promise<{ answer?: object | undefined; error?: unknown }> => {
       try {
-        return { answer: await hook(credentials) };
+        return { answer: await this.#run('authenticate', () => hook(credentials)) };
       } catch (error) {
         return { error };
       }
@@ -124,13 +127,17 @@ export class Hooks {
     };
     let answer: unknown;
     try {
-      answer = authorize(callOf(client, facts, checked));
+      answer = this.#run('authorize', () => authorize(callOf(client, facts, checked)));
     } catch (error) {
       return failed(error);
     }
     if (!isThenable(answer)) return conclude(answer);
     const limits = { timeoutMs: AUTHORIZE_MS, facts: {} };
     return limited(this.#clock, Promise.resolve(answer), limits).then(conclude, failed);
+  }
+
+  #run<T>(name: 'authenticate' | 'authorize', body: () => T): T {
+    return this.#userCode.run({ groupIdx: 0, smId: 0, kind: 'hook', name }, body);
   }
 
   /** `thrown` is undefined if `authenticate` has returned nothing. */

@@ -155,10 +155,10 @@ const check = (machine: MachineEndpoint, request: Unchecked, left: TimeLeft): Ch
   const { kind, name, argument, checkedBy } = request;
   if (checkedBy !== undefined) return { definition: checkerOf(machine, request), argument };
   const by = (definition: Definition): Checked | Promise<Checked> =>
-    andThen(
-      machine.watched.run('schema', name, () => definition.check(kind, name, argument)),
-      (output) => ({ definition, argument: output }),
-    );
+    andThen(machine.checkArgument(definition, kind, name, argument), (output) => ({
+      definition,
+      argument: output,
+    }));
   const afterBarrier = (): Promise<Checked> => machine.upgrades.prepare(kind, name, left()).then(by);
   const definition = machine.upgrades.readyFor(kind, name);
   if (definition === undefined) return afterBarrier();

@@ -16,14 +16,14 @@ const KEY_MS = 500;
 
 /** Undefined if the member has no key function. @throws GaiosError KEY_FAILED */
 const keyOf = (
-  { failures, views }: MachineEndpoint,
+  { failures, shared }: MachineEndpoint,
   definition: Definition,
   call: KeyedCall,
 ): string | undefined =>
   derivedKey(definition, call, {
     failed: (failure) => failures.failed(failure),
     limited: (body) => {
-      const ended = views.within(KEY_MS, body);
+      const ended = shared.userCode.within(KEY_MS, body);
       if (ended === undefined) throw new Error(`it was stopped after ${KEY_MS} ms`);
       return ended.result;
     },
@@ -109,7 +109,7 @@ const derive = async (
     const detail = `${known.name}.${name} does not derive its key, so the call needs a key or a group`;
     throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { name } });
   }
-  const checked = machine.watched.run('schema', name, () => definition.check(kind, name, input));
+  const checked = machine.checkArgument(definition, kind, name, input);
   const argument = isThenable(checked)
     ? await limited(machine.shared.clock, checked, { facts: machine.facts, ...left() })
     : checked;
@@ -117,10 +117,15 @@ const derive = async (
   return { groupIdx: groupOfKey(key, definition.groups), key: shortKey(key) };
 };
 
-/** The version in force, if an earlier one may have sent the same call to another group. @throws GaiosError GROUP_STALLED */
+/**
+ * The version in force, if an earlier one may have sent the same call to another group. A stalled replica tells that, too,
+ * since no handler writes the record of versions. But the other groups may have gone on to this node's own code meanwhile.
+ */
 const versionWithNewKeys = (machine: MachineEndpoint): number | undefined => {
   const { replica, shared, facts } = machine;
-  const definition = machine.inForce() ?? replica.definition;
+  const { isStalled } = machine.group.executor;
+  const definition = (isStalled ? replica.inForce(facts.groupIdx) : machine.inForce()) ?? replica.definition;
+  if (isStalled && haveOtherKeys(definition, replica.definition)) return definition.version;
   const hasChanged =
     definition.release === undefined
       ? replica.versions.all.some(

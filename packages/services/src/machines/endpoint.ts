@@ -17,7 +17,7 @@ import { Switches } from './releases/switches.ts';
 import type { Targets } from './releases/targets.ts';
 import type { Skips } from './skips/skips.ts';
 import { Subscriptions } from './watchers/subscriptions.ts';
-import { Watched } from './watched.ts';
+import { Watched } from './hangs/watched.ts';
 import { Upgrades } from './upgrades.ts';
 import type { Views } from './views/views.ts';
 

@@ -21,12 +21,14 @@ import type { PerformerCalls } from './performer-calls.ts';
 import type { NodeService } from './requests.ts';
 import type { TrialMarkers } from './trials/markers.ts';
 import type { UpgradeTrials } from './trials/upgrade-trials.ts';
+import { Stopped, type UserCode } from './hangs/user-code.ts';
 
 /** What all machines of a node share. */
 export interface SharedServices extends MachinesContext {
   /** Serves all groups of the cluster, wherever they run. */
   readonly service: NodeService;
   readonly observation: Observation;
+  readonly userCode: UserCode;
   readonly linger: Linger;
   readonly peerCode: PeerCode;
   readonly liveQueues: LiveQueues;
@@ -97,6 +99,28 @@ export class LocalMachine {
   /** That version as entries name it; 0 until a strict one is in force. @throws GaiosError as `inForce` does */
   entryVersion(): number {
     return entryVersionOf(this.inForce());
+  }
+
+  /** See `UserCode.run`. */
+  runUserCode<T>(kind: 'schema' | 'feed' | 'performer', name: string, body: () => T, of?: Definition): T {
+    const run = { groupIdx: this.group.groupIdx, smId: this.replica.smId, kind, name };
+    return this.shared.userCode.run(run, body, of?.release?.hash);
+  }
+
+  /** Runs a schema, as `Definition.check` does. */
+  checkArgument(
+    definition: Definition,
+    kind: Parameters<Definition['check']>[0],
+    name: string,
+    argument: Uint8Array,
+  ): Uint8Array | Promise<Uint8Array> {
+    try {
+      return this.runUserCode('schema', name, () => definition.check(kind, name, argument), definition);
+    } catch (error) {
+      if (!(error instanceof Stopped)) throw error;
+      const detail = `the schema of ${definition.name}.${name} has not checked the argument: ${error.message}`;
+      throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { name, reason: 'TIME_LIMIT' } });
+    }
   }
 
   /** Proposes an entry under the version in force, and again if another has taken effect before it. The machine has begun. */

@@ -41,6 +41,7 @@ import { MachineEndpoint } from './endpoint.ts';
 import { Stopwatch } from './leader/stopwatch.ts';
 import { Ticker } from './leader/ticker.ts';
 import { Skips, type SkipsParts } from './skips/skips.ts';
+import { UserCode } from './hangs/user-code.ts';
 import { Views } from './views/views.ts';
 import type { MachinesContext } from './context.ts';
 
@@ -85,6 +86,7 @@ export class MachineServices implements Services {
     },
   });
   readonly skips: Skips;
+  readonly userCode: UserCode;
   /** Undefined without the option `machines`. */
   readonly targets: Targets | undefined;
   readonly #released: ReleasedMachines | undefined;
@@ -114,6 +116,7 @@ export class MachineServices implements Services {
     this.#router = new Router(context, local, this.#locator);
     this.#forwarded = new ForwardedRequests(context, local, this.#locator);
     this.#receivers = new Receivers(context, this.#router, this.#locator);
+    this.userCode = new UserCode(context, { isReleased: released !== undefined });
     this.#views = new Views(context);
     this.skips = new Skips(context, skips, this);
     const observation = new Observation(context);
@@ -142,6 +145,7 @@ export class MachineServices implements Services {
       derivingKeys: this.derivingKeys,
       service: this.service,
       observation,
+      userCode: this.userCode,
       linger: new Linger(context.clock),
       peerCode: new PeerCode(context, this.#router),
       performerCalls: new PerformerCalls(),
@@ -186,7 +190,7 @@ export class MachineServices implements Services {
   }
 
   peerDown(nodeId: number): void {
-    this.#views.peerDown();
+    this.userCode.peerDown();
     this.#router.peerDown(nodeId);
     this.targets?.reconsider();
   }
@@ -310,9 +314,12 @@ export class MachineServices implements Services {
     for (const replica of replicas) replica.take(groupIdx);
     for (const replica of replicas) this.#noteGroups(replica);
     const withFiles = replicas.filter(({ hasFiles }) => hasFiles);
-    for (const { definition } of withFiles) {
+    for (const { definition, smId } of withFiles) {
       if (!definition.isStrict) continue;
-      delayCommits(definition.machine, this.#context.clock);
+      delayCommits(definition.machine, {
+        setTimer: (delayMs, callback) => this.#context.clock.setTimer(delayMs, callback),
+        committed: (at, error) => this.#context.groups.at(at)?.executor.committed(smId, error),
+      });
       if (this.#views.pool !== undefined) allowReaders(definition.machine);
     }
     if (withFiles.length > 0) this.#withFiles.set(groupIdx, withFiles);

@@ -279,3 +279,18 @@ describe('at a node that runs only group 0', () => {
     expect(await states()).toEqual([{}, { [A]: 2 }, {}]);
   });
 });
+
+test.each(strictKinds)('a %s derives keys while group 0 is stalled', async (_kind, Numbers) => {
+  const down = () => 1 + down();
+  class Deep extends countsOn(Numbers) {
+    overflow = this.command(() => down());
+  }
+  const { cluster, client, done, failure } = await startCounts(Deep, { voters: 3 });
+  await done(client.machine(1).add(B));
+  await failure(cluster.node(1).machine(1, { key: A }).overflow());
+  await cluster.advance(3_000);
+  expect(cluster.nodes.map((node) => node.status().groups[0].state)).toEqual(Array(3).fill('stalled'));
+  for (const caller of [client, await cluster.connect({ token: B })])
+    expect(await done(caller.machine(1).add(B, { idempotencyKey: 'once' }))).toBe(2);
+  expect(await done(cluster.node(2).machine(1).add(C, { idempotencyKey: 'first' }))).toBe(1);
+});

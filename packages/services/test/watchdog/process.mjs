@@ -1,5 +1,6 @@
 /** Runs one handler under a watchdog. Arguments: the data folder, what the handler does, and the limit in ms. */
 
+import { spawnSync } from 'node:child_process';
 import { readFileSync, writeSync } from 'node:fs';
 import { ProcessWatchdog } from '../../dist/adapters/process-watchdog.js';
 
@@ -8,7 +9,7 @@ const watchdog = new ProcessWatchdog({
   dataDir,
   storageId: 'disk',
   boot: 7,
-  limits: { handlerMs: Number(limit), migrationMs: Infinity },
+  limits: { handlerMs: Number(limit), migrationMs: Infinity, trialMs: 2 * Number(limit) },
   logger: { log: () => {} },
 });
 const run = {
@@ -29,13 +30,23 @@ const noted = () => {
 };
 const kill = () => process.kill(process.pid, 'SIGKILL');
 
-if (what === 'view' || what === 'migration') watchdog.beganOther({ ...run, kind: what });
+if (what === 'unannounced' || what === 'system') {
+  watchdog.beganOther({ ...run, kind: 'view' });
+  watchdog.ended();
+  await new Promise((resolve) => setTimeout(resolve, 500));
+  if (what === 'unannounced') loop();
+  spawnSync('sleep', ['4']);
+  await new Promise((resolve) => setTimeout(resolve, 500));
+  process.exit(0);
+}
+if (what === 'trial') watchdog.beganOther({ ...run, kind: 'migration', name: what });
+else if (what === 'view' || what === 'migration') watchdog.beganOther({ ...run, kind: what });
 else
   watchdog.began(
     run,
     Uint8Array.from({ length: 40 }, (_, index) => index),
   );
-if (what === 'loop' || what === 'view') loop();
+if (what === 'loop' || what === 'view' || what === 'trial') loop();
 if (what === 'exit') process.exit(3);
 noted();
 if (what === 'killed') kill();

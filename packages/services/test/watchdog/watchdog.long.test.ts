@@ -82,6 +82,20 @@ test('a migration has its own limit', () => {
   expect(run('migration', 100).stdout).toBe('finished');
 });
 
+test('so has its trial', () => {
+  expect(JSON.parse(run('trial', 100).stderr)).toMatchObject({ name: 'trial', limitMs: 200 });
+});
+
+test('other code that blocks the event loop is named by its stack, and ends the process later', () => {
+  const { signal, stderr } = run('unannounced', 200);
+  expect(signal).toBe('SIGKILL');
+  expect(stderr).toMatch(/is blocked.*"loop file:.*process.mjs:\d+.*\n.*so the process ends/);
+});
+
+test('a long call of the system ends nothing', () => {
+  expect(run('system', 100).status).toBe(0);
+});
+
 const AS_FIRST_PROCESS = ['unshare', '--user', '--map-root-user', '--pid', '--fork', '--kill-child'];
 const hasNamespaces = spawnSync(AS_FIRST_PROCESS[0], [...AS_FIRST_PROCESS.slice(1), 'true']).status === 0;
 

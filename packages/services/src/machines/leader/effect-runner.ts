@@ -151,7 +151,10 @@ export class EffectRunner implements Due {
   /** Entries whose receiver is unknown are still performed. They count as those of one receiver. */
   #receiverOf(attempt: Attempt): string {
     try {
-      const name = attempt.registration.receiver?.(decodeState(attempt.effect.payload) as never);
+      const { registration, effect } = attempt;
+      const name = this.#machine.runUserCode('performer', effect.name, () =>
+        registration.receiver?.(decodeState(effect.payload) as never),
+      );
       if (typeof name === 'string') return name;
       throw new TypeError('it must return a string');
     } catch (error) {
@@ -204,7 +207,9 @@ export class EffectRunner implements Due {
     const context = { id: effect.id, signal, ageMs, attempt: failures + 1, groupIdx };
     const perform = (): unknown =>
       performInSpan(this.#machine, { name: effect.name, ...context }, () =>
-        performer(decodeState(effect.payload) as never, context),
+        this.#machine.runUserCode('performer', effect.name, () =>
+          performer(decodeState(effect.payload) as never, context),
+        ),
       );
     const tracked = this.#machine.backlog.wasFull ? performerCalls.track(perform) : undefined;
     try {

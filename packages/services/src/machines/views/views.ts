@@ -7,7 +7,6 @@ import type { Definition, ViewQuery } from '@gaios/machine';
 import { sharedFileOf, type SharedFile } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { TimeLeft } from '@gaios/engine/internal';
-import { TIMED_OUT, TimeLimit } from '../../adapters/time-limit.ts';
 import type { MachinesContext } from '../context.ts';
 import type { HandlerTimes } from '../load/handler-times.ts';
 import type { LocalMachine } from '../local-machine.ts';
@@ -17,8 +16,6 @@ import { replyOf, type ViewAnswer, type ViewJob } from './view-job.ts';
 
 /** The time limit of a view in memory that is sent again, ms. Peers and clients wait twice as long for a silent node. */
 export const REPEATED_VIEW_MS = 500;
-/** For this long after a peer has gone down, a caller of Gaios 0.3.0 may be repeating the view that was the cause, ms. */
-const SUSPECT_MS = 30_000;
 
 export interface ViewCall {
   readonly machine: LocalMachine & { readonly times: HandlerTimes };
@@ -42,8 +39,6 @@ export class Views {
   readonly #context: MachinesContext;
   readonly #pool: ReaderPool | undefined;
   readonly #slow = new SlowViews();
-  #timeLimit: TimeLimit | undefined;
-  #peerDownMs = -Infinity;
   #hasWarned = false;
 
   constructor(context: MachinesContext) {
@@ -64,7 +59,7 @@ export class Views {
   read(call: ViewCall): Promise<Answered> {
     const { machine, definition, query } = call;
     if (this.#context.isRealTime !== true || !definition.isStrict) return onNode(call, query);
-    const silences = call.silences ?? this.#presumedSilences(definition);
+    const silences = this.#silencesOf(call);
     if (!machine.replica.hasFiles) return silences === 0 ? onNode(call, query) : this.#limited(call);
     const pool = definition.release && this.#pool;
     if (pool !== undefined)
@@ -80,14 +75,10 @@ export class Views {
 
   /** Whether `read` would use a reader now. */
   isForReader(call: ViewCall): boolean {
-    const { machine, definition, silences = this.#presumedSilences(definition) } = call;
+    const { machine, definition } = call;
     if (this.#context.isRealTime !== true || this.#pool === undefined) return false;
     if (definition.release === undefined || !machine.replica.hasFiles) return false;
-    return silences > 0 || this.#needsReader(call);
-  }
-
-  peerDown(): void {
-    this.#peerDownMs = this.#context.clock.monotonicMs();
+    return this.#silencesOf(call) > 0 || this.#needsReader(call);
   }
 
   /** Resolves when all readers have ended. Undefined if this node has none. */
@@ -104,27 +95,25 @@ export class Views {
     telemetry.log('warn', message, {});
   }
 
-  /** Only under a release, since the guess can fail a slow view that has always worked. */
-  #presumedSilences({ release }: Definition): number {
-    if (release === undefined) return 0;
-    return this.#context.clock.monotonicMs() - this.#peerDownMs < SUSPECT_MS ? 1 : 0;
+  /**
+   * Callers over HTTP count no silences, so the node remembers the view that has ended its process. For a caller of Gaios
+   * 0.3.0 it also guesses, but only under a release, since the guess can fail a slow view that has always worked.
+   */
+  #silencesOf({ machine, definition: { smId, release }, query, silences }: ViewCall): number {
+    const { userCode } = machine.shared;
+    if (userCode.hasEndedProcess('view', smId, query.name, release?.hash)) return silences || 1;
+    return silences ?? (release !== undefined && userCode.hasLostPeer ? 1 : 0);
   }
 
   #needsReader({ definition, query: { name } }: ViewCall): boolean {
     return definition.member('view', name).inReader === true || this.#slow.has(classOf(definition), name);
   }
 
-  /** Runs users' code that changes nothing, and stops it when the time is over. Returns undefined then. */
-  within<T>(timeoutMs: number, body: () => T): { readonly result: T } | undefined {
-    const result = (this.#timeLimit ??= new TimeLimit()).run(timeoutMs, body);
-    return result === TIMED_OUT ? undefined : { result };
-  }
-
   async #limited(call: ViewCall): Promise<Answered> {
     let isStopped = false;
     const answered = await readAround(call, (handler) => {
       // In development, the handler runs twice.
-      const ended = isStopped ? undefined : this.within(REPEATED_VIEW_MS, handler);
+      const ended = isStopped ? undefined : call.machine.shared.userCode.within(REPEATED_VIEW_MS, handler);
       isStopped = ended === undefined;
       return ended?.result;
     });

@@ -185,7 +185,8 @@ export class Subscriptions implements Due {
   }
 
   #hold({ definition, name, argument, caller }: Watcher): Held {
-    const index = this.#indexes.get(name) ?? new FeedIndex(new Feed(definition, name, this.#failed));
+    const around = <T>(body: () => T): T => this.#machine.runUserCode('feed', name, body, definition);
+    const index = this.#indexes.get(name) ?? new FeedIndex(new Feed(definition, name, this.#failed, around));
     const watcher = index.feed.watcherOf(argument, caller);
     const key = index.feed.keyOf(watcher);
     const id = index.feed.hasFilter ? `${textOf(argument)} ${textOf(caller)} ${key}` : key;

@@ -1,6 +1,6 @@
-/** Tells the watchdog of the users' code that is no handler of an entry: views, schemas and migrations. */
+/** Tells the watchdog of the views and migrations of one machine. */
 
-import type { OtherRun, Watchdog } from '../api/watchdog.ts';
+import type { OtherRun, Watchdog } from '../../api/watchdog.ts';
 
 export class Watched {
   readonly #watchdog: Watchdog | undefined;

@@ -1,0 +1,101 @@
+/**
+ * Runs the users' functions that serve a single call, watcher or effect (docs/internals/machines.md, "Code outside the log").
+ * Each of these moves on to the next node when one hangs. A time limit costs more than most calls, so only suspects get one.
+ */
+
+import { TIMED_OUT, TimeLimit } from '../../adapters/time-limit.ts';
+import type { OtherRun } from '../../api/watchdog.ts';
+import { SparseLog } from '../../util/sparse-log.ts';
+import type { MachinesContext } from '../context.ts';
+
+/** Peers and clients wait twice as long for a silent node. */
+const LIMIT_MS = 500;
+/** After a peer has gone down, all code is suspect for this long. The cause arrives early, so a busy node ends it sooner. */
+const AFTER_PEER_MS = 30_000;
+const AFTER_PEER_RUNS = 10_000;
+/** One event can make a feed hang for each of its watchers. So a feed that was stopped twice does not run for this long. */
+const FEED_REST_MS = 5_000;
+
+/** The function was stopped, or was not run. */
+export class Stopped extends Error {}
+
+export class UserCode {
+  readonly #context: MachinesContext;
+  readonly #isReleased: boolean;
+  readonly #log: SparseLog;
+  #timeLimit: TimeLimit | undefined;
+  #peerDownMs = -Infinity;
+  #runsLeft = 0;
+  /** The release of the function in which the last process has ended. */
+  #suspectRelease: string | undefined;
+  /** By `smId/name`. */
+  readonly #stoppedFeeds = new Map<string, { readonly atMs: number; readonly rests: boolean }>();
+
+  constructor(context: MachinesContext, { isReleased }: { readonly isReleased: boolean }) {
+    this.#context = context;
+    this.#isReleased = isReleased;
+    this.#log = new SparseLog(context);
+  }
+
+  get hasLostPeer(): boolean {
+    return this.#context.clock.monotonicMs() - this.#peerDownMs < AFTER_PEER_MS;
+  }
+
+  peerDown(): void {
+    this.#peerDownMs = this.#context.clock.monotonicMs();
+    // Only under a release, since the guess can fail a slow function that has always worked.
+    if (this.#isReleased && this.#context.isRealTime === true) this.#runsLeft = AFTER_PEER_RUNS;
+  }
+
+  /** Whether the last process has ended in this function. Another release clears it. */
+  hasEndedProcess(kind: OtherRun['kind'], smId: number, name: string, release = ''): boolean {
+    const last = this.#context.watchdog?.unfinishedOther;
+    if (last?.kind !== kind || last.smId !== smId || last.name !== name) return false;
+    return (this.#suspectRelease ??= release) === release;
+  }
+
+  /** `release` is the hash of the one that has the function. @throws Stopped, and what `body` throws */
+  run<T>(run: OtherRun, body: () => T, release?: string): T {
+    const { watchdog } = this.#context;
+    const hasEnded = this.hasEndedProcess(run.kind, run.smId, run.name, release);
+    // Without its hooks, the node would serve nobody.
+    if (hasEnded && watchdog?.unfinishedOther?.isUnstoppable === true && run.kind !== 'hook')
+      throw new Stopped('it has ended the last process in spite of a time limit; deploy a fix');
+    if (this.#runsLeft > 0) this.#runsLeft = this.hasLostPeer ? this.#runsLeft - 1 : 0;
+    const isLimited = hasEnded || this.#runsLeft > 0;
+    watchdog?.beganOther?.(run, isLimited);
+    try {
+      return isLimited ? this.#limited(run, body) : body();
+    } finally {
+      if (watchdog?.beganOther !== undefined) watchdog.ended();
+    }
+  }
+
+  /** Stops `body` when the time is over, and returns undefined then. */
+  within<T>(timeoutMs: number, body: () => T): { readonly result: T } | undefined {
+    const result = (this.#timeLimit ??= new TimeLimit()).run(timeoutMs, body);
+    return result === TIMED_OUT ? undefined : { result };
+  }
+
+  #limited<T>(run: OtherRun, body: () => T): T {
+    const { clock } = this.#context;
+    const key = `${run.smId}/${run.name}`;
+    const last = run.kind === 'feed' ? this.#stoppedFeeds.get(key) : undefined;
+    const isRecent = last !== undefined && clock.monotonicMs() - last.atMs < FEED_REST_MS;
+    if (isRecent && last.rests) {
+      // Otherwise many watchers would use up the runs, and the next one would have no limit.
+      if (this.#runsLeft > 0) this.#runsLeft++;
+      throw new Stopped('it has just been stopped for two other watchers');
+    }
+    const before = process.cpuUsage();
+    let ended = this.within(LIMIT_MS, body);
+    // If the process has hardly run, it was suspended, which is not the function's fault.
+    if (ended === undefined && process.cpuUsage(before).user / 1000 < LIMIT_MS / 50)
+      ended = this.within(LIMIT_MS, body);
+    if (ended !== undefined) return ended.result;
+    if (run.kind === 'feed') this.#stoppedFeeds.set(key, { atMs: clock.monotonicMs(), rests: isRecent });
+    const what = `was stopped after ${LIMIT_MS} ms, since it may have blocked a node`;
+    this.#log.write('error', `a ${run.kind} ${what}`, () => ({ ...run }));
+    throw new Stopped(`it ${what}`);
+  }
+}
