@@ -1133,6 +1133,12 @@ export namespace gaios {
             /** Facts configuration. */
             configuration: Uint8Array;
 
+            /** Facts bytesDone. */
+            bytesDone: number;
+
+            /** Facts bytesTotal. */
+            bytesTotal: number;
+
             /**
              * Encodes the specified Facts message. Does not implicitly {@link gaios.v1.Facts.verify|verify} messages.
              * @param message Facts message or plain object to encode
@@ -1177,6 +1183,12 @@ export namespace gaios {
 
                 /** Facts configuration */
                 configuration?: Uint8Array;
+
+                /** Facts bytesDone */
+                bytesDone?: number;
+
+                /** Facts bytesTotal */
+                bytesTotal?: number;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -2832,6 +2832,8 @@ export const gaios = $root.gaios = (() => {
              * @property {number} [executedUpTo] Facts executedUpTo
              * @property {Array.<number>} [fortifiers] Facts fortifiers
              * @property {Uint8Array} [configuration] Facts configuration
+             * @property {number} [bytesDone] Facts bytesDone
+             * @property {number} [bytesTotal] Facts bytesTotal
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -2921,6 +2923,22 @@ export const gaios = $root.gaios = (() => {
             Facts.prototype.configuration = $util.newBuffer([]);
 
             /**
+             * Facts bytesDone.
+             * @member {number} bytesDone
+             * @memberof gaios.v1.Facts
+             * @instance
+             */
+            Facts.prototype.bytesDone = 0;
+
+            /**
+             * Facts bytesTotal.
+             * @member {number} bytesTotal
+             * @memberof gaios.v1.Facts
+             * @instance
+             */
+            Facts.prototype.bytesTotal = 0;
+
+            /**
              * Encodes the specified Facts message. Does not implicitly {@link gaios.v1.Facts.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Facts
@@ -2950,6 +2968,10 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 6, wireType 2 =*/50).uint32s(message.fortifiers);
                 if (message.configuration != null && $Object.hasOwnProperty.call(message, "configuration") && message.configuration.length)
                     writer.uint32(/* id 7, wireType 2 =*/58).bytes(message.configuration);
+                if (message.bytesDone != null && $Object.hasOwnProperty.call(message, "bytesDone") && !$Object.is(message.bytesDone, 0))
+                    writer.uint32(/* id 8, wireType 1 =*/65).double(message.bytesDone);
+                if (message.bytesTotal != null && $Object.hasOwnProperty.call(message, "bytesTotal") && !$Object.is(message.bytesTotal, 0))
+                    writer.uint32(/* id 9, wireType 1 =*/73).double(message.bytesTotal);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3060,6 +3082,24 @@ export const gaios = $root.gaios = (() => {
                                 message.configuration = value;
                             else
                                 delete message.configuration;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.bytesDone = value;
+                            else
+                                delete message.bytesDone;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.bytesTotal = value;
+                            else
+                                delete message.bytesTotal;
                             continue;
                         }
                     }

@@ -100,6 +100,8 @@ const factSpecs: Specs<FactMessageMap> = {
     executedUpTo: instanceOrNone,
     fortifiers: list(node, 0),
     configuration: bytes,
+    bytesDone: counterIfAny,
+    bytesTotal: counterIfAny,
   },
 };
 

@@ -192,6 +192,8 @@ const byFactKind: { readonly [K in FactMessageKind]: Arbitrary<FactMessageMap[K]
     executedUpTo: orZero,
     fortifiers: few(nodeId),
     configuration: value,
+    bytesDone: upTo(1, 2 ** 50),
+    bytesTotal: upTo(1, 2 ** 50),
   }),
 };
 

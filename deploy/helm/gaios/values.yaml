@@ -50,8 +50,8 @@ backups:
   keep: 7
   # If a group cannot be backed up, save the other groups.
   partial: false
-  # The time limit for the checkpoint of each group.
-  checkpointTimeout: 5m
+  # The time limit for the checkpoint of each group. Without it, only five minutes without progress end a backup.
+  # checkpointTimeout: 1h
 
 # The storage for s3:// addresses in `backups`, in `restore`, and in the `gaios` command of a pod.
 s3:

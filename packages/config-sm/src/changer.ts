@@ -16,7 +16,7 @@ import type {
   ProgressEvent,
   ProposalFate,
 } from './changer-api.ts';
-import type { GroupFacts } from './facts.ts';
+import type { GroupFacts, NodeReport } from './facts.ts';
 import { newAddresses, shapeOf, type Target } from './members.ts';
 import { executedAt, isExecutedByQuorum, planMembership, unmetOf } from './plan.ts';
 import { changeFor, readmissionOf, stepsTo, takingBack, type Step, type StepKind } from './steps.ts';
@@ -45,7 +45,7 @@ interface Flight {
 
 export class MembershipChanger {
   readonly #options: ChangerOptions;
-  readonly #deadlineMs: number;
+  #deadlineMs: number;
   #nowMs: number;
   #factsAtMs: number;
   #configuration: Configuration | undefined;
@@ -132,7 +132,7 @@ export class MembershipChanger {
     if (this.#ended) return;
     if (nowMs >= this.#deadlineMs) {
       if (this.#refusal !== undefined) return this.#fail(this.#refusal.error);
-      const detail = `the membership change did not finish in ${this.#options.timeoutMs} ms: ${waitReason(this.#last)}`;
+      const detail = `the membership change did not finish in ${Math.round(this.#deadlineMs - this.#options.startMs)} ms: ${waitReason(this.#last)}`;
       return this.#fail(new GaiosError('TIMEOUT', detail, this.#facing()));
     }
     if (nowMs >= this.#factsAtMs) {
@@ -141,6 +141,16 @@ export class MembershipChanger {
     }
     if (this.#flight !== undefined && nowMs >= this.#flight.retryAtMs) this.#flight = undefined;
     this.#advance();
+  }
+
+  /** The nodes that the next step waits for. */
+  get awaited(): readonly NodeReport[] {
+    return this.#last?.kind === 'waiting' ? this.#last.unmet.nodes : [];
+  }
+
+  /** The time limit begins again. */
+  progressed(): void {
+    this.#deadlineMs = this.#nowMs + this.#options.timeoutMs;
   }
 
   /** The caller no longer waits. Steps that are done stay done. */
@@ -285,9 +295,9 @@ export class MembershipChanger {
   /** Emits an event only if it differs from the last one, and not each time facts arrive. */
   #tell(event: ProgressEvent): void {
     const text = JSON.stringify(event, (key, value: unknown) => (key === 'behind' ? undefined : value));
+    this.#last = event;
     if (text === this.#told) return;
     this.#told = text;
-    this.#last = event;
     this.#events.push(event);
   }
 

@@ -17,6 +17,9 @@ export interface FactMessageMap {
     readonly fortifiers: readonly number[];
     /** The sender's configuration, encoded. Empty if it is not newer than the version in the request. */
     readonly configuration: Uint8Array;
+    /** Of the checkpoints that the sender is receiving or loading, in all groups, since groups take turns. Since 0.5.0. */
+    readonly bytesDone?: number | undefined;
+    readonly bytesTotal?: number | undefined;
   };
 }
 

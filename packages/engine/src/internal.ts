@@ -118,5 +118,6 @@ export { TlsReloader } from './tls/tls-files.ts';
 export { delay, type Due } from './util/deadlines.ts';
 export { notExecuted, reasonOf } from './util/errors.ts';
 export { andThen, isThenable } from './util/thenable.ts';
-export { limited, timeLeft, type TimeLeft } from './util/with-timeout.ts';
+export { amountText, bytesText, type Progress } from './api/progress.ts';
+export { BY_PROGRESS, isByProgress, limited, timeLeft, type TimeLeft } from './util/with-timeout.ts';
 export { sleep } from './util/sleep.ts';

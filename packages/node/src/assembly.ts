@@ -146,6 +146,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     const { ports, options, groups } = this.runtime;
     const { nodeId, storageId, boot } = ports.storage.identity;
     const { releases, backups, notices } = this.#own;
+    const progress = this.runtime.node.longOperations.list();
     return {
       nodeId,
       storageId,
@@ -160,6 +161,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       ),
       ...(releases && { releases }),
       ...(backups && { backups }),
+      ...(progress.length > 0 && { progress }),
       notices,
     };
   }
@@ -234,6 +236,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       load: clusterLoadOf(this.runtime),
       service: this.runtime.services.service,
       changes: this.runtime.changes,
+      underWay: () => this.runtime.node.longOperations.list(),
       placement: new Placement(this.#node, this.runtime, this.runtime.calls),
       console:
         options.adminAddress === undefined ? undefined : new NodeConsole(this.runtime, () => this.#own),

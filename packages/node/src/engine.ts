@@ -93,6 +93,7 @@ export {
   type CheckpointProgress,
   type CheckpointsApi,
   type CheckpointStatus,
+  type Progress,
   type Consistency,
   encodeResult,
   type GroupChange,

@@ -600,12 +600,13 @@ export class Node extends GuardedEmitter implements NodeApi {
    *
    * Rejects with UNKNOWN_GROUP, CHECKPOINT_NOT_OFFERED (`facts.smIds`: the machines that offer none; absent if this
    * node keeps none), CHECKPOINT_FAILED, errors of the disk, CHECKPOINT_NOT_FOUND (this node has skipped that
-   * instance), TIMEOUT, and as `propose` does. After a TIMEOUT, the checkpoint is still made.
+   * instance), TIMEOUT, and as `propose` does. After a TIMEOUT, the checkpoint is still made. Without `timeoutMs`, the
+   * call waits for as long as the checkpoint makes progress.
    */
   async checkpoint(groupIdx: number, options: CallOptions = {}): Promise<CheckpointInfo> {
     const group = this.#calls.group(groupIdx);
     this.#runtime.checkpoints.checkCanTake(group);
-    return this.#runtime.checkpoints.take(group, this.#calls.check(options));
+    return this.#runtime.checkpoints.take(group, this.#calls.checkLong(options));
   }
 
   /**

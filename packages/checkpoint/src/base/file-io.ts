@@ -62,12 +62,16 @@ export async function* piecesOf(file: OpenFile, size: number): AsyncGenerator<Ui
   }
 }
 
-/** `kept` gets a copy of each piece. */
-export const hashFile = async (file: OpenFile, size: number, kept?: Uint8Array[]): Promise<string> => {
+/** A piece is valid only during the call of `onPiece`. */
+export const hashFile = async (
+  file: OpenFile,
+  size: number,
+  onPiece: (piece: Uint8Array) => void,
+): Promise<string> => {
   const hash = createHash('sha256');
   for await (const piece of piecesOf(file, size)) {
     hash.update(piece);
-    kept?.push(piece.slice());
+    onPiece(piece);
   }
   return hash.digest('hex');
 };

@@ -47,7 +47,7 @@ export const loadMachine = async (
   const kept = verified.splice(0);
   if (kept.length === 0) await store.verify(checkpoint, [smId]);
   if (isSnapshotMachine(machine)) {
-    const reading = { isWaiting: false };
+    const reading = { isWaiting: false, took: (bytes: number): void => store.noteRead(checkpoint, bytes) };
     await machine.loadCheckpoint(
       groupIdx,
       watched(kept.length > 0 ? drained(kept) : bytesOf(store, checkpoint, smId), reading),
@@ -83,12 +83,13 @@ function* drained(pieces: Uint8Array[]): Generator<Uint8Array> {
 /** Notes whether the reader waits for a piece. A reader that has taken all it wants does not. */
 async function* watched(
   pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  reading: { isWaiting: boolean },
+  reading: { isWaiting: boolean; readonly took: (bytes: number) => void },
 ): AsyncGenerator<Uint8Array> {
   try {
     reading.isWaiting = true;
     for await (const piece of pieces) {
       reading.isWaiting = false;
+      reading.took(piece.length);
       yield piece;
       reading.isWaiting = true;
     }

@@ -5,6 +5,9 @@ export interface PolicyOptions {
   readonly everyInstances: number;
   readonly everyBytes: number;
   readonly everyMs: number;
+  /** After a checkpoint of this size or more, `everyInstances` or `everyBytes` grows in proportion. Absent: never. */
+  readonly instancesGrowFromBytes?: number;
+  readonly bytesGrowFromBytes?: number;
   /** The minimum time between two checkpoints. */
   readonly restMs: number;
   /** The delay after a failure. It doubles with each further failure, up to `retryMaxMs`. */
@@ -27,6 +30,8 @@ export class CheckpointPolicy {
   #instanceId: number;
   #sinceMs: number;
   #bytes = 0;
+  #instancesFactor = 1;
+  #bytesFactor = 1;
   #failures = 0;
   #isOwed = false;
   #notBeforeMs: number;
@@ -49,13 +54,20 @@ export class CheckpointPolicy {
     this.#bytes += bytes;
   }
 
+  /** Sets the size of the last checkpoint, which tells what the next one will cost. */
+  sized(bytes: number): void {
+    const { instancesGrowFromBytes = Infinity, bytesGrowFromBytes = Infinity } = this.#options;
+    this.#instancesFactor = Math.max(1, bytes / instancesGrowFromBytes);
+    this.#bytesFactor = Math.max(1, bytes / bytesGrowFromBytes);
+  }
+
   isDue(executedUpTo: number, nowMs: number): boolean {
     const instances = executedUpTo - this.#instanceId;
     if (instances <= 0 || nowMs < this.#notBeforeMs) return false;
     const { everyInstances, everyBytes, everyMs } = this.#options;
     if (this.#isOwed) return true;
-    if (everyInstances > 0 && instances >= everyInstances) return true;
-    if (everyBytes > 0 && this.#bytes >= everyBytes) return true;
+    if (everyInstances > 0 && instances >= everyInstances * this.#instancesFactor) return true;
+    if (everyBytes > 0 && this.#bytes >= everyBytes * this.#bytesFactor) return true;
     return everyMs > 0 && nowMs - this.#sinceMs >= everyMs;
   }
 

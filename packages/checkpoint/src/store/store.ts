@@ -79,6 +79,7 @@ interface Group {
 const KEEP_DEFAULT = 2;
 
 export class CheckpointStore {
+  readonly #bytesRead = new WeakMap<StoredCheckpoint, number>();
   readonly files: FileSystem;
   readonly codec: ManifestCodec;
   readonly #ports: StorePorts;
@@ -150,10 +151,16 @@ export class CheckpointStore {
    * CHECKPOINT_DAMAGED (`facts: { smId, path }`), CHECKPOINT_NOT_A_FILE, STORAGE_IO. `kept` gets the bytes that were read.
    */
   async verify(checkpoint: StoredCheckpoint, smIds?: readonly number[], kept?: Uint8Array[]): Promise<void> {
+    const onPiece = (piece: Uint8Array): void => {
+      this.noteRead(checkpoint, piece.length);
+      kept?.push(piece.slice());
+    };
     for (const file of checkpoint.manifest.files) {
       if (smIds !== undefined && !smIds.includes(file.smId)) continue;
       await this.#checkSize(checkpoint, file);
-      const sha256 = await withFile(this.open(checkpoint, file), (open) => hashFile(open, file.size, kept));
+      const sha256 = await withFile(this.open(checkpoint, file), (open) =>
+        hashFile(open, file.size, onPiece),
+      );
       if (sha256 !== file.sha256) {
         const facts = { id: checkpoint.id, smId: file.smId, path: file.path };
         throw new GaiosError('CHECKPOINT_DAMAGED', `${file.path} does not match its hash`, { facts });
@@ -177,6 +184,15 @@ export class CheckpointStore {
       await this.remove(groupIdx, id).catch(() => {});
       return error;
     }
+  }
+
+  /** How much of it was verified or loaded so far, over all passes. */
+  bytesRead(checkpoint: StoredCheckpoint): number {
+    return this.#bytesRead.get(checkpoint) ?? 0;
+  }
+
+  noteRead(checkpoint: StoredCheckpoint, bytes: number): void {
+    this.#bytesRead.set(checkpoint, this.bytesRead(checkpoint) + bytes);
   }
 
   open(checkpoint: StoredCheckpoint, file: ManifestFile): Promise<OpenFile> {

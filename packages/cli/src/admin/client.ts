@@ -14,7 +14,8 @@ import { request as httpsRequest } from 'node:https';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { checkServerIdentity as checkHost, type PeerCertificate } from 'node:tls';
-import { parseAddress, proveRequest, type NodeStatus } from 'gaios';
+import { parseAddress, proveRequest, type NodeStatus, type Progress } from 'gaios';
+import { PROGRESS_HEADER } from 'gaios/internal';
 import { parseJson, printable } from '@gaios/sm-base';
 import { CliError, usageError } from '../failure.ts';
 
@@ -36,6 +37,10 @@ export interface PostOptions {
   /** Time limit that the node itself applies to the call, ms. */
   readonly timeoutMs: number;
   readonly onProgress?: (event: unknown) => void;
+  /** Gets the node's long operations now and then. */
+  readonly onUnderWay?: (operations: readonly Progress[]) => void;
+  /** With `onUnderWay`: the node limits only the time without progress, unless it is older than 0.5.0. */
+  readonly byProgress?: boolean;
 }
 
 export interface GetOptions {
@@ -102,7 +107,8 @@ export class AdminClient {
 
   /** Like `post`, for an answer that consists of bytes. The caller reads or destroys it. */
   async download(path: string, fields: unknown, options: PostOptions): Promise<IncomingMessage> {
-    const response = await this.#posted(path, fields, options);
+    const { signal, timeoutMs } = options;
+    const response = await this.#posted(path, fields, { signal, timeoutMs });
     if (response.statusCode === 200) return response;
     this.#answerOf(response, await text(response));
     throw new CliError(`${this.address} answered with status ${response.statusCode}`);
@@ -124,6 +130,7 @@ export class AdminClient {
     const headers: Record<string, string | number> = {
       'content-type': 'application/json',
       'content-length': Buffer.byteLength(body),
+      ...(options.onUnderWay && { [PROGRESS_HEADER]: options.byProgress ? 'extend' : 'show' }),
     };
     if (tls?.cert === undefined && secrets.length === 0) {
       const how =
@@ -161,19 +168,25 @@ export class AdminClient {
     return proveRequest(secret, answer.challenge, { method, path, body });
   }
 
-  async #endOf(response: IncomingMessage, { signal, onProgress }: PostOptions): Promise<unknown> {
+  async #endOf(response: IncomingMessage, { signal, onProgress, onUnderWay }: PostOptions): Promise<unknown> {
     const type = response.headers['content-type'] ?? '';
     if (!type.startsWith('application/x-ndjson'))
       return doneOf(this.#answerOf(response, await text(response)));
     let last: unknown;
+    let hasSteps = false;
     try {
       for await (const line of createInterface({ input: response, crlfDelay: Infinity })) {
         last = parseJson(line);
-        const { progress } = last as { progress?: unknown };
+        const { progress, underWay } = last as { progress?: unknown; underWay?: Progress[] };
+        hasSteps ||= underWay === undefined;
+        if (underWay !== undefined) onUnderWay?.(underWay);
         if (progress !== undefined) onProgress?.(progress);
       }
     } catch (cause) {
-      throw this.#cutOff(signal, cause);
+      // If the node has only said that it is at work, another one may take over.
+      throw hasSteps || last === undefined
+        ? this.#cutOff(signal, cause)
+        : this.#unreachable(cause as Error, signal);
     }
     const { error } = (last ?? {}) as { error?: unknown };
     if (error !== undefined) throw this.#refusal(error, 200);

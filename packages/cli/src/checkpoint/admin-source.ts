@@ -15,8 +15,7 @@ import { answersOf, askAll, errorsOf } from '../admin/ask.ts';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { CliError } from '../failure.ts';
 
-export interface AdminSourceOptions {
-  readonly signal: AbortSignal;
+export interface AdminSourceOptions extends PostOptions {
   /** For making a checkpoint, and for a node that is silent, ms. */
   readonly timeoutMs: number;
   /** Called with the text of each known difference between replicas. */

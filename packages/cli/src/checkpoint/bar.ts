@@ -1,5 +1,6 @@
 /** A progress bar on stderr. If stderr is no terminal, it prints a new line now and then instead. */
 
+import { amountText } from 'gaios/internal';
 import type { CliIo } from '../io.ts';
 
 const WIDTH = 30;
@@ -8,27 +9,17 @@ const DRAW_EVERY_MS = 100;
 /** Time between two lines in a log, ms. */
 const SAY_EVERY_MS = 10_000;
 
-const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const;
-
-export const bytesText = (bytes: number): string => {
-  let value = bytes;
-  let unit = 0;
-  while (value >= 1024 && unit < UNITS.length - 1) {
-    value /= 1024;
-    unit++;
-  }
-  return `${unit === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${UNITS[unit]}`;
-};
+export { bytesText } from 'gaios/internal';
 
 export class ProgressBar {
   readonly #io: CliIo;
   readonly #what: string;
-  readonly #total: number;
+  readonly #total: number | undefined;
   #done = 0;
   #drawnMs: number;
   #isDrawn = false;
 
-  constructor(io: CliIo, what: string, total: number) {
+  constructor(io: CliIo, what: string, total?: number) {
     this.#io = io;
     this.#what = what;
     this.#total = total;
@@ -52,10 +43,10 @@ export class ProgressBar {
 
   #draw(): void {
     this.#isDrawn = true;
-    const share = this.#total === 0 ? 1 : Math.min(1, this.#done / this.#total);
+    const share = this.#total === 0 ? 1 : Math.min(1, this.#done / (this.#total ?? Infinity));
     const full = Math.round(share * WIDTH);
-    const bar = `[${'#'.repeat(full)}${' '.repeat(WIDTH - full)}]`;
-    const line = `${this.#what} ${bar} ${Math.floor(share * 100)} % of ${bytesText(this.#total)}`;
-    this.#io.err(this.#io.isTerminal ? `\r${line}` : `${line}\n`);
+    const bar = this.#total === undefined ? '' : `[${'#'.repeat(full)}${' '.repeat(WIDTH - full)}] `;
+    const line = `${this.#what} ${bar}${amountText(this.#done, this.#total)}`;
+    this.#io.err(this.#io.isTerminal ? `\r${line.padEnd(WIDTH)}` : `${line}\n`);
   }
 }

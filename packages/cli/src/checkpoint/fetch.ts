@@ -10,6 +10,7 @@ import { Bucket, openSeries, readTar, s3Address, type S3Ports } from 'gaios/inte
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { s3Of, type S3Flags } from './s3-options.ts';
+import { ProgressBar } from './bar.ts';
 
 export const BACKUP = 'a backup: its folder, a tar file, - for standard input, or s3://bucket/name';
 
@@ -24,7 +25,8 @@ export const fetchBackup = async (
   io: CliIo,
   scratch: () => string,
 ): Promise<string> => {
-  const unpack = (stream: Readable): Promise<string> => readTar(piecesOf(stream, given, io), scratch());
+  const unpack = (stream: Readable): Promise<string> =>
+    readTar(shown(piecesOf(stream, given, io), flags, io), scratch());
   if (given === '-') {
     const input = io.input?.();
     if (input !== undefined) return unpack(input);
@@ -49,8 +51,24 @@ export const fetchBackup = async (
       'CHECKPOINT_NOT_FOUND',
       `${given} contains no complete scheduled backup: name a specific backup`,
     );
-  return readTar(new Bucket(bucket, s3, ports).download(key), scratch());
+  return readTar(shown(new Bucket(bucket, s3, ports).download(key), flags, io), scratch());
 };
+
+async function* shown(
+  pieces: AsyncIterable<Uint8Array>,
+  { json }: FetchFlags,
+  io: CliIo,
+): AsyncGenerator<Uint8Array> {
+  const bar = json ? undefined : new ProgressBar(io, 'unpacking');
+  try {
+    for await (const piece of pieces) {
+      bar?.add(piece.length);
+      yield piece;
+    }
+  } finally {
+    bar?.end();
+  }
+}
 
 async function* piecesOf(stream: Readable, name: string, { signal }: CliIo): AsyncGenerator<Uint8Array> {
   try {

@@ -2,15 +2,15 @@
 
 import { printable } from '@gaios/sm-base';
 import type { BackupResult } from 'gaios';
-import { clientsOf, finishAdmin, type TimedFlags } from '../admin/options.ts';
+import { clientsOf, finishAdmin } from '../admin/options.ts';
 import { adminSources } from '../checkpoint/admin-source.ts';
 import { bytesText } from '../checkpoint/bar.ts';
 import { save, tellSaved, withTarget, type SaveFlags } from '../checkpoint/save.ts';
 import { jsonLine, type Register } from '../command.ts';
-import { timeoutOption } from '../parse.ts';
 import { table } from '../table.ts';
+import { longCall, longTimeoutOption, type LongFlags } from '../admin/long-call.ts';
 
-type Flags = TimedFlags & SaveFlags;
+type Flags = LongFlags & SaveFlags;
 
 /** As for `checkpoint create`. */
 const CREATE_MS = 300_000;
@@ -19,12 +19,15 @@ export const registerBackup: Register = (parent, io) => {
   const command = withTarget(parent.command('backup'))
     .description('make a checkpoint of each group, download it from the admin port, and verify it')
     .addOption(
-      timeoutOption('time limit for making each checkpoint, and for a node that stops answering', CREATE_MS),
+      longTimeoutOption(
+        'time limit for making each checkpoint, and for a node that stops answering',
+        CREATE_MS,
+      ),
     )
     .action(async (flags: Flags) => {
       const clients = await clientsOf(flags, io);
       const onFork = (text: string): void => io.err(`warning: ${printable(text)}\n`);
-      const options = { signal: io.signal, timeoutMs: flags.timeout, onFork };
+      const options = { ...longCall(flags, io, CREATE_MS), onFork };
       const saved = await save(flags, io, 'fetching', () => adminSources(clients, options));
       if (flags.json) io.out(jsonLine(saved));
       else tellSaved(saved, checkpointsText(saved), io);

@@ -3,15 +3,16 @@
 import { distinct } from 'gaios/internal';
 import { answersOf, askAll, askFirst } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
-import { clientsOf, finishAdmin, type TimedFlags } from '../admin/options.ts';
+import { clientsOf, finishAdmin } from '../admin/options.ts';
 import type { CheckpointAnswer } from '../admin/wire.ts';
 import { bytesText } from '../checkpoint/bar.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
-import { groupIdx, repeated, timeoutOption } from '../parse.ts';
+import { groupIdx, repeated } from '../parse.ts';
 import { ranges, table } from '../table.ts';
+import { longCall, longTimeoutOption, type LongFlags } from '../admin/long-call.ts';
 
-/** Enough to write a gigabyte at the default rate, and some waiting. */
+/** A machine may prepare its files for long before it gives any of them. */
 const CREATE_MS = 300_000;
 
 export const registerCheckpointCreate: Register = (parent, io) => {
@@ -23,12 +24,12 @@ export const registerCheckpointCreate: Register = (parent, io) => {
       'indexes of the groups (default: all groups that the named nodes run)',
       repeated(groupIdx),
     )
-    .addOption(timeoutOption('time limit for each group', CREATE_MS))
-    .action(async (groups: readonly number[], flags: TimedFlags) => {
+    .addOption(longTimeoutOption('time limit for each group', CREATE_MS))
+    .action(async (groups: readonly number[], flags: LongFlags) => {
       const clients = await clientsOf(flags, io);
-      const options = { signal: io.signal, timeoutMs: flags.timeout };
+      const options = longCall(flags, io, CREATE_MS);
       const create = (client: AdminClient, group: number): Promise<CheckpointAnswer> =>
-        client.post('/checkpoint/create', { group, timeoutMs: flags.timeout }, options);
+        client.post('/checkpoint/create', { group, timeoutMs: options.timeoutMs }, options);
       const chosen = groups.length > 0 ? groups : await allGroups(clients);
       const made: CheckpointAnswer[] = [];
       // One group after the other, because they share the disks of the nodes.

@@ -5,14 +5,15 @@ import type { GroupStatus, NodeStatus } from 'gaios';
 import { distinct } from 'gaios/internal';
 import { answersOf, askAll } from '../admin/ask.ts';
 import type { AnsweringNode } from '../admin/cluster.ts';
-import { clientsOf, finishAdmin, type TimedFlags } from '../admin/options.ts';
+import { clientsOf, finishAdmin } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
-import { groupIdx as parseGroup, nodeId as parseNode, timeoutOption } from '../parse.ts';
+import { groupIdx as parseGroup, nodeId as parseNode } from '../parse.ts';
 import { ranges } from '../table.ts';
+import { longCall, longTimeoutOption, type LongFlags } from '../admin/long-call.ts';
 
-interface Flags extends TimedFlags {
+interface Flags extends LongFlags {
   readonly keep: number;
   readonly group?: number;
   readonly overruleMajority?: true;
@@ -38,7 +39,7 @@ export const registerFork: Register = (parent, io) => {
     .requiredOption('--keep <node>', 'the node whose state is right', parseNode)
     .option('--group <number>', 'this group only (default: all groups whose replicas differ)', parseGroup)
     .option('--overrule-majority', "keep that node's state even if a majority has a different state")
-    .addOption(timeoutOption('time limit for each group', RESOLVE_MS))
+    .addOption(longTimeoutOption('time limit for each group', RESOLVE_MS))
     .action((flags: Flags) => resolve(flags, io));
   finishAdmin(command, 'gaios fork resolve --admin a:7201,b:7201,c:7201 --keep 2');
 };
@@ -114,13 +115,26 @@ const carryOut = async (
   flags: Flags,
   io: CliIo,
 ): Promise<void> => {
-  const { keep: from, timeout: timeoutMs } = flags;
-  const options = { signal: io.signal, timeoutMs };
-  const untilMs = performance.now() + timeoutMs;
+  const { keep: from } = flags;
+  const options = longCall(flags, io, RESOLVE_MS);
+  const { timeoutMs, byProgress, onUnderWay } = options;
+  let untilMs = performance.now() + timeoutMs;
   for (const { client } of reloading) await client.post('/fork/reload', { group: groupIdx, from }, options);
   await kept.client.post('/fork/keep', { group: groupIdx, timeoutMs }, options);
   for (const { client, status } of reloading) {
-    while (groupOf(await client.status(), groupIdx)?.state === 'stalled') {
+    if (byProgress) untilMs = performance.now() + timeoutMs;
+    for (
+      let now = await client.status();
+      groupOf(now, groupIdx)?.state === 'stalled';
+      now = await client.status()
+    ) {
+      const operations = now.progress?.filter((each) => each.groupIdx === groupIdx) ?? [];
+      onUnderWay(operations);
+      if (byProgress)
+        untilMs = Math.max(
+          untilMs,
+          ...operations.map(({ idleMs }) => performance.now() - idleMs + timeoutMs),
+        );
       if (performance.now() > untilMs)
         throw new CliError(
           `node ${status.nodeId} has not loaded group ${groupIdx} yet: watch \`gaios status\``,

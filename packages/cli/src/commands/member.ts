@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { askFirst } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
-import { clientsOf, withAdmin, type AdminFlags, type TimedFlags } from '../admin/options.ts';
+import { clientsOf, withAdmin, type AdminFlags } from '../admin/options.ts';
 import type { ChangeAnswer, MembershipAnswer, PlanAnswer, WireProgress } from '../admin/wire.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { reported, usageError } from '../failure.ts';
@@ -12,18 +12,19 @@ import { addOperation, operationRows, type OperationRow, type TypedOperation } f
 import { Progress } from '../member/progress.ts';
 import { changeText, membershipText, planText } from '../member/text.ts';
 import { progressWords } from '../member/words.ts';
-import { groupIdx, instanceId, timeoutOption } from '../parse.ts';
+import { groupIdx, instanceId } from '../parse.ts';
+import { longCall, longTimeoutOption, type LongFlags } from '../admin/long-call.ts';
 
 interface Flags extends AdminFlags {
   readonly group?: number;
 }
 
-interface ChangeFlags extends Flags, TimedFlags {
+interface ChangeFlags extends Flags, LongFlags {
   readonly force?: true;
   readonly fromVersion?: number;
 }
 
-/** Enough for a new node to start and catch up. */
+/** Enough for a new node to start. */
 const CHANGE_MS = 60_000;
 /** Enough for the node to ask all members, and to wait a little for those that do not answer. */
 const PLAN_MS = 10_000;
@@ -82,7 +83,7 @@ const registerChange = (parent: Command, row: OperationRow, io: CliIo): void => 
       'fail if the membership of the group no longer has this version',
       instanceId,
     )
-    .addOption(timeoutOption('time limit for each group; completed steps are not undone', CHANGE_MS))
+    .addOption(longTimeoutOption('time limit for each group; completed steps are not undone', CHANGE_MS))
     .action(async (): Promise<void> => {
       const flags = command.opts<ChangeFlags>();
       const answer = await change(operationOf(row, command), flags, io);
@@ -102,8 +103,9 @@ const registerChange = (parent: Command, row: OperationRow, io: CliIo): void => 
 };
 
 const change = async (operation: TypedOperation, flags: ChangeFlags, io: CliIo): Promise<ChangeAnswer> => {
-  const { group, fromVersion: version, force, timeout: timeoutMs } = flags;
-  const fields = { operation, group, version, force, timeoutMs };
+  const { group, fromVersion: version, force } = flags;
+  const options = longCall(flags, io, CHANGE_MS);
+  const fields = { operation, group, version, force, timeoutMs: options.timeoutMs };
   const progress = new Progress(io);
   const onProgress = (event: unknown): void => {
     const { groupIdx: at } = event as WireProgress;
@@ -111,7 +113,7 @@ const change = async (operation: TypedOperation, flags: ChangeFlags, io: CliIo):
   };
   try {
     return await askFirst(await chosen(operation, flags, io), (client) =>
-      client.post<ChangeAnswer>('/membership/change', fields, { signal: io.signal, timeoutMs, onProgress }),
+      client.post<ChangeAnswer>('/membership/change', fields, { ...options, onProgress }),
     );
   } finally {
     progress.flush();

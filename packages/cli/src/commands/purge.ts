@@ -5,11 +5,11 @@ import { printable } from '@gaios/sm-base';
 import type { PurgeResult } from 'gaios';
 import { nodesText, PURGE_DEFAULTS, quantity } from 'gaios/internal';
 import { askFirst } from '../admin/ask.ts';
-import { clientsOf, finishAdmin, type TimedFlags } from '../admin/options.ts';
+import { clientsOf, finishAdmin } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';
-import { timeoutOption } from '../parse.ts';
+import { longCall, longTimeoutOption, type LongFlags } from '../admin/long-call.ts';
 
-interface Flags extends TimedFlags {
+interface Flags extends LongFlags {
   /** ms. */
   readonly olderThan?: number;
 }
@@ -23,11 +23,12 @@ export const registerPurge: Register = (parent, io) => {
       'keep the log entries, events and replies that are newer, such as 12h or 30d (default: keep none)',
       age,
     )
-    .addOption(timeoutOption('time limit', PURGE_DEFAULTS.timeoutMs))
+    .addOption(longTimeoutOption('time limit', PURGE_DEFAULTS.timeoutMs))
     .action(async (flags: Flags) => {
-      const { olderThan: olderThanMs = 0, timeout: timeoutMs } = flags;
+      const { olderThan: olderThanMs = 0 } = flags;
+      const options = longCall(flags, io, PURGE_DEFAULTS.timeoutMs);
       const result = await askFirst(await clientsOf(flags, io), (client) =>
-        client.post<PurgeResult>('/purge', { olderThanMs, timeoutMs }, { signal: io.signal, timeoutMs }),
+        client.post<PurgeResult>('/purge', { olderThanMs, timeoutMs: options.timeoutMs }, options),
       );
       io.out(flags.json ? jsonLine(result) : resultText(result));
     });

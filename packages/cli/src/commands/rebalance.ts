@@ -3,16 +3,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { printable } from '@gaios/sm-base';
 import type { Command } from 'commander';
-import { clientsOf, withAdmin, type TimedFlags } from '../admin/options.ts';
+import { clientsOf, withAdmin } from '../admin/options.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import type { CliIo } from '../io.ts';
-import { integer, nodeId, repeated, timeoutOption } from '../parse.ts';
+import { integer, nodeId, repeated } from '../parse.ts';
 import { execute } from '../placement/execute.ts';
 import { planDrain, planRebalance, type GroupPlan, type Layout } from '../placement/plan.ts';
 import { survey, type Survey } from '../placement/survey.ts';
 import { isMove, movesText, sharesOf, sharesText, summaryText } from '../placement/text.ts';
+import { longCall, longTimeoutOption, type LongFlags } from '../admin/long-call.ts';
 
-interface Flags extends TimedFlags {
+interface Flags extends LongFlags {
   readonly plan?: true;
   readonly concurrency: number;
 }
@@ -62,7 +63,7 @@ const withMoves = (command: Command): Command =>
       integer(1, CONCURRENCY_MAX),
       CONCURRENCY,
     )
-    .addOption(timeoutOption('time limit for each group; completed moves are not undone', GROUP_MS));
+    .addOption(longTimeoutOption('time limit for each group; completed moves are not undone', GROUP_MS));
 
 const carryOut = async (
   before: Survey,
@@ -85,8 +86,7 @@ const carryOut = async (
   if (!flags.json) io.err(summaryText(moves));
   const { layout } = await execute(before, planOf, {
     concurrency: flags.concurrency,
-    timeoutMs: flags.timeout,
-    signal: io.signal,
+    ...longCall(flags, io, GROUP_MS),
     nowMs: () => performance.now(),
     sleep: (ms) => sleep(ms),
     progress: (line) => void (flags.json ?? io.err(`${printable(line)}\n`)),

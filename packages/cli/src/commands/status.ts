@@ -24,6 +24,8 @@ import { groupRanges, ranges, table, type Cell } from '../table.ts';
 
 /** `gaios machine list` shows them all. */
 const RELEASES_SHOWN = 3;
+/** Of each node. `--json` has them all. */
+const OPERATIONS_SHOWN = 8;
 
 interface Flags extends AdminFlags {
   readonly check?: true;
@@ -97,6 +99,9 @@ const toText = async (heard: readonly HeardStatus[]): Promise<string> => {
   const releases = releasesText(summarizeReleases(answers), RELEASES_SHOWN);
   const remarks = [
     ...clusterHealth(answers).remarks,
+    ...answers.flatMap(({ nodeId, progress = [] }) =>
+      progress.slice(0, OPERATIONS_SHOWN).map(({ text }) => `node ${nodeId}: ${text}`),
+    ),
     ...(await skipRemarks(heard)),
     ...machinesOf(answers).flatMap(machineLines),
   ];

@@ -8,8 +8,9 @@ import { CliError } from '../failure.ts';
 import { progressWords } from '../member/words.ts';
 import type { GroupPlan, Layout } from './plan.ts';
 import { survey, type Admin, type Survey } from './survey.ts';
+import type { PostOptions } from '../admin/client.ts';
 
-export interface ExecuteOptions {
+export interface ExecuteOptions extends Pick<PostOptions, 'byProgress' | 'onUnderWay'> {
   /** How many groups are changed at the same time. */
   readonly concurrency: number;
   /** Time limit for each group, ms. */
@@ -150,7 +151,7 @@ class Execution {
   /** Repeats `attempt` until it succeeds or the time of the group is over. Elections and restarts are waited out. */
   async #persist(groupIdx: number, attempt: (post: Post, nth: number) => Promise<void>): Promise<void> {
     const { signal, nowMs, sleep, progress } = this.#options;
-    const untilMs = nowMs() + this.#options.timeoutMs;
+    let untilMs = nowMs() + this.#options.timeoutMs;
     let tellAtMs = nowMs() + ATTEMPT_MS;
     let waitsFor: string | undefined;
     const onProgress = (event: unknown): void => void (waitsFor = progressWords(event as WireProgress));
@@ -158,16 +159,20 @@ class Execution {
       const admin = this.#admins.get(nodeId);
       if (admin === undefined) throw new CliError(`node ${nodeId} is down`, { exit: 'unreachable' });
       const timeoutMs = Math.ceil(Math.max(RETRY_MS, Math.min(ATTEMPT_MS, untilMs - nowMs())));
-      return admin.post(path, { ...fields, timeoutMs }, { signal, timeoutMs, onProgress });
+      return admin.post(path, { ...fields, timeoutMs }, { ...this.#options, timeoutMs, onProgress });
     };
     for (let nth = 0; ; nth++) {
       if (signal.aborted) throw interrupted();
       waitsFor = undefined;
+      const beganMs = nowMs();
       try {
         return await attempt(post, nth);
       } catch (error) {
         if (signal.aborted) throw interrupted();
         if (!mayPass(error)) throw error;
+        // Only progress lets an attempt run over its time.
+        if (this.#options.byProgress && error.code === 'TIMEOUT')
+          untilMs += Math.max(0, nowMs() - beganMs - ATTEMPT_MS);
         const why = `group ${groupIdx}: ${(error.code === 'TIMEOUT' ? waitsFor : undefined) ?? error.message}`;
         if (nowMs() >= untilMs) throw new CliError(`${why}; ${REPEAT}`, { code: 'TIMEOUT', cause: error });
         if (nowMs() >= tellAtMs) {

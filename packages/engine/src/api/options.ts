@@ -27,6 +27,8 @@ export interface CheckedOptions {
   readonly useCheckpointReplayer: boolean;
   readonly followNodeId: number | undefined;
   readonly useMaster: (groupIdx: number) => boolean;
+  /** The rows of `tuning` that the user has set. Some defaults adapt to the state or the load, and these must not. */
+  readonly tuned: readonly OptionName[];
   readonly tuning: Tuning;
 }
 
@@ -85,6 +87,9 @@ export const checkEngineOptions = <Options extends EngineOptions>(
     useCheckpointReplayer: options.useCheckpointReplayer ?? true,
     followNodeId: options.followNodeId,
     useMaster: (groupIdx) => usesMaster(options, groupIdx),
+    tuned: Object.entries(options.tuning ?? {}).flatMap(([name, value]) =>
+      value === undefined ? [] : (name as OptionName),
+    ),
     tuning,
   };
 };

@@ -501,7 +501,8 @@ export const optionRows = {
     default: 100_000,
     min: 0,
     max: 2 ** 47,
-    reason: 'A group makes a checkpoint after this many log entries. 0 turns this trigger off.',
+    reason:
+      'A group makes a checkpoint after this many log entries. Unless you set it, it grows in proportion for checkpoints above 64 MiB. 0 turns this trigger off.',
     whenToChange:
       'Lower it if restarts take too long, since a node replays the log after its last checkpoint. Raise it if checkpoints of a large state delay calls too often.',
   },
@@ -510,9 +511,9 @@ export const optionRows = {
     default: 256 * MiB,
     min: 0,
     max: 2 ** 50,
-    reason: 'A group makes a checkpoint after this many bytes of log. 0 turns this trigger off.',
-    whenToChange:
-      'Lower it if the logs of many groups fill the disk. Raise it if the state is much larger than this.',
+    reason:
+      'A group makes a checkpoint after this many bytes of log. Unless you set it, it is at least the size of the last checkpoint. 0 turns this trigger off.',
+    whenToChange: 'Lower it if the logs of many groups fill the disk.',
   },
   checkpointEveryMs: {
     unit: 'ms',
@@ -558,7 +559,8 @@ export const optionRows = {
     default: 8 * MiB,
     min: 0,
     max: 2 ** 40,
-    reason: 'The most bytes per second that a node sends as checkpoints to other nodes. 0 means no limit.',
+    reason:
+      'The most bytes per second that a node sends as checkpoints to other nodes. Unless you set it, a node with few commands sends up to 32 times as much. 0 means no limit.',
     whenToChange:
       'Raise it if a new or emptied node takes too long to receive a large state. Lower it if these transfers slow down calls.',
   },

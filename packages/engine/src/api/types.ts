@@ -32,6 +32,7 @@ import type {
 } from '@gaios/sm-base';
 import type { CheckpointEvents, CheckpointsApi, CheckpointStatus } from './checkpoint-types.ts';
 import type { OptionName } from './tuning.ts';
+import type { Progress } from './progress.ts';
 
 /** A node of the cluster, as the operator names it. */
 export interface NodeAddress {
@@ -409,6 +410,8 @@ export interface EngineStatus {
   readonly state: 'running' | 'storage-failed' | 'closing';
   readonly peers: readonly PeerStatus[];
   readonly groups: readonly EngineGroupStatus[];
+  /** The long operations that are under way, oldest first. Absent if there are none. */
+  readonly progress?: readonly Progress[];
   /** Problems, for people: a replaced disk, damage to the log, peers that refuse this node. */
   readonly notices: readonly string[];
 }

@@ -90,6 +90,7 @@ export class CheckpointCreation {
     const { policy, time } = this.#shared;
     if (this.#policy === undefined) this.#policy = new CheckpointPolicy(policy, instanceId, time.nowMs());
     else this.#policy.made(instanceId, time.nowMs());
+    this.#policy.sized(this.#shared.store.newest(this.#group.groupIdx)?.manifest.bytesTotal ?? 0);
     this.#bytes = this.#group.executor.openedBytes;
   }
 
@@ -232,6 +233,7 @@ export class CheckpointCreation {
       const made = await (takesTurn ? writers.take(write) : write());
       this.#isOwed = false;
       this.#policy?.made(made.manifest.instanceId, time.nowMs());
+      this.#policy?.sized(made.manifest.bytesTotal);
       telemetry.emit('checkpointMade', { groupIdx, durationMs: time.nowMs() - sinceMs, ...infoOf(made) });
       this.#made();
       if (made.manifest.instanceId < this.#owedAt) this.owe();
@@ -314,11 +316,16 @@ export class CheckpointCreation {
     const written = writes();
     this.#last = written.then(nothing, nothing);
     const silence = this.#watch(frozen, pass);
+    const ended = this.#shared.longOperations.begin(
+      { kind: 'checkpoint', groupIdx: this.#group.groupIdx },
+      () => ({ done: making.bytesWritten, steps: work.steps + (this.#replay.replayer?.instanceId ?? 0) }),
+    );
     try {
       const made = await written;
       this.#note(made, frozen);
       return made;
     } finally {
+      ended();
       silence.cancel();
       work.end();
       if (this.#underWay === making) {

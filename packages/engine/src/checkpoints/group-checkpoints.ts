@@ -27,6 +27,7 @@ import { GroupPurge } from './purge.ts';
 import { GroupReplay } from './replay.ts';
 import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
 import { CheckpointTransfer } from './transfer.ts';
+import { followLoads, followReading, followReplay } from './load-progress.ts';
 
 /** Time until the replay tries again to read a checkpoint. */
 const REPLAY_RETRY_MS = 10_000;
@@ -132,6 +133,11 @@ export class GroupCheckpoints implements AuditedCheckpoints {
         : { replayer: { instanceId: replayer.instanceId, paused: replayer.isPaused } }),
       notOfferedBy: this.creation.without,
     };
+  }
+
+  get executedSoFar(): { readonly instances: number; readonly bytes: number } {
+    const { executedUpTo, openedBytes } = this.#group.executor;
+    return { instances: executedUpTo, bytes: openedBytes };
   }
 
   executed(): void {
@@ -313,6 +319,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     this.#hasBegun = true;
     this.#starting?.release();
     this.#beginReplay();
+    followReplay(this.#shared, this.#group, this.#replayTo);
     this.creation.begin(this.#newest);
     this.cleaning.begin();
     if (this.isLost) {
@@ -412,9 +419,11 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     if (store.get(this.groupIdx, checkpoint.id) === undefined) return undefined;
     const pin = store.pin(this.groupIdx, checkpoint.id);
     try {
-      const local = await verifiedForStart(this.#shared, this.#group, checkpoint);
+      const local = await followReading(this.#shared, 'verify', checkpoint, () =>
+        verifiedForStart(this.#shared, this.#group, checkpoint),
+      );
       this.#starting = pin;
-      return local;
+      return followLoads(this.#shared, checkpoint, local);
     } catch (error) {
       pin.release();
       if (!isUnusable(error)) throw error;
@@ -458,7 +467,11 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     const { instanceId } = checkpoint.manifest;
     // Otherwise an operation of the replay could get into the loaded state.
     const ready = (): Promise<void> => this.replay.stop();
-    const local = await localCheckpoint(this.#shared, this.#group, checkpoint, ready);
+    const local = followLoads(
+      this.#shared,
+      checkpoint,
+      await localCheckpoint(this.#shared, this.#group, checkpoint, ready),
+    );
     if (instanceId <= view.chosenUpTo) {
       if (!this.isLost) return;
       // The log has everything above the checkpoint. Only the executed state is missing.

@@ -19,7 +19,7 @@ import {
 import { manifestCodec } from '@gaios/proto';
 import { systemClock } from '../adapters/system-ports.ts';
 import type { CallOptions, EngineOptions, ProposeResult } from '../api/types.ts';
-import { limited } from '../util/with-timeout.ts';
+import { isByProgress, limited } from '../util/with-timeout.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { checkAdded, endOf, machinesAhead, setAsideAhead } from './ahead-of-log.ts';
 import type { CheckpointInfo, CheckpointStatus } from '../api/checkpoint-types.ts';
@@ -30,6 +30,7 @@ import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.t
 import { Semaphore } from '../util/semaphore.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { Peers } from '../peers/peers.ts';
+import { AdaptiveBucket } from './send-rate.ts';
 
 /** How often groups that wait for their turn to ask check whether there is room. */
 const WAITING_CHECK_MS = 1_000;
@@ -40,6 +41,8 @@ const OPENING_PATIENCE_MS = 10_000;
 /** What may be written or sent at once after a pause: a few chunks, and no more than in a quarter of a second. */
 const BURST_BYTES_MAX = 1024 * 1024;
 const BURST_PER_SECOND = 4;
+/** Writing a checkpoint of this size is less work than the default number of instances between two. */
+const CHEAP_CHECKPOINT_BYTES = 64 * 1024 * 1024;
 
 export interface CheckpointFiles {
   /** Undefined: this node keeps no checkpoints. */
@@ -258,7 +261,8 @@ export class CheckpointManager {
     const leftMs = Math.max(0, untilMs - clock.monotonicMs());
     const facts = { groupIdx, instanceId };
     const made = checkpoints.creation.at(instanceId);
-    return infoOf(await limited(clock, made, { timeoutMs: leftMs, signal, facts }));
+    const moreMs = (): number => (isByProgress(options) ? timeoutMs - this.#idleMs(groupIdx) : 0);
+    return infoOf(await limited(clock, made, { timeoutMs: leftMs, signal, facts, moreMs }));
   }
 
   /**
@@ -342,6 +346,13 @@ export class CheckpointManager {
     await Promise.all([...this.#ending.values()].map((group) => group.stop()));
   }
 
+  /** A checkpoint that has not begun waits for those of other groups. */
+  #idleMs(groupIdx: number): number {
+    const { longOperations } = this.#node;
+    const ownMs = longOperations.idleMs((each) => each.kind === 'checkpoint' && each.groupIdx === groupIdx);
+    return ownMs < Infinity ? ownMs : longOperations.idleMs(({ kind }) => kind === 'checkpoint');
+  }
+
   #setPatience(patienceMs: number): void {
     const files = this.#store?.files;
     if (files instanceof PatientFiles) files.patienceMs = patienceMs;
@@ -367,9 +378,9 @@ export class CheckpointManager {
   }
 
   #share(given: Pick<CheckpointShared, 'store' | 'time' | 'version' | 'compression'>): CheckpointShared {
-    const { self, random, telemetry, options } = this.#node;
+    const { self, random, telemetry, options, longOperations } = this.#node;
     const { liveness, sender } = this.#peers;
-    const { tuning } = options;
+    const { tuning, tuned } = options;
     const { store, time, version, compression } = given;
     return {
       self,
@@ -379,7 +390,12 @@ export class CheckpointManager {
       random,
       telemetry,
       compression,
-      sending: bucketOf(time, tuning.checkpointSendBytes),
+      longOperations,
+      sending: tuned.includes('checkpointSendBytes')
+        ? bucketOf(time, tuning.checkpointSendBytes)
+        : new AdaptiveBucket(time, tuning.checkpointSendBytes, BURST_BYTES_MAX, () =>
+            this.all.map((group) => group.executedSoFar),
+          ),
       writing: bucketOf(time, tuning.checkpointWriteBytes),
       load: { transfers: 0 },
       writers: new Semaphore(tuning.checkpointMakingsMax),
@@ -393,6 +409,10 @@ export class CheckpointManager {
         everyInstances: tuning.checkpointEveryInstances,
         everyBytes: tuning.checkpointEveryBytes,
         everyMs: tuning.checkpointEveryMs,
+        instancesGrowFromBytes: tuned.includes('checkpointEveryInstances')
+          ? Infinity
+          : CHEAP_CHECKPOINT_BYTES,
+        bytesGrowFromBytes: tuned.includes('checkpointEveryBytes') ? Infinity : tuning.checkpointEveryBytes,
         restMs: tuning.checkpointRestMs,
       },
       cleaner: {

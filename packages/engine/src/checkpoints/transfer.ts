@@ -12,6 +12,7 @@ import type { FactMessageOf } from '@gaios/config-sm';
 import { isStateOf } from '@gaios/core';
 import { CatchingUp } from './catch-up.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
+import type { Progress } from '../api/progress.ts';
 
 /** How often the progress of a transfer is reported. */
 const PROGRESS_MS = 100;
@@ -41,6 +42,8 @@ export class CheckpointTransfer {
   #exchange: CheckpointExchange | undefined;
   #toldMs = -Infinity;
   #from = 0;
+  #received: Pick<Progress, 'done' | 'total'> = { done: 0 };
+  #endProgress: (() => void) | undefined;
   #catchingUp: CatchingUp | undefined;
   #awaitsSenderUntilMs = -Infinity;
   #senderAlarm: Alarm | undefined;
@@ -191,9 +194,18 @@ export class CheckpointTransfer {
 
   readonly #tell: TellEvents = {
     asking: () => {},
-    receiving: ({ from }) => void (this.#from = from),
+    receiving: ({ from, groupIdx }) => {
+      this.#from = from;
+      this.#received = { done: 0 };
+      this.#endProgress?.();
+      this.#endProgress = this.#parts.shared.longOperations.begin(
+        { kind: 'receive', groupIdx, peer: from },
+        () => (this.state === 'receiving' && !this.#stopped ? this.#received : undefined),
+      );
+    },
     progress: ({ kind: _kind, ...event }) => {
       const { time, telemetry } = this.#parts.shared;
+      if (event.side === 'receiver') this.#received = { done: event.bytesDone, total: event.bytesTotal };
       const isLast = event.bytesDone >= event.bytesTotal;
       if (!isLast && time.nowMs() < this.#toldMs + PROGRESS_MS) return;
       this.#toldMs = time.nowMs();

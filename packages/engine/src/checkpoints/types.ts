@@ -24,6 +24,7 @@ import type { Proposals } from '../requests/proposals.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import type { CheckpointInfo } from '../api/checkpoint-types.ts';
 import type { Semaphore } from '../util/semaphore.ts';
+import type { LongOperations } from '../context/long-operations.ts';
 
 export interface CheckpointShared {
   readonly self: Identity;
@@ -33,6 +34,7 @@ export interface CheckpointShared {
   readonly time: Time;
   readonly random: Random;
   readonly telemetry: Telemetry;
+  readonly longOperations: LongOperations;
   readonly compression: Compression;
   /** Limits for the rates of sending and writing. */
   readonly sending: TokenBucket;

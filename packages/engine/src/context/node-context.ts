@@ -7,6 +7,7 @@ import type { Clock, Identity, LogStorage, Random, Transport } from '@gaios/sm-b
 import type { CheckedOptions } from '../api/options.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { Deadlines } from '../util/deadlines.ts';
+import { LongOperations } from './long-operations.ts';
 
 export interface RuntimePorts {
   readonly storage: LogStorage;
@@ -21,6 +22,7 @@ export interface NodeContext extends RuntimePorts {
   /** Each group has a copy of `tuning`, which the setters of `Node` change. */
   readonly options: CheckedOptions;
   readonly deadlines: Deadlines;
+  readonly longOperations: LongOperations;
   readonly telemetry: Telemetry;
 }
 
@@ -28,14 +30,9 @@ export const nodeContext = (
   options: CheckedOptions,
   { storage, transport, clock, random }: RuntimePorts,
   telemetry: Telemetry,
-): NodeContext => ({
-  nodeId: options.nodeId,
-  self: storage.identity,
-  options,
-  storage,
-  transport,
-  clock,
-  random,
-  deadlines: new Deadlines(clock),
-  telemetry,
-});
+): NodeContext => {
+  const deadlines = new Deadlines(clock);
+  const longOperations = new LongOperations(clock, deadlines, telemetry);
+  const [{ nodeId }, self] = [options, storage.identity];
+  return { nodeId, self, options, storage, transport, clock, random, deadlines, longOperations, telemetry };
+};

@@ -43,6 +43,8 @@ import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { Proposals } from '../requests/proposals.ts';
 import { MemberProbe, type MemberProbeHost } from './member-probe.ts';
 import { isRemoval, RemovalNotices } from './removal-notices.ts';
+import { isByProgress } from '../util/with-timeout.ts';
+import { JoinProgress, ownBytes } from './join-progress.ts';
 
 interface MembershipGroup {
   readonly groupIdx: number;
@@ -71,6 +73,8 @@ interface MembershipShared extends NodeContext {
 interface Call {
   readonly changer: MembershipChanger;
   readonly force: boolean;
+  readonly joins: JoinProgress;
+  readonly byProgress: boolean;
   readonly resolve: (report: ChangeReport) => void;
   readonly reject: (error: GaiosError) => void;
   readonly release: () => void;
@@ -166,7 +170,8 @@ export class GroupMembership implements Due, MemberProbeHost {
     signal?.addEventListener('abort', abort, { once: true });
     const release = (): void => signal?.removeEventListener('abort', abort);
     return new Promise((resolve, reject) => {
-      this.#call = { changer, force, resolve, reject, release };
+      const joins = new JoinProgress(changer, this.#shared.longOperations);
+      this.#call = { changer, force, joins, byProgress: isByProgress(options), resolve, reject, release };
       changer.configured(this.machine.configuration);
       this.#work();
     });
@@ -239,6 +244,7 @@ export class GroupMembership implements Due, MemberProbeHost {
     const isNews = configuration.version > version;
     this.#shared.sender.facts(nodeId, {
       ...this.own,
+      ...ownBytes(this.#shared.longOperations),
       configuration: isNews ? encodeMembership(configuration) : NO_BYTES,
     });
   }
@@ -452,7 +458,10 @@ export class GroupMembership implements Due, MemberProbeHost {
   #roundOver(): void {
     const facts = this.#probe.facts();
     if (this.#leads) this.#duties.facts(facts);
-    this.#call?.changer.facts(facts);
+    const call = this.#call;
+    call?.changer.facts(facts);
+    if (call?.joins.update((nodeId) => this.answerOf(nodeId, -Infinity)) === true && call.byProgress)
+      call.changer.progressed();
     for (const planner of this.#planners.splice(0)) planner();
   }
 

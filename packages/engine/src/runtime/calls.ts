@@ -19,6 +19,7 @@ import type { ProposeCall } from '../requests/proposals.ts';
 import { contextsOf, noMachine, requestOf, requestsOf, targetsOf } from '../requests/validate-proposal.ts';
 import { notExecuted } from '../util/errors.ts';
 import type { Components } from './components.ts';
+import { BY_PROGRESS } from '../util/with-timeout.ts';
 
 const NO_CONTEXTS: readonly undefined[] = [];
 
@@ -39,6 +40,12 @@ export class Calls {
     if (this.isClosed) throw new GaiosError('CLOSED');
     checkCallOptions(options);
     return options.timeoutMs === undefined ? this.#withTimeout(options) : options;
+  }
+
+  /** For a call whose work grows with the data. Without a `timeoutMs` of its own, it may go on while it makes progress. */
+  checkLong<O extends CallOptions>(options: O): O {
+    const checked = this.check(options);
+    return options.timeoutMs === undefined ? { ...checked, [BY_PROGRESS]: true } : checked;
   }
 
   /** @throws GaiosError if the group does not run here */

@@ -51,7 +51,7 @@ export class Changes {
     operation: MembershipOperation,
     options: ChangeOptions = {},
   ): Promise<ChangedMembership> {
-    const checked = this.#calls.check(options);
+    const checked = this.#calls.checkLong(options);
     requireOperation(operation);
     if (groupIdx === 0 && checked.force !== true) this.#checkLeaving(operation);
     const { configuration, steps } = await this.#calls.group(groupIdx).membership.change(operation, checked);
@@ -98,7 +98,7 @@ export class Changes {
   }
 
   async keepState(groupIdx: number, options: CallOptions): Promise<void> {
-    const checked = this.#calls.check(options);
+    const checked = this.#calls.checkLong(options);
     const group = this.#calls.group(groupIdx);
     const { checkpoints } = this.#components;
     await group.audit.keep();

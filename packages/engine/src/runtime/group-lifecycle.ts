@@ -71,6 +71,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
       clock: node.clock,
       random: node.random,
       deadlines: node.deadlines,
+      longOperations: node.longOperations,
       telemetry: node.telemetry,
       driver,
       coalescing,

@@ -2,9 +2,20 @@
 
 import { GaiosError, type Clock } from '@gaios/sm-base';
 
+/**
+ * Marks options whose `timeoutMs` limits only the time without progress. Defaults have it, and a limit that a user has
+ * set does not. It is a symbol, so that it passes through the public calls without being one of their options.
+ */
+export const BY_PROGRESS = Symbol('byProgress');
+
+export const isByProgress = (options: object): boolean =>
+  BY_PROGRESS in options && options[BY_PROGRESS] === true;
+
 export interface Limits {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
+  /** Asked when the time is up: how much longer to wait, since the work has made progress. */
+  readonly moreMs?: () => number;
   /** Facts of the error. */
   readonly facts: Readonly<Record<string, unknown>>;
 }
@@ -13,7 +24,7 @@ export interface Limits {
 export const limited = <T>(
   clock: Clock,
   work: Promise<T>,
-  { timeoutMs, signal, facts }: Limits,
+  { timeoutMs, signal, facts, moreMs }: Limits,
 ): Promise<T> =>
   new Promise((settle, reject) => {
     // The work may never end, so it must not keep the timer and the listener of a caller that has left.
@@ -24,7 +35,12 @@ export const limited = <T>(
     };
     const fail = (error: unknown): void => end(() => reject(error));
     const abort = (): void => fail(new GaiosError('ABORTED', undefined, { facts, cause: signal?.reason }));
-    const timer = clock.setTimer(timeoutMs, () => fail(new GaiosError('TIMEOUT', undefined, { facts })));
+    const timeOut = (): void => {
+      const leftMs = moreMs?.() ?? 0;
+      if (leftMs > 0) timer = clock.setTimer(leftMs, timeOut);
+      else fail(new GaiosError('TIMEOUT', undefined, { facts }));
+    };
+    let timer = clock.setTimer(timeoutMs, timeOut);
     signal?.addEventListener('abort', abort, { once: true });
     if (signal?.aborted === true) abort();
     work.then((result) => end(() => settle(result)), fail);

@@ -30,12 +30,12 @@ export class Reply {
     this.#response.end(this.#bodyless ? undefined : text);
   }
 
-  progress(event: unknown): void {
+  progress(event: unknown, name: 'progress' | 'underWay' = 'progress'): void {
     if (this.#response.destroyed || this.#response.writableLength > UNREAD_BYTES_MAX) return;
     if (!this.#inLines)
       this.#response.writeHead(200, { ...HEADERS, 'content-type': 'application/x-ndjson; charset=utf-8' });
     this.#inLines = true;
-    this.#response.write(`${toJson({ progress: event })}\n`);
+    this.#response.write(`${toJson({ [name]: event })}\n`);
   }
 
   done(result: unknown): void {

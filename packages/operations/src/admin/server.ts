@@ -16,7 +16,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { hostname } from 'node:os';
 import { formatAddress, GaiosError, parseAddress, type Clock, type Random } from '@gaios/sm-base';
 import { answerPlainHttp, isLoopbackIp, trustAnchors } from '@gaios/transport-ws';
-import type { TlsSource } from '@gaios/engine/internal';
+import { BY_PROGRESS, type TlsSource } from '@gaios/engine/internal';
 import type { NodeOptions } from '../api/node-types.ts';
 import { failure } from './answer.ts';
 import { parseBody, readBody } from './body.ts';
@@ -26,8 +26,12 @@ import { Gate, type GateOptions } from './access/gate.ts';
 import { answerStranger } from './probes.ts';
 import { Reply } from './reply.ts';
 import { actions, notFound, queries, valueQueries } from './routes.ts';
-import type { Action, AdminInternals, AdminSource } from './source.ts';
+import { PROGRESS_HEADER, type Action, type AdminInternals, type AdminSource } from './source.ts';
 import { refusesValues, valuesNeedOf, type ReadingRules } from './values.ts';
+
+/** How often an action reports the node's long operations, ms, and how many of them. */
+const REPORT_MS = 2_000;
+const REPORTED_MAX = 4;
 
 export interface AdminOptions {
   /** `host:port`; port 0: any. */
@@ -197,13 +201,25 @@ export class AdminServer {
     const body = await readBody(request);
     const refusal = this.#gate.refusesChange(request, body);
     if (refusal !== undefined) return reply.answer(refusal);
-    const result = await action({
-      ...this.#ports,
-      source: this.#source,
-      fields: parseBody(body),
-      signal: goneSignal(response),
-      progress: (event) => reply.progress(event),
-    });
+    const wanted = request.headers[PROGRESS_HEADER];
+    const { clock, underWay } = this.#ports;
+    const report = (): void => {
+      reply.progress(underWay().slice(0, REPORTED_MAX), 'underWay');
+      timer = clock.setTimer(REPORT_MS, report);
+    };
+    let timer = wanted === undefined ? undefined : clock.setTimer(REPORT_MS, report);
+    let result: unknown;
+    try {
+      result = await action({
+        ...this.#ports,
+        source: this.#source,
+        fields: { ...parseBody(body), [BY_PROGRESS]: wanted === 'extend' },
+        signal: goneSignal(response),
+        progress: (event) => reply.progress(event),
+      });
+    } finally {
+      timer?.cancel();
+    }
     if (result instanceof Download) await result.send(response);
     else reply.done(result);
   }

@@ -3,10 +3,13 @@
 import type { EventEmitter } from 'eventemitter3';
 import type { CheckpointStore } from '@gaios/checkpoint';
 import {
+  BY_PROGRESS,
   type CallOptions,
   type Changes,
   GROUP_MAX,
+  isByProgress,
   type Placement,
+  type Progress,
   type ReadableLog,
   type Readiness,
   type ReadinessOptions,
@@ -38,6 +41,7 @@ export interface AdminInternals {
   readonly checkpoints: CheckpointStore | undefined;
   /** Rejects with REPLICA_DIFFERS if a checkpoint of this instance must not go into a backup. */
   readonly checkSound: (groupIdx: number, instanceId: number) => Promise<void>;
+  readonly underWay: () => readonly Progress[];
   readonly pauseMessages: PauseMessages;
   /** @throws GaiosError UNKNOWN_GROUP, NOT_A_MEMBER */
   readonly logOf: (groupIdx: number) => ReadableLog & { readonly skips: readonly SkipRecord[] };
@@ -78,9 +82,15 @@ export interface ActionCall extends AdminInternals {
  */
 export type Action = (call: ActionCall) => unknown;
 
+/**
+ * With `show`, the answer to an action has lines `{"underWay": …}`. With `extend`, its `timeoutMs` also limits only the
+ * time without progress. It is a header because older nodes refuse a field that they do not know.
+ */
+export const PROGRESS_HEADER = 'gaios-progress';
+
 export const timeoutOf = (fields: Fields): { readonly timeoutMs?: number } => {
   const timeoutMs = integerField(fields, 'timeoutMs', 0, TIMEOUT_MAX_MS);
-  return timeoutMs === undefined ? {} : { timeoutMs };
+  return timeoutMs === undefined ? {} : { timeoutMs, ...(isByProgress(fields) && { [BY_PROGRESS]: true }) };
 };
 
 export const requiredGroup = (fields: Fields): number => requiredInteger(fields, 'group', 0, GROUP_MAX);

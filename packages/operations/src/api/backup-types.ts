@@ -19,7 +19,7 @@ export interface BackupOptions {
   readonly s3?: S3Options | undefined;
   /** If some groups cannot be backed up, back up the others. Default false: reject. */
   readonly partial?: boolean | undefined;
-  /** The time limit for making each checkpoint, in ms. Default: five minutes. */
+  /** The time limit for making each checkpoint, in ms. Default: five minutes without progress. */
   readonly checkpointTimeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }

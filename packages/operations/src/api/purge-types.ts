@@ -3,7 +3,7 @@
 export interface PurgeOptions {
   /** Log entries, events and replies that are newer than this stay, in ms. Default 0: none of them stays. */
   readonly olderThanMs?: number | undefined;
-  /** Default: ten minutes. */
+  /** The time limit of the whole purge, in ms. Default: a step fails after ten minutes without progress. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }

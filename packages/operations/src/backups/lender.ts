@@ -2,7 +2,7 @@
 
 import { COPY_BYTES, readExactly, withFile, type CheckpointStore, type Pin } from '@gaios/checkpoint';
 import { GaiosError, type Clock, type Timer } from '@gaios/sm-base';
-import type { CheckpointInfo, CheckpointOptions } from '@gaios/engine/internal';
+import { BY_PROGRESS, type CheckpointInfo, type CheckpointOptions } from '@gaios/engine/internal';
 import type { BackupAnswer, BackupRequest, PauseMessages } from './requests.ts';
 import type { NodeStatus } from '../api/node-types.ts';
 import { sourceGroups } from './ports.ts';
@@ -25,6 +25,7 @@ const SILENCE_MS = 120_000;
 export class Lender {
   readonly #parts: LenderParts;
   readonly #isBackingUp: () => boolean;
+  readonly #making = new Set<BackupRequest>();
   readonly #pins = new Map<string, { readonly pin: Pin; readonly timer: Timer }>();
 
   constructor(parts: LenderParts, isBackingUp: () => boolean) {
@@ -33,12 +34,14 @@ export class Lender {
   }
 
   async answer(request: BackupRequest, timeoutMs: number, signal?: AbortSignal): Promise<BackupAnswer> {
-    const { status, checkpoint, checkpoints, pauseMessages } = this.#parts;
+    const { status, checkpoints, pauseMessages } = this.#parts;
     const { groupIdx, step, id = '', forMs = 0, file = 0, offset = 0 } = request;
-    if (step === 'groups') return { groups: sourceGroups(status()), isBackingUp: this.#isBackingUp() };
+    if (step === 'groups') {
+      const making = Array.from(this.#making, (each) => each.groupIdx);
+      return { groups: sourceGroups(status()), isBackingUp: this.#isBackingUp(), making };
+    }
     if (step === 'pause') return { mark: await pauseMessages(groupIdx, { id, forMs }, { timeoutMs }) };
-    if (step === 'make')
-      return { made: await checkpoint(groupIdx, { timeoutMs: Math.ceil(timeoutMs), signal }) };
+    if (step === 'make') return { made: await this.#make(request, timeoutMs, signal) };
     if (step === 'close') {
       this.#release(`${groupIdx}/${id}`);
       return {};
@@ -58,6 +61,17 @@ export class Lender {
 
   close(): void {
     for (const key of this.#pins.keys()) this.#release(key);
+  }
+
+  #make(request: BackupRequest, timeoutMs: number, signal?: AbortSignal): Promise<CheckpointInfo> {
+    const { groupIdx, idleMs } = request;
+    const options = {
+      timeoutMs: idleMs ?? Math.ceil(timeoutMs),
+      signal,
+      [BY_PROGRESS]: idleMs !== undefined,
+    };
+    this.#making.add(request);
+    return this.#parts.checkpoint(groupIdx, options).finally(() => this.#making.delete(request));
   }
 
   #pin(groupIdx: number, id: string): Pin {

@@ -3,7 +3,15 @@
 import { setMaxListeners } from 'node:events';
 import { finished } from 'node:stream/promises';
 import { GaiosError, type Clock } from '@gaios/sm-base';
-import { type EventRows, type GroupState, reasonOf, type Telemetry } from '@gaios/engine/internal';
+import {
+  type EventRows,
+  type GroupState,
+  limited,
+  type NodeContext,
+  reasonOf,
+  type Telemetry,
+  TIMEOUT_MAX_MS,
+} from '@gaios/engine/internal';
 import { BACKUP_DEFAULTS, backupViolations } from '../api/backup-options.ts';
 import type { BackupAnswer, BackupRequest } from './requests.ts';
 import type { BackupEvents, BackupOptions, BackupResult, BackupSchedule } from '../api/backup-types.ts';
@@ -19,10 +27,17 @@ interface AskOptions {
   readonly signal?: AbortSignal;
 }
 
+interface SourceOptions {
+  /** The user's limit for making each checkpoint. */
+  readonly timeoutMs: number | undefined;
+  readonly signal: AbortSignal;
+}
+
 export interface NodeBackupsParts extends LenderParts {
   readonly nodeId: number;
   readonly clock: Clock;
   readonly telemetry: Telemetry;
+  readonly longOperations: NodeContext['longOperations'];
   readonly group0: () => {
     readonly gid: number;
     readonly state: GroupState;
@@ -97,12 +112,15 @@ export class NodeBackups {
   }
 
   async #backUp(options: BackupOptions): Promise<BackupResult> {
-    const { to, partial, checkpointTimeoutMs: timeoutMs = BACKUP_DEFAULTS.checkpointTimeoutMs } = options;
+    const { to, partial, checkpointTimeoutMs: timeoutMs } = options;
     const signal = AbortSignal.any([this.#closing.signal, ...(options.signal ? [options.signal] : [])]);
     // The requests for many groups listen to it at once.
     setMaxListeners(0, signal);
     // The failed write reports the error of a stream.
     const stream = typeof to === 'string' ? undefined : to.on('error', () => {});
+    let done = 0;
+    let total: number | undefined;
+    const ended = this.#parts.longOperations.begin({ kind: 'backup' }, () => ({ done, total }));
     try {
       signal.throwIfAborted();
       const nowMs = this.#parts.clock.wallMs();
@@ -110,6 +128,10 @@ export class NodeBackups {
         partial,
         signal,
         nowMs,
+        onBegin: (bytesTotal) => {
+          total = bytesTotal;
+          return (bytes) => void (done += bytes);
+        },
         clock: this.#parts.clock,
         onS3Retry: this.#onS3Retry,
       });
@@ -121,6 +143,8 @@ export class NodeBackups {
       // Ending it would tell the reader that the backup is whole.
       stream?.destroy(error as Error);
       throw error;
+    } finally {
+      ended();
     }
   }
 
@@ -135,7 +159,7 @@ export class NodeBackups {
     return answers.some((each) => each.status === 'fulfilled' && each.value.isBackingUp === true);
   }
 
-  async #sources(options: Required<AskOptions>): Promise<Sources> {
+  async #sources(options: SourceOptions): Promise<Sources> {
     const { nodeId, group0, isUp } = this.#parts;
     const silent: string[] = [];
     const nodeIds = [nodeId, ...group0().nodeIds.filter((each) => each !== nodeId)];
@@ -155,12 +179,28 @@ export class NodeBackups {
     };
   }
 
-  async #source(nodeId: number, { timeoutMs: makeMs, signal }: Required<AskOptions>): Promise<BackupSource> {
+  async #source(nodeId: number, { timeoutMs: makeMs, signal }: SourceOptions): Promise<BackupSource> {
     const ask = (request: BackupRequest, timeoutMs = ANSWER_MS): Promise<BackupAnswer> => {
       const cleansUp = request.step === 'close' || request.forMs === 0;
       return nodeId === this.#parts.nodeId
         ? this.lender.answer(request, timeoutMs, signal)
         : this.#parts.askPeer(nodeId, request, { timeoutMs, ...(!cleansUp && { signal }) });
+    };
+    // The node applies the limit. Asking it now and then finds a lost message, and a node that is too old for that.
+    const make = async (groupIdx: number): Promise<BackupAnswer> => {
+      if (makeMs !== undefined) return ask({ step: 'make', groupIdx }, makeMs);
+      const idleMs = BACKUP_DEFAULTS.checkpointTimeoutMs;
+      const made = ask({ step: 'make', groupIdx, idleMs }, TIMEOUT_MAX_MS);
+      const within = (timeoutMs: number): Promise<BackupAnswer> =>
+        limited(this.#parts.clock, made, { timeoutMs, facts: { groupIdx } });
+      let isOver = false;
+      made.catch(() => (isOver = true));
+      for (;;) {
+        const answer = await within(idleMs).catch(() => undefined);
+        if (answer !== undefined || isOver) return made;
+        const { making = [] } = await ask({ step: 'groups', groupIdx });
+        if (!making.includes(groupIdx)) return within(PEER_MS);
+      }
     };
     const bytesOf = async (request: BackupRequest): Promise<Uint8Array> => {
       const { bytes } = await ask(request);
@@ -170,7 +210,7 @@ export class NodeBackups {
     return {
       name: `node ${nodeId}`,
       groups: (await ask({ step: 'groups', groupIdx: 0 })).groups ?? [],
-      checkpoint: async (groupIdx) => (await ask({ step: 'make', groupIdx }, makeMs)).made!,
+      checkpoint: async (groupIdx) => (await make(groupIdx)).made!,
       pause: async (groupIdx, pause) =>
         (await ask({ step: 'pause', groupIdx, ...pause }, PAUSE_ANSWER_MS)).mark,
       open: async (groupIdx, id) => {

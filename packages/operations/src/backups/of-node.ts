@@ -15,6 +15,7 @@ export const backupsOf = (
     nodeId: node.nodeId,
     clock: node.clock,
     telemetry: node.telemetry,
+    longOperations: node.longOperations,
     checkpoints,
     status: () => source.status(),
     checkpoint: (groupIdx, options) => source.checkpoint(groupIdx, options),

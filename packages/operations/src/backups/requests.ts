@@ -12,6 +12,8 @@ export interface BackupRequest {
   readonly groupIdx: number;
   readonly id?: string;
   readonly forMs?: number;
+  /** For `make`: the limit on the time without progress, in place of the request's own. Ignored before 0.5.0. */
+  readonly idleMs?: number;
   /** For `read`: the index of a file in the manifest, and the position in it. */
   readonly file?: number;
   readonly offset?: number;
@@ -22,10 +24,11 @@ export const isBackupRequest = ({
   step,
   id = '',
   forMs = 0,
+  idleMs = 0,
   file = 0,
   offset = 0,
 }: Readonly<Record<string, unknown>>): boolean =>
-  typeof step === 'string' && typeof id === 'string' && [forMs, file, offset].every(Number.isInteger);
+  typeof step === 'string' && typeof id === 'string' && [forMs, idleMs, file, offset].every(Number.isInteger);
 
 /** Resolves with a mark, which stays the same for as long as the group takes no message. */
 export type PauseMessages = MachineServices['pauseMessages'];
@@ -36,6 +39,8 @@ export interface BackupAnswer {
   readonly groups?: readonly SourceGroup[];
   /** For `groups`: the node is making a scheduled backup, or is about to. Absent before 0.4.0. */
   readonly isBackingUp?: boolean;
+  /** For `groups`: those with a `make` that is still within its limit. Absent before 0.5.0. */
+  readonly making?: readonly number[];
   readonly made?: CheckpointInfo;
   /** For `open`, the sealed manifest. For `read`, at least one byte. */
   readonly bytes?: Uint8Array;

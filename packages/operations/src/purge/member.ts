@@ -37,7 +37,10 @@ export class PurgeMember {
   readonly #runtime: Runtime<MachineServices>;
   readonly #oldestBackup: () => Promise<Backup | undefined>;
   /** By id, until their time is up. */
-  readonly #steps = new Map<string, { readonly result: Promise<StepResult>; readonly endMs: number }>();
+  readonly #steps = new Map<string, { result?: Promise<StepResult>; endMs: number }>();
+  /** The groups in which a step is at work, and when a step was last done in one. */
+  readonly #underWay = new Set<GroupPlan>();
+  #groupDoneMs = -Infinity;
 
   constructor(runtime: Runtime<MachineServices>, oldestBackup: () => Promise<Backup | undefined>) {
     this.#runtime = runtime;
@@ -69,16 +72,25 @@ export class PurgeMember {
     };
   }
 
-  #join(request: StepRequest): Promise<StepResult | undefined> {
-    const { clock } = this.#runtime.node;
-    const { id, timeoutMs } = request;
-    for (const [each, { endMs }] of this.#steps) if (endMs < clock.monotonicMs()) this.#steps.delete(each);
-    const step = this.#steps.get(id) ?? {
-      result: this.#run[request.step](request, timeLeft(clock, { timeoutMs })),
-      endMs: clock.monotonicMs() + timeoutMs + ATTEMPT_MS,
-    };
+  #join(request: StepRequest): Promise<StepResult | number | undefined> {
+    const { clock, longOperations } = this.#runtime.node;
+    const { id, timeoutMs, byProgress = false } = request;
+    const nowMs = clock.monotonicMs();
+    const step = this.#steps.get(id) ?? { endMs: nowMs + timeoutMs };
+    for (const [each, { endMs }] of this.#steps) if (endMs + ATTEMPT_MS < nowMs) this.#steps.delete(each);
     this.#steps.set(id, step);
-    return limited(clock, step.result, { timeoutMs: STEP_WAIT_MS, facts: {} }).catch(() => undefined);
+    if (byProgress) {
+      const busy = new Set(Array.from(this.#underWay, ({ groupIdx }) => groupIdx));
+      const idleMs = longOperations.idleMs(
+        ({ groupIdx = -1 }) => request.step === 'checkpoint' && busy.has(groupIdx),
+      );
+      step.endMs = Math.max(step.endMs, this.#groupDoneMs + timeoutMs, nowMs - idleMs + timeoutMs);
+    }
+    const leftMs = (): number => Math.ceil(step.endMs - clock.monotonicMs());
+    step.result ??= this.#run[request.step](request, () => ({ timeoutMs: Math.max(1, leftMs()) }));
+    return limited(clock, step.result, { timeoutMs: STEP_WAIT_MS, facts: {} }).catch(() =>
+      byProgress ? leftMs() : undefined,
+    );
   }
 
   /** None rejects. */
@@ -193,12 +205,15 @@ export class PurgeMember {
   ): Promise<StepResult> {
     const [groups, problems]: [GroupPlan[], Problem[]] = [[], []];
     await eachAtOnce(plans, countMax, async (plan) => {
+      this.#underWay.add(plan);
       try {
         this.#group(plan);
         groups.push(await act(plan));
+        this.#groupDoneMs = this.#runtime.node.clock.monotonicMs();
       } catch (error) {
         problems.push({ groupIdx: plan.groupIdx, reason: reasonOf(error) });
       }
+      this.#underWay.delete(plan);
     });
     return { groups, problems };
   }

@@ -2,13 +2,20 @@
 
 import { setMaxListeners } from 'node:events';
 import { GaiosError, type Timer } from '@gaios/sm-base';
-import { reasonOf, type Runtime } from '@gaios/engine/internal';
+import { isByProgress, reasonOf, type Runtime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import { PURGE_DEFAULTS, purgeViolations } from '../api/purge-options.ts';
 import type { PurgeOptions, PurgeResult, PurgeSchedule } from '../api/purge-types.ts';
 import { PurgeMember, STEP_WAIT_MS } from './member.ts';
 import { PurgeRun } from './purge-run.ts';
-import { isPurgeRequest, PURGE_TOPIC, type AskMember, type Backup, type PurgeRequest } from './requests.ts';
+import {
+  isPurgeRequest,
+  PURGE_TOPIC,
+  STEPS,
+  type AskMember,
+  type Backup,
+  type PurgeRequest,
+} from './requests.ts';
 
 const ANSWER_MS = STEP_WAIT_MS + 4_000;
 /** The last request lists the backups, which may be on S3. */
@@ -65,7 +72,12 @@ export class NodePurges {
     // The requests to all members listen to it at once.
     setMaxListeners(0, signal);
     const [beforeMs, begunMs] = [node.clock.monotonicMs() - ageMs, node.clock.wallMs()];
-    const run = new PurgeRun({ node, ask: this.#ask, ageMs, timeoutMs, signal });
+    const byProgress = options.timeoutMs === undefined || isByProgress(options);
+    const run = new PurgeRun({ node, ask: this.#ask, ageMs, timeoutMs, byProgress, signal });
+    const ended = node.longOperations.begin({ kind: 'purge' }, () => ({
+      done: run.stepsDone,
+      total: STEPS.length,
+    }));
     this.#underWay++;
     try {
       const result = await run.run();
@@ -85,6 +97,7 @@ export class NodePurges {
         };
       throw cause;
     } finally {
+      ended();
       this.#underWay--;
       this.start();
     }

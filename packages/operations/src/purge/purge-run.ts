@@ -11,6 +11,8 @@ export interface RunParts {
   readonly ask: AskMember;
   readonly ageMs: number;
   readonly timeoutMs: number;
+  /** `timeoutMs` limits only the time for which a member makes no progress. */
+  readonly byProgress: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -25,6 +27,7 @@ const REPORT_MS = 2_000;
 export class PurgeRun {
   /** The members that have not answered. */
   readonly down = new Set<number>();
+  stepsDone = 0;
   readonly #parts: RunParts;
   readonly #left: TimeLeft;
   readonly #begunMs: number;
@@ -105,7 +108,9 @@ export class PurgeRun {
 
   /** Resolves with the members that still answer, and the groups in which each has done the step. */
   async #onEach(step: Step, work: readonly Work[]): Promise<readonly Work[]> {
-    const timeoutMs = Math.ceil(this.#left().timeoutMs * STEP_SHARE);
+    const timeoutMs = this.#parts.byProgress
+      ? this.#parts.timeoutMs
+      : Math.ceil(this.#left().timeoutMs * STEP_SHARE);
     const done = await Promise.all(
       work.map(async ([nodeId, groups]): Promise<Work> => {
         try {
@@ -120,6 +125,7 @@ export class PurgeRun {
       }),
     );
     this.#parts.signal.throwIfAborted();
+    this.stepsDone++;
     return done;
   }
 
@@ -127,20 +133,22 @@ export class PurgeRun {
     nodeId: number,
     wanted: { readonly step: Step; readonly groups: readonly GroupPlan[]; readonly timeoutMs: number },
   ): Promise<readonly GroupPlan[]> {
-    const { node, ask, ageMs, signal } = this.#parts;
+    const { node, ask, ageMs, signal, byProgress } = this.#parts;
     const request = {
       ...wanted,
       ask: 'step',
+      byProgress,
       id: `${node.nodeId}/${node.random.nextInteger()}`,
       ageMs,
       beforeMs: ageMs === 0 ? Infinity : this.#begunMs - ageMs,
       areAllUpgraded: this.down.size === 0,
       hasNoProblems: this.#problems.length === 0,
     } as const;
-    const endMs = node.clock.monotonicMs() + wanted.timeoutMs + REPORT_MS;
+    let endMs = node.clock.monotonicMs() + wanted.timeoutMs + REPORT_MS;
     while (node.clock.monotonicMs() < endMs) {
       const result = await this.#patiently(() => ask(nodeId, request, signal));
-      if (result === undefined) continue;
+      if (typeof result === 'number') endMs = node.clock.monotonicMs() + result + REPORT_MS;
+      if (typeof result !== 'object') continue;
       for (const problem of result.problems) this.#problems.push({ nodeId, ...problem });
       return result.groups;
     }

@@ -34,6 +34,8 @@ export interface StepRequest {
   readonly step: Step;
   readonly id: string;
   readonly timeoutMs: number;
+  /** `timeoutMs` limits only the time without progress. Ignored before 0.5.0. */
+  readonly byProgress?: boolean;
   readonly groups: readonly GroupPlan[];
   /** What is newer than this stays. */
   readonly ageMs: number;
@@ -62,8 +64,8 @@ export interface Backup {
 
 interface Exchanges {
   survey: [request: unknown, answer: Survey];
-  /** Undefined: the step is still under way, so ask again. */
-  step: [request: StepRequest, answer: StepResult | undefined];
+  /** Undefined: the step is still under way, so ask again. With `byProgress`, its time left in ms says the same. */
+  step: [request: StepRequest, answer: StepResult | number | undefined];
   /** Tells of a complete purge. Answers with the oldest backup that the node knows. */
   finish: [request: { readonly purgedMs: number }, answer: Backup | undefined];
 }
@@ -79,7 +81,7 @@ export type AskMember = <K extends keyof Exchanges>(
   signal?: AbortSignal,
 ) => Promise<Exchanges[K][1]>;
 
-const STEPS: readonly unknown[] = ['prepare', 'erase', 'checkpoint', 'cut'] satisfies Step[];
+export const STEPS: readonly unknown[] = ['prepare', 'erase', 'checkpoint', 'cut'] satisfies Step[];
 
 export const isPurgeRequest = (fields: Readonly<Record<string, unknown>>): boolean => {
   const { ask, step, id, timeoutMs, groups, ageMs, beforeMs, purgedMs } = fields;

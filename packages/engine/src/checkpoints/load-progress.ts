@@ -1,0 +1,62 @@
+/** Reports how far a group is in verifying and loading a checkpoint, and in replaying its log. */
+
+import type { StoredCheckpoint } from '@gaios/checkpoint';
+import type { LocalCheckpoint } from '../execution/installation.ts';
+import type { CheckpointedGroup, CheckpointShared } from './types.ts';
+
+/** Without `smId`, `read` concerns all machines. A machine that opens its files itself shows no progress. */
+export const followReading = async <T>(
+  { store, longOperations }: CheckpointShared,
+  kind: 'verify' | 'load',
+  checkpoint: StoredCheckpoint,
+  read: () => T | Promise<T>,
+  smId?: number,
+): Promise<T> => {
+  const { groupIdx, manifest } = checkpoint;
+  const total = manifest.files.reduce(
+    (sum, file) => sum + ((smId ?? file.smId) === file.smId ? file.size : 0),
+    0,
+  );
+  const before = store.bytesRead(checkpoint);
+  const ended = longOperations.begin({ kind, groupIdx }, () => {
+    // A load may verify the files first. The count begins again with the second pass.
+    const bytes = store.bytesRead(checkpoint) - before;
+    return { done: Math.min(total, bytes > total ? bytes - total : bytes), total };
+  });
+  try {
+    return await read();
+  } finally {
+    ended();
+  }
+};
+
+export const followLoads = (
+  shared: CheckpointShared,
+  checkpoint: StoredCheckpoint,
+  local: LocalCheckpoint,
+): LocalCheckpoint => ({
+  ...local,
+  loads: local.loads.map(({ load, ...machine }) =>
+    load === undefined
+      ? machine
+      : {
+          ...machine,
+          load: (slices) => followReading(shared, 'load', checkpoint, () => load(slices), machine.smId),
+        },
+  ),
+});
+
+export const followReplay = (
+  { longOperations }: CheckpointShared,
+  group: CheckpointedGroup,
+  upTo: number,
+): void => {
+  const { groupIdx, executor } = group;
+  const from = executor.executedUpTo;
+  if (from >= upTo) return;
+  longOperations.begin({ kind: 'replay', groupIdx }, () =>
+    group.hasReplayed || group.isStopped
+      ? undefined
+      : { done: executor.executedUpTo - from, total: upTo - from },
+  );
+};
