@@ -21,6 +21,7 @@ import { isPinned } from '../transaction/pin.ts';
 import { copyState, StateTransaction } from '../transaction/state-transaction.ts';
 import { initialStateVaries } from './initial-state.ts';
 import { compareNames, compareNamesInOrder } from './migration-order.ts';
+import { DRAFTS_MAX, MigrationTransaction } from './migration-transaction.ts';
 import { addNewFields, outlineOf, type Outline } from './new-fields.ts';
 import { addFieldsOfShape, fieldsOf, isObject, shapeOf, type Shape } from './shape.ts';
 import { guardState, unguarded, type WithState } from './state-field.ts';
@@ -205,20 +206,32 @@ export class StrictState implements UserState {
     const from = old as StrictState | undefined;
     const holder = from === undefined ? { state: undefined } : from.#holder;
     const migrations = new Map([...migrationsOf(this.#definition)].filter(([name]) => !ran.includes(name)));
-    const transaction = new StateTransaction(holder.state, revision);
-    const build = (): void => {
+    const draftsMax = this.#definition.release?.level === 1 ? Infinity : DRAFTS_MAX;
+    const transaction = new MigrationTransaction(holder, {
+      revision,
+      draftsMax,
+      isBeingRead: isPinned(holder.state),
+    });
+    let hasLeftWork = false;
+    const build = (state: unknown): unknown => {
       // A new object, so that initial values get the time and chance of the entry.
       const initial = decodeState(encodeState(new this.#class().state, { exact: true }));
       const before = from === undefined || isAdoption === true ? initial : decodeState(from.#initial);
-      transaction.state =
-        from === undefined ? initial : convertState(transaction.state, { before, initial, migrations });
+      return from === undefined ? initial : convertState(state, { before, initial, migrations });
     };
     return {
-      run: (agreed) => transaction.run(() => agreed(build)),
+      run: (agreed) =>
+        transaction.run((state) => {
+          let next: unknown;
+          agreed(() => (next = build(state)));
+          return next;
+        }),
+      leftWork: () => void (hasLeftWork = true),
       check: () => transaction.check(),
       commit: () => {
         this.#holder.state = transaction.commit();
         holder.state = undefined;
+        if (hasLeftWork && transaction.isPlain) this.detach();
       },
       rollback: () => transaction.rollback(),
     };

@@ -103,7 +103,7 @@ const outlineOf = (list: object): string =>
 /** A list with any other outline gets the slow check, so a change of the text of `inspect` costs only time. */
 const PLAIN_OUTLINES = new Set([[0, 0], new Uint8Array(2), Buffer.alloc(2)].map(outlineOf));
 
-const hasNamedProperties = (list: readonly unknown[] | Uint8Array): boolean => {
+export const hasNamedProperties = (list: readonly unknown[] | Uint8Array): boolean => {
   if (list.length > LISTED_MAX && PLAIN_OUTLINES.has(outlineOf(list))) return false;
   const last = Object.getOwnPropertyNames(list).at(-1);
   // Names come after the indexes, and after the length of an array.

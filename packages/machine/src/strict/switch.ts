@@ -184,7 +184,11 @@ const attempt = (
   const takeover = begin();
   const member = ['migration', name, 'migrations'] as const;
   try {
-    takeover.run((body) => followLateWork({ member, observer }, () => withContext(context, 0, body, level)));
+    takeover.run((body) =>
+      followLateWork({ member, observer, leftWork: takeover.leftWork }, () =>
+        withContext(context, 0, body, level),
+      ),
+    );
     if (isTrial) takeover.check?.();
     else takeover.commit();
   } catch (thrown) {

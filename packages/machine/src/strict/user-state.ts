@@ -29,6 +29,8 @@ export interface Takeover extends Pick<Transaction, 'commit' | 'rollback'> {
   run(agreed: (body: () => void) => void): void;
   /** For a trial: throws what `commit` would. Only `rollback` may follow. */
   check?(): void;
+  /** A migration has left late work, which must not reach the state. */
+  readonly leftWork?: () => void;
 }
 
 /** A release of API level 1 switches as it did in Gaios 0.4.0, which let migrations run out of order. */

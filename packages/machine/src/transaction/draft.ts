@@ -24,8 +24,14 @@ export interface Change {
   apply(): void;
 }
 
-/** `frozen`: a view has frozen or sealed an object that is to be changed. `slow`: this array needs an `ArrayCopy`. */
-export type Obstacle = { readonly kind: 'frozen' } | { readonly kind: 'slow'; readonly length: number };
+/**
+ * `frozen`: a view has frozen or sealed an object that is to be changed. `slow`: this array needs an `ArrayCopy`.
+ * `many`: the handler has touched more objects than its transaction allows.
+ */
+export type Obstacle =
+  | { readonly kind: 'frozen' }
+  | { readonly kind: 'many' }
+  | { readonly kind: 'slow'; readonly length: number };
 
 /** What a draft needs of its transaction. */
 export interface Scope {

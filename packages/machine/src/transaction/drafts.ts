@@ -31,6 +31,7 @@ export class Drafts implements Scope {
   refusal: GaiosError | undefined;
   readonly revision: number;
   canRestart = false;
+  countMax = Infinity;
   /** Why this run of the handler was abandoned. */
   obstacle: Obstacle | undefined;
   /** Arrays that are shorter get an `ArrayCopy`. */
@@ -51,6 +52,7 @@ export class Drafts implements Scope {
     if (!isObject(stored)) return stored;
     const known = this.#known.get(stored);
     if (known !== undefined) return known === NEW ? stored : known.visible;
+    if (this.#known.size >= this.countMax && this.status === 'open') this.restart({ kind: 'many' });
     const draft = this.#create(stored, parent, at);
     this.#known.set(stored, draft);
     if (draft instanceof ArrayCopy) this.#fill(draft);

@@ -26,6 +26,9 @@ const countOf = (object: object): number => {
   return count;
 };
 
+/** For an object that is written without a draft. */
+export const forgetCount = (object: object): void => void counts.delete(object);
+
 export class ObjectDraft extends KeyedDraft {
   readonly base: Properties;
 

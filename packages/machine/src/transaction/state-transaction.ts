@@ -15,6 +15,8 @@ export const readOnly = (state: unknown): unknown => {
   return drafts.show(state, undefined, undefined);
 };
 
+export class TooManyDrafts extends Error {}
+
 /**
  * A transaction costs in proportion to what the handler touches; bytes count with their length. Until the commit, the
  * plain state is not written at all. Once the transaction has ended, each use of an object, array, map or set that the
@@ -44,11 +46,13 @@ export class StateTransaction {
   /**
    * Calls `handler`. If its drafts meet an `Obstacle`, the transaction begins anew without that, and calls `handler`
    * again. So each call must read `state` afresh, and must undo whatever else the call before it did.
+   * @throws TooManyDrafts beyond `draftsMax`. The transaction has ended then.
    */
-  run<T>(handler: () => T): T {
+  run<T>(handler: () => T, draftsMax = Infinity): T {
     for (;;) {
       const drafts = this.#drafts;
       drafts.canRestart = true;
+      drafts.countMax = draftsMax;
       try {
         this.state = this.#before = drafts.show(this.#plain, undefined, undefined);
         const result = handler();
@@ -57,6 +61,7 @@ export class StateTransaction {
         if (drafts.obstacle === undefined) throw error;
       }
       const { obstacle, revision, copiedBelow } = drafts;
+      if (obstacle.kind === 'many') throw new TooManyDrafts();
       if (obstacle.kind === 'frozen') this.#plain = copyState(this.#plain);
       // The bound at least doubles, so many arrays cause only a few runs.
       this.#drafts = new Drafts(revision, obstacle.kind === 'slow' ? 2 * obstacle.length + 1 : copiedBelow);
