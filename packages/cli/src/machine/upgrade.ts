@@ -15,6 +15,7 @@ import { rulesText, upgradeText } from './report.ts';
 
 /** A migration runs in one go, and may take its time. */
 const UPGRADE_MS = 120_000;
+const PROGRESS_S = 5;
 
 export const registerUpgrade: Register = (family, io) => {
   const command = family
@@ -90,6 +91,10 @@ const take = async (steps: readonly Step[], flags: UpgradeFlags, io: CliIo): Pro
   const results: Upgraded[] = [];
   for (const { clients, hasNewRules, decision, ...at } of steps) {
     const fields = { machine: at.smId, group: at.groupIdx, timeoutMs: flags.timeout, ...decision };
+    const what = `${printable(at.machine)} in group ${at.groupIdx} (${results.length + 1} of ${steps.length})`;
+    let seconds = 0;
+    const report = (): void => io.err(`Upgrading ${what}: ${(seconds += PROGRESS_S)} s so far.\n`);
+    const progress = flags.json ? undefined : setInterval(report, 1000 * PROGRESS_S);
     try {
       const { version } = await askFirst(clients, (client) =>
         client.post<{ readonly version: number }>('/machine/upgrade', fields, options),
@@ -98,6 +103,8 @@ const take = async (steps: readonly Step[], flags: UpgradeFlags, io: CliIo): Pro
     } catch (error) {
       if (!(error instanceof CliError) || error.exit === 'usage' || io.signal.aborted) throw error;
       return [...results, { ...at, error: { code: error.code, message: error.message } }];
+    } finally {
+      clearInterval(progress);
     }
   }
   return results;

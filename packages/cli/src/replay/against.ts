@@ -1,5 +1,6 @@
 /** `gaios log replay --against`: checks all groups before a deployment, and says what it has found and what it has left out. */
 
+import { costText, highestCost } from '@gaios/machine/internal';
 import { printable } from '@gaios/sm-base';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -211,6 +212,7 @@ const sameText = (
     `${headline}\n`,
     ...checked.flatMap(({ fixed }) => (fixed === undefined ? [] : fixedText(fixed))),
     table(['machine', 'groups', 'commands', 'at the end'], rows),
+    ...machines.flatMap(migrationText),
     ...machines.flatMap(deadLettersText),
     ...(omissions.length === 0 ? [] : [`Not checked:\n${omissions.map((line) => `  ${line}\n`).join('')}`]),
   ].join('\n');
@@ -230,6 +232,12 @@ const changeText = ({ migrated, upgrades }: MachineCoverage): string | undefined
     ),
   );
   return [...(migrated.length > 0 ? ['migrated'] : []), ...steps].join(', ') || undefined;
+};
+
+const migrationText = ({ name, upgrades }: MachineCoverage): string[] => {
+  const cost = highestCost(upgrades);
+  const where = upgrades.length > 1 ? ' in each group' : '';
+  return cost ? [`For the migration of ${name}${where}, expect ${costText(cost)}, as measured here.\n`] : [];
 };
 
 const deadLettersText = ({ name, upgrades }: MachineCoverage): string[] => {

@@ -10,10 +10,14 @@ import type { GroupLog } from '../log/group-log.ts';
 import { RANDOM } from './migration.ts';
 import type { Operation, Replay } from './replay.ts';
 
-export async function* earlierCommands(log: GroupLog, replay: Replay): AsyncGenerator<Operation, void> {
-  const { machines, startsAfter, nowMs } = replay;
+export async function* earlierCommands(
+  log: GroupLog,
+  replay: Replay,
+  upTo = replay.startsAfter,
+): AsyncGenerator<Operation, void> {
+  const { machines, nowMs } = replay;
   let instanceId = log.meta.chosenUpTo;
-  for await (const record of log.records(Math.max(1, log.meta.minChosen), startsAfter)) {
+  for await (const record of log.records(Math.max(1, log.meta.minChosen), upTo)) {
     for (const [batchIndex, proposal] of decodeBatch(record.value).proposals.entries()) {
       const { smId, payload } = unwrapRequest(proposal);
       // A skip names the entry by its nonce, so it would not apply to the copy.

@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { encodeEntry, isNew, replicaOf, type Definition } from '@gaios/machine';
+import type { MigrationCost } from '@gaios/machine/internal';
 import { isSnapshotMachine, type StateMachine } from '@gaios/sm-base';
 import { executeOne } from 'gaios/internal';
 import { isSqlite } from '../log/inspect.ts';
@@ -57,6 +58,8 @@ export interface Upgraded {
   readonly deadLetters: number;
   /** The hash of the release, if it is a switch. `to` is then only the next number. */
   readonly release?: string;
+  /** Only for a switch with a migration. */
+  readonly cost?: MigrationCost;
 }
 
 /**

@@ -14,7 +14,7 @@ import type { Compared, Pair } from './compare.ts';
 import type { GroupCheckOptions } from './deployment.ts';
 import { earlierCommands } from './earlier-commands.ts';
 import { thrownText, withReplay, type Operation, type Replay } from './replay.ts';
-import { switchTo, trySwitch, type SwitchOptions } from './switch.ts';
+import { checkSwitch, switchTo, type SwitchOptions } from './switch.ts';
 
 export interface RecentOptions extends GroupCheckOptions {
   /** The new one. */
@@ -48,10 +48,24 @@ export const runRecentCommands = (
   );
 };
 
+/** Spares a second run of the migrations. `switched` has the latest state under the new release. */
+export const runOnLatestState = (
+  given: RecentOptions,
+  deployed: ReadonlyMap<number, Deployed>,
+  switched: Replay,
+): Promise<Compared> => {
+  const options = { ...given, from: given.to, warn: () => {} };
+  return withReplay(options, options.modules[1], async (old) => {
+    for await (const _ of old.run());
+    return runBoth(options, [old, switched], deployed, true);
+  });
+};
+
 const runBoth = async (
   options: RecentOptions,
   replays: Pair<Replay>,
   deployed: ReadonlyMap<number, Deployed>,
+  isLatest = false,
 ): Promise<Compared> => {
   const [old] = replays;
   const runs = new Map(
@@ -69,6 +83,11 @@ const runBoth = async (
     };
   };
   async function* operations(): AsyncGenerator<Operation, void> {
+    if (isLatest) {
+      for (const run of runs.values()) run.switched(options.to + 1);
+      if (options.folder.kind !== 'backup') yield* earlierCommands(options.log, old, options.to);
+      return;
+    }
     yield* old.operations();
     for (const run of runs.values()) await run.switch({ instanceId: options.to + 1, nowMs: old.nowMs });
     if (!options.hasFrom && options.folder.kind !== 'backup') yield* earlierCommands(options.log, old);
@@ -140,7 +159,7 @@ class MachineRun {
   /** By way of the deployed release, since the new one may lack the migrations before that. */
   async switch({ instanceId, nowMs }: Pick<Operation, 'instanceId' | 'nowMs'>): Promise<void> {
     if (this.#hasSwitched) return;
-    const { log, release, coverage, to } = this.#options;
+    const { log, release, to } = this.#options;
     const { groupIdx } = log;
     const { version, release: deployed } = this.#deployed;
     const [old, next] = this.#machines;
@@ -151,14 +170,20 @@ class MachineRun {
     });
     if (deployed !== undefined && this.#versionOf(0) < version) {
       const step = { release: deployed, to: version, ...at() };
-      const { error, needsConfirmation } = trySwitch(old, step);
+      const { error, needsConfirmation } = checkSwitch(old, step);
       if ((error ?? needsConfirmation) === undefined)
         for (const each of this.#machines) await switchTo(each, step);
     }
     this.#tried = { version: this.#versionOf(0), againAt: Math.floor((instanceId + to) / 2) + 1 };
     if (this.#tried.version < version) return;
-    this.#hasSwitched = (await switchTo(next, { release, to: version + 1, ...at() })) === undefined;
-    if (this.#hasSwitched) coverage.follow(this.#definitionOf(1));
+    const step = { release, to: version + 1, ...at() };
+    if ((await switchTo(next, step)) === undefined) this.switched(step.instanceId);
+  }
+
+  switched(instanceId: number): void {
+    this.#hasSwitched = true;
+    this.#instanceId = instanceId;
+    this.#options.coverage.follow(this.#definitionOf(1));
   }
 
   async #admitAll(entry: Entry, isInPlace: boolean): Promise<Pair<Entry> | undefined> {

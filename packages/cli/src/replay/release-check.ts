@@ -5,14 +5,15 @@
 
 import { encodeValue } from '@gaios/codec';
 import type { MachineReplica } from '@gaios/machine';
+import { measureCost } from '@gaios/machine/internal';
 import { printable, type StateMachine } from '@gaios/sm-base';
 import { faithfulJson } from '../log/json.ts';
 import { classNameOf, isNamed } from '../log/machines.ts';
 import { currentReplica, usesReleases } from '../log/typed-machines.ts';
 import type { Compared, Difference } from './compare.ts';
-import { runRecentCommands, type Deployed, type RecentOptions } from './recent-commands.ts';
+import { runOnLatestState, runRecentCommands, type Deployed, type RecentOptions } from './recent-commands.ts';
 import { thrownText, withReplay, type Replay } from './replay.ts';
-import { switchTo, trySwitch } from './switch.ts';
+import { checkSwitch, switchTo } from './switch.ts';
 
 export interface ReleaseCheckOptions extends RecentOptions {
   /** Whether the machines have also been compared with those of the deployed module. */
@@ -21,20 +22,24 @@ export interface ReleaseCheckOptions extends RecentOptions {
 
 type Problem = Extract<Difference, { kind: 'upgrade' }>;
 
+/** A migration that takes this long is not run again on an earlier state, unless `--from` asks for that. */
+const SLOW_MS = 1_000;
+
 export const checkRelease = async (options: ReleaseCheckOptions): Promise<Compared> => {
   const { to, modules } = options;
   const check = new LatestStateCheck(options);
-  const { startsAfter, difference } = await withReplay(
-    { ...options, from: to },
-    modules[1],
-    async (replay) => {
-      for await (const _ of replay.run());
-      return { startsAfter: replay.startsAfter, difference: await check.run(replay) };
-    },
-  );
-  const none: Compared = { startsAfter, commands: 0, comparisons: 0, equalAfter: 0, commandsOf: new Map() };
-  if (difference !== undefined) return { ...none, difference };
-  const ran = check.deployed.size === 0 ? none : await runRecentCommands(options, check.deployed);
+  const onLatest = await withReplay({ ...options, from: to }, modules[1], async (replay) => {
+    for await (const _ of replay.run());
+    const { startsAfter } = replay;
+    const none: Compared = { startsAfter, commands: 0, comparisons: 0, equalAfter: 0, commandsOf: new Map() };
+    const difference = await check.run(replay);
+    if (difference !== undefined) return { ...none, difference };
+    if (check.deployed.size === 0) return none;
+    if (check.migratedMs < SLOW_MS || options.hasFrom) return undefined;
+    if (options.folder.kind !== 'backup') options.coverage.omit(ON_LATEST, options.log.groupIdx);
+    return runOnLatestState(options, check.deployed, replay);
+  });
+  const ran = onLatest ?? (await runRecentCommands(options, check.deployed));
   return ran.difference === undefined && check.wait !== undefined ? { ...ran, difference: check.wait } : ran;
 };
 
@@ -43,6 +48,7 @@ class LatestStateCheck {
   readonly deployed = new Map<number, Deployed>();
   /** Why the switch would wait for an operator. It is told last, since the operator may well mean it. */
   wait: Problem | undefined;
+  migratedMs = 0;
   readonly #options: ReleaseCheckOptions;
 
   constructor(options: ReleaseCheckOptions) {
@@ -84,11 +90,14 @@ class LatestStateCheck {
     }
     const what = `The switch of ${covered.name} in group ${groupIdx}`;
     const step = { release, to: version + 1, groupIdx, instanceId: this.#options.to + 1, nowMs };
-    const trial = trySwitch(machine, step);
+    const trial = checkSwitch(machine, step);
     if (trial.error !== undefined) return { message: `${what} fails: ${trial.error}` };
     const old = replica.inForce(groupIdx);
     const before = old && { views: this.#failingViews(replica), probed: await this.#probe(machine) };
+    const measure = trial.needsTrial && measureCost();
     const reason = await switchTo(machine, step);
+    const cost = measure?.();
+    this.migratedMs += cost?.durationMs ?? 0;
     if (reason !== undefined) return { message: `${what} fails: ${reason}` };
     if (old === undefined || before === undefined) return undefined;
 
@@ -100,6 +109,7 @@ class LatestStateCheck {
       to: step.to,
       deadLetters: added,
       release: release.hash,
+      ...(cost && { cost }),
     });
     if (hash === undefined && !hasDeployed)
       coverage.omit(`Whether ${covered.name} is unchanged, as its first release must be. ${GIVE_DEPLOYED}`);
@@ -154,4 +164,6 @@ class LatestStateCheck {
   }
 }
 
+const ON_LATEST =
+  'The commands of {groups} on the data of their time. They ran on the latest state, since the migration is slow. With --from, it also runs on an earlier state.';
 const GIVE_DEPLOYED = 'To compare it, give the deployed module as the first argument.';

@@ -16,8 +16,12 @@ export interface SwitchOptions {
   readonly nowMs: number;
 }
 
-export const trySwitch = (machine: StateMachine, options: SwitchOptions): SwitchTrial =>
-  (currentReplica(machine) as MachineReplica).trySwitch(options.groupIdx, options);
+/** Finds what stands in the way of a switch, apart from its migrations. */
+export const checkSwitch = (machine: StateMachine, options: SwitchOptions): SwitchTrial =>
+  (currentReplica(machine) as MachineReplica).trySwitch(options.groupIdx, {
+    ...options,
+    skipsMigrations: true,
+  });
 
 /** As with an operator's confirmation. Resolves with the reason if the switch is void. */
 export const switchTo = async (

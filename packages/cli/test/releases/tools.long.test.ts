@@ -197,6 +197,21 @@ describe('the check before a deployment', () => {
     );
   });
 
+  test('runs a slow migration once, says what it costs, and still runs the commands', async () => {
+    const slow = `(database) => {
+      process.migrationRuns++;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100);
+      database.exec('CREATE INDEX ids ON sales (id)');
+    }`;
+    const source = edited("'CREATE UNIQUE INDEX ids ON sales (id)'", slow);
+    const counted = Object.assign(process, { migrationRuns: 0 });
+    const { code, out } = await check(source, dataDir, '--group', '1');
+    expect([code, counted.migrationRuns]).toEqual([0, 1]);
+    expect(out).toMatch(/migration of SqlTill, expect a pause of about [1-9].* MB.*on the latest state/s);
+    const broken = source.replace('CREATE INDEX ids ON sales (id)', 'ALTER TABLE sales ADD COLUMN note TEXT');
+    expect((await check(broken, dataDir, '--group', '1')).out).toContain('sell throws under the new release');
+  });
+
   test('says what it has left out', async () => {
     const { code, out } = await check(
       edited('sales = this.view', 'refund = this.command(() => {}); sales = this.view'),
