@@ -87,7 +87,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'machines/legacy': ['machines'],
     'machines/live': ['machines', 'machines/views'],
     'machines/purge': ['machines'],
-    'machines/trials': ['machines'],
+    'machines/trials': ['api', 'machines'],
     'machines/releases': ['api', 'machines', 'machines/trials'],
     'machines/skips': ['api', 'machines'],
     'machines/views': ['api', 'machines', 'machines/load'],

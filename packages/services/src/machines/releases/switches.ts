@@ -7,10 +7,11 @@ import type { Definition, Failure, MachineStatus, VersionRecord } from '@gaios/m
 import { resultOf, type AttemptOptions, type MachineTarget } from '@gaios/machine/caller';
 import type { MigrationCost, Release, SwitchTrial } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
-import type { Due } from '@gaios/engine/internal';
+import { sleep, type Due } from '@gaios/engine/internal';
 import type { LocalMachine } from '../local-machine.ts';
 import type { Decision, NodeAnswer, NodeRequest } from '../requests.ts';
 import { LocalTrial } from '../trials/local-trial.ts';
+import { SLOW_MS } from '../trials/slow-trials.ts';
 import { ASK_AGAIN_MS, OWN_WORK, Upgrades, type Called } from '../upgrades.ts';
 import type { KeptRelease } from './register.ts';
 import type { ReleasedReplica, Targets } from './targets.ts';
@@ -22,6 +23,9 @@ type Pending = NonNullable<MachineStatus['pendingSwitch']>;
  * for at least `min`, since a replay has to load its release.
  */
 const REPLAY_MS = { min: 125, max: 1_000 };
+
+/** How long the leader leaves its followers to learn of a slow switch. */
+const ANNOUNCE_MS = 250;
 
 export class Switches extends Upgrades implements ReleasedReplica {
   readonly #machine: LocalMachine;
@@ -270,6 +274,11 @@ export class Switches extends Upgrades implements ReleasedReplica {
     await machine.read(options);
     const kept = this.#kept;
     if (kept === undefined || kept.number <= this.#version) return;
+    const isSlow = (this.#cost?.durationMs ?? 0) >= SLOW_MS;
+    if (isSlow && decision !== undefined) {
+      await this.within(options, this.#leaveToLeader(kept.number));
+      if (kept.number <= this.#version) return;
+    }
     const { number: to, hash, bytes, label } = kept;
     const isConfirmed = kept.confirmed.includes(smId);
     const { version, error, needsConfirmation, isInterrupted } = await this.#verdict(kept, options, decision);
@@ -279,10 +288,25 @@ export class Switches extends Upgrades implements ReleasedReplica {
       throw this.#object({ to, error: needsConfirmation, needsConfirmation: true });
     this.#objection = undefined;
     const entry = machine.encode({ kind: 'switch', version, to, hash, bytes, label, isConfirmed });
+    if (isSlow) this.#waitForFollowers();
     // Callers that wait for room would otherwise keep the switch out.
     const { status, value } = await machine.propose(entry, { ...options, waitForRoom: true }, true);
     if (status === 'early') return this.#switch(options);
     if (resultOf('switch', status, value) !== true) throw this.#failure(to, this.#voidReason);
+  }
+
+  /** Only the leader can make all replicas begin a slow migration together. */
+  async #leaveToLeader(to: number): Promise<void> {
+    while (!this.#isStopped && this.#pending?.to === to && this.#pending.error === undefined)
+      await sleep(this.#machine.shared.clock, ANNOUNCE_MS);
+  }
+
+  /** A leader that is blocked cannot announce that the switch is chosen. Its replicas would migrate one after the other. */
+  #waitForFollowers(): void {
+    const { group, shared } = this.#machine;
+    const work = group.executor.beginWork();
+    work.slices().hold();
+    void sleep(shared.clock, ANNOUNCE_MS + 10 * group.tuning.announceDelayMs).then(() => work.end());
   }
 
   /** The target has passed its trials. A migration needs another trial only after its switch was void. */
