@@ -20,6 +20,7 @@ const SWITCH = machine('strict/switch');
 const TAKEOVER = machine('memory/takeover');
 const ORDER = machine('memory/migration-order');
 const TABLES = 'packages/sm-sqlite/src/tables/strict-tables.ts';
+const LOCAL_TRIAL = services('machines/trials/local-trial');
 const CHOICE = services('machines/releases/choice');
 
 export const releaseBugs = {
@@ -290,6 +291,39 @@ export const releaseBugs = {
       file: CHOICE,
       find: "register.adoption === 'underWay' && !isTarget",
       replace: "register.adoption === 'done' && !isTarget",
+    },
+  ),
+
+  // W11
+
+  'trial-before-each-switch': bug(
+    'releases',
+    'a replica forgets its verdict, and the leader asks again before the switch',
+    calm('migration'),
+    {
+      file: LOCAL_TRIAL,
+      find: 'kept !== undefined && kept.verdict.error === undefined',
+      replace: "kept?.verdict.error === ''",
+    },
+    {
+      file: services('machines/releases/switches'),
+      find: 'checked.needsTrial !== true || replica.voidSwitch(group.groupIdx)?.to !== to',
+      replace: 'checked.needsTrial !== true',
+    },
+  ),
+  'fatal-trial-forgotten': bug('releases', 'the marker of a trial is not synced', calm('migration'), {
+    file: services('machines/trials/markers'),
+    find: 'await files.syncFolder(each);',
+    replace: 'await files.stat(each);',
+  }),
+  'fatal-trial-passed-on': bug(
+    'releases',
+    'the next voter repeats a trial whose node has fallen silent',
+    given(calm('migration'), { voters: 3 }),
+    {
+      file: services('machines/trials/trial-requests'),
+      find: "error.code === 'GROUP_STALLED' && voters.length > 1",
+      replace: 'voters.length > 1',
     },
   ),
 } as const satisfies Readonly<Record<string, PlantedBug>>;

@@ -21,9 +21,10 @@ import type {
 } from '@gaios/testkit/sim';
 import type { BackupResult } from 'gaios';
 import { Tally, type WorkloadReport } from '../harness/run.ts';
-import { drawChanges, releaseOf, seriesOf, SM_IDS } from './editions.ts';
+import { drawChanges, isFragile, releaseOf, seriesOf, SM_IDS } from './editions.ts';
 import type { Booked, Change, Counters, Counting, Edition, ReleasesName } from './editions.ts';
 import { Model } from './model.ts';
+import { TrialWatch } from './trials.ts';
 
 const SIMULATED_MS = 5_000;
 /** The end of a run waits for calls on nodes that cannot serve them. */
@@ -93,6 +94,7 @@ class Workload extends Tally {
   readonly #scenario: Scenario;
   readonly #last: Edition;
   readonly #model: Model;
+  readonly #trials: TrialWatch;
   readonly #files = new RealFiles();
   /** By group and smId, an object that executes each entry when the first replica has. */
   readonly #objects = new Map<string, StateMachine>();
@@ -116,11 +118,15 @@ class Workload extends Tally {
       series: series.map((edition) => releaseOf(name, edition)),
       adopts,
       objected: (objection) => this.#model.objected(objection),
+      upgrading: () => void this.#trials.upgrades++,
     });
+    const editions = new Map(this.releases.all.map(({ hash }, index) => [hash, series[index] as Edition]));
+    const mayFail = (hash: string): boolean => isFragile(editions.get(hash) as Edition);
+    this.#trials = new TrialWatch({ seed: scenario.seed, mayFail, count: this.count });
     this.#model = new Model({
       isOnSqlite: name === 'sqlite-releases',
       groupCount: scenario.groups,
-      editions: new Map(this.releases.all.map(({ hash }, index) => [hash, series[index] as Edition])),
+      editions,
       count: this.count,
     });
   }
@@ -154,6 +160,7 @@ class Workload extends Tally {
 
   watch(world: World): Outsiders {
     this.#world = world;
+    this.#trials.watch(world);
     world.watcher.operations.onTyped = (operation) => this.#executed(operation);
     return { check: () => this.#check() };
   }
@@ -183,6 +190,7 @@ class Workload extends Tally {
   }
 
   #check(): void {
+    this.#trials.check();
     for (const [id, booked] of this.#acknowledged) this.#model.acknowledged(id, booked);
     this.#model.finish(this.#last);
     const common = { groupCount: this.#scenario.groups, release: this.releases.last.bytes };
