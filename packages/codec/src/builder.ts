@@ -11,6 +11,9 @@ const ARRAY_INDEX_MAX = 2 ** 32 - 2;
 /** At the first `push`, V8 gives an array room for 17 elements, which is 150 bytes for one byte of input. */
 const SHORT_ARRAY_MAX = 16;
 
+/** Filling a large map mostly waits for memory, and in a tight loop those waits overlap. */
+const PENDING_ITEMS_MAX = 8192;
+
 const create = (kind: Container, entries: number): object => {
   // oxlint-disable-next-line unicorn/no-new-array -- it is the length
   if (kind === 'array') return entries > 0 && entries <= SHORT_ARRAY_MAX ? new Array<unknown>(entries) : [];
@@ -27,6 +30,10 @@ export class Builder {
   target: object;
   /** References may exist to the target, so it cannot be replaced. */
   isShared = false;
+  /** The input is a snapshot, which repeats no key. */
+  isTrusted = false;
+  /** Keys and values that are not yet in the map. */
+  private pending: unknown[] | undefined;
   /** The items so far. A key and its value count as two. */
   index = 0;
   readonly itemsPerEntry: number;
@@ -62,13 +69,16 @@ export class Builder {
       if ((this.target as Set<unknown>).add(item).size === index) return 'an element occurs twice in a set';
       this.budget?.countKey(this.target as Set<unknown>, item);
     } else if (index % 2 === 0) return this.addKey(item);
-    else if (this.kind === 'map') this.setEntry(this.key, item);
+    else if (this.kind === 'map' && this.isTrusted) {
+      if ((this.pending ??= []).push(this.key, item) === PENDING_ITEMS_MAX) this.setPending(this.pending);
+    } else if (this.kind === 'map') this.setEntry(this.key, item);
     else this.setProperty(this.key as string, item);
     return undefined;
   }
 
   /** Returns the container, once it has all its items. */
   finish(): object {
+    if (this.pending !== undefined) this.setPending(this.pending);
     if (this.order !== undefined && this.kind !== 'map') this.budget?.countObject(this.order);
     return this.target;
   }
@@ -79,6 +89,7 @@ export class Builder {
       this.becomeMap();
     }
     this.key = key;
+    if (this.isTrusted) return undefined;
     const isRepeated =
       this.kind === 'map'
         ? (this.target as Map<unknown, unknown>).has(key)
@@ -92,6 +103,12 @@ export class Builder {
     this.target = new Map();
     this.kind = 'map';
     for (const key of this.order ?? Object.keys(object)) this.setEntry(key, object[key]);
+  }
+
+  private setPending(pending: unknown[]): void {
+    const map = this.target as Map<unknown, unknown>;
+    for (let at = 0; at < pending.length; at += 2) map.set(pending[at], pending[at + 1]);
+    this.pending = undefined;
   }
 
   private setEntry(key: unknown, value: unknown): void {

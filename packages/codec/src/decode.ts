@@ -142,6 +142,7 @@ export class Decoder {
       );
     }
     const builder = new Builder(kind, reader.count(initial), reader.start, this.budget);
+    builder.isTrusted = !reader.isBounded;
     open.push(builder);
     this.made(builder.target);
     return OPENED;
