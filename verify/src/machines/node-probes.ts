@@ -50,7 +50,9 @@ export const nodeProbes = {
       const subject = leader.machine(Subject);
       await cluster.complete(subject.count());
       await cluster.waitForConvergence();
-      for (const { state } of machines.values()) state.shared = Array.from({ length: 1_000 }, () => ({}));
+      // A state with a shared object is walked twice, so its second walk would meet the later commands.
+      const shared = {};
+      for (const { state } of machines.values()) state.shared = Array.from({ length: 2_000 }, () => shared);
       Object.assign(cluster.volume(leader.nodeId).options, { clock: cluster.clock, delayMs: () => 5 });
       const checkpoint = endOf(() => leader.checkpoint(0).then(() => 'made'));
       // They are chosen while the checkpoint waits for the disk.

@@ -161,6 +161,36 @@ export const strictBugs = {
     find: 'this.table(name).put(key, row, rank)',
     replace: "if (name !== 'dead letters') this.table(name).put(key, row, rank)",
   }),
+  'commit-ignores-pins': bug('state', 'a commit keeps nothing for a snapshot under way', withCheckpoints, {
+    file: machine('transaction/drafts'),
+    find: 'keepForPins(this.changes,',
+    replace: 'keepForPins([],',
+  }),
+  'pin-loses-the-order': bug('state', 'a snapshot under way sees the new order of a map', withCheckpoints, {
+    file: machine('transaction/pin'),
+    find: 'return { keys: [...map.keys()], values',
+    replace: 'return { get keys() { return [...map.keys()]; }, values',
+  }),
+  'snapshot-has-later-replies': bug(
+    'state',
+    'a snapshot has the replies of later commands',
+    withCheckpoints,
+    {
+      file: machine('memory/memory-store'),
+      find: '[...link.replies],',
+      replace: 'link.replies,',
+    },
+  ),
+  'snapshot-has-later-header': bug(
+    'state',
+    'a snapshot has the counters of later commands',
+    withCheckpoints,
+    {
+      file: machine('memory/memory-store'),
+      find: '{ ...this.#header, ...(strict && { strict: { ...strict } }) }',
+      replace: 'this.#header',
+    },
+  ),
   'dead-letters-unbounded': bug(
     'dead letters',
     'dead letters do not count towards the limit of the outbox',

@@ -11,9 +11,9 @@ const REFUSED_ABOVE = 0.85;
 const YOUNG_BYTES_MAX = 192 * MiB;
 
 export interface HeapRoom {
-  limitBytes(): number;
+  readonly limitBytes: () => number;
   /** @throws GaiosError CHECKPOINT_TOO_LARGE */
-  reserve(bytes: number): void;
+  readonly reserve: (bytes: number) => void;
 }
 
 /** The limit of the old generation. V8 reports only its sum with the young one, which holds no state for long. */

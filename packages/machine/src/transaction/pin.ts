@@ -53,7 +53,7 @@ export class Pin implements Pinned {
   readonly #pins: Set<Pin>;
   #kept = new LargeMap<object, object>(this);
   #reservedAtBytes = 0;
-  #ended: { readonly reason: unknown } | undefined;
+  #ended: { readonly reason: Error | undefined } | undefined;
 
   constructor(state: unknown, reserve: Pinned['reserve']) {
     this.reserve = reserve;
@@ -76,7 +76,7 @@ export class Pin implements Pinned {
       this.#kept.add(object, this.#copy(object));
       this.changes++;
     } catch (error) {
-      this.end(error);
+      this.end(error as Error);
     }
   }
 
@@ -85,7 +85,7 @@ export class Pin implements Pinned {
     if (this.#ended !== undefined) throw this.#ended.reason ?? new GaiosError('ABORTED');
   }
 
-  end(reason?: unknown): void {
+  end(reason?: Error): void {
     this.#ended ??= { reason };
     this.#pins.delete(this);
     this.#kept = new LargeMap();

@@ -1,7 +1,7 @@
 /** The objects of users' classes that the nodes get. While they run, it looks for the mistakes that users make. */
 
 import { describeEntry, replicaOf } from '@gaios/machine';
-import type { StateMachine } from '@gaios/sm-base';
+import type { SnapshotStateMachine, StateMachine } from '@gaios/sm-base';
 import { watchSynchronously } from '../../conformance/determinism-traps.ts';
 import { SeededRandom } from '../../ports/seeded-random.ts';
 import { hashOf } from '../checkers/trace.ts';
@@ -14,6 +14,7 @@ import type { RealFiles } from '../machine/real-files.ts';
 import type { Deployer } from './deployment.ts';
 import { checkState, checkUnshared, construct, inFolder, isOnSqlite, release } from './objects.ts';
 import type { MachineOptions } from './options.ts';
+import { checkedSnapshot } from './snapshots.ts';
 import { inForce, type ClassVersions } from './versions.ts';
 
 export interface ReplicasParts {
@@ -85,7 +86,7 @@ export class Replicas {
     const { watcher, options, deployment } = this.#parts;
     const { name } = machine.constructor;
     let known = 0;
-    const own = machine as Required<StateMachine>;
+    const own = machine as SnapshotStateMachine & Required<StateMachine>;
     const executing = <T>(values: readonly Uint8Array[], execute: () => T): T => {
       const onCall = (called: string): void => {
         const what = values.map((value) => textOfEntry(value)).join(', ');
@@ -107,7 +108,11 @@ export class Replicas {
       watcher.check(() => checkState('invariant', options.invariant, machine, of));
       return result;
     };
-    return overriding(machine, {
+    const methods: Partial<SnapshotStateMachine> = {
+      beginSnapshot: (_, slices) =>
+        slices !== undefined && inForce(machine, groupIdx)?.isStrict === true
+          ? checkedSnapshot(own, groupIdx, slices, watcher)
+          : own.beginSnapshot(groupIdx, slices),
       execute: (value, context) => executing([value], () => own.execute(value, context)),
       executeBatch: (values, contexts) => executing(values, () => own.executeBatch(values, contexts)),
       query: (query, at) => {
@@ -127,7 +132,8 @@ export class Replicas {
           });
         }
       },
-    });
+    };
+    return overriding(machine, methods);
   }
 }
 
