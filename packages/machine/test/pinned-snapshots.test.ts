@@ -146,6 +146,18 @@ test('a snapshot that is aborted unread keeps nothing', () => {
   expect(isPinned(machine.state)).toBe(false);
 });
 
+test('after three aborted snapshots in a row, the group waits for one', async () => {
+  const { machine } = begun();
+  const slices = slicesWith(() => {});
+  const holds = [];
+  for (const aborts of [2, 2, 3, 0]) {
+    for (const _ of range(aborts)) machine.beginSnapshot(0, slices).abort();
+    await snapshotOf(machine, slices);
+    holds.push(slices.holds);
+  }
+  expect(holds).toEqual([0, 0, 1, 1]);
+});
+
 test.each([
   ['numbers', () => range(3_000).map((id) => 1_000 + id)],
   ['references', (shared) => range(3_000).map((id) => shared[id < 1_500 ? 0 : 1])],

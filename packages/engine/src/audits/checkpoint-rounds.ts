@@ -152,11 +152,12 @@ export class CheckpointRounds {
 
   /**
    * The value that asks for the hashes is being executed. Returns those of the states that are not hashed in their
-   * checkpoints; execution waits for them.
+   * checkpoints; execution waits for them. Those that are hashed in the background go to `pending` instead.
    */
   async hashStates(
     { checkpoint, smIds }: NonNullable<Compare['differing']>,
     instanceId: number,
+    pending: Map<ComparedMachine, Promise<HashRow[]>>,
   ): Promise<HashRow[]> {
     const found = this.#at(checkpoint);
     if (found === undefined || found.states === 'begun') return [];
@@ -165,8 +166,11 @@ export class CheckpointRounds {
     for (const machine of this.#machines.all) {
       if (!smIds.includes(machine.smId) || !machine.hashesState) continue;
       if (machine.hashesCheckpoints) void this.#hashCheckpoint(found, machine);
-      else if (!this.#parts.group.executor.holds(machine.smId, instanceId - 1))
-        rows.push(...(await this.#timed(found, () => machine.wholeState())));
+      else if (!this.#parts.group.executor.holds(machine.smId, instanceId - 1)) {
+        const hashed = this.#timed(found, () => machine.wholeState());
+        if (machine.hashesInBackground) pending.set(machine, hashed);
+        else rows.push(...(await hashed));
+      }
     }
     return rows;
   }

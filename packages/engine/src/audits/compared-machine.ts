@@ -63,6 +63,11 @@ export class ComparedMachine {
     return this.#machine.stateHash !== undefined || this.#contents !== undefined;
   }
 
+  /** Whether execution need not wait for `wholeState`. */
+  get hashesInBackground(): boolean {
+    return this.#contents?.inBackground !== undefined;
+  }
+
   get hashesCheckpoints(): boolean {
     return this.#contents?.inCheckpoint !== undefined;
   }
@@ -118,8 +123,9 @@ export class ComparedMachine {
   wholeState(): Promise<HashRow[]> {
     const { groupIdx, executor } = this.#parts.group;
     const hash = async (slices: Slices): Promise<string> => {
-      const hashing = this.#contents?.present();
-      if (hashing !== undefined) return inSlices(hashing, slices);
+      const contents = this.#contents;
+      if (contents !== undefined)
+        return contents.inBackground?.(slices) ?? inSlices(contents.present(), slices);
       const bytes = await this.#machine.stateHash?.(groupIdx, slices);
       return short(checkStateHash(bytes, { groupIdx, smId: this.smId }));
     };

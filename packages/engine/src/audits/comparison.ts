@@ -8,7 +8,7 @@
 import { votersOf } from '@gaios/core';
 import { waitUntil } from '../util/sleep.ts';
 import { CheckpointRounds } from './checkpoint-rounds.ts';
-import { ComparedMachines } from './compared-machine.ts';
+import { ComparedMachines, type ComparedMachine } from './compared-machine.ts';
 import type { Compare, HashRow, Hashes } from './comparison-values.ts';
 import type { Forks } from './forks.ts';
 import { Judge } from './judge.ts';
@@ -27,6 +27,8 @@ interface NextRound {
   readonly instanceId: number;
   isCheckpoint: boolean;
   readonly wholeStates: HashRow[];
+  /** The whole states that are still being hashed. */
+  readonly pending: Map<ComparedMachine, Promise<HashRow[]>>;
 }
 
 export class Comparison {
@@ -38,6 +40,8 @@ export class Comparison {
   readonly #judge: Judge;
   readonly #budget: RoundBudget;
   #rounds: readonly Round[] = [];
+  /** Those with hashes from the background, whose reports may come many rounds later. */
+  #slowRounds: readonly Round[] = [];
   #next: NextRound | undefined;
   #lastWithOutcomes: Round | undefined;
   /** Rounds up to this instance were overruled by the operator. */
@@ -67,10 +71,10 @@ export class Comparison {
 
   /** The value is being executed. Never rejects. */
   compare({ differing }: Compare, instanceId: number): void | Promise<void> {
-    const { wholeStates } = this.#begin(instanceId);
+    const { wholeStates, pending } = this.#begin(instanceId);
     if (differing === undefined || instanceId <= this.#parts.replayTo) return;
     return this.checkpointRounds
-      .hashStates(differing, instanceId)
+      .hashStates(differing, instanceId, pending)
       .then((rows) => void wholeStates.push(...rows));
   }
 
@@ -93,7 +97,7 @@ export class Comparison {
   #begin(instanceId: number): NextRound {
     if (this.#next?.instanceId === instanceId) return this.#next;
     const { executor } = this.#parts.group;
-    const next = { instanceId, isCheckpoint: false, wholeStates: [] };
+    const next: NextRound = { instanceId, isCheckpoint: false, wholeStates: [], pending: new Map() };
     const take = (): void => {
       // A checkpoint of another node may have replaced the instance.
       if (executor.executedUpTo === instanceId) this.#take(next);
@@ -103,13 +107,13 @@ export class Comparison {
     return next;
   }
 
-  #take({ instanceId, isCheckpoint, wholeStates }: NextRound): void {
+  #take({ instanceId, isCheckpoint, wholeStates, pending }: NextRound): void {
     const { group, replayTo } = this.#parts;
     const { executor } = group;
     const voters = votersOf(group.membership.machine.configuration);
     const round = new Round({ instanceId, checksum: executor.checksum, voters });
     const { haveOutcomes, used } = this.machines;
-    const isThorough = this.#budget.admits(instanceId) || wholeStates.length > 0;
+    const isThorough = this.#budget.admits(instanceId) || wholeStates.length + pending.size > 0;
     round.mine.push(...wholeStates);
     for (const machine of used) {
       if (isCheckpoint) machine.isLarge = false;
@@ -117,12 +121,14 @@ export class Comparison {
       // A database may be ahead of the log that is executed again.
       const isAhead = !machine.replays && executor.holds(machine.smId, instanceId);
       if (!isAhead) round.mine.push(...machine.releaseRows());
-      if (isThorough && !isAhead && !round.has(machine.smId, STATE))
+      if (isThorough && !isAhead && !round.has(machine.smId, STATE) && !pending.has(machine))
         round.mine.push(...machine.smallState(this.#budget.workMax));
     }
     if (instanceId <= this.#overruledUpTo) return;
     this.#rounds = [...this.#rounds, round].slice(-ROUNDS_KEPT);
     if (isCheckpoint) this.checkpointRounds.add(round);
+    if (pending.size > 0) this.#slowRounds = [...this.#slowRounds, round].slice(-ROUNDS_KEPT);
+    for (const [machine, hashed] of pending) void hashed.then((rows) => this.#addLate(round, machine, rows));
     if (haveOutcomes) this.#lastWithOutcomes = round;
     const isLive = instanceId > replayTo;
     // A replica that catches up passes over most rounds, and has its state compared afterwards.
@@ -136,8 +142,15 @@ export class Comparison {
     this.#forks.remind();
   }
 
+  #addLate(round: Round, machine: ComparedMachine, rows: readonly HashRow[]): void {
+    if (round.isOver) return;
+    round.mine.push(...rows);
+    report(this.#parts, round, rows, [machine]);
+    this.#judge.judge(round);
+  }
+
   get #kept(): Round[] {
-    return [...this.#rounds, ...this.checkpointRounds.rounds];
+    return [...this.#rounds, ...this.#slowRounds, ...this.checkpointRounds.rounds];
   }
 
   // ---------------------------------------------------------------- what discards the past

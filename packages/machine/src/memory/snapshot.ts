@@ -62,11 +62,12 @@ export const writeSnapshot = (contents: SnapshotContents, walk: StateWalk): Snap
         await walk.pause();
         if (piece.length > 0) yield piece;
       }
+      walk.conclude('complete');
     } finally {
       walk.end();
     }
   }
-  return { bytes: bytes(), abort: () => walk.end(), comparable };
+  return { bytes: bytes(), abort: () => walk.conclude('aborted'), comparable };
 };
 
 /**

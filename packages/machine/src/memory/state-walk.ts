@@ -13,15 +13,19 @@ const KEPT_SHARE_MAX = 1 / 8;
 /** A walk that did not fit with fewer copies than this would hardly fit without them. */
 const KEPT_SHARE_NEGLIGIBLE = 1 / 100;
 const STEPS_PER_CHECK = 16;
+/** A newer checkpoint aborts the one under way. On a slow node in a busy group, none would ever end. */
+const ABORTS_IN_A_ROW_MAX = 3;
 
 /** The machines whose walk has failed because their group went on. */
 const holding = new WeakMap<WithState, 'once' | 'always'>();
+const abortsInARow = new WeakMap<WithState, number>();
 
 export class StateWalk {
   readonly pin: Pin;
   readonly #machine: WithState | undefined;
   readonly #slices: Slices | undefined;
   #mustHold: boolean;
+  #isCounted = false;
   #release: (() => void) | undefined;
 
   /** `machine` is the object of the version in force, if any. */
@@ -31,7 +35,8 @@ export class StateWalk {
     this.pin = new Pin(machine && unguarded(machine).state, (bytes) => processHeap.reserve(bytes));
     // Only a guarded state changes through commits alone.
     this.#mustHold = machine !== undefined && (unguarded(machine) === machine || holding.has(machine));
-    if (machine !== undefined && holding.get(machine) === 'once') holding.delete(machine);
+    if (machine !== undefined && slices !== undefined && holding.get(machine) === 'once')
+      holding.delete(machine);
   }
 
   /** Passes the steps on, and ends the walk after them. */
@@ -75,6 +80,17 @@ export class StateWalk {
     return paused;
   }
 
+  /** The snapshot was read to its end, or is no longer wanted. */
+  conclude(how: 'complete' | 'aborted'): void {
+    const machine = this.#machine;
+    this.end();
+    if (machine === undefined || this.#isCounted) return;
+    this.#isCounted = true;
+    const aborts = how === 'complete' ? 0 : (abortsInARow.get(machine) ?? 0) + 1;
+    abortsInARow.set(machine, aborts % ABORTS_IN_A_ROW_MAX);
+    if (aborts === ABORTS_IN_A_ROW_MAX && !holding.has(machine)) holding.set(machine, 'once');
+  }
+
   end(): void {
     this.pin.end();
     this.#release?.();
@@ -85,6 +101,8 @@ export class StateWalk {
   }
 
   #failed(error: unknown): void {
+    // The abort that follows a failure is not that of a newer checkpoint.
+    this.#isCounted = true;
     if (this.#machine === undefined || !(error instanceof GaiosError)) return;
     // Commits store nothing that cannot be encoded, so a view of this class changes the state.
     if (error.code === 'NOT_ENCODABLE') holding.set(this.#machine, 'always');
