@@ -5,9 +5,8 @@
 
 import { GaiosError, NO_BYTES } from '@gaios/sm-base';
 import { Encoder, type Inspector } from './encoder.ts';
-import { LazyBytes } from './lazy.ts';
+import { LazyBytes, type Pinned } from './lazy.ts';
 import { Overlaps } from './overlaps.ts';
-import type { Pinned } from './pinned.ts';
 import { Occurrences, Tags } from './sharing.ts';
 import { Writer } from './writer.ts';
 

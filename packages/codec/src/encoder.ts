@@ -7,10 +7,17 @@ import { GaiosError } from '@gaios/sm-base';
 import { Encoded } from './encoded.ts';
 import * as cbor from './format.ts';
 import { describeUnknown, kindOf } from './kinds.ts';
-import { LazyArray, LazyBytes, longBytes, longString, PIECE_BYTES } from './lazy.ts';
+import {
+  LazyArray,
+  LazyBytes,
+  longBytes,
+  longString,
+  PIECE_BYTES,
+  type KeptEntries,
+  type Pinned,
+} from './lazy.ts';
 import type { Overlaps } from './overlaps.ts';
 import { pathOf, stepOf } from './path.ts';
-import type { KeptEntries, Pinned } from './pinned.ts';
 import type { Sharing } from './sharing.ts';
 import { LimitExceeded, type Writer } from './writer.ts';
 

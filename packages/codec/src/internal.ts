@@ -4,4 +4,4 @@ export { Encoded } from './encoded.ts';
 export { KeyBudget } from './key-budget.ts';
 export { measurePinned } from './encode-pieces.ts';
 export { LargeMap } from './large-map.ts';
-export type { KeptEntries, Pinned } from './pinned.ts';
+export type { KeptEntries, Pinned } from './lazy.ts';

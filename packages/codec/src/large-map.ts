@@ -3,7 +3,7 @@
  * them whenever it grows. So the entries are spread over parts of a fixed size, which a lookup tries in turn.
  */
 
-import type { Pinned } from './pinned.ts';
+import type { Pinned } from './lazy.ts';
 
 /** The last growth of a part takes some 30 ms. With smaller parts, lookups would take most of the time of a large walk. */
 const PART_ENTRIES = 2 ** 20;

@@ -2,12 +2,31 @@
 
 import { NO_BYTES } from '@gaios/sm-base';
 import * as cbor from './format.ts';
-import type { Pinned } from './pinned.ts';
 import { byteLengthOf, hasLoneSurrogate, writeUtf8, writeWtf8 } from './text.ts';
 import type { Writer } from './writer.ts';
 
 /** A piece ends after the item that reaches this size. */
 export const PIECE_BYTES = 64 * 1024;
+
+/** What a container held before it changed. An array and a set have no keys. */
+export interface KeptEntries {
+  readonly keys: readonly unknown[];
+  readonly values: readonly unknown[];
+}
+
+/** Lets a walk see a state as it was at one moment, although the state changes between the steps of the walk. */
+export interface Pinned {
+  /** Whether other code may have run since that moment. */
+  readonly hasPaused: boolean;
+  /** How many objects have changed. While that stays the same, a walk need not ask for a container again. */
+  readonly changes: number;
+  /** Undefined if the container has not changed. */
+  entriesOf(container: object): KeptEntries | undefined;
+  /** The leaf itself, or its copy if it has changed. */
+  leafOf<Leaf extends Uint8Array | Date>(leaf: Leaf): Leaf;
+  /** Called before a large allocation. Throws if the heap has no room for it. */
+  reserve(bytes: number): void;
+}
 
 /** An array whose elements are made one by one, each time that it is read. */
 export class LazyArray<Element> implements Iterable<Element> {

@@ -1,7 +1,7 @@
 /** Finds byte views of a state that share bytes. After decoding, a write to one would no longer show in the other. */
 
 import { LargeMap } from './large-map.ts';
-import type { Pinned } from './pinned.ts';
+import type { Pinned } from './lazy.ts';
 
 export class Overlaps {
   /** For each block of memory: its only view, or, once it has several, one bit for each byte that a view covers. */

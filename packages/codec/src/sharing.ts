@@ -5,7 +5,7 @@
 
 import * as cbor from './format.ts';
 import { LargeMap, LargeSet } from './large-map.ts';
-import type { Pinned } from './pinned.ts';
+import type { Pinned } from './lazy.ts';
 import { headLength, LimitExceeded, type Writer } from './writer.ts';
 
 export interface Sharing {
