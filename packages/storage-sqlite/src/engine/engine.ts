@@ -314,6 +314,7 @@ export class Engine {
       this.#journal.turn(this.#beginFlush(purge === undefined).behind);
       this.#background.finish();
       if (purge === undefined) return this.#beginPurge();
+      this.#segments.syncRemovals();
       this.#purge = undefined;
       return this.#tables.segmentRows().some(({ segment }) => segment <= purge.segment) ? 'damaged' : 'done';
     } catch (error) {

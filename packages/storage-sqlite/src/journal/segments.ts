@@ -97,6 +97,17 @@ export class Segments {
     if (exists(path)) unlinkSync(path);
   }
 
+  /** For a purge, after which no file may reappear. */
+  syncRemovals(): void {
+    if (!this.#durable) return;
+    const folder = openSync(this.#folder, 'r');
+    try {
+      fsyncSync(folder);
+    } finally {
+      closeSync(folder);
+    }
+  }
+
   /** Removes what an interrupted flush or removal left behind. */
   removeOthers(known: ReadonlySet<number>): void {
     for (const segment of segmentsIn(this.#folder)) if (!known.has(segment)) this.remove(segment);
