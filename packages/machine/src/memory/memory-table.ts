@@ -47,6 +47,12 @@ export class MemoryTable<Row> implements Table<Row> {
     return sorted.slice(0, countMax).map(({ value }) => value);
   }
 
+  lastRank(): number {
+    let last = -Infinity;
+    for (const { rank } of this.#rows.values()) last = Math.max(last, rank);
+    return last;
+  }
+
   /** How many rows have at most this rank. Stops counting at `countMax`. */
   countUpTo(rank: number, countMax: number): number {
     return this.#heap.countUpTo(rank, countMax);

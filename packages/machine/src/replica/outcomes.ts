@@ -135,6 +135,7 @@ export class Outcomes implements Store {
       },
       delete: (key) => table.delete(key),
       first: (countMax) => table.first(countMax),
+      lastRank: () => table.lastRank(),
     };
   }
 

@@ -15,6 +15,7 @@ import type { MemberDescription, Reply } from '../protocol/service.ts';
 import { Definition, type DefinitionParts, type ReleaseRules } from './definition.ts';
 import { eventsAfter, EventTimes } from './feed.ts';
 import { reasonOf } from './handlers.ts';
+import { AnswerAges } from './answer-ages.ts';
 import { assertInvariants } from './invariants.ts';
 import type { MachineLimits } from './limits.ts';
 import { Outcomes } from './outcomes.ts';
@@ -76,6 +77,7 @@ export class MachineReplica {
   readonly definition: Definition;
   readonly outcomes = new Outcomes();
   readonly eventTimes = new EventTimes();
+  readonly answerAges = new AnswerAges();
   readonly skipping: Skipping;
   observer: Observer = NO_OBSERVER;
   /** Set by `gaios dev`, outside any node. A checkpoint that is loaded is then fitted to the class (strict/adapt.ts). */
@@ -227,6 +229,7 @@ export class MachineReplica {
         : apply(definition, operation, entry);
     assertInvariants(header, eventsEmitted);
     if (header.eventsEmitted > eventsEmitted) this.eventTimes.emitted(eventsEmitted + 1, header);
+    this.answerAges.executed(store, header, entry.kind === 'purge');
     store.writeHeader(header);
     return reply;
   }

@@ -140,6 +140,8 @@ export interface Table<Row> {
   delete(key: string): boolean;
   /** The first rows, in order. */
   first(countMax: number): readonly Row[];
+  /** The highest rank; -Infinity without rows. In memory, it looks at every row. */
+  lastRank(): number;
 }
 
 /** No method may take longer because the store has more entries, apart from a logarithm and from what it returns. */

@@ -7,6 +7,7 @@ import type { ErrorCode } from '@gaios/sm-base';
 import type { Caller } from '../protocol/callers.ts';
 import type { Idempotency } from '../protocol/entry-kinds.ts';
 import type { Reply } from '../protocol/service.ts';
+import { ANSWERS } from '../replica/answer-ages.ts';
 import { limitOf, quotaOf } from '../replica/limits.ts';
 import { hashedName, tombstoneOf } from '../replica/replies.ts';
 import type { Header, Store, Table } from '../replica/store.ts';
@@ -28,7 +29,7 @@ interface Answer extends Pick<Reply, 'status' | 'value'> {
 }
 
 /** By `idOf`, in order of expiry. */
-const answers = (store: Store): Table<Answer> => store.table('idempotency keys');
+const answers = (store: Store): Table<Answer> => store.table(ANSWERS);
 /** The same for the answers that a purge has erased. */
 const tombstones = (store: Store): Table<Answer> => store.table('purged idempotency keys');
 /** The bytes of each subject's answers. */

@@ -249,6 +249,8 @@ export class SqliteStore implements Store {
       },
       delete: (key) =>
         database.run('DELETE FROM gaios_rows WHERE name = ? AND key = ?', name, encodeState(key)).changes > 0,
+      lastRank: () =>
+        Number(database.value('SELECT max(rank) FROM gaios_rows WHERE name = ?', name) ?? -Infinity),
       first: (countMax) =>
         database
           .all(
