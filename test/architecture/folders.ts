@@ -322,7 +322,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     tables: ['base', 'sql'],
     database: ['base', 'sql', 'tables'],
     checkpoints: ['base', 'sql', 'tables', 'database'],
-    purge: ['base'],
+    purge: ['base', 'database'],
     '.': ['base', 'sql', 'hashes', 'tables', 'database', 'checkpoints', 'purge'],
   },
   'packages/cli/src': {

@@ -43,6 +43,9 @@ const requirements = {
     isMet: () => findOtherNode() !== undefined,
     remedy: 'put both Node.js 20 and a later version on the PATH, and run npm install with version 20',
   },
+  xfs_io: program('xfsprogs', 'xfs_io', '-V'),
+  'mkfs.ext4': program('e2fsprogs', 'mkfs.ext4', '-V'),
+  loop: { ...program('mount', 'losetup', '--find'), remedy: 'run on Linux, with access to loop devices' },
   history: {
     isMet: () => spawnSync('git', ['cat-file', '-e', 'd9f09a4'], { stdio: 'ignore' }).status === 0,
     remedy: 'use a clone that is not shallow',

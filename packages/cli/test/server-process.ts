@@ -35,6 +35,10 @@ export class ServerProcess {
     await Promise.all(ServerProcess.#all.splice(0).map((each) => each.signal('SIGKILL')));
   }
 
+  get pid(): number | undefined {
+    return this.#child.pid;
+  }
+
   async prints(text: string): Promise<void> {
     await until(text, () => this.out.includes(text) || this.hasEnded, { facts: () => this.out + this.err });
     if (!this.out.includes(text)) throw new Error(`ended without printing ${text}:\n${this.out}${this.err}`);

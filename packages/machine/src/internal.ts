@@ -31,3 +31,4 @@ export {
 } from './replica/skips.ts';
 export type { Overflow, Position, Skip, SkipSource } from './replica/skips.ts';
 export { pausedReceipt } from './protocol/messages.ts';
+export type { PurgedFiles } from './replica/purge.ts';

@@ -1,8 +1,7 @@
 /** The state of a state machine in one group: the open database, its position in the log, and its checkpoints. */
 
-import { fdatasyncSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { CommitClock } from '@gaios/machine/internal';
 import {
   EXECUTED_BEFORE,
@@ -13,6 +12,7 @@ import {
   type Contents,
   type ExecuteContext,
   type ExecutedBefore,
+  type PinnedFile,
   type Slices,
   type Timer,
 } from '@gaios/sm-base';
@@ -20,19 +20,27 @@ import {
 import { openConnection, unlock, type Connection } from './database/connection.ts';
 import type { ConnectionOptions } from './database/connection-options.ts';
 import { hashContents, hashContentsOfFile } from './hashes/contents.ts';
-import { copyDatabase } from './checkpoints/copying.ts';
+import { cloneDatabase, copyDatabase } from './checkpoints/copying.ts';
 import { digestTables } from './hashes/digest.ts';
 import { toGaiosError } from './base/errors.ts';
 import { COMMIT_DELAY_MS } from './base/settings.ts';
-import { CHECKPOINT_FILE, MachineFolder, removeDatabase, syncPath } from './database/folder.ts';
+import {
+  CHECKPOINT_FILE,
+  MachineFolder,
+  removeDatabase,
+  syncFolderNow,
+  syncPath,
+} from './database/folder.ts';
 import { lockFile, type LockFile } from './database/lock-file.ts';
 import { ReaderGate } from './database/reader-gate.ts';
 import { prepareIncoming, type Received } from './checkpoints/installing.ts';
 import type { MachineDatabase, ReadDatabase } from './base/machine-database.ts';
-import { PinnedFile, type Pin } from './checkpoints/pinned-file.ts';
+import { Pin } from './checkpoints/pin.ts';
+import { DatabaseFile } from './database/database-file.ts';
 import type { Position } from './database/position.ts';
 import type { Transactions } from './database/transactions.ts';
-import { zeroUnallocated } from './purge/unallocated.ts';
+import { rebuild, shrinksQuickly } from './purge/shrinking.ts';
+import { Zeroing } from './purge/zeroing.ts';
 import type { StrictBatches } from './sql/strict-batches.ts';
 
 const COMMIT_RETRY_MS = 1_000;
@@ -45,17 +53,18 @@ export class GroupState {
   #timer: Timer | undefined;
   #generation: number;
   #connection: Connection;
-  #pinned: PinnedFile;
+  #file: DatabaseFile;
   /** These two exist only if readers share the database. */
   readonly #lock: LockFile | undefined;
   #gate: ReaderGate | undefined;
-  /** The pinned file for the next copy. */
+  /** The state for the next copy, and that of a copy for which `removeCopy` was not called yet. */
   #pin: Pin | undefined;
+  #copied: Pin | undefined;
   /** The hashes under way. Each has a statement open, with which the connection cannot be closed. */
   readonly #scans = new Set<Generator<unknown, unknown>>();
   #copying = false;
-  /** A copy was begun, and `removeCopy` was not called for it yet. */
-  #hasCopy = false;
+  /** Settles with the last load or purge. They run one at a time. */
+  #exclusive: Promise<unknown> = Promise.resolve();
   /** The last removal of a copy. The next copy waits for it. */
   #removing: Promise<void> = Promise.resolve();
 
@@ -73,7 +82,7 @@ export class GroupState {
       }
       const path = this.#folder.state(this.#generation);
       this.#connection = this.#open(path, options);
-      this.#pinned = new PinnedFile(this.#connection.raw, path, options.settings);
+      this.#file = new DatabaseFile(this.#connection.raw, path, options.settings);
       this.#gate = this.#gateTo(path);
     } catch (error) {
       this.#lock?.close();
@@ -168,30 +177,35 @@ export class GroupState {
   /** Exactly the instances up to `executedUpTo` are executed. If possible, the next copy gets this state. */
   pin(executedUpTo: number): void {
     this.complete(executedUpTo);
-    this.#pin = this.#pinned.take();
+    this.#releasePin();
+    try {
+      this.#pin = this.#newPin();
+    } catch {
+      // The copy tries again, and reports the reason.
+    }
   }
 
-  /** The copy has the pinned state or that at its end. Its instance is read from the copy itself. */
+  /** The pinned state, or else the present one. Call `removeCopy` afterwards. */
+  pinnedFile(): PinnedFile {
+    const pin = this.#beginCopy();
+    return {
+      path: CHECKPOINT_FILE,
+      instanceId: pin.instanceId,
+      cloneTo: (path) => cloneDatabase(pin, path),
+      pieces: pin.pieces(this.#options.settings.backupSliceBytes),
+    };
+  }
+
+  /** The same as a file in the machine's folder. */
   async copy(): Promise<CheckpointFiles> {
-    if (this.#copying) throw new GaiosError('INVALID_ARGUMENT', 'another checkpoint is being copied');
+    const pin = this.#beginCopy();
     this.#copying = true;
-    this.#hasCopy = true;
-    const pin = this.#pin;
-    this.#pin = undefined;
-    const pinned = this.#pinned;
     const { owner, settings } = this.#options;
     const directory = this.#folder.copy;
     try {
-      this.#commit();
       await this.#removing;
-      const path = await copyDatabase(this.#connection.raw, {
-        directory,
-        sliceBytes: settings.backupSliceBytes,
-        pinned,
-        pin,
-      });
-      const instanceId = this.#instanceOf(path);
-      return { directory, files: [CHECKPOINT_FILE], instanceId };
+      await copyDatabase(pin, directory, settings.backupSliceBytes);
+      return { directory, files: [CHECKPOINT_FILE], instanceId: pin.instanceId };
     } catch (error) {
       this.#removeFiles();
       // A group that is removed loses its folder, so the copy may fail in any way.
@@ -200,17 +214,32 @@ export class GroupState {
       throw toGaiosError(error, 'STORAGE_IO', { ...owner, directory });
     } finally {
       this.#copying = false;
-      if (pin !== undefined) pinned.release(pin);
+      pin.release();
     }
   }
 
   /** Removes the last copy. If there is none, or it is still being made, releases the pin for the next one instead. */
   removeCopy(): void {
-    if (this.#hasCopy && !this.#copying) {
-      this.#hasCopy = false;
-      return this.#removeFiles();
-    }
-    if (this.#pin !== undefined) this.#pinned.release(this.#pin);
+    if (this.#copied === undefined || this.#copying) return this.#releasePin();
+    this.#copied.release();
+    this.#copied = undefined;
+    this.#removeFiles();
+  }
+
+  #beginCopy(): Pin {
+    if (this.#copying) throw new GaiosError('INVALID_ARGUMENT', 'another checkpoint is being copied');
+    this.#copied?.release();
+    this.#copied = this.#pin ?? this.#newPin();
+    this.#pin = undefined;
+    return this.#copied;
+  }
+
+  #newPin(): Pin {
+    return this.#inStorage(() => new Pin(this.#file, this.completeUpTo));
+  }
+
+  #releasePin(): void {
+    this.#pin?.release();
     this.#pin = undefined;
   }
 
@@ -223,67 +252,98 @@ export class GroupState {
    * Replaces the database. The old one stays in use until the new one is checked, synced and renamed. No operation may
    * be executed in the meantime.
    */
-  async load(received: Received): Promise<void> {
-    const gate = this.#gate;
-    if (gate !== undefined) gate.isShut = true;
-    try {
-      await this.#load(received);
-    } finally {
-      if (gate !== undefined) gate.isShut = false;
-    }
+  load(received: Received): Promise<void> {
+    return this.#exclusively(async () => {
+      await prepareIncoming(this.#folder, received, this.#options);
+      await this.#replaceBy(this.#folder.incoming);
+    });
   }
 
-  async #load(received: Received): Promise<void> {
+  /** No reader is admitted meanwhile. */
+  #exclusively<T>(body: () => Promise<T>): Promise<T> {
+    const shut = (isShut: boolean): void => {
+      if (this.#gate !== undefined) this.#gate.isShut = isShut;
+    };
+    shut(true);
+    const done = this.#exclusive.then(() => {
+      shut(true);
+      return body().finally(() => shut(false));
+    });
+    this.#exclusive = done.catch(() => undefined);
+    return done;
+  }
+
+  async #replaceBy(source: string): Promise<void> {
     const folder = this.#folder;
-    await prepareIncoming(folder, received, this.#options);
     const generation = this.#generation + 1;
     const path = folder.state(generation);
     let connection: Connection;
     try {
-      await rename(folder.incoming, path);
+      await rename(source, path);
       await syncPath(folder.path);
+      this.#file.checkOpen();
       connection = this.#open(path, { ...this.#options, mustExist: true });
     } catch (error) {
       // The old database stays in use, so the next start must not find the new one.
       await removeDatabase(path).catch(() => undefined);
       throw toGaiosError(error, 'STORAGE_IO', { ...this.#options.owner, path });
     }
-    const old = { generation: this.#generation, pinned: this.#pinned, gate: this.#gate };
+    const old = { generation: this.#generation, file: this.#file, gate: this.#gate };
     this.#connection = connection;
-    this.#pinned = new PinnedFile(connection.raw, path, this.#options.settings);
+    this.#file = new DatabaseFile(connection.raw, path, this.#options.settings);
     this.#gate = this.#gateTo(path);
-    this.#pin = undefined;
+    this.#releasePin();
     this.#generation = generation;
     this.#endScans();
     old.gate?.close();
-    old.pinned.close();
+    old.file.close();
     await removeDatabase(folder.state(old.generation)).catch(() => undefined);
   }
 
-  /**
-   * Overwrites what is left of deleted rows. No operation may be executed until it settles. Rejects with UNAVAILABLE while
-   * the database is being copied or hashed.
-   */
-  async purge(slices: Slices): Promise<void> {
-    const gate = this.#gate;
-    if (gate !== undefined) gate.isShut = true;
-    try {
-      await gate?.clear();
-      this.#commit();
-      const descriptor = this.#scans.size > 0 ? undefined : this.#pinned.whole();
-      if (descriptor === undefined) throw new GaiosError('UNAVAILABLE', 'the database is being copied');
-      // Each batch and each load replaces the position.
+  /** As `PurgedFiles.overwrite`. Rejects with UNAVAILABLE if the database is being hashed. */
+  overwrite(slices: Slices): Promise<void> {
+    return this.#purging(() => new Zeroing(this.#file).run(slices, () => this.#commitForPurge()));
+  }
+
+  get shrinksQuickly(): boolean {
+    return this.#inStorage(() => shrinksQuickly(this.#file));
+  }
+
+  /** As `PurgedFiles.shrink`. Rejects with UNAVAILABLE if the database is being copied or hashed. */
+  shrink(slices: Slices): Promise<void> {
+    return this.#purging(async () => {
+      const { rebuilt } = this.#folder;
+      this.#commitForPurge();
+      if (this.#file.watchers.size > 0) throw new GaiosError('UNAVAILABLE', 'the database is being copied');
+      // Each batch replaces the position.
       const at = this.#at();
-      await inSlices(
-        zeroUnallocated(this.#connection.raw, descriptor, () => this.#at() !== at),
-        slices,
-      );
-      fdatasyncSync(descriptor);
-    } catch (error) {
-      throw toGaiosError(error, 'STORAGE_IO', { ...this.#options.owner });
-    } finally {
-      if (gate !== undefined) gate.isShut = false;
-    }
+      try {
+        await rebuild(this.#file, rebuilt, slices);
+        if (this.#at() !== at)
+          throw new GaiosError('UNAVAILABLE', 'the database has changed while it was rebuilt');
+        await this.#replaceBy(rebuilt);
+      } finally {
+        await removeDatabase(rebuilt);
+      }
+    });
+  }
+
+  #purging(body: () => Promise<void>): Promise<void> {
+    return this.#exclusively(async () => {
+      try {
+        await this.#gate?.clear();
+        await body();
+        // A power failure must not bring back an earlier database, or that of a group that has left.
+        for (const path of [this.#folder.path, dirname(this.#folder.path)]) syncFolderNow(path);
+      } catch (error) {
+        throw toGaiosError(error, 'STORAGE_IO', { ...this.#options.owner });
+      }
+    });
+  }
+
+  #commitForPurge(): void {
+    if (this.#scans.size > 0) throw new GaiosError('UNAVAILABLE', 'the database is being hashed');
+    this.#commit();
   }
 
   /** No operation may be executed until the digest is returned. */
@@ -323,7 +383,9 @@ export class GroupState {
     this.#endScans();
     this.#endWait();
     this.#gate?.close();
-    this.#pinned.close();
+    this.#releasePin();
+    this.#copied?.release();
+    this.#file.close();
     this.#lock?.close();
   }
 
@@ -341,16 +403,16 @@ export class GroupState {
         unlock(this.#connection.raw);
         return true;
       },
-      emptyWal: () => this.#pinned.emptyWal(),
+      emptyWal: () => this.#file.tryToMove(),
     });
   }
 
   #open(path: string, options: ConnectionOptions): Connection {
     const connection = openConnection(path, options, options.isShared);
     connection.writes.transactions.aroundCommit = (commit) => {
-      this.#pinned.committing(this.#gate?.hasReaders === true);
+      this.#file.committing(this.#gate?.hasReaders === true);
       commit();
-      this.#pinned.committed();
+      this.#file.committed();
       this.#gate?.committed();
     };
     return connection;
@@ -358,12 +420,11 @@ export class GroupState {
 
   /**
    * Whether a batch may wait for its commit. The classes that are not strict promise that a killed process executes nothing
-   * again. A deferred key can fail a commit, and a virtual table can write during a query, which a redo would miss. SQLite's
-   * online backup cannot go on beside an open transaction.
+   * again. A deferred key can fail a commit, and a virtual table can write during a query, which a redo would miss.
    */
   readonly #mayWait = (): boolean => {
     const schema = this.#options.rules.ownsPrefix ? this.#connection.writes.cache.schema : undefined;
-    if (schema === undefined || this.#clock() === undefined || this.#copying) return false;
+    if (schema === undefined || this.#clock() === undefined) return false;
     return schema.isStrict && !schema.mayDeferKeys && !schema.hasVirtualTables;
   };
 
@@ -413,15 +474,6 @@ export class GroupState {
     if (instanceId > at.completeUpTo || isHeld(at, { instanceId, batchIndex })) return;
     const facts = { ...this.#options.owner, instanceId, batchIndex, completeUpTo: at.completeUpTo };
     throw new InvariantViolation('no operation comes after its instance was complete', facts);
-  }
-
-  #instanceOf(path: string): number {
-    const { raw, writes } = openConnection(path, { ...this.#options, mustExist: true });
-    try {
-      return writes.transactions.position.completeUpTo;
-    } finally {
-      raw.close();
-    }
   }
 }
 

@@ -78,7 +78,7 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
       release: () => this.close(),
       purge: {
         inEntry: () => purgeDerivedTables(UserDatabase.unrestricted(this[LENT].database as MachineDatabase)),
-        overwrite: (groupIdx, slices) => this[PURGE](groupIdx, slices),
+        of: (groupIdx) => this[PURGE](groupIdx),
         setAside: () => setAsideFolders(this[CONNECTION_OPTIONS](0).settings.directory, this.smId),
       },
     });

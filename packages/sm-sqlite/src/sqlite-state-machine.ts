@@ -6,16 +6,19 @@ import {
   DELAY_COMMITS,
   SHARED_FILE,
   type CommitClock,
+  type PurgedFiles,
   type SharedFile,
 } from '@gaios/machine/internal';
 import {
   CONTENTS,
   GaiosError,
+  PINNED_FILE,
   StateMachine,
   type CheckpointFiles,
   type Contents,
   type ExecuteContext,
   type ExecutedBefore,
+  type PinnedFile,
   type Slices,
 } from '@gaios/sm-base';
 
@@ -24,7 +27,7 @@ import { toGaiosError } from './base/errors.ts';
 import { removeGroupFolder, setAsideGroupFolder } from './database/folder.ts';
 import { GroupState } from './group-state.ts';
 import type { MachineDatabase, Migration, ReadDatabase } from './base/machine-database.ts';
-import { findSqlite } from './checkpoints/quick-check.ts';
+import { findSqlite } from './database/thread.ts';
 import { withOptions } from './base/safe-integers.ts';
 import { toSettings, type Settings, type SqliteMachineOptions } from './base/settings.ts';
 import type { StrictBatches } from './sql/strict-batches.ts';
@@ -218,8 +221,14 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
   }
 
   /** @internal */
-  [PURGE](groupIdx: number, slices: Slices): Promise<void> {
-    return this.#group(groupIdx).purge(slices);
+  [PURGE](groupIdx: number): PurgedFiles {
+    return this.#group(groupIdx);
+  }
+
+  /** A subclass may add files of its own to the copy. */
+  private [PINNED_FILE](groupIdx: number): PinnedFile | undefined {
+    const isOverridden = this.getCheckpointState !== SqliteStateMachine.prototype.getCheckpointState;
+    return isOverridden ? undefined : this.#group(groupIdx).pinnedFile();
   }
 
   #applyOne(database: MachineDatabase, value: Uint8Array, context: ExecuteContext): R {

@@ -57,7 +57,7 @@ const fill = (machine: Numbers, from: number, to: number): void => {
   }
 };
 
-test('a copy has the state and the instance of its end, and the following log leads to the same state', async () => {
+test('a copy without a pin has the state and the instance of its start, and the following log leads to the same state', async () => {
   const directory = bench.folder();
   const donor = bench.open(directory, undefined, { backupSliceBytes: 4096 });
   fill(donor, 1, 3000);
@@ -71,8 +71,8 @@ test('a copy has the state and the instance of its end, and the following log le
   const state = await checkpointOf(donor, () => setImmediate(write));
   going = false;
   const { instanceId } = state;
-  expect(instanceId).toBeGreaterThan(3010);
-  expect(instanceId).toBeLessThan(next);
+  expect(instanceId).toBe(3000);
+  expect(next).toBeGreaterThan(3010);
   const last = donor.count();
   const heir = bench.open();
   addMany(heir, 1, 5);
@@ -80,8 +80,7 @@ test('a copy has the state and the instance of its end, and the following log le
   expect(heir.getCheckpointInstanceId(0)).toBe(instanceId);
   heir.applied = 0;
   addMany(heir, instanceId + 1, last);
-  // The copy contains the only operation of the next instance, but cannot know that this instance is complete.
-  expect(heir.applied).toBe(last - instanceId - 1);
+  expect(heir.applied).toBe(last - instanceId);
   expect(heir.stateHash(0)).toEqual(donor.stateHash(0));
 });
 

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { SqliteStateMachine, type MachineDatabase } from '../src/index.ts';
-import { PinnedFile } from '../src/checkpoints/pinned-file.ts';
+import { DatabaseFile } from '../src/database/database-file.ts';
 import { at, bytes } from './support/numbers.ts';
 
 const folders: string[] = [];
@@ -79,7 +79,7 @@ test('if the disk fails after the commit while the file is pinned, the operation
   const machine = new Names({ directory: folder() });
   machine.execute(bytes('count'), at(1));
   machine.pinCheckpointState(0, 1);
-  jest.spyOn(PinnedFile.prototype, 'committed').mockImplementationOnce(() => {
+  jest.spyOn(DatabaseFile.prototype, 'committed').mockImplementationOnce(() => {
     throw Object.assign(new Error('EIO: i/o error, stat'), { code: 'EIO' });
   });
   expect(() => machine.execute(bytes('count'), at(2))).toThrow('EIO');

@@ -55,7 +55,6 @@ const execute = (machine: Blobs, from: number, to: number, batch: number): void 
   }
 };
 
-/** Without a pin, the copy is made by SQLite's online backup. */
 const checkpointOf = async (
   machine: Blobs,
   { executedUpTo = INSTANCES, isPinned = true } = {},

@@ -1,7 +1,7 @@
-/** Copies of a pinned database file have the pinned state, unless too much is executed in the meantime. */
+/** Copies of a pinned database file have the pinned state, however much is executed in the meantime. */
 
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, statSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test } from '@jest/globals';
@@ -100,18 +100,24 @@ test('the write-ahead log is moved into the file again after a copy, and after a
   expect(copied).toEqual([FILLED]);
 });
 
-test('if the write-ahead log exceeds its bound, the copy has the state of its end', async () => {
+test('under any load, the copy has the bytes of one at rest, and the write-ahead log keeps its bound', async () => {
   const directory = bench.folder();
-  const machine = bench.open(directory, undefined, { pinnedWalBytesMax: 64 * 1024 });
+  const machine = bench.open(directory, undefined, { pinnedWalBytesMax: 65_536, backupSliceBytes: 10_000 });
+  const copy = async (): Promise<Buffer> =>
+    readFileSync(join((await machine.getCheckpointState(0)).directory, 'state.db'));
   fill(machine);
   machine.pinCheckpointState(0, FILLED);
-  addMany(machine, FILLED + 1, FILLED + 200);
-  const { instanceId = -1 } = await machine.getCheckpointState(0);
+  const atRest = await copy();
   machine.unlockCheckpointState(0);
-  expect(instanceId).toBe(FILLED + 199);
+
+  machine.pinCheckpointState(0, FILLED);
+  addMany(machine, FILLED + 1, FILLED + 200);
+  expect(walBytes(directory)).toBeLessThanOrEqual(65_536);
+  const [underLoad] = await under(machine, FILLED + 200, copy);
+  expect(underLoad.equals(atRest)).toBe(true);
 });
 
-test('a second pin replaces the first one, even while that is copied', async () => {
+test('a second pin is taken while the first one is copied', async () => {
   const machine = bench.open();
   fill(machine);
   machine.pinCheckpointState(0, FILLED);
@@ -120,7 +126,7 @@ test('a second pin replaces the first one, even while that is copied', async () 
   machine.pinCheckpointState(0, FILLED + 10);
   addMany(machine, FILLED + 11, FILLED + 20);
   // The first copy is no longer needed, but is complete nevertheless.
-  expect((await first).instanceId).toBeGreaterThanOrEqual(FILLED + 10);
+  expect((await first).instanceId).toBe(FILLED);
   // This removes only the first copy, and keeps the second pin.
   machine.unlockCheckpointState(0);
   expect((await machine.getCheckpointState(0)).instanceId).toBe(FILLED + 10);

@@ -1,9 +1,11 @@
 /** What a purge leaves in the file of a database: nothing of deleted rows, and all of the others. */
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { CONTENTS, inSlices } from '@gaios/sm-base';
 import { afterEach, expect, test } from '@jest/globals';
+import { share } from '../../../test/support/share.ts';
+import { reject } from '../../node/src/index.ts';
 import { Bench } from './support/numbers.ts';
 import { StrictLog } from './support/strict-log.ts';
 
@@ -14,13 +16,15 @@ const NO_PAUSES = { pause: () => undefined, hold: () => () => {} };
 
 const open = (...steps) => {
   const directory = bench.folder();
-  const log = new StrictLog(bench, [steps], { directory }).upgrade();
+  const log = new StrictLog(bench, [steps], { directory, pinnedWalBytesMax: 262_144 }).upgrade();
   const folder = join(directory, 'group-0-sm-1');
-  const overwrite = (slices = NO_PAUSES) => log.replica.purgeOfFiles.overwrite(0, slices);
+  const overwrite = (slices = NO_PAUSES) => log.replica.purgeOfFiles.of(0).overwrite(slices);
   const entry = () => log.batch([{ kind: 'purge', ageMs: 0, events: 0, version: 1 }]);
   return {
     log,
     overwrite,
+    files: () => log.replica.purgeOfFiles.of(0),
+    bytes: () => readdirSync(folder).reduce((sum, name) => sum + statSync(join(folder, name)).size, 0),
     hash: () => inSlices(log.machine[CONTENTS](0).present(), undefined),
     purge: async () => {
       expect(entry()).toEqual([true]);
@@ -72,21 +76,111 @@ test('the samples of ANALYZE are removed', async () => {
   expect(has('erased')).toBe(false);
 });
 
-test.each([
-  ['a command', 'UNAVAILABLE', (log) => log.call('DELETE FROM notes WHERE rowid % 2')],
-  ['a restart', 'STORAGE_CLOSED', (log) => log.restart()],
-])('%s between two steps ends the overwriting, and nothing is lost', async (_, code, interrupt) => {
+test('a restart between two steps ends the overwriting, and nothing is lost', async () => {
   const { log, overwrite } = open(NOTES);
   log.call(fill(6_000));
-  let rows;
-  const pause = () => {
-    interrupt(log);
-    rows = rowsOf(log);
-  };
-  await expect(overwrite({ ...NO_PAUSES, pause })).rejects.toMatchObject({ code });
+  const rows = rowsOf(log);
+  const pause = () => log.restart();
+  await expect(overwrite({ ...NO_PAUSES, pause })).rejects.toMatchObject({ code: 'STORAGE_CLOSED' });
   await overwrite();
   log.restart();
   expect([verdictOf(log), rowsOf(log)]).toEqual(['ok', rows]);
+});
+
+const rejected = (sql) => (database) => (database.exec(sql), reject('UNDONE'));
+const repeated = (word, count) => `replace(hex(zeroblob(${count})), '00', '${word}')`;
+
+test.each([
+  ['free pages', 0],
+  ['the ends of overflow pages', 40],
+])('what a rejected command has left in %s is removed', async (_, laterRows) => {
+  const { log, purge, has } = open(NOTES);
+  log.call("INSERT INTO notes VALUES ('a', zeroblob(100000)); DELETE FROM notes");
+  log.restart();
+  const insert = `INSERT INTO notes VALUES ('b', ${repeated('erased', 10_000)})`;
+  const later = Array.from({ length: laterRows }, () => "INSERT INTO notes VALUES ('c', zeroblob(4100))");
+  log.batch([log.entry(rejected(`${insert}; DELETE FROM notes; ${insert}`), ...later)]);
+  expect(has('erased')).toBe(true);
+  await purge();
+  expect([has('erased'), verdictOf(log), rowsOf(log).length]).toEqual([false, 'ok', laterRows]);
+});
+
+const TABLES = ['plain', 'indexed', 'keyed'].map((name) => `${name}_rows`);
+const MIXED = `CREATE TABLE plain_rows (id, text); CREATE TABLE indexed_rows (id INTEGER PRIMARY KEY, text);
+  CREATE INDEX by_text ON indexed_rows (text); CREATE TABLE keyed_rows (id PRIMARY KEY, text) WITHOUT ROWID`;
+
+/** Returns a function that makes up a command, which writes one of the words. A third of them reject. */
+const randomCommands = (seed) => {
+  let state = seed * 7_919;
+  const below = (bound) => (state = (state * 48_271) % 2_147_483_647) % bound;
+  const oneOf = (choices) => choices[below(choices.length)];
+  return (...words) => {
+    const [table, some] = [oneOf(TABLES), `abs(id) % 7 = ${below(7)}`];
+    const text = repeated(oneOf(words), `1 + abs(id) % ${oneOf([10, 300, 1_200, 3_000])}`);
+    const ids = Array.from({ length: 30 }, () => (below(9_000) - 900) * oneOf([1, 2 ** 30 + 1]));
+    const insert = `REPLACE INTO ${table} SELECT id, ${text} FROM (SELECT value AS id FROM json_each('[${ids.join()}]'))`;
+    const sql = oneOf([
+      insert,
+      insert,
+      `UPDATE ${table} SET text = ${text} WHERE ${some}`,
+      `UPDATE ${table} SET text = replace(text, 'kept', 'KEPT') WHERE ${some}`,
+      `DELETE FROM ${table} WHERE ${some}`,
+      `CREATE TABLE copy AS SELECT * FROM ${table} WHERE ${some}; DROP TABLE copy`,
+    ]);
+    return below(3) === 0 ? rejected(sql) : sql;
+  };
+};
+
+test.each(Array.from({ length: share(2, 60) }, (_, at) => at + 1))(
+  'after random SQL, and while more of it runs, a purge removes what was deleted and nothing else (seed %i)',
+  async (seed) => {
+    const [purged, twin] = [open(MIXED), open(MIXED)];
+    const call = (command) => [purged, twin].map(({ log }) => log.call(command));
+    const next = randomCommands(seed);
+    for (let count = 0; count < 150; count++) call(next('erased', 'kept'));
+    for (const table of TABLES) call(`DELETE FROM ${table} WHERE text LIKE 'erased%'`);
+    call(rejected(`INSERT INTO plain_rows VALUES (0, ${repeated('erased', 50_000)})`));
+    let pauses = 0;
+    const pause = () => {
+      pauses++;
+      for (let count = 0; count <= seed % 5; count++) call(next('kept'));
+    };
+    await purged.overwrite({ ...NO_PAUSES, pause });
+    expect(pauses).toBeGreaterThan(1);
+    for (let count = 0; count < 5; count++) call(next('kept'));
+    expect([twin.has('erased'), purged.has('erased')]).toEqual([true, false]);
+    expect([verdictOf(purged.log), purged.hash()]).toEqual(['ok', twin.hash()]);
+  },
+);
+
+test('shrinking frees the space, and keeps the rows, their ids and the next ids', async () => {
+  const { log, files, bytes, has, hash } = open(
+    `CREATE TABLE notes (name, text); CREATE TABLE "it's" (id INTEGER PRIMARY KEY AUTOINCREMENT);
+     CREATE VIRTUAL TABLE search USING fts5 (text)`,
+  );
+  log.call(
+    `${fill(2_000)}; INSERT INTO notes VALUES ('erased', zeroblob(6e6)); INSERT INTO "it's" VALUES (41)`,
+  );
+  log.call(add(5, 'kept'));
+  expect(files().shrinksQuickly).toBe(false);
+  log.call(`DELETE FROM notes WHERE name LIKE '%erased'; DELETE FROM "it's"`);
+  expect(files().shrinksQuickly).toBe(true);
+  const before = [rowsOf(log), hash()];
+
+  await files().shrink(NO_PAUSES);
+  expect(bytes()).toBeLessThan(500_000);
+  expect([rowsOf(log), hash()]).toEqual(before);
+  expect(log.call((database) => database.value(`INSERT INTO "it's" VALUES (NULL) RETURNING id`))).toBe(42);
+  expect([has('erased'), verdictOf(log), found(log, 'kept')]).toEqual([false, 'ok', [5]]);
+});
+
+test('a command during the shrinking ends it, and is not lost', async () => {
+  const { log, files } = open(NOTES);
+  log.call(fill(6_000));
+  const pause = () => void log.call('DELETE FROM notes WHERE rowid = 7919');
+  await expect(files().shrink({ ...NO_PAUSES, pause })).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+  log.restart();
+  expect(rowsOf(log)).toHaveLength(5_999);
 });
 
 const add = (id, text) => `INSERT INTO search (rowid, text) VALUES (${id}, '${text}')`;

@@ -130,7 +130,7 @@ describe.each([
     ['getCheckpointInstanceId', ({ machine }) => machine.getCheckpointInstanceId(0)],
     ['a checkpoint of an earlier instance', ({ machine }) => machine.lockCheckpointState(0, 1)],
     ['a hash', ({ machine }) => machine.stateHash(0)],
-    ['a purge', ({ machine }) => machine[PURGE](0, { pause: () => undefined })],
+    ['a purge', ({ machine }) => machine[PURGE](0).overwrite({ pause: () => undefined })],
   ])('%s', async (_title, act) => {
     const log = prepared();
     await act(log);
@@ -152,12 +152,11 @@ describe.each([
     expect([instanceId, countIn(new Database(join(directory, 'state.db')))]).toEqual([4, 3]);
   });
 
-  test('an online backup, during which no batch waits', async () => {
+  test('a copy without a pin', async () => {
     const log = prepared();
     const copying = log.machine.getCheckpointState(0);
     log.call(note);
-    expect(committedIn(log)).toBe(4);
-    expect(countIn(new Database(join((await copying).directory, 'state.db')))).toBe(4);
+    expect(countIn(new Database(join((await copying).directory, 'state.db')))).toBe(3);
   });
 });
 

@@ -1,7 +1,7 @@
 /** The database of a released machine, which readers share: locks, pins, loads, and the bound of the write-ahead log. */
 
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { decodeValue, encodeValue } from '@gaios/codec';
@@ -202,18 +202,19 @@ test('a pin beside a reader gives the same bytes as one without, and evicts nobo
   expect(copies[0].equals(copies[1])).toBe(true);
 });
 
-test('a pin beside a reader that breaks during its copy gives a later state', async () => {
-  const { machine, file, add, pin, reader } = open({ pinnedWalBytesMax: 65_536, backupSliceBytes: 4_096 });
-  const other = reader();
-  add(200);
-  const pinned = pin();
-
-  const copying = machine.getCheckpointState(0);
-  // The backup has begun once SQLite has a journal for the copy.
-  while (!existsSync(join(file.source.path, '../copy/state.db-journal'))) await new Promise(setImmediate);
-  add(20);
-  expect((await copying).instanceId).toBe(pinned + 19);
-  other.leave();
+test('a pin beside a reader keeps its bytes when the reader leaves and the write-ahead log begins anew', async () => {
+  const copies = [];
+  for (const later of [0, 100]) {
+    const { machine, file, add, pin, reader } = open({ pinnedWalBytesMax: 65_536 });
+    const other = reader();
+    add(200);
+    pin();
+    other.leave();
+    add(later);
+    expect(walBytesOf(file.source.path) <= 65_536).toBe(later > 0);
+    copies.push(readFileSync(join((await machine.getCheckpointState(0)).directory, 'state.db')));
+  }
+  expect(copies[0].equals(copies[1])).toBe(true);
 });
 
 test('at the limit of the write-ahead log, no reader is admitted, and those that stay are evicted', () => {

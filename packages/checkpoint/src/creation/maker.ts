@@ -7,6 +7,7 @@
 import {
   GaiosError,
   isSnapshotMachine,
+  pinnedFileOf,
   type CheckpointFiles,
   type Slices,
   type Snapshot,
@@ -217,6 +218,12 @@ export class Making {
     // From here on, the `finally` below unlocks it.
     begun.isPinned = false;
     try {
+      const pinned = await this.#ask(smId, () => pinnedFileOf(machine, groupIdx));
+      if (pinned !== undefined) {
+        writer.addMachine(smId, await this.#heldBy(begun, pinned));
+        const clone = (to: string): Promise<boolean> => this.#ask(smId, () => pinned.cloneTo(to));
+        return await writer.addFile(smId, pinned.path, this.#guarded(smId, pinned.pieces), clone);
+      }
       const state = await this.#ask(smId, async () =>
         checkFiles(await machine.getCheckpointState?.(groupIdx)),
       );
@@ -238,7 +245,7 @@ export class Making {
   }
 
   /** The instance of the files: the state machine's own, or the frozen one if there was no operation in between. */
-  async #heldBy({ machine, held }: Begun, state: CheckpointFiles): Promise<number> {
+  async #heldBy({ machine, held }: Begun, state: Pick<CheckpointFiles, 'instanceId'>): Promise<number> {
     const { groupIdx, instanceId, lastOperations } = this.#frozen;
     const { smId } = machine;
     const present = await this.#ask(smId, () => instanceOf(machine, groupIdx));

@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { GaiosError, type FileSystem, type OpenFile } from '@gaios/sm-base';
 import { COPY_BYTES, FRAMEWORK_BYTES_MAX } from '../base/limits.ts';
-import { checkRoom, makeDurableFolder, writeFile } from '../base/file-io.ts';
+import { checkRoom, makeDurableFolder, piecesOf, writeFile } from '../base/file-io.ts';
 import { sealManifest, type Manifest, type ManifestFile, type ManifestMachine } from './manifest.ts';
 import {
   checkPath,
@@ -95,20 +95,24 @@ export class CheckpointWriter {
 
   /**
    * Writes a file. The memory of a piece may be reused once the next piece is requested. Rejects with the error that
-   * `pieces` throws, or with CHECKPOINT_BAD_NAME, STORAGE_IO, STORAGE_FULL or ABORTED.
+   * `pieces` throws, or with CHECKPOINT_BAD_NAME, STORAGE_IO, STORAGE_FULL or ABORTED. If `cloneTo` succeeds in creating
+   * the file, the pieces are not read.
    */
   async addFile(
     smId: number,
     path: string,
     pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+    cloneTo?: (path: string) => Promise<boolean>,
   ): Promise<void> {
     checkPath(path);
     const relative = join(machineFolder(smId), path);
     for (const folder of foldersWithin(relative)) this.#folders.add(folder);
     await this.#store.files.makeFolder(join(this.#side, parentOf(relative)));
-    const file = await this.#store.files.open(join(this.#side, relative), 'create');
+    const target = join(this.#side, relative);
+    const isCloned = cloneTo !== undefined && (await cloneTo(target));
+    const file = await this.#store.files.open(target, isCloned ? 'update' : 'create');
     try {
-      const { size, sha256 } = await this.#fill(file, pieces);
+      const { size, sha256 } = await (isCloned ? this.#measure(file) : this.#fill(file, pieces));
       await file.sync();
       this.#written.push({ smId, path, size, sha256 });
     } finally {
@@ -157,6 +161,17 @@ export class CheckpointWriter {
       files: written,
       bytesTotal: written.reduce((sum, { size }) => sum + size, 0),
     };
+  }
+
+  async #measure(file: OpenFile): Promise<{ readonly size: number; readonly sha256: string }> {
+    const hash = createHash('sha256');
+    const size = await file.size();
+    for await (const piece of piecesOf(file, size)) {
+      if (this.#aborted) throw new GaiosError('ABORTED');
+      hash.update(piece);
+      this.#bytesWritten += piece.length;
+    }
+    return { size, sha256: hash.digest('hex') };
   }
 
   async #fill(

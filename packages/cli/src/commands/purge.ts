@@ -12,6 +12,7 @@ import { longCall, longTimeoutOption, type LongFlags } from '../admin/long-call.
 interface Flags extends LongFlags {
   /** ms. */
   readonly olderThan?: number;
+  readonly shrink?: true;
 }
 
 export const registerPurge: Register = (parent, io) => {
@@ -23,12 +24,20 @@ export const registerPurge: Register = (parent, io) => {
       'keep the log entries, events and replies that are newer, such as 12h or 30d (default: keep none)',
       age,
     )
+    .option(
+      '--shrink',
+      'give the free space of SQLite databases back to the disk; each group pauses meanwhile',
+    )
     .addOption(longTimeoutOption('time limit', PURGE_DEFAULTS.timeoutMs))
     .action(async (flags: Flags) => {
       const { olderThan: olderThanMs = 0 } = flags;
       const options = longCall(flags, io, PURGE_DEFAULTS.timeoutMs);
       const result = await askFirst(await clientsOf(flags, io), (client) =>
-        client.post<PurgeResult>('/purge', { olderThanMs, timeoutMs: options.timeoutMs }, options),
+        client.post<PurgeResult>(
+          '/purge',
+          { olderThanMs, shrink: flags.shrink, timeoutMs: options.timeoutMs },
+          options,
+        ),
       );
       io.out(flags.json ? jsonLine(result) : resultText(result));
     });

@@ -14,7 +14,7 @@ export const createCheckpoint: Action = async ({ source, fields, signal }) => {
 
 /** `/purge` replaces the checkpoints and the log of all members (docs/erasure.md). `purge` checks the values. */
 export const purgeCluster: Action = ({ source, fields, signal }) => {
-  onlyFields(fields, ['olderThanMs', 'timeoutMs'], 'a purge');
+  onlyFields(fields, ['olderThanMs', 'shrink', 'timeoutMs'], 'a purge');
   return source.purge({ ...fields, signal });
 };
 

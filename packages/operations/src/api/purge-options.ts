@@ -22,6 +22,10 @@ const violationsOf = (given: object, names: readonly string[]): Violation[] =>
         problem: `is not an option; the options are ${names.join(', ')}`,
       };
     if (value === undefined) return [];
+    if (option === 'shrink')
+      return typeof value === 'boolean'
+        ? []
+        : { option, value: whatIs(value), problem: 'must be true or false' };
     if (option === 'signal')
       return value instanceof AbortSignal
         ? []
@@ -33,7 +37,7 @@ const violationsOf = (given: object, names: readonly string[]): Violation[] =>
 
 export const purgeViolations = (options: unknown): Violation[] =>
   typeof options === 'object' && options !== null
-    ? violationsOf(options, ['olderThanMs', 'timeoutMs', 'signal'])
+    ? violationsOf(options, ['olderThanMs', 'shrink', 'timeoutMs', 'signal'])
     : [
         {
           option: 'options',

@@ -3,6 +3,11 @@
 export interface PurgeOptions {
   /** Log entries, events and replies that are newer than this stay, in ms. Default 0: none of them stays. */
   readonly olderThanMs?: number | undefined;
+  /**
+   * Rebuilds every SQLite database without its free pages, while its group pauses. Default false: only a database that is
+   * at least half empty and has at most 32 MiB of data is rebuilt.
+   */
+  readonly shrink?: boolean | undefined;
   /** The time limit of the whole purge, in ms. Default: a step fails after ten minutes without progress. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;

@@ -1,5 +1,6 @@
 /** The steps of a purge on one node. It stores nothing of them: a step that is repeated does its work again. */
 
+import { dirname } from 'node:path';
 import { nodeFiles } from '@gaios/checkpoint';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import { delay, limited, reasonOf, timeLeft } from '@gaios/engine/internal';
@@ -124,10 +125,10 @@ export class PurgeMember {
         return { ...plan, erasedAt: await this.#barrier(plan, left) };
       }),
 
-    checkpoint: ({ groups }, left) =>
+    checkpoint: ({ groups, shrink }, left) =>
       this.#inEach(groups, GROUPS_AT_ONCE.writing, async (plan) => {
         const { services, checkpoints } = this.#runtime;
-        const { groupIdx, begunAt = 0, erasedAt = 0 } = plan;
+        const { groupIdx, erasedAt = 0 } = plan;
         const { purge } = checkpoints.of(groupIdx);
         await this.#repeating(left, () => {
           const group = this.#group(plan);
@@ -142,7 +143,7 @@ export class PurgeMember {
             throw new GaiosError('UNAVAILABLE', 'it has not caught up yet');
         });
         for (const each of services.purging(groupIdx))
-          await this.#repeating(left, () => each.overwrittenAfter(begunAt));
+          await this.#repeating(left, () => each.purgeFiles(shrink === true));
         const made = await this.#repeating(left, () => purge.checkpoint());
         await this.#repeating(left, () => purge.removeBefore(made));
         return plan;
@@ -195,7 +196,10 @@ export class PurgeMember {
           : 'the rest of the purge succeeds';
       throw new GaiosError('UNAVAILABLE', `${[...setAside].join(', ')} must stay until ${until}`);
     }
-    for (const path of setAside) await nodeFiles.remove(path);
+    for (const path of setAside) {
+      await nodeFiles.remove(path);
+      await nodeFiles.syncFolder(dirname(path));
+    }
   }
 
   async #inEach(

@@ -73,7 +73,15 @@ export class NodePurges {
     setMaxListeners(0, signal);
     const [beforeMs, begunMs] = [node.clock.monotonicMs() - ageMs, node.clock.wallMs()];
     const byProgress = options.timeoutMs === undefined || isByProgress(options);
-    const run = new PurgeRun({ node, ask: this.#ask, ageMs, timeoutMs, byProgress, signal });
+    const run = new PurgeRun({
+      node,
+      ask: this.#ask,
+      ageMs,
+      shrink: options.shrink === true,
+      timeoutMs,
+      byProgress,
+      signal,
+    });
     const ended = node.longOperations.begin({ kind: 'purge' }, () => ({
       done: run.stepsDone,
       total: STEPS.length,

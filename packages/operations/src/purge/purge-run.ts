@@ -10,6 +10,7 @@ export interface RunParts {
   readonly node: Pick<NodeContext, 'nodeId' | 'clock' | 'deadlines' | 'random'>;
   readonly ask: AskMember;
   readonly ageMs: number;
+  readonly shrink: boolean;
   readonly timeoutMs: number;
   /** `timeoutMs` limits only the time for which a member makes no progress. */
   readonly byProgress: boolean;
@@ -141,6 +142,7 @@ export class PurgeRun {
       id: `${node.nodeId}/${node.random.nextInteger()}`,
       ageMs,
       beforeMs: ageMs === 0 ? Infinity : this.#begunMs - ageMs,
+      shrink: this.#parts.shrink,
       areAllUpgraded: this.down.size === 0,
       hasNoProblems: this.#problems.length === 0,
     } as const;

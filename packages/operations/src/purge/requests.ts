@@ -41,6 +41,8 @@ export interface StepRequest {
   readonly ageMs: number;
   /** The same as a time since 1970, for the log. Infinity if nothing stays. */
   readonly beforeMs: number;
+  /** Gaios 0.4.0 ignores it. */
+  readonly shrink?: boolean;
   readonly areAllUpgraded: boolean;
   /** Every member has done the earlier steps in all its groups, and every group has a quorum. */
   readonly hasNoProblems: boolean;

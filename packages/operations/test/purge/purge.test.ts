@@ -12,6 +12,7 @@ class Echo extends StrictMachine {
   static smId = 1;
   state = {};
   echo = this.command(unchecked(), (text) => (this.emit(text), text));
+  limit = this.command(unchecked(), (limits) => this.setLimits(limits));
   cursor = this.view((at) => at.cursor);
 }
 
@@ -51,6 +52,30 @@ const start = async ({ node, ...options } = {}) => {
     },
   };
 };
+
+test.each([
+  ['that would outlast a new one, after a restart', 1_000, true],
+  ['that look new', 110, false],
+])('a lowered `idempotencyTtlMs` keeps no old answers %s', async (_, seconds, restarts) => {
+  const { cluster, done, purge } = await start({ voters: 1 });
+  const handle = () => cluster.node(1).machine(Echo);
+  const keyed = (text) =>
+    done(
+      handle()
+        .echo(text, { idempotencyKey: text })
+        .catch(({ code }) => code),
+    );
+  await done(handle().limit({ idempotencyTtlMs: seconds * SECOND }));
+  await keyed('old');
+  await cluster.advance(60 * SECOND);
+  await done(handle().limit({ idempotencyTtlMs: 60 * SECOND }));
+  await done(cluster.node(1).checkpoint(0));
+  if (restarts) await cluster.restart(1);
+  await purge({ olderThanMs: 40 * SECOND });
+  await keyed('new');
+  await purge({ olderThanMs: 40 * SECOND });
+  expect([await keyed('old'), await keyed('new')]).toEqual(['RESULT_LOST', 'new']);
+});
 
 test('`olderThanMs` cuts the log and the events between the old and the new', async () => {
   const { cluster, done, echo, purge, logsWith } = await start();

@@ -67,7 +67,6 @@ export class MachineEndpoint extends LocalMachine {
           name,
           switches && name === 'migrations' ? () => switches.executing(body) : body,
         ),
-      purged: (instanceId) => this.purging.executed(instanceId),
       addedEffect: (command) => backlog.addedEffect(command),
       emitted: (number, event) => subscriptions.emitted(number, event),
       executing: () => batches.executing(),

@@ -30,14 +30,14 @@ export const settingRows = {
     default: 256 * 1024,
     min: 4096,
     max: 64 * 2 ** 20,
-    reason: 'how much a checkpoint copies at once on the event loop; takes about a millisecond',
+    reason: 'how much of the database a checkpoint reads at once',
   },
   pinnedWalBytesMax: {
-    default: 64 * 2 ** 20,
+    default: 16 * 2 ** 20,
     min: 64 * 1024,
     max: 2 ** 30,
     reason:
-      'how far the write-ahead log may grow while the database file is copied for a checkpoint; moving it into the file afterwards blocks the event loop for up to half a second. If it grows further, the copy gets a later instance than the rest of the checkpoint',
+      'how far the write-ahead log may grow while a checkpoint or a purge reads the database file; it is then moved into the file, which blocks the event loop',
   },
   readerWalBytesMax: {
     default: 512 * 2 ** 20,
@@ -86,17 +86,11 @@ export const REDO_BYTES_MAX = 2 ** 20;
 /** What a statement takes besides its texts and blobs. */
 export const REDO_BYTES_PER_STATEMENT = 128;
 
-/** A copy is synced after this many bytes, so that the last sync, which runs on the event loop, is short. */
+/** A copy is synced after this many bytes, so that no other sync has to wait for much. */
 export const BACKUP_SYNC_BYTES = 8 * 2 ** 20;
-
-/** The size of each read when a pinned file is copied in the thread pool. */
-export const COPIED_AT_ONCE_BYTES = 256 * 1024;
 
 /** How long readers may go on once the write-ahead log has reached `readerWalBytesMax`, ms. */
 export const READER_GRACE_MS = 1_000;
-
-/** On a busy event loop, other work gets at least this many times the time that a copy takes. */
-export const OTHERS_SHARE = 9;
 
 /** @throws GaiosError `INVALID_OPTIONS` with every violation */
 export const toSettings = (options: Partial<SqliteMachineOptions> = {}): Settings => {

@@ -1,91 +1,66 @@
-/**
- * Copies the database for a checkpoint, in one of two ways:
- *
- * - If the state is pinned (pinned-file.ts) and stays so, the file or the snapshot is copied. The copy has the state at
- *   the moment of the pin.
- * - Otherwise SQLite's online backup copies page by page while operations go on. SQLite also applies later writes to
- *   pages that are already copied, so the copy has the state at the end of the backup.
- *
- * Both ways keep the position of each page, so two copies differ only where the database has changed. Replicas compare
- * their copies byte by byte. Therefore header fields that depend on the history of the file are set to fixed values.
- */
+/** Makes a file of a pinned database: a clone that shares its blocks, or a copy. */
 
-import { mkdir, open, rm, type FileHandle } from 'node:fs/promises';
+import { execFile } from 'node:child_process';
+import { constants } from 'node:fs';
+import { copyFile, mkdir, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type Database from 'better-sqlite3';
-import { GaiosError } from '@gaios/sm-base';
+import { promisify } from 'node:util';
 
+import { BACKUP_SYNC_BYTES } from '../base/settings.ts';
+import { offsetOf } from '../database/database-file.ts';
 import { CHECKPOINT_FILE } from '../database/folder.ts';
-import { Pace } from './pace.ts';
-import type { Pin, PinnedFile } from './pinned-file.ts';
+import type { Pin } from './pin.ts';
 import { writeFully } from './write-fully.ts';
 
-export interface CopyOptions {
-  readonly directory: string;
-  readonly sliceBytes: number;
-  readonly pinned: PinnedFile;
-  readonly pin: Pin | undefined;
-}
+/** Less is copied about as fast as a process starts. */
+const CLONED_BYTES_MIN = 8 * 2 ** 20;
 
-/** Returns the path of the copy. */
-export const copyDatabase = async (database: Database.Database, options: CopyOptions): Promise<string> => {
-  const { directory, pinned, pin } = options;
-  await rm(directory, { recursive: true, force: true });
-  await mkdir(directory, { recursive: true });
-  const path = join(directory, CHECKPOINT_FILE);
-  const handle = await open(path, 'w');
+/** As `PinnedFile.cloneTo`. After a success, the pin is released. */
+export const cloneDatabase = async (pin: Pin, to: string): Promise<boolean> => {
+  if (pin.bytes < CLONED_BYTES_MIN || !(await cloneFile(pin.file.path, to))) return false;
+  const clone = await open(to, 'r+');
   try {
-    if (!database.open) throw new GaiosError('STORAGE_CLOSED', 'the database was closed');
-    const target = { path, handle, sliceBytes: options.sliceBytes };
-    const isCopied = pin !== undefined && (await copyPinned(pinned, pin, target));
-    if (!isCopied) await backUp(database, target);
-    await forgetHistory(handle);
-    await handle.sync();
+    await clone.truncate(pin.bytes);
+    for (const page of pin.changedPages) await writeFully(clone, pin.page(page), offsetOf(page));
   } finally {
-    await handle.close();
+    await clone.close();
   }
-  return path;
+  pin.release();
+  return true;
 };
 
 /**
- * Offsets of 4-byte fields in SQLite's header that depend on restarts, on how the copy was made, and on the version of
- * SQLite: the file change counter, the schema cookie, the version-valid-for number, and the SQLite version number.
- * SQLite only compares the first and the third with each other, and all with what an open connection remembers. No
- * connection has a new copy open, so any equal values are valid.
+ * `copyFile` would close a descriptor of the database, and so drop SQLite's locks. So another process does it. The
+ * write-ahead log has no locks, and shows first whether the file system can clone.
  */
-const HISTORY_FIELDS = [24, 40, 92, 96];
-
-const forgetHistory = async (copy: FileHandle): Promise<void> => {
-  const one = Buffer.from([0, 0, 0, 1]);
-  for (const at of HISTORY_FIELDS) await writeFully(copy, one, at);
-};
-
-interface Target {
-  readonly path: string;
-  readonly handle: FileHandle;
-  readonly sliceBytes: number;
-}
-
-/** Returns false if the pin was broken. */
-const copyPinned = async (pinned: PinnedFile, pin: Pin, target: Target): Promise<boolean> => {
-  if (pin.snapshot === undefined) return pinned.copy(pin, target.handle);
+const cloneFile = async (database: string, to: string): Promise<boolean> => {
   try {
-    await backUp(pin.snapshot, target);
+    await copyFile(`${database}-wal`, to, constants.COPYFILE_FICLONE_FORCE);
+    await promisify(execFile)('cp', ['--reflink=always', '--', database, to]);
     return true;
-  } catch (error) {
-    if (pin.isBroken) return false;
-    throw error;
+  } catch {
+    await rm(to, { force: true });
+    return false;
   }
 };
 
-const backUp = async (database: Database.Database, { path, handle, sliceBytes }: Target): Promise<void> => {
-  // An abandoned copy of the pinned file may have left data.
-  await handle.truncate(0);
-  const pace = new Pace({ sliceBytes, now: () => performance.now(), sync: () => handle.datasync() });
+/** For those who call `getCheckpointState`. A node reads the pin itself. */
+export const copyDatabase = async (pin: Pin, directory: string, sliceBytes: number): Promise<void> => {
+  await rm(directory, { recursive: true, force: true });
+  await mkdir(directory, { recursive: true });
+  const copy = await open(join(directory, CHECKPOINT_FILE), 'w');
   try {
-    await database.backup(path, { progress: (state) => pace.next(state) });
-    await pace.settled();
+    let [written, synced] = [0, 0];
+    for await (const piece of pin.pieces(sliceBytes)) {
+      await writeFully(copy, piece, written);
+      written += piece.length;
+      // Do not write faster than the disk can sync, since the group's log may be on the same disk.
+      if (written - synced < BACKUP_SYNC_BYTES) continue;
+      await copy.datasync();
+      synced = written;
+    }
+    await copy.sync();
   } finally {
-    await pace.settled().catch(() => undefined);
+    await copy.close();
   }
 };

@@ -9,7 +9,7 @@ import { openConnection } from '../database/connection.ts';
 import type { ConnectionOptions } from '../database/connection-options.ts';
 import { toGaiosError, type Facts } from '../base/errors.ts';
 import { CHECKPOINT_FILE, removeDatabase, syncPath, type MachineFolder } from '../database/folder.ts';
-import { quickCheck } from './quick-check.ts';
+import { quickCheck } from '../database/thread.ts';
 import { verifyTwice } from '../database/damage.ts';
 
 export interface Received {

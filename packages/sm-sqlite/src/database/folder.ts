@@ -4,7 +4,16 @@
  * other files are remains of interrupted work.
  */
 
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+} from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
@@ -21,6 +30,8 @@ export class MachineFolder {
   readonly copy: string;
   /** The file in which a received checkpoint is prepared. */
   readonly incoming: string;
+  /** The file in which a purge rebuilds the database. */
+  readonly rebuilt: string;
   /** The lock file, if readers share the database. */
   readonly lock: string;
 
@@ -28,6 +39,7 @@ export class MachineFolder {
     this.path = join(directory, `group-${groupIdx}-sm-${smId}`);
     this.copy = join(this.path, 'copy');
     this.incoming = join(this.path, 'incoming.db');
+    this.rebuilt = join(this.path, 'copy-rebuilt.db');
     this.lock = join(this.path, 'lock');
   }
 
@@ -91,5 +103,14 @@ export const syncPath = async (path: string): Promise<void> => {
     await handle.sync();
   } finally {
     await handle.close();
+  }
+};
+
+export const syncFolderNow = (path: string): void => {
+  const descriptor = openSync(path, 'r');
+  try {
+    fsyncSync(descriptor);
+  } finally {
+    closeSync(descriptor);
   }
 };

@@ -3,7 +3,7 @@
 import { allChannels, isNew } from '@gaios/machine';
 import { resultOf } from '@gaios/machine/caller';
 import { revisionOf } from '@gaios/machine/internal';
-import { GaiosError } from '@gaios/sm-base';
+import { GaiosError, type Slices } from '@gaios/sm-base';
 import type { TimeLeft } from '@gaios/engine/internal';
 import type { LocalMachine } from '../local-machine.ts';
 
@@ -12,8 +12,6 @@ const PURGE_REVISION = 2;
 
 export class Purging {
   readonly #machine: LocalMachine;
-  /** Of the last purge that this process has executed. Resolves with whether the files were overwritten. */
-  #overwriting: { readonly instanceId: number; readonly isDone: Promise<boolean> } | undefined;
 
   constructor(machine: LocalMachine) {
     this.#machine = machine;
@@ -73,44 +71,43 @@ export class Purging {
           : 'still runs under the rules of Gaios 0.3.0: upgrade all nodes, and run `gaios machine upgrade`';
       throw new GaiosError('NOT_DEPLOYED', `${replica.name} ${why}`, { facts });
     }
+    const areAgesKnown = replica.read(group.groupIdx, (store) => replica.answerAges.areKnown(store));
     for (let isComplete = false; !isComplete;) {
-      const entry = { kind: 'purge', ageMs, events, version: machine.entryVersion() } as const;
+      const entry = {
+        kind: 'purge',
+        ageMs: areAgesKnown ? ageMs : 0,
+        events,
+        version: machine.entryVersion(),
+      } as const;
       const reply = await machine.propose(machine.encode(entry), { waitForRoom: true, ...left() }, true);
       isComplete = reply.status !== 'early' && resultOf('purge', reply.status, reply.value) === true;
     }
   }
 
-  /** The replica has executed the last entry of a purge. All replicas overwrite after it, so their files stay equal. */
-  executed(instanceId: number): void {
-    if (this.#machine.replica.purgeOfFiles === undefined || this.#overwriting?.instanceId === instanceId)
-      return;
-    const isDone = this.#overwrite(instanceId).then(
-      () => true,
-      () => false,
-    );
-    this.#overwriting = { instanceId, isDone };
-  }
-
-  /** Resolves when the files were overwritten after this instance. Rejects with UNAVAILABLE, and errors of the disk. */
-  async overwrittenAfter(instanceId: number): Promise<void> {
-    const last = this.#overwriting;
-    if (last !== undefined && last.instanceId > instanceId && (await last.isDone)) return;
-    await this.#overwrite(0);
-  }
-
-  /** `at` is as for `between`. */
-  async #overwrite(at: number): Promise<void> {
+  /** Removes what is left of deleted data from the machine's files. Rejects with UNAVAILABLE, and errors of the disk. */
+  async purgeFiles(mustShrink: boolean): Promise<void> {
     const { replica, group } = this.#machine;
-    const files = replica.purgeOfFiles;
+    const files = replica.purgeOfFiles?.of(group.groupIdx);
     if (files === undefined) return;
-    const { work, slices } = await group.executor.between(() => {
-      const begun = group.executor.beginWork();
-      const own = begun.slices();
-      own.hold();
-      return { work: begun, slices: own };
-    }, at);
     try {
-      await files.overwrite(group.groupIdx, slices);
+      if (mustShrink || files.shrinksQuickly) return await this.#work((slices) => files.shrink(slices), true);
+    } catch (error) {
+      // Erasing needs no room on the disk.
+      if (mustShrink || !(error instanceof GaiosError && error.code.startsWith('STORAGE_'))) throw error;
+    }
+    await this.#work((slices) => files.overwrite(slices), false);
+  }
+
+  async #work(body: (slices: Slices) => Promise<void>, holdsGroup: boolean): Promise<void> {
+    const { executor } = this.#machine.group;
+    const { work, slices } = await executor.between(() => {
+      const begun = executor.beginWork();
+      const own = begun.slices();
+      if (holdsGroup) own.hold();
+      return { work: begun, slices: own };
+    }, 0);
+    try {
+      await body(slices);
     } finally {
       work.end();
     }

@@ -6,7 +6,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, posix } from 'node:path';
-import type { Clock, FileSystem, StateMachine } from '@gaios/sm-base';
+import { PINNED_FILE, type Clock, type FileSystem, type StateMachine } from '@gaios/sm-base';
 import type { VirtualClock } from '../../ports/virtual-clock.ts';
 import { overriding } from './overriding.ts';
 
@@ -71,8 +71,11 @@ export class RealFiles {
       setAsideGroup: (groupIdx) => this.#wait(clock, () => own.setAsideGroup(groupIdx)),
     };
     if (files === undefined) return overriding(machine, removal);
+    // Its reads would take real time.
+    const withoutPinnedFile = { [PINNED_FILE]: () => undefined };
     return overriding(machine, {
       ...removal,
+      ...withoutPinnedFile,
       getCheckpointState: async (groupIdx) => {
         const { state, contents } = await this.#wait(clock, async () => {
           const made = await own.getCheckpointState(groupIdx);

@@ -1,4 +1,4 @@
-/** Checks a whole database in a separate thread, because this takes seconds for a gigabyte. */
+/** Works on a whole database in a separate thread, because this takes seconds for a gigabyte. */
 
 // Not `{ createRequire }`: the usual banner of an ES module bundle declares that name, too.
 import NodeModule from 'node:module';
@@ -6,18 +6,18 @@ import { Worker } from 'node:worker_threads';
 import { GaiosError } from '@gaios/sm-base';
 import { checkAddonVersion } from '@gaios/storage-sqlite/internal';
 
-import type { Verdict } from '../database/damage.ts';
+import type { Verdict } from './damage.ts';
 
 /** The thread's program is text, because a bundler would leave a file behind and rewrite a function. */
-const PROGRAM = `
-const { parentPort, workerData: { path, sqlite } } = process.getBuiltinModule('node:worker_threads');
+const programOf = (body: string): string => `
+const { parentPort, workerData: { path, sqlite, argument } } = process.getBuiltinModule('node:worker_threads');
 const Database = process.getBuiltinModule('node:module').createRequire(sqlite)(sqlite);
 let database;
 try {
   database = new Database(path, { timeout: 0, fileMustExist: true });
   database.pragma('locking_mode = exclusive');
   database.pragma('temp_store = memory'); // avoids the shared-memory file
-  parentPort.postMessage({ verdict: String(database.pragma('quick_check(1)', { simple: true })) });
+  parentPort.postMessage({ verdict: String((() => { ${body} })()) });
 } catch (error) {
   parentPort.postMessage({ code: String(error.code), message: String(error.message) });
 } finally {
@@ -40,16 +40,20 @@ export const findSqlite = (): string => {
 
 /** The verdict is `ok`, or the first fault that SQLite finds. */
 export const quickCheck = (path: string): Promise<Verdict> =>
+  inThread(path, "return database.pragma('quick_check(1)', { simple: true });");
+
+/** `body` is the text of a function that sees `database` and `argument`, and returns the verdict. */
+export const inThread = (path: string, body: string, argument?: string): Promise<Verdict> =>
   new Promise((resolve, reject) => {
     // The arguments of the process, such as its loaders, are of no use to the thread.
-    const worker = new Worker(PROGRAM, {
+    const worker = new Worker(programOf(body), {
       eval: true,
-      workerData: { path, sqlite: findSqlite() },
+      workerData: { path, sqlite: findSqlite(), argument },
       execArgv: [],
     });
     let answer: Verdict = {
       code: 'unknown',
-      message: 'the thread that checks the database ended without a result',
+      message: 'the thread that reads the database ended without a result',
     };
     worker.on('message', (verdict: Verdict) => {
       answer = verdict;
