@@ -60,6 +60,9 @@ export const route = async (
       if (first === undefined) throw error;
       return first;
     }
+    // The call's own group knows as well whether the key functions have changed.
+    if (!machine.serves && request.groupIdx === 0 && derived.groupIdx !== 0)
+      return await machine.shared.service.request({ ...request, groupIdx: derived.groupIdx }, left());
     const version = versionWithNewKeys(machine);
     if (version === undefined) return derived;
     return (await groupWithAnswer(machine, request, idempotency, version, left)) ?? derived;
@@ -117,15 +120,10 @@ const derive = async (
   return { groupIdx: groupOfKey(key, definition.groups), key: shortKey(key) };
 };
 
-/**
- * The version in force, if an earlier one may have sent the same call to another group. A stalled replica tells that, too,
- * since no handler writes the record of versions. But the other groups may have gone on to this node's own code meanwhile.
- */
+/** The version in force, if an earlier one may have sent the same call to another group. @throws GaiosError GROUP_STALLED */
 const versionWithNewKeys = (machine: MachineEndpoint): number | undefined => {
   const { replica, shared, facts } = machine;
-  const { isStalled } = machine.group.executor;
-  const definition = (isStalled ? replica.inForce(facts.groupIdx) : machine.inForce()) ?? replica.definition;
-  if (isStalled && haveOtherKeys(definition, replica.definition)) return definition.version;
+  const definition = machine.inForce() ?? replica.definition;
   const hasChanged =
     definition.release === undefined
       ? replica.versions.all.some(

@@ -262,6 +262,18 @@ describe('at a node that runs only group 0', () => {
     expect([await move(), await move({ key: B })]).toEqual([2, 2]);
   });
 
+  test('a call with an idempotency key goes on while group 0 is stalled', async () => {
+    const down = () => 1 + down();
+    class Deep extends Counts {
+      overflow = this.command(() => down());
+    }
+    const { cluster, client, done, failure } = await startApart(Deep);
+    await done(client.machine(1).addMine());
+    await failure(cluster.node(4).machine(1, { key: A }).overflow());
+    const add = () => done(client.machine(1).addMine({ idempotencyKey: 'once' }));
+    expect([await add(), await add()]).toEqual([2, 2]);
+  });
+
   test('a command whose answer is lost is not repeated in the group of a new key', async () => {
     let key = B;
     class Moving extends Counts {
