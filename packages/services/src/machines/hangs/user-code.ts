@@ -13,6 +13,8 @@ const LIMIT_MS = 500;
 /** After a peer has gone down, all code is suspect for this long. The cause arrives early, so a busy node ends it sooner. */
 const AFTER_PEER_MS = 30_000;
 const AFTER_PEER_RUNS = 10_000;
+/** One event reaches the feeds of all nodes at once, without a warning. So this many runs a second always have the limit. */
+const FEED_RUNS = 500;
 /** One event can make a feed hang for each of its watchers. So a feed that was stopped twice does not run for this long. */
 const FEED_REST_MS = 5_000;
 
@@ -21,11 +23,13 @@ export class Stopped extends Error {}
 
 export class UserCode {
   readonly #context: MachinesContext;
-  readonly #isReleased: boolean;
+  /** Only under a release, since a guess can fail a slow function that has always worked. */
+  readonly #guesses: boolean;
   readonly #log: SparseLog;
   #timeLimit: TimeLimit | undefined;
   #peerDownMs = -Infinity;
   #runsLeft = 0;
+  #feedRuns = { second: 0, count: 0 };
   /** The release of the function in which the last process has ended. */
   #suspectRelease: string | undefined;
   /** By `smId/name`. */
@@ -33,7 +37,7 @@ export class UserCode {
 
   constructor(context: MachinesContext, { isReleased }: { readonly isReleased: boolean }) {
     this.#context = context;
-    this.#isReleased = isReleased;
+    this.#guesses = isReleased && context.isRealTime === true;
     this.#log = new SparseLog(context);
   }
 
@@ -43,8 +47,7 @@ export class UserCode {
 
   peerDown(): void {
     this.#peerDownMs = this.#context.clock.monotonicMs();
-    // Only under a release, since the guess can fail a slow function that has always worked.
-    if (this.#isReleased && this.#context.isRealTime === true) this.#runsLeft = AFTER_PEER_RUNS;
+    if (this.#guesses) this.#runsLeft = AFTER_PEER_RUNS;
   }
 
   /** Whether the last process has ended in this function. Another release clears it. */
@@ -62,7 +65,7 @@ export class UserCode {
     if (hasEnded && watchdog?.unfinishedOther?.isUnstoppable === true && run.kind !== 'hook')
       throw new Stopped('it has ended the last process in spite of a time limit; deploy a fix');
     if (this.#runsLeft > 0) this.#runsLeft = this.hasLostPeer ? this.#runsLeft - 1 : 0;
-    const isLimited = hasEnded || this.#runsLeft > 0;
+    const isLimited = hasEnded || this.#runsLeft > 0 || (run.kind === 'feed' && this.#limitsFeed(run));
     watchdog?.beganOther?.(run, isLimited);
     try {
       return isLimited ? this.#limited(run, body) : body();
@@ -77,16 +80,20 @@ export class UserCode {
     return result === TIMED_OUT ? undefined : { result };
   }
 
+  #limitsFeed({ smId, name }: OtherRun): boolean {
+    if (!this.#guesses) return false;
+    const second = Math.floor(this.#context.clock.monotonicMs() / 1000);
+    if (second !== this.#feedRuns.second) this.#feedRuns = { second, count: 0 };
+    if (this.#feedRuns.count++ < FEED_RUNS) return true;
+    return this.#stoppedFeeds.size > 0 && this.#stoppedFeeds.has(`${smId}/${name}`);
+  }
+
   #limited<T>(run: OtherRun, body: () => T): T {
     const { clock } = this.#context;
     const key = `${run.smId}/${run.name}`;
     const last = run.kind === 'feed' ? this.#stoppedFeeds.get(key) : undefined;
     const isRecent = last !== undefined && clock.monotonicMs() - last.atMs < FEED_REST_MS;
-    if (isRecent && last.rests) {
-      // Otherwise many watchers would use up the runs, and the next one would have no limit.
-      if (this.#runsLeft > 0) this.#runsLeft++;
-      throw new Stopped('it has just been stopped for two other watchers');
-    }
+    if (isRecent && last.rests) throw new Stopped('it has just been stopped for two other watchers');
     const before = process.cpuUsage();
     let ended = this.within(LIMIT_MS, body);
     // If the process has hardly run, it was suspended, which is not the function's fault.
@@ -94,7 +101,7 @@ export class UserCode {
       ended = this.within(LIMIT_MS, body);
     if (ended !== undefined) return ended.result;
     if (run.kind === 'feed') this.#stoppedFeeds.set(key, { atMs: clock.monotonicMs(), rests: isRecent });
-    const what = `was stopped after ${LIMIT_MS} ms, since it may have blocked a node`;
+    const what = `was stopped after ${LIMIT_MS} ms, so that it does not block the node`;
     this.#log.write('error', `a ${run.kind} ${what}`, () => ({ ...run }));
     throw new Stopped(`it ${what}`);
   }
