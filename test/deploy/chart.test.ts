@@ -105,3 +105,14 @@ test('the chart fits both images and the version of the package', () => {
   for (const dockerfile of ['deploy/Dockerfile', 'packages/cli/templates/Dockerfile.template'])
     expect(read(dockerfile)).toContain(`\nUSER ${runAsUser}:${runAsGroup}\nVOLUME /data\n`);
 });
+
+needs('helm')('no probe ends a pod during a long start or migration, unless livenessSeconds says so', () => {
+  const serverWith = (...flags: string[]) =>
+    find(render(...flags), 'StatefulSet').spec.template.spec.containers[0];
+  expect(Object.keys(serverWith()).filter((key) => key.endsWith('Probe'))).toEqual(['readinessProbe']);
+  expect(serverWith('--set', 'livenessSeconds=595').livenessProbe).toMatchObject({
+    httpGet: { path: '/live' },
+    periodSeconds: 10,
+    failureThreshold: 61,
+  });
+});

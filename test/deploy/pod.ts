@@ -31,7 +31,7 @@ export class Pod {
   container!: Manifest;
   /** Since when the readiness probe has passed. */
   readySinceMs: number | undefined;
-  /** The statuses other than 200 that the startup and liveness probes got. */
+  /** The statuses other than 200 that a liveness probe would get. */
   readonly notLive: number[] = [];
   readonly #server: Manifest;
   #isTerminating = false;
@@ -125,13 +125,12 @@ export class Pod {
 
   /** Far more often than a kubelet, so that the test takes less time and misses less. */
   async #probeWhileRunning(): Promise<void> {
-    const { startupProbe, livenessProbe, readinessProbe } = this.#server;
-    let hasStarted = false;
+    const { readinessProbe } = this.#server;
+    const livenessProbe = { httpGet: { ...readinessProbe.httpGet, path: '/live' } };
     while (!this.process.hasEnded) {
-      const live = await this.#probe(hasStarted ? livenessProbe : startupProbe);
-      if (live === 200) hasStarted = true;
-      else if (live !== undefined) this.notLive.push(live);
-      const isReady = hasStarted && (await this.#probe(readinessProbe)) === 200;
+      const live = await this.#probe(livenessProbe);
+      if (live !== 200 && live !== undefined) this.notLive.push(live);
+      const isReady = (await this.#probe(readinessProbe)) === 200;
       this.readySinceMs = isReady ? (this.readySinceMs ?? performance.now()) : undefined;
       await sleep(isReady ? 5 * PROBE_EVERY_MS : PROBE_EVERY_MS);
     }

@@ -48,3 +48,7 @@ test('its command accepts the file of the manual, and a wrong file is not restar
     `\nRestartPreventExitStatus=${await new ServerProcess([...command, '--check']).ended}\n`,
   );
 });
+
+test('a reader that the kernel kills does not take the node along', () => {
+  expect(unit).toContain('\nOOMPolicy=continue\n');
+});

@@ -119,15 +119,12 @@ spec:
               containerPort: {{ .Values.ports.admin }}
             - name: clients
               containerPort: {{ .Values.ports.clients }}
-          # Opening a large folder may take minutes.
-          startupProbe:
-            {{- include "gaios.probe" (dict "path" "/live" "Values" .Values) | nindent 12 }}
-            periodSeconds: 2
-            failureThreshold: 300
+          {{- with .Values.livenessSeconds }}
           livenessProbe:
-            {{- include "gaios.probe" (dict "path" "/live" "Values" .Values) | nindent 12 }}
+            {{- include "gaios.probe" (dict "path" "/live" "Values" $.Values) | nindent 12 }}
             periodSeconds: 10
-            failureThreshold: 6
+            failureThreshold: {{ add1 (div (add . 9) 10) }}
+          {{- end }}
           # Several failures in a row, so that an election takes no pod out of its service.
           readinessProbe:
             {{- include "gaios.probe" (dict "path" "/ready?forTraffic=1" "Values" .Values) | nindent 12 }}
