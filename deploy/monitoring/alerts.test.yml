@@ -550,6 +550,52 @@ tests:
                 `gaios status` and the lines "backup failed" in the logs give the reason. No older backup is deleted
                 meanwhile. See "On a schedule" in docs/backups.md.
 
+  - name: GaiosHeapTooSmall
+    interval: 1m
+    input_series:
+      - series: gaios_heap_live_bytes{instance="bad"}
+        values: 100x90
+      - series: gaios_heap_limit_bytes{instance="bad"}
+        values: 190x90
+      - series: gaios_heap_live_bytes{instance="good"}
+        values: 100x90
+      - series: gaios_heap_limit_bytes{instance="good"}
+        values: 210x90
+    alert_rule_test:
+      - { eval_time: 14m, alertname: GaiosHeapTooSmall, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosHeapTooSmall
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad }
+            exp_annotations:
+              summary: 'bad uses more than half of its heap.'
+              description: >-
+                Checkpoints and migrations may soon fail. Raise --max-old-space-size, and restart one node at a time.
+                See "The heap or the disk is getting too small" in docs/recovery.md.
+
+  - name: GaiosDiskTooSmall
+    interval: 1m
+    input_series:
+      - series: gaios_state_bytes{instance="bad"}
+        values: 100x90
+      - series: gaios_disk_free_bytes{instance="bad",folder="data"}
+        values: 290x90
+      - series: gaios_state_bytes{instance="good"}
+        values: 100x90
+      - series: gaios_disk_free_bytes{instance="good",folder="data"}
+        values: 310x90
+    alert_rule_test:
+      - { eval_time: 14m, alertname: GaiosDiskTooSmall, exp_alerts: [] }
+      - eval_time: 30m
+        alertname: GaiosDiskTooSmall
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: bad }
+            exp_annotations:
+              summary: 'bad has little free space for the size of its state.'
+              description: >-
+                Checkpoints and migrations may soon fail. Grow the volume; never delete files of the data folder.
+                See "The heap or the disk is getting too small" in docs/recovery.md.
+
   - name: GaiosDiskFillsUp
     interval: 1m
     input_series:

@@ -264,6 +264,26 @@ groups:
             `gaios status` and the lines "backup failed" in the logs give the reason. No older backup is deleted
             meanwhile. See "On a schedule" in docs/backups.md.
 
+      - alert: GaiosHeapTooSmall
+        expr: gaios_heap_live_bytes > gaios_heap_limit_bytes / 2
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} uses more than half of its heap.'
+          description: >-
+            Checkpoints and migrations may soon fail. Raise --max-old-space-size, and restart one node at a time.
+            See "The heap or the disk is getting too small" in docs/recovery.md.
+
+      - alert: GaiosDiskTooSmall
+        expr: 3 * gaios_state_bytes > min without (folder) (gaios_disk_free_bytes)
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has little free space for the size of its state.'
+          description: >-
+            Checkpoints and migrations may soon fail. Grow the volume; never delete files of the data folder.
+            See "The heap or the disk is getting too small" in docs/recovery.md.
+
       - alert: GaiosDiskFillsUp
         expr: >-
           gaios_disk_free_bytes < 2 ^ 30

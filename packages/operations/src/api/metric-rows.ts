@@ -18,6 +18,12 @@ export const metricRows = {
     type: 'gauge',
     help: 'With the option backups: the interval between backups',
   },
+  gaios_heap_live_bytes: { type: 'gauge', help: 'Heap in use after the last full garbage collection' },
+  gaios_heap_limit_bytes: { type: 'gauge', help: 'Size at which the heap is full, and the process ends' },
+  gaios_state_bytes: {
+    type: 'gauge',
+    help: "Size of all groups' states: of their databases in the data folder, or of their newest checkpoints if those are larger",
+  },
   ...certificateMetricRows,
   ...clientMetricRows,
   ...eventLoopMetricRows,
