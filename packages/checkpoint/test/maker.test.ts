@@ -146,7 +146,7 @@ describe('making a checkpoint', () => {
     store.files.freeBytes = () => Promise.resolve(free);
     const large = [{ smId: 1, path: 'a', bytes: noise(200_000) }];
     await expect(writeCheckpoint(store, 10, large)).rejects.toMatchObject({ code: 'STORAGE_FULL' });
-    free = 150_000;
+    free = 450_000;
     await writeCheckpoint(store, 10, large);
   });
 

@@ -84,9 +84,13 @@ export const checkRoom = async (files: FileSystem, path: string, bytes: number):
   const free = (await files.freeBytes?.(path)) ?? Infinity;
   const wanted = bytes + Math.min(bytes, LOG_ROOM_BYTES);
   if (free >= wanted) return;
-  throw new GaiosError('STORAGE_FULL', 'a checkpoint would leave no room for the log', {
-    facts: { path, wanted, free },
-  });
+  throw new GaiosError(
+    'STORAGE_FULL',
+    'a checkpoint would leave no room for the log: free some disk space, or grow the volume',
+    {
+      facts: { path, wanted, free },
+    },
+  );
 };
 
 /** Creates a folder and its missing parents, with durable names. */

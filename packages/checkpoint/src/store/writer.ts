@@ -39,6 +39,7 @@ export interface WriterOptions {
 }
 
 const SYNC_EVERY_BYTES = 16 * 1024 * 1024;
+const UNCHECKED_BYTES = 64 * 1024;
 
 export class CheckpointWriter {
   readonly #store: CheckpointStore;
@@ -186,6 +187,14 @@ export class CheckpointWriter {
     let size = 0;
     let unsynced = 0;
     const write = async (bytes: Uint8Array): Promise<void> => {
+      // A small checkpoint needs little room, since it lets a nearly full disk delete its log.
+      const total = this.#bytesWritten + bytes.length;
+      if (total > UNCHECKED_BYTES)
+        await checkRoom(
+          this.#store.files,
+          this.#side,
+          Math.max(bytes.length, Math.min(total, syncEveryBytes)),
+        );
       const writing = file.write(bytes, size);
       hash.update(bytes);
       await writing;
@@ -194,7 +203,6 @@ export class CheckpointWriter {
       unsynced += bytes.length;
       if (unsynced >= syncEveryBytes) {
         await file.sync();
-        await checkRoom(this.#store.files, this.#side, syncEveryBytes);
         unsynced = 0;
       }
       await this.#options.pace?.(bytes.length);

@@ -8,6 +8,7 @@ import { GaiosError } from '@gaios/sm-base';
 import { openConnection } from '../database/connection.ts';
 import type { ConnectionOptions } from '../database/connection-options.ts';
 import { toGaiosError, type Facts } from '../base/errors.ts';
+import { checkRoom } from '../base/room.ts';
 import { CHECKPOINT_FILE, removeDatabase, syncPath, type MachineFolder } from '../database/folder.ts';
 import { quickCheck } from '../database/thread.ts';
 import { verifyTwice } from '../database/damage.ts';
@@ -51,7 +52,10 @@ const copyIn = async ({ directory, files }: Received, incoming: string, facts: F
   }
   const source = join(directory, file);
   if (!(await lstat(source)).isFile()) throw refused('files', `${file} is not a regular file`, facts);
-  await copyFile(source, incoming, constants.COPYFILE_FICLONE);
+  await copyFile(source, incoming, constants.COPYFILE_FICLONE_FORCE).catch(async () => {
+    await checkRoom(incoming, (await lstat(source)).size, 'loading the checkpoint');
+    await copyFile(source, incoming);
+  });
 };
 
 /** Opens the database like the state machine does, which also checks its owner and migrates the schema. */

@@ -5,11 +5,11 @@
  * The thread cannot open a database that the node has locked. It gets a sparse copy with only the pages that are in use.
  */
 
-import { open, statfs } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { open } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { GaiosError, type Slices } from '@gaios/sm-base';
 
+import { checkRoom } from '../base/room.ts';
 import { PAGE_BYTES } from '../base/settings.ts';
 import { offsetOf, writeAll, type DatabaseFile } from '../database/database-file.ts';
 import { removeDatabase, syncPath } from '../database/folder.ts';
@@ -20,7 +20,6 @@ import { STEP_PAGES } from './zeroing.ts';
 const FREE_BYTES_MIN = 4 * 2 ** 20;
 /** So much is rebuilt within a fraction of a second. */
 const QUICK_BYTES_MAX = 32 * 2 ** 20;
-const LOG_ROOM_BYTES = 32 * 2 ** 20;
 const PROGRESS_MS = 100;
 
 /** New row ids would run from 1 without a gap, so equal bounds prove equal ids. */
@@ -45,13 +44,7 @@ export const shrinksQuickly = (file: DatabaseFile): boolean =>
 /** Leaves a synced database at `to`. The database must have no open transaction, and must not change meanwhile. */
 export const rebuild = async (file: DatabaseFile, to: string, slices: Slices): Promise<void> => {
   if (file.move().busy !== 0) throw new GaiosError('UNAVAILABLE', 'another process is reading the database');
-  const wanted = 2 * usedBytesOf(file) + LOG_ROOM_BYTES;
-  const { blocks, bavail, bsize } = await statfs(dirname(to));
-  if (blocks > 0 && bavail * bsize < wanted)
-    throw new GaiosError(
-      'STORAGE_FULL',
-      `shrinking the database needs ${Math.ceil(wanted / 1e6)} MB of free disk space`,
-    );
+  await checkRoom(to, 2 * usedBytesOf(file), 'shrinking the database');
   const source = `${to}-source`;
   try {
     await copyUsedPages(file, source, slices);
