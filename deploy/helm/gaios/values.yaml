@@ -94,6 +94,8 @@ affinity: {}
 minReadySeconds: 10
 # How long a pod that is to stop waits until the others can do without it.
 stopWaitSeconds: 30
+# Restarts a server that has not answered for this long, also during a start or a migration. 0: no liveness probe.
+livenessSeconds: 0
 
 # No limit for the processor: a throttled node misses heartbeats.
 # The memory fits one group of the recipes at their default limits (docs/recipes.md). A small state needs only 512Mi.

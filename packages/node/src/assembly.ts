@@ -28,6 +28,7 @@ import {
   backupsOf,
   checkOptions,
   clusterLoadOf,
+  Headroom,
   NodeConsole,
   NodeMetrics,
   NodePurges,
@@ -71,6 +72,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
   readonly #metrics: NodeMetrics;
   readonly #certificate: OwnCertificate | undefined;
   #watchdog: ProcessWatchdog | undefined;
+  #headroom: Headroom | undefined;
   #closing: Promise<void> | undefined;
 
   private constructor(options: NodeOptions, metrics: NodeMetrics, makeNode: (assembly: Assembly) => N) {
@@ -106,6 +108,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       await assembly.#start(quiet, checked, ports, release);
     } catch (error) {
       metrics.stop();
+      assembly.#headroom?.close();
       await assembly.clients?.close();
       await assembly.admin?.close();
       await (assembly.runtime === undefined ? closePorts(ports) : assembly.runtime.abandon());
@@ -241,6 +244,13 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       console:
         options.adminAddress === undefined ? undefined : new NodeConsole(this.runtime, () => this.#own),
     });
+    if (isRealTime)
+      this.#headroom = new Headroom({
+        dataDir: options.dataDir,
+        storage: ports.storage,
+        checkpoints,
+        logger: this.telemetry,
+      });
     await this.runtime.start();
     this.#metrics.start({
       ...ports,
@@ -249,6 +259,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
         ...machineGauges(this.runtime.services, this.runtime.groups.all),
         ...(this.backups.schedule?.gauges ?? []),
         ...(this.#certificate?.gauges ?? []),
+        ...(this.#headroom?.gauges ?? []),
         ...(this.clients?.gauges ?? []),
       ],
     });
@@ -273,6 +284,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     this.purges.close();
     this.#certificate?.stop();
     this.#metrics.stop();
+    this.#headroom?.close();
     this.clients?.drain();
     try {
       await this.runtime.close();
@@ -293,6 +305,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       ...(this.clients?.notices ?? []),
       ...(this.backups.schedule?.notices ?? []),
       ...this.purges.notices,
+      ...(this.#headroom?.notices ?? []),
     ];
     const backups = this.backups.schedule?.status;
     const releases = this.runtime.services.targets?.status();

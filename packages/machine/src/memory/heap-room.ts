@@ -11,6 +11,8 @@ const REFUSED_ABOVE = 0.85;
 const YOUNG_BYTES_MAX = 192 * MiB;
 
 export interface HeapRoom {
+  /** With the garbage. */
+  readonly usedBytes: () => number;
   readonly limitBytes: () => number;
   /** @throws GaiosError CHECKPOINT_TOO_LARGE */
   readonly reserve: (bytes: number) => void;
@@ -51,4 +53,4 @@ const reserve = (bytes: number): void => {
   );
 };
 
-export const processHeap: HeapRoom = { limitBytes, reserve };
+export const processHeap: HeapRoom = { limitBytes, usedBytes, reserve };

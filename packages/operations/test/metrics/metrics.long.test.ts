@@ -57,6 +57,8 @@ const metricsOf = {
     'gaios_groups_stalled_everywhere',
     'gaios_execution_lag_instances',
   ],
+  // In packages/cli/test/headroom.long.test.ts, since they need a process and a disk of their own.
+  headroom: ['gaios_heap_live_bytes', 'gaios_heap_limit_bytes', 'gaios_state_bytes'],
   joining: ['gaios_groups_joining'],
   pause: ['gaios_pauses_total', 'gaios_event_loop_delay_seconds'],
   checkpoints: [
