@@ -165,7 +165,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     memory: ['protocol', 'determinism', 'transaction', 'replica', 'strict', 'legacy'],
     legacy: ['protocol', 'transaction', 'replica', 'strict', 'memory'],
     handle: ['protocol'],
-    '.': ['protocol', 'hashes', 'replica', 'strict', 'memory', 'legacy', 'handle'],
+    '.': ['protocol', 'determinism', 'hashes', 'replica', 'strict', 'memory', 'legacy', 'handle'],
   },
   'packages/recipes/src': {
     shared: [],

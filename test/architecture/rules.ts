@@ -121,6 +121,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/client',
     '@gaios/recipes',
     '@gaios/recipes/client',
+    '@gaios/releases/register',
     ...BELOW_RUNTIME,
     '@gaios/storage-sqlite',
     'gaios',

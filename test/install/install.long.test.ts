@@ -332,9 +332,10 @@ needs('git')(
   'the client of the README follows its machine',
   async () => {
     const folder = folderIn(await fromArchive(), 'live');
-    const [seats, client] = codeBlocks('README.md', 'js').map(await freePorts());
+    const [seats, server, client] = codeBlocks('README.md', 'js').map(await freePorts());
     folder.write('seats.mjs', seats);
-    const dev = folder.start('npx --no -- gaios dev seats.mjs --port 0');
+    folder.write('server.mjs', server);
+    const dev = folder.start('npx --no -- gaios dev server.mjs --port 0');
     const [address] = /ws:\/\/\S+/.exec(await dev.prints(/ws:\/\/\S+\n/))!;
     folder.write('client.mjs', client.replace(/127\.0\.0\.1:\d+/, address));
     const first = folder.start('node client.mjs');

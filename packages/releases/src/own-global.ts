@@ -6,8 +6,8 @@
 import { agreedRandom } from '@gaios/machine/internal';
 import { builtInNames, NODE_GLOBALS } from './platform.ts';
 
-/** `Date` is exchanged for each handler, and the others cannot be declared without changing their meaning. */
-const UNDECLARED = ['Date', 'eval', 'undefined'];
+/** Gaios exchanges the classes while a handler runs. The others would change their meaning if they were declared. */
+const UNDECLARED = ['Date', 'Error', 'RangeError', 'SyntaxError', 'eval', 'undefined'];
 
 /**
  * The body of a function that takes `gaios$scope`, and returns `code` as a function. It puts one line before the code.
@@ -60,8 +60,16 @@ export const ownScope = (replaced: Readonly<Record<string, unknown>>): Scope => 
 
 /** Code of the process may run within a handler on some nodes only, so it must not draw the release's random numbers. */
 const ownChance = (): object => {
-  const math = Object.defineProperties({}, Object.getOwnPropertyDescriptors(Math)) as Math;
-  math.random = () => agreedRandom()?.next() ?? Math.random();
+  const math = Object.defineProperties({}, Object.getOwnPropertyDescriptors(Math));
+  const random = (): number => agreedRandom()?.next() ?? Math.random();
+  // A library's own generator has a state that no checkpoint keeps, so it lasts only for the handler that has installed it.
+  let assigned: { readonly value: unknown; readonly during: unknown } | undefined;
+  Object.defineProperty(math, 'random', {
+    get: () => (assigned !== undefined && assigned.during === agreedRandom() ? assigned.value : random),
+    set: (value: unknown) => {
+      assigned = { value, during: agreedRandom() };
+    },
+  });
   if (!('crypto' in globalThis)) return { Math: math };
   const randomUUID = (): string => agreedRandom()?.uuid() ?? crypto.randomUUID();
   const get = (real: object, name: string | symbol): unknown => {

@@ -3,6 +3,7 @@
  * is in a log must load for good.
  */
 
+import { tmpdir } from 'node:os';
 import type { LoadRelease, Release } from '@gaios/machine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
 import { buildRelease, isSource, type BuildOptions } from './build.ts';
@@ -29,24 +30,27 @@ export const ownRelease = async (
   };
   if (ArrayBuffer.isView(machines)) return withoutHooks(open(machines));
   const bytes = await buildRelease(machines, options);
-  let release: LabelledRelease;
+  if (!isSource(String(machines))) return withoutHooks(open(bytes));
+  const failure = failureOf(() => open(bytes));
+  const shared = failure === undefined ? undefined : withSharedGlobal(bytes, failure);
+  const isMended = shared !== undefined && failureOf(() => open(shared)) === undefined;
+  return withoutHooks(open(isMended ? shared : bytes));
+};
+
+/** Why the release cannot be loaded, or a machine cannot be constructed. No constructor opens its folder. */
+const failureOf = (open: () => Release): string | undefined => {
   try {
-    release = open(bytes);
+    for (const Class of open().classes.values()) Reflect.construct(Class, [{ directory: tmpdir() }]);
+    return undefined;
   } catch (error) {
-    if (!isSource(String(machines)) || (error as Error).cause === undefined) throw error;
-    try {
-      release = open(withSharedGlobal(bytes, error as Error));
-    } catch {
-      throw error;
-    }
+    return String((error as Partial<Error> | null)?.message).split('\n')[0];
   }
-  return withoutHooks(release);
 };
 
 /** Gaios 0.4.0 accepted a module that needs the global object of its process, so such a module keeps that API level. */
-const withSharedGlobal = (bytes: Uint8Array, { message }: Error): Uint8Array => {
+const withSharedGlobal = (bytes: Uint8Array, failure: string): Uint8Array => {
   const { map = '{}', ...parts } = unpackRelease(bytes);
-  const warning = `the release needs global variables of the process, so it runs by the rules of Gaios 0.4.0, and other code can change what its old commands do. Import what it needs. Without those variables, ${message.split('\n')[0]}`;
+  const warning = `the release needs global variables of the process, so it runs by the rules of Gaios 0.4.0, and other code can change what its old commands do. Import what it needs. Without those variables: ${failure}`;
   const x_warnings = [...(notesOf(map).x_warnings ?? []), warning];
   return packRelease({ ...parts, level: 1, map: withNotes(map, { x_warnings }) });
 };

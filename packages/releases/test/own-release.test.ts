@@ -84,6 +84,8 @@ describe('a warning', () => {
     const release = await open({ 'machines.ts': machine('const { fee } = config;', 'fee') });
     expect([probe(release), describeRelease(release.bytes).level]).toEqual([2, 1]);
     expect(warningsOf(release)).toEqual([expect.stringMatching(/needs global variables.*machines\.ts:1/)]);
+    const inConstructor = await open({ 'machines.ts': machine().replace('count: 0', 'count: config.fee') });
+    expect(warningsOf(inConstructor)).toEqual([expect.stringContaining('needs global variables')]);
   });
 });
 
