@@ -284,8 +284,8 @@ export class GroupState {
       this.#file.checkOpen();
       connection = this.#open(path, { ...this.#options, mustExist: true });
     } catch (error) {
-      // The old database stays in use, so the next start must not find the new one.
-      await removeDatabase(path).catch(() => undefined);
+      // The old database stays in use, so the next start must not find the new one. After a close, it may have it open.
+      if (this.#connection.raw.open) await removeDatabase(path).catch(() => undefined);
       throw toGaiosError(error, 'STORAGE_IO', { ...this.#options.owner, path });
     }
     const old = { generation: this.#generation, file: this.#file, gate: this.#gate };

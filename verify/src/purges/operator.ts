@@ -100,11 +100,7 @@ export class Purger {
     const run = async (): Promise<void> => {
       const upTo = watcher.logs.map((_, idx) => watcher.operations.history(idx).at(-1)?.instanceId ?? 0);
       const before = world.nodes.map((each) => ({ each, disks: each.disks, wasMember: isMember(each) }));
-      const hasDatabases = world.nodes.some(({ disk }) => disk.databases.size > 0);
-      for (const each of world.nodeIds) {
-        world.checkpoints.excuses.give('purge', each);
-        if (hasDatabases) world.checkpoints.excuses.give('pages', each);
-      }
+      for (const each of world.nodeIds) world.checkpoints.excuses.give('purge', each);
       watcher.tell(nodeId, `purges what is older than ${olderThanMs} ms`);
       const result = await node?.purge({ olderThanMs, timeoutMs: TIMEOUT_MS });
       if (result === undefined || process?.isDead !== false) return;

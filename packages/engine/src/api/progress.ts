@@ -51,7 +51,7 @@ export const progressText = ({
     replay: `replaying the log: ${amountText(done, total, (count) => `${count} entries`)}`,
     join: `node ${peer} is getting its state: ${bytes}`,
     backup: `backing up: ${total === undefined ? 'waiting for checkpoints' : bytes}`,
-    purge: `purging: ${done} of ${total} steps done`,
+    purge: total === undefined ? 'purging a database' : `purging: ${done} of ${total} steps done`,
   };
   return `${groupIdx === undefined ? '' : `group ${groupIdx}: `}${texts[kind]} after ${Math.round(elapsedMs / 1000)} s`;
 };

@@ -127,7 +127,7 @@ export class PurgeMember {
 
     checkpoint: ({ groups, shrink }, left) =>
       this.#inEach(groups, GROUPS_AT_ONCE.writing, async (plan) => {
-        const { services, checkpoints } = this.#runtime;
+        const { services, checkpoints, node } = this.#runtime;
         const { groupIdx, erasedAt = 0 } = plan;
         const { purge } = checkpoints.of(groupIdx);
         await this.#repeating(left, () => {
@@ -142,8 +142,10 @@ export class PurgeMember {
           if (group.executor.executedUpTo < erasedAt)
             throw new GaiosError('UNAVAILABLE', 'it has not caught up yet');
         });
-        for (const each of services.purging(groupIdx))
-          await this.#repeating(left, () => each.purgeFiles(shrink === true));
+        for (const each of services.purging(groupIdx)) {
+          const ended = node.longOperations.begin({ kind: 'purge', groupIdx }, () => ({ done: each.steps }));
+          await this.#repeating(left, () => each.purgeFiles(shrink === true)).finally(ended);
+        }
         const made = await this.#repeating(left, () => purge.checkpoint());
         await this.#repeating(left, () => purge.removeBefore(made));
         return plan;

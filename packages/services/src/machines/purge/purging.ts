@@ -11,6 +11,8 @@ import type { LocalMachine } from '../local-machine.ts';
 const PURGE_REVISION = 2;
 
 export class Purging {
+  /** Counts the progress of `purgeFiles`. */
+  steps = 0;
   readonly #machine: LocalMachine;
 
   constructor(machine: LocalMachine) {
@@ -107,7 +109,13 @@ export class Purging {
       return { work: begun, slices: own };
     }, 0);
     try {
-      await body(slices);
+      await body({
+        hold: () => slices.hold(),
+        pause: () => {
+          this.steps++;
+          return slices.pause();
+        },
+      });
     } finally {
       work.end();
     }

@@ -82,8 +82,6 @@ export class CheckpointWatcher {
     );
     running.on('checkpointFailed', (failure) => this.#failed(node, failure));
     running.on('checkpointDivergence', (event) => {
-      const isOfFiles = event.differences.every((each) => each.startsWith('the files of machine'));
-      if (isOfFiles && this.excuses.has('pages', [nodeId], event.groupIdx)) return;
       if (!this.excuses.has('fork', [nodeId], event.groupIdx))
         this.#fail('checkpoint', `node ${nodeId}: checkpoints differ: ${JSON.stringify(event)}`);
     });

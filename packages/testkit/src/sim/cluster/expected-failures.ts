@@ -12,8 +12,6 @@ export type FailureCause =
   | 'machines'
   /** Chunks that the node sends are changed on their way. */
   | 'chunks'
-  /** A purge may have zeroed the free space of databases at different instances. Their states are still compared. */
-  | 'pages'
   /** A purge may stop keeping log for a receiver that has it already, or is not a member. */
   | 'purge'
   /** The state of a replica was changed. Others may take it over. */
