@@ -139,6 +139,43 @@ test(
 );
 
 test(
+  'a checkpoint under load compares a large database, and names a replica that it could not compare',
+  async () => {
+    await start(
+      (id) =>
+        new (class extends SqliteMachine {
+          static smId = 1;
+          migrations = ['CREATE TABLE items (n INTEGER, data BLOB)'];
+          fill = this.command(() =>
+            this.database.exec(
+              'WITH RECURSIVE c(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM c LIMIT 20000) INSERT INTO items SELECT n, zeroblob(200) FROM c',
+            ),
+          );
+          work = this.command(() => this.database.exec('UPDATE items SET n = n + 1 WHERE rowid % 500 = 0'));
+          damage = this.command(() =>
+            this.database.exec(`UPDATE items SET n = ${id === 3} WHERE rowid = 19999`),
+          );
+        })({ directory: join(databases, `busy-${id}`), pinnedWalBytesMax: 65_536 }),
+      3_600_000,
+    );
+    await at(1).fill();
+    const create = async () => {
+      const state = { isOver: false };
+      const created = live.run(['checkpoint', 'create', ...only(1)]).finally(() => (state.isOver = true));
+      while (!state.isOver) await at(1).work();
+      return (await created).out;
+    };
+    expect(await create()).toMatch(/ equal$/m);
+    await at(1).damage();
+    expect(await create()).toMatch(/ different: node 3$/m);
+    await known(1);
+    await live.stop(3);
+    expect(await create()).toMatch(/ not compared: node 3$/m);
+  },
+  LONG_MS,
+);
+
+test(
   'a strict database that differs is replaced by that of the majority',
   async () => {
     let oddNode = 1;

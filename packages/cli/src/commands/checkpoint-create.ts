@@ -6,6 +6,7 @@ import type { AdminClient } from '../admin/client.ts';
 import { clientsOf, finishAdmin } from '../admin/options.ts';
 import type { CheckpointAnswer } from '../admin/wire.ts';
 import { bytesText } from '../checkpoint/bar.ts';
+import { comparisonText, withComparisons, type Compared } from '../checkpoint/comparison.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { groupIdx, repeated } from '../parse.ts';
@@ -47,7 +48,8 @@ export const registerCheckpointCreate: Register = (parent, io) => {
         if (!flags.json && made.length > 0) io.out(madeText(made));
         throw failureOf(failed, made);
       }
-      io.out(flags.json ? jsonLine({ checkpoints: made }) : madeText(made));
+      const checkpoints = await withComparisons(made, clients, { ...flags, signal: io.signal });
+      io.out(flags.json ? jsonLine({ checkpoints }) : madeText(checkpoints));
     });
   finishAdmin(command, 'gaios checkpoint create --admin 127.0.0.1:7201');
 };
@@ -68,8 +70,14 @@ const allGroups = async (clients: readonly AdminClient[]): Promise<readonly numb
   return distinct(answersOf(heard).flatMap(({ groups }) => groups.map((group) => group.groupIdx)));
 };
 
-const madeText = (made: readonly CheckpointAnswer[]): string =>
+const madeText = (made: readonly Compared[]): string =>
   table(
-    ['group', 'id', 'instance', 'size'],
-    made.map((each) => [each.groupIdx, each.id, each.instanceId, bytesText(each.bytes)]),
+    ['group', 'id', 'instance', 'size', 'replicas'],
+    made.map((each) => [
+      each.groupIdx,
+      each.id,
+      each.instanceId,
+      bytesText(each.bytes),
+      comparisonText(each),
+    ]),
   );

@@ -32,6 +32,16 @@ export interface CheckpointStatus {
   /** The checkpoints on disk, oldest first. */
   readonly stored: readonly CheckpointInfo[];
   readonly making: boolean;
+  /** Of the last checkpoint that all replicas were asked to make. Absent if this process has made none. */
+  readonly comparison?: {
+    readonly instanceId: number;
+    /** More hashes are expected. */
+    readonly isPending: boolean;
+    /** The other voters that gave no comparable hash, and this node until the voters have judged its state. */
+    readonly notCompared: readonly number[];
+    /** The voters whose data differ from those of this node. */
+    readonly different: readonly number[];
+  };
   /** What the group does to get a checkpoint of another node. */
   readonly receiving: 'idle' | 'asking' | 'waiting' | 'receiving' | 'installing' | 'catching-up';
   /** The number of nodes to which a checkpoint is being sent. */
@@ -80,7 +90,7 @@ export interface CheckpointEvents {
   checkpointCaughtUp: [event: { groupIdx: number; from: number; id: string }];
   /** The checkpoint was damaged, or is of no use to this group, for example from another incarnation of it. */
   checkpointRemoved: [event: { groupIdx: number; id: string; error: unknown }];
-  /** Two nodes made different checkpoints of the same instance (`node.checkpoint`). */
+  /** Two nodes made different checkpoints of the same instance (`node.checkpoint`). SQLite databases differ only if their rows do. */
   checkpointDivergence: [
     event: { groupIdx: number; instanceId: number; peer: number; differences: readonly string[] },
   ];

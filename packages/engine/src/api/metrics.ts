@@ -97,6 +97,10 @@ export const engineMetricRows = {
     type: 'gauge',
     help: "Groups in which this node's replica differs from other replicas",
   },
+  gaios_groups_not_compared: {
+    type: 'gauge',
+    help: "Groups in which this node's replica was not compared with the others at its last checkpoint, or since",
+  },
   gaios_fork_reloads_total: {
     type: 'counter',
     help: "Times that a replica differed from a majority, and automatically loaded the majority's state",

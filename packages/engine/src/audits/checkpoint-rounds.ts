@@ -3,6 +3,7 @@
  * differ although the states are equal, for example after a migration. Only then are large states hashed.
  */
 
+import type { CheckpointStatus } from '../api/checkpoint-types.ts';
 import { keepLatest } from '../util/lists.ts';
 import { waitUntil } from '../util/sleep.ts';
 import type { ComparedMachine, ComparedMachines } from './compared-machine.ts';
@@ -41,6 +42,9 @@ interface CheckpointRound {
   readonly round: Round;
   /** By smId, as of the checkpoint. */
   readonly schemes: ReadonlyMap<number, string>;
+  /** The machines that have had an operation. */
+  readonly used: readonly ComparedMachine[];
+  readonly begunMs: number;
   /** When this node last had something new to say of it. */
   toldMs: number;
   /** The hashes of the states behind files that differ. */
@@ -68,9 +72,56 @@ export class CheckpointRounds {
     return this.#kept.map(({ round }) => round);
   }
 
+  get status(): CheckpointStatus['comparison'] {
+    const found = this.#kept.findLast(({ round }) => this.#own.has(round.instanceId) && !round.isOver);
+    if (found === undefined) return undefined;
+    const { self, speaker } = this.#parts;
+    const { round, used, begunMs, toldMs } = found;
+    const { instanceId } = round;
+    const isEqual = (nodeId: number, { smId, hashesCheckpoints }: ComparedMachine): boolean | undefined => {
+      const files = round.agreesWith(nodeId, smId, FILES);
+      return (
+        round.agreesWith(nodeId, smId, STATE) ?? (files === false && hashesCheckpoints ? undefined : files)
+      );
+    };
+    const isCompared = (nodeId: number, machine: ComparedMachine): boolean =>
+      nodeId === self.nodeId
+        ? this.#judge.hasDecided(machine.smId, instanceId)
+        : isEqual(nodeId, machine) !== undefined;
+    const notCompared = [...new Set([...round.voters, self.nodeId])].filter((nodeId) =>
+      used.some((machine) => !isCompared(nodeId, machine)),
+    );
+    const different = round.voters.filter((nodeId) =>
+      used.some((machine) => isEqual(nodeId, machine) === false),
+    );
+    // The others get as long again as this node has needed.
+    const mayCome = this.#hashing > 0 || this.#nowMs < toldMs + Math.max(PATIENCE_MS, toldMs - begunMs);
+    const isUp = (nodeId: number): boolean => nodeId === self.nodeId || speaker(nodeId) !== undefined;
+    return { instanceId, isPending: mayCome && notCompared.some(isUp), notCompared, different };
+  }
+
+  /** This replica's last checkpoint was not compared, nor was its state since. */
+  get isNotCompared(): boolean {
+    const { status } = this;
+    return status?.isPending === false && status.notCompared.includes(this.#parts.self.nodeId);
+  }
+
+  /** A checkpoint that the operator asks for is worth the work of hashing. */
+  endRest(): void {
+    this.#restsUntilMs = -Infinity;
+  }
+
   add(round: Round): void {
     const schemes = new Map(this.#machines.all.map(({ smId, scheme }) => [smId, scheme]));
-    const added = { round, schemes, toldMs: this.#nowMs, states: 'not needed' } as const;
+    const used = this.#machines.all.filter(({ smId }) => this.#parts.group.executor.lastOperations.has(smId));
+    const added = {
+      round,
+      schemes,
+      used,
+      begunMs: this.#nowMs,
+      toldMs: this.#nowMs,
+      states: 'not needed',
+    } as const;
     this.#kept = [...this.#kept, added].slice(-ROUNDS_KEPT);
   }
 
@@ -140,8 +191,7 @@ export class CheckpointRounds {
     const found = this.#at(instanceId);
     if (found === undefined) return;
     const { round } = found;
-    // A backup is worth the work.
-    this.#restsUntilMs = -Infinity;
+    this.endRest();
     this.#askForStates(found);
     const isOpen = ([smId, aspect]: HashRow): boolean =>
       aspect === FILES && !this.#judge.hasDecided(smId, instanceId);

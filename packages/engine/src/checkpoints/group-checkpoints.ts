@@ -121,9 +121,11 @@ export class GroupCheckpoints implements AuditedCheckpoints {
 
   get status(): CheckpointStatus {
     const { replayer } = this.replay;
+    const comparison = this.audit.comparison.checkpointRounds.status;
     return {
       stored: this.#shared.store.list(this.groupIdx).map(infoOf),
       making: this.creation.isUnderWay,
+      ...(comparison && { comparison }),
       receiving: this.transfer.state,
       sending: this.transfer.sending,
       holdLogCount: this.cleaning.holdLogCount,

@@ -249,6 +249,7 @@ export class CheckpointManager {
     const { groupIdx } = group;
     const { clock } = this.#node;
     const checkpoints = this.of(groupIdx);
+    group.audit.comparison.checkpointRounds.endRest();
     const call = {
       requests: markerOf({ kind: 'take' }),
       contexts: [undefined],

@@ -33,6 +33,7 @@ const NO_GROUPS = {
   gaios_groups_stalled_everywhere: 0,
   gaios_groups_joining: 0,
   gaios_groups_forked: 0,
+  gaios_groups_not_compared: 0,
   gaios_execution_lag_instances: 0,
   gaios_proposals_waiting: 0,
   gaios_reads_waiting: 0,
@@ -49,6 +50,7 @@ const addGroup = (totals: typeof NO_GROUPS, group: Group, up: ReadonlySet<number
   if (executor.isStalled) totals.gaios_groups_stalled++;
   if (group.state.state === 'joining') totals.gaios_groups_joining++;
   if (group.audit.forks.isForked) totals.gaios_groups_forked++;
+  if (group.audit.comparison.checkpointRounds.isNotCompared) totals.gaios_groups_not_compared++;
   const lag = chosenUpTo - executor.executedUpTo;
   if (lag > totals.gaios_execution_lag_instances) totals.gaios_execution_lag_instances = lag;
   totals.gaios_proposals_waiting += proposals.calls;

@@ -67,6 +67,11 @@ const remarksOfNode = ({ nodeId, peers, groups, notices }: NodeStatus): string[]
   ...groups
     .filter((group) => group.reason !== undefined && !isStalledOn(group, nodeId))
     .map(({ groupIdx, state, reason }) => `node ${nodeId}: group ${groupIdx} is ${state}: ${reason}`),
+  ...groups.flatMap(({ groupIdx, checkpoints: { comparison } = {} }) =>
+    comparison?.isPending === false && comparison.notCompared.includes(nodeId)
+      ? `node ${nodeId}: group ${groupIdx} was not compared with the other replicas at its last checkpoint: run \`gaios checkpoint create\``
+      : [],
+  ),
   ...groups.flatMap(({ groupIdx, membershipSteps }) =>
     membershipSteps.map((step) => `node ${nodeId}: group ${groupIdx}: ${step}`),
   ),

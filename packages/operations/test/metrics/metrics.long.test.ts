@@ -73,6 +73,7 @@ const metricsOf = {
   ],
   repair: ['gaios_log_repairs_total'],
   fork: ['gaios_groups_forked', 'gaios_fork_reloads_total'],
+  comparison: ['gaios_groups_not_compared'],
   lives: ['gaios_group_changes_total', 'gaios_foreign_lives_total', 'gaios_rejected_messages_total'],
   stop: ['gaios_groups_stopped'],
   machines: ['gaios_machine_commands_total', 'gaios_machine_timers_overdue', 'gaios_machine_effects_waiting'],
@@ -294,6 +295,23 @@ test('checkpoints are made, fail, and are sent', async () => {
   // What the checkpoint holds was not executed here.
   expect(at(3, 'gaios_executed_total')).toBeLessThan(executed(3) - 20);
   expect(unmoved(metricsOf.checkpoints)).toEqual([]);
+});
+
+test('a replica is not compared while the others make no checkpoint', async () => {
+  const machines = [1, 2, 3].map(() => new LogMachine());
+  await start({ stateMachines: (_: number, nodeId: number) => [machines[nodeId - 1]] });
+  await propose(1, LOG);
+  const afterCheckpoint = async (): Promise<unknown[]> => {
+    await cluster.complete(cluster.node(1).checkpoint(0));
+    await cluster.advance(20_000);
+    const { notCompared } = cluster.node(1).status().groups[0].checkpoints!.comparison!;
+    return [at(1, 'gaios_groups_not_compared'), notCompared];
+  };
+  for (const each of machines.slice(1)) Object.assign(each, { beginSnapshot: () => undefined });
+  expect(await afterCheckpoint()).toEqual([1, [1, 2, 3]]);
+  Reflect.deleteProperty(machines[1], 'beginSnapshot');
+  expect(await afterCheckpoint()).toEqual([0, [3]]);
+  expect(unmoved(metricsOf.comparison)).toEqual([]);
 });
 
 test('a replica differs, and reloads', async () => {
