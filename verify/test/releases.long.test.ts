@@ -10,7 +10,11 @@ const SEEDS_MAX = 20;
 
 // Any change of the runtime changes what a seed does, so the test takes seeds until everything has happened.
 test.each([
-  ['releases', ['addition', 'correction', 'rollback', 'removal'], ['added machine', 'rollback']],
+  [
+    'releases',
+    ['addition', 'correction', 'rollback', 'removal'],
+    ['added machine', 'rollback', 'fatal trial'],
+  ],
   ['sqlite-releases', ['correction'], []],
 ] as const)(
   '%s, while replicas move',

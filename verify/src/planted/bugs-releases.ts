@@ -311,15 +311,20 @@ export const releaseBugs = {
       replace: 'checked.needsTrial !== true',
     },
   ),
-  'fatal-trial-forgotten': bug('releases', 'the marker of a trial is not synced', calm('migration'), {
-    file: services('machines/trials/markers'),
-    find: 'await files.syncFolder(each);',
-    replace: 'await files.stat(each);',
-  }),
+  'fatal-trial-forgotten': bug(
+    'releases',
+    'the marker of a trial is not synced',
+    given(calm('migration'), { mix: 'checkpoints' }),
+    {
+      file: services('machines/trials/markers'),
+      find: 'await files.syncFolder(each);',
+      replace: 'await files.stat(each);',
+    },
+  ),
   'fatal-trial-passed-on': bug(
     'releases',
     'the next voter repeats a trial whose node has fallen silent',
-    given(calm('migration'), { voters: 3 }),
+    given(calm('migration'), { voters: 3, mix: 'checkpoints' }),
     {
       file: services('machines/trials/trial-requests'),
       find: "error.code === 'GROUP_STALLED' && voters.length > 1",

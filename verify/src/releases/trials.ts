@@ -17,6 +17,8 @@ interface Trial extends Pick<SimNode, 'nodeId' | 'process' | 'disk'> {
 
 export interface TrialWatchParts {
   readonly seed: number;
+  /** Without files, a node cannot remember a fatal trial. */
+  readonly hasFiles: boolean;
   /** Whether the release has a migration that can throw. Such a trial is retried. */
   readonly mayFail: (hash: string) => boolean;
   readonly count: (what: string) => void;
@@ -71,7 +73,8 @@ export class TrialWatch {
     if (isRepeat && (!last.isFatal || repeats > this.upgrades))
       this.#violation ??= `node ${nodeId} tries ${what}, which ${last.isFatal ? 'has ended' : 'has passed on'} node ${last.nodeId}`;
     const node = world.node(nodeId);
-    const isFatal = this.#deaths < FATAL.countMax && this.#random.chance(FATAL.chance);
+    const isFatal =
+      this.#parts.hasFiles && this.#deaths < FATAL.countMax && this.#random.chance(FATAL.chance);
     this.#last.set(what, { nodeId, process: node.process, disk: node.disk, isFatal, repeats, voters });
     if (!isFatal) return;
     this.#deaths++;

@@ -122,7 +122,12 @@ class Workload extends Tally {
     });
     const editions = new Map(this.releases.all.map(({ hash }, index) => [hash, series[index] as Edition]));
     const mayFail = (hash: string): boolean => isFragile(editions.get(hash) as Edition);
-    this.#trials = new TrialWatch({ seed: scenario.seed, mayFail, count: this.count });
+    this.#trials = new TrialWatch({
+      seed: scenario.seed,
+      hasFiles: scenario.checkpoints !== undefined,
+      mayFail,
+      count: this.count,
+    });
     this.#model = new Model({
       isOnSqlite: name === 'sqlite-releases',
       groupCount: scenario.groups,
