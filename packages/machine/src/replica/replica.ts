@@ -15,11 +15,10 @@ import type { MemberDescription, Reply } from '../protocol/service.ts';
 import { Definition, type DefinitionParts, type ReleaseRules } from './definition.ts';
 import { eventsAfter, EventTimes } from './feed.ts';
 import { reasonOf } from './handlers.ts';
-import { AnswerAges } from './answer-ages.ts';
 import { assertInvariants } from './invariants.ts';
 import type { MachineLimits } from './limits.ts';
 import { Outcomes } from './outcomes.ts';
-import { purge, type PurgeOfFiles } from './purge.ts';
+import { AnswerAges, purge, type PurgeOfFiles } from './purge.ts';
 import {
   releaseRows,
   type LoadRelease,

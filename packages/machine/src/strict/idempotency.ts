@@ -7,7 +7,7 @@ import type { ErrorCode } from '@gaios/sm-base';
 import type { Caller } from '../protocol/callers.ts';
 import type { Idempotency } from '../protocol/entry-kinds.ts';
 import type { Reply } from '../protocol/service.ts';
-import { ANSWERS } from '../replica/answer-ages.ts';
+import { ANSWERS } from '../replica/purge.ts';
 import { limitOf, quotaOf } from '../replica/limits.ts';
 import { hashedName, tombstoneOf } from '../replica/replies.ts';
 import type { Header, Store, Table } from '../replica/store.ts';
