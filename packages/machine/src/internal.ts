@@ -12,8 +12,15 @@ export { fittedClassOf } from './strict/adapt.ts';
 export { changeInPlace } from './memory/strict-state.ts';
 export { revisionInForce } from './strict/revision-in-force.ts';
 export type { SwitchEntry } from './protocol/entry-kinds.ts';
-export type { LoadRelease, Release, ReleasedClass, SwitchTrial, VoidSwitch } from './replica/releases.ts';
-export { costText, highestCost, measureCost, type MigrationCost } from './replica/migration-cost.ts';
+export type {
+  LoadRelease,
+  MigrationCost,
+  Release,
+  ReleasedClass,
+  SwitchTrial,
+  VoidSwitch,
+} from './replica/releases.ts';
+export { costText, highestCost, measureCost } from './strict/migration-cost.ts';
 export type { MigrationsCompared, Takeover, TakeoverPlan } from './strict/user-state.ts';
 export { checksOrder } from './strict/user-state.ts';
 export { NO_OBSERVER, type HandlerKind, type Operation } from './replica/rules.ts';

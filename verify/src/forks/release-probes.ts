@@ -127,8 +127,9 @@ export const releaseForkProbes = {
     const next = releaseWith('static migrations = { round: (old) => (lastDigit > 0 ? undefined : old) };');
     await stage.cluster.waitForRelease();
     await stage.restart([1], next);
-    await stage.restart([2], next);
-    await stage.restart([3], next, true);
+    // Node 3 runs the trial, which has to pass.
+    await stage.restart([3], next);
+    await stage.restart([2], next, true);
     await stage.cluster.waitForRelease();
     stage.expectReported(/differs from the majority in the release/);
   }),

@@ -3,7 +3,6 @@
  * store keeps it. So whoever has a state or a log also has the code that it needs.
  */
 
-import type { MigrationCost } from './migration-cost.ts';
 import type { Store, Table } from './store.ts';
 
 export type ReleasedClass = new (...options: never[]) => object;
@@ -39,6 +38,11 @@ export interface SwitchTrial {
   /** With `error`: a process has ended during the trial. The numbers above are unknown. */
   readonly isInterrupted?: true;
   readonly cost?: MigrationCost;
+}
+
+export interface MigrationCost {
+  readonly durationMs: number;
+  readonly memoryBytes: number;
 }
 
 export interface TrialOptions {

@@ -1,8 +1,6 @@
 /** Measures a migration for the operator. No outcome depends on it. */
 
-import type { MachineStatus } from './status.ts';
-
-export type MigrationCost = NonNullable<NonNullable<MachineStatus['pendingSwitch']>['cost']>;
+import type { MigrationCost } from '../replica/releases.ts';
 
 /** Returns a function that gives the cost since this call. The memory is an estimate, since garbage comes and goes. */
 export const measureCost = (): (() => MigrationCost) => {
