@@ -33,7 +33,7 @@ export default {
   maxWorkers: Math.max(2, Math.floor(availableParallelism() / 2)),
   // A worker keeps the modules of every test file that it has run, some 10 MB each, and would run out of memory near the
   // end. So it is replaced when it has grown this much.
-  workerIdleMemoryLimit: '400MB',
+  workerIdleMemoryLimit: '1GB',
   // A bound for what hangs, not a promise: shared machines pause for seconds.
   testTimeout: 30_000,
   coverageProvider: 'v8',
