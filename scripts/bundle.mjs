@@ -64,7 +64,7 @@ export const bundle = async (folder, entries) => {
 /** The text of each compiled module. The compiler leaves the output of a deleted source behind, which does not count. */
 const modulesOf = (folder) =>
   new Map(
-    readdirSync(join(folder, 'dist'), { recursive: true })
+    readdirSync(join(folder, 'dist'), { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.js') && existsSync(join(folder, 'src', name.replace(/js$/, 'ts'))))
       .toSorted()
       .map((name) => join(folder, 'dist', name))

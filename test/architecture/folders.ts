@@ -295,6 +295,8 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'master',
       'checkpoint',
       'parts',
+      'capacity',
+      'start',
     ],
   },
   'examples/kv/src': {

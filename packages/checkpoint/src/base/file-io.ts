@@ -66,7 +66,7 @@ export async function* piecesOf(file: OpenFile, size: number): AsyncGenerator<Ui
 export const hashFile = async (
   file: OpenFile,
   size: number,
-  onPiece: (piece: Uint8Array) => void,
+  onPiece: (piece: Uint8Array) => void = () => {},
 ): Promise<string> => {
   const hash = createHash('sha256');
   for await (const piece of piecesOf(file, size)) {
