@@ -12,6 +12,7 @@ import { withNotes } from './notes.ts';
 import type { ReleaseParts } from './pack.ts';
 import { locator } from './positions.ts';
 import { readSqlFile } from './sql-files.ts';
+import { usedGlobals } from './used-globals.ts';
 
 const MISTAKES_SHOWN_MAX = 10;
 
@@ -74,9 +75,12 @@ export const bundle = async (entry: string, onSource?: (path: string) => void): 
   // A second pass drops the comments and the layout, once the paths are gone.
   const mapUrl = `data:application/json;base64,${Buffer.from(map).toString('base64')}`;
   const pathless = `${code.replace(WRAPPER, '$1"module"')}//# sourceMappingURL=${mapUrl}`;
-  const compact = await esbuild.transform(pathless, { ...SYNTAX, minifyWhitespace: true, define: UNMARKED });
+  const [compact, x_globals] = await Promise.all([
+    esbuild.transform(pathless, { ...SYNTAX, minifyWhitespace: true, define: UNMARKED }),
+    usedGlobals(esbuild, code, parts),
+  ]);
   const x_warnings = linesOf(ownFilesIn(parts, metafile, root), (file) => file);
-  const notes = { file: relative(root, entry), x_exports: exported, x_warnings };
+  const notes = { file: relative(root, entry), x_exports: exported, x_warnings, x_globals };
   return { code: compact.code, map: withNotes(compact.map, notes) };
 };
 

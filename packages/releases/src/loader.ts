@@ -10,7 +10,7 @@ import { API_LEVEL, PROCESS, type ReleaseModules } from './api.ts';
 import { classesOf } from './classes.ts';
 import { noticingReads } from './file-reads.ts';
 import { notesOf } from './notes.ts';
-import { inScope, ownScope } from './own-global.ts';
+import { inScope, ownScope, type Scope } from './own-global.ts';
 import { unpackRelease, type UnpackedRelease } from './pack.ts';
 import { locator, type Locate } from './positions.ts';
 import { registerScript } from './stacks.ts';
@@ -25,6 +25,8 @@ interface Findings {
   readonly exports: unknown;
   /** It may grow while the release runs. */
   readonly warnings: readonly string[];
+  /** Global variables that the user's code names, but that the release's own global object lacks after its top level. */
+  readonly missingGlobals: readonly string[];
   /** The file, and if possible the line, of the export with this name. */
   readonly placeOf: (name?: string) => string;
 }
@@ -81,22 +83,24 @@ const checked = (bytes: Uint8Array, hash: string): UnpackedRelease => {
 
 const load = (unpacked: UnpackedRelease, given: Locate, modules: ReleaseModules): Release['classes'] => {
   const { filename, locate } = registerScript(unpacked.hash, given);
-  const { file = 'the release', x_exports: lines, x_warnings = [] } = notesOf(unpacked.map);
+  const { file = 'the release', x_exports: lines, x_warnings = [], x_globals = [] } = notesOf(unpacked.map);
   const placeOf = (name?: string): string => {
     const line = lines?.find(([each]) => each === name)?.[1];
     return printable(line === undefined ? file : `${file}:${line}`);
   };
   const warnings = x_warnings.map((each) => printable(each));
-  let exports: unknown;
+  let evaluated: Evaluated;
   try {
-    exports = evaluate(unpacked, filename, modules, (text) => warnings.push(text));
+    evaluated = evaluate(unpacked, filename, modules, (text) => warnings.push(text));
   } catch (cause) {
     const why = cause instanceof Error ? ownFrames(cause) : printable(String(cause));
     const message = [`${placeOf()} throws when it is loaded: ${why}`, ...warnings].join('\n');
     throw new GaiosError('INVALID_RELEASE', message, { cause });
   }
+  const { exports, scope } = evaluated;
+  const missingGlobals = x_globals.filter((name) => scope !== undefined && !(name in scope.global));
   const classes = classesOf(exports, { recipes: modules['gaios/recipes'], placeOf });
-  findings.set(classes, { exports, warnings, placeOf });
+  findings.set(classes, { exports, warnings, missingGlobals, placeOf });
   for (const each of classes.values()) locators.set(each, locate);
   return classes;
 };
@@ -105,13 +109,19 @@ const load = (unpacked: UnpackedRelease, given: Locate, modules: ReleaseModules)
 const ownFrames = ({ stack = '', name, message }: Error): string =>
   printable(`${name}: ${message}${/\n {3}( at .*)/.exec(stack)?.[1] ?? ''}`);
 
+interface Evaluated {
+  readonly exports: unknown;
+  /** Undefined if the release shares the global object of the process. */
+  readonly scope: Scope | undefined;
+}
+
 /** Each process evaluates the code at another time, so its top level sees a fixed clock and fixed chance. */
 const evaluate = (
   unpacked: UnpackedRelease,
   filename: string,
   modules: ReleaseModules,
   warn: (text: string) => void,
-): unknown => {
+): Evaluated => {
   const { level } = unpacked;
   // A hashbang is valid only on the first line.
   const code = unpacked.code.replace(/^#!/, '//');
@@ -131,14 +141,11 @@ const evaluate = (
     });
   };
   const module = { exports: {} };
+  const scope = level < 2 ? undefined : ownScope({ process: ownProcess });
   const body =
-    level < 2
+    scope === undefined
       ? compile(`\n${code}`, PARAMETERS, filename)
-      : (compile(
-          inScope(code, PARAMETERS),
-          ['gaios$scope'],
-          filename,
-        )(ownScope({ process: ownProcess })) as Body);
+      : (compile(inScope(code, PARAMETERS), ['gaios$scope'], filename)(scope) as Body);
   const realEnv = process.env;
   // Some libraries find `process` in the global object, which the build cannot see.
   process.env = env;
@@ -154,7 +161,7 @@ const evaluate = (
   } finally {
     process.env = realEnv;
   }
-  return module.exports;
+  return { exports: module.exports, scope };
 };
 
 const PARAMETERS = ['module', 'exports', 'require', 'process', PROCESS];

@@ -22,6 +22,7 @@ export const inScope = (code: string, parameters: readonly string[]): string => 
 export interface Scope {
   /** Resolves bare names. */
   readonly names: object;
+  readonly global: object;
   /** Calls `copy` with the global object: at once, and whenever a built-in is replaced there. */
   follow(copy: (own: object) => void): void;
 }
@@ -54,6 +55,7 @@ export const ownScope = (replaced: Readonly<Record<string, unknown>>): Scope => 
   return {
     // It claims the process's names, so that they read as undefined. Any other name throws, as a typo should.
     names: new Proxy(fields, { has: (_, name) => name in fields || name in globalThis }),
+    global: own,
     follow: (given) => (copy = given)(own),
   };
 };

@@ -37,11 +37,13 @@ export const ownRelease = async (
   return withoutHooks(open(isMended ? shared : bytes));
 };
 
-/** Why the release cannot be loaded, or a machine cannot be constructed. No constructor opens its folder. */
+/** Why the release cannot be loaded or constructed, or which variables of the process it would miss. No constructor opens its folder. */
 const failureOf = (open: () => Release): string | undefined => {
   try {
-    for (const Class of open().classes.values()) Reflect.construct(Class, [{ directory: tmpdir() }]);
-    return undefined;
+    const release = open();
+    for (const Class of release.classes.values()) Reflect.construct(Class, [{ directory: tmpdir() }]);
+    const hidden = findingsOf(release).missingGlobals.filter((name) => name in globalThis);
+    return hidden.length === 0 ? undefined : `${hidden.join(', ')} would be undefined`;
   } catch (error) {
     return String((error as Partial<Error> | null)?.message).split('\n')[0];
   }
@@ -71,9 +73,16 @@ const withoutHooks = (release: LabelledRelease): LabelledRelease => {
 
 /** What may change the results of a release from outside. Call it when its machines have been constructed. */
 export const warningsOf = (release: Release): string[] => {
-  const { warnings } = findingsOf(release);
+  const { warnings: found, missingGlobals, placeOf } = findingsOf(release);
+  const warnings = [
+    ...found,
+    ...missingGlobals.map(
+      (name) =>
+        `${placeOf()}: the release uses the global variable \`${printable(name)}\`, but does not define it. A release does not see the variables of its process, so import what it needs`,
+    ),
+  ];
   const changed = changedBuiltIns();
-  if (changed === undefined) return [...warnings];
+  if (changed === undefined) return warnings;
   return [
     ...warnings,
     `your code or a library changes ${changed}. All releases in a process share the built-ins, so adding or removing such a change can alter what old commands do. Call a function of your own instead`,

@@ -79,6 +79,35 @@ describe('a warning', () => {
     );
   });
 
+  test.each([
+    ['', 'config.fee'],
+    ['', 'globalThis.config?.fee ?? 0'],
+    ['', `global['config'].fee`],
+    ['const all = globalThis as any;', 'all.config.fee'],
+    ['const { Map: _, config: given } = globalThis;', 'given?.fee'],
+  ])('names a variable of the process that only a handler needs: %s %s', async (head, value) => {
+    const files = { 'machines.ts': machine(head, value) };
+    const builtElsewhere = await open(files);
+    expect(warningsOf(builtElsewhere)).toEqual([expect.stringContaining('global variable `config`')]);
+    Reflect.set(globalThis, 'config', { fee: 2 });
+    const release = await open(files);
+    expect([probe(release), release.level, builtElsewhere.level]).toEqual([2, 1, 2]);
+    expect(warningsOf(release)).toEqual([expect.stringContaining('config would be undefined')]);
+  });
+
+  test.each([
+    ['globalThis.config = 1;', 'config'],
+    ['', `[(config) => config, 'globalThis.config', this.config, typeof window, process.version]`],
+    [`import read from 'settings';`, 'read().config'],
+  ])('is not given for other uses of such a name: %s %s', async (head, value) => {
+    Reflect.set(globalThis, 'config', {});
+    const release = await open({
+      'machines.ts': machine(head, value),
+      'node_modules/settings/index.js': 'module.exports = () => globalThis.config ?? {};',
+    });
+    expect([release.level, warningsOf(release)]).toEqual([2, []]);
+  });
+
   test('is given if the module loads only with the globals of the process', async () => {
     Reflect.set(globalThis, 'config', { fee: 2 });
     const release = await open({ 'machines.ts': machine('const { fee } = config;', 'fee') });
