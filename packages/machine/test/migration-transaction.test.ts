@@ -1,8 +1,15 @@
 /** A migration on the plain state ends as one on drafts does. */
 
-import { describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { encodeState } from '@gaios/codec';
+import { processHeap } from '../src/memory/heap-room.ts';
 import { MigrationTransaction } from '../src/memory/migration-transaction.ts';
+import { StateWalk } from '../src/memory/state-walk.ts';
+
+const fillHeap = (share) =>
+  jest.spyOn(processHeap, 'usedBytes').mockReturnValue(share * processHeap.limitBytes());
+beforeEach(() => void fillHeap(0));
+afterEach(() => void jest.restoreAllMocks());
 
 const CONSTANT = Object.freeze({ tags: ['new'] });
 
@@ -82,6 +89,18 @@ describe.each(Object.entries(changes))('a migration that %s', (_, change) => {
 test('a migration in place copies no object that it keeps', () => {
   const state = sample();
   expect(run(changes['shares a constant'], { state }).result.last).toBe(state.last);
+});
+
+test('a snapshot gives way to a migration if the heap has no room for both', () => {
+  const state = sample();
+  const steps = new StateWalk({ state }, undefined).run([1, 2].values());
+  const { end } = run(changes['adds a field'], { state, isBeingRead: true });
+  expect(steps.next().value).toBe(1);
+
+  fillHeap(0.15);
+  expect(run(changes['adds a field'], { state, isBeingRead: true }).result).toBe(state);
+  expect(bytesOf(state)).toBe(end);
+  expect(() => steps.next()).toThrow('a migration changed the state');
 });
 
 test('a migration that touches few objects stays on drafts', () => {

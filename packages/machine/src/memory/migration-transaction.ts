@@ -10,18 +10,25 @@ import { checkPrimitive, Copier } from '../transaction/copier.ts';
 import { isObject } from '../transaction/draft.ts';
 import { isLeaf } from '../transaction/leaf-draft.ts';
 import type { Properties } from '../transaction/object-draft.ts';
+import { endPins } from '../transaction/pin.ts';
 import { StateTransaction, TooManyDrafts } from '../transaction/state-transaction.ts';
+import { processHeap } from './heap-room.ts';
 import type { WithState } from './state-field.ts';
 import { hasNamedProperties } from './traits.ts';
 import { hasKeys, UndoLog } from './undo-log.ts';
 
 /** A rule of execution from API level 2 on, so it must never change. */
 export const DRAFTS_MAX = 50_000;
+/**
+ * In a fuller heap, a snapshot fails instead of making the migration copy the state. The trial may have had no such copy,
+ * and all replicas may be making the same checkpoint, so they would all run out of memory.
+ */
+const COPIES_BELOW_HEAP_SHARE = 1 / 10;
 
 export interface MigrationOptions {
   readonly revision: number;
   readonly draftsMax: number;
-  /** A snapshot is reading the state, which therefore must not be written. */
+  /** A snapshot is reading the state, so the migration must either work on a copy or end that snapshot. */
   readonly isBeingRead: boolean;
 }
 
@@ -48,10 +55,12 @@ export class MigrationTransaction {
   run(migrate: (old: unknown) => unknown): void {
     if (this.#runOnDrafts(migrate, this.#options.draftsMax)) return;
     let { state } = this.#holder;
+    const hasRoom = processHeap.usedBytes() < COPIES_BELOW_HEAP_SHARE * processHeap.limitBytes();
     let undo = new UndoLog(state);
     if (!undo.isComplete) return void this.#runOnDrafts(migrate, Infinity);
-    const needsCopy = undo.hasLocalTraits || this.#options.isBeingRead;
+    const needsCopy = undo.hasLocalTraits || (this.#options.isBeingRead && hasRoom);
     if (needsCopy) undo = new UndoLog((state = undo.restore()));
+    else endPins(state);
     this.#undo = undo;
     this.#isInPlace = !needsCopy;
     this.#result = migrate(state);
