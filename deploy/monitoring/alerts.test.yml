@@ -556,11 +556,11 @@ tests:
       - series: gaios_heap_live_bytes{instance="bad"}
         values: 100x90
       - series: gaios_heap_limit_bytes{instance="bad"}
-        values: 190x90
+        values: 490x90
       - series: gaios_heap_live_bytes{instance="good"}
         values: 100x90
       - series: gaios_heap_limit_bytes{instance="good"}
-        values: 210x90
+        values: 510x90
     alert_rule_test:
       - { eval_time: 14m, alertname: GaiosHeapTooSmall, exp_alerts: [] }
       - eval_time: 30m
@@ -568,7 +568,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: bad }
             exp_annotations:
-              summary: 'bad uses more than half of its heap.'
+              summary: 'bad uses more than a fifth of its heap.'
               description: >-
                 Checkpoints and migrations may soon fail. Raise --max-old-space-size, and restart one node at a time.
                 See "The heap or the disk is getting too small" in docs/recovery.md.

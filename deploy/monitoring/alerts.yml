@@ -265,11 +265,11 @@ groups:
             meanwhile. See "On a schedule" in docs/backups.md.
 
       - alert: GaiosHeapTooSmall
-        expr: gaios_heap_live_bytes > gaios_heap_limit_bytes / 2
+        expr: gaios_heap_live_bytes > gaios_heap_limit_bytes / 5
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} uses more than half of its heap.'
+          summary: '{{ $labels.instance }} uses more than a fifth of its heap.'
           description: >-
             Checkpoints and migrations may soon fail. Raise --max-old-space-size, and restart one node at a time.
             See "The heap or the disk is getting too small" in docs/recovery.md.

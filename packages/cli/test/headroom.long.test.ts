@@ -73,15 +73,17 @@ const gauge = async (name) => {
 };
 
 test('a node warns of its heap while it serves, and a larger heap ends that', async () => {
-  const small = await serve('--max-old-space-size=96');
+  const small = await serve('--max-old-space-size=256');
   let pages = 0;
   while (!(await run('status')).out.includes('the heap holds'))
     for (let more = 0; more < 10; more++) pages = await add(1);
   await small.prints('the heap holds');
-  expect(await gauge('gaios_heap_limit_bytes')).toBe(96 * MiB);
+  expect(await gauge('gaios_heap_limit_bytes')).toBe(256 * MiB);
+  expect(pages).toBeGreaterThan(0);
+  expect(await gauge('gaios_heap_live_bytes')).toBeLessThan(128 * MiB);
   expect(await small.signal('SIGTERM')).toBe(0);
 
-  await serve('--max-old-space-size=512');
+  await serve('--max-old-space-size=2048');
   expect(await add(1)).toBe(pages + 1);
   expect(await run('checkpoint', 'create')).toMatchObject({ code: 0 });
   expect(await gauge('gaios_heap_live_bytes')).toBeGreaterThan(0);

@@ -9,8 +9,8 @@ import { processHeap } from '@gaios/machine/internal';
 import type { Logger, LogStorage } from '@gaios/sm-base';
 import type { MetricName } from '../api/metric-rows.ts';
 
-/** Both need about one and a half times the state, and V8 needs some room to collect. */
-const HEAP_SHARE_MAX = 0.5;
+/** The trial of a migration that changes every object no longer fits at about a third. */
+const HEAP_SHARE_MAX = 1 / 5;
 /** A checkpoint writes the state once. A migration may write it twice: into the write-ahead log, and into new pages. */
 const FREE_STATES_MIN = 3;
 const MEASURE_EVERY_MS = 10_000;
