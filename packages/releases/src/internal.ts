@@ -4,6 +4,6 @@ export { buildRelease, isSource, type BuildOptions } from './build.ts';
 export { changedBuiltIns } from './built-ins.ts';
 export { exportsOf, type Exports, type ModuleExports } from './exports.ts';
 export { releaseLoader } from './loader.ts';
-export { ownRelease, warningsOf, type LabelledRelease } from './own-release.ts';
+export { buildOwnRelease, ownRelease, warningsOf, type LabelledRelease } from './own-release.ts';
 export { describeRelease, packRelease, type ReleaseDescription } from './pack.ts';
 export { tsconfigOf } from './tsconfig.ts';

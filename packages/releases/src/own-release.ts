@@ -23,18 +23,27 @@ export const ownRelease = async (
   machines: URL | string | Uint8Array,
   load: LoadRelease,
   options?: BuildOptions,
-): Promise<LabelledRelease> => {
-  const open = (bytes: Uint8Array): LabelledRelease => {
-    const { hash, label } = describeRelease(bytes);
-    return { ...load(bytes, hash), ...(label !== undefined && { label }) };
-  };
-  if (ArrayBuffer.isView(machines)) return withoutHooks(open(machines));
-  const bytes = await buildRelease(machines, options);
-  if (!isSource(String(machines))) return withoutHooks(open(bytes));
-  const failure = failureOf(() => open(bytes));
-  const shared = failure === undefined ? undefined : withSharedGlobal(bytes, failure);
-  const isMended = shared !== undefined && failureOf(() => open(shared)) === undefined;
-  return withoutHooks(open(isMended ? shared : bytes));
+): Promise<LabelledRelease> =>
+  withoutHooks(
+    opened(ArrayBuffer.isView(machines) ? machines : await buildOwnRelease(machines, load, options), load),
+  );
+
+/** As `buildRelease`, but at the API level that the module needs in this process. It also returns code that cannot be loaded. */
+export const buildOwnRelease = async (
+  module: URL | string,
+  load: LoadRelease,
+  options?: BuildOptions,
+): Promise<Uint8Array> => {
+  const bytes = await buildRelease(module, options);
+  const failure = isSource(String(module)) ? failureOf(() => opened(bytes, load)) : undefined;
+  if (failure === undefined) return bytes;
+  const shared = withSharedGlobal(bytes, failure);
+  return failureOf(() => opened(shared, load)) === undefined ? shared : bytes;
+};
+
+const opened = (bytes: Uint8Array, load: LoadRelease): LabelledRelease => {
+  const { hash, label } = describeRelease(bytes);
+  return { ...load(bytes, hash), ...(label !== undefined && { label }) };
 };
 
 /** Why the release cannot be loaded or constructed, or which variables of the process it would miss. No constructor opens its folder. */

@@ -2,9 +2,10 @@
 
 import { join } from 'node:path';
 import { connect, type Client, type ConnectOptions } from '@gaios/client';
-import { buildRelease } from '@gaios/releases/internal';
+import { buildOwnRelease } from '@gaios/releases/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import { Node, type ClientsOptions, type NodeAddress, type NodeOptions } from 'gaios';
+import { nodeLoader } from 'gaios/internal';
 import { MemoryClientNetwork } from './ports/memory-clients.ts';
 import { MemoryVolume, type MemoryFiles } from './ports/memory-files.ts';
 import { MemoryDisk, type UnderWay } from './ports/memory-disk.ts';
@@ -293,7 +294,10 @@ export class TestCluster {
   ): Promise<void> {
     // Throws for an unknown node, before any other has changed.
     for (const nodeId of nodeIds ?? []) this.disk(nodeId);
-    const options = { ...more, machines: isModule(machines) ? await buildRelease(machines) : machines };
+    const options = {
+      ...more,
+      machines: isModule(machines) ? await buildOwnRelease(machines, nodeLoader()) : machines,
+    };
     for (const nodeId of nodeIds ?? this.nodeIds) {
       this.#deployed.set(nodeId, options);
       if (!this.isRunning(nodeId)) continue;
@@ -446,7 +450,7 @@ export class TestCluster {
   /** A module is built once, so a restart does not deploy an edit. */
   async #build(machines: URL | string | Uint8Array): Promise<Uint8Array> {
     if (!isModule(machines)) return machines;
-    const built = this.#built.get(machines) ?? this.#files.hold(buildRelease(machines));
+    const built = this.#built.get(machines) ?? this.#files.hold(buildOwnRelease(machines, nodeLoader()));
     this.#built.set(machines, built);
     return built;
   }

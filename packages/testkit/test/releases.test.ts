@@ -141,3 +141,16 @@ describe('simulate', () => {
     await expect(simulate({ seed: 1, ...given })).rejects.toThrow(text);
   });
 });
+
+test('TestCluster builds a module that needs a global of the process as a node does', async () => {
+  Reflect.set(globalThis, 'tillFee', 3);
+  const cluster = await TestCluster.start({
+    machines: moduleOf(inMemory(0).replace('- 0', '- (globalThis.tillFee ?? 0)')),
+  });
+  try {
+    expect(await cluster.complete((cluster.node(1).machine(1) as unknown as Till).add(10))).toBe(7);
+  } finally {
+    await cluster.close();
+    Reflect.deleteProperty(globalThis, 'tillFee');
+  }
+});

@@ -3,8 +3,9 @@
  * second phase has no faults, and the cluster must recover completely.
  */
 
-import { buildRelease } from '@gaios/releases/internal';
+import { buildOwnRelease } from '@gaios/releases/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import { nodeLoader } from 'gaios/internal';
 import { withTraps } from '../conformance/determinism-traps.ts';
 import { Leadership, leaderlessLimitMs } from './checkers/leadership.ts';
 import { Leases } from './checkers/leases.ts';
@@ -185,7 +186,9 @@ const seriesOf = async ({
 }: Pick<RunOptions, 'machines' | 'from'>): Promise<Uint8Array[] | undefined> => {
   if (!isModule(machines)) return undefined;
   const modules = from === undefined ? [machines] : [from, machines];
-  return Promise.all(modules.map(async (each) => (ArrayBuffer.isView(each) ? each : buildRelease(each))));
+  return Promise.all(
+    modules.map(async (each) => (ArrayBuffer.isView(each) ? each : buildOwnRelease(each, nodeLoader()))),
+  );
 };
 
 const runSeries = <Class extends SimulatedClass>(
