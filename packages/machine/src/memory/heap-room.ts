@@ -5,9 +5,9 @@ import { runInNewContext } from 'node:vm';
 import { GaiosError } from '@gaios/sm-base';
 
 const MiB = 2 ** 20;
-/** The gap between these two shares of the heap keeps collections rare. */
-const COLLECTED_ABOVE = 0.9;
-const REFUSED_ABOVE = 0.85;
+/** Above the first share of the heap, V8 gives up if collections take most of the time. The gap keeps our own ones rare. */
+const COLLECTED_ABOVE = 0.8;
+const REFUSED_ABOVE = 0.75;
 const YOUNG_BYTES_MAX = 192 * MiB;
 
 export interface HeapRoom {
@@ -41,10 +41,12 @@ const collectGarbage = (): void => {
 
 const reserve = (bytes: number): void => {
   const limit = limitBytes();
-  if (usedBytes() + bytes <= COLLECTED_ABOVE * limit) return;
+  // Young objects may all survive, and must still fit after a large allocation.
+  const used = bytes >= MiB ? getHeapStatistics().used_heap_size : usedBytes();
+  if (used + bytes <= COLLECTED_ABOVE * limit) return;
   // Otherwise the garbage of one attempt would fail all later ones on an idle node.
   collectGarbage();
-  const needed = usedBytes() + bytes;
+  const needed = getHeapStatistics().used_heap_size + bytes;
   if (needed <= REFUSED_ABOVE * limit) return;
   throw new GaiosError(
     'CHECKPOINT_TOO_LARGE',
