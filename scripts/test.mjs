@@ -15,14 +15,16 @@ const long = tier !== 'quick';
 const jestArguments = process.argv.slice(long ? 3 : 2);
 
 const quickChecks = [
-  ['lint', [tool.oxlint]],
-  ['types that users get', ['scripts/published-types.mjs']],
   ['API report', ['scripts/api.mjs', '--check']],
   ['reference', ['scripts/reference.mjs', '--check']],
   ['generated code', ['proto/scripts/generate.js', '--check']],
   ['bundle of the console', ['packages/console/scripts/generate.js', '--check']],
 ];
-const longChecks = [['format', [tool.prettier, '--check', '.']]];
+const longChecks = [
+  ['lint', [tool.oxlint]],
+  ['types that users get', ['scripts/published-types.mjs']],
+  ['format', [tool.prettier, '--check', '.']],
+];
 const checks = long ? longChecks : quickChecks;
 
 const heading = (title) => console.log(`\n== ${title}`);
