@@ -65,7 +65,7 @@ describe.each(eachOption)('in a process with %s', (_, options) => {
     const [log, other] = [new ReleasedLog(bench, Class), new ReleasedLog(bench, Class)];
     const { machine } = log;
     log.call('exec', FILL);
-    await log.replica.purgeOfFiles.overwrite(0);
+    await log.replica.purgeOfFiles.of(0).overwrite({ pause: () => undefined, hold: () => () => {} });
     machine.pinCheckpointState(0, log.instanceId);
     const { directory, files, instanceId } = await machine.getCheckpointState(0);
     await other.machine.loadCheckpointState(0, directory, files, instanceId);
