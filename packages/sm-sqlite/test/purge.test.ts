@@ -148,7 +148,9 @@ test.each(Array.from({ length: share(2, 60) }, (_, at) => at + 1))(
     await purged.overwrite({ ...NO_PAUSES, pause });
     expect(pauses).toBeGreaterThan(1);
     for (let count = 0; count < 5; count++) call(next('kept'));
-    expect([twin.has('erased'), purged.has('erased')]).toEqual([true, false]);
+    expect(purged.has('erased')).toBe(false);
+    // The seeds are known to leave remains only with the default cache.
+    expect(twin.has('erased') || 'cacheBytes' in Bench.options).toBe(true);
     expect([verdictOf(purged.log), purged.hash()]).toEqual(['ok', twin.hash()]);
   },
 );
@@ -170,8 +172,32 @@ test('shrinking frees the space, and keeps the rows, their ids and the next ids'
   await files().shrink(NO_PAUSES);
   expect(bytes()).toBeLessThan(500_000);
   expect([rowsOf(log), hash()]).toEqual(before);
-  expect(log.call((database) => database.value(`INSERT INTO "it's" VALUES (NULL) RETURNING id`))).toBe(42);
+  expect(
+    log.call((database) => Number(database.value(`INSERT INTO "it's" VALUES (NULL) RETURNING id`))),
+  ).toBe(42);
   expect([has('erased'), verdictOf(log), found(log, 'kept')]).toEqual([false, 'ok', [5]]);
+});
+
+test.each([
+  [
+    'all kinds of objects',
+    `CREATE VIRTUAL TABLE search USING fts4 (text); CREATE VIEW names AS SELECT name FROM notes;
+     CREATE TRIGGER notes AFTER INSERT ON notes BEGIN SELECT 1; END;
+     CREATE TABLE old (a PRIMARY KEY, b UNIQUE) WITHOUT ROWID; ALTER TABLE old RENAME TO later; ANALYZE`,
+  ],
+  [
+    'a dropped AUTOINCREMENT table',
+    'CREATE TABLE old (id INTEGER PRIMARY KEY AUTOINCREMENT); DROP TABLE old',
+  ],
+])('a replica that has shrunk lists the same schema as one that has not, with %s', async (_, step) => {
+  const [shrunk, twin] = [open(NOTES, step), open(NOTES, step)];
+  await shrunk.files().shrink(NO_PAUSES);
+  const look = ({ log }) => [
+    log.view((database) => database.all('SELECT rowid, name, sql FROM sqlite_schema')),
+    log.machine.stateHash(0),
+    verdictOf(log),
+  ];
+  expect(look(shrunk)).toEqual(look(twin));
 });
 
 test('a command during the shrinking ends it, and is not lost', async () => {
@@ -190,7 +216,7 @@ const removeWords = (id, text) =>
 const found = (log, word) =>
   log
     .view((database) => database.all('SELECT rowid AS id FROM search WHERE search MATCH ?', word))
-    .map(({ id }) => id);
+    .map(({ id }) => Number(id));
 
 /** Several pages of an index. */
 const LONG = Array.from({ length: 3_000 }, (_, at) => `w${at}`).join(' ');
@@ -264,5 +290,5 @@ test('an index that SQLite cannot open does not stall the group', async () => {
   log.call('DROP TABLE notes');
   log.restart();
   await purge();
-  expect(log.call((database) => database.value('SELECT 1'))).toBe(1);
+  expect(log.call((database) => Number(database.value('SELECT 1')))).toBe(1);
 });

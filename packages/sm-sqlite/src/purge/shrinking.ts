@@ -22,10 +22,26 @@ const FREE_BYTES_MIN = 4 * 2 ** 20;
 const QUICK_BYTES_MAX = 32 * 2 ** 20;
 const PROGRESS_MS = 100;
 
-/** New row ids would run from 1 without a gap, so equal bounds prove equal ids. */
+/**
+ * VACUUM INTO reorders `sqlite_schema`, and omits `sqlite_sequence` once no table uses it. A handler could see either, so
+ * both are restored. New row ids would run from 1 without a gap, so equal bounds prove equal ids.
+ */
 const REBUILD = `
   database.prepare('VACUUM INTO ?').run(argument);
   database.prepare('ATTACH ? AS rebuilt').run(argument);
+  database.unsafeMode().exec('PRAGMA rebuilt.journal_mode = off');
+  const hasSequence = (schema) =>
+    database.prepare('SELECT 1 FROM ' + schema + ".sqlite_schema WHERE name = 'sqlite_sequence'").get();
+  if (hasSequence('main') && !hasSequence('rebuilt')) database.exec(\`
+    CREATE TABLE rebuilt.gaios_sequence (id INTEGER PRIMARY KEY AUTOINCREMENT);
+    DROP TABLE rebuilt.gaios_sequence;
+    INSERT INTO rebuilt.sqlite_sequence (rowid, name, seq) SELECT rowid, name, seq FROM main.sqlite_sequence\`);
+  database.exec(\`
+    PRAGMA writable_schema = on;
+    UPDATE rebuilt.sqlite_schema SET rowid = -rowid;
+    UPDATE rebuilt.sqlite_schema AS copy
+      SET rowid = (SELECT rowid FROM main.sqlite_schema WHERE type = copy.type AND name = copy.name);
+    PRAGMA writable_schema = reset\`);
   const bounds = (schema, table) => ['min', 'max'].map((bound) => database
     .prepare('SELECT ' + bound + '(_rowid_) FROM ' + schema + '.' + table).pluck().safeIntegers().get()).join();
   const changed = database

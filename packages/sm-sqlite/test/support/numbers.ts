@@ -87,6 +87,8 @@ export const addMany = (machine: Numbers, from: number, to: number): void => {
 
 /** The folders and state machines of a test file. `end` closes and removes them. */
 export class Bench {
+  /** What machines get unless a test says otherwise. */
+  static options: Partial<SqliteMachineOptions> = {};
   readonly #folders: string[] = [];
   readonly #machines: SqliteStateMachine[] = [];
 
@@ -101,7 +103,7 @@ export class Bench {
     migrations = FIRST_STEPS,
     options: Partial<SqliteMachineOptions> = {},
   ): Numbers {
-    return this.keep(new Numbers({ directory, ...options }, migrations));
+    return this.keep(new Numbers({ directory, ...Bench.options, ...options }, migrations));
   }
 
   keep<M extends SqliteStateMachine>(machine: M): M {

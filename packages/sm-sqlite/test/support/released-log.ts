@@ -4,7 +4,7 @@ import { decodeValue, encodeValue } from '@gaios/codec';
 import { encodeEntry, replicaOf } from '@gaios/machine';
 import { unchecked } from '../../../node/src/index.ts';
 import { StrictSqliteMachine } from '../../src/index.ts';
-import { at } from './numbers.ts';
+import { at, Bench } from './numbers.ts';
 
 const classes = [];
 
@@ -25,7 +25,7 @@ export const withSteps = (migrations, options = {}) =>
     static smId = 1;
     migrations = migrations;
     constructor(given) {
-      super({ ...given, ...options });
+      super({ ...given, ...Bench.options, ...options });
     }
     exec = this.command(unchecked(), (sql) => this.database.exec(sql));
     each = this.command(unchecked(), (sql) =>

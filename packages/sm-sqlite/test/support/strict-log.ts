@@ -5,7 +5,7 @@ import { encodeEntry, replicaOf } from '@gaios/machine';
 import { delayCommits } from '@gaios/machine/internal';
 import { unchecked } from '../../../node/src/index.ts';
 import { StrictSqliteMachine } from '../../src/index.ts';
-import { at } from './numbers.ts';
+import { at, Bench } from './numbers.ts';
 
 const CLOCK = {
   setTimer: (delayMs, callback) => {
@@ -45,7 +45,7 @@ export class StrictLog {
     const Class = classOf(versions, this.#bodies, Plain);
     const directory = (this.directory = bench.folder());
     this.#create = (more) => {
-      this.machine = bench.keep(new Class({ directory, ...options, ...more }));
+      this.machine = bench.keep(new Class({ directory, ...Bench.options, ...options, ...more }));
       delayCommits(this.machine, CLOCK);
       const failed = (failure) => this.failures.push(failure);
       this.replica.observer = { ...this.replica.observer, isChecking, failed };
