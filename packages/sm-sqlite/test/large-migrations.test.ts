@@ -68,7 +68,7 @@ needs('/proc')('a step that goes row by row runs once, and collects no journal',
   const seen = [];
   const [directory, migrate] = ways['a switch']((database) => {
     for (let id = 1; id <= 4000; id++) database.run('UPDATE users SET team = ? WHERE id = ?', id % 2, id);
-    seen.push([database.value('SELECT * FROM pragma_temp_store'), unlinkedBytes(directory)]);
+    seen.push([Number(database.value('SELECT * FROM pragma_temp_store')), unlinkedBytes(directory)]);
   });
   expect(migrate()).toBe(true);
   expect(seen).toEqual([[1, 0]]);

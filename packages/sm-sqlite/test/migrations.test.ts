@@ -147,7 +147,7 @@ test('a rebuild that the disk interrupts runs again after a restart, and earlier
   const add = log.entry((database) => database.run('INSERT INTO books VALUES (1, 1)').lastInsertRowid);
   const entries = [add, log.upgradeEntry()];
   expect(errorOf(() => log.batch(entries)).code).toBe('STORAGE_FULL');
-  expect(log.batch([add])).toEqual([3]);
+  expect(log.batch([add]).map(Number)).toEqual([3]);
   log.restart({ databaseBytesMax: undefined });
   expect(log.replica.version(0)).toBe(1);
   log.batch(entries.slice(1));
@@ -167,7 +167,7 @@ test.each([1, 2])('under revision %d, neither a trial nor an upgrade changes the
   log.rehearse(revision);
   expect(settings()).toEqual(before);
   log.upgrade(revision);
-  expect([settings(), log.value('SELECT count(*) FROM names')]).toEqual([before, 2]);
+  expect([settings(), Number(log.value('SELECT count(*) FROM names'))]).toEqual([before, 2]);
 });
 
 test('legacy_alter_table ends with its step', () => {
@@ -175,7 +175,7 @@ test('legacy_alter_table ends with its step', () => {
     'CREATE VIEW names AS SELECT name FROM authors; PRAGMA legacy_alter_table = ON',
     'ALTER TABLE authors RENAME TO writers',
   ]);
-  expect(log.upgrade().value('SELECT count(*) FROM names')).toBe(2);
+  expect(Number(log.upgrade().value('SELECT count(*) FROM names'))).toBe(2);
 });
 
 test("a trial's statistics do not change the plans of queries", () => {
