@@ -600,8 +600,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    *
    * Rejects with UNKNOWN_GROUP, CHECKPOINT_NOT_OFFERED (`facts.smIds`: the machines that offer none; absent if this
    * node keeps none), CHECKPOINT_FAILED, errors of the disk, CHECKPOINT_NOT_FOUND (this node has skipped that
-   * instance), TIMEOUT, and as `propose` does. After a TIMEOUT, the checkpoint is still made. Without `timeoutMs`, the
-   * call waits for as long as the checkpoint makes progress.
+   * instance), TIMEOUT, and as `propose` does. After a TIMEOUT, the checkpoint is still made. Unless you set `timeoutMs`,
+   * here or on the node, the call waits for as long as the checkpoint makes progress.
    */
   async checkpoint(groupIdx: number, options: CallOptions = {}): Promise<CheckpointInfo> {
     const group = this.#calls.group(groupIdx);
@@ -714,6 +714,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   /** Sets the default timeout of calls, ms. */
   setTimeoutMs(timeoutMs: number): void {
     this.#calls.timeoutMs = checkRow('timeoutMs', timeoutMs);
+    this.#calls.isTimeoutSet = true;
   }
 
   /** Limits the proposals of a group that may wait on this node. phxpaxos: `SetMaxHoldThreads`. */

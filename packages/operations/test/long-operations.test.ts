@@ -80,6 +80,13 @@ describe.each([
   });
 });
 
+test.each(['option', 'setter'])("the node's timeoutMs limits the whole time if set by %s", async (way) => {
+  const cluster = await start({ pieces: 3, pieceMs: 5_000 }, 1, way === 'option' && { timeoutMs: 10_000 });
+  if (way === 'setter') cluster.node(1).setTimeoutMs(10_000);
+  expect(await cluster.complete(endOf(cluster.node(1).checkpoint(0)))).toBe('TIMEOUT');
+  await cluster.until('the checkpoint has ended', () => kinds(1) === undefined);
+});
+
 test('a start logs how far it has loaded its checkpoint', async () => {
   const lines = [];
   const logger = { log: (_, line) => void lines.push(line) };

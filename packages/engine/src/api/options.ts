@@ -87,8 +87,8 @@ export const checkEngineOptions = <Options extends EngineOptions>(
     useCheckpointReplayer: options.useCheckpointReplayer ?? true,
     followNodeId: options.followNodeId,
     useMaster: (groupIdx) => usesMaster(options, groupIdx),
-    tuned: Object.entries(options.tuning ?? {}).flatMap(([name, value]) =>
-      value === undefined ? [] : (name as OptionName),
+    tuned: [...Object.entries(options.tuning ?? {}), ['timeoutMs', options.timeoutMs]].flatMap(
+      ([name, value]) => (value === undefined ? [] : (name as OptionName)),
     ),
     tuning,
   };

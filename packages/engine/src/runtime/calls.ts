@@ -26,6 +26,8 @@ const NO_CONTEXTS: readonly undefined[] = [];
 export class Calls {
   /** For calls that name none. */
   timeoutMs: number;
+  /** The user has chosen `timeoutMs`. */
+  isTimeoutSet: boolean;
   isClosed = false;
   readonly #components: Components;
   #defaults: CallOptions = {};
@@ -33,6 +35,7 @@ export class Calls {
   constructor(components: Components) {
     this.#components = components;
     this.timeoutMs = components.node.options.tuning.timeoutMs;
+    this.isTimeoutSet = components.node.options.tuned.includes('timeoutMs');
   }
 
   /** Checks the options and fills in the default timeout. @throws GaiosError CLOSED, INVALID_ARGUMENT */
@@ -42,10 +45,12 @@ export class Calls {
     return options.timeoutMs === undefined ? this.#withTimeout(options) : options;
   }
 
-  /** For a call whose work grows with the data. Without a `timeoutMs` of its own, it may go on while it makes progress. */
+  /** For a call whose work grows with the data. Unless the user has set a limit, it may go on while it makes progress. */
   checkLong<O extends CallOptions>(options: O): O {
     const checked = this.check(options);
-    return options.timeoutMs === undefined ? { ...checked, [BY_PROGRESS]: true } : checked;
+    return options.timeoutMs === undefined && !this.isTimeoutSet
+      ? { ...checked, [BY_PROGRESS]: true }
+      : checked;
   }
 
   /** @throws GaiosError if the group does not run here */
