@@ -7,7 +7,15 @@
 import { encodePooled } from '@gaios/codec';
 import { hashText, mix, mixBytes, mixNumber, mixText } from '../hashes/mix.ts';
 import type { Reply } from '../protocol/service.ts';
-import type { Header, Store, StoredEffect, StoredSession, StoredTimer, Table } from './store.ts';
+import {
+  lastRankOf,
+  type Header,
+  type Store,
+  type StoredEffect,
+  type StoredSession,
+  type StoredTimer,
+  type Table,
+} from './store.ts';
 
 /** The outcomes of the entries since the last `take`. */
 export interface OutcomeHashes {
@@ -135,7 +143,7 @@ export class Outcomes implements Store {
       },
       delete: (key) => table.delete(key),
       first: (countMax) => table.first(countMax),
-      lastRank: () => table.lastRank(),
+      lastRank: () => lastRankOf(table),
     };
   }
 

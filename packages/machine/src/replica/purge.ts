@@ -6,7 +6,7 @@ import { dropEvents } from './feed.ts';
 import { limitOf } from './limits.ts';
 import type { Operation, Rules } from './rules.ts';
 import { eraseSessions } from './sessions.ts';
-import type { Header, Store } from './store.ts';
+import { lastRankOf, type Header, type Store } from './store.ts';
 
 /** The files of one group. Either method removes all that is left of the data that were deleted before its call. */
 export interface PurgedFiles {
@@ -34,13 +34,14 @@ export const purge = (
   { ageMs, events }: PurgeEntry,
   files?: PurgeOfFiles,
 ): boolean => {
-  const { store, header } = operation;
+  const { store, header, observer, instanceId } = operation;
   const beforeMs = ageMs === 0 ? Infinity : header.nowMs - ageMs;
   header.isPurged = true;
   if (rules.eraseAnswers?.(store, header, beforeMs) === false) return false;
   eraseSessions(store, header, beforeMs);
   dropEvents(store, header, events);
   files?.inEntry();
+  observer.purged?.(instanceId);
   return true;
 };
 
@@ -77,4 +78,4 @@ export class AnswerAges {
 }
 
 const lastExpiry = (store: Store, { strict }: Header): number =>
-  strict === undefined ? -Infinity : store.table(ANSWERS).lastRank();
+  strict === undefined ? -Infinity : lastRankOf(store.table(ANSWERS));

@@ -67,6 +67,8 @@ export interface Observer {
   migrating?<T>(body: () => T, name?: 'migrations' | 'check' | 'trial'): T;
   /** A switch is void. */
   switchFailed?(failure: Failure): void;
+  /** The last entry of a purge is being executed. It is not committed yet. */
+  purged?(instanceId: number): void;
   /** A command of a `Machine` or `SqliteMachine` has added an effect. */
   addedEffect(command: string): void;
   /** A strict machine has emitted an event. It is not committed yet, and may be dropped before it is. */

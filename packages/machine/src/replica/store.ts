@@ -141,8 +141,12 @@ export interface Table<Row> {
   /** The first rows, in order. */
   first(countMax: number): readonly Row[];
   /** The highest rank; -Infinity without rows. In memory, it looks at every row. */
-  lastRank(): number;
+  lastRank?(): number;
 }
+
+/** A table without `lastRank` may have rows of any rank. */
+export const lastRankOf = (table: Table<unknown>): number =>
+  table.lastRank?.() ?? (table.first(1).length === 0 ? -Infinity : Infinity);
 
 /** No method may take longer because the store has more entries, apart from a logarithm and from what it returns. */
 export interface Store {

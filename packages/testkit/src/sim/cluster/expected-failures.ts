@@ -12,6 +12,8 @@ export type FailureCause =
   | 'machines'
   /** Chunks that the node sends are changed on their way. */
   | 'chunks'
+  /** Has no effect, since databases that differ only in their free space count as equal. */
+  | 'pages'
   /** A purge may stop keeping log for a receiver that has it already, or is not a member. */
   | 'purge'
   /** The state of a replica was changed. Others may take it over. */
