@@ -1,8 +1,11 @@
 /** Where and how often a migration is tried. */
 
-import { expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
+import { decodeEntry, MachineReplica } from '@gaios/machine';
 import { describeRelease } from '@gaios/releases/internal';
 import { counter, fleets, release, type Fleet } from './fleet.ts';
+
+afterEach(() => void jest.restoreAllMocks());
 
 const start = fleets();
 const ONE = release(counter(1));
@@ -54,6 +57,30 @@ test('each group has one trial, whoever asks, on a node that has given up its le
   await fleet.inForce(2);
   expect(begun).toEqual([0, 1].map((groupIdx) => ({ nodeId: 3, groupIdx, leads: false })));
   expect(await fleet.call('total')).toBe(2);
+});
+
+test.each([1, 2])('a slow migration pauses the service once, if node %i is asked', async (nodeId) => {
+  const [fleet, begun] = await held(1);
+  const { cluster } = fleet;
+  const leader = cluster.node(1);
+  if (cluster.leaderOf(0) !== leader) await cluster.complete(cluster.leaderOf(0)!.transferMaster(0, 1));
+  const { prototype } = MachineReplica;
+  const { trySwitch, execute } = prototype;
+  jest.spyOn(prototype, 'trySwitch').mockImplementation(function (this: MachineReplica, ...args) {
+    return { ...trySwitch.apply(this, args), cost: { durationMs: 5_000, memoryBytes: 0 } };
+  });
+  const leaderWasDone: boolean[] = [];
+  jest.spyOn(prototype, 'execute').mockImplementation(function (this: MachineReplica, ...args) {
+    const [, value, , instanceId] = args;
+    if (decodeEntry(value)?.kind === 'switch')
+      leaderWasDone.push(leader.status().groups[0].executedUpTo >= instanceId!);
+    return execute.apply(this, args);
+  });
+  await cluster.complete(upgrade(fleet, nodeId));
+  await fleet.inForce(2);
+  // Each replica migrates once, and none has had to wait for the leader's migration.
+  expect(leaderWasDone).toEqual([false, false, false]);
+  expect(begun).toEqual([{ nodeId: 3, groupIdx: 0, leads: false }]);
 });
 
 test('a release without a migration has no trial', async () => {
