@@ -53,27 +53,36 @@ export const ANSWERS = 'idempotency keys';
  * lowered, old answers look new, and the node that proposes the purge must have all answers erased. This is not replicated.
  */
 export class AnswerAges {
-  /** As of the last entry that this process has executed. */
-  #ttlMs = 0;
-  /** When the last answer expires that is known to have been given under a higher limit. */
+  /** As of the last entry that this process has executed. Before the first, the limit may have had any value. */
+  #ttlMs = Infinity;
+  /** When the last answer expires that may have been given under a higher limit. */
   #unknownUntilMs = -Infinity;
 
-  executed(store: Store, header: Header, isPurge: boolean): void {
-    const ttlMs = limitOf(header.limits, 'idempotencyTtlMs');
-    if (ttlMs < this.#ttlMs) this.#unknownUntilMs = lastExpiry(store, header);
-    else if (isPurge && this.#unknownUntilMs > header.nowMs)
-      this.#unknownUntilMs = Math.min(this.#unknownUntilMs, lastExpiry(store, header));
-    this.#ttlMs = ttlMs;
+  /** The state was replaced, so its history is unknown. */
+  clear(): void {
+    this.#ttlMs = Infinity;
+    this.#unknownUntilMs = -Infinity;
   }
 
-  /** A change before this process began shows in answers that would outlast a new one. */
-  areKnown(store: Store): boolean {
+  executed(store: Store, header: Header, isPurge: boolean): void {
+    if (this.#mayBeLowered(header)) this.#unknownUntilMs = lastExpiry(store, header);
+    else if (isPurge && this.#unknownUntilMs > header.nowMs)
+      this.#unknownUntilMs = Math.min(this.#unknownUntilMs, lastExpiry(store, header));
+    this.#ttlMs = limitOf(header.limits, 'idempotencyTtlMs');
+  }
+
+  /** Whether the ages are known of all answers that a purge with this age would keep. */
+  areKnown(store: Store, ageMs: number): boolean {
     const header = store.readHeader();
-    const { nowMs, limits } = header;
-    return (
-      this.#unknownUntilMs <= nowMs &&
-      lastExpiry(store, header) <= nowMs + limitOf(limits, 'idempotencyTtlMs')
-    );
+    const lastMs = lastExpiry(store, header);
+    const newExpiryMs = header.nowMs + limitOf(header.limits, 'idempotencyTtlMs');
+    const unknownUntilMs = this.#mayBeLowered(header) ? lastMs : this.#unknownUntilMs;
+    return lastMs <= newExpiryMs && unknownUntilMs <= Math.max(header.nowMs, newExpiryMs - ageMs);
+  }
+
+  /** A header has the limit only once it was set. */
+  #mayBeLowered({ limits }: Header): boolean {
+    return Object.hasOwn(limits, 'idempotencyTtlMs') && limitOf(limits, 'idempotencyTtlMs') < this.#ttlMs;
   }
 }
 

@@ -151,6 +151,7 @@ export class MachineReplica {
   replaced(): void {
     this.skipping.reset();
     this.eventTimes.clear();
+    this.answerAges.clear();
     this.changes++;
     this.loads++;
     this.#inForce = undefined;

@@ -56,6 +56,7 @@ const start = async ({ node, ...options } = {}) => {
 test.each([
   ['that would outlast a new one, after a restart', 1_000, true],
   ['that look new', 110, false],
+  ['that look new, after a restart', 110, true],
 ])('a lowered `idempotencyTtlMs` keeps no old answers %s', async (_, seconds, restarts) => {
   const { cluster, done, purge } = await start({ voters: 1 });
   const handle = () => cluster.node(1).machine(Echo);
@@ -75,6 +76,24 @@ test.each([
   await keyed('new');
   await purge({ olderThanMs: 40 * SECOND });
   expect([await keyed('old'), await keyed('new')]).toEqual(['RESULT_LOST', 'new']);
+});
+
+test.each([
+  ['was never set', {}, 0],
+  ['was set, and the restart is older than the age', { idempotencyTtlMs: 1_000 * SECOND }, 60],
+])('a purge after a restart keeps new answers if `idempotencyTtlMs` %s', async (_, limits, seconds) => {
+  const { cluster, done, echo, purge } = await start({ voters: 1 });
+  const handle = () => cluster.node(1).machine(Echo);
+  const keyed = (text) => done(handle().echo(text, { idempotencyKey: text }));
+  await done(handle().limit(limits));
+  await keyed('before');
+  await done(cluster.node(1).checkpoint(0));
+  await cluster.restart(1);
+  await echo('after');
+  await cluster.advance(seconds * SECOND);
+  await keyed('new');
+  expect(await purge({ olderThanMs: 40 * SECOND })).toEqual({ nodeIds: [1] });
+  expect(await keyed('new')).toBe('new');
 });
 
 test('`olderThanMs` cuts the log and the events between the old and the new', async () => {

@@ -73,7 +73,7 @@ export class Purging {
           : 'still runs under the rules of Gaios 0.3.0: upgrade all nodes, and run `gaios machine upgrade`';
       throw new GaiosError('NOT_DEPLOYED', `${replica.name} ${why}`, { facts });
     }
-    const areAgesKnown = replica.read(group.groupIdx, (store) => replica.answerAges.areKnown(store));
+    const areAgesKnown = replica.read(group.groupIdx, (store) => replica.answerAges.areKnown(store, ageMs));
     for (let isComplete = false; !isComplete;) {
       const entry = {
         kind: 'purge',
