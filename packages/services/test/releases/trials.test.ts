@@ -65,7 +65,7 @@ test.each([1, 2])('a slow migration pauses the service once, if node %i is asked
   const leader = cluster.node(1);
   if (cluster.leaderOf(0) !== leader) await cluster.complete(cluster.leaderOf(0)!.transferMaster(0, 1));
   const { prototype } = MachineReplica;
-  const { trySwitch, execute } = prototype;
+  const [trySwitch, execute] = [Reflect.get(prototype, 'trySwitch'), Reflect.get(prototype, 'execute')];
   jest.spyOn(prototype, 'trySwitch').mockImplementation(function (this: MachineReplica, ...args) {
     return { ...trySwitch.apply(this, args), cost: { durationMs: 5_000, memoryBytes: 0 } };
   });
