@@ -60,8 +60,10 @@ export class CheckpointTransfer {
   /** Whether the group takes up one of the places for groups that ask or receive. */
   get isBusy(): boolean {
     if (this.#stopped) return false;
-    // A machine that never finishes loading does not keep other groups from their checkpoints.
-    if (this.state === 'installing') return this.#parts.group.executor.longLoad === undefined;
+    const { executor } = this.#parts.group;
+    // A machine that never finishes loading does not keep other groups from their checkpoints. Nor does a stalled
+    // group: it may lack a machine that only the checkpoint of group 0 can provide.
+    if (this.state === 'installing') return executor.longLoad === undefined && !executor.isStalled;
     return this.state === 'asking' || this.state === 'receiving';
   }
 

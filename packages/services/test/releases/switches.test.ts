@@ -1,7 +1,8 @@
 /** How each group follows the target, and which machines a node runs. */
 
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { StateMachine } from '@gaios/sm-base';
+import { CheckpointManager } from '../../../engine/src/checkpoints/manager.ts';
 import { counter, DEDUPE, fleets, INDEX, release, TABLE, titles, type Fleet } from './fleet.ts';
 
 const start = fleets();
@@ -99,6 +100,34 @@ describe("a machine that a node's own release lacks", () => {
     await fleet.cluster.deploy(BOTH, { nodeIds: [1] });
     await fleet.inForce(2, 3);
     expect(await use(fleet, 2)).toEqual([2, 1, 2, 1]);
+  });
+
+  test('does not keep group 0 from the checkpoint that has its release', async () => {
+    const node = { tuning: { holdLogCount: 0, checkpointReceivesMax: 1 } };
+    const fleet = await start({ voters: 1, groupCount: 2, machines: BOTH, node });
+    const { cluster } = fleet;
+    await use(fleet, 1);
+    await cluster.deploy(ONE);
+    await fleet.inForce(2);
+    for (const groupIdx of [0, 1]) {
+      await cluster.complete(cluster.node(1).checkpoint(groupIdx));
+      await cluster.until('the log is cut', () => cluster.node(1).getMinChosenInstanceId(groupIdx) > 2);
+    }
+
+    // Lets group 1 ask first.
+    const needed = jest.spyOn(CheckpointManager.prototype, 'needed').mockImplementation(() => {});
+    await cluster.addNode(2);
+    await cluster.complete(cluster.node(1).addLearner(1, 2, cluster.addressOf(2)));
+    await cluster.advance(2_000);
+    const manager = needed.mock.contexts[0] as CheckpointManager;
+    needed.mockRestore();
+    manager.needed(1, 1);
+    await cluster.advance(100);
+    manager.needed(0, 1);
+
+    await cluster.advance(5_000);
+    expect([2, 3].map((smId) => fleet.machine(2, 1, smId)?.version)).toEqual([1, 1]);
+    expect(await fleet.call('add', 1, { nodeId: 2, groupIdx: 1, smId: 2 })).toBe(4);
   });
 
   test('cannot be called before every voter has it', async () => {
