@@ -1,5 +1,6 @@
-/** Jest's environment for Node, without two costs that only code under test would pay. */
+/** Jest's environment for Node, without the costs and quirks that only code under test would meet. */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { createRequire } from 'node:module';
 import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
 
@@ -10,6 +11,15 @@ const { run } = AsyncLocalStorage.prototype;
 AsyncLocalStorage.prototype.run = function (...args) {
   storages.add(this);
   return run.apply(this, args);
+};
+
+/**
+ * A process loads SQLite's addon once, and the addon makes its errors and rows in the realm of the test file that has
+ * initialized it. This lets the next file initialize it again, so that no result depends on the order of the files.
+ */
+const resetSqlite = () => {
+  for (const [path, { exports }] of Object.entries(createRequire(import.meta.url).cache))
+    if (/better-sqlite3.*\.node$/.test(path)) exports.isInitialized = false;
 };
 
 export default class Environment extends TestEnvironment {
@@ -32,5 +42,6 @@ export default class Environment extends TestEnvironment {
     await super.teardown();
     for (const storage of storages) storage.disable();
     storages.clear();
+    resetSqlite();
   }
 }

@@ -99,7 +99,11 @@ export const settingRows: readonly SettingRow[] = [
   row('backups.everyMs', 'ms', 'time between two backups; default: 1d'),
   row('backups.keep', 'count', 'number of complete backups to keep; default: 7'),
   row('backups.partial', 'boolean', 'if some groups cannot be backed up, back up the others'),
-  row('backups.checkpointTimeoutMs', 'ms', 'time limit for making each checkpoint of a backup; default: 5m without progress'),
+  row(
+    'backups.checkpointTimeoutMs',
+    'ms',
+    'time limit for making each checkpoint of a backup; default: 5m without progress',
+  ),
   row('purges.olderThanMs', 'ms', 'regularly purge the data that was deleted longer ago than this'),
   row('purges.everyMs', 'ms', 'time between two purges; default: 1d'),
   row('s3.endpoint', 'text', 'URL of the S3 storage; default: AWS_ENDPOINT_URL, or Amazon S3'),
