@@ -52,6 +52,7 @@ export class Fetcher {
   #receiver: Receiver | undefined;
   #folder: ReceivingFolder | undefined;
   #looked = false;
+  #isLooking = false;
   #useBase = true;
   /** Received, but not installed yet. Pinned, because this node may make newer checkpoints in the meantime. */
   #ready: Pin | undefined;
@@ -66,6 +67,11 @@ export class Fetcher {
 
   get state(): FetcherState {
     return this.#state;
+  }
+
+  /** Whether it is reading what an earlier process has received, and will ask right afterwards. */
+  get isLooking(): boolean {
+    return this.#isLooking;
   }
 
   /** The group needs a checkpoint. Further calls have no effect until it is installed. */
@@ -153,9 +159,11 @@ export class Fetcher {
     }
     if (!this.#looked) {
       this.#looked = true;
+      this.#isLooking = true;
       this.#folder = await ReceivingFolder.resume(this.#ports.store, this.#ports.groupIdx).catch(
         () => undefined,
       );
+      this.#isLooking = false;
     }
     if (this.#stopped) return this.#folder?.close();
     this.#ask();
@@ -323,8 +331,9 @@ export class Fetcher {
     this.#letGo();
     if (this.#stopped) return;
     this.#attempt = 0;
-    this.#ports.event({ kind: 'installed', groupIdx, from, id });
+    // Before the event, which gives this group's place to another.
     this.#state = 'catching-up';
+    this.#ports.event({ kind: 'installed', groupIdx, from, id });
     this.#report();
   }
 

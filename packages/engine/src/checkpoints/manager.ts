@@ -372,8 +372,9 @@ export class CheckpointManager {
     for (const groupIdx of this.#waiting) {
       if (busy >= checkpointReceivesMax) break;
       this.#waiting.delete(groupIdx);
-      this.#groups.get(groupIdx)?.transfer.need();
-      busy++;
+      const transfer = this.#groups.get(groupIdx)?.transfer;
+      transfer?.need();
+      if (transfer?.isBusy === true) busy++;
     }
     if (this.#waiting.size > 0) this.#alarm.in(WAITING_CHECK_MS);
   }

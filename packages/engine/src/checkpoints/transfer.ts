@@ -64,7 +64,9 @@ export class CheckpointTransfer {
     // A machine that never finishes loading does not keep other groups from their checkpoints. Nor does a stalled
     // group: it may lack a machine that only the checkpoint of group 0 can provide.
     if (this.state === 'installing') return executor.longLoad === undefined && !executor.isStalled;
-    return this.state === 'asking' || this.state === 'receiving';
+    return (
+      this.state === 'asking' || this.state === 'receiving' || this.#exchange?.fetcher.isLooking === true
+    );
   }
 
   /** Whether the group may ask for a checkpoint, since it is not getting one yet. */

@@ -368,9 +368,20 @@ describe('several groups', () => {
       code: 'CHECKPOINT_NOT_OFFERED',
     });
     world.cluster.heal();
+    const node = world.cluster.node(3);
+    let busyMax = 0;
+    node.on('checkpointProgress', () => {
+      const busy = node
+        .status()
+        .groups.filter(({ checkpoints }) =>
+          ['asking', 'receiving', 'installing'].includes(checkpoints.receiving),
+        );
+      busyMax = Math.max(busyMax, busy.length);
+    });
     await world.cluster.until('all groups of node 3 to be up to date', () =>
       [0, 1, 2, 3, 4, 5].every((groupIdx) => world.machine(3, groupIdx).log.length === 45),
     );
+    expect(busyMax).toBe(2);
     expect(
       world
         .said(3, 'checkpointInstalled')
