@@ -1139,6 +1139,9 @@ export namespace gaios {
             /** Facts bytesTotal. */
             bytesTotal: number;
 
+            /** Facts loadSteps. */
+            loadSteps: number;
+
             /**
              * Encodes the specified Facts message. Does not implicitly {@link gaios.v1.Facts.verify|verify} messages.
              * @param message Facts message or plain object to encode
@@ -1189,6 +1192,9 @@ export namespace gaios {
 
                 /** Facts bytesTotal */
                 bytesTotal?: number;
+
+                /** Facts loadSteps */
+                loadSteps?: number;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -2834,6 +2834,7 @@ export const gaios = $root.gaios = (() => {
              * @property {Uint8Array} [configuration] Facts configuration
              * @property {number} [bytesDone] Facts bytesDone
              * @property {number} [bytesTotal] Facts bytesTotal
+             * @property {number} [loadSteps] Facts loadSteps
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -2939,6 +2940,14 @@ export const gaios = $root.gaios = (() => {
             Facts.prototype.bytesTotal = 0;
 
             /**
+             * Facts loadSteps.
+             * @member {number} loadSteps
+             * @memberof gaios.v1.Facts
+             * @instance
+             */
+            Facts.prototype.loadSteps = 0;
+
+            /**
              * Encodes the specified Facts message. Does not implicitly {@link gaios.v1.Facts.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Facts
@@ -2972,6 +2981,8 @@ export const gaios = $root.gaios = (() => {
                     writer.uint32(/* id 8, wireType 1 =*/65).double(message.bytesDone);
                 if (message.bytesTotal != null && $Object.hasOwnProperty.call(message, "bytesTotal") && !$Object.is(message.bytesTotal, 0))
                     writer.uint32(/* id 9, wireType 1 =*/73).double(message.bytesTotal);
+                if (message.loadSteps != null && $Object.hasOwnProperty.call(message, "loadSteps") && !$Object.is(message.loadSteps, 0))
+                    writer.uint32(/* id 10, wireType 1 =*/81).double(message.loadSteps);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3100,6 +3111,15 @@ export const gaios = $root.gaios = (() => {
                                 message.bytesTotal = value;
                             else
                                 delete message.bytesTotal;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.loadSteps = value;
+                            else
+                                delete message.loadSteps;
                             continue;
                         }
                     }

@@ -102,6 +102,7 @@ const factSpecs: Specs<FactMessageMap> = {
     configuration: bytes,
     bytesDone: counterIfAny,
     bytesTotal: counterIfAny,
+    loadSteps: counterIfAny,
   },
 };
 

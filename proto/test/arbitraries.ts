@@ -194,6 +194,7 @@ const byFactKind: { readonly [K in FactMessageKind]: Arbitrary<FactMessageMap[K]
     configuration: value,
     bytesDone: upTo(1, 2 ** 50),
     bytesTotal: upTo(1, 2 ** 50),
+    loadSteps: upTo(1, 2 ** 50),
   }),
 };
 

@@ -143,9 +143,16 @@ export class MembershipChanger {
     this.#advance();
   }
 
-  /** The nodes that the next step waits for. */
-  get awaited(): readonly NodeReport[] {
-    return this.#last?.kind === 'waiting' ? this.#last.unmet.nodes : [];
+  /** The nodes that the next step waits for. After the last step, the voters that have yet to execute it. */
+  get awaited(): readonly Pick<NodeReport, 'nodeId' | 'answers' | 'behind'>[] {
+    const last = this.#last;
+    if (last?.kind === 'waiting') return last.unmet.nodes;
+    if (last?.kind !== 'settling') return [];
+    return (this.#configuration?.members ?? []).flatMap(({ nodeId, role }) => {
+      const { answers = false, executedUpTo = 0 } = this.#facts?.nodes.get(nodeId) ?? {};
+      const behind = last.version - executedUpTo;
+      return role === 'voter' && behind > 0 ? { nodeId, answers, behind } : [];
+    });
   }
 
   /** The time limit begins again. */

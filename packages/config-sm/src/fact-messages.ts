@@ -20,6 +20,8 @@ export interface FactMessageMap {
     /** Of the checkpoints that the sender is receiving or loading, in all groups, since groups take turns. Since 0.5.0. */
     readonly bytesDone?: number | undefined;
     readonly bytesTotal?: number | undefined;
+    /** Counts the work of those loads that does not show in `bytesDone`. Since 0.5.0. */
+    readonly loadSteps?: number | undefined;
   };
 }
 

@@ -98,8 +98,8 @@ test('a start logs how far it has loaded its checkpoint', async () => {
   expect(lines.join()).toMatch(/group 0: loading a checkpoint: \d\d % of 4.0 MiB after 10 s/);
 });
 
-const beforeJoin = async (tuning, bytes) => {
-  const machines = () => new LogMachine(LOG, bytes);
+const beforeJoin = async (tuning, bytes, Machine = LogMachine) => {
+  const machines = () => new Machine(LOG, bytes);
   world = await CheckpointCluster.start({ voters: 1, node: { tuning } }, machines);
   await world.propose(1, 300);
   await world.cleaned([1], 10);
@@ -116,4 +116,22 @@ test.each([
   await world.cluster.advance(8_000);
   expect([kinds(1), kinds(2)]).toEqual([['join'], ['receive']]);
   expect(await world.cluster.complete(ended, 60_000)).toBe(end);
+});
+
+test.each([
+  [true, 'done'],
+  [false, 'TIMEOUT'],
+])('a join whose load works on after reading, with pauses: %s, ends as %s', async (pauses, end) => {
+  class Checking extends LogMachine {
+    override async loadCheckpoint(groupIdx, bytes, instanceId, slices) {
+      await super.loadCheckpoint(groupIdx, bytes, instanceId, slices);
+      for (let second = 0; second < 30; second++) {
+        await new Promise((resolve) => world.cluster.clock.setTimer(1_000, resolve));
+        if (pauses) await slices.pause();
+      }
+    }
+  }
+  const join = await beforeJoin({ checkpointEveryInstances: 290 }, 1_000, Checking);
+  expect(await world.cluster.complete(join(), 60_000)).toBe(end);
+  await world.cluster.until('the load has ended', () => kinds(2) === undefined);
 });

@@ -147,12 +147,14 @@ export abstract class StateMachine<R = unknown> {
    * Replaces the state by that of the files, which contain everything up to `instanceId`. Afterwards
    * `getCheckpointInstanceId` returns `instanceId`. All later operations are executed, even if the files already
    * contain some of them. A state machine whose files may be ahead must therefore record its position in them.
+   * A long load calls `slices.pause()` now and then, which counts as progress.
    */
   loadCheckpointState?(
     groupIdx: number,
     directory: string,
     files: readonly string[],
     instanceId: number,
+    slices?: Slices,
   ): void | Promise<void>;
 
   /**

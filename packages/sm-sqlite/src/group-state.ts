@@ -252,9 +252,9 @@ export class GroupState {
    * Replaces the database. The old one stays in use until the new one is checked, synced and renamed. No operation may
    * be executed in the meantime.
    */
-  load(received: Received): Promise<void> {
+  load(received: Received, slices?: Slices): Promise<void> {
     return this.#exclusively(async () => {
-      await prepareIncoming(this.#folder, received, this.#options);
+      await prepareIncoming(this.#folder, received, this.#options, slices);
       await this.#replaceBy(this.#folder.incoming);
     });
   }

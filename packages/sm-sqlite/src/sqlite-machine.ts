@@ -151,13 +151,14 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
     directory: string,
     files: readonly string[],
     instanceId: number,
+    slices?: Slices,
   ): Promise<void> {
     const { adapted } = this.#replica;
     const folder =
       adapted === undefined || !files.includes(CHECKPOINT_FILE)
         ? directory
         : adaptCheckpoint(directory, this[CONNECTION_OPTIONS](groupIdx), this.#replica, adapted);
-    await super.loadCheckpointState(groupIdx, folder, files, instanceId);
+    await super.loadCheckpointState(groupIdx, folder, files, instanceId, slices);
     this.#replica.replaced();
   }
 

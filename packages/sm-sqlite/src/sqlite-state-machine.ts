@@ -143,8 +143,9 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
     directory: string,
     files: readonly string[],
     instanceId: number,
+    slices?: Slices,
   ): Promise<void> {
-    return this.#group(groupIdx).load({ directory, files, instanceId });
+    return this.#group(groupIdx).load({ directory, files, instanceId }, slices);
   }
 
   /**

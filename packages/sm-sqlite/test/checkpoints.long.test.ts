@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
-import { EXECUTED_BEFORE, type CheckpointFiles } from '@gaios/sm-base';
+import { EXECUTED_BEFORE, GaiosError, type CheckpointFiles } from '@gaios/sm-base';
 import Database from 'better-sqlite3';
 import {
   addMany,
@@ -82,6 +82,22 @@ test('a copy without a pin has the state and the instance of its start, and the 
   addMany(heir, instanceId + 1, last);
   expect(heir.applied).toBe(last - instanceId);
   expect(heir.stateHash(0)).toEqual(donor.stateHash(0));
+});
+
+test('a load tells of its progress, and keeps the old state if it is aborted', async () => {
+  const donor = bench.open();
+  addMany(donor, 1, 10);
+  const { directory, files, instanceId } = await checkpointOf(donor);
+  const heir = bench.open();
+  const load = (pause) => heir.loadCheckpointState(0, directory, files, instanceId, { pause });
+  await expect(load(() => Promise.reject(new GaiosError('ABORTED')))).rejects.toMatchObject({
+    code: 'ABORTED',
+  });
+  expect(heir.count()).toBe(0);
+  let pauses = 0;
+  await load(() => void pauses++);
+  expect(pauses).toBeGreaterThanOrEqual(3);
+  expect(heir.count()).toBe(10);
 });
 
 test('a copy without further operations has the instance of the lock', async () => {

@@ -59,7 +59,13 @@ export const loadMachine = async (
       throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { groupIdx, smId, id } });
     }
   } else {
-    await machine.loadCheckpointState?.(groupIdx, join(folder, machineFolder(smId)), paths, held.instanceId);
+    await machine.loadCheckpointState?.(
+      groupIdx,
+      join(folder, machineFolder(smId)),
+      paths,
+      held.instanceId,
+      slices,
+    );
   }
   return held.instanceId;
 };

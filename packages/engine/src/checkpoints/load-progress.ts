@@ -1,15 +1,16 @@
 /** Reports how far a group is in verifying and loading a checkpoint, and in replaying its log. */
 
 import type { StoredCheckpoint } from '@gaios/checkpoint';
+import type { Slices } from '@gaios/sm-base';
 import type { LocalCheckpoint } from '../execution/installation.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
-/** Without `smId`, `read` concerns all machines. A machine that opens its files itself shows no progress. */
+/** Without `smId`, `read` concerns all machines. It calls `step` for work other than reading from the store. */
 export const followReading = async <T>(
   { store, longOperations }: CheckpointShared,
   kind: 'verify' | 'load',
   checkpoint: StoredCheckpoint,
-  read: () => T | Promise<T>,
+  read: (step: () => void) => T | Promise<T>,
   smId?: number,
 ): Promise<T> => {
   const { groupIdx, manifest } = checkpoint;
@@ -18,17 +19,26 @@ export const followReading = async <T>(
     0,
   );
   const before = store.bytesRead(checkpoint);
+  let steps = 0;
   const ended = longOperations.begin({ kind, groupIdx }, () => {
     // A load may verify the files first. The count begins again with the second pass.
     const bytes = store.bytesRead(checkpoint) - before;
-    return { done: Math.min(total, bytes > total ? bytes - total : bytes), total };
+    return { done: Math.min(total, bytes > total ? bytes - total : bytes), total, steps };
   });
   try {
-    return await read();
+    return await read(() => void steps++);
   } finally {
     ended();
   }
 };
+
+const counted = (slices: Slices, step: () => void): Slices => ({
+  hold: () => slices.hold(),
+  pause: () => {
+    step();
+    return slices.pause();
+  },
+});
 
 export const followLoads = (
   shared: CheckpointShared,
@@ -41,7 +51,14 @@ export const followLoads = (
       ? machine
       : {
           ...machine,
-          load: (slices) => followReading(shared, 'load', checkpoint, () => load(slices), machine.smId),
+          load: (slices) =>
+            followReading(
+              shared,
+              'load',
+              checkpoint,
+              (step) => load(slices && counted(slices, step)),
+              machine.smId,
+            ),
         },
   ),
 });

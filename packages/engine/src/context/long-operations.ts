@@ -72,6 +72,13 @@ export class LongOperations implements Due {
     return this.list(isWanted).reduce((least, { idleMs }) => Math.min(least, idleMs), Infinity);
   }
 
+  /** The sum over the wanted operations. */
+  steps(isWanted: (subject: Subject) => boolean): number {
+    let sum = 0;
+    for (const { subject, measure } of this.#operations) if (isWanted(subject)) sum += measure()?.steps ?? 0;
+    return sum;
+  }
+
   onDue(nowMs: number): void {
     const long = this.list().filter(({ elapsedMs }) => elapsedMs >= LOG_MS);
     if (this.#operations.size > 0) this.#deadlines.set(this, nowMs + SAMPLE_MS);

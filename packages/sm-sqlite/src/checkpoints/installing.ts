@@ -3,15 +3,19 @@
 import { constants } from 'node:fs';
 import { copyFile, lstat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { GaiosError } from '@gaios/sm-base';
+import { GaiosError, type Slices } from '@gaios/sm-base';
 
 import { openConnection } from '../database/connection.ts';
 import type { ConnectionOptions } from '../database/connection-options.ts';
 import { toGaiosError, type Facts } from '../base/errors.ts';
+import { withProgress } from '../base/progress.ts';
 import { checkRoom } from '../base/room.ts';
 import { CHECKPOINT_FILE, removeDatabase, syncPath, type MachineFolder } from '../database/folder.ts';
 import { quickCheck } from '../database/thread.ts';
 import { verifyTwice } from '../database/damage.ts';
+
+/** A step that is slower than this no longer counts as progress, since its disk may hang. */
+const BYTES_PER_MS_MIN = 1_000;
 
 export interface Received {
   readonly directory: string;
@@ -29,13 +33,18 @@ export const prepareIncoming = async (
   folder: MachineFolder,
   received: Received,
   options: ConnectionOptions,
+  slices?: Slices,
 ): Promise<void> => {
   const facts = { ...options.owner, directory: received.directory, instanceId: received.instanceId };
   const { incoming } = folder;
   try {
     await removeDatabase(incoming);
-    await copyIn(received, incoming, facts);
-    await verifyPages(incoming, facts);
+    const { source, size } = await fileOf(received, facts);
+    const step = (work: Promise<void>): Promise<void> => withProgress(work, slices, size / BYTES_PER_MS_MIN);
+    await step(copyIn(source, incoming, size));
+    await step(verifyPages(incoming, facts));
+    // Otherwise SQLite might sync the whole copy on the node's thread.
+    await step(syncPath(incoming));
     checkInstance(incoming, received, options, facts);
     await syncPath(incoming);
   } catch (error) {
@@ -44,16 +53,24 @@ export const prepareIncoming = async (
   }
 };
 
-const copyIn = async ({ directory, files }: Received, incoming: string, facts: Facts): Promise<void> => {
+const fileOf = async (
+  { directory, files }: Received,
+  facts: Facts,
+): Promise<{ source: string; size: number }> => {
   const [file] = files;
   if (files.length !== 1 || file !== CHECKPOINT_FILE) {
     const detail = `the checkpoint contains ${files.join(', ') || 'no files'}, instead of ${CHECKPOINT_FILE}, so it was made by another kind of machine`;
     throw refused('files', detail, facts);
   }
   const source = join(directory, file);
-  if (!(await lstat(source)).isFile()) throw refused('files', `${file} is not a regular file`, facts);
+  const stats = await lstat(source);
+  if (!stats.isFile()) throw refused('files', `${file} is not a regular file`, facts);
+  return { source, size: stats.size };
+};
+
+const copyIn = async (source: string, incoming: string, size: number): Promise<void> => {
   await copyFile(source, incoming, constants.COPYFILE_FICLONE_FORCE).catch(async () => {
-    await checkRoom(incoming, (await lstat(source)).size, 'loading the checkpoint');
+    await checkRoom(incoming, size, 'loading the checkpoint');
     await copyFile(source, incoming);
   });
 };

@@ -6,9 +6,9 @@
  */
 
 import { open } from 'node:fs/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { GaiosError, type Slices } from '@gaios/sm-base';
 
+import { withProgress } from '../base/progress.ts';
 import { checkRoom } from '../base/room.ts';
 import { PAGE_BYTES } from '../base/settings.ts';
 import { offsetOf, writeAll, type DatabaseFile } from '../database/database-file.ts';
@@ -20,7 +20,6 @@ import { STEP_PAGES } from './zeroing.ts';
 const FREE_BYTES_MIN = 4 * 2 ** 20;
 /** So much is rebuilt within a fraction of a second. */
 const QUICK_BYTES_MAX = 32 * 2 ** 20;
-const PROGRESS_MS = 100;
 
 /**
  * VACUUM INTO reorders `sqlite_schema`, and omits `sqlite_sequence` once no table uses it. A handler could see either, so
@@ -88,15 +87,4 @@ const copyUsedPages = async (file: DatabaseFile, to: string, slices: Slices): Pr
   } finally {
     await copy.close();
   }
-};
-
-/** Keeps the waiting group from counting as stalled. Settles only after the work has. */
-const withProgress = async <T>(work: Promise<T>, slices: Slices): Promise<T> => {
-  const ended = Promise.allSettled([work]);
-  try {
-    while ((await Promise.race([ended, sleep(PROGRESS_MS)])) === undefined) await slices.pause();
-  } finally {
-    await ended;
-  }
-  return work;
 };
