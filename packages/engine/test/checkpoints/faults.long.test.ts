@@ -2,6 +2,7 @@
 
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { ClientTable } from '@gaios/core';
+import { ReceivingFolder } from '../../../checkpoint/src/transfer/staging.ts';
 import type { Logger } from '../../../node/src/index.ts';
 import { CheckpointCluster, LOG, LogMachine, tuning } from '../../../node/test/checkpoint-cluster.ts';
 import { text } from '../../../node/test/machines.ts';
@@ -369,6 +370,10 @@ describe('several groups', () => {
     });
     world.cluster.heal();
     const node = world.cluster.node(3);
+    // On a real disk, it takes time to look for a partly received checkpoint.
+    const resume = jest
+      .spyOn(ReceivingFolder, 'resume')
+      .mockImplementation(() => new Promise((resolve) => world.cluster.clock.setTimer(500, resolve)));
     let busyMax = 0;
     node.on('checkpointProgress', () => {
       const busy = node
@@ -381,6 +386,7 @@ describe('several groups', () => {
     await world.cluster.until('all groups of node 3 to be up to date', () =>
       [0, 1, 2, 3, 4, 5].every((groupIdx) => world.machine(3, groupIdx).log.length === 45),
     );
+    resume.mockRestore();
     expect(busyMax).toBe(2);
     expect(
       world
