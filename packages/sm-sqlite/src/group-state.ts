@@ -354,6 +354,7 @@ export class GroupState {
   /** Fails if the connection is closed between two steps. */
   *#scan<Step, Result>(steps: Generator<Step, Result>): Generator<Step, Result> {
     this.#commit();
+    if (this.#scans.size === 0) this.#file.hashing();
     this.#scans.add(steps);
     try {
       const result = yield* steps;
@@ -361,6 +362,7 @@ export class GroupState {
       throw new GaiosError('STORAGE_CLOSED', 'the database was closed while it was hashed');
     } finally {
       this.#scans.delete(steps);
+      if (this.#scans.size === 0) this.#file.hashed();
     }
   }
 

@@ -255,8 +255,20 @@ describe('the hash of a database', () => {
       await machine.getCheckpointState(0);
       machine.unlockCheckpointState(0);
     };
-    // The second copy has no pin, and uses SQLite's backup.
+    // The second copy takes its pin during the hash.
     expect(await machine.stateHash(0, { pause: copy })).toEqual(expected);
+    machine.close();
+  });
+
+  test('a copy that begins during the hash has what is only in the write-ahead log', async () => {
+    const machine = filledDatabase();
+    let copy;
+    const pause = async () => void (copy ??= await machine.getCheckpointState(0));
+    const expected = await machine.stateHash(0, { pause });
+    const other = new machine.constructor({ directory: newFolder() });
+    await other.loadCheckpointState(0, copy.directory, copy.files, copy.instanceId);
+    expect(other.stateHash(0)).toEqual(expected);
+    other.close();
     machine.close();
   });
 

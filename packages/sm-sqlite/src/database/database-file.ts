@@ -41,6 +41,8 @@ export class DatabaseFile {
   #hasReaders = false;
   /** SQLite does not move the write-ahead log into the file by itself. */
   #isStill = false;
+  /** The write-ahead log while a hash is under way, and until the next commit. */
+  #walOfHash: Moved | undefined;
 
   constructor(raw: Database.Database, path: string, settings: Settings) {
     this.raw = raw;
@@ -64,12 +66,22 @@ export class DatabaseFile {
     return readFully(this.descriptor, into, offsetOf(number));
   }
 
+  /** Call this before a hash opens its statement, beside which no pragma can run. A watcher may still come then. */
+  hashing(): void {
+    if (!this.raw.inTransaction) [this.#walOfHash] = this.raw.pragma('wal_checkpoint(NOOP)') as [Moved];
+  }
+
+  /** Call this when no hash is under way any more. */
+  hashed(): void {
+    this.#walOfHash = undefined;
+  }
+
   /** Moves the write-ahead log, and keeps the file as it then is. Returns what readers have kept in the log, as `pagesInWal`. */
   watch(watcher: Watcher): Map<number, number> {
-    const { log, checkpointed } = this.move();
+    const { log, checkpointed } = this.#walOfHash ?? this.move();
     if (log < 0) throw new GaiosError('UNAVAILABLE', 'another process is writing to the database');
     const left = pagesInWal(this.walDescriptor, checkpointed, log);
-    this.#keepStill(true);
+    if (this.#walOfHash === undefined) this.#keepStill(true);
     this.watchers.add(watcher);
     return left;
   }
@@ -84,6 +96,7 @@ export class DatabaseFile {
     try {
       const [moved] = this.raw.pragma('wal_checkpoint(TRUNCATE)') as [Moved];
       this.isWhole = moved.busy === 0;
+      this.#walOfHash &&= moved;
       return moved;
     } finally {
       this.raw.pragma(`busy_timeout = ${timeoutMs}`);
@@ -104,6 +117,7 @@ export class DatabaseFile {
    */
   committing(hasReaders: boolean): void {
     this.#hasReaders = hasReaders;
+    this.#walOfHash = undefined;
     this.#keepStill(hasReaders || this.watchers.size > 0);
   }
 
