@@ -1,6 +1,6 @@
 /** Hooks of Node's module loader, which tell `gaios dev` the files that the user's module imports. */
 
-import type { InitializeHook, ResolveHook } from 'node:module';
+import type { InitializeHook, ResolveFnOutput, ResolveHook } from 'node:module';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { MessagePort } from 'node:worker_threads';
@@ -16,15 +16,22 @@ const tell = (path: string): void => {
   if (!path.includes('/node_modules/')) port?.postMessage([path, stampOf(path)]);
 };
 
-export const resolve: ResolveHook = async (specifier, context, next) => {
-  try {
-    const resolved = await next(specifier, context);
+/** Synchronous if `next` is, so that it serves both `registerHooks` and `register`. */
+export const resolve: ResolveHook = (specifier, context, next) => {
+  const found = (resolved: ResolveFnOutput): ResolveFnOutput => {
     if (resolved.url.startsWith('file:')) tell(fileURLToPath(resolved.url));
     return resolved;
-  } catch (error) {
+  };
+  const missing = (error: unknown): never => {
     // The folder changes when the missing file is made.
     if (specifier.startsWith('.') && context.parentURL?.startsWith('file:') === true)
       tell(dirname(fileURLToPath(new URL(specifier, context.parentURL))));
     throw error;
+  };
+  try {
+    const resolved = next(specifier, context);
+    return resolved instanceof Promise ? resolved.then(found, missing) : found(resolved);
+  } catch (error) {
+    return missing(error);
   }
 };

@@ -1,6 +1,6 @@
 /** The process in which `gaios dev` loads the module and runs its three nodes. It takes its orders from supervisor.ts. */
 
-import { createRequire, register } from 'node:module';
+import Module, { createRequire, register } from 'node:module';
 import { dirname, extname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
@@ -13,6 +13,7 @@ import { runService, whenAborted } from '../server/service.ts';
 import { optionsOf } from '../server/setting-flags.ts';
 import { devSettings } from './cluster.ts';
 import { DevData } from './data.ts';
+import { initialize, resolve as resolveHook } from './import-hooks.ts';
 import { DevOutput, thrownLine } from './output.ts';
 import type { DevSettings, Failure, Order, Report } from './protocol.ts';
 import { stampOf } from './watch.ts';
@@ -38,10 +39,17 @@ const failureOf = (error: unknown): Failure => {
 /** Returns a function that gives the files which were imported from now on. */
 const traceImports = (): (() => Record<string, string>) => {
   const { port1, port2 } = new MessageChannel();
-  register(`./import-hooks${extname(import.meta.url)}`, import.meta.url, {
-    data: port2,
-    transferList: [port2],
-  });
+  // Node.js 20 has only `register`, and Node.js 26 warns of it.
+  const { registerHooks } = Module as { readonly registerHooks?: (hooks: object) => void };
+  if (registerHooks === undefined) {
+    register(`./import-hooks${extname(import.meta.url)}`, import.meta.url, {
+      data: port2,
+      transferList: [port2],
+    });
+  } else {
+    void initialize(port2);
+    registerHooks({ resolve: resolveHook });
+  }
   const { cache } = createRequire(import.meta.url);
   return () => {
     const required = Object.keys(cache).filter((path) => !path.includes('/node_modules/'));
