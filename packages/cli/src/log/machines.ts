@@ -23,6 +23,7 @@ export const makeMachines = async (
   source: LogSource,
   log: GroupLog,
   module: MachinesModule,
+  { mayMove = false }: { readonly mayMove?: boolean } = {},
 ): Promise<GroupMachines> => {
   const { groupIdx, life } = log;
   const kind = await source.kindOf(log);
@@ -41,7 +42,7 @@ export const makeMachines = async (
     // Exported classes were given the directory when they were made.
     if (module.names.length === 0) for (const machine of machines.users()) keepFilesIn(machine, directory);
     const taken = machines.users().map(({ smId }) => smId);
-    released = await releasedMachines(source, module, { directory, taken });
+    released = await releasedMachines(source, module, { directory, taken, mayMove });
     for (const machine of released) machines.add(machine);
     for (const machine of machines.users()) {
       // A module may have imported an older copy of Gaios.

@@ -9,21 +9,34 @@ import type { LogSource } from './source.ts';
 /** A replay of many groups would otherwise read the log of group 0 for each of them. */
 const registers = new WeakMap<LogSource, Promise<Register>>();
 
-/** As a node makes them: those of its own release, and those that only an earlier one has. `taken`: the ids beside them. */
+interface Options {
+  readonly directory: string;
+  /** The ids of the machines beside the released ones. */
+  readonly taken: readonly number[];
+  /** A machine keeps its state where the module says, even if it has moved between memory and SQLite. */
+  readonly mayMove: boolean;
+}
+
+/** The machines that the module's release has moved between memory and SQLite. */
+export const movedMachines = ({ kept }: Register, own: MachinesModule['built']): number[] =>
+  kept.flatMap(({ smIds, bytes, hash }) =>
+    smIds.filter((smId) => own?.classes.has(smId) && hasMoved(smId, own, own.load(bytes, hash))),
+  );
+
+/** As a node makes them: those of its own release, and those that only an earlier one has. */
 export const releasedMachines = async (
   source: LogSource,
   { built: own }: MachinesModule,
-  { directory, taken }: { readonly directory: string; readonly taken: readonly number[] },
+  { directory, taken, mayMove }: Options,
 ): Promise<StateMachine[]> => {
   if (own === undefined) return [];
   const { load } = own;
   if (!registers.has(source)) registers.set(source, registerOf(source));
-  const { kept } = await registers.get(source)!;
-  const others = kept.flatMap(({ smIds: ids, bytes, hash }) =>
+  const register = await registers.get(source)!;
+  const moved = mayMove ? [] : movedMachines(register, own);
+  const others = register.kept.flatMap(({ smIds: ids, bytes, hash }) =>
     ids
-      .filter((smId) =>
-        own.classes.has(smId) ? hasMoved(smId, own, load(bytes, hash)) : !taken.includes(smId),
-      )
+      .filter((smId) => (own.classes.has(smId) ? moved.includes(smId) : !taken.includes(smId)))
       .map((smId) => makeReleased(load(bytes, hash), smId, directory, load)),
   );
   const smIds = [...own.classes.keys()].filter((smId) => !others.some((each) => each.smId === smId));

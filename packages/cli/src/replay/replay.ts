@@ -16,6 +16,7 @@ import { decodeValue, lineOf } from '../log/decode.ts';
 import { isDamage, type GroupLog } from '../log/group-log.ts';
 import { faithfulJson } from '../log/json.ts';
 import { chooseMachine, makeMachines } from '../log/machines.ts';
+import { movedMachines } from '../log/releases.ts';
 import type { LogSource } from '../log/source.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
 
@@ -84,9 +85,11 @@ export const withReplay = async <T>(
   module: MachinesModule,
   act: (replay: Replay) => Promise<T>,
 ): Promise<T> => {
-  const made = await makeMachines(options.folder, options.log, module);
+  const made = await makeMachines(options.folder, options.log, module, {
+    mayMove: options.lenient !== undefined,
+  });
   try {
-    const replay = new Replay(options, made.machines, module.name);
+    const replay = new Replay(options, made.machines, module);
     await replay.begin();
     return await act(replay);
   } finally {
@@ -99,7 +102,8 @@ export class Replay {
   /** Where the replay has begun: the instance of the checkpoint, or 0. */
   startsAfter = 0;
   readonly #options: ReplayOptions;
-  readonly #moduleName: string;
+  readonly #module: MachinesModule;
+  readonly #register = new Register();
   readonly #state: OfflineState;
   /** A machine that copied its files while operations went on contains more than the rest of its checkpoint. */
   readonly #heldUpTo = new Map<number, number>();
@@ -107,12 +111,12 @@ export class Replay {
   /** Of the last operation. It is remembered for a repeat of its request. */
   #result: unknown;
 
-  constructor(options: ReplayOptions, machines: SMFac, moduleName: string) {
+  constructor(options: ReplayOptions, machines: SMFac, module: MachinesModule) {
     const { groupIdx, life } = options.log;
     this.machines = machines;
-    this.#moduleName = moduleName;
+    this.#module = module;
     this.#options = options;
-    this.#state = new OfflineState(groupIdx, life, groupIdx === 0 ? [new Register()] : []);
+    this.#state = new OfflineState(groupIdx, life, groupIdx === 0 ? [this.#register] : []);
     if (options.machine !== undefined) chooseMachine(machines, options.machine);
   }
 
@@ -180,7 +184,7 @@ export class Replay {
 
   /** Executes all operations, and writes a checkpoint of instance `to` into a store at `root`. */
   async makeCheckpoint(root: string): Promise<void> {
-    const { log, to } = this.#options;
+    const { log, to, lenient } = this.#options;
     const lastOperations = new Map([...this.#heldUpTo.keys()].map((smId) => [smId, 0]));
     for await (const { smId, value, instanceId, batchIndex, nowMs } of this.run()) {
       const context = { groupIdx: log.groupIdx, instanceId, batchIndex, nowMs };
@@ -190,6 +194,7 @@ export class Replay {
       else await machine.executeBatchForCheckpoint([value], [context]);
       lastOperations.set(smId, instanceId);
     }
+    if (lenient !== undefined) this.#register.forget(movedMachines(this.#register, this.#module.built));
     const store = await CheckpointStore.open({ files, codec: manifestCodec }, { root });
     const used = this.machines.users().filter(({ smId }) => lastOperations.has(smId));
     await Making.freeze({ ...this.#state.freeze(to), lastOperations }, used).run({ store });
@@ -211,7 +216,7 @@ export class Replay {
     const machine = this.machines.get(smId);
     if (machine !== undefined || this.#options.machine !== undefined || this.#leaveOut(smId)) return machine;
     const { groupIdx } = this.#options.log;
-    const detail = `${this.#moduleName} has no machine ${smId}, which had commands in group ${groupIdx} up to instance ${instanceId}: add it, or, in a replay, name another one with --machine`;
+    const detail = `${this.#module.name} has no machine ${smId}, which had commands in group ${groupIdx} up to instance ${instanceId}: add it, or, in a replay, name another one with --machine`;
     throw new GaiosError('UNKNOWN_STATE_MACHINE', detail, { facts: { groupIdx, smId, instanceId } });
   }
 
@@ -244,7 +249,7 @@ export class Replay {
       if (machine === undefined) continue;
       await loadMachine(store, store.get(groupIdx, id)!, machine).catch((cause: unknown) => {
         if (isOfAnotherKind(cause) && this.#leaveOut(smId)) return;
-        const what = `machine ${smId} of ${this.#moduleName} cannot load checkpoint ${id} of group ${groupIdx}`;
+        const what = `machine ${smId} of ${this.#module.name} cannot load checkpoint ${id} of group ${groupIdx}`;
         throw new CliError(`${what}\n${thrownText(cause)}`, { cause });
       });
     }

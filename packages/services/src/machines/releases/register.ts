@@ -90,6 +90,11 @@ export class Register extends StateMachine<boolean> {
     return undefined;
   }
 
+  /** For `gaios dev`, outside any node: these machines count as new in the next target. */
+  forget(smIds: readonly number[]): void {
+    if (smIds.length > 0) this.#replace({ ...this.#state, kept: without(this.#state.kept, smIds) });
+  }
+
   /** Returns whether the entry has counted. Only the services of nodes propose, so one that cannot be read stalls. */
   execute(value: Uint8Array, { nowMs }: ExecuteContext): boolean {
     const entry = decodeState(value) as RegisterEntry;
@@ -129,9 +134,7 @@ const applied = (state: State, entry: RegisterEntry, atMs: number): State => {
     atMs,
     ...(isAdoption && { isAdoption }),
   };
-  const earlier = state.kept
-    .map((each) => ({ ...each, smIds: each.smIds.filter((smId) => !release.smIds.includes(smId)) }))
-    .filter(({ smIds }) => smIds.length > 0);
+  const earlier = without(state.kept, release.smIds);
   return {
     format: FORMAT,
     history: [...state.history, target].slice(-HISTORY_MAX),
@@ -140,6 +143,11 @@ const applied = (state: State, entry: RegisterEntry, atMs: number): State => {
     isOutrun: false,
   };
 };
+
+const without = (kept: readonly KeptRelease[], gone: readonly number[]): KeptRelease[] =>
+  kept
+    .map((each) => ({ ...each, smIds: each.smIds.filter((smId) => !gone.includes(smId)) }))
+    .filter(({ smIds }) => smIds.length > 0);
 
 /** @throws GaiosError NOT_DECODABLE, STORAGE_NEWER_FORMAT */
 const stateOf = (bytes: Uint8Array): State => {
