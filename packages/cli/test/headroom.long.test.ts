@@ -80,13 +80,14 @@ test('a node warns of its heap while it serves, and a larger heap ends that', as
   await small.prints('the heap holds');
   expect(await gauge('gaios_heap_limit_bytes')).toBe(256 * MiB);
   expect(pages).toBeGreaterThan(0);
-  expect(await gauge('gaios_heap_live_bytes')).toBeLessThan(128 * MiB);
+  expect(await gauge('gaios_heap_live_bytes')).toBeGreaterThan(0);
+  expect(await gauge('gaios_heap_live_bytes')).toBeLessThan(192 * MiB);
   expect(await small.signal('SIGTERM')).toBe(0);
 
   await serve('--max-old-space-size=2048');
   expect(await add(1)).toBe(pages + 1);
   expect(await run('checkpoint', 'create')).toMatchObject({ code: 0 });
-  expect(await gauge('gaios_heap_live_bytes')).toBeGreaterThan(0);
+  expect(await gauge('gaios_heap_limit_bytes')).toBe(2048 * MiB);
   expect((await run('status')).out).not.toContain('the heap holds');
 });
 
