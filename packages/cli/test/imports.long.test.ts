@@ -11,7 +11,7 @@ import { project, type Files } from '../../releases/test/project.ts';
 const LONG_MS = 120_000;
 const pathOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const node = async (cwd: string, ...args: string[]): Promise<string> =>
-  (await promisify(execFile)(process.execPath, args, { cwd })).stdout;
+  (await promisify(execFile)(process.execPath, args, { cwd, env: { PATH: process.env.PATH } })).stdout;
 const check = (cwd: string, module: string): Promise<string> =>
   node(
     cwd,
