@@ -43,8 +43,7 @@ export class Watchdogs {
 
   portOf({ nodeId, disk, kill }: WatchedProcess): Watchdog {
     let isDead = false;
-    const meet = (run: Run, id: number): void => {
-      const fate = isDead ? 'overflow' : this.#fateOf(run, id);
+    const meet = (run: Run, fate: Fate): void => {
       if (fate === 'finishes') return;
       if (fate !== 'overflow') {
         isDead = true;
@@ -58,7 +57,9 @@ export class Watchdogs {
       unfinished: this.#notes.get(disk),
       began: (handler, entry) => {
         const run = { ...handler, nodeId, nonce: nonceOf(entry), boot: disk.boot };
-        meetFate = (id) => meet(run, id);
+        // A node that checks for mistakes runs the handler twice on trial first. All three runs must end alike.
+        let fate: Fate | undefined;
+        meetFate = (id) => meet(run, isDead ? 'overflow' : (fate ??= this.#fateOf(run, id)));
       },
       ended: () => void (meetFate = undefined),
     };
