@@ -102,6 +102,8 @@ export const runRecipes = async (
 };
 
 class Workload extends HostWorkload<Task> {
+  /** The clients renew the leases of their ephemeral keys. */
+  readonly keepsWriting = true;
   protected readonly hosts: readonly Host[];
   protected readonly faults = [...hostFaults, 'close', 'close'] as const;
   protected readonly atLeast = { acknowledged: 20, read: 5, watched: 5, held: 2, finished: 2 };

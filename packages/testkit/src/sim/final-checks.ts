@@ -5,6 +5,7 @@
  * replaces lost machines. In the end no configuration is joint, and every member is bound and has caught up.
  */
 
+import { BusyLog, type LogEnd } from './busy-log.ts';
 import { FinalCheckpointChecks } from './final-checkpoint-checks.ts';
 import { violated } from './checkers/violation.ts';
 import type { Clients } from './cluster/clients.ts';
@@ -33,11 +34,17 @@ export class FinalChecks {
   readonly #wanted = new Map<string, LastProposal>();
   /** Set in runs with checkpoints of the simulator's own machines. */
   readonly #checkpoints: FinalCheckpointChecks | undefined;
+  readonly #keepsWriting: boolean;
+  /** By group, since the last look at which the replicas were equal or something else was open. */
+  #busyLogs: BusyLog[] = [];
+  /** By group: how far its replicas must have come, if they may lag. */
+  #due: readonly (LogEnd | undefined)[] = [];
   /** Time of the last request to add a node to group 0 again. */
   #askedMs = -Infinity;
   #takesCheckpoints = false;
 
-  constructor(world: World, clients: Clients, plan?: CheckpointPlan) {
+  constructor(world: World, clients: Clients, plan?: CheckpointPlan, keepsWriting = false) {
+    this.#keepsWriting = keepsWriting;
     this.#world = world;
     this.#clients = clients;
     this.#checkpoints = plan && new FinalCheckpointChecks(world, plan);
@@ -59,15 +66,20 @@ export class FinalChecks {
     mover?.finish();
     this.#help();
     this.#repeat();
-    return (
+    const isSettled =
       living.every(({ isUp }) => isUp) &&
       this.#wanted.size === 0 &&
       watcher.calls.open === 0 &&
       operator.open === 0 &&
       (mover?.open.length ?? 0) === 0 &&
       this.#clients.openReads === 0 &&
-      this.#groups.every((groupIdx) => roster.configuration(groupIdx).outgoing === undefined) &&
-      this.#groups.every((groupIdx) => this.#isEqual(groupIdx)) &&
+      this.#groups.every((groupIdx) => roster.configuration(groupIdx).outgoing === undefined);
+    const areEqual = isSettled && this.#groups.every((groupIdx) => this.#isEqual(groupIdx));
+    const mayLag = this.#keepsWriting && isSettled && !areEqual;
+    if (!mayLag) this.#busyLogs = [];
+    this.#due = mayLag ? this.#groups.map((groupIdx) => this.#lookAtLog(groupIdx)) : [];
+    return (
+      (mayLag ? this.#due.every((due, groupIdx) => this.#isEqual(groupIdx, due)) : areEqual) &&
       (!this.#takesCheckpoints || this.#checkpoints?.isDone() === true)
     );
   }
@@ -105,7 +117,7 @@ export class FinalChecks {
     return `after ${FinalChecks.limitMs} ms without faults: ${open}\n${changes.join('\n')}\n${nodes.join('\n')}${checkpoints}`;
   }
 
-  /** Checks that every live replica of a member has executed the whole history in its present life. */
+  /** Checks that every live replica of a member has executed the whole history, or what is due, in its present life. */
   check(): void {
     const { living, watcher, roster } = this.#world;
     for (const { life, nodeId } of living) {
@@ -113,7 +125,7 @@ export class FinalChecks {
         if (!roster.isMember(nodeId, groupIdx)) continue;
         const whole = watcher.operations.count(groupIdx);
         const own = watcher.operations.countOf(`${life}/${groupIdx}`, groupIdx);
-        if (own !== whole)
+        if (own > whole || own < (this.#due[groupIdx]?.operations ?? whole))
           violated('durability', `replica ${life}/${groupIdx} has ${own} of ${whole} operations`);
       }
     }
@@ -247,8 +259,17 @@ export class FinalChecks {
     return !roster.isFormer(node, groupIdx) || this.#mayBeEmptied(node);
   }
 
-  /** Whether all members have executed the same instances, and all that can be bound are bound. */
-  #isEqual(groupIdx: number): boolean {
+  #lookAtLog(groupIdx: number): LogEnd | undefined {
+    const { living, watcher, nowMs } = this.#world;
+    return (this.#busyLogs[groupIdx] ??= new BusyLog()).look({
+      atMs: nowMs,
+      instanceId: Math.max(...living.map((node) => node.status(groupIdx)?.chosenUpTo ?? 0)),
+      operations: watcher.operations.count(groupIdx),
+    });
+  }
+
+  /** Whether all members have executed the same instances, or those `due`, and all that can be bound are bound. */
+  #isEqual(groupIdx: number, due?: LogEnd): boolean {
     const { living, roster } = this.#world;
     const members = living.filter(({ nodeId }) => roster.isMember(nodeId, groupIdx));
     const first = members[0]?.status(groupIdx);
@@ -261,8 +282,8 @@ export class FinalChecks {
         leader !== 0 &&
         leader === first.leader &&
         chosenUpTo === executedUpTo &&
-        executedUpTo === first.executedUpTo &&
-        checksum === first.checksum
+        (due === undefined ? executedUpTo === first.executedUpTo : executedUpTo >= due.instanceId) &&
+        (executedUpTo !== first.executedUpTo || checksum === first.checksum)
       );
     });
   }

@@ -5,6 +5,8 @@ import type { PlannedOperation } from './cluster/clients.ts';
 import type { Phase } from './cluster/phase.ts';
 
 export interface Outsiders {
+  /** They write until the run ends, so replicas may always be a little behind (busy-log.ts). */
+  readonly keepsWriting?: boolean;
   /** Gets the operations of the scenario, in place of the nodes. Without it, the nodes' own clients get them. */
   call?(planned: PlannedOperation): void;
   /** Called when the faults of the cluster end. */

@@ -370,7 +370,7 @@ class Simulation {
   async #withoutFaults(): Promise<void> {
     const world = this.#world;
     const { watcher } = world;
-    const checks = new FinalChecks(world, this.#clients, this.#plan);
+    const checks = new FinalChecks(world, this.#clients, this.#plan, this.#outsiders?.keepsWriting);
     const phases = checks.phases(() => this.#lastWork(), this.#typed?.lastPhases);
     for (const { name, check = 'liveness', begin, lacks, goOn } of phases) {
       if (watcher.failure !== undefined) return;
