@@ -32,8 +32,9 @@ export default {
   // Jest would leave one core of two idle; tests that run real processes leave enough of both.
   maxWorkers: Math.max(2, Math.floor(availableParallelism() / 2)),
   // A worker keeps the modules of every test file that it has run, some 10 MB each, and would run out of memory near the
-  // end. So it is replaced when it has grown this much.
-  workerIdleMemoryLimit: '1GB',
+  // end. So it is replaced when it has grown this much. Nodes that run in a worker share its heap, and at a fifth of the
+  // limit they add a warning to their status.
+  workerIdleMemoryLimit: '400MB',
   // A bound for what hangs, not a promise: shared machines pause for seconds.
   testTimeout: 30_000,
   coverageProvider: 'v8',
