@@ -3,6 +3,7 @@
  * this is the last line. `npm test` has more to count, and gets the numbers through a file (test.mjs).
  */
 import { writeFileSync } from 'node:fs';
+import { relative } from 'node:path';
 
 export default class SummaryReporter {
   onRunComplete(_contexts, results) {
@@ -12,8 +13,11 @@ export default class SummaryReporter {
       .flatMap((file) => file.testResults)
       .filter(({ status }) => status !== 'passed' && status !== 'failed')
       .map(({ fullName }) => fullName);
+    const failedFiles = results.testResults
+      .filter((file) => file.numFailingTests > 0 || file.testExecError !== undefined)
+      .map((file) => relative('.', file.testFilePath));
     const file = process.env.GAIOS_TEST_SUMMARY;
-    if (file !== undefined) writeFileSync(file, JSON.stringify({ passed, failed, skipped }));
+    if (file !== undefined) writeFileSync(file, JSON.stringify({ passed, failed, skipped, failedFiles }));
     // Print at the exit, because Jest's own summary comes after this call.
     else process.once('exit', () => console.log(`${passed} passed, ${failed} failed`));
   }

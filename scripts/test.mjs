@@ -51,7 +51,8 @@ const jest = async () => {
     const env = { GAIOS_TEST_SUMMARY: summary, GAIOS_TESTS: tier };
     const code = await runNode([...args, ...jestArguments], env);
     if (wasInterrupted(code)) process.exitCode = code;
-    const { passed, failed, skipped } = readSummary(summary);
+    const { passed, failed, skipped, failedFiles = [] } = readSummary(summary);
+    for (const file of failedFiles) console.log(`FAILED: ${file}`);
     // A run that ended badly has failed, even if no single test has.
     return { passed, failed: code === 0 ? failed : Math.max(1, failed), skipped };
   } finally {
