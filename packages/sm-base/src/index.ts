@@ -87,4 +87,3 @@ export {
   type Batch,
   type Proposal,
 } from './value.ts';
-export { PINNED_FILE, pinnedFileOf, type PinnedFile } from './pinned-file.ts';

@@ -1,4 +1,4 @@
-/** The state machines of one group by id (SMFac in phxpaxos). */
+/** `SMFac`, and the checks of a state machine that is added to a group. */
 
 import { GaiosError } from './errors.ts';
 import { SnapshotStateMachine } from './snapshot-state-machine.ts';
@@ -27,6 +27,10 @@ const cannotLoad = (machine: Partial<SnapshotStateMachine>): boolean =>
   machine.loadCheckpoint === SnapshotStateMachine.prototype.loadCheckpoint &&
   typeof machine.loadSnapshot !== 'function';
 
+/**
+ * Finds the state machines of one group by their `smId`. A node makes one for each group, from the option
+ * `stateMachines` and from `addStateMachine`.
+ */
 export class SMFac {
   readonly #groupIdx: number;
   readonly #machines = new Map<number, StateMachine>();

@@ -12,10 +12,10 @@ import {
   type Contents,
   type ExecuteContext,
   type ExecutedBefore,
-  type PinnedFile,
   type Slices,
   type Timer,
 } from '@gaios/sm-base';
+import type { PinnedFile } from '@gaios/sm-base/internal';
 
 import { openConnection, unlock, type Connection } from './database/connection.ts';
 import type { ConnectionOptions } from './database/connection-options.ts';

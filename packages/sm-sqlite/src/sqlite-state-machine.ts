@@ -12,15 +12,14 @@ import {
 import {
   CONTENTS,
   GaiosError,
-  PINNED_FILE,
   StateMachine,
   type CheckpointFiles,
   type Contents,
   type ExecuteContext,
   type ExecutedBefore,
-  type PinnedFile,
   type Slices,
 } from '@gaios/sm-base';
+import { PINNED_FILE, type PinnedFile } from '@gaios/sm-base/internal';
 
 import type { ConnectionOptions } from './database/connection-options.ts';
 import { toGaiosError } from './base/errors.ts';

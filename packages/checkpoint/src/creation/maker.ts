@@ -7,13 +7,13 @@
 import {
   GaiosError,
   isSnapshotMachine,
-  pinnedFileOf,
   type CheckpointFiles,
   type Slices,
   type Snapshot,
   type SnapshotDigest,
   type StateMachine,
 } from '@gaios/sm-base';
+import { pinnedFileOf } from '@gaios/sm-base/internal';
 import { checkIsFile, piecesOf, withFile } from '../base/file-io.ts';
 import { checkFiles, checkPiece, checkSnapshot, ignore, instanceOf } from './machine-results.ts';
 import { checkPath, join } from '../base/names.ts';

@@ -6,7 +6,8 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, posix } from 'node:path';
-import { PINNED_FILE, type Clock, type FileSystem, type StateMachine } from '@gaios/sm-base';
+import type { Clock, FileSystem, StateMachine } from '@gaios/sm-base';
+import { PINNED_FILE } from '@gaios/sm-base/internal';
 import type { VirtualClock } from '../../ports/virtual-clock.ts';
 import { overriding } from './overriding.ts';
 
