@@ -92,7 +92,7 @@ their own, and so do [its calls for state machines on bytes](engine.md). ${NOTE}
           'run close onClose nodeId adminAddress clientUrl status readiness readBarrier waitFor',
         ),
         from: 'gaios',
-        names: words('NodeAddress CallOptions readOptions printable'),
+        names: words('NodeAddress CallOptions Progress readOptions printable'),
       },
       {
         heading: 'Machines and their effects',
@@ -187,11 +187,20 @@ their own, and so do [its calls for state machines on bytes](engine.md). ${NOTE}
   {
     file: 'engine',
     title: 'The engine',
-    about: 'the calls of `Node` for state machines on bytes',
-    introduction: `You need these calls of \`Node\` only for [state machines on bytes](../state-machines.md), or to [port a phxpaxos
-service](../phxpaxos.md). Their types, the base classes and the ports are in \`gaios/engine\`, with doc comments that your
-editor shows.`,
+    about: '`StateMachine`, `SMCtx`, `SMFac`, and the calls of `Node` for them',
+    introduction: `[A service on the engine](../engine.md) is the guide to these classes, and to the calls of \`Node\` that follow
+them. \`onMasterChange\` and \`onMembershipChange\` are [options](options.md). ${NOTE}`,
     sections: [
+      {
+        heading: 'State machines',
+        from: 'gaios/engine',
+        names: [
+          ...words('StateMachine ExecuteContext QueryContext CheckpointFiles'),
+          { name: 'SnapshotStateMachine', members: words('beginSnapshot loadSnapshot') },
+          ...words('Slices SMCtx'),
+          { name: 'SMFac', members: words('constructor add get users all') },
+        ],
+      },
       {
         heading: 'Proposing and reading',
         nodeMembers: words('propose batchPropose outcome read flush addStateMachine'),
