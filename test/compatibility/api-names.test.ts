@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { needs } from '../support/needs.ts';
-import { droppedNames } from './api-names.ts';
+import { addedExports, droppedNames } from './api-names.ts';
 import { run, thisCheckout } from './processes.ts';
 import { COMMITS } from './release.ts';
 
@@ -31,6 +31,19 @@ for (const [release, commit] of Object.entries(COMMITS).slice(1)) {
     60_000,
   );
 }
+
+needs('git', 'history')(
+  'each export since the last release is in the reference; wiring belongs in an internal entry',
+  async () => {
+    const pages = join(thisCheckout, 'docs/reference');
+    const reference = readdirSync(pages)
+      .map((page) => readFileSync(join(pages, page), 'utf8'))
+      .join('');
+    const added = addedExports(await reportsOf(Object.values(COMMITS).at(-1)), present);
+    expect(added.filter((name) => !reference.includes(`\n### ${name}\n`))).toEqual([]);
+  },
+  60_000,
+);
 
 const BOX = `export class Box {
   static open(mode: Mode): Box;
@@ -91,6 +104,12 @@ test.each([
 ])('the comparison accepts %s', (_, edit) => {
   expect(edit(BOX)).not.toBe(BOX);
   expect(droppedBy(edit)).toEqual([]);
+});
+
+test('a new export counts, unless its entry is internal', () => {
+  const addedTo = (file) =>
+    addedExports(new Map([['box.txt', BOX]]), new Map([[file, `export const LID: number;\n${BOX}`]]));
+  expect(['box.txt', 'new.txt', 'box.internal.txt'].map(addedTo)).toEqual([['LID'], ['LID'], []]);
 });
 
 test('only an internal entry may go, or lose its exports', () => {

@@ -72,6 +72,16 @@ const withMentioned = (start: readonly Named[], scopes: readonly Map<string, Nam
 /** `@gaios.machine.internal.txt` is the report of `@gaios/machine/internal`. */
 const isInternal = (file: string): boolean => file.endsWith('.internal.txt');
 
+/** The exports of public entries that `released` lacks. A name that another entry had is not new. */
+export const addedExports = (released: Reports, present: Reports): string[] => {
+  const namesOf = (reports: Reports): Set<string> =>
+    new Set(
+      [...reports].flatMap(([file, text]) => (isInternal(file) ? [] : [...parse(text).exports.keys()])),
+    );
+  const known = namesOf(released);
+  return [...namesOf(present)].filter((name) => !known.has(name));
+};
+
 /** What `released` has and `present` lacks, such as `gaios.txt: Node.propose`. */
 export const droppedNames = (released: Reports, present: Reports): string[] => {
   const reports = new Map([...present].map(([file, text]) => [file, parse(text)]));
