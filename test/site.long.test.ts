@@ -79,6 +79,18 @@ needs('chromium')('a search finds an error code in the reference, and leads ther
   }),
 );
 
+needs('chromium')('no example of the front page is cut off on a laptop', () =>
+  browse(
+    async (page) => {
+      const hidden = await page
+        .locator('main [class*="language-"] pre')
+        .evaluateAll((all) => all.map((each) => each.scrollWidth - each.clientWidth));
+      expect(new Set(hidden)).toEqual(new Set([0]));
+    },
+    { width: 1366, height: 768 },
+  ),
+);
+
 needs('chromium')('every diagram is drawn, and no page with one is wider than a phone', () =>
   browse(
     async (page) => {

@@ -139,7 +139,7 @@ const isFree = (port: number): Promise<boolean> =>
 export const freePorts = async (): Promise<(text: string) => string> => {
   for (;;) {
     const shift = 3000 + 4 * Math.floor(Math.random() * 5000);
-    const ports = [7001, 7002, 7003, 7101, 7102, 7103, 7201, 7202, 7203, 7301, 7302, 7303, 7600].map(
+    const ports = [7001, 7002, 7003, 7004, 7101, 7102, 7103, 7201, 7202, 7203, 7301, 7302, 7303, 7600].map(
       (port) => port + shift,
     );
     if ((await Promise.all(ports.map(isFree))).every(Boolean))

@@ -47,6 +47,29 @@ test('a new node runs only what it gets, also if the directory is older than the
   expect(world.cluster.node(4).readiness().ready).toBe(true);
 });
 
+test('with three nodes on each computer, the loss of any computer costs no group its quorum', async () => {
+  const computers = { a: [1, 4, 7], b: [2, 5, 8], c: [3, 6, 9] };
+  const groups = upTo(9, 0);
+  world = await PlacementCluster.start({ voters: 3, groupCount: groups.length });
+  const { cluster } = world;
+  for (const [zone, [first, ...added]] of Object.entries(computers)) {
+    await cluster.stop(first);
+    await world.complete(cluster.boot(first, { zone }));
+    await world.add(added, { zone });
+  }
+  expect(counts(await world.complete(world.rebalance(3)))).toEqual(upTo(9).map(() => '3/1'));
+
+  for (const [zone, nodeIds] of Object.entries(computers)) {
+    for (const nodeId of nodeIds) world.crash(nodeId);
+    await cluster.advance(5_000);
+    for (const groupIdx of groups) await world.append(groupIdx, zone);
+    for (const nodeId of nodeIds) await world.complete(cluster.boot(nodeId, { zone }));
+    await cluster.advance(5_000);
+  }
+  for (const groupIdx of groups)
+    expect(await world.logAt(cluster.leaderOf(groupIdx).nodeId, groupIdx)).toEqual(['a', 'b', 'c']);
+});
+
 test('balanceMasters leaves the masters where they were put', async () => {
   const node = { balanceMasters: true, tuning: { balanceAfterMs: 500 } };
   world = await PlacementCluster.start({ voters: 4, groupCount: 8, node });

@@ -1,0 +1,34 @@
+/** The programs on `gaios/engine` in the README and in docs/engine.md print what these pages say. */
+
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
+import { codeBlocks, freePorts, Project, root } from './install/project.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'gaios-engine-guide-'));
+symlinkSync(join(root, 'examples/echo/node_modules'), join(folder, 'node_modules'));
+const project = new Project(folder);
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const save = async (page) => {
+  for (const block of codeBlocks(page, 'js').map(await freePorts()))
+    project.write(/^\/\/ (\w+\.mjs)/.exec(block)[1], block);
+};
+
+test('the counter of the README keeps its count', async () => {
+  await save('README.md');
+  expect(await project.run('node counter.mjs && node counter.mjs')).toMatch(/^2\n(.*\n)*4\n/m);
+}, 120_000);
+
+test('a fourth node joins the warehouse by a checkpoint, and both callbacks report', async () => {
+  await save('docs/engine.md');
+  expect(await project.run('node main.mjs 2>reports')).toBe(codeBlocks('docs/engine.md', 'text')[0]);
+  const reports = await project.run('cat reports');
+  for (const groupIdx of [0, 1, 2]) {
+    expect(reports).toMatch(new RegExp(`node 1, group ${groupIdx}: master [123]`));
+    expect(reports).toMatch(
+      new RegExp(`node 1, group ${groupIdx}: 3 members[^]*node 1, group ${groupIdx}: 4 members`),
+    );
+  }
+}, 120_000);
