@@ -10,6 +10,8 @@ import { runCheckpoint } from './checkpoint/run.ts';
 import { runClients } from './clients/run.ts';
 import { compareCluster } from './cluster/compare.ts';
 import { runCluster } from './cluster/run.ts';
+import { runElections } from './failover/elections.ts';
+import { runFailover } from './failover/gaps.ts';
 import { openBuilds, type Build } from './harness/builds.ts';
 import { Comparisons, ratioLinesOf } from './harness/comparisons.ts';
 import { parsePlan, usage, type Plan, type Suite } from './harness/plan.ts';
@@ -157,6 +159,8 @@ const main = async (): Promise<number> => {
     return 0;
   }
   if (process.argv[2] === 'capacity') return runCapacity(process.argv.slice(3)).then(() => 0);
+  if (process.argv[2] === 'failover') return runFailover(process.argv.slice(3)).then(() => 0);
+  if (process.argv[2] === 'elections') return runElections(process.argv.slice(3));
   const plan = planOrUsage();
   if (plan === undefined) return 2;
   return needsNamespace(plan) ? runInNamespace(plan) : measure(plan);

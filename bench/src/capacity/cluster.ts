@@ -1,4 +1,4 @@
-/** Three processes of `gaios serve` with the default options, and the commands of their operator. */
+/** Three processes of `gaios serve`, and the commands of their operator. */
 
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -24,10 +24,10 @@ export class Cluster {
   readonly #env: NodeJS.ProcessEnv;
   readonly #nodes = new Map<number, ChildProcess>();
 
-  constructor(folder: string, ports: readonly number[]) {
+  constructor(folder: string, ports: readonly number[], options: NodeJS.ProcessEnv = {}) {
     this.#folder = folder;
     this.#ports = ports;
-    this.#env = { GAIOS_SECRET_FILE: join(folder, 'secret') };
+    this.#env = { ...options, GAIOS_SECRET_FILE: join(folder, 'secret') };
     writeFileSync(join(folder, 'secret'), randomBytes(16).toString('hex'), { mode: 0o600 });
     writeFileSync(
       join(folder, 'server.mjs'),
@@ -90,9 +90,13 @@ export class Cluster {
     }
   }
 
-  async stop(nodeId: number): Promise<void> {
+  freeze(nodeId: number): void {
+    this.#nodes.get(nodeId)?.kill('SIGSTOP');
+  }
+
+  async stop(nodeId: number, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     const node = this.#nodes.get(nodeId);
-    if (node?.kill('SIGTERM') === true) await once(node, 'exit');
+    if (node?.kill(signal) === true) await once(node, 'exit');
     this.#nodes.delete(nodeId);
   }
 

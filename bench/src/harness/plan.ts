@@ -115,7 +115,11 @@ Peers run only if you name them, by a flag or by a variable such as BENCH_ETCD:
   --phxpaxos PROGRAM  cluster; a driver of your own, as described in bench/README.md
   --redisraft MODULE  kv
 pnpm bench capacity [--only memory|sqlite] [--scale 0.1,1] [--dir FOLDER]
-  The tables of docs/capacity.md. The scale 1 is 3 million objects, or 10 million rows.`;
+  The tables of docs/capacity.md. The scale 1 is 3 million objects, or 10 million rows.
+pnpm bench failover [--timeouts 1000,250] [--rounds 5] [--etcd PROGRAM] [--dir FOLDER]
+  How long a client waits when the leader stops, is killed or freezes, at each election timeout.
+pnpm bench elections [--timeouts 200,300] [--minutes 10] [--rate 300] [--records 100000] [--dir FOLDER]
+  Tries election timeouts, the shortest first, until one causes no election under load.`;
 
 const MEMORY = 'cluster/memory';
 /** Ten minutes, less the time to print and to clean up. */
@@ -252,7 +256,7 @@ const versionOf = (text: string): string => {
 const isMeant = (row: string, part: string): boolean =>
   part.endsWith('$') ? row.endsWith(part.slice(0, -1)) : row.includes(part);
 
-const positive = (name: string, text: string | undefined, fallback: number): number => {
+export const positive = (name: string, text: string | undefined, fallback: number): number => {
   const value = text === undefined ? fallback : Number(text);
   if (value > 0 && Number.isFinite(value)) return value;
   throw new RangeError(`--${name} ${text}: not a number above 0`);

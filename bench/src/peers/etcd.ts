@@ -1,5 +1,6 @@
-/** Three members of etcd on loopback, with their defaults: writes are synced. */
+/** Three members of etcd on loopback, with their defaults unless `tuning` has flags. Writes are synced. */
 
+import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { freePorts } from '../harness/work-dir.ts';
 import { Servers } from './servers.ts';
@@ -9,10 +10,12 @@ const MEMBERS = [0, 1, 2] as const;
 export const startEtcd = async (
   program: string,
   parentFolder: string,
-): Promise<{ servers: Servers; leaderUrl: string }> => {
+  tuning: Readonly<Record<string, number>> = {},
+): Promise<{ servers: Servers; leaderUrl: string; members: ReadonlyMap<string, ChildProcess> }> => {
   const servers = new Servers(parentFolder);
   const all = (await freePorts(2 * MEMBERS.length)).map((port) => `http://127.0.0.1:${port}`);
   const [urls, peerUrls] = [all.slice(0, MEMBERS.length), all.slice(MEMBERS.length)];
+  const members = new Map<string, ChildProcess>();
   for (const at of MEMBERS) {
     const flags = {
       name: `m${at}`,
@@ -25,22 +28,24 @@ export const startEtcd = async (
       'initial-cluster-state': 'new',
       logger: 'zap',
       'log-level': 'error',
+      ...tuning,
     };
-    servers.spawn(
+    const member = servers.spawn(
       program,
       Object.entries(flags).map(([name, value]) => `--${name}=${value}`),
     );
+    members.set(urls[at]!, member);
   }
   let leaderUrl = '';
   await servers.until('etcd has a leader', async () => {
     for (const url of urls) if (await leads(url)) leaderUrl = url;
     return leaderUrl !== '';
   });
-  return { servers, leaderUrl };
+  return { servers, leaderUrl, members };
 };
 
 /** Uses etcd's JSON gateway. */
-const leads = async (url: string): Promise<boolean> => {
+export const leads = async (url: string): Promise<boolean> => {
   try {
     const answer = await fetch(`${url}/v3/maintenance/status`, {
       method: 'POST',
