@@ -15,6 +15,9 @@ catalogs:
     croner:
       specifier: 11.2.0
       version: 11.2.0
+    csv-parse:
+      specifier: ^7.0.3
+      version: 7.0.3
     esbuild:
       specifier: 0.28.2
       version: 0.28.2
@@ -63,6 +66,9 @@ importers:
       croner:
         specifier: 11.2.0
         version: 11.2.0
+      csv-parse:
+        specifier: ^7.0.3
+        version: 7.0.3
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
@@ -335,9 +341,15 @@ importers:
       '@gaios/storage-sqlite':
         specifier: workspace:*
         version: link:../storage-sqlite
+      better-sqlite3:
+        specifier: link:../../scripts/better-sqlite3
+        version: link:../../scripts/better-sqlite3
       commander:
         specifier: 'catalog:'
         version: 14.0.3
+      csv-parse:
+        specifier: 'catalog:'
+        version: 7.0.3
       gaios:
         specifier: workspace:*
         version: link:../node
@@ -2471,6 +2483,9 @@ packages:
 
   csstype@3.2.4:
     resolution: {integrity: sha512-PoKaoPzQapnEoqUSnHx1u6W6ku8CVEgKsnpmmzU3m1nwkidpPBQ8V/Zq2+bWNrsOKoKLwTGdbx6xF7BXP1zLVQ==}
+
+  csv-parse@7.0.3:
+    resolution: {integrity: sha512-YFd3QM/yo17vH91L1IOZuvl09zM0zEEtdfTcOCKWcMdM++MNaQSyp09slXyFCLaPXvHstQFx/xC8myiFHSMUvw==}
 
   date-fns@4.4.0:
     resolution: {integrity: sha512-+1UMbeh68lH1SegH83CGWwpb6OHHbpSgr3+s5Eww5M4CAgswBpoWS0AjTOfEJ33HiYKz1hdj/KTFprzXHmq/6w==}
@@ -5031,6 +5046,8 @@ snapshots:
       which: 2.0.2
 
   csstype@3.2.4: {}
+
+  csv-parse@7.0.3: {}
 
   date-fns@4.4.0: {}
 

@@ -40,6 +40,7 @@ catalog:
   commander: 14.0.3
   # Handlers use it, so another version may change what a log means (packages/recipes/src/machines/parts/cron.ts).
   croner: 11.2.0
+  csv-parse: ^7.0.3
   # Another version may bundle the same code differently, which makes it another release.
   esbuild: 0.28.2
   eventemitter3: ^5.0.4
