@@ -24,6 +24,9 @@ const complain = (problem) => {
 
 const declarations = new Declarations();
 
+/** A page that is not generated, and that the index only lists. */
+const written = (name, about) => [name, about, readFileSync(join(root, `docs/reference/${name}.md`), 'utf8')];
+
 /** The name of each file, what the index says about it, and its text. */
 const pages = [
   ...apiPages(declarations, complain),
@@ -36,6 +39,12 @@ const pages = [
   ],
   ['metrics', 'what Prometheus gets', metricsPage(metricRows)],
   ['events', 'what `node.on` reports', eventsPage(declarations)],
+  written('reading-metrics', 'sums and maxima over nodes'),
+  written('limits', 'clients, sessions, readers and recipes'),
+  written('admin', 'requests, and the proof for changes'),
+  written('commands', 'exit codes and output'),
+  written('json', 'maps, dates and bigints'),
+  written('phxpaxos', 'their equivalents in Gaios'),
 ];
 
 const index = page(

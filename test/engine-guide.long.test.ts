@@ -11,9 +11,9 @@ symlinkSync(join(root, 'examples/echo/node_modules'), join(folder, 'node_modules
 const project = new Project(folder);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const save = async (page) => {
+const save = async (page, change = (text) => text) => {
   for (const block of codeBlocks(page, 'js').map(await freePorts()))
-    project.write(/^\/\/ (\w+\.mjs)/.exec(block)[1], block);
+    project.write(/^\/\/ (\w+\.mjs)/.exec(block)[1], change(block));
 };
 
 test('the counter of the README keeps its count', async () => {
@@ -22,7 +22,11 @@ test('the counter of the README keeps its count', async () => {
 }, 120_000);
 
 test('a fourth node joins the warehouse by a checkpoint, and both callbacks report', async () => {
-  await save('docs/engine.md');
+  const reads = codeBlocks('docs/requests.md', 'js')
+    .join('')
+    .replaceAll('instanceId }', 'instanceId: written }')
+    .replace('0, instanceId', '0, written');
+  await save('docs/engine.md', (text) => text.replace('await Promise.all([...nodes', `${reads}$&`));
   expect(await project.run('node main.mjs 2>reports')).toBe(codeBlocks('docs/engine.md', 'text')[0]);
   const reports = await project.run('cat reports');
   for (const groupIdx of [0, 1, 2]) {

@@ -768,7 +768,7 @@ tests:
               summary: 'Machine 1 of bad has dead letters.'
               description: >-
                 Timers or continuations have failed, and their work is not done. Deploy the fix, and then
-                retry or drop them; see "Work waits for you" in docs/recovery.md. They count towards the limit
+                retry or drop them; see "Dead letters" in docs/failures.md. They count towards the limit
                 of the outbox.
 
   - name: GaiosMessagesStopped

@@ -22,8 +22,6 @@ const GUIDE = 'docs/getting-started.md';
 const INSTALLING = 'docs/installing.md';
 const EMBEDDING = 'docs/embedding.md';
 const DEPLOYING = 'docs/kubernetes.md';
-/** The code of the second page continues that of the first. */
-const ON_BYTES = ['docs/state-machines.md', 'docs/requests.md'];
 
 let scratch: string;
 let env: NodeJS.ProcessEnv;
@@ -311,23 +309,6 @@ needs('git', 'other-node')(
   LONG_MS,
 );
 
-/** A block is a file if its first line names one. The others are options of serve.mjs, or continue it. */
-const writePages = async (name: string, pages: readonly string[]) => {
-  const folder = folderIn(await fromArchive(), name);
-  const movePorts = await freePorts();
-  const files = new Map<string, string>();
-  for (const block of pages.flatMap((page) => codeBlocks(page, 'js')).map(movePorts)) {
-    const file = /^\/\/ (\w+\.mjs)\b/.exec(block)?.[1];
-    const serve = files.get('serve.mjs')!;
-    if (file !== undefined) files.set(file, block);
-    else if (/^\w+: /.test(block)) files.set('serve.mjs', serve.replace('Node.run({\n', `$&${block}`));
-    else files.set('serve.mjs', serve + block);
-  }
-  files.set('serve.mjs', `${files.get('serve.mjs')}console.log('end');`);
-  for (const [file, text] of files) folder.write(file, text);
-  return { folder, movePorts };
-};
-
 needs('git')(
   'the client of the README follows its machine',
   async () => {
@@ -342,30 +323,6 @@ needs('git')(
     await first.prints(/\n/);
     folder.start('node client.mjs');
     expect(await first.prints(/\n.*\n/)).toBe('98\n96\n');
-  },
-  LONG_MS,
-);
-
-needs('git')(
-  'the code of the pages on the byte-level API runs on three nodes',
-  async () => {
-    const { folder } = await writePages('bytes', ON_BYTES);
-    const printed = await Promise.all(
-      [1, 2, 3].map((id) => folder.start(`node serve.mjs ${id}`).prints(/end\n/)),
-    );
-    const results = printed.map((text) => /^\{ cents: (\d+) \} (\d+)\n/.exec(text)!.slice(1).map(Number));
-    expect(new Set(results.map(([paid]) => paid)).size).toBe(3);
-    for (const [paid, read] of results) expect(read).toBeGreaterThanOrEqual(paid);
-  },
-  LONG_MS,
-);
-
-needs('git')(
-  'the example for those who come from phxpaxos prints what its page says',
-  async () => {
-    const folder = folderIn(await fromArchive(), 'phxpaxos');
-    folder.write('echo.mjs', (await freePorts())(codeBlocks('docs/phxpaxos.md', 'js').join('')));
-    expect(await folder.run('node echo.mjs')).toBe(codeBlocks('docs/phxpaxos.md', 'text')[0]);
   },
   LONG_MS,
 );

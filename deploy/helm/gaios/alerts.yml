@@ -374,7 +374,7 @@ groups:
           summary: 'Machine {{ $labels.sm_id }} of {{ $labels.job }} has dead letters.'
           description: >-
             Timers or continuations have failed, and their work is not done. Deploy the fix, and then retry or
-            drop them; see "Work waits for you" in docs/recovery.md. They count towards the limit of the
+            drop them; see "Dead letters" in docs/failures.md. They count towards the limit of the
             outbox.
 
       - alert: GaiosMessagesStopped

@@ -1,5 +1,5 @@
 /**
- * Users' values as tagged JSON, without loss, as the `gaios` command spells it (docs/debugging.md, "JSON").
+ * Users' values as tagged JSON, without loss, as the `gaios` command spells it (docs/reference/commands.md, "JSON").
  * Nothing here recurses, because a state may be nested to any depth.
  */
 
