@@ -195,7 +195,7 @@ tests:
               summary: 'The replicas of bad differ.'
               description: >-
                 Stop any deployment that is under way. `gaios status` names the node and the machine, and says
-                what to do; see "Replicas differ" in docs/recovery.md.
+                what to do; see "What to do" in docs/forks.md.
 
   - name: GaiosReplicaReloaded
     interval: 1m

@@ -107,7 +107,7 @@ groups:
           summary: 'The replicas of {{ $labels.job }} differ.'
           description: >-
             Stop any deployment that is under way. `gaios status` names the node and the machine, and says
-            what to do; see "Replicas differ" in docs/recovery.md.
+            what to do; see "What to do" in docs/forks.md.
 
       - alert: GaiosReplicaReloaded
         expr: increase(gaios_fork_reloads_total[1h]) > 0

@@ -224,8 +224,8 @@ export const errorCodes = {
   /**
    * The state of this replica differs from the state of the majority.
    *
-   * What to do: Use another node, and stop any deployment. `gaios status` names the cause (docs/recovery.md, "Replicas
-   * differ").
+   * What to do: Use another node, and stop any deployment. `gaios status` names the cause (docs/forks.md,
+   * "What to do").
    */
   REPLICA_DIFFERS: 'the state of this replica differs from that of the majority',
   /**
