@@ -119,6 +119,9 @@ export namespace gaios {
                 /** NodeFrame isLastFragment. */
                 isLastFragment: boolean;
 
+                /** NodeFrame downNodeIds. */
+                downNodeIds: number[];
+
                 /**
                  * Encodes the specified NodeFrame message. Does not implicitly {@link gaios.client.v1.NodeFrame.verify|verify} messages.
                  * @param message NodeFrame message or plain object to encode
@@ -163,6 +166,9 @@ export namespace gaios {
 
                     /** NodeFrame isLastFragment */
                     isLastFragment?: boolean;
+
+                    /** NodeFrame downNodeIds */
+                    downNodeIds?: number[];
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -290,6 +296,9 @@ export namespace gaios {
                 /** Welcome expiresMs. */
                 expiresMs: number;
 
+                /** Welcome electionTimeoutMs. */
+                electionTimeoutMs: number;
+
                 /**
                  * Encodes the specified Welcome message. Does not implicitly {@link gaios.client.v1.Welcome.verify|verify} messages.
                  * @param message Welcome message or plain object to encode
@@ -337,6 +346,9 @@ export namespace gaios {
 
                     /** Welcome expiresMs */
                     expiresMs?: number;
+
+                    /** Welcome electionTimeoutMs */
+                    electionTimeoutMs?: number;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

@@ -221,6 +221,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {Array.<gaios.client.v1.NodeUrl.$Properties>} [nodes] NodeFrame nodes
                  * @property {Uint8Array} [fragment] NodeFrame fragment
                  * @property {boolean} [isLastFragment] NodeFrame isLastFragment
+                 * @property {Array.<number>} [downNodeIds] NodeFrame downNodeIds
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -249,6 +250,7 @@ export const gaios = $root.gaios = (() => {
                     this.answers = [];
                     this.routes = [];
                     this.nodes = [];
+                    this.downNodeIds = [];
                     if (properties)
                         for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -312,6 +314,14 @@ export const gaios = $root.gaios = (() => {
                 NodeFrame.prototype.isLastFragment = false;
 
                 /**
+                 * NodeFrame downNodeIds.
+                 * @member {Array.<number>} downNodeIds
+                 * @memberof gaios.client.v1.NodeFrame
+                 * @instance
+                 */
+                NodeFrame.prototype.downNodeIds = $util.emptyArray;
+
+                /**
                  * Encodes the specified NodeFrame message. Does not implicitly {@link gaios.client.v1.NodeFrame.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.NodeFrame
@@ -344,6 +354,8 @@ export const gaios = $root.gaios = (() => {
                         writer.uint32(/* id 6, wireType 2 =*/50).bytes(message.fragment);
                     if (message.isLastFragment != null && $Object.hasOwnProperty.call(message, "isLastFragment") && message.isLastFragment !== false)
                         writer.uint32(/* id 7, wireType 0 =*/56).bool(message.isLastFragment);
+                    if (message.downNodeIds != null && message.downNodeIds.length)
+                        writer.uint32(/* id 8, wireType 2 =*/66).uint32s(message.downNodeIds);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -440,6 +452,20 @@ export const gaios = $root.gaios = (() => {
                                     message.isLastFragment = value;
                                 else
                                     delete message.isLastFragment;
+                                continue;
+                            }
+                        case 8: {
+                                if (wireType === 2) {
+                                    if (!(message.downNodeIds && message.downNodeIds.length))
+                                        message.downNodeIds = [];
+                                    reader.uint32s(message.downNodeIds);
+                                    continue;
+                                }
+                                if (wireType !== 0)
+                                    break;
+                                if (!(message.downNodeIds && message.downNodeIds.length))
+                                    message.downNodeIds = [];
+                                message.downNodeIds.push(reader.uint32());
                                 continue;
                             }
                         }
@@ -671,6 +697,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {string} [subject] Welcome subject
                  * @property {Array.<gaios.client.v1.KeyedMachine.$Properties>} [machines] Welcome machines
                  * @property {number} [expiresMs] Welcome expiresMs
+                 * @property {number} [electionTimeoutMs] Welcome electionTimeoutMs
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -768,6 +795,14 @@ export const gaios = $root.gaios = (() => {
                 Welcome.prototype.expiresMs = 0;
 
                 /**
+                 * Welcome electionTimeoutMs.
+                 * @member {number} electionTimeoutMs
+                 * @memberof gaios.client.v1.Welcome
+                 * @instance
+                 */
+                Welcome.prototype.electionTimeoutMs = 0;
+
+                /**
                  * Encodes the specified Welcome message. Does not implicitly {@link gaios.client.v1.Welcome.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.Welcome
@@ -800,6 +835,8 @@ export const gaios = $root.gaios = (() => {
                             $root.gaios.client.v1.KeyedMachine.encode(message.machines[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
                     if (message.expiresMs != null && $Object.hasOwnProperty.call(message, "expiresMs") && !$Object.is(message.expiresMs, 0))
                         writer.uint32(/* id 8, wireType 1 =*/65).double(message.expiresMs);
+                    if (message.electionTimeoutMs != null && $Object.hasOwnProperty.call(message, "electionTimeoutMs") && !$Object.is(message.electionTimeoutMs, 0))
+                        writer.uint32(/* id 9, wireType 1 =*/73).double(message.electionTimeoutMs);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -913,6 +950,15 @@ export const gaios = $root.gaios = (() => {
                                     message.expiresMs = value;
                                 else
                                     delete message.expiresMs;
+                                continue;
+                            }
+                        case 9: {
+                                if (wireType !== 1)
+                                    break;
+                                if (!$Object.is(value = reader.double(), 0))
+                                    message.electionTimeoutMs = value;
+                                else
+                                    delete message.electionTimeoutMs;
                                 continue;
                             }
                         }

@@ -30,9 +30,10 @@ const gapOf = async (write: () => Promise<unknown>, fault: () => Promise<unknown
   await write();
   const seen = { gapMs: 0, writesLeft: Infinity };
   const writing = async (): Promise<void> => {
-    for (let lastMs = performance.now(); seen.writesLeft-- > 0; lastMs = performance.now()) {
+    for (let lastMs = performance.now(); seen.writesLeft > 0; lastMs = performance.now()) {
       await sleep(PAUSE_MS);
       await write();
+      seen.writesLeft--;
       seen.gapMs = Math.max(seen.gapMs, performance.now() - lastMs);
     }
   };
@@ -57,7 +58,8 @@ const gaiosGap = async (cluster: Cluster, signal: Signal): Promise<number> => {
     });
     return signal === 'SIGSTOP' ? cluster.freeze(leader) : cluster.stop(leader, signal);
   };
-  const gapMs = await gapOf(() => shop.pay(0), fault).finally(() => client.close());
+  const gapMs = await gapOf(() => shop.pay(0), fault);
+  await client.close();
   await cluster.stop(leader, 'SIGKILL');
   await cluster.start(leader);
   return gapMs;

@@ -16,6 +16,7 @@ export interface ConnectionListener {
   closed(connection: Connection, wasOpen: boolean): void;
   learned(connection: Connection, nodes: readonly NodeUrl[]): void;
   routed(connection: Connection, route: Route): void;
+  reportedDown(connection: Connection, nodeId: number): void;
   /** Called before the attempt ends, and may end it otherwise. */
   answered(connection: Connection, attempt: Attempt, error: GaiosError | undefined): void;
 }
@@ -55,6 +56,9 @@ export class Connection {
   readonly #sent = new Map<number, Attempt>();
   #nextId = 0;
   #pings = 0;
+  /** When the first ping since the last frame was sent, or the dialling began. */
+  #askedMs: number | undefined;
+  #roundTripMs = 0;
   #failures = 0;
   #isFlushDue = false;
   #isFrameOwed = false;
@@ -72,9 +76,21 @@ export class Connection {
     return this.#sent.size > 0;
   }
 
+  /** Whether a request is unanswered that the node does not hold back on purpose. */
+  get hasCalls(): boolean {
+    for (const { request } of this.#sent.values()) if (!isPoll(request)) return true;
+    return false;
+  }
+
+  /** How much longer a ping has been unanswered than this link explains. -Infinity without such a ping. */
+  get overdueMs(): number {
+    return this.#ports.clock.monotonicMs() - (this.#askedMs ?? Infinity) - 2 * this.#roundTripMs;
+  }
+
   dial(): void {
     if (this.state !== 'closed' || this.#ports.clock.monotonicMs() < this.redialMs) return;
     this.state = 'dialling';
+    this.#askedMs = this.#ports.clock.monotonicMs();
     this.silentTicks = 0;
     this.#isFrameOwed = true;
     const socket: FrameSocket = this.#ports.openSocket(this.url, {
@@ -108,13 +124,19 @@ export class Connection {
   /** Counts silence, and pings if the connection is in use. */
   tick(): void {
     if (this.#isFrameOwed) this.silentTicks++;
-    else if (this.#wasUsed || this.#sent.size > 0) this.ping();
+    else if (this.#wasUsed || this.#sent.size > 0 || this.#askedMs !== undefined) this.ping();
     this.#wasUsed = false;
   }
 
   ping(): void {
-    if (this.state !== 'open' || this.#isFrameOwed) return;
-    this.#isFrameOwed = true;
+    this.#isFrameOwed ||= this.state === 'open';
+    this.probe();
+  }
+
+  /** A ping between two ticks. Silence is counted only from the next tick. */
+  probe(): void {
+    if (this.state !== 'open' || this.#askedMs !== undefined) return;
+    this.#askedMs = this.#ports.clock.monotonicMs();
     this.#pings++;
     this.#socket?.send(encodeClientFrame({ ping: true }));
   }
@@ -211,6 +233,8 @@ export class Connection {
     this.#isFrameOwed = false;
     this.silentTicks = 0;
     this.heardMs = this.#ports.clock.monotonicMs();
+    if (this.#askedMs !== undefined) this.#roundTripMs = this.heardMs - this.#askedMs;
+    this.#askedMs = undefined;
     try {
       let frame = decodeNodeFrame(bytes);
       if (frame.fragment.length > 0) {
@@ -226,6 +250,7 @@ export class Connection {
       if (isFirst) this.#listener.opened(this);
       for (const answer of answers) this.#answer(answer);
       for (const route of routes) this.#listener.routed(this, route);
+      for (const nodeId of frame.downNodeIds) this.#listener.reportedDown(this, nodeId);
     } catch (error) {
       // Not final: the user's own WebSocket server answers until the node is attached to their HTTP server.
       if (!(error instanceof GaiosError))

@@ -23,6 +23,10 @@ const SILENCE_TICKS = 5;
 /** A very slow network looks like silence, so the timeout doubles this often while nothing succeeds. */
 const DOUBLINGS_MAX = 4;
 const DIAL_TICKS = 20;
+/** While a call waits, its node is probed this many times in each election timeout of the cluster. */
+const PROBES = 8;
+/** When a ping is overdue by this many intervals between probes, the other nodes are asked whether its node is down. */
+const SUSPECT_PROBES = 3;
 /** A node that has failed a group does not get it back for this long, even if others call it the leader, ms. */
 const COOLDOWN_MS = 200;
 /** A timeout counts as a failure of the node only from this length on. A shorter attempt may time out at a healthy node, ms. */
@@ -64,6 +68,7 @@ export class RemoteService implements MachineService, ConnectionListener {
   #timer: Timer | undefined;
   #timerMs = Infinity;
   #tickMs = -Infinity;
+  #probeEveryMs = Infinity;
   #silences = 0;
   #closed: GaiosError | undefined;
 
@@ -99,7 +104,7 @@ export class RemoteService implements MachineService, ConnectionListener {
     const attempt = new Attempt(request as MachineRequest, options, nowMs, this.#attempts);
     if (this.#closed !== undefined) attempt.giveUp('CLOSED', this.#closed.message);
     if (!attempt.isOver) {
-      this.#wakeBy(attempt.dueMs, nowMs);
+      this.#wakeBy(Math.min(attempt.dueMs, nowMs + this.#probeEveryMs), nowMs);
       this.#dispatch(attempt);
     }
     return attempt.promise as Promise<MachineAnswer<K>>;
@@ -128,6 +133,7 @@ export class RemoteService implements MachineService, ConnectionListener {
         'UNAUTHENTICATED',
         'the new token belongs to a different subject: connect a new client for that subject',
       );
+    this.#probeEveryMs = welcome.electionTimeoutMs / PROBES || Infinity;
     for (const { smId, groups, derivesKeys } of welcome.machines) {
       this.staticGroups.set(smId, groups);
       if (derivesKeys) this.derivingKeys.add(smId);
@@ -170,6 +176,14 @@ export class RemoteService implements MachineService, ConnectionListener {
       route.preferred = leader === 0 ? members : [leader];
       this.#follow(route);
     }
+  }
+
+  /** A report may be wrong, so the client heeds no second one until a call has succeeded. */
+  reportedDown(source: Connection, nodeId: number): void {
+    if (this.#silences > 0) return;
+    for (const each of this.#pool.open)
+      if (each.nodeId === nodeId && this.#isOverdue(each))
+        this.#endSilent(each, `no answer, and node ${source.nodeId} has lost contact with it, too`);
   }
 
   answered(connection: Connection, attempt: Attempt, error: GaiosError | undefined): void {
@@ -260,8 +274,29 @@ export class RemoteService implements MachineService, ConnectionListener {
       this.#tick();
     }
     if (nextMs === Infinity) this.#tickMs = -Infinity;
-    else this.#wakeBy(nextMs, nowMs);
+    else this.#wakeBy(Math.min(nextMs, this.#probe(nowMs)), nowMs);
   };
+
+  /** Notices a frozen node as soon as its peers do. Closes nothing, since the link may only be slow. Returns when it is due again. */
+  #probe(nowMs: number): number {
+    const { open } = this.#pool;
+    const suspects = open.filter((each) => this.#isOverdue(each)).length;
+    for (const each of open)
+      if (suspects > 0 || (each.hasCalls && nowMs - each.heardMs >= this.#probeEveryMs)) each.probe();
+    if (suspects > 0) this.#pool.dialSome();
+    if (suspects > 0 && suspects === open.length) this.#pool.dialSpare();
+    const isWaiting = open.some((each) => each.hasCalls || each.overdueMs > -Infinity);
+    return isWaiting ? nowMs + this.#probeEveryMs : Infinity;
+  }
+
+  #isOverdue({ overdueMs }: Connection): boolean {
+    return overdueMs >= SUSPECT_PROBES * this.#probeEveryMs;
+  }
+
+  #endSilent(connection: Connection, reason: string): void {
+    if (connection.isAwaited) this.#silences++;
+    connection.end('UNAVAILABLE', reason);
+  }
 
   /** Returns the next deadline. */
   #expire(nowMs: number): number {
@@ -291,8 +326,7 @@ export class RemoteService implements MachineService, ConnectionListener {
       const { state, silentTicks } = connection;
       needsAnother ||= state === 'open' && silentTicks >= SUSPECT_TICKS;
       if (silentTicks < (state === 'open' ? timeoutTicks : DIAL_TICKS)) continue;
-      if (connection.isAwaited) this.#silences++;
-      connection.end('UNAVAILABLE', `no answer for ${silentTicks * TICK_MS} ms`);
+      this.#endSilent(connection, `no answer for ${silentTicks * TICK_MS} ms`);
     }
     if (!needsAnother) return;
     for (const connection of pool.all) connection.ping();

@@ -103,7 +103,7 @@ export const clientProbes = {
   silentLeader: staged(async ({ cluster, leader }) => {
     const map = new ReplicatedMap(await cluster.connect({ via: [leader] }));
     await cluster.complete(map.set('key', 1));
-    cutOff(cluster, leader, { silent: true });
+    // Its peers still hear it, so they cannot tell the client that it is down.
     cluster.clientNetwork.block(leader);
     const end = await cluster.complete(endOf(() => map.set('key', 2, { timeoutMs: FAIL_OVER_MS })));
     expectEqual('a command after the leader was silently cut off', end, 2);

@@ -10,15 +10,16 @@ import type { Signals } from './signals.ts';
 
 export type CallerClock = Pick<Clock, 'monotonicMs' | 'setTimer'>;
 
-/** The wait before an attempt that follows `failures` failed ones, ms. */
-export const backoffMs = (failures: number): number => Math.min(250, 2 ** (failures + 1));
+const BACKOFF_MAX_MS = 250;
+
+/** The wait before an attempt that follows `failures` failed ones, ms. It grows slowly from 20 ms on, since it adds to a failover. */
+export const backoffMs = (failures: number): number =>
+  Math.min(BACKOFF_MAX_MS, 2 ** (failures + 1), Math.round(16 * 1.1 ** failures));
 
 export class Call {
   isOver = false;
   /** A copy was sent, and it is not known that it will never be executed. */
   isUnaccounted = false;
-  /** Why the last attempt failed, to explain a timeout. */
-  failure: unknown;
   timeoutMs: number;
   /** Its own, which follows that of the user. */
   signal: AbortSignal | undefined;
@@ -41,6 +42,8 @@ export class Call {
   readonly #ended: () => void;
   #resolve!: (result: unknown) => void;
   #reject!: (error: CallError) => void;
+  #failure: unknown;
+  #failedMs = -Infinity;
   /** Set while the call waits. */
   #timer: Timer | undefined;
   #onGivenUp: (() => void) | undefined;
@@ -60,6 +63,14 @@ export class Call {
 
   get leftMs(): number {
     return Math.ceil(this.#startMs + this.timeoutMs - this.#clock.monotonicMs());
+  }
+
+  /** Why the last attempt failed, to explain a timeout. An attempt that began just before the deadline explains nothing. */
+  set failure(error: unknown) {
+    const nowMs = this.#clock.monotonicMs();
+    const isTimeout = error instanceof GaiosError && error.code === 'TIMEOUT';
+    if (!isTimeout || nowMs - this.#failedMs > 2 * BACKOFF_MAX_MS) this.#failure = error;
+    this.#failedMs = nowMs;
   }
 
   /** Not while the call waits. */
@@ -134,7 +145,8 @@ export class Call {
   }
 
   #timeout(): GaiosError {
-    const { failure: cause, timeoutMs } = this;
+    const { timeoutMs } = this;
+    const cause = this.#failure;
     if (!(cause instanceof GaiosError)) return new GaiosError('TIMEOUT', undefined, { facts: { timeoutMs } });
     if (cause.code === 'NO_QUORUM' || cause.code === 'UNAVAILABLE') return cause;
     const detail = cause.code === 'TIMEOUT' ? cause.message : `${errorCodes.TIMEOUT}: ${cause.message}`;

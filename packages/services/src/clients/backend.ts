@@ -71,14 +71,22 @@ export class Backend {
     this.#hooks = hooks;
   }
 
-  get welcome(): Pick<Welcome, 'nodeId' | 'clusterName' | 'maxClockSkewMs' | 'maxClockDriftPpm'> {
+  get welcome(): Omit<Welcome, 'version' | 'subject' | 'machines' | 'expiresMs'> {
     const { nodeId, clusterName, tuning } = this.#runtime.options;
     return {
       nodeId,
       clusterName,
       maxClockSkewMs: tuning.maxClockSkewMs,
       maxClockDriftPpm: tuning.maxClockDriftPpm,
+      electionTimeoutMs: tuning.electionTimeoutMs,
     };
+  }
+
+  /** A node that has lost most others names none, since it may be the one that is cut off. */
+  get downNodeIds(): number[] {
+    const { liveness } = this.#runtime;
+    const down = liveness.nodeIds.filter((nodeId) => !liveness.isUp(nodeId));
+    return 2 * down.length <= liveness.nodeIds.length ? down : [];
   }
 
   /** By smId: the `static groups` of the classes that have it. */

@@ -223,7 +223,7 @@ export class ClientConnection implements FrameHandlers {
       else this.#groups.delete(groupIdx);
       use.wasUsed = false;
     }
-    this.#flush();
+    this.#flush(this.#parts.backend.downNodeIds);
   }
 
   // Calls
@@ -326,9 +326,10 @@ export class ClientConnection implements FrameHandlers {
     if (this.#answers.length > 0) this.#flush();
   };
 
-  #flush(): void {
+  #flush(downNodeIds: number[] = []): void {
     if (this.#isClosed) return;
-    const frame = encodeNodeFrame({ answers: this.#answers, routes: this.#routes, nodes: this.#news() });
+    const nodes = this.#news();
+    const frame = encodeNodeFrame({ answers: this.#answers, routes: this.#routes, nodes, downNodeIds });
     this.#answers = [];
     this.#routes = [];
     this.#answerBytes = 0;
