@@ -80,6 +80,7 @@ export {
   type ListedMember,
   MachineNames,
   parseArgument,
+  skipProtocol,
   type SkipRecord,
   SKIPS_FILE,
   tagOf,

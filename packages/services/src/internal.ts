@@ -65,6 +65,7 @@ export {
   ReleasedMachines,
 } from './machines/releases/released-machines.ts';
 export { decodeSkips, openLedger, SKIPS_FILE } from './machines/skips/ledger-file.ts';
+export * as skipProtocol from './machines/skips/protocol.ts';
 export type { SkipRecord } from './machines/skips/ledger.ts';
 export { typedMachines } from './typed-machines.ts';
 export { tagOf } from './util/tagged-json.ts';

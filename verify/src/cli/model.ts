@@ -25,6 +25,9 @@ import {
   type CheckpointScenarioName,
 } from '../model/scenarios-checkpoints.ts';
 import type { Core, ModelBounds } from '../model/setup.ts';
+import { checkSkips, skipScenarios, type SkipScenarioName } from '../model/skips.ts';
+
+const SKIP_NAMES = Object.keys(skipScenarios) as SkipScenarioName[];
 
 /** Bounds and limits: name, default, description. */
 const NUMBERS = {
@@ -59,6 +62,7 @@ const { values } = parseArgs({
     ...Object.fromEntries(Object.keys(FLAGS).map((name) => [name, { type: 'boolean' } as const])),
     change: { type: 'string' },
     checkpoint: { type: 'string' },
+    skip: { type: 'string' },
     plant: { type: 'string', multiple: true },
     script: { type: 'string' },
     save: { type: 'string' },
@@ -142,6 +146,7 @@ const help = (): string =>
     ...describeChanges().map((line) => `    ${line}`),
     '  --checkpoint NAME  start with truncated logs and checkpoints, with default bounds of its own:',
     ...describeCheckpointScenarios().map((line) => `    ${line}`),
+    `  --skip NAME  explore the decision on a skip instead, limited by --states: ${SKIP_NAMES.join(', ')}`,
     `  --plant NAME  break a rule first: ${Object.keys(modelMutations).join(', ')}`,
     '  --script FILE  continue after the steps in this file, one per line (src/model/script.ts)',
     '  --save FILE  write the shortest schedule that breaks a rule to this file, as a scenario',
@@ -187,8 +192,17 @@ const tellScenario = (on: Core, { setup }: Scenario, { sentence, script }: Viola
   }
 };
 
+const exploreSkips = async (name: SkipScenarioName): Promise<void> => {
+  const { distinct, isExhausted, violation } = await checkSkips(name, number('states'));
+  console.log(`${count(distinct)} distinct states`);
+  if (violation === undefined) return console.log(`no violation; ${isExhausted ? '' : 'NOT '}exhausted`);
+  console.log([`VIOLATION: ${violation.sentence}`, ...violation.script].join('\n'));
+  process.exitCode = 1;
+};
+
 const main = async (): Promise<void> => {
   if (flag('help')) return console.log(help());
+  if (given['skip'] !== undefined) return exploreSkips(oneOf('skip', given['skip'], SKIP_NAMES));
   const [on, scenario] = [await coreOf(), scenarioOf()];
   const result = checkModel(on, scenario, {
     depthMax: number('depth'),

@@ -17,6 +17,7 @@ import { attackLeases } from '../leases/attack.ts';
 import { drawForkScenario, runFork } from '../forks/workload.ts';
 import { drawSkipScenario, runSkip } from '../skips/workload.ts';
 import { drawJournalScenario, runJournal } from '../machines/workload.ts';
+import { checkSkips } from '../model/skips.ts';
 import { checkModel } from '../model/model.ts';
 import { changeScenario, rivalScenario, smallScenario, type Scenario } from '../model/scenarios.ts';
 import { errorText } from '../error-text.ts';
@@ -30,6 +31,7 @@ import type {
   ByLeases,
   ByMasters,
   ByModel,
+  BySkipModel,
   ByProbe,
   ByPurges,
   ByRecipes,
@@ -180,14 +182,17 @@ const hunters = {
   masters: ({ check, seeds = SEEDS }: ByMasters, limits: HuntLimits) =>
     bySeeds(seeds, limits, (seed) => rejectionOf(() => masterChecks[check](seed))),
 
-  model: ({ scenario, depth = DEPTH }: ByModel, { seconds }: HuntLimits) => {
-    const { violation, distinct } = checkModel(core, scenarioOf(scenario), {
-      depthMax: depth,
-      statesMax: STATES,
-      secondsMax: seconds,
-      now: () => usedSeconds() * 1000,
-    });
-    return Promise.resolve(violation && { what: violation.sentence, after: distinct });
+  model: async (by: ByModel | BySkipModel, { seconds }: HuntLimits) => {
+    const { violation, distinct } =
+      'skip' in by
+        ? await checkSkips(by.skip, STATES)
+        : checkModel(core, scenarioOf(by.scenario), {
+            depthMax: by.depth ?? DEPTH,
+            statesMax: STATES,
+            secondsMax: seconds,
+            now: () => usedSeconds() * 1000,
+          });
+    return violation && { what: violation.sentence, after: distinct };
   },
 
   transcript: ({ name }: ByTranscript) => {

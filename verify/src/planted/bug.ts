@@ -6,6 +6,7 @@ import type { ChaosOptions } from '@gaios/testkit';
 import type { Fault, ScenarioOptions } from '@gaios/testkit/sim';
 import type { NemesisName } from '../leases/nemeses.ts';
 import type { ChangeName, PlainOptions } from '../model/scenarios.ts';
+import type { SkipScenarioName } from '../model/skips.ts';
 import type { Mutation } from './loader.ts';
 import type { MasterCheck } from '../leases/masters.ts';
 import type { ProbeName } from '../probes.ts';
@@ -42,6 +43,12 @@ export interface ByModel {
   readonly by: 'model';
   readonly scenario: 'rivals' | ChangeName | Partial<PlainOptions>;
   readonly depth?: number;
+}
+
+/** All schedules of two commands that skip a handler: `pnpm model --skip`. */
+export interface BySkipModel {
+  readonly by: 'model';
+  readonly skip: SkipScenarioName;
 }
 
 /** A fixed schedule of replicas from a file: `pnpm scenarios`. */
@@ -142,6 +149,7 @@ export type Detector =
   | BySimulator
   | ByLaboratory
   | ByModel
+  | BySkipModel
   | ByTranscript
   | ByLeases
   | ByMasters;

@@ -15,7 +15,7 @@ import { Purging } from './purge/purging.ts';
 import { Receiving } from './receiving.ts';
 import { Switches } from './releases/switches.ts';
 import type { Targets } from './releases/targets.ts';
-import type { Skips } from './skips/skips.ts';
+import type { SkipCoordinator } from './skips/skips.ts';
 import { Subscriptions } from './watchers/subscriptions.ts';
 import { Watched } from './hangs/watched.ts';
 import { Upgrades } from './upgrades.ts';
@@ -31,7 +31,7 @@ export class MachineEndpoint extends LocalMachine {
   readonly batches = new CommandBatches(this, this.failures.explained);
   readonly purging = new Purging(this);
   readonly views: Views;
-  readonly skips: Skips;
+  readonly skips: SkipCoordinator;
   readonly watched: Watched;
   #liveViews: LiveViews | undefined;
 
@@ -40,7 +40,7 @@ export class MachineEndpoint extends LocalMachine {
     replica: MachineReplica,
     shared: SharedServices,
     views: Views,
-    skips: Skips,
+    skips: SkipCoordinator,
     targets?: Targets,
   ) {
     super(group, replica, shared);

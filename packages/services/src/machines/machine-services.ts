@@ -40,7 +40,7 @@ import type { NodeService, PeerHandler } from './requests.ts';
 import { MachineEndpoint } from './endpoint.ts';
 import { Stopwatch } from './leader/stopwatch.ts';
 import { Ticker } from './leader/ticker.ts';
-import { Skips, type SkipsParts } from './skips/skips.ts';
+import { SkipCoordinator, type SkipsParts } from './skips/skips.ts';
 import { UserCode } from './hangs/user-code.ts';
 import { Views } from './views/views.ts';
 import type { MachinesContext } from './context.ts';
@@ -85,7 +85,7 @@ export class MachineServices implements Services {
       return this.#running.get(groupIdx)?.map(({ machine }) => machine) ?? [];
     },
   });
-  readonly skips: Skips;
+  readonly skips: SkipCoordinator;
   readonly userCode: UserCode;
   /** Undefined without the option `machines`. */
   readonly targets: Targets | undefined;
@@ -118,7 +118,7 @@ export class MachineServices implements Services {
     this.#receivers = new Receivers(context, this.#router, this.#locator);
     this.userCode = new UserCode(context, { isReleased: released !== undefined });
     this.#views = new Views(context);
-    this.skips = new Skips(context, skips, this);
+    this.skips = new SkipCoordinator(context, skips, this);
     const observation = new Observation(context);
     const { tracer } = observation;
     const serves = (groupIdx: number): boolean => this.#locator.serves(groupIdx);

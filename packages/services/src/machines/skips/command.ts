@@ -9,16 +9,18 @@ import { comparePositions } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { GivenUpHandler, SkipChoices, SkipResult } from '../../api/skip-types.ts';
 import { nodesText } from '../peer-code.ts';
-import { isSame, placeOf, type Place, type SkipRecord, type Suspect } from './ledger.ts';
+import { isSame, placeOf, type Place, type SkipRecord, type StuckHandler } from './ledger.ts';
 import type { Answer, Question } from './member.ts';
 
 export interface CommandParts {
-  readonly group: Group;
+  readonly group: Pick<Group, 'groupIdx' | 'gid' | 'members'> & {
+    readonly view: Pick<Group['view'], 'gid' | 'configuration'>;
+  };
   readonly nodeId: number;
   readonly smId: number;
   /** This node is asked in the same way as the others. */
   readonly ask: (nodeId: number, question: Question) => Promise<Answer>;
-  readonly describe: (suspect: Suspect) => GivenUpHandler;
+  readonly describe: (suspect: StuckHandler) => GivenUpHandler;
   /** Resolves when this node has the skips on its disk, and has offered them to its peers. */
   readonly record: (skips: readonly SkipRecord[]) => Promise<void>;
 }
@@ -28,7 +30,7 @@ type Answers = ReadonlyMap<number, Answer>;
 
 interface Round {
   readonly answers: Answers;
-  /** Why the others have given none. */
+  /** For each node that has not answered, the reason. */
   readonly missing: ReadonlyMap<number, string>;
 }
 
@@ -66,7 +68,7 @@ export class SkipCommand {
   }
 
   async #decide(
-    suspects: readonly Suspect[],
+    suspects: readonly StuckHandler[],
     round: Round,
   ): Promise<Pick<SkipResult, 'outcome'> & Partial<SkipResult>> {
     const { answers } = round;
@@ -116,7 +118,7 @@ export class SkipCommand {
   }
 
   /** The second phase also shows that no member has lost its disk before all had promised. */
-  async #agree(suspects: readonly Suspect[], asked: Answers): Promise<SkipRecord[]> {
+  async #agree(suspects: readonly StuckHandler[], asked: Answers): Promise<SkipRecord[]> {
     const { group, nodeId } = this.#parts;
     const nodeIds = nodesWith(asked, ({ standing }) => standing !== 'passed');
     if (!quorumSystem(group.view.configuration).isQuorum(new Set(nodeIds))) {
@@ -139,7 +141,7 @@ export class SkipCommand {
   }
 
   /** After an overflow, a replica has run the rest of the entry already. */
-  #proposal(suspect: Suspect): SkipRecord {
+  #proposal(suspect: StuckHandler): SkipRecord {
     const refusesFrom = suspect.overflow?.handlers ?? suspect.handler + 1;
     return {
       ...placeOf(suspect),
@@ -191,7 +193,7 @@ const nodesWith = (answers: Answers, holds: (answer: Answer, nodeId: number) => 
  * The handlers that one member has given up in the latest such entry. With these skips, that member can go on, and the
  * others can load its state if they must. A member that waits at a later entry could give its state to nobody.
  */
-const lastGivenUp = (answers: Answers): readonly Suspect[] => {
+const lastGivenUp = (answers: Answers): readonly StuckHandler[] => {
   const lists = [...answers.values()].map(({ waitsAt }) => waitsAt);
   const last = lists.flat().toSorted(comparePositions).at(-1);
   const ofEntry = lists

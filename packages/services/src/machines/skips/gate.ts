@@ -1,4 +1,4 @@
-/** Stands before the entries of one strict machine. It stops them at a handler that was given up, and hands them their skips. */
+/** Checks each entry of a strict machine before it is executed: blocks it at a stuck handler, or applies its skips. */
 
 import { nonceOf, decodeEntry, type Header } from '@gaios/machine';
 import { decodeValue } from '@gaios/codec';
@@ -20,7 +20,7 @@ import type { GivenUpHandler } from '../../api/skip-types.ts';
 import type { Watchdog } from '../../api/watchdog.ts';
 import type { LocalMachine } from '../local-machine.ts';
 import type { DurableLedger } from './durable-ledger.ts';
-import { isSame, withoutSuspects, withSuspect, type Ledger, type Suspect } from './ledger.ts';
+import { isSame, withoutStuck, withStuck, type Ledger, type StuckHandler } from './ledger.ts';
 
 const ADVICE =
   'Nothing is lost meanwhile. If more such calls may follow, add --refuse. If you have removed the cause, add --retry to run the handler again';
@@ -31,7 +31,7 @@ export class Gate implements SkipSource {
   readonly #watchdog: Watchdog | undefined;
   /** The last instance that the disk had at the start. */
   readonly #endOfLog: number;
-  /** Of the entry that was admitted last. */
+  /** The position of the entry that was admitted last. */
   #instanceId = 0;
   #batchIndex = 0;
   #isInHandler = false;
@@ -39,8 +39,8 @@ export class Gate implements SkipSource {
   #stopped:
     | { readonly nonce: string; readonly subjects: readonly (string | undefined)[]; readonly cause?: unknown }
     | undefined;
-  /** Those that the state holds as if they were skipped. */
-  #overflows: readonly Suspect[] = [];
+  /** The handlers that have overflowed. The state is as if they were skipped. */
+  #overflows: readonly StuckHandler[] = [];
 
   constructor(
     machine: LocalMachine,
@@ -55,7 +55,7 @@ export class Gate implements SkipSource {
   }
 
   /** The handlers at which this replica stops, in the order of the log. */
-  get givenUp(): readonly Suspect[] {
+  get givenUp(): readonly StuckHandler[] {
     const { groupIdx, smId } = this.machine.facts;
     const own = gatesIn(this.#ledger.newest, groupIdx).filter((each) => each.smId === smId);
     const held = this.#isHolding
@@ -64,8 +64,8 @@ export class Gate implements SkipSource {
     return [...own, ...held].toSorted((a, b) => comparePositions(a, b) || a.handler - b.handler);
   }
 
-  /** Those of the entry before which the replica waits. It may never come to the others, for example after a repair. */
-  get waitsAt(): readonly Suspect[] {
+  /** The stuck handlers of the entry at which the replica waits. It may never reach the others, for example after a repair. */
+  get waitsAt(): readonly StuckHandler[] {
     return this.givenUp.filter(({ nonce }) => nonce === this.#stopped?.nonce);
   }
 
@@ -73,7 +73,7 @@ export class Gate implements SkipSource {
     return this.machine.replica.skipping.heldBy !== undefined;
   }
 
-  describe(suspect: Suspect): GivenUpHandler {
+  describe(suspect: StuckHandler): GivenUpHandler {
     const { smId, instanceId, kind, name, nonce, handler } = suspect;
     const subjects = this.#stopped?.nonce === nonce ? this.#stopped.subjects : [];
     const subject = subjects[Math.floor(handler / HANDLERS_PER_PART)];
@@ -106,11 +106,11 @@ export class Gate implements SkipSource {
     const overflow = { handlers, isReleased: header.strict?.release !== undefined };
     let ledger = this.#ledger.newest;
     for (const each of overflows)
-      ledger = withSuspect(ledger, { ...at, ...each }, () => ({ isGivenUp: true, overflow }));
+      ledger = withStuck(ledger, { ...at, ...each }, () => ({ isGivenUp: true, overflow }));
     this.#ledger.change(ledger);
     this.#overflows = ledger.suspects.slice(-overflows.length);
-    this.#stopAt(entry, this.#overflows[0] as Suspect, overflows[0]?.error.cause);
-    return this.#errorOf(this.#overflows[0] as Suspect);
+    this.#stopAt(entry, this.#overflows[0] as StuckHandler, overflows[0]?.error.cause);
+    return this.#errorOf(this.#overflows[0] as StuckHandler);
   }
 
   handlerBegan(kind: HandlerKind, name: string, operation: Operation | undefined): void {
@@ -144,16 +144,16 @@ export class Gate implements SkipSource {
   #stop(entry: Uint8Array, isReached: (gate: Position) => boolean): GaiosError {
     const { groupIdx } = this.machine.group;
     const nonce = nonceOf(entry);
-    const isObsolete = (each: Suspect): boolean =>
+    const isObsolete = (each: StuckHandler): boolean =>
       each.groupIdx === groupIdx && isReached(each) && each.nonce !== nonce;
-    this.#ledger.change(withoutSuspects(this.#ledger.newest, isObsolete));
+    this.#ledger.change(withoutStuck(this.#ledger.newest, isObsolete));
     const gate = gatesIn(this.#ledger.newest, groupIdx).find(isReached);
     if (gate === undefined) return this.#waitsForDisk();
     if (this.#stopped?.nonce !== nonce) this.#stopAt(entry, gate);
     return this.#errorOf(gate);
   }
 
-  #stopAt(entry: Uint8Array, suspect: Suspect, cause?: unknown): void {
+  #stopAt(entry: Uint8Array, suspect: StuckHandler, cause?: unknown): void {
     this.#stopped = { nonce: suspect.nonce, subjects: subjectsOf(entry), cause };
     const { text: reason, subject, ...facts } = this.describe(suspect);
     const { telemetry } = this.machine.shared;
@@ -172,7 +172,7 @@ export class Gate implements SkipSource {
   }
 
   /** Callers read it, so it names no subject. */
-  #errorOf(suspect: Suspect): GaiosError {
+  #errorOf(suspect: StuckHandler): GaiosError {
     // A restart tries that one again, so the usual advice holds.
     const advice = suspect.overflow?.isReleased !== false && { advice: ADVICE };
     const facts = { ...this.machine.facts, name: suspect.name, ...advice };
@@ -182,7 +182,7 @@ export class Gate implements SkipSource {
     });
   }
 
-  #textOf(suspect: Suspect): string {
+  #textOf(suspect: StuckHandler): string {
     const { groupIdx, kind, name, overflow, deaths, ballot } = suspect;
     const handler = printable(
       `the ${kind === 'continuation' ? 'continuation of' : kind} ${this.machine.replica.name}.${name}`,
@@ -203,7 +203,7 @@ export class Gate implements SkipSource {
   }
 }
 
-const gatesIn = ({ suspects }: Ledger, groupIdx: number): readonly Suspect[] =>
+const gatesIn = ({ suspects }: Ledger, groupIdx: number): readonly StuckHandler[] =>
   suspects.filter((each) => each.groupIdx === groupIdx && each.isGivenUp);
 
 const subjectsOf = (value: Uint8Array): (string | undefined)[] =>

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { decodeSkips, encodeLedger } from './ledger-file.ts';
-import { atStart, withSkips, withSuspect } from './ledger.ts';
+import { atStart, withSkips, withStuck } from './ledger.ts';
 
 const place = {
   groupIdx: 1,
@@ -41,7 +41,7 @@ describe('giving up', () => {
     ['under a class', { overflow: { handlers: 1, isReleased: false } }, []],
     ['under a class, with a promise', { overflow: { handlers: 1, isReleased: false }, ballot: 1 }, ['a']],
   ])('an overflow %s', (_, fields, nonces) => {
-    const ledger = withSuspect(after([undefined]), place, () => ({ isGivenUp: true, ...fields }));
+    const ledger = withStuck(after([undefined]), place, () => ({ isGivenUp: true, ...fields }));
     expect(givenUp(after([undefined], ledger))).toEqual(nonces);
   });
 

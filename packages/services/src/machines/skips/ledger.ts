@@ -13,12 +13,12 @@ export type Place = Pick<
 >;
 
 export interface SkipRecord extends Place, Skip {
-  /** That of the group when the skip was decided. After a repair or a restore, its instance may hold another entry. */
+  /** The group's gid when the skip was decided. After a repair or a restore, its instance may hold another entry. */
   readonly gid: number;
 }
 
 /** A handler that this replica could not finish, or has promised not to run. */
-export interface Suspect extends Place {
+export interface StuckHandler extends Place {
   /** How many processes have ended in it. */
   readonly deaths: number;
   /** The replica executes neither its entry nor a later one. */
@@ -35,7 +35,7 @@ export interface Ledger {
   readonly storageId: string;
   readonly boot: number;
   readonly skips: readonly SkipRecord[];
-  readonly suspects: readonly Suspect[];
+  readonly suspects: readonly StuckHandler[];
   /** By group: no earlier process has finished an entry at this position or after it. Absent: only the log tells. */
   readonly bounds: Readonly<Record<number, Position>>;
 }
@@ -74,10 +74,10 @@ export const placeOf = ({
 export const boundOfLog = (end: number): Position => ({ instanceId: end + 1, batchIndex: 0 });
 
 /** Adds the suspect, or changes it. */
-export const withSuspect = (
+export const withStuck = (
   ledger: Ledger,
   place: Place,
-  change: (known: Suspect) => Partial<Suspect>,
+  change: (known: StuckHandler) => Partial<StuckHandler>,
 ): Ledger => {
   const known = ledger.suspects.find((each) => isSame(each, place));
   const before = known ?? { ...placeOf(place), deaths: 0, isGivenUp: false };
@@ -86,7 +86,7 @@ export const withSuspect = (
 };
 
 /** Returns the same object if it drops none. */
-export const withoutSuspects = (ledger: Ledger, isOver: (suspect: Suspect) => boolean): Ledger =>
+export const withoutStuck = (ledger: Ledger, isOver: (suspect: StuckHandler) => boolean): Ledger =>
   ledger.suspects.some(isOver)
     ? { ...ledger, suspects: ledger.suspects.filter((each) => !isOver(each)) }
     : ledger;
@@ -96,7 +96,7 @@ export const withSkips = (ledger: Ledger, skips: readonly SkipRecord[]): Ledger 
   const news = skips.filter((skip) => !ledger.skips.some((known) => isSame(known, skip)));
   if (news.length === 0) return ledger;
   const added = { ...ledger, skips: [...ledger.skips, ...news] };
-  return withoutSuspects(added, (suspect) => news.some((skip) => isSame(skip, suspect)));
+  return withoutStuck(added, (suspect) => news.some((skip) => isSame(skip, suspect)));
 };
 
 /** The ledger of a new process. It must be on the disk before the process executes anything. */
@@ -113,16 +113,16 @@ export const atStart = (stored: Ledger | undefined, start: Start): Ledger => {
   };
   const isNews = unfinished !== undefined && unfinished.boot >= (own?.boot ?? 0);
   if (isNews && !ledger.skips.some((skip) => isSame(skip, unfinished)))
-    ledger = withSuspect(ledger, unfinished, ({ deaths, isGivenUp }) => ({
+    ledger = withStuck(ledger, unfinished, ({ deaths, isGivenUp }) => ({
       deaths: deaths + 1,
       isGivenUp: isGivenUp || deaths + 1 >= DEATHS_MAX,
     }));
   const groupIdxs = new Set(ledger.suspects.map(({ groupIdx }) => groupIdx));
   const bounds = [...groupIdxs].map((groupIdx) => [groupIdx, boundAfter(own, start, groupIdx)] as const);
   // An overflow harms no other group, and without a release this process may have corrected code.
-  const isTriedAgain = ({ overflow, ballot }: Suspect): boolean =>
+  const isTriedAgain = ({ overflow, ballot }: StuckHandler): boolean =>
     overflow?.isReleased === false && ballot === undefined;
-  return withoutSuspects({ ...ledger, bounds: Object.fromEntries(bounds) }, isTriedAgain);
+  return withoutStuck({ ...ledger, bounds: Object.fromEntries(bounds) }, isTriedAgain);
 };
 
 const boundAfter = (
@@ -169,7 +169,7 @@ export const isSkipRecord = (value: unknown): value is SkipRecord => {
   return isPlace(value) && typeof gid === 'number' && isCount(refusesFrom);
 };
 
-const isSuspect = (value: unknown): value is Suspect => {
+const isStuckHandler = (value: unknown): value is StuckHandler => {
   const { deaths, isGivenUp, ballot = 0, accepted } = fieldsOf(value);
   const hasValue = accepted === undefined || isSkipRecord(fieldsOf(accepted)['skip']);
   return isPlace(value) && isCount(deaths) && typeof isGivenUp === 'boolean' && isCount(ballot) && hasValue;
@@ -181,7 +181,7 @@ export const isLedger = (value: unknown): value is Ledger => {
     typeof storageId === 'string' &&
     isCount(boot) &&
     isListOf(skips, isSkipRecord) &&
-    isListOf(suspects, isSuspect) &&
+    isListOf(suspects, isStuckHandler) &&
     fieldsOf(bounds) === bounds &&
     Object.values(fieldsOf(bounds)).every(isPosition)
   );

@@ -5,8 +5,8 @@ import { comparePositions } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { DurableLedger } from './durable-ledger.ts';
 import type { Gate } from './gate.ts';
-import { DEATHS_MAX, isCount, isListOf, isPlace, isSame, isSkipRecord, withSuspect } from './ledger.ts';
-import type { Place, SkipRecord, Suspect } from './ledger.ts';
+import { DEATHS_MAX, isCount, isListOf, isPlace, isSame, isSkipRecord, withStuck } from './ledger.ts';
+import type { Ledger, Place, SkipRecord, StuckHandler } from './ledger.ts';
 
 export const MEMBER_TOPIC = 'skip';
 
@@ -30,12 +30,12 @@ export interface Answer {
   /** The instance of its configuration, and the members there. */
   readonly version: number;
   readonly nodeIds: readonly number[];
-  readonly givenUp: readonly Suspect[];
-  readonly waitsAt: readonly Suspect[];
-  /** Those of the entry. */
+  readonly givenUp: readonly StuckHandler[];
+  readonly waitsAt: readonly StuckHandler[];
+  /** The recorded skips of that entry. */
   readonly skips: readonly SkipRecord[];
   readonly standing: Standing;
-  /** It has done what the step asks for. */
+  /** The member has done what the step asks for. */
   readonly agrees: boolean;
 }
 
@@ -43,6 +43,23 @@ export const isQuestion = ({ step, places, ballot = 0 }: Readonly<Record<string,
   ['ask', 'retry', 'load', 'promise', 'accept'].includes(step as string) &&
   isListOf(places, step === 'accept' ? isSkipRecord : isPlace) &&
   isCount(ballot);
+
+/** The acceptor's rules. Returns undefined if it refuses the step, or if the step stores nothing. */
+export const ledgerAfter = (ledger: Ledger, question: Question): Ledger | undefined => {
+  const open = question.places.filter((place) => !ledger.skips.some((skip) => isSame(skip, place)));
+  const promised = open.map((place) => ledger.suspects.find((each) => isSame(each, place))?.ballot);
+  const change = (changes: (place: Place) => Partial<StuckHandler>): Ledger =>
+    open.reduce((next, place) => withStuck(next, place, () => changes(place)), ledger);
+  if (question.step === 'retry' && promised.every((each) => each === undefined))
+    return change(() => ({ isGivenUp: false, deaths: DEATHS_MAX - 1 }));
+  if (!('ballot' in question)) return undefined;
+  const { step, ballot } = question;
+  if (step === 'promise' && promised.every((each = 0) => each < ballot))
+    return change(() => ({ isGivenUp: true, ballot }));
+  if (step === 'accept' && promised.every((each) => each === ballot))
+    return change((place) => ({ accepted: { ballot, skip: place as SkipRecord } }));
+  return undefined;
+};
 
 export class Member {
   readonly #gate: Gate;
@@ -88,34 +105,10 @@ export class Member {
   }
 
   #act(question: Question): boolean {
-    const ledger = this.#ledger;
-    const open = question.places.filter((place) => !ledger.newest.skips.some((skip) => isSame(skip, place)));
-    const promised = (place: Place): number | undefined =>
-      ledger.newest.suspects.find((each) => isSame(each, place))?.ballot;
-    const change = (changes: (place: Place) => Partial<Suspect>): true => {
-      ledger.change(
-        open.reduce((next, place) => withSuspect(next, place, () => changes(place)), ledger.newest),
-      );
-      return true;
-    };
-    if (question.step === 'promise') {
-      const { ballot } = question;
-      return (
-        open.every((place) => (promised(place) ?? 0) < ballot) && change(() => ({ isGivenUp: true, ballot }))
-      );
-    }
-    if (question.step === 'accept') {
-      const { ballot } = question;
-      const accept = (place: Place): Partial<Suspect> => ({
-        accepted: { ballot, skip: place as SkipRecord },
-      });
-      return open.every((place) => promised(place) === ballot) && change(accept);
-    }
-    if (question.step === 'retry') {
-      const isFree = open.every((place) => promised(place) === undefined);
-      return isFree && change(() => ({ isGivenUp: false, deaths: DEATHS_MAX - 1 }));
-    }
-    return question.step === 'load' && this.#load(question.places[0] as Place);
+    if (question.step === 'load') return this.#load(question.places[0] as Place);
+    const next = ledgerAfter(this.#ledger.newest, question);
+    if (next !== undefined) this.#ledger.change(next);
+    return next !== undefined;
   }
 
   /** Only a node that has finished the entry has a checkpoint of its instance, or of a later one. */

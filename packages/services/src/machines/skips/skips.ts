@@ -14,7 +14,7 @@ import { DurableLedger } from './durable-ledger.ts';
 import { EXCHANGE_TOPIC, SkipExchange, type AskPeer } from './exchange.ts';
 import { Gate } from './gate.ts';
 import type { OpenLedger } from './ledger-file.ts';
-import { withoutSuspects, withSkips, type SkipRecord, type Suspect } from './ledger.ts';
+import { withoutStuck, withSkips, type SkipRecord, type StuckHandler } from './ledger.ts';
 import { isQuestion, Member, MEMBER_TOPIC, type Answer, type Question } from './member.ts';
 
 export interface SkipsParts extends OpenLedger {
@@ -30,7 +30,7 @@ export interface PeerTopics {
 const ROUNDS = 5;
 const NUDGE_MS = 2_000;
 
-export class Skips implements Due {
+export class SkipCoordinator implements Due {
   dueMs = Infinity;
   heapIndex = -1;
   readonly #context: MachinesContext;
@@ -72,7 +72,7 @@ export class Skips implements Due {
     replica.skipping.source = gate;
     this.#gates.set(groupIdx, [...(this.#gates.get(groupIdx) ?? []), gate]);
     // A promise binds only this disk. So until the skip is recorded, no other disk may get the entry from here.
-    const isPromised = (each: Suspect): boolean =>
+    const isPromised = (each: StuckHandler): boolean =>
       each.groupIdx === groupIdx && each.ballot !== undefined && each.instanceId <= group.view.chosenUpTo;
     group.servesLogTo = (peer) =>
       this.#exchange.hasAll(peer, groupIdx) && !this.#ledger.newest.suspects.some(isPromised);
@@ -136,14 +136,14 @@ export class Skips implements Due {
     const { executedUpTo = 0 } = this.#context.groups.at(groupIdx)?.executor ?? {};
     const isPassed = (each: Pick<SkipRecord, 'groupIdx' | 'instanceId'>): boolean =>
       each.groupIdx === groupIdx && each.instanceId <= executedUpTo;
-    this.#ledger.change(withoutSuspects(newest, isPassed));
+    this.#ledger.change(withoutStuck(newest, isPassed));
     for (const skip of newest.skips) if (isPassed(skip) && !this.#checked.has(skip)) this.#check(skip);
   }
 
   /** The group has left this node, or was destroyed. */
   ended(groupIdx: number): void {
     this.#gates.delete(groupIdx);
-    this.#ledger.change(withoutSuspects(this.#ledger.newest, (each) => each.groupIdx === groupIdx));
+    this.#ledger.change(withoutStuck(this.#ledger.newest, (each) => each.groupIdx === groupIdx));
   }
 
   peerUp(nodeId: number): void {
