@@ -73,7 +73,9 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
         this.read(groupIdx, (given) => {
           const database = withoutOptions(given);
           const reads = withoutWrites(database);
-          return this.#with(reads, () => body(new SqliteStore(reads, cacheOf(database))));
+          const { viewHint } = this.#replica.observer;
+          const lent = viewHint === undefined ? reads : withoutWrites(database, viewHint);
+          return this.#with(lent, () => body(new SqliteStore(reads, cacheOf(database))));
         }),
       release: () => this.close(),
       purge: {
@@ -191,10 +193,10 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
   }
 }
 
-const withoutWrites = (database: ReadDatabase): MachineDatabase => ({
-  get: (sql, ...parameters) => database.get(sql, ...parameters),
-  all: (sql, ...parameters) => database.all(sql, ...parameters),
-  value: (sql, ...parameters) => database.value(sql, ...parameters),
+const withoutWrites = (database: ReadDatabase, hint?: (value: unknown) => void): MachineDatabase => ({
+  get: (sql, ...parameters) => (hint?.(parameters), database.get(sql, ...parameters)),
+  all: (sql, ...parameters) => (hint?.(parameters), database.all(sql, ...parameters)),
+  value: (sql, ...parameters) => (hint?.(parameters), database.value(sql, ...parameters)),
   run: refuseWrite,
   exec: refuseWrite,
 });

@@ -92,7 +92,7 @@ export class StrictState implements UserState {
     );
   }
 
-  begin(isTrial: boolean, revision: number): Transaction {
+  begin(isTrial: boolean, revision: number, _handler: number, hint?: (value: unknown) => void): Transaction {
     const holder = this.#holder;
     const before = holder.state;
     const transaction = new StateTransaction(before, revision);
@@ -112,6 +112,7 @@ export class StrictState implements UserState {
       },
       commit: () => {
         if (this.#isInPlace) return;
+        if (hint !== undefined) transaction.forEachWrittenKey(hint);
         transaction.state = holder.state;
         holder.state = transaction.commit();
       },

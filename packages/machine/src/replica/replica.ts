@@ -395,7 +395,9 @@ export class MachineReplica {
       const onCaller = isPublic ? (): void => void (isPublic = false) : undefined;
       observer.handlerBegan?.('view', name, caller);
       try {
-        reply = definition.rules.view(name, decodeValue(argument), at, observer, caller, around, onCaller);
+        const value = decodeValue(argument);
+        observer.viewHint?.(value);
+        reply = definition.rules.view(name, value, at, observer, caller, around, onCaller);
         return isPublic ? { isPublic: true, ...reply } : reply;
       } finally {
         observer.handlerEnded?.(reply);

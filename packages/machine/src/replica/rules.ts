@@ -83,6 +83,12 @@ export interface Observer {
    */
   handlerBegan?(kind: HandlerKind, name: string, caller?: Uint8Array, operation?: Operation): void;
   handlerEnded?(reply?: Reply): void;
+  /**
+   * These get arguments, written keys and SQL parameters: the first from handlers, the second from a view. They are set
+   * only while live views need hints. They must not keep a value, or call its getters.
+   */
+  readonly changeHint?: ((value: unknown) => void) | undefined;
+  readonly viewHint?: ((value: unknown) => void) | undefined;
 }
 
 /** Hears what was done to fit a stored state to an edited class. `isLoss`: some of the data were dropped. */

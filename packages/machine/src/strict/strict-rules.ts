@@ -203,6 +203,7 @@ export class StrictRules implements Rules {
     const invoke = (at: StrictContext): unknown => {
       const value = unused === undefined ? decodeValue(argument) : unused.value;
       unused = undefined;
+      operation.observer.changeHint?.(value);
       return handler(value, withCaller(at, caller));
     };
     const execute = (): Reply => {
@@ -238,6 +239,7 @@ export class StrictRules implements Rules {
   #internal(operation: Operation, [, name, payload]: Message, recorded: readonly string[]): MessageOutcome {
     if (!recorded.includes(name) || this.#definition.find('command', name)) return refusal('UNKNOWN_NAME');
     const { handler } = this.#definition.member('internal', name);
+    operation.observer.changeHint?.(decoded(payload)?.value);
     const invoke = (at: StrictContext): unknown => handler(decodeValue(payload), at);
     const verdict = this.#transactions.run(operation, {
       kind: 'internal command',

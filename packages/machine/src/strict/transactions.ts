@@ -144,7 +144,7 @@ export class Transactions {
   #begin(given: Operation, call: HandlerCall, number: number, isTrial: boolean): Attempt {
     const operation = isTrial ? { ...given, observer: NO_OBSERVER } : given;
     const { effects, header } = operation;
-    const transaction = this.#state.begin(isTrial, revisionOf(header), number);
+    const transaction = this.#state.begin(isTrial, revisionOf(header), number, operation.observer.changeHint);
     const attempt = (): Attempt => {
       operation.effects = effects;
       const changes = new PendingChanges(operation);

@@ -56,9 +56,9 @@ export interface UserState {
   construct(previous: new () => object): object;
   /**
    * `isTrial`: it is going to be rolled back, and asked for its fingerprint. `revision`: that of the rules in force.
-   * `handler`: its number within the entry, which is the same for all its runs.
+   * `handler`: its number within the entry, which is the same for all its runs. `hint`: see `Observer.changeHint`.
    */
-  begin(isTrial: boolean, revision: number, handler: number): Transaction;
+  begin(isTrial: boolean, revision: number, handler: number, hint?: (value: unknown) => void): Transaction;
   /**
    * Runs a view, undoes what it changes, and returns whether it has changed anything. Absent if a view
    * cannot.

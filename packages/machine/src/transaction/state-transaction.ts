@@ -3,7 +3,9 @@
 import { decodeState, encodeState } from '@gaios/codec';
 import { InvariantViolation } from '@gaios/sm-base';
 import { REVISION } from '../protocol/revisions.ts';
+import { Draft } from './draft.ts';
 import { Drafts } from './drafts.ts';
+import { KeyedDraft } from './keyed-draft.ts';
 
 /** Shares no object with the state, and has nothing frozen. */
 export const copyState = (state: unknown): unknown => decodeState(encodeState(state, { exact: true }));
@@ -93,6 +95,16 @@ export class StateTransaction {
   /** Whether the handler has written anything, even the value that was there before. */
   get isChanged(): boolean {
     return !Object.is(this.state, this.#before) || this.#drafts.isChanged;
+  }
+
+  /** Also visits the last three keys on the way to each changed object, such as `id` in `users.get(id).cart.items`. */
+  forEachWrittenKey(visit: (key: unknown) => void): void {
+    for (const draft of this.#drafts.changes) {
+      if (!(draft instanceof Draft)) continue;
+      for (const place of [draft, draft.parent, draft.parent?.parent]) visit(place?.at);
+      if (!(draft instanceof KeyedDraft)) continue;
+      for (const entries of [draft.changed, draft.added]) entries?.forEach((_, key) => visit(key));
+    }
   }
 
   /** Whether the commit would write to an object that a view has frozen or sealed. It never would after `run`. */

@@ -42,7 +42,7 @@ export interface OwnDatabase extends MachineDatabase, BatchDatabase {
 }
 
 /** Called before each statement that the rules allow. It may throw. */
-export type StatementListener = (summary: Summary) => void;
+export type StatementListener = (summary: Summary, parameters?: SqlParameters) => void;
 
 /** Called when the user sets a savepoint. What it returns is called after each rollback to that savepoint. */
 export type SavepointListener = () => () => void;
@@ -115,25 +115,25 @@ export class UserDatabase implements MachineDatabase {
 
   get(sql: string, ...parameters: SqlParameters): Row | undefined {
     if (!this.#isInTransaction) return this.#own.reads.get(sql, ...parameters);
-    this.#checkFirst(sql);
+    this.#checkFirst(sql, parameters);
     return this.#own.get(sql, ...this.#own.bound(parameters));
   }
 
   all(sql: string, ...parameters: SqlParameters): Row[] {
     if (!this.#isInTransaction) return this.#own.reads.all(sql, ...parameters);
-    this.#checkFirst(sql);
+    this.#checkFirst(sql, parameters);
     return this.#own.all(sql, ...this.#own.bound(parameters));
   }
 
   value(sql: string, ...parameters: SqlParameters): SqlValue | undefined {
     if (!this.#isInTransaction) return this.#own.reads.value(sql, ...parameters);
-    this.#checkFirst(sql);
+    this.#checkFirst(sql, parameters);
     return this.#own.value(sql, ...this.#own.bound(parameters));
   }
 
   run(sql: string, ...parameters: SqlParameters): RunResult {
     if (!this.#isInTransaction) throw ended();
-    this.#checkFirst(sql);
+    this.#checkFirst(sql, parameters);
     return this.#own.run(sql, ...this.#own.bound(parameters));
   }
 
@@ -164,11 +164,11 @@ export class UserDatabase implements MachineDatabase {
   }
 
   /** better-sqlite3 compiles the first statement, and throws if there is another. */
-  #checkFirst(sql: string): void {
+  #checkFirst(sql: string, parameters: SqlParameters): void {
     const first = this.#own.summarize(sql)[0];
     if (first === undefined) return;
     this.#check(first, false);
-    this.#before?.(first);
+    this.#before?.(first, parameters);
     if (!first.isAboutRows) this.#own.cache.forgetSchema();
   }
 

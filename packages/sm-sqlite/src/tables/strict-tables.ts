@@ -75,7 +75,7 @@ export class StrictTables implements UserState {
     );
   }
 
-  begin(isTrial: boolean, revision: number, handler: number): Transaction {
+  begin(isTrial: boolean, revision: number, handler: number, hint?: (value: unknown) => void): Transaction {
     const { shared } = this.#parts;
     const user = shared.database as MachineDatabase;
     const own = UserDatabase.unrestricted(user);
@@ -83,7 +83,8 @@ export class StrictTables implements UserState {
     own.run('SAVEPOINT gaios_handler');
     const watch = own.batches.watch(handler);
     let mayHaveAnalyzed = false;
-    UserDatabase.beginPart(user, 'operation', true, ({ isAboutRows }) => {
+    UserDatabase.beginPart(user, 'operation', true, ({ isAboutRows }, parameters) => {
+      hint?.(parameters);
       mayHaveAnalyzed ||= !isAboutRows;
       watch.beforeStatement();
     });
