@@ -362,6 +362,8 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     ],
     calls: ['.', 'admin'],
     recipes: ['.', 'calls'],
-    '.': ['module', 'commands', 'calls', 'recipes', 'init', 'inspect'],
+    import: ['.', 'calls', 'checkpoint'],
+    export: ['.', 'admin', 'checkpoint', 'inspect', 'log'],
+    '.': ['module', 'commands', 'calls', 'recipes', 'init', 'inspect', 'import', 'export'],
   },
 };

@@ -20,6 +20,8 @@ import { registerRepair } from './commands/repair.ts';
 import { registerServe } from './commands/serve.ts';
 import { registerStatus } from './commands/status.ts';
 import { registerTop } from './commands/top.ts';
+import { registerExport } from './export/command.ts';
+import { registerImport } from './import/command.ts';
 import { registerInit } from './init/command.ts';
 import { registerSql } from './inspect/sql.ts';
 import { registerLock } from './recipes/lock.ts';
@@ -41,6 +43,8 @@ export const commands: readonly Register[] = [
   registerReady,
   registerMachine,
   registerSql,
+  registerImport,
+  registerExport,
   registerMember,
   registerMaster,
   registerRebalance,

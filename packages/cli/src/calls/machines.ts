@@ -68,6 +68,13 @@ const described = async (ports: ClientPorts, machine: string, flags: CallFlags):
   return { members, groups: asked.groups, offersWatch, requestFor };
 };
 
+/** With the schemas of its members. */
+export const listedMachine = async (
+  ports: ClientPorts,
+  wanted: string,
+  groupIdx?: number,
+): Promise<ListedMachine> => oneOf(await allMachines(ports), wanted, groupIdx);
+
 const allMachines = async (ports: ClientPorts): Promise<readonly ListedMachine[]> => {
   const { machines } = await ports
     .json<{ machines?: ListedMachine[] }>({ path: '/machines' })

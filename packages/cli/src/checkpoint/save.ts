@@ -32,6 +32,7 @@ export const save = async (
   io: CliIo,
   doing: string,
   findSources: () => Promise<Sources>,
+  adviceOnLacks = '. To back up the other groups, add --partial',
 ): Promise<BackupResult> => {
   const destination =
     flags.to === '-' ? { to: outputOf(flags, io) } : { to: flags.to, s3: s3Of(flags.to, flags, io) };
@@ -51,7 +52,7 @@ export const save = async (
     });
   } catch (error) {
     if (!(error instanceof GaiosError) || !('groups' in error.facts) || flags.partial) throw error;
-    const detail = `${error.message}. To back up the other groups, add --partial`;
+    const detail = error.message + adviceOnLacks;
     throw new GaiosError(error.code, detail, { facts: error.facts });
   } finally {
     bar?.end();

@@ -105,7 +105,7 @@ const HIDDEN =
   'the nodes hide their data. Add the right --secret-file or a certificate, or start the nodes with adminShowsValues';
 
 /** A port that lacks the path answers with an error that is only a text. */
-const known = async (client: AdminClient, pending: Promise<FoundMachine>): Promise<FoundMachine> => {
+export const known = async (client: AdminClient, pending: Promise<FoundMachine>): Promise<FoundMachine> => {
   const answer = await pending;
   const { error } = answer as { readonly error?: string | { code: string; message: string } };
   if (error === undefined) return answer;

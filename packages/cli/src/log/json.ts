@@ -4,6 +4,7 @@
  */
 
 import { types } from 'node:util';
+import { LargeMap } from '@gaios/codec/internal';
 import { tagOf } from 'gaios/internal';
 
 /** Output that is ready, among values that wait for their turn. */
@@ -15,37 +16,48 @@ class Text {
   }
 }
 
-const COMMA = new Text(',');
+const PIECE_LENGTH = 64 * 1024;
 
-export const faithfulJson = (value: unknown): string => {
-  const first = write(value, new Set());
-  return first.repeated.size === 0 ? first.json : write(value, first.repeated).json;
-};
+export const faithfulJson = (value: unknown): string => [...jsonPieces(value)].join('');
 
-/** Objects in `shared` get an `$id` at their first occurrence, and are a `$ref` at the others. */
-const write = (root: unknown, shared: ReadonlySet<object>): { json: string; repeated: Set<object> } => {
-  const ids = new Map<object, number>();
-  const repeated = new Set<object>();
-  const waiting = [root];
+/** For JSON that may be too long for one string. A shared object gets an `$id` where it first occurs, and is a `$ref` later. */
+export function* jsonPieces(root: unknown): Generator<string> {
+  const ids = sharedIn(root);
+  const open: Iterator<unknown, unknown>[] = [[root].values()];
   let json = '';
   let lastId = 0;
-  while (waiting.length > 0) {
-    const value = waiting.pop();
-    if (value instanceof Text) json += value.text;
+  while (open.length > 0) {
+    const { done, value } = open.at(-1)!.next();
+    if (done === true) open.pop();
+    else if (value instanceof Text) json += value.text;
     else if (typeof value !== 'object' || value === null) json += primitive(value);
-    else if (ids.has(value)) {
-      repeated.add(value);
-      json += `{"$ref":${ids.get(value)}}`;
-    } else {
-      ids.set(value, shared.has(value) ? ++lastId : 0);
-      const parts = partsOf(value);
-      const all = shared.has(value)
-        ? [new Text(`{"$id":${lastId},"$value":`), ...parts, new Text('}')]
-        : parts;
-      for (const part of all.toReversed()) waiting.push(part);
+    else if (ids.get(value) === undefined) open.push(partsOf(value));
+    else if (ids.get(value) !== 0) json += `{"$ref":${ids.get(value)}}`;
+    else {
+      ids.replace(value, ++lastId);
+      json += `{"$id":${lastId},"$value":`;
+      open.push([new Text('}')].values(), partsOf(value));
     }
+    if (json.length < PIECE_LENGTH && open.length > 0) continue;
+    yield json;
+    json = '';
   }
-  return { json, repeated };
+}
+
+/** Maps each object that occurs more than once to 0. */
+const sharedIn = (root: unknown): LargeMap<object, number> => {
+  const [seen, shared] = [new LargeMap<object, true>(), new LargeMap<object, number>()];
+  const open: Iterator<unknown, unknown>[] = [[root].values()];
+  while (open.length > 0) {
+    const { done, value } = open.at(-1)!.next();
+    if (done === true) open.pop();
+    if (typeof value !== 'object' || value === null || value instanceof Text) continue;
+    if (seen.get(value) === undefined) {
+      seen.add(value, true);
+      open.push(partsOf(value));
+    } else if (shared.get(value) === undefined) shared.add(value, 0);
+  }
+  return shared;
 };
 
 /** What no machine can store may still be in the state of one that works on bytes. */
@@ -56,36 +68,31 @@ const tagOfAny = (value: unknown): ReturnType<typeof tagOf> => {
   return tagOf(types.isAnyArrayBuffer(value) ? new Uint8Array(value) : value);
 };
 
-const enclosed = (open: string, items: readonly (readonly unknown[])[], close: string): unknown[] => [
-  new Text(open),
-  ...items.flatMap((item, at) => (at === 0 ? item : [COMMA, ...item])),
-  new Text(close),
-];
-
 const primitive = (value: unknown): string => {
   const tagged = tagOfAny(value);
   return JSON.stringify(tagged === undefined ? value : { [tagged[0]]: tagged[1] });
 };
 
-const partsOf = (value: object): unknown[] => {
-  if (Array.isArray(value))
-    return enclosed(
-      '[',
-      Array.from(value, (each: unknown) => [each]),
-      ']',
-    );
-  const tagged = tagOfAny(value);
-  // A second `$` keeps a user's key apart from the tags.
-  const fields =
-    tagged === undefined
-      ? Object.entries(value).map(([key, each]: [string, unknown]) => [
-          key.startsWith('$') ? `$${key}` : key,
-          each,
-        ])
-      : [tagged];
-  return enclosed(
-    '{',
-    fields.map(([key, each]) => [new Text(`${JSON.stringify(key)}:`), each]),
-    '}',
-  );
-};
+function* partsOf(value: object): Generator<unknown, void> {
+  let count = 0;
+  const next = (text = ''): Text => new Text(count++ === 0 ? text : `,${text}`);
+  if (Array.isArray(value)) {
+    yield new Text('[');
+    for (const each of value as unknown[]) yield* [next(), each];
+    yield new Text(']');
+  } else if (types.isMap(value)) {
+    // Its tag would hold all pairs at once.
+    yield new Text('{"$map":[');
+    for (const [key, each] of value) yield* [next('['), key, next(), each, new Text(']')];
+    yield new Text(']}');
+  } else {
+    const tagged = tagOfAny(value);
+    yield new Text('{');
+    for (const [key, each] of tagged === undefined ? Object.entries(value) : [tagged]) {
+      // A second `$` keeps a user's key apart from the tags.
+      yield next(`${JSON.stringify(tagged === undefined && key.startsWith('$') ? `$${key}` : key)}:`);
+      yield each;
+    }
+    yield new Text('}');
+  }
+}

@@ -1,0 +1,163 @@
+/**
+ * Sends rows in batches, one at a time and each at most once. The idempotency key of a batch is on disk before the batch
+ * is sent, so only one batch is ever in doubt.
+ *
+ * Sending that batch again is safe only if the machine would still know its key. No clock can tell: the machine sets how
+ * long keys last, and the cluster or the user may be another by now. So this asks whether the machine knows the key of
+ * the batch before, which expires first.
+ */
+
+import { createHash, randomUUID } from 'node:crypto';
+import { printable } from '@gaios/sm-base';
+import type { Answer } from '../calls/all-groups.ts';
+import { CliError } from '../failure.ts';
+import type { Progress, ProgressFile } from './progress.ts';
+import type { Row } from './records.ts';
+import { BadLine } from './text.ts';
+
+export interface ReadyRow {
+  readonly row: Row;
+  /** Undefined if the row is empty. */
+  readonly json: string | undefined;
+}
+
+/** Calls the command. With `isOnce`, it never repeats a request that may have run. */
+export type Call = (body: string, key: string, isOnce: boolean) => Promise<Answer>;
+
+/** How often a batch is sent whose answers get lost. */
+const ATTEMPTS_MAX = 5;
+/** A single row, or the size of the batch, may have caused these. Nothing has changed. */
+const REFUSALS = ['INVALID_ARGUMENT', 'COMMAND_FAILED', 'VALUE_TOO_LARGE', 'NOT_ENCODABLE', 'FORBIDDEN'];
+const CHANGED = 'the file, the options or the code have changed since the last batch';
+const FORGOTTEN =
+  'the machine does not remember this import: its idempotency keys have expired, this is another cluster, group or user, or the command refuses empty arrays';
+
+export class CannotContinue extends CliError {}
+
+export class Batches {
+  /** The rows that this run has imported. */
+  imported = 0;
+  progress: Progress;
+  readonly #file: ProgressFile;
+  readonly #call: Call;
+  readonly #hash = createHash('sha256');
+  #rows = 0;
+
+  constructor(file: ProgressFile, call: Call, progress: Progress = { rows: 0, hash: '' }) {
+    this.#file = file;
+    this.#call = call;
+    this.progress = progress;
+  }
+
+  /** Whether the next row was done by an earlier run. */
+  get isBehind(): boolean {
+    return this.#rows < this.progress.rows;
+  }
+
+  /** Makes sure that the earlier run has written to this machine. */
+  async begin(): Promise<void> {
+    const { last, pending } = this.progress;
+    if (last && !pending && !(await this.#knows(last.key))) throw this.#cannotContinue(FORGOTTEN);
+  }
+
+  pass({ cells }: Row): void {
+    // A spreadsheet that saves a correction may change which cells have quotes.
+    this.#hash.update(JSON.stringify(cells.map((cell) => cell ?? '')));
+    if (++this.#rows === this.progress.rows && this.#digest() !== this.progress.hash)
+      throw this.#cannotContinue('the file has changed in the part that is already imported');
+  }
+
+  end(): void {
+    if (this.isBehind || this.progress.pending) throw this.#cannotContinue('the file has become shorter');
+  }
+
+  /** A refused batch is halved until the bad row is found. Rejects with BadLine once the rows before it are imported. */
+  async send(batch: readonly ReadyRow[]): Promise<void> {
+    const filled = batch.filter(({ json }) => json !== undefined);
+    const [first, last] = [filled[0]?.row.line, filled.at(-1)?.row.line];
+    if (first === undefined || last === undefined) return batch.forEach(({ row }) => this.pass(row));
+    const { pending } = this.progress;
+    const key = pending?.key ?? `import-${randomUUID()}`;
+    if (!pending) this.#save({ pending: { key, rows: batch.length, lines: [first, last] } });
+    const refusal = await this.#settle(`[${filled.map(({ json }) => json).join()}]`, key, pending ? 1 : 0);
+    if (refusal === undefined) {
+      for (const { row } of batch) this.pass(row);
+      this.imported += filled.length;
+      return this.#save({ last: { key, line: last } });
+    }
+    this.#save({});
+    if (filled.length === 1) throw new BadLine(first, refusal);
+    await this.send(batch.slice(0, batch.length >> 1));
+    await this.send(batch.slice(batch.length >> 1));
+  }
+
+  /** Resolves with the reason if the batch is refused. `sent` copies of it may have run. */
+  async #settle(body: string, key: string, sent: number): Promise<string | undefined> {
+    const { last } = this.progress;
+    if (sent > 0 && !(await this.#knows(last?.key ?? key)))
+      throw this.#cannotContinue(last ? FORGOTTEN : 'the machine has no answer to the first batch');
+    try {
+      const { rejection } = await this.#call(body, key, true);
+      if (sent > 0 && last && !rejection && !(await this.#knows(last.key)))
+        throw this.#cannotContinue(
+          'the keys expired just as the last batch was repeated, so it may have run twice',
+        );
+      return rejection && `the command rejected the row: ${JSON.stringify(rejection)}`;
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error;
+      const { code = '', facts, outcome, message } = error;
+      // A purge erases a result, but keeps whether it was a rejection.
+      if (code === 'RESULT_LOST' && facts['reason'] === 'PURGED')
+        return 'rejection' in facts ? message : undefined;
+      if (code === 'IDEMPOTENCY_KEY_REUSED') throw this.#cannotContinue(CHANGED);
+      if (outcome === 'unknown' || outcome === 'executed') {
+        if (sent < ATTEMPTS_MAX) return this.#settle(body, key, sent + 1);
+        throw error;
+      }
+      if (REFUSALS.includes(code)) {
+        // Only a failed handler is the answer to the key. Any other refusal may follow a copy that has run.
+        if (sent > 0 && code !== 'COMMAND_FAILED' && (await this.#knows(key)))
+          throw this.#cannotContinue(`${CHANGED} (${message})`);
+        return message.replaceAll('argument.0.', '');
+      }
+      if (sent === 0) this.#save({});
+      throw error;
+    }
+  }
+
+  /** No batch is empty, so a machine that knows the key refuses an empty one. Any other machine imports nothing. */
+  async #knows(key: string): Promise<boolean> {
+    try {
+      await this.#call('[]', key, false);
+      return false;
+    } catch (error) {
+      const { code = '' } = error as CliError;
+      if (code === 'IDEMPOTENCY_KEY_REUSED') return true;
+      if (['INVALID_ARGUMENT', 'COMMAND_FAILED', 'RESULT_LOST', 'KEY_FAILED'].includes(code)) return false;
+      if (code !== 'FORBIDDEN') throw error;
+      throw this.#cannotContinue('`authorize` refuses the empty batch that checks the progress');
+    }
+  }
+
+  #digest(): string {
+    return this.#hash.copy().digest('hex');
+  }
+
+  #save(change: Pick<Progress, 'last' | 'pending'>): void {
+    const { fromLine, last } = this.progress;
+    this.progress = { rows: this.#rows, hash: this.#digest(), fromLine, last, ...change };
+    this.#file.write(this.progress);
+  }
+
+  #cannotContinue(why: string): CliError {
+    const { last, pending } = this.progress;
+    const lines = [
+      `cannot continue, because ${printable(why)}.`,
+      last && `The rows up to line ${last.line} were imported.`,
+      pending && `Either all or none of the rows in lines ${pending.lines.join(' to ')} were imported.`,
+      'Check which rows the machine has, and name the first missing one with --from-line.',
+      `To import the same rows again, delete ${printable(this.#file.path)}.`,
+    ];
+    return new CannotContinue(lines.filter(Boolean).join('\n'), { exit: pending ? 'unknown' : 'failed' });
+  }
+}

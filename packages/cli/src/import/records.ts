@@ -1,0 +1,167 @@
+/** Splits CSV and JSON Lines into rows of cells. A cell stays text, so that no number is rounded on the way. */
+
+import { Parser, type CsvError } from 'csv-parse';
+import { BadLine, countLines } from './text.ts';
+
+export interface Row {
+  /** Where it begins. */
+  readonly line: number;
+  readonly names: readonly string[];
+  /** JSON texts in JSON Lines. In CSV, undefined is an empty cell without quotes, and null is the text of `--null`. */
+  readonly cells: readonly (string | null | undefined)[];
+  /** Absent in JSON Lines. */
+  readonly delimiter?: string;
+}
+
+export interface CsvOptions {
+  readonly delimiter?: string;
+  readonly null?: string;
+}
+
+/** More than any argument may have. It bounds the memory if a quote or a line never ends. */
+const ROW_LENGTH_MAX = 4 * 1024 * 1024;
+export const JSON_TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]/g;
+
+/** Reads the next piece of text, or the end. */
+type Reader = (text: string | undefined) => Iterable<Row> | Promise<Iterable<Row>>;
+
+/** Yields the rows of each piece of text. They throw a BadLine only after all rows before that line. */
+export async function* rowsOf(
+  pieces: AsyncIterable<string>,
+  options: CsvOptions,
+): AsyncGenerator<Iterable<Row>> {
+  let read: Reader | undefined;
+  for await (const text of pieces) {
+    read ??= /^\s*(\{|\[\s*[{[\]])/.test(text) ? jsonReader() : csvReader(text, options);
+    yield await read(text);
+  }
+  if (read !== undefined) yield await read(undefined);
+}
+
+const jsonReader = (): Reader => {
+  let [rest, line] = ['', 0];
+  return function* (text = '\n') {
+    const lines = (rest + text).split(/\r?\n|\r(?=\{)/);
+    rest = lines.pop() as string;
+    for (const each of lines) {
+      line++;
+      if (each.trim() !== '') yield jsonRow(each.trim(), line);
+    }
+    if (rest.length > ROW_LENGTH_MAX) throw new BadLine(line + 1, `the line is too long. ${ONE_OBJECT}`);
+  };
+};
+
+const ONE_OBJECT = "Each line must hold one JSON object; `jq -c '.[]'` converts an array";
+
+const jsonRow = (text: string, line: number): Row => {
+  if (!text.startsWith('{')) throw new BadLine(line, `the line is not an object. ${ONE_OBJECT}`);
+  try {
+    JSON.parse(text);
+  } catch (error) {
+    throw new BadLine(line, `the line is not valid JSON (${(error as Error).message}). ${ONE_OBJECT}`);
+  }
+  const [names, cells]: [string[], string[]] = [[], []];
+  let [depth, start] = [0, 1];
+  for (const { 0: token, index } of text.matchAll(JSON_TOKENS)) {
+    if (depth === 1 && (token === ':' || token === ',' || token === '}')) {
+      const part = text.slice(start, index).trim();
+      if (token === ':') names.push(JSON.parse(part) as string);
+      else if (part !== '') cells.push(part);
+      start = index + 1;
+    }
+    if (token === '{' || token === '[') depth++;
+    else if (token === '}' || token === ']') depth--;
+  }
+  return { line, names, cells };
+};
+
+interface CsvRecord {
+  readonly record: string[];
+  readonly raw: string;
+}
+
+/** A stream that fails drops the records in its buffer, so this parser keeps them outside. */
+class CollectingParser extends Parser {
+  readonly records: CsvRecord[] = [];
+
+  override push(record: CsvRecord | null): boolean {
+    if (record !== null) this.records.push(record);
+    return true;
+  }
+}
+
+const NOT_TEXT = "If the file has PostgreSQL's text format, export it again with `csv header`";
+
+const csvReader = (start: string, options: CsvOptions): Reader => {
+  // Excel's hint.
+  const [, hint] = /^"?sep=(.)"?[\r\n]/i.exec(start) ?? [];
+  const delimiter = options.delimiter ?? hint ?? delimiterOf(start);
+  const parser = new CollectingParser({
+    delimiter,
+    raw: true,
+    record_delimiter: ['\r\n', '\n', '\r'],
+    relax_column_count: true,
+    max_record_size: ROW_LENGTH_MAX,
+  }).on('error', () => {});
+  let names: readonly string[] | undefined;
+  let next = 1;
+  function* rows(error: CsvError | null | undefined): Generator<Row> {
+    for (const each of parser.records.splice(0)) {
+      const { record, raw } = each;
+      const line = next;
+      next += 1 + (raw.includes('"') ? countLines(record.join()) : 0);
+      const isBlank = record.every((cell) => cell.trim() === '');
+      if (names === undefined && (isBlank || (line === 1 && hint !== undefined))) continue;
+      if (names === undefined) yield { line, names: (names = record), cells: [], delimiter };
+      else if (record.length !== names.length) {
+        if (isBlank) continue;
+        const advice = `Put a cell in quotes if it contains ${JSON.stringify(delimiter)} or a line break`;
+        throw new BadLine(line, `expected ${names.length} cells, but found ${record.length}. ${advice}`);
+      } else if (names.length > 1 && names.every((name, at) => name === record[at]))
+        throw new BadLine(line, 'the header is repeated here: delete this line');
+      else yield { line, names, cells: cellsOf(each, line, delimiter, options), delimiter };
+    }
+    if (!error) return;
+    const problem = error.code === 'CSV_MAX_RECORD_SIZE' ? 'the row is too long, or a quote' : 'a quote';
+    const advice = 'If a cell contains a quote, put the whole cell in quotes, and write that quote as ""';
+    throw new BadLine(
+      next,
+      `${problem} is misplaced or not closed. ${advice}${delimiter === '\t' ? `. ${NOT_TEXT}` : ''}`,
+    );
+  }
+  return (text) =>
+    new Promise((resolve) => {
+      const done = (error?: unknown): void => resolve(rows(error as CsvError | undefined));
+      if (text === undefined) parser.end(done);
+      else parser.write(text, done);
+    });
+};
+
+const delimiterOf = (start: string): string => {
+  const [header = ''] = /\S.*/.exec(start.replace(/"[^"]*"/g, 'x')) ?? [];
+  const count = (delimiter: string): number => header.split(delimiter).length;
+  return [',', ';', '\t', '|'].reduce((best, each) => (count(each) > count(best) ? each : best));
+};
+
+/** Only quotes tell PostgreSQL's NULL from text. The parser's `cast` would report them, but is several times slower. */
+const cellsOf = (
+  { record, raw }: CsvRecord,
+  line: number,
+  delimiter: string,
+  options: CsvOptions,
+): Row['cells'] => {
+  const mayBeEscaped = options.delimiter === undefined && (delimiter === '\t' || record.length === 1);
+  let at = 0;
+  return record.map((cell) => {
+    const isQuoted = raw[at] === '"';
+    at += cell.length + 1 + (isQuoted ? cell.split('"').length + 1 : 0);
+    if (isQuoted) return cell;
+    if (cell === options.null) return null;
+    if (mayBeEscaped && /\\[\\Nbfnrtv]/.test(cell)) {
+      throw new BadLine(line, `a backslash may be an escape. ${NOT_TEXT}. Otherwise add --delimiter tab`);
+    }
+    if (options.null !== undefined) return cell;
+    if (cell !== '\\N' && cell !== 'NULL') return cell === '' ? undefined : cell;
+    throw new BadLine(line, `if ${cell} means null, add --null '${cell}'. If it is text, add --null ''`);
+  });
+};

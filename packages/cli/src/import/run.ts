@@ -1,0 +1,154 @@
+/** Takes a file through its stages: text, rows, JSON, batches. */
+
+import { accessSync, constants, realpathSync, statSync } from 'node:fs';
+import { printable } from '@gaios/sm-base';
+import { findMachine, listedMachine } from '../calls/machines.ts';
+import { portsOf, usage, type CallFlags } from '../calls/options.ts';
+import { ProgressBar } from '../checkpoint/bar.ts';
+import { jsonLine } from '../command.ts';
+import { CliError, unreadable } from '../failure.ts';
+import type { CliIo } from '../io.ts';
+import { Batches, CannotContinue, type Call, type ReadyRow } from './batches.ts';
+import { Columns, type ColumnOptions, type Schema } from './columns.ts';
+import { ProgressFile } from './progress.ts';
+import { rowsOf, type CsvOptions, type Row } from './records.ts';
+import { BadLine, textOf } from './text.ts';
+
+export interface ImportFlags extends CallFlags, CsvOptions, Omit<ColumnOptions, 'warn'> {
+  readonly encoding?: string;
+  readonly batch: number;
+  readonly progress?: string;
+  readonly fromLine?: number;
+}
+
+/** In characters. Even at three bytes each, a batch stays below the limit of an argument. */
+const BATCH_LENGTH_MAX = 256 * 1024;
+
+export const importFile = async (
+  { machine, name, path }: Readonly<Record<'machine' | 'name' | 'path', string>>,
+  flags: ImportFlags,
+  io: CliIo,
+): Promise<void> => {
+  const bar = new ProgressBar(io, 'importing', sizeOf(path));
+  const { schema, call } = await findCommand(machine, name, flags, io);
+  const warnings = new Set<string>();
+  const warn = (text: string): void => {
+    if (!warnings.has(text)) io.err(`warning: ${printable(text)}\n`);
+    warnings.add(text);
+  };
+  const columns = new Columns(schema, { ...flags, warn });
+  const file = new ProgressFile(
+    flags.progress ?? `${realpathSync(path)}.${encodeURIComponent(name)}.progress`,
+  );
+  let batches: Batches | undefined;
+  try {
+    const earlier = file.read();
+    const { fromLine } = flags;
+    // Whoever repeats an interrupted command with its --from-line does not mean to import those rows again.
+    const isNew = fromLine !== undefined && fromLine !== earlier?.fromLine;
+    batches = new Batches(file, call, isNew ? { rows: 0, hash: '', fromLine } : earlier);
+    const afterLine = batches.progress.last?.line;
+    await batches.begin();
+    const rows = rowsOf(textOf(path, flags.encoding, flags.json ? () => {} : bar.add), flags);
+    const rowsMax = Math.min(flags.batch, schema.maxItems ?? Infinity);
+    const empty = await feed(rows, columns, batches, rowsMax, io.signal).finally(() => bar.end());
+    if (empty > 0) warn(`skipped ${rowsText(empty)} without any value`);
+    const { imported } = batches;
+    const before = afterLine === undefined ? '' : ` The rows up to line ${afterLine} were imported before.`;
+    io.out(flags.json ? jsonLine({ imported, afterLine }) : `Imported ${rowsText(imported)}.${before}\n`);
+  } catch (error) {
+    const { last, pending } = batches?.progress ?? {};
+    const isExplained = error instanceof CannotContinue || flags.json === true;
+    if (!isExplained && (last ?? pending)) {
+      const done = last ? `The rows up to line ${last.line} are imported. ` : '';
+      io.err(`${done}To continue after the error below, run the command again.\n`);
+    }
+    throw error;
+  } finally {
+    file.close();
+  }
+};
+
+const rowsText = (count: number): string => `${count.toLocaleString('en')} ${count === 1 ? 'row' : 'rows'}`;
+
+const sizeOf = (path: string): number => {
+  try {
+    accessSync(path, constants.R_OK);
+  } catch (cause) {
+    throw unreadable(printable(path), cause);
+  }
+  const stats = statSync(path);
+  if (!stats.isFile()) throw usage(`${path} is not a regular file`);
+  if (stats.size === 0) throw new CliError(`${printable(path)} is empty`);
+  return stats.size;
+};
+
+const findCommand = async (
+  machine: string,
+  name: string,
+  flags: ImportFlags,
+  io: CliIo,
+): Promise<{ schema: Schema; call: Call }> => {
+  const ports = portsOf(flags, io);
+  const { groups, requestFor } = await findMachine(ports, machine, flags);
+  const { members } = await listedMachine(ports, machine, flags.group);
+  const commands = members.filter(({ kind }) => kind === 'command');
+  const command = commands.find((each) => each.name === name);
+  if (command === undefined)
+    throw usage(
+      `machine ${machine} has no command ${name}; it has ${commands.map((each) => each.name).join(', ')}`,
+    );
+  if (command.isStrict !== true)
+    throw usage(`an import needs a strict machine, but ${machine} is not strict`);
+  // A key that is derived from a whole batch would put most of its rows into the wrong group.
+  if (groups !== undefined && (flags.key ?? flags.group) === undefined)
+    throw usage(
+      `machine ${machine} has ${groups} groups: split the file, and import each part with --key or --group`,
+    );
+  return {
+    schema: command.argument?.schema ?? { type: 'null' },
+    call: (body, key, isOnce) =>
+      ports.json({ ...requestFor(name), body, headers: { 'idempotency-key': key }, isOnce }),
+  };
+};
+
+/** Resolves with the number of empty rows. */
+const feed = async (
+  pieces: AsyncIterable<Iterable<Row>>,
+  columns: Columns,
+  batches: Batches,
+  rowsMax: number,
+  signal: AbortSignal,
+): Promise<number> => {
+  const batch: ReadyRow[] = [];
+  let [length, empty] = [0, 0];
+  const flush = (): Promise<void> => {
+    length = 0;
+    return batches.send(batch.splice(0));
+  };
+  try {
+    for await (const rows of pieces) {
+      signal.throwIfAborted();
+      for (const row of rows) {
+        const { pending, fromLine = 1 } = batches.progress;
+        const isHeader = row.delimiter !== undefined && row.cells.length === 0;
+        if (isHeader) columns.jsonOf(row);
+        else if (batches.isBehind || (batches.progress.rows === 0 && row.line < fromLine)) batches.pass(row);
+        else {
+          const json = columns.jsonOf(row);
+          if (json === undefined) empty++;
+          batch.push({ row, json });
+          length += json?.length ?? 0;
+          if (batch.length >= (pending?.rows ?? rowsMax) || (!pending && length >= BATCH_LENGTH_MAX))
+            await flush();
+        }
+      }
+    }
+  } catch (error) {
+    if (error instanceof BadLine && !batches.progress.pending) await flush();
+    throw error;
+  }
+  await flush();
+  batches.end();
+  return empty;
+};

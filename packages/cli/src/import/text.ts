@@ -1,0 +1,59 @@
+/** Reads a file as text, in pieces. It never guesses an encoding, and never replaces a character. */
+
+import { createReadStream } from 'node:fs';
+import { printable } from '@gaios/sm-base';
+import { CliError } from '../failure.ts';
+
+/** Something in the file that the user has to correct. */
+export class BadLine extends CliError {
+  constructor(line: number, problem: string) {
+    super(`line ${line}: ${printable(problem)}`);
+  }
+}
+
+/** By byte order mark. */
+const ENCODINGS: Readonly<Record<string, string>> = { efbb: 'utf-8', fffe: 'utf-16le', feff: 'utf-16be' };
+/** The first bytes of gzip, zip (as in .xlsx and .ods), .xls and the archives of pg_dump. */
+const PACKED = /^(1f8b|504b0304|d0cf11e0|5047444d50)/;
+
+export const countLines = (text: string): number => text.match(/\r\n?|\n/g)?.length ?? 0;
+
+export async function* textOf(
+  path: string,
+  encoding: string | undefined,
+  onBytes: (bytes: number) => void,
+): AsyncGenerator<string> {
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  let line = 1;
+  const decode = (chunk?: Buffer): string => {
+    try {
+      // Without `stream`, some versions of Node.js read windows-1252 as Latin-1.
+      return decoder?.decode(chunk, { stream: chunk !== undefined }) ?? '';
+    } catch {
+      const lenient = new TextDecoder(decoder?.encoding).decode(chunk);
+      // The piece may begin within a character.
+      const [valid = ''] = /^\uFFFD*[^\uFFFD]*/.exec(lenient) ?? [];
+      const advice = 'save the file as UTF-8, or name its encoding, as in --encoding windows-1252';
+      throw new BadLine(line + countLines(valid), `the text is not valid ${decoder?.encoding}: ${advice}`);
+    }
+  };
+  for await (const chunk of createReadStream(path) as AsyncIterable<Buffer>) {
+    decoder ??= new TextDecoder(encodingOf(chunk, encoding), { fatal: true });
+    const text = decode(chunk);
+    line += countLines(text.endsWith('\r') ? text.slice(0, -1) : text);
+    onBytes(chunk.length);
+    yield text;
+  }
+  yield decode();
+}
+
+const encodingOf = (first: Buffer, given: string | undefined): string => {
+  const start = first.toString('hex', 0, 5);
+  if (PACKED.test(start))
+    throw new CliError('the file is a workbook or an archive: save it as CSV, or unpack it');
+  if (/^(fffe0000|0000feff)/.test(start)) throw new CliError('the file is UTF-32: save it as UTF-8');
+  const encoding = ENCODINGS[start.slice(0, 4)] ?? given;
+  if (encoding === undefined && first.subarray(0, 16).includes(0))
+    throw new CliError('the file is not UTF-8 text. If it is UTF-16, add --encoding utf-16le or utf-16be');
+  return encoding ?? 'utf-8';
+};
