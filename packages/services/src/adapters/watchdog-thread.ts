@@ -3,6 +3,8 @@
  * is running. If the thread finds the same run twice, it notes that in a file, which outlasts the process.
  */
 
+import type { Debugger } from 'node:inspector';
+
 /** The lowest two bits of the word `STATE`. The others count the runs. */
 export const IDLE = 0;
 export const RUNNING = 1;
@@ -43,102 +45,126 @@ export interface ThreadData extends Shared {
   readonly limits: { readonly handlerMs: number; readonly migrationMs: number; readonly trialMs: number };
 }
 
-const POLL_MS = 50;
-const PROGRESS_POLLS = 200;
-/** Code that the node has not announced may be a long step of Gaios itself, so it gets this many times a handler's limit. */
-const BLOCKED_LIMITS = 30;
+const CONSTANTS = { IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS };
 
 /**
- * It is text, so that it needs no file and survives any bundler. It counts polls and not the time, so a pause of the whole
- * process does not end it. Process 1 of a container ignores its own SIGKILL, and a thread may not call `process.abort`, so
- * there it lets a check of V8 fail.
- *
- * The inspector answers only while JavaScript runs. So a long call of SQLite or of the system has no stack, and ends nothing.
+ * The thread gets the text of this function, so that a bundle needs no further file. So the function may use only its
+ * argument and globals. Its helpers are methods, since a bundler that keeps names wraps other named functions in a call.
  */
-export const PROGRAM = `
-const fs = require('node:fs');
-const { words, numbers, nonce, name, fd, origin, limits } = require('node:worker_threads').workerData;
-const current = () => {
-  const [groupIdx, smId, instanceId, batchIndex, handler, kind, isFirstRun, length, isLimited] = numbers;
-  return {
-    groupIdx, smId, instanceId, batchIndex, handler,
-    kind: ${JSON.stringify(KINDS)}[kind],
-    name: String.fromCharCode(...name.subarray(0, length)),
-    isFirstRun: isFirstRun === 1,
-    isLimited: isLimited === 1,
-    nonce: Buffer.from(nonce).toString('hex'),
+// oxlint-disable-next-line no-shadow
+const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof CONSTANTS): Promise<void> => {
+  const POLL_MS = 50;
+  const PROGRESS_POLLS = 200;
+  const STACK_WAIT_MS = 3000;
+  /** Code that the node has not announced may be a long step of Gaios itself, so it gets this many times a handler's limit. */
+  const BLOCKED_LIMITS = 30;
+
+  const fs = process.getBuiltinModule('node:fs');
+  const { workerData } = process.getBuiltinModule('node:worker_threads');
+  const { words, numbers, nonce, name, fd, origin, limits } = workerData as ThreadData;
+  let blocked = { at: '', polls: 0, stacks: 0 };
+
+  const thread = {
+    running() {
+      const [groupIdx, smId, , , , kind = 0, , length] = numbers;
+      return { groupIdx, smId, kind: KINDS[kind], name: String.fromCharCode(...name.subarray(0, length)) };
+    },
+
+    details(): object {
+      const [, , instanceId, batchIndex, handler, , isFirstRun, , isLimited] = numbers;
+      const flags = { isFirstRun: isFirstRun === 1, isLimited: isLimited === 1 };
+      return { instanceId, batchIndex, handler, ...flags, nonce: Buffer.from(nonce).toString('hex') };
+    },
+
+    tried(body: () => void): void {
+      try {
+        body();
+      } catch {
+        // Neither a full disk nor a closed pipe may end the thread.
+      }
+    },
+
+    note(facts: object): void {
+      thread.tried(() => fs.writeSync(fd, JSON.stringify({ ...facts, ...origin }).padEnd(2048), 0));
+    },
+
+    log(level: 'info' | 'error', msg: string, facts: object): void {
+      thread.tried(() => fs.writeSync(2, `${JSON.stringify({ time: new Date(), level, msg, ...facts })}\n`));
+    },
+
+    /** Process 1 of a container ignores its own SIGKILL, and a thread may not abort, so there a check of V8 fails. */
+    end(why: string, facts: object): void {
+      thread.tried(() => fs.fsyncSync(fd));
+      thread.log('error', `${why}, so the process ends`, facts);
+      process.kill(process.pid, 'SIGKILL');
+      process.getBuiltinModule('node:v8').setFlagsFromString('--expose-trigger-failure');
+      process.getBuiltinModule('node:vm').runInNewContext('triggerCheckFalse()');
+    },
+
+    watchRun(state: number, polls: number): void {
+      const run = state & ~3;
+      const running = thread.running();
+      const isMigration = running.kind === 'migration';
+      const migrationMs = running.name === 'trial' ? limits.trialMs : limits.migrationMs;
+      const limitMs = isMigration ? migrationMs : limits.handlerMs;
+      const isOver = polls * POLL_MS >= limitMs;
+      if (isMigration && polls % PROGRESS_POLLS === 0 && limits.trialMs < Infinity)
+        thread.log('info', 'a migration is still running', { ...running, durationMs: polls * POLL_MS });
+      if ((polls > 1 && !isOver) || Atomics.compareExchange(words, STATE, state, run | NOTING) !== state)
+        return;
+      try {
+        thread.note({ ...running, ...thread.details(), ...(isOver && { limitMs }) });
+        if (isOver) thread.end('a handler has not finished within its limit', { ...running, limitMs });
+      } finally {
+        Atomics.store(words, STATE, run | NOTED);
+        Atomics.notify(words, STATE);
+      }
+    },
+
+    /** The inspector answers only while JavaScript runs. So a long call of SQLite or of the system has no stack. */
+    async stackOfNode(): Promise<string[] | undefined> {
+      const session = new (process.getBuiltinModule('node:inspector').Session)();
+      const urls = new Map<string, string>();
+      let timer: NodeJS.Timeout | undefined;
+      session.connectToMainThread();
+      const frames = await new Promise<Debugger.CallFrame[] | void>((resolve) => {
+        timer = setTimeout(resolve, STACK_WAIT_MS);
+        session.on('Debugger.scriptParsed', ({ params }) => urls.set(params.scriptId, params.url));
+        session.on('Debugger.paused', ({ params }) => resolve(params.callFrames));
+        session.post('Debugger.enable', (error) => error ?? session.post('Debugger.pause'));
+      });
+      clearTimeout(timer);
+      session.disconnect();
+      return frames
+        ?.slice(0, 10)
+        .map(({ functionName, location: { scriptId, lineNumber } }) =>
+          `${functionName} ${urls.get(scriptId)}:${lineNumber + 1}`.trim(),
+        );
+    },
+
+    progress(): string {
+      return `${Atomics.load(words, STATE)}/${Atomics.load(words, BEAT)}`;
+    },
+
+    async watchLoop(): Promise<void> {
+      if (blocked.at !== thread.progress()) blocked = { at: thread.progress(), polls: 0, stacks: 0 };
+      if (++blocked.polls % Math.max(4, Math.ceil(limits.handlerMs / POLL_MS)) !== 0) return;
+      const stack = await thread.stackOfNode().catch(() => {});
+      if (stack === undefined || blocked.at !== thread.progress()) return;
+      const facts = { durationMs: blocked.polls * POLL_MS, stack };
+      if (++blocked.stacks === 1) thread.log('error', 'the event loop is blocked', facts);
+      if (blocked.stacks >= BLOCKED_LIMITS) thread.end('the event loop is still blocked', facts);
+    },
   };
-};
-const tried = (body) => { try { body(); } catch {} };
-const note = (more) => fs.writeSync(fd, JSON.stringify({ ...current(), ...origin, ...more }).padEnd(2048), 0);
-const log = (level, msg, facts) =>
-  tried(() => fs.writeSync(2, JSON.stringify({ time: new Date().toISOString(), level, msg, ...facts }) + '\\n'));
-const logRun = (level, msg, more) => {
-  const { groupIdx, smId, kind, name } = current();
-  log(level, msg, { groupIdx, smId, kind, name, ...more });
-};
-const die = () => {
-  process.kill(process.pid, 'SIGKILL');
-  require('node:v8').setFlagsFromString('--expose-trigger-failure');
-  require('node:vm').runInNewContext('triggerCheckFalse()');
-};
-const end = (limitMs) => {
-  tried(() => { note({ limitMs }); fs.fsyncSync(fd); });
-  logRun('error', 'a handler has not finished within its limit, so the process ends', { limitMs });
-  die();
-};
-const watchRun = (state, polls) => {
-  const run = state & ~3;
-  const isMigration = numbers[5] === ${KINDS.indexOf('migration')};
-  const limitMs = !isMigration ? limits.handlerMs : current().name === 'trial' ? limits.trialMs : limits.migrationMs;
-  const isOver = polls * ${POLL_MS} >= limitMs;
-  if (isMigration && polls % ${PROGRESS_POLLS} === 0 && limits.trialMs < Infinity)
-    logRun('info', 'a migration is still running', { durationMs: polls * ${POLL_MS} });
-  if ((polls > 1 && !isOver) || Atomics.compareExchange(words, ${STATE}, state, run | ${NOTING}) !== state) return;
-  try {
-    if (isOver) end(limitMs);
-    else tried(note);
-  } finally {
-    Atomics.store(words, ${STATE}, run | ${NOTED});
-    Atomics.notify(words, ${STATE});
-  }
-};
-const stackOfNode = async () => {
-  const session = new (require('node:inspector').Session)();
-  const urls = new Map();
-  let timer;
-  session.connectToMainThread();
-  const frames = await new Promise((resolve) => {
-    timer = setTimeout(resolve, 3000);
-    session.on('Debugger.scriptParsed', ({ params }) => urls.set(params.scriptId, params.url));
-    session.on('Debugger.paused', ({ params }) => resolve(params.callFrames));
-    session.post('Debugger.enable', (error) => error || session.post('Debugger.pause'));
-  });
-  clearTimeout(timer);
-  session.disconnect();
-  return frames?.slice(0, 10).map(({ functionName, location: { scriptId, lineNumber } }) =>
-    (functionName + ' ' + urls.get(scriptId) + ':' + (lineNumber + 1)).trim());
-};
-const progress = () => Atomics.load(words, ${STATE}) + '/' + Atomics.load(words, ${BEAT});
-let blocked = {};
-const watchLoop = async () => {
-  if (blocked.at !== progress()) blocked = { at: progress(), polls: 0, stacks: 0 };
-  if (++blocked.polls % Math.max(4, Math.ceil(limits.handlerMs / ${POLL_MS})) !== 0) return;
-  const stack = await stackOfNode().catch(() => {});
-  if (stack === undefined || blocked.at !== progress()) return;
-  const facts = { durationMs: blocked.polls * ${POLL_MS}, stack };
-  if (++blocked.stacks === 1) log('error', 'the event loop is blocked', facts);
-  if (blocked.stacks < ${BLOCKED_LIMITS}) return;
-  log('error', 'the event loop is still blocked, so the process ends', facts);
-  die();
-};
-(async () => {
-  for (let run = -1, polls = 0; Atomics.wait(words, ${SLEEP}, 0, ${POLL_MS}) === 'timed-out'; ) {
-    const state = Atomics.load(words, ${STATE});
-    polls = (state & ~3) === run && (state & 3) !== ${IDLE} ? polls + 1 : 0;
+
+  // It counts polls and not the time, so a pause of the whole process does not end it.
+  for (let run = -1, polls = 0; Atomics.wait(words, SLEEP, 0, POLL_MS) === 'timed-out';) {
+    const state = Atomics.load(words, STATE);
+    polls = (state & ~3) === run && (state & 3) !== IDLE ? polls + 1 : 0;
     run = state & ~3;
-    if (polls > 0) watchRun(state, polls);
-    else if (Atomics.load(words, ${BEAT}) !== 0) await watchLoop();
+    if (polls > 0) thread.watchRun(state, polls);
+    else if (Atomics.load(words, BEAT) !== 0) await thread.watchLoop();
   }
-})();
-`;
+};
+
+export const PROGRAM = `(${watch.toString()})(${JSON.stringify(CONSTANTS)})`;

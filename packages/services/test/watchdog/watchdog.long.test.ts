@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { buildSync } from 'esbuild';
 import { ProcessWatchdog } from '../../src/adapters/process-watchdog.ts';
 
 const PROCESS = fileURLToPath(new URL('process.mjs', import.meta.url));
@@ -18,8 +19,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
 
-const run = (what, limitMs = Infinity, before = []) => {
-  const [program, ...args] = [...before, process.execPath, PROCESS, dataDir, what, `${limitMs}`];
+const run = (what, limitMs = Infinity, before = [], file = PROCESS) => {
+  const [program, ...args] = [...before, process.execPath, file, dataDir, what, `${limitMs}`];
   return spawnSync(program, args, { cwd: dataDir, encoding: 'utf8', timeout: 60_000, killSignal: 'SIGHUP' });
 };
 const next = (storageId = 'disk') =>
@@ -53,6 +54,13 @@ test('it ends a process whose handler exceeds the limit, and that is certain eve
     boot: 7,
     isCertain: true,
   });
+});
+
+test('its thread survives a bundler that rewrites functions', () => {
+  const outfile = join(dataDir, 'bundle.mjs');
+  const rewrites = { bundle: true, minify: true, keepNames: true, target: 'node20' };
+  buildSync({ entryPoints: [PROCESS], outfile, platform: 'node', format: 'esm', ...rewrites });
+  expect(JSON.parse(run('loop', 200, [], outfile).stderr)).toMatchObject({ name: 'läuten', limitMs: 200 });
 });
 
 test('without a limit it only notes the handler, and after a power failure the note may be stale', () => {
