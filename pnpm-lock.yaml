@@ -217,6 +217,9 @@ importers:
       ws:
         specifier: 'catalog:'
         version: 8.23.0
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
 
   examples/bank:
     dependencies:
