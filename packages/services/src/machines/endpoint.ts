@@ -9,7 +9,7 @@ import { Backlog } from './legacy/backlog.ts';
 import { CommandBatches } from './commands/batches.ts';
 import { Failures } from './failures.ts';
 import { LiveViews } from './live/live-views.ts';
-import { HandlerTimes } from './load/handler-times.ts';
+import { HandlerTimes, subjectOf } from './load/handler-times.ts';
 import { LocalMachine, LACKS_CLASS, type SharedServices } from './local-machine.ts';
 import { Purging } from './purge/purging.ts';
 import { Receiving } from './receiving.ts';
@@ -53,7 +53,14 @@ export class MachineEndpoint extends LocalMachine {
     this.watched = new Watched(shared.watchdog, this.facts);
     const { failures, backlog, subscriptions, batches, times, watched } = this;
     let isInView = false;
+    const live = (): LiveViews | undefined => this.#liveViews;
     replica.observer = {
+      get changeHint() {
+        return live()?.hints.changeHint;
+      },
+      get viewHint() {
+        return live()?.viewHint;
+      },
       isChecking: shared.options.development,
       failed: (failure, reply) => {
         times.replied(reply);
@@ -75,6 +82,7 @@ export class MachineEndpoint extends LocalMachine {
         gate?.handlerBegan(kind, name, operation);
         isInView = kind === 'view';
         if (isInView) watched.began('view', name);
+        else replica.observer.changeHint?.(subjectOf(caller));
         times.began(kind, name, caller);
       },
       handlerEnded: (reply) => {

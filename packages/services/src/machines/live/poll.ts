@@ -3,7 +3,8 @@
 import type { Definition, ViewQuery } from '@gaios/machine';
 import type { LiveAnswer } from '@gaios/machine/caller';
 import type { Due } from '@gaios/engine/internal';
-import type { Job } from './fair-queue.ts';
+import { LANES, type FairQueue, type Job, type Lane } from './fair-queue.ts';
+import type { HintedView } from './hints.ts';
 import type { ResultKeys } from './results.ts';
 
 export interface PollParts {
@@ -20,10 +21,22 @@ export interface PollParts {
   readonly ended: (poll: Poll) => void;
 }
 
+export interface Place extends Job {
+  poll: Poll;
+}
+
 export class Poll implements Job, Due {
   dueMs = Infinity;
   heapIndex = -1;
   isOver = false;
+  /** Its view runs, or waits for a reader. */
+  isRunning = false;
+  /** Its job in the sweep. */
+  place: Place | undefined;
+  /** Undefined until there is a result for it. */
+  view: HintedView | undefined;
+  /** The best lane in which it waits. */
+  #lane: Lane = LANES.sweep;
   readonly parts: PollParts;
   readonly subject: string;
   /** A result must include this many changes of the machine. */
@@ -45,8 +58,24 @@ export class Poll implements Job, Due {
     });
   }
 
+  /** Gives it an earlier turn. It keeps its place in the sweep. */
+  promote(queue: FairQueue, lane: Lane): void {
+    if (lane < this.#lane) queue.add(this, (this.#lane = lane));
+  }
+
+  follow(view: HintedView | undefined): void {
+    if (view === this.view) return;
+    this.view?.polls.delete(this);
+    (this.view = view)?.polls.add(this);
+  }
+
   run(): number | Promise<number> {
-    return this.isOver ? 0 : this.parts.turn(this);
+    this.#lane = LANES.sweep;
+    return this.turn();
+  }
+
+  turn(): number | Promise<number> {
+    return this.isOver || this.isRunning ? 0 : this.parts.turn(this);
   }
 
   succeed(answer: LiveAnswer): void {
@@ -64,6 +93,7 @@ export class Poll implements Job, Due {
   #end(): boolean {
     if (this.isOver) return false;
     this.isOver = true;
+    this.follow(undefined);
     this.parts.ended(this);
     return true;
   }

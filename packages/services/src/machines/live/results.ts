@@ -5,6 +5,7 @@ import type { Reply } from '@gaios/machine/caller';
 import type { GaiosError } from '@gaios/sm-base';
 import type { Due } from '@gaios/engine/internal';
 import type { FairQueueParts } from './fair-queue.ts';
+import { HintedView, type Hints } from './hints.ts';
 
 /** A result that nobody asks for is dropped after one to two of these, ms. */
 const LINGER_MS = 15_000;
@@ -18,6 +19,8 @@ export interface Result {
   readonly tag: string;
   readonly reply?: Reply | undefined;
   readonly failure?: GaiosError;
+  /** Stays the same from one result to the next. */
+  readonly view: HintedView;
   wasUsed: boolean;
 }
 
@@ -48,9 +51,11 @@ export class Results implements Due {
   heapIndex = -1;
   readonly #parts: FairQueueParts;
   readonly #results = new Map<string, Result>();
+  readonly #hints: Hints;
   #bytes = 0;
 
-  constructor(parts: FairQueueParts) {
+  constructor(parts: FairQueueParts, hints: Hints) {
+    this.#hints = hints;
     this.#parts = parts;
   }
 
@@ -73,7 +78,8 @@ export class Results implements Due {
     }
     // A copy, since the value shares its memory with other replies.
     const reply = { status, value: new Uint8Array(value) };
-    const result = { changes, tag: digest(status, value), reply, wasUsed: true };
+    const view = last?.view ?? new HintedView();
+    const result = { changes, tag: digest(status, value), reply, view, wasUsed: true };
     const hasRoom = this.#bytes - bytesOf(last) + value.length <= BYTES_MAX;
     this.#keep(key, hasRoom ? result : { ...result, reply: undefined });
     return result;
@@ -81,13 +87,15 @@ export class Results implements Due {
 
   /** What a view throws may quote its caller, so a failure is never common. */
   addFailure(keys: ResultKeys, changes: number, failure: GaiosError): void {
-    this.#keep(keys.own, { changes, tag: 'failure', failure, wasUsed: true });
+    const view = this.#results.get(keys.own)?.view ?? new HintedView();
+    this.#keep(keys.own, { changes, tag: 'failure', failure, view, wasUsed: true });
   }
 
   onDue(nowMs: number): void {
     for (const [key, result] of this.#results) {
       if (!result.wasUsed) {
         this.#results.delete(key);
+        this.#hints.remove(result.view);
         this.#bytes -= bytesOf(result);
       }
       result.wasUsed = false;

@@ -113,7 +113,7 @@ export class HandlerTimes {
 }
 
 /** An entry may hold any bytes in place of a caller, and an observer must not throw. */
-const subjectOf = (caller: Uint8Array | undefined): string | undefined => {
+export const subjectOf = (caller: Uint8Array | undefined): string | undefined => {
   try {
     const subject = caller && (decodeValue(caller) as Partial<Caller>).subject;
     return typeof subject === 'string' ? subject : undefined;

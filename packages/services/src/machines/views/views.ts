@@ -73,6 +73,24 @@ export class Views {
     );
   }
 
+  /**
+   * For a call with `now` that is not for a reader. It saves the promises of `read` and its derived query, which cost more
+   * than a quick view does. Undefined if the call needs `read`.
+   */
+  readAtOnce(call: ViewCall): unknown {
+    const { machine, definition } = call;
+    if (this.#silencesOf(call) > 0) return undefined;
+    if (this.#context.isRealTime === true && definition.release !== undefined && machine.replica.hasFiles) {
+      if (this.#pool === undefined) this.#warnOfBundle();
+      else machine.times.onEnded = (ms) => this.#ranOnNode(call, ms);
+    }
+    try {
+      return call.now?.(call.query);
+    } finally {
+      machine.times.onEnded = undefined;
+    }
+  }
+
   /** Whether `read` would use a reader now. */
   isForReader(call: ViewCall): boolean {
     const { machine, definition } = call;
@@ -122,18 +140,18 @@ export class Views {
     throw failed(call, what, 'TIME_LIMIT');
   }
 
+  #ranOnNode(call: ViewCall, ms: number): void {
+    if (!this.#slow.ranOnNode(classOf(call.definition), call.query.name, ms)) return;
+    const fields = { durationMs: Math.round(ms), ...call.machine.facts };
+    this.#context.telemetry.log('info', `${nameOf(call)} runs in a reader from now on`, fields);
+  }
+
   async #timed(call: ViewCall, pool: ReaderPool): Promise<Answered> {
-    const { machine, definition, query } = call;
-    const ended = (ms: number): void => {
-      if (!this.#slow.ranOnNode(classOf(definition), query.name, ms)) return;
-      const fields = { durationMs: Math.round(ms), ...machine.facts };
-      this.#context.telemetry.log('info', `${nameOf(call)} runs in a reader from now on`, fields);
-    };
     let isPassedOn = false;
     const answered = await readAround(call, (handler) => {
       // Another call of it may have turned out slow while this one waited for its read index.
       if ((isPassedOn ||= this.#needsReader(call))) return undefined;
-      machine.times.onEnded = ended;
+      call.machine.times.onEnded = (ms) => this.#ranOnNode(call, ms);
       return handler();
     });
     return isPassedOn ? this.#inReader(call, pool) : answered;
