@@ -130,7 +130,7 @@ const aims: Readonly<Record<string, readonly Aim[]>> = {
     ['machine/strict/c100', 'rate', 0.45],
     ['clients/commands/c100', 'rate', 0.4],
   ],
-  'no live views': [['machine/live/c100', 'rate', 0.7]],
+  'no live views': ['memory', 'sqlite'].map((store) => [`machine/live/${store}/c100`, 'rate', 0.7]),
   'not compared': [['machine/compared/c100', 'rate', 0.97]],
   'no watchdog': [['machine/watchdog/c100', 'rate', 0.98]],
   'no report': [

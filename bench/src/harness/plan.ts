@@ -144,7 +144,7 @@ export const headline: readonly (readonly string[])[] = [
   ['clients/set/c100', 'clients/get/c100'],
   ['machine/strict/c100'],
   ['machine/release/c100', 'machine/watchdog/c100', 'machine/tracing/c100'],
-  ['machine/report/c100', 'machine/live/c100'],
+  ['machine/report/c100', 'machine/live/memory/c100', 'machine/live/sqlite/c100'],
   ['jobs/flags'],
   ['master/kill'],
 ];

@@ -64,8 +64,11 @@ export const targets: readonly Target[] = [
   aim('machine/compared/state', '<=', 1, '% of the time'),
   aim('machine/release/start', '<=', 500, 'ms more than with a class'),
   aim('machine/release/memory', '<=', 1.05, 'x memory after 10 releases'),
-  aim('machine/live/delay', '<=', 250, 'ms from a command to its watcher, p99'),
-  aim('machine/live/runs', '<=', 1, 'runs of a public view for a change'),
+  ...['memory', 'sqlite'].flatMap((store) =>
+    [1_000, 10_000].map((views) =>
+      aim(`machine/live/${store}/delay/${views}`, '<=', 100, 'ms from a command to its watcher, p99'),
+    ),
+  ),
   aim('machine/idle/cpu', '<=', 0.6, 'CPU s a minute more'),
   aim('machine/idle/entries', '<=', 0, 'log entries'),
   ...['objects', 'rows'].flatMap((records) =>

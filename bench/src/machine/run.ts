@@ -11,6 +11,7 @@ import type { LoadOptions, LoadResult } from '../harness/load.ts';
 import type { Plan } from '../harness/plan.ts';
 import { noFigures, type Samples } from '../harness/samples.ts';
 import { compareInTurns, type Running, type Side } from '../harness/turns.ts';
+import { runLive } from './live.ts';
 import type { Pauses, Records } from './pause-child.ts';
 import { RELEASE_MEMORY, RELEASE_START, releaseMemory, releaseStart } from './releases.ts';
 import type { Stock } from './replica-child.ts';
@@ -21,7 +22,6 @@ const TIMERS = 1_000_000;
 /** A turn lasts as long as the report, since the write-ahead log grows all that time. */
 const REPORT_MS = 10_000;
 const REPORT = 'machine/report/c100';
-const LIVE_VIEWS = 10_000;
 const RECORDS = 1_000_000;
 /** Smoke runs only show that everything works, so they are smaller by this factor. */
 const QUICK_SHARE = 20;
@@ -30,8 +30,6 @@ const IDLE_TIMES = 10;
 /** This limit only detects hangs. */
 const ASK_MS = 300_000;
 const SMALL_STATE = 'machine/compared/state';
-const LIVE_DELAY = 'machine/live/delay';
-const LIVE_RUNS = 'machine/live/runs';
 const IDLE_CPU = 'machine/idle/cpu';
 const IDLE_ENTRIES = 'machine/idle/entries';
 
@@ -151,10 +149,6 @@ const comparedRows = (plan: Plan): Record<string, Side<unknown>[]> => ({
     clusterSide(plan, '10 watchers', 'command', 10, 'watchers-child.js'),
   ],
   [REPORT]: [reportSide(plan, 'own', 'besideReport'), reportSide(plan, 'no report', 'command')],
-  'machine/live/c100': [
-    clusterSide(plan, 'own', 'command', LIVE_VIEWS, 'live-child.js'),
-    clusterSide(plan, 'no live views', 'command', 0, 'live-child.js'),
-  ],
   'machine/transfers/g8': [
     transfersSide(plan, 'own', 'between', 8),
     transfersSide(plan, 'local transfers', 'local', 8),
@@ -225,23 +219,9 @@ const smallState = async (plan: Plan): Promise<Record<string, number>> => {
   }
 };
 
-const liveViews = async (plan: Plan): Promise<Record<string, number>> => {
-  const cluster = await startCluster(plan, LIVE_VIEWS, true, 'live-child.js');
-  try {
-    await cluster.ask('delay', WARM_TIMES * plan.warmMs, ASK_MS);
-    return {
-      [LIVE_DELAY]: await cluster.ask<number>('delay', plan.measureMs, ASK_MS),
-      [LIVE_RUNS]: await cluster.ask<number>('runs', sized(plan, LIVE_VIEWS), ASK_MS),
-    };
-  } finally {
-    await cluster.stop();
-  }
-};
-
 const blocks: readonly Block[] = [
   { rows: [SMALL_STATE], run: smallState },
   { rows: [IDLE_CPU, IDLE_ENTRIES], run: idle },
-  { rows: [LIVE_DELAY, LIVE_RUNS], run: liveViews },
   pauses('objects'),
   pauses('rows'),
   { rows: [RELEASE_START], run: releaseStart },
@@ -253,6 +233,7 @@ export const runMachine = async (plan: Plan, samples: Samples, comparisons: Comp
     const turns = id === REPORT ? Math.ceil((plan.turns * plan.turnMs) / REPORT_MS) : plan.turns;
     if (plan.wants(id)) await compareInTurns({ ...plan, turns }, [{ id }], sides, comparisons);
   }
+  await runLive(plan, samples, comparisons);
   for (const { rows, run } of blocks) {
     const wanted = rows.filter((row) => plan.wants(row));
     for (let round = 0; round < plan.rounds && wanted.length > 0; round++) {
