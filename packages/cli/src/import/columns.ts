@@ -120,6 +120,8 @@ export class Columns {
       const advice = `${header}To leave this column out, add --ignore '${name}'`;
       throw new BadLine(line, `the command has no field '${name}'; it has ${all.join(', ')}. ${advice}`);
     }
+    if (name.startsWith(' '))
+      this.#options.warn('a space after the delimiter is kept as part of a text cell');
     const isOptional = this.#shapes.some(({ required = [] }) => !required.includes(field));
     const options = {
       ...this.#options,

@@ -130,6 +130,11 @@ describe('reading', () => {
     expect(await machine().all()).toEqual([{ id: 1, iso: '2030-01-01T03:30:00.000001Z', at: new Date('2030-01-01T10:00Z') }]);
   });
 
+  test('spaces after the delimiter stay in text, with a warning', async () => {
+    expect((await load('items', 'id, name, price\n1, a, 2')).err).toMatch(/^warning: a space/);
+    expect(await machine().all()).toEqual([{ id: 1, name: ' a', price: 2 }]);
+  });
+
   test('without types, cells stay text', async () => {
     expect((await load('anything', 'id\n007')).err).toMatch(/column id is sent as text/);
     expect(await ids()).toEqual(['007']);
