@@ -193,8 +193,8 @@ const tellScenario = (on: Core, { setup }: Scenario, { sentence, script }: Viola
 };
 
 const exploreSkips = async (name: SkipScenarioName): Promise<void> => {
-  const { distinct, isExhausted, violation } = await checkSkips(name, number('states'));
-  console.log(`${count(distinct)} distinct states`);
+  const { distinct, decided, isExhausted, violation } = await checkSkips(name, number('states'));
+  console.log(`${count(distinct)} distinct states, ${count(decided)} with a decided skip`);
   if (violation === undefined) return console.log(`no violation; ${isExhausted ? '' : 'NOT '}exhausted`);
   console.log([`VIOLATION: ${violation.sentence}`, ...violation.script].join('\n'));
   process.exitCode = 1;

@@ -22,15 +22,18 @@ export interface SkipScenario {
   readonly flag?: 'retry' | 'acceptLoss';
   /** Happens at most once, to any node. */
   readonly fault?: 'restart' | 'wipe';
+  /** The second command begins when the first has ended, which it may at any point. */
+  readonly inTurn?: true;
 }
 
 export const skipScenarios = {
   rivals: {},
   retry: { flag: 'retry', fault: 'restart' },
-  restart: { fault: 'restart' },
-  wipe: { fault: 'wipe' },
+  restart: { fault: 'restart', inTurn: true },
+  wipe: { fault: 'wipe', inTurn: true },
   loss: { flag: 'acceptLoss' },
-  'loss-wipe': { flag: 'acceptLoss', fault: 'wipe' },
+  'loss-wipe': { flag: 'acceptLoss', fault: 'wipe', inTurn: true },
+  'rivals-wipe': { fault: 'wipe' },
 } as const satisfies Record<string, SkipScenario>;
 export type SkipScenarioName = keyof typeof skipScenarios;
 
@@ -268,10 +271,14 @@ export const checkSkips = async (name: SkipScenarioName, statesMax: number): Pro
     for (const [at, heard] of world.commands.entries()) {
       if (heard === undefined) continue;
       const own = [...stepsOfCommand(world, at, heard, await pendingOf(at, heard))];
+      const end: Step = [
+        `the command of node ${at + 1} ends`,
+        { commands: world.commands.with(at, undefined) },
+      ];
       // What an ended command has heard no longer matters, so this step comes before all others.
-      if (own.length === 0)
-        return [[`the command of node ${at + 1} ends`, { commands: world.commands.with(at, undefined) }]];
+      if (own.length === 0) return [end];
       steps.push(...own);
+      if (scenario.inTurn === true) return [...steps, end];
     }
     return steps;
   };

@@ -66,6 +66,16 @@ export const skipBugs = {
     [skips('command'), 'chosenBefore(suspect, promised) ?? ', ''],
     'skipInterrupted',
   ),
+  'recorded-skip-replaced': bug(
+    'a slow command records its own skip, although a member has reported another',
+    [skips('command'), 'recordedFor(skip, accepted) ?? ', ''],
+    { by: 'model', skip: 'loss' },
+  ),
+  'new-disk-decides-skip': bug(
+    'a disk that replaces a lost one counts towards the majority of a skip',
+    [skips('command'), 'isQuorum(new Set(voters))', 'isQuorum(new Set(nodeIds))'],
+    { by: 'model', skip: 'loss-wipe' },
+  ),
   'log-before-skips': bug(
     'a new disk learns the log before it has the skips',
     [skips('exchange'), 'skip.groupIdx === groupIdx) < count', 'skip.groupIdx === groupIdx) < Infinity'],

@@ -3,7 +3,7 @@
  * The skip is then decided as one value in Paxos, so that two commands at once cannot record different skips.
  */
 
-import { quorumSystem } from '@gaios/core';
+import { mayVote, quorumSystem } from '@gaios/core';
 import { reasonOf, type Group } from '@gaios/engine/internal';
 import { comparePositions } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
@@ -121,8 +121,14 @@ export class SkipCommand {
   async #agree(suspects: readonly StuckHandler[], asked: Answers): Promise<SkipRecord[]> {
     const { group, nodeId } = this.#parts;
     const nodeIds = nodesWith(asked, ({ standing }) => standing !== 'passed');
-    if (!quorumSystem(group.view.configuration).isQuorum(new Set(nodeIds))) {
-      const detail = `a skip needs a majority of the voters of group ${group.groupIdx}, and only ${nodesText(nodeIds)} can take part`;
+    const { configuration } = group.view;
+    // A new disk has forgotten what the old one accepted.
+    const voters = nodesWith(
+      asked,
+      ({ storageId }, id) => nodeIds.includes(id) && mayVote(configuration, { nodeId: id, storageId }),
+    );
+    if (!quorumSystem(configuration).isQuorum(new Set(voters))) {
+      const detail = `a skip needs a majority of the voters of group ${group.groupIdx}, and ${voters.length === 0 ? 'none' : `only ${nodesText(voters)}`} can take part`;
       throw new GaiosError('NO_QUORUM', detail, {
         facts: { groupIdx: group.groupIdx },
         outcome: 'not-executed',
@@ -136,8 +142,13 @@ export class SkipCommand {
     const promise = { ...this.#target, step: 'promise', places: suspects.map(placeOf), ballot } as const;
     const promised = await this.#all(nodeIds, promise, asked);
     const skips = suspects.map((suspect) => chosenBefore(suspect, promised) ?? this.#proposal(suspect));
-    await this.#all(nodeIds, { ...this.#target, step: 'accept', places: skips, ballot }, asked);
-    return skips;
+    const accepted = await this.#all(
+      nodeIds,
+      { ...this.#target, step: 'accept', places: skips, ballot },
+      asked,
+    );
+    // A member that has recorded a skip meanwhile agrees to anything, and reports that skip.
+    return skips.map((skip) => recordedFor(skip, accepted) ?? skip);
   }
 
   /** After an overflow, a replica has run the rest of the entry already. */
@@ -202,12 +213,13 @@ const lastGivenUp = (answers: Answers): readonly StuckHandler[] => {
   return ofEntry.find((list) => list.some(({ overflow }) => overflow !== undefined)) ?? ofEntry[0] ?? [];
 };
 
+const recordedFor = (place: Place, answers: Answers): SkipRecord | undefined =>
+  [...answers.values()].flatMap(({ skips }) => skips).find((skip) => isSame(skip, place));
+
 /** The skip that an earlier command has decided, or may have. */
 const chosenBefore = (place: Place, promised: Answers): SkipRecord | undefined => {
-  const answers = [...promised.values()];
-  const recorded = answers.flatMap(({ skips }) => skips).find((skip) => isSame(skip, place));
-  const accepted = answers
+  const accepted = [...promised.values()]
     .flatMap(({ givenUp }) => givenUp.filter((each) => isSame(each, place)))
     .flatMap((each) => each.accepted ?? []);
-  return recorded ?? accepted.toSorted((a, b) => b.ballot - a.ballot)[0]?.skip;
+  return recordedFor(place, promised) ?? accepted.toSorted((a, b) => b.ballot - a.ballot)[0]?.skip;
 };

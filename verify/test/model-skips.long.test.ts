@@ -1,0 +1,17 @@
+/** The searches run in a process, where they are several times faster than in Jest. They need a build. */
+
+import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { expect, test } from '@jest/globals';
+
+const program = fileURLToPath(new URL('../dist/cli/model.js', import.meta.url));
+
+test.each(['rivals', 'retry', 'restart', 'wipe', 'loss', 'loss-wipe'])(
+  'no schedule of "%s" decides two skips, or skips a finished handler unasked',
+  async (name) => {
+    const { stdout } = await promisify(execFile)(process.execPath, [program, '--skip', name]);
+    expect(stdout).toMatch(/, [1-9][\d,]* with a decided skip\nno violation; exhausted\n/);
+  },
+  300_000,
+);
