@@ -1,6 +1,6 @@
 /** Users' code that hangs outside the log, in real processes (docs/failures.md, "Other code that hangs"). */
 
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,7 +14,8 @@ const HANG = `const hang = (text, where) => { while (text === where); return tru
 const MACHINES = `import { StrictMachine } from 'gaios';
 import { StrictSqliteMachine } from '@gaios/sm-sqlite';
 ${HANG}
-const text = { '~standard': { version: 1, vendor: 'test', validate: (value) => hang(value, 'schema') && { value } } };
+const text = { '~standard': { version: 1, vendor: 'test', validate: (value) =>
+  value.startsWith('late') ? Promise.resolve().then(() => hang(value, 'late-schema') && { value }) : hang(value, 'schema') && { value } } };
 export class Notes extends StrictMachine {
   static smId = 1;
   state = {};
@@ -36,6 +37,24 @@ export const authenticate = ({ token }) => hang(token, 'authenticate') && { subj
 export const authorize = ({ argument }) => hang(argument, 'authorize');
 export const performers = [[Notes, 'mail', (note) => hang(note, 'performer')]];`;
 
+const ASYNC_SERVER = `import { Notes } from './machines.mjs';
+${HANG}
+export const machines = new URL('./machines.mjs', import.meta.url);
+let node;
+export const start = (started) => void (node = started);
+export const authenticate = async ({ token }) => {
+  await null;
+  if (token === 'late-authenticate') /^(a+)+$/.test('a'.repeat(60) + '!');
+  return { subject: 'ann' };
+};
+export const authorize = async ({ argument }) => {
+  await node.machine(Notes).find('rights');
+  while (argument === 'late-authorize') await null;
+  return true;
+};
+export const performers = [[Notes, 'mail', (note) =>
+  new Promise((resolve) => setTimeout(() => resolve(hang(note, 'late-performer') && console.log('sent', note))))]];`;
+
 let folder: string;
 let ports: number[];
 
@@ -53,14 +72,14 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-const serve = async (id = 1, ids = [1]) => {
+const serve = async (id = 1, ids = [1], limitMs = 1500) => {
   const server = new ServerProcess([...GAIOS, 'serve', join(folder, 'server.mjs')], {
     GAIOS_NODE_ID: `${id}`,
     GAIOS_NODES: ids.map((each) => `${each}=127.0.0.1:${ports[each]}`).join(),
     GAIOS_CLIENTS_ADDRESS: `127.0.0.1:${ports[3 + id]}`,
     GAIOS_DATA_DIR: join(folder, `${id}`),
     GAIOS_SECRET_FILE: join(folder, 'secret'),
-    GAIOS_HANDLER_LIMIT_MS: '1500',
+    GAIOS_HANDLER_LIMIT_MS: `${limitMs}`,
   });
   await server.prints('node runs');
   return server;
@@ -93,6 +112,30 @@ test.each([
   expect(await provoke()).toContain(answer);
   await next.prints('was stopped after 500 ms');
   expect(await call('1/find', 'harmless')).toContain('"result":true');
+});
+
+test('code that hangs after an await ends one process, and later ones refuse only that input', async () => {
+  writeFileSync(join(folder, 'server.mjs'), ASYNC_SERVER);
+  const provoke = async (text) => {
+    const server = await serve(1, [1], 300);
+    await call('1/add', text);
+    expect(await server.ended).toBe('SIGKILL');
+    expect(readFileSync(join(folder, '1/watchdog.json'), 'utf8')).not.toContain(text);
+    return server.err;
+  };
+  if (Number.parseInt(process.versions.node, 10) < 24)
+    expect(await provoke('late-schema')).toContain('still blocked');
+  expect(await provoke('late-schema')).toContain('"kind":"schema","name":"add"');
+  expect(await provoke('late-authorize')).toContain('"kind":"hook","name":"authorize"');
+  expect(await provoke('late-authenticate')).toContain('"kind":"hook","name":"authenticate"');
+  expect(await provoke('late-performer')).toContain('"kind":"performer","name":"mail"');
+  const last = await serve();
+  await last.prints('a performer is not run');
+  expect(await call('1/add', 'late-schema')).toContain('INVALID_ARGUMENT');
+  expect(await call('1/add', 'late-authorize')).toContain('FORBIDDEN');
+  expect(await call('1/add', 'late-authenticate')).toContain('UNAUTHENTICATED');
+  await call('1/add', 'late-but-harmless');
+  await last.prints('sent late-but-harmless');
 });
 
 test('a feed is stopped at once, and one that hangs in SQL is refused by the next process', async () => {

@@ -7,7 +7,7 @@ import { closeSync, constants, fsyncSync, ftruncateSync, openSync, readFileSync 
 import { join } from 'node:path';
 import { isMainThread, Worker } from 'node:worker_threads';
 import type { Logger } from '@gaios/sm-base';
-import type { HandlerRun, OtherRun, UnfinishedHandler, Watchdog } from '../api/watchdog.ts';
+import type { HandlerRun, Hang, OtherRun, UnfinishedHandler, Watchdog } from '../api/watchdog.ts';
 import {
   BEAT,
   HANDLER_KINDS,
@@ -24,6 +24,7 @@ const FILE = 'watchdog.json';
 const NONCE_AT = 5;
 /** The thread needs two polls, and may only just be starting. */
 const EXIT_WAIT_MS = 5000;
+const HANGS_MAX = 100;
 
 export interface ProcessWatchdogParts {
   readonly dataDir: string;
@@ -38,6 +39,10 @@ export interface ProcessWatchdogParts {
 interface Note extends Omit<UnfinishedHandler, 'isCertain' | 'kind'> {
   readonly kind: (typeof KINDS)[number];
   readonly isLimited?: boolean;
+  /** It had run for a second. */
+  readonly isLong?: boolean;
+  readonly input?: string;
+  readonly earlier?: readonly Hang[];
   readonly storageId: string;
   readonly kernelBoot: string | undefined;
   /** The watchdog has ended the process. */
@@ -57,7 +62,9 @@ export class ProcessWatchdog implements Watchdog {
   };
 
   readonly unfinished: UnfinishedHandler | undefined;
-  readonly unfinishedOther: Watchdog['unfinishedOther'];
+  readonly hangs: readonly Hang[] = [];
+  /** The name of the symbol under which the thread finds the function of `whenBlocked` in `process`. */
+  readonly #whoseKey: string;
   readonly #parts: ProcessWatchdogParts;
   readonly #shared = sharedIn(new SharedArrayBuffer(SHARED_BYTES));
   /** Both are opened for the first handler, since many nodes have no strict machine. */
@@ -72,17 +79,26 @@ export class ProcessWatchdog implements Watchdog {
 
   constructor(parts: ProcessWatchdogParts) {
     this.#parts = parts;
+    this.#whoseKey = `gaios.watchdog.${parts.storageId}`;
     const note = readNote(join(parts.dataDir, FILE));
     if (note?.storageId !== parts.storageId) return;
-    const { storageId: _, kernelBoot, limitMs, kind, isLimited, ...run } = note;
+    const { storageId: _, kernelBoot, limitMs, kind, isLimited, isLong, input, earlier = [], ...run } = note;
     const { groupIdx, smId, name } = run;
     const facts = { groupIdx, smId, kind, name, ...(limitMs !== undefined && { limitMs }) };
     parts.logger.log('error', 'the last process of this node has ended within a handler', facts);
     // The file is not synced when a handler ends, so after a restart of the computer it may have an old note.
     const isCertain = limitMs !== undefined || (kernelBoot !== undefined && kernelBoot === kernelBootId());
     const isUnstoppable = isLimited === true && limitMs !== undefined;
+    this.hangs = earlier;
     if (isOfHandler(kind)) this.unfinished = { ...run, kind, isCertain };
-    else this.unfinishedOther = { groupIdx, smId, kind, name, isUnstoppable };
+    // Healthy code may have been running when the process was killed for another reason.
+    else if (limitMs !== undefined || isLong === true)
+      this.hangs = [{ groupIdx, smId, kind, name, isUnstoppable, input }, ...earlier].slice(0, HANGS_MAX);
+  }
+
+  whenBlocked(whose: (blockedMs: number) => Hang | undefined): boolean {
+    if (this.#parts.limits.handlerMs === Infinity) return false;
+    return Reflect.defineProperty(process, Symbol.for(this.#whoseKey), { value: whose, configurable: true });
   }
 
   began(run: HandlerRun, entry: Uint8Array): void {
@@ -121,6 +137,7 @@ export class ProcessWatchdog implements Watchdog {
     const thread = this.#thread;
     this.#isClosed = true;
     clearInterval(this.#beats);
+    Reflect.deleteProperty(process, Symbol.for(this.#whoseKey));
     if (thread === undefined) return;
     ProcessWatchdog.#started.delete(this);
     if (ProcessWatchdog.#started.size === 0) process.off('exit', ProcessWatchdog.#onExit);
@@ -159,14 +176,17 @@ export class ProcessWatchdog implements Watchdog {
     try {
       // The node has recorded the last process's note by now. A synced one must not come back.
       fd = openSync(join(dataDir, FILE), constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC, 0o600);
-      if (this.unfinished !== undefined) fsyncSync(fd);
-      const origin = { storageId, boot, kernelBoot: kernelBootId() };
-      const workerData: ThreadData = { ...this.#shared, fd, origin, limits };
+      if (this.unfinished !== undefined || this.hangs.length > 0) fsyncSync(fd);
+      const origin = { storageId, boot, kernelBoot: kernelBootId(), earlier: this.hangs };
+      const workerData: ThreadData = { ...this.#shared, fd, origin, limits, whoseKey: this.#whoseKey };
       const worker = new Worker(PROGRAM, { eval: true, workerData, execArgv: [], env: {} });
       worker.on('error', failed).unref();
       this.#thread = { fd, worker };
-      if (isMainThread && limits.handlerMs < Infinity && process.features.inspector)
+      if (isMainThread && limits.handlerMs < Infinity && process.features.inspector) {
+        // The very first run may block the loop.
+        this.#beat();
         this.#beats = setInterval(() => this.#beat(), Math.min(1000, limits.handlerMs / 4)).unref();
+      }
       if (ProcessWatchdog.#started.add(this).size === 1) process.on('exit', ProcessWatchdog.#onExit);
     } catch (error) {
       if (fd !== undefined) closeSync(fd);

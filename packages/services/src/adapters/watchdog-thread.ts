@@ -4,6 +4,7 @@
  */
 
 import type { Debugger } from 'node:inspector';
+import type { Hang } from '../api/watchdog.ts';
 
 /** The lowest two bits of the word `STATE`. The others count the runs. */
 export const IDLE = 0;
@@ -19,7 +20,16 @@ const SLEEP = 1;
 export const BEAT = 2;
 
 export const HANDLER_KINDS = ['command', 'internal command', 'timer', 'continuation'] as const;
-export const KINDS = [...HANDLER_KINDS, 'view', 'schema', 'migration', 'feed', 'hook', 'performer'] as const;
+export const KINDS = [
+  ...HANDLER_KINDS,
+  'view',
+  'schema',
+  'migration',
+  'feed',
+  'hook',
+  'performer',
+  'callback',
+] as const;
 export const NAME_LENGTH_MAX = 200;
 export const SHARED_BYTES = 512;
 
@@ -42,6 +52,7 @@ export interface ThreadData extends Shared {
   readonly fd: number;
   /** What each note says besides the run. */
   readonly origin: object;
+  readonly whoseKey: string;
   readonly limits: { readonly handlerMs: number; readonly migrationMs: number; readonly trialMs: number };
 }
 
@@ -54,6 +65,7 @@ const CONSTANTS = { IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS };
 // oxlint-disable-next-line no-shadow
 const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof CONSTANTS): Promise<void> => {
   const POLL_MS = 50;
+  const LONG_POLLS = 20;
   const PROGRESS_POLLS = 200;
   const STACK_WAIT_MS = 3000;
   /** Code that the node has not announced may be a long step of Gaios itself, so it gets this many times a handler's limit. */
@@ -61,8 +73,8 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
 
   const fs = process.getBuiltinModule('node:fs');
   const { workerData } = process.getBuiltinModule('node:worker_threads');
-  const { words, numbers, nonce, name, fd, origin, limits } = workerData as ThreadData;
-  let blocked = { at: '', polls: 0, stacks: 0 };
+  const { words, numbers, nonce, name, fd, origin, limits, whoseKey } = workerData as ThreadData;
+  let blocked = { at: '', by: '', polls: 0, stacks: 0 };
 
   const thread = {
     running() {
@@ -107,13 +119,22 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
       const isMigration = running.kind === 'migration';
       const migrationMs = running.name === 'trial' ? limits.trialMs : limits.migrationMs;
       const limitMs = isMigration ? migrationMs : limits.handlerMs;
+      const isLong = polls === LONG_POLLS;
       const isOver = polls * POLL_MS >= limitMs;
       if (isMigration && polls % PROGRESS_POLLS === 0 && limits.trialMs < Infinity)
         thread.log('info', 'a migration is still running', { ...running, durationMs: polls * POLL_MS });
-      if ((polls > 1 && !isOver) || Atomics.compareExchange(words, STATE, state, run | NOTING) !== state)
+      if (
+        (polls > 1 && !isLong && !isOver) ||
+        Atomics.compareExchange(words, STATE, state, run | NOTING) !== state
+      )
         return;
       try {
-        thread.note({ ...running, ...thread.details(), ...(isOver && { limitMs }) });
+        thread.note({
+          ...running,
+          ...thread.details(),
+          ...(isLong && { isLong }),
+          ...(isOver && { limitMs }),
+        });
         if (isOver) thread.end('a handler has not finished within its limit', { ...running, limitMs });
       } finally {
         Atomics.store(words, STATE, run | NOTED);
@@ -122,24 +143,33 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
     },
 
     /** The inspector answers only while JavaScript runs. So a long call of SQLite or of the system has no stack. */
-    async stackOfNode(): Promise<string[] | undefined> {
+    async inspectNode(): Promise<{ stack: string[]; hang: Hang | undefined } | undefined> {
       const session = new (process.getBuiltinModule('node:inspector').Session)();
       const urls = new Map<string, string>();
+      const expression = `process[Symbol.for(${JSON.stringify(whoseKey)})]?.(${blocked.polls * POLL_MS})`;
+      let hang: Hang | undefined;
       let timer: NodeJS.Timeout | undefined;
       session.connectToMainThread();
       const frames = await new Promise<Debugger.CallFrame[] | void>((resolve) => {
         timer = setTimeout(resolve, STACK_WAIT_MS);
         session.on('Debugger.scriptParsed', ({ params }) => urls.set(params.scriptId, params.url));
-        session.on('Debugger.paused', ({ params }) => resolve(params.callFrames));
+        session.on('Debugger.paused', ({ params }) =>
+          session.post('Runtime.evaluate', { expression, returnByValue: true }, (error, answer) => {
+            if (error === null && answer.exceptionDetails === undefined)
+              hang = answer.result.value as Hang | undefined;
+            resolve(params.callFrames);
+          }),
+        );
         session.post('Debugger.enable', (error) => error ?? session.post('Debugger.pause'));
       });
       clearTimeout(timer);
       session.disconnect();
-      return frames
+      const stack = frames
         ?.slice(0, 10)
         .map(({ functionName, location: { scriptId, lineNumber } }) =>
           `${functionName} ${urls.get(scriptId)}:${lineNumber + 1}`.trim(),
         );
+      return stack && { stack, hang };
     },
 
     progress(): string {
@@ -147,13 +177,20 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
     },
 
     async watchLoop(): Promise<void> {
-      if (blocked.at !== thread.progress()) blocked = { at: thread.progress(), polls: 0, stacks: 0 };
+      if (blocked.at !== thread.progress()) blocked = { at: thread.progress(), by: '', polls: 0, stacks: 0 };
       if (++blocked.polls % Math.max(4, Math.ceil(limits.handlerMs / POLL_MS)) !== 0) return;
-      const stack = await thread.stackOfNode().catch(() => {});
-      if (stack === undefined || blocked.at !== thread.progress()) return;
-      const facts = { durationMs: blocked.polls * POLL_MS, stack };
+      const found = await thread.inspectNode().catch(() => {});
+      if (found === undefined || blocked.at !== thread.progress()) return;
+      const { stack, hang } = found;
+      const facts = { ...hang, input: undefined, durationMs: blocked.polls * POLL_MS, stack };
       if (++blocked.stacks === 1) thread.log('error', 'the event loop is blocked', facts);
-      if (blocked.stacks >= BLOCKED_LIMITS) thread.end('the event loop is still blocked', facts);
+      // Many short callbacks can block the loop together, so a run must be found twice.
+      const isSame = hang !== undefined && JSON.stringify(hang) === blocked.by;
+      if (hang !== undefined) blocked.by = JSON.stringify(hang);
+      if (!isSame && blocked.stacks < BLOCKED_LIMITS) return;
+      const unknown = { groupIdx: 0, smId: 0, kind: 'callback', name: stack[0] };
+      thread.note({ ...(isSame ? hang : unknown), limitMs: facts.durationMs });
+      thread.end('the event loop is still blocked', facts);
     },
   };
 

@@ -12,6 +12,7 @@ import type {
   ClientIdentity,
   ClientsOptions,
 } from '../api/client-types.ts';
+import type { Input } from '../machines/hangs/async-runs.ts';
 import type { UserCode } from '../machines/hangs/user-code.ts';
 import { causesOf, expiryIn, isOutage } from './hook-errors.ts';
 import { AUTHENTICATE_MS, AUTHORIZE_MS, TOKEN_RENEWAL_MS } from './limits.ts';
@@ -68,9 +69,10 @@ export class Hooks {
   /** Rejects with UNAUTHENTICATED, or with UNAVAILABLE if the hook cannot decide now. */
   async authenticate(hook: Authenticate, credentials: ClientCredentials): Promise<Admitted> {
     const { headers: _headers, ...identity } = credentials;
+    const input: Input = () => inputOf(credentials);
     const ask = async (): Promise<{ answer?: object | undefined; error?: unknown }> => {
       try {
-        return { answer: await this.#run('authenticate', () => hook(credentials)) };
+        return { answer: await this.#run('authenticate', input, () => hook(credentials)) };
       } catch (error) {
         return { error };
       }
@@ -125,9 +127,15 @@ export class Hooks {
       this.#failed('error', 'clients.authorize failed, and the call is refused', error, client.identity);
       conclude(false);
     };
+    const argument = checked instanceof GaiosError ? undefined : checked;
+    const input: Input = () => [
+      client.caller?.bytes ?? JSON.stringify(client.identity),
+      JSON.stringify(facts),
+      argument,
+    ];
     let answer: unknown;
     try {
-      answer = this.#run('authorize', () => authorize(callOf(client, facts, checked)));
+      answer = this.#run('authorize', input, () => authorize(callOf(client, facts, checked)));
     } catch (error) {
       return failed(error);
     }
@@ -136,8 +144,8 @@ export class Hooks {
     return limited(this.#clock, Promise.resolve(answer), limits).then(conclude, failed);
   }
 
-  #run<T>(name: 'authenticate' | 'authorize', body: () => T): T {
-    return this.#userCode.run({ groupIdx: 0, smId: 0, kind: 'hook', name }, body);
+  #run<T>(name: 'authenticate' | 'authorize', input: Input, body: () => T): T {
+    return this.#userCode.runAsync({ groupIdx: 0, smId: 0, kind: 'hook', name }, input, body);
   }
 
   /** `thrown` is undefined if `authenticate` has returned nothing. */
@@ -180,6 +188,15 @@ export class Hooks {
     });
   }
 }
+
+/** These differ between the attempts of one client. */
+const CHANGING_HEADER = /^(host|content-length|sec-websocket-key|idempotency-key|cf-ray)$|trace|request-id/;
+
+/** Without a token, any header may be what tells this client from the others. */
+const inputOf = ({ token, certificate, headers }: ClientCredentials): ReturnType<Input> => [
+  certificate?.subject,
+  token ?? JSON.stringify(Object.entries(headers).filter(([name]) => !CHANGING_HEADER.test(name))),
+];
 
 /** @throws GaiosError INVALID_ARGUMENT, NOT_ENCODABLE, VALUE_TOO_LARGE */
 const callerOf = (answer: object): Omit<Admitted, 'identity'> => {

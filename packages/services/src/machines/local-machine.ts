@@ -21,6 +21,7 @@ import type { PerformerCalls } from './performer-calls.ts';
 import type { NodeService } from './requests.ts';
 import type { TrialMarkers } from './trials/markers.ts';
 import type { UpgradeTrials } from './trials/upgrade-trials.ts';
+import type { Input } from './hangs/async-runs.ts';
 import { Stopped, type UserCode } from './hangs/user-code.ts';
 
 /** What all machines of a node share. */
@@ -102,9 +103,21 @@ export class LocalMachine {
   }
 
   /** See `UserCode.run`. */
-  runUserCode<T>(kind: 'schema' | 'feed' | 'performer', name: string, body: () => T, of?: Definition): T {
+  runUserCode<T>(kind: 'feed' | 'performer', name: string, body: () => T, of?: Definition): T {
     const run = { groupIdx: this.group.groupIdx, smId: this.replica.smId, kind, name };
     return this.shared.userCode.run(run, body, of?.release?.hash);
+  }
+
+  /** See `UserCode.runAsync`. */
+  runAsyncCode<T>(
+    kind: 'schema' | 'performer',
+    name: string,
+    input: Input,
+    body: () => T,
+    of?: Definition,
+  ): T {
+    const run = { groupIdx: this.group.groupIdx, smId: this.replica.smId, kind, name };
+    return this.shared.userCode.runAsync(run, input, body, of?.release?.hash);
   }
 
   /** Runs a schema, as `Definition.check` does. */
@@ -115,7 +128,14 @@ export class LocalMachine {
     argument: Uint8Array,
   ): Uint8Array | Promise<Uint8Array> {
     try {
-      return this.runUserCode('schema', name, () => definition.check(kind, name, argument), definition);
+      const input: Input = () => [definition.release?.hash, argument];
+      return this.runAsyncCode(
+        'schema',
+        name,
+        input,
+        () => definition.check(kind, name, argument),
+        definition,
+      );
     } catch (error) {
       if (!(error instanceof Stopped)) throw error;
       const detail = `the schema of ${definition.name}.${name} has not checked the argument: ${error.message}`;

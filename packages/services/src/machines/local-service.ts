@@ -62,8 +62,10 @@ export class LocalService implements NodeService {
         return Promise.resolve(catalog.smIdIn(asked.groupIdx, asked.smName) as NodeAnswer<K>);
       const handler = (handlers as Partial<Record<NodeKind, unknown>>)[request.kind] as Handler<K>;
       const machine = this.#machineAt(request);
-      if (!isFollowed(machine, asked)) return handler(machine, request, options, this.#order);
-      return follow(machine, asked, options, (own) => handler(machine, request, own, this.#order));
+      return machine.shared.userCode.asyncRuns.outside(() => {
+        if (!isFollowed(machine, asked)) return handler(machine, request, options, this.#order);
+        return follow(machine, asked, options, (own) => handler(machine, request, own, this.#order));
+      });
     } catch (error) {
       return Promise.reject(notExecuted(error));
     }

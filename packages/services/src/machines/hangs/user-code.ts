@@ -3,10 +3,12 @@
  * Each of these moves on to the next node when one hangs. A time limit costs more than most calls, so only suspects get one.
  */
 
+import { isThenable } from '@gaios/engine/internal';
 import { TIMED_OUT, TimeLimit } from '../../adapters/time-limit.ts';
-import type { OtherRun } from '../../api/watchdog.ts';
+import type { Hang, OtherRun } from '../../api/watchdog.ts';
 import { SparseLog } from '../../util/sparse-log.ts';
 import type { MachinesContext } from '../context.ts';
+import { AsyncRuns, isSame, type Input } from './async-runs.ts';
 
 /** Peers and clients wait twice as long for a silent node. */
 const LIMIT_MS = 500;
@@ -22,6 +24,7 @@ const FEED_REST_MS = 5_000;
 export class Stopped extends Error {}
 
 export class UserCode {
+  readonly asyncRuns: AsyncRuns;
   readonly #context: MachinesContext;
   /** Only under a release, since a guess can fail a slow function that has always worked. */
   readonly #guesses: boolean;
@@ -30,14 +33,16 @@ export class UserCode {
   #peerDownMs = -Infinity;
   #runsLeft = 0;
   #feedRuns = { second: 0, count: 0 };
-  /** The release of the function in which the last process has ended. */
-  #suspectRelease: string | undefined;
+  #hasAsyncSchema = false;
+  /** The release of each function in which a process has ended. */
+  readonly #suspectReleases = new Map<Hang, string>();
   /** By `smId/name`. */
   readonly #stoppedFeeds = new Map<string, { readonly atMs: number; readonly rests: boolean }>();
 
   constructor(context: MachinesContext, { isReleased }: { readonly isReleased: boolean }) {
     this.#context = context;
     this.#guesses = isReleased && context.isRealTime === true;
+    this.asyncRuns = new AsyncRuns(context);
     this.#log = new SparseLog(context);
   }
 
@@ -50,22 +55,36 @@ export class UserCode {
     if (this.#guesses) this.#runsLeft = AFTER_PEER_RUNS;
   }
 
-  /** Whether the last process has ended in this function. Another release clears it. */
+  /** Whether an earlier process has ended in this function. Another release clears it. */
   hasEndedProcess(kind: OtherRun['kind'], smId: number, name: string, release = ''): boolean {
-    const last = this.#context.watchdog?.unfinishedOther;
-    if (last?.kind !== kind || last.smId !== smId || last.name !== name) return false;
-    return (this.#suspectRelease ??= release) === release;
+    return this.#hangOf({ kind, smId, name }, release) !== undefined;
+  }
+
+  /** As `run`, for a function that may go on after it has returned. */
+  runAsync<T>(run: OtherRun, input: Input, body: () => T, release?: string): T {
+    if (this.asyncRuns.hasEndedProcess(run, input)) {
+      const what = 'has hung with the same input, and ended an earlier process; deploy a fix';
+      this.#log.write('error', `a ${run.kind} is not run, since it ${what}`, () => ({ ...run }));
+      throw new Stopped(`it ${what}`);
+    }
+    const hasLostPeer = this.#guesses && this.hasLostPeer;
+    if (!hasLostPeer) this.asyncRuns.rest();
+    const isSuspect = hasLostPeer && (run.kind !== 'schema' || this.#hasAsyncSchema);
+    const result = this.asyncRuns.follow(run, input, isSuspect, () => this.run(run, body, release));
+    this.#hasAsyncSchema ||= run.kind === 'schema' && isThenable(result);
+    return result;
   }
 
   /** `release` is the hash of the one that has the function. @throws Stopped, and what `body` throws */
   run<T>(run: OtherRun, body: () => T, release?: string): T {
     const { watchdog } = this.#context;
-    const hasEnded = this.hasEndedProcess(run.kind, run.smId, run.name, release);
+    const hang = this.#hangOf(run, release);
     // Without its hooks, the node would serve nobody.
-    if (hasEnded && watchdog?.unfinishedOther?.isUnstoppable === true && run.kind !== 'hook')
+    if (hang?.isUnstoppable === true && run.kind !== 'hook')
       throw new Stopped('it has ended the last process in spite of a time limit; deploy a fix');
     if (this.#runsLeft > 0) this.#runsLeft = this.hasLostPeer ? this.#runsLeft - 1 : 0;
-    const isLimited = hasEnded || this.#runsLeft > 0 || (run.kind === 'feed' && this.#limitsFeed(run));
+    const isLimited =
+      hang !== undefined || this.#runsLeft > 0 || (run.kind === 'feed' && this.#limitsFeed(run));
     watchdog?.beganOther?.(run, isLimited);
     try {
       return isLimited ? this.#limited(run, body) : body();
@@ -78,6 +97,13 @@ export class UserCode {
   within<T>(timeoutMs: number, body: () => T): { readonly result: T } | undefined {
     const result = (this.#timeLimit ??= new TimeLimit()).run(timeoutMs, body);
     return result === TIMED_OUT ? undefined : { result };
+  }
+
+  #hangOf(run: Omit<OtherRun, 'groupIdx'>, release = ''): Hang | undefined {
+    const hang = this.#context.watchdog?.hangs?.find((each) => each.input === undefined && isSame(each, run));
+    if (hang === undefined) return undefined;
+    if (!this.#suspectReleases.has(hang)) this.#suspectReleases.set(hang, release);
+    return this.#suspectReleases.get(hang) === release ? hang : undefined;
   }
 
   #limitsFeed({ smId, name }: OtherRun): boolean {
@@ -96,8 +122,13 @@ export class UserCode {
     if (isRecent && last.rests) throw new Stopped('it has just been stopped for two other watchers');
     const before = process.cpuUsage();
     let ended = this.within(LIMIT_MS, body);
-    // If the process has hardly run, it was suspended, which is not the function's fault.
-    if (ended === undefined && process.cpuUsage(before).user / 1000 < LIMIT_MS / 50)
+    // If the process has hardly run, it was suspended, which is not the function's fault. But a performer may have
+    // waited for its effect, and its attempts are counted.
+    if (
+      ended === undefined &&
+      run.kind !== 'performer' &&
+      process.cpuUsage(before).user / 1000 < LIMIT_MS / 50
+    )
       ended = this.within(LIMIT_MS, body);
     if (ended !== undefined) return ended.result;
     if (run.kind === 'feed') this.#stoppedFeeds.set(key, { atMs: clock.monotonicMs(), rests: isRecent });

@@ -207,8 +207,11 @@ export class EffectRunner implements Due {
     const context = { id: effect.id, signal, ageMs, attempt: failures + 1, groupIdx };
     const perform = (): unknown =>
       performInSpan(this.#machine, { name: effect.name, ...context }, () =>
-        this.#machine.runUserCode('performer', effect.name, () =>
-          performer(decodeState(effect.payload) as never, context),
+        this.#machine.runAsyncCode(
+          'performer',
+          effect.name,
+          () => [effect.id],
+          () => performer(decodeState(effect.payload) as never, context),
         ),
       );
     const tracked = this.#machine.backlog.wasFull ? performerCalls.track(perform) : undefined;

@@ -1,0 +1,81 @@
+/**
+ * Follows a user's function through its `await`s and callbacks. Such code cannot be stopped, since V8 would drop the other
+ * microtasks with it. So the watchdog asks whose code blocks, ends the process, and the next process refuses that input.
+ */
+
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { hash } from 'node:crypto';
+import type { OtherRun } from '../../api/watchdog.ts';
+import type { MachinesContext } from '../context.ts';
+
+/** What tells a call from others, and stays the same when it is repeated. It is rarely needed, and may be secret. */
+export type Input = () => readonly (string | number | Uint8Array | undefined)[];
+
+/** Earlier versions call hooks for every promise of the process while a storage is enabled. */
+const IS_CHEAP = Number.parseInt(process.versions.node, 10) >= 24;
+/** A pool or an interval keeps the context of the call that has created it, and serves other callers later. */
+const CALL_MS = 60_000;
+
+interface Followed {
+  readonly run: OtherRun;
+  readonly input: Input;
+  readonly beganMs: number;
+}
+
+export class AsyncRuns {
+  readonly #context: MachinesContext;
+  readonly #storage = new AsyncLocalStorage<Followed | undefined>();
+  readonly #isWatched: boolean;
+  readonly #followsAll: boolean;
+  #isEnabled = false;
+
+  constructor(context: MachinesContext) {
+    const { watchdog } = (this.#context = context);
+    this.#isWatched = watchdog?.whenBlocked?.((blockedMs) => this.#current(blockedMs)) === true;
+    const hasBlocked = watchdog?.hangs?.some(({ kind, input }) => kind === 'callback' || input !== undefined);
+    this.#followsAll = IS_CHEAP || hasBlocked === true;
+  }
+
+  hasEndedProcess(run: OtherRun, input: Input): boolean {
+    let digest: string | undefined;
+    for (const hang of this.#context.watchdog?.hangs ?? [])
+      if (hang.input !== undefined && isSame(hang, run) && hang.input === (digest ??= digestOf(input)))
+        return true;
+    return false;
+  }
+
+  follow<T>(run: OtherRun, input: Input, isSuspect: boolean, body: () => T): T {
+    if (!this.#isWatched || !(this.#followsAll || isSuspect)) return body();
+    this.#isEnabled = true;
+    return this.#storage.run({ run, input, beganMs: this.#context.clock.monotonicMs() }, body);
+  }
+
+  /** Call it when no code is suspect. */
+  rest(): void {
+    if (this.#followsAll || !this.#isEnabled) return;
+    this.#isEnabled = false;
+    this.#storage.disable();
+  }
+
+  /** For a call of Gaios. The work that it starts goes on for other callers, and is not the function's. */
+  outside<T>(body: () => T): T {
+    return this.#storage.getStore() === undefined ? body() : this.#storage.run(undefined, body);
+  }
+
+  #current(blockedMs: number): (OtherRun & { readonly input: string }) | undefined {
+    const followed = this.#storage.getStore();
+    if (followed === undefined) return undefined;
+    const { run, input, beganMs } = followed;
+    const isOld = this.#context.clock.monotonicMs() - blockedMs - beganMs > CALL_MS;
+    return isOld && run.kind !== 'performer' ? undefined : { ...run, input: digestOf(input) };
+  }
+}
+
+export const isSame = (one: OtherRun, other: Omit<OtherRun, 'groupIdx'>): boolean =>
+  one.kind === other.kind && one.smId === other.smId && one.name === other.name;
+
+const digestOf = (input: Input): string =>
+  hash(
+    'sha256',
+    JSON.stringify(input().map((part) => (typeof part === 'object' ? hash('sha256', part) : part))),
+  );
