@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { PostgresClient, Query } from '../peers/postgres-client.ts';
 import { auditedCount, OPENING_CENTS, transfersOf, zipf } from './accounts.ts';
+import { readBalance } from './bank.ts';
 import { ways } from './postgres.ts';
 
 test('among 100,000 hot accounts, the first has 38 % of the draws, and the second 14 %', () => {
@@ -16,6 +17,12 @@ test.each(['even', 'hot'] as const)('a transfer among %s accounts is between two
 test('the audit fails if a cent is missing', () => {
   expect(auditedCount({ cents: 2 * OPENING_CENTS, sent: 7 }, 2)).toBe(7);
   expect(() => auditedCount({ cents: 2 * OPENING_CENTS - 1, sent: 7 }, 2)).toThrow('199999999 cents');
+});
+
+test('a read fails if it finds no account', async () => {
+  const bank = { balance: (account: number) => Promise.resolve([0][account]) };
+  await expect(readBalance(bank, 0, 0)).resolves.toBeUndefined();
+  await expect(readBalance(bank, 1, 0)).rejects.toThrow('account 1 has no balance');
 });
 
 const recording = (sent: string[], failsAt?: string): PostgresClient => ({

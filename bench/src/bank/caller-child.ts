@@ -1,15 +1,18 @@
 /** The callers of `bench bank`: one process outside the cluster, the same for Gaios and for PostgreSQL. */
 
-import { runWrites, type LoadOptions } from '../harness/load.ts';
+import { runLoad, runWrites, type LoadOptions } from '../harness/load.ts';
 import { serveChild } from '../harness/serve-child.ts';
 import { auditedCount, transfersOf, type Spread, type Transfer } from './accounts.ts';
-import type { Bank } from './bank.ts';
+import { readBalance, type Bank } from './bank.ts';
 import { openGaios, type GaiosTarget } from './gaios.ts';
 import { openPostgres, type PostgresTarget } from './postgres.ts';
 
 export interface Work {
   readonly spread: Spread;
-  readonly sharesClient: boolean;
+  /** Default: each caller has a connection of its own. */
+  readonly sharesClient?: boolean;
+  /** Whether the callers read balances. Default: they transfer. */
+  readonly reads?: boolean;
 }
 
 let bank: Bank;
@@ -22,10 +25,12 @@ serveChild({
     draws = { even: transfersOf('even', accounts), hot: transfersOf('hot', accounts) };
     bank = await (target.system === 'Gaios' ? openGaios(target, accounts) : openPostgres(target, accounts));
   },
-  load: ({ spread, sharesClient, ...options }: LoadOptions & Work) =>
-    runWrites(
-      (_, caller) => bank.transfer(draws[spread](), caller, sharesClient),
-      async () => auditedCount(await bank.totals(), accounts),
-      options,
-    ),
+  load: ({ spread, sharesClient = false, reads = false, ...options }: LoadOptions & Work) =>
+    reads
+      ? runLoad((_, caller) => readBalance(bank, draws[spread]().from, caller), options)
+      : runWrites(
+          (_, caller) => bank.transfer(draws[spread](), caller, sharesClient),
+          async () => auditedCount(await bank.totals(), accounts),
+          options,
+        ),
 });

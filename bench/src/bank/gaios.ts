@@ -26,6 +26,7 @@ export const openGaios = async ({ address, store }: GaiosTarget, accounts: numbe
   }
   return {
     transfer: (transfer, caller, sharesClient) => banks[sharesClient ? 0 : caller]!.transfer(transfer),
+    balance: (account, caller) => banks[caller]!.balance(account),
     totals: () => first.totals(),
   };
 };

@@ -1,17 +1,18 @@
 /** The release of `bench bank` whose accounts are in memory. */
 
-import { reject, StrictMachine, unchecked } from 'gaios';
-import { OPENING_CENTS, type Totals, type Transfer } from './accounts.ts';
+import { reject, StrictMachine } from 'gaios';
+import { OPENING_CENTS, type Totals } from './accounts.ts';
+import { accountSchema, accountsSchema, transferSchema } from './schemas.ts';
 
 export class MemoryBank extends StrictMachine {
   static readonly smId = 1;
   state = { accounts: new Map<number, { cents: number; sent: number }>() };
 
-  open = this.command(unchecked<number[]>(), (ids) => {
+  open = this.command(accountsSchema, (ids) => {
     for (const id of ids) this.state.accounts.set(id, { cents: OPENING_CENTS, sent: 0 });
   });
 
-  transfer = this.command(unchecked<Transfer>(), ({ from, to, cents }) => {
+  transfer = this.command(transferSchema, ({ from, to, cents }) => {
     const payer = this.state.accounts.get(from);
     const payee = this.state.accounts.get(to);
     if (payer === undefined || payee === undefined || payer.cents < cents) return reject('REFUSED');
@@ -20,6 +21,8 @@ export class MemoryBank extends StrictMachine {
     payee.cents += cents;
     return undefined;
   });
+
+  balance = this.view(accountSchema, (id) => this.state.accounts.get(id)?.cents);
 
   totals = this.view((): Totals => {
     const totals = { cents: 0, sent: 0 };

@@ -31,6 +31,7 @@ END $$ LANGUAGE plpgsql`;
 
 const DEBIT = 'UPDATE accounts SET cents = cents - $2, sent = sent + 1 WHERE id = $1';
 const CREDIT = 'UPDATE accounts SET cents = cents + $2 WHERE id = $1';
+const BALANCE = 'SELECT cents FROM accounts WHERE id = $1';
 
 export const ways = {
   procedure: (client: PostgresClient, { from, to, cents }: Transfer): Promise<unknown> =>
@@ -61,6 +62,10 @@ export const openPostgres = async (target: PostgresTarget, accounts: number): Pr
   const send = ways[target.way];
   return {
     transfer: (transfer, caller) => send(clients[caller]!, transfer),
+    balance: async (account, caller) => {
+      const { rows } = await clients[caller]!.query({ name: 'balance', text: BALANCE, values: [account] });
+      return rows[0] && Number(rows[0]['cents']);
+    },
     totals: async () => {
       const { rows } = await first.query('SELECT sum(cents) AS cents, sum(sent) AS sent FROM accounts');
       return { cents: Number(rows[0]?.['cents']), sent: Number(rows[0]?.['sent']) };

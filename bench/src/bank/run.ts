@@ -1,7 +1,6 @@
-/** `bench bank`: transfers between accounts, in memory and on SQLite, in turns with PostgreSQL. */
+/** `bench bank`: transfers between accounts and reads of them, in memory and on SQLite, in turns with PostgreSQL. */
 
 import { serverWithCallers, withCallers, type Callers } from '../clients/callers.ts';
-import { flagSides } from '../clients/v8-flags.ts';
 import type { Build } from '../harness/builds.ts';
 import type { Comparisons } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
@@ -16,6 +15,8 @@ import type { PostgresTarget } from './postgres.ts';
 interface Row extends Work {
   readonly id: string;
   readonly clients: number;
+  readonly stores: readonly GaiosTarget['store'][];
+  readonly ways: readonly PostgresTarget['way'][];
 }
 
 const ACCOUNTS = 100_000;
@@ -23,10 +24,15 @@ const ACCOUNTS_QUICK = 5_000;
 const STORES = ['memory', 'sqlite'] as const;
 const WAYS = ['procedure', 'statements'] as const;
 
-const HOT: Row = { id: 'bank/hot', spread: 'hot', clients: CALLERS_MAX, sharesClient: false };
-const EVEN: Row = { id: 'bank/even', spread: 'even', clients: CALLERS_MAX, sharesClient: true };
-const ONE: Row = { id: 'bank/one', spread: 'even', clients: 1, sharesClient: true };
-const FLAGS_ROW: Row = { ...EVEN, id: 'bank/flags' };
+const USUAL = { spread: 'even', clients: CALLERS_MAX, stores: ['memory', 'sqlite'], ways: WAYS } as const;
+const HOT: Row = { ...USUAL, id: 'bank/hot', spread: 'hot' };
+const ROWS: readonly Row[] = [
+  HOT,
+  { ...USUAL, id: 'bank/even', stores: STORES },
+  { ...USUAL, id: 'bank/shared', sharesClient: true, ways: ['procedure'] },
+  { ...USUAL, id: 'bank/one', clients: 1 },
+  { ...USUAL, id: 'bank/read', reads: true, ways: ['statements'] },
+];
 
 const callersOf = (plan: Plan, target: object): Callers<Row> => ({
   program: new URL('caller-child.js', import.meta.url),
@@ -48,7 +54,7 @@ const gaiosSides = (plan: Plan, builds: readonly Build[], store: GaiosTarget['st
   ownSides(builds, starter(plan, store)).map((side) => ({
     ...side,
     variant: store,
-    measures: ({ id }) => plan.wants(`${id}/${store}`),
+    measures: ({ id, stores }) => stores.includes(store) && plan.wants(`${id}/${store}`),
   }));
 
 const postgresSide = (
@@ -59,6 +65,7 @@ const postgresSide = (
 ): Side<Row> => ({
   name: `PostgreSQL, ${way}`,
   isPeer: true,
+  measures: ({ ways }) => ways.includes(way),
   start: async () => {
     const { servers, address } = await startPostgres(program, packages, plan.folder);
     return withCallers(plan, servers, callersOf(plan, { system: 'PostgreSQL', way, ...address }));
@@ -71,9 +78,7 @@ export const runBank = async (
   builds: readonly Build[],
   comparisons: Comparisons,
 ): Promise<string[]> => {
-  if (plan.wants(FLAGS_ROW.id))
-    await compareInTurns(plan, [FLAGS_ROW], flagSides(plan, builds, starter(plan, 'memory')), comparisons);
-  const rows = [HOT, EVEN, ONE].filter(({ id }) => STORES.some((store) => plan.wants(`${id}/${store}`)));
+  const rows = ROWS.filter(({ id, stores }) => stores.some((store) => plan.wants(`${id}/${store}`)));
   if (rows.length === 0) return [];
   const { postgres, pg } = plan.peers;
   const hasPeer = postgres !== undefined && pg !== undefined;

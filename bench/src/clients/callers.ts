@@ -78,5 +78,5 @@ export const serverWithCallers = async <Row extends { readonly clients: number }
 ): Promise<Running<Row>> => {
   const { servers, address } = await startGaiosServers(build, plan.folder, module);
   const start = { ...callers.start, system: 'Gaios', address };
-  return withCallers(plan, servers, { ...callers, start }, { ...build, flags: [] });
+  return withCallers(plan, servers, { ...callers, start }, build);
 };

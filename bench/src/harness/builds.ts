@@ -18,8 +18,6 @@ export interface Build {
   readonly isVersion?: boolean;
   /** Default: the Node that runs the benchmark. */
   readonly node?: OtherNode;
-  /** Further flags for Node. */
-  readonly flags?: readonly string[];
   /** The folder in which its processes leave CPU profiles. */
   readonly cpuProfiles?: string | undefined;
   /** Its checkout. Default: this one. */
@@ -75,10 +73,8 @@ export const commandOf = ({ root = fileURLToPath(new URL('../..', OWN_BUILD)) }:
   join(root, 'packages', 'cli', 'dist', 'main.js');
 
 /** Node's flags for a process of a build. Its CPU profile goes into a folder that is named after `title`. */
-export const flagsOf = ({ cpuProfiles, flags = [] }: Omit<Build, 'name'>, title: string): string[] => [
-  ...profiled(cpuProfiles && join(cpuProfiles, title.replaceAll(' ', '-'))),
-  ...flags,
-];
+export const flagsOf = ({ cpuProfiles }: Omit<Build, 'name'>, title: string): string[] =>
+  profiled(cpuProfiles && join(cpuProfiles, title.replaceAll(' ', '-')));
 
 /** Starts one of the benchmark's programs on a build. */
 export const launch = (

@@ -85,8 +85,8 @@ const aims: Readonly<Record<string, readonly Aim[]>> = {
   'PostgreSQL, procedure': [
     ['bank/hot/memory', 'rate', 10],
     ['bank/hot/sqlite', 'rate', 6],
-    ['bank/even/memory', 'rate', 4],
-    ['bank/even/sqlite', 'rate', 2],
+    ['bank/shared/memory', 'rate', 4],
+    ['bank/shared/sqlite', 'rate', 2],
     ['bank/one/memory', 'rate', 1],
     ['bank/one/sqlite', 'rate', 0.8],
   ],

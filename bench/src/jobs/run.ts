@@ -1,7 +1,6 @@
 /** `bench jobs`: jobs from `add` to a worker, in turns with BullMQ. */
 
 import { serverWithCallers, withCallers, type Callers } from '../clients/callers.ts';
-import { flagSides } from '../clients/v8-flags.ts';
 import type { Build } from '../harness/builds.ts';
 import type { Comparisons } from '../harness/comparisons.ts';
 import type { Plan } from '../harness/plan.ts';
@@ -12,8 +11,6 @@ import { startRedis } from '../peers/redis.ts';
 const PRODUCERS = 10;
 const all = [4, 50].map((workers) => ({ id: `jobs/w${workers}`, workers, clients: PRODUCERS }));
 type Row = (typeof all)[number];
-
-const FLAGS_ROW = { id: 'jobs/flags', workers: 4, clients: PRODUCERS };
 
 const callersOf = (row: Row): Callers<Row> => ({
   program: new URL('caller-child.js', import.meta.url),
@@ -37,10 +34,6 @@ export const runJobs = async (
   builds: readonly Build[],
   comparisons: Comparisons,
 ): Promise<string[]> => {
-  if (plan.wants(FLAGS_ROW.id)) {
-    const sides = flagSides(plan, builds, (build) => serverWithCallers(plan, build, callersOf(FLAGS_ROW)));
-    await compareInTurns(plan, [FLAGS_ROW], sides, comparisons);
-  }
   const rows = all.filter(({ id }) => plan.wants(id));
   if (rows.length === 0) return [];
   const { bullmq, redis } = plan.peers;
