@@ -71,3 +71,13 @@ test('problems: those of groups come first, and then those of each node, or why 
     'node 3 is closing',
   ]);
 });
+
+test('problems: a group whose leader has a quorum has not lost it, whatever a node says after a pause', () => {
+  const [one, two, three] = onAll((nodeId) =>
+    nodeId === 3 ? { leader: 0, quorumWaitsFor: [1, 2] } : { leader: 1 },
+  );
+  const groups = three.groups.map((each) => ({ ...each, members: [{ nodeId: 1 }] }));
+  const paused = { ...three, groups, peers: [{ nodeId: 1, state: 'down' }] } as NodeStatus;
+  expect(clusterHealth([one, two, paused]).problems).toEqual(['node 3 has no link to node 1']);
+  expect(clusterHealth([paused]).problems).toContain('groups 4-5 have no quorum without nodes 1-2');
+});

@@ -78,7 +78,14 @@ const remarksOfNode = ({ nodeId, peers, groups, notices }: NodeStatus): string[]
 ];
 
 const lostQuorums = (answers: readonly NodeStatus[]): Fault[] => {
-  const lacking = answers.flatMap(({ groups }) => groups.filter(lacksQuorum));
+  // A node that was paused or cut off reaches nobody, while the others may serve. `problemsOfNode` tells of its links.
+  const led = answers.flatMap(({ nodeId, groups }) =>
+    groups.filter((group) => group.leader === nodeId && runs(group) && !lacksQuorum(group)),
+  );
+  const served = new Set(indexesOf(led));
+  const lacking = answers.flatMap(({ groups }) =>
+    groups.filter((group) => lacksQuorum(group) && !served.has(group.groupIdx)),
+  );
   return grouped(lacking, ({ quorumWaitsFor }) => `${quorumWaitsFor?.join()}`).map((some) => {
     const problem = `${groupsOf(some)} ${isOne(some) ? 'has' : 'have'} no quorum without ${nodesText(some[0].quorumWaitsFor ?? [])}`;
     const advice =
