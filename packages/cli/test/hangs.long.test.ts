@@ -22,6 +22,8 @@ export class Notes extends StrictMachine {
   mail = this.effect();
   add = this.command(text, (note) => { this.emit(note); this.mail.add(note); });
   find = this.view(text, (note) => hang(note, 'view'));
+  leave = this.command(text, (note) => void Promise.resolve().then(() => hang(note, 'work')));
+  peek = this.view(text, (note) => void setTimeout(() => hang(note, 'work')));
   all = this.feed((note) => hang(note, 'feed'));
 }
 export class Rows extends StrictSqliteMachine {
@@ -72,8 +74,8 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-const serve = async (id = 1, ids = [1], limitMs = 1500) => {
-  const server = new ServerProcess([...GAIOS, 'serve', join(folder, 'server.mjs')], {
+const start = (id = 1, ids = [1], limitMs = 1500) =>
+  new ServerProcess([...GAIOS, 'serve', join(folder, 'server.mjs')], {
     GAIOS_NODE_ID: `${id}`,
     GAIOS_NODES: ids.map((each) => `${each}=127.0.0.1:${ports[each]}`).join(),
     GAIOS_CLIENTS_ADDRESS: `127.0.0.1:${ports[3 + id]}`,
@@ -81,6 +83,8 @@ const serve = async (id = 1, ids = [1], limitMs = 1500) => {
     GAIOS_SECRET_FILE: join(folder, 'secret'),
     GAIOS_HANDLER_LIMIT_MS: `${limitMs}`,
   });
+const serve = async (...given: Parameters<typeof start>) => {
+  const server = start(...given);
   await server.prints('node runs');
   return server;
 };
@@ -138,6 +142,19 @@ test('code that hangs after an await ends one process, and later ones refuse onl
   await last.prints('sent late-but-harmless');
 });
 
+test('late work that hangs gets its view refused, and its command given up', async () => {
+  const first = await serve(1, [1], 300);
+  await call('1/peek', 'work');
+  await first.ended;
+  const second = await serve(1, [1], 300);
+  expect(await call('1/peek', 'work')).toContain('its late work');
+  await call('1/leave', 'work');
+  await second.ended;
+  expect(second.err).toMatch(/"lateWorkOf":.*"kind":"command","name":"leave"/);
+  expect(await start(1, [1], 300).ended).toBe('SIGKILL');
+  await start().prints('Notes.leave was given up');
+});
+
 test('a feed is stopped at once, and one that hangs in SQL is refused by the next process', async () => {
   const first = await serve();
   for (let watchers = 0; watchers < 3; watchers++) expect(await watch(1)).toContain('MACHINE_QUERY_FAILED');
@@ -146,7 +163,7 @@ test('a feed is stopped at once, and one that hangs in SQL is refused by the nex
   expect(first.err).toContain('"smId":2,"kind":"feed","name":"all"');
   const last = await serve();
   expect(await watch(2)).toContain('MACHINE_QUERY_FAILED');
-  await last.prints('in spite of a time limit');
+  await last.prints('no time limit can stop it');
 });
 
 test('the other nodes survive the call that has ended one', async () => {

@@ -41,3 +41,4 @@ export { pausedReceipt } from './protocol/messages.ts';
 export type { PurgedFiles } from './replica/purge.ts';
 export { readSnapshot } from './memory/snapshot.ts';
 export { processHeap } from './memory/heap-room.ts';
+export { labelLateWork, lateWorkLabel } from './strict/late-work.ts';

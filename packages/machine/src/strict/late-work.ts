@@ -28,6 +28,7 @@ interface Work {
   readonly run: Run;
   isReported: boolean;
   hasLeftWork: boolean;
+  label?: unknown;
 }
 
 /** A stretch of synchronous code: a handler, or one callback of its late work. */
@@ -44,6 +45,13 @@ let frame: Frame | undefined;
 let stopCallbackHooks: (() => void) | undefined;
 const pending = new WeakMap<Promise<unknown>, Work>();
 let pendingCount = 0;
+let labelOf: (() => unknown) | undefined;
+
+/** Until the next call, `label` is asked once for each handler that leaves work. */
+export const labelLateWork = (label: typeof labelOf): void => void (labelOf = label);
+
+/** The label of the late work that is running, if any. */
+export const lateWorkLabel = (): unknown => (isLateWork() ? frame?.work.label : undefined);
 
 /** Whether the code that runs is the late work of a handler. */
 export const isLateWork = (): boolean => frame?.isLate === true;
@@ -92,6 +100,7 @@ const report = (work: Work, thrown: unknown): void => {
 const onInit = (promise: Promise<unknown>): void => {
   if (frame === undefined) return;
   frame.work.hasLeftWork = true;
+  frame.work.label ??= labelOf?.();
   (frame.promises ??= []).push(promise);
 };
 
@@ -147,6 +156,7 @@ const replacer = ({ countsAsWork }: { countsAsWork: boolean }): (<T extends Sche
   const apply = (target: Schedule, self: unknown, given: unknown[]): unknown => {
     if (frame !== undefined && typeof given[0] === 'function') {
       frame.work.hasLeftWork ||= countsAsWork;
+      frame.work.label ??= labelOf?.();
       given[0] = followed(frame.work, given[0] as Schedule);
     }
     return Reflect.apply(target, self, given);

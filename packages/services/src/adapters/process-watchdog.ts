@@ -6,6 +6,7 @@
 import { closeSync, constants, fsyncSync, ftruncateSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isMainThread, Worker } from 'node:worker_threads';
+import { labelLateWork, lateWorkLabel } from '@gaios/machine/internal';
 import type { Logger } from '@gaios/sm-base';
 import type { HandlerRun, Hang, OtherRun, UnfinishedHandler, Watchdog } from '../api/watchdog.ts';
 import {
@@ -36,12 +37,16 @@ export interface ProcessWatchdogParts {
   readonly logger: Logger;
 }
 
+type LateRun = (HandlerRun & { readonly nonce: string }) | OtherRun;
+
 interface Note extends Omit<UnfinishedHandler, 'isCertain' | 'kind'> {
   readonly kind: (typeof KINDS)[number];
   readonly isLimited?: boolean;
   /** It had run for a second. */
   readonly isLong?: boolean;
   readonly input?: string;
+  /** The run whose late work has hung. Gaios 0.4.0 must not take it for a handler that has not finished. */
+  readonly lateWorkOf?: LateRun;
   readonly earlier?: readonly Hang[];
   readonly storageId: string;
   readonly kernelBoot: string | undefined;
@@ -74,6 +79,11 @@ export class ProcessWatchdog implements Watchdog {
   #run = 0;
   #depth = 0;
   #name = '';
+  #current: HandlerRun | OtherRun | undefined;
+  readonly #label = (): object => ({
+    watchdog: this,
+    run: { ...this.#current, nonce: Buffer.from(this.#shared.nonce).toString('hex') },
+  });
   /** The file may have a note, which would be wrong once the handler has ended. */
   #hasNote = false;
 
@@ -82,13 +92,25 @@ export class ProcessWatchdog implements Watchdog {
     this.#whoseKey = `gaios.watchdog.${parts.storageId}`;
     const note = readNote(join(parts.dataDir, FILE));
     if (note?.storageId !== parts.storageId) return;
-    const { storageId: _, kernelBoot, limitMs, kind, isLimited, isLong, input, earlier = [], ...run } = note;
+    const {
+      storageId: _,
+      kernelBoot,
+      limitMs,
+      kind,
+      isLimited,
+      isLong,
+      input,
+      earlier = [],
+      lateWorkOf,
+      ...run
+    } = { ...note, ...note.lateWorkOf };
     const { groupIdx, smId, name } = run;
     const facts = { groupIdx, smId, kind, name, ...(limitMs !== undefined && { limitMs }) };
     parts.logger.log('error', 'the last process of this node has ended within a handler', facts);
     // The file is not synced when a handler ends, so after a restart of the computer it may have an old note.
-    const isCertain = limitMs !== undefined || (kernelBoot !== undefined && kernelBoot === kernelBootId());
-    const isUnstoppable = isLimited === true && limitMs !== undefined;
+    const isCurrent = limitMs !== undefined || (kernelBoot !== undefined && kernelBoot === kernelBootId());
+    const isCertain = isCurrent && lateWorkOf === undefined;
+    const isUnstoppable = (isLimited === true && limitMs !== undefined) || lateWorkOf !== undefined;
     this.hangs = earlier;
     if (isOfHandler(kind)) this.unfinished = { ...run, kind, isCertain };
     // Healthy code may have been running when the process was killed for another reason.
@@ -98,7 +120,12 @@ export class ProcessWatchdog implements Watchdog {
 
   whenBlocked(whose: (blockedMs: number) => Hang | undefined): boolean {
     if (this.#parts.limits.handlerMs === Infinity) return false;
-    return Reflect.defineProperty(process, Symbol.for(this.#whoseKey), { value: whose, configurable: true });
+    const value = (blockedMs: number): object | undefined => {
+      const late = lateWorkLabel() as { readonly watchdog: Watchdog; readonly run: LateRun } | undefined;
+      if (late === undefined) return whose(blockedMs);
+      return late.watchdog === this ? { kind: 'callback', lateWorkOf: late.run } : undefined;
+    };
+    return Reflect.defineProperty(process, Symbol.for(this.#whoseKey), { value, configurable: true });
   }
 
   began(run: HandlerRun, entry: Uint8Array): void {
@@ -121,6 +148,7 @@ export class ProcessWatchdog implements Watchdog {
   /** @throws if the note cannot be removed. Nobody may hear of the handler's outcome then. */
   ended(): void {
     if (--this.#depth > 0) return;
+    labelLateWork(undefined);
     const { words } = this.#shared;
     const run = this.#run;
     for (let state = run | RUNNING; ; this.#hasNote = true) {
@@ -146,8 +174,11 @@ export class ProcessWatchdog implements Watchdog {
     closeSync(thread.fd);
   }
 
-  #begin({ groupIdx, smId, kind, name }: HandlerRun | OtherRun): void {
+  #begin(run: HandlerRun | OtherRun): void {
     if (this.#thread === undefined && !this.#isClosed) this.#start();
+    const { groupIdx, smId, kind, name } = (this.#current = run);
+    // A migration cannot be refused.
+    if (kind !== 'migration') labelLateWork(this.#label);
     const { words, numbers, name: letters } = this.#shared;
     numbers[0] = groupIdx;
     numbers[1] = smId;

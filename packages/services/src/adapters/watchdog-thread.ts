@@ -28,6 +28,7 @@ export const KINDS = [
   'feed',
   'hook',
   'performer',
+  'key function',
   'callback',
 ] as const;
 export const NAME_LENGTH_MAX = 200;

@@ -17,12 +17,13 @@ export interface HandlerRun {
 
 /** Users' code that cannot be given up or skipped. A watchdog can only end the process, and say where it was. */
 export interface OtherRun extends Pick<HandlerRun, 'groupIdx' | 'smId' | 'name'> {
-  readonly kind: 'view' | 'schema' | 'migration' | 'feed' | 'hook' | 'performer' | 'callback';
+  readonly kind:
+    'view' | 'schema' | 'migration' | 'feed' | 'hook' | 'performer' | 'key function' | 'callback';
 }
 
 /** Code in which a process has ended. A `callback` is any code that belongs to no known run. */
 export interface Hang extends OtherRun {
-  /** The watchdog had to end it, although it had a time limit. */
+  /** A time limit does not help: it has hung in spite of one, or in its late work. */
   readonly isUnstoppable?: boolean;
   /** The digest of its input, if it hung after an `await` or in a callback. */
   readonly input?: string | undefined;
@@ -47,7 +48,7 @@ export interface Watchdog {
   readonly hangs?: readonly Hang[];
   /** `whose` is called in the midst of code that blocks the event loop. Returns false if the loop is not watched. */
   whenBlocked?(whose: (blockedMs: number) => Hang | undefined): boolean;
-  /** Called before each handler, so it must be fast. `entry` has the nonce. Neither argument may be kept. */
+  /** Called before each handler, so it must be fast. `entry` has the nonce. Neither argument may be kept after `ended`. */
   began(run: HandlerRun, entry: Uint8Array): void;
   beganOther?(run: OtherRun, isLimited?: boolean): void;
   /** Called before anybody hears of the handler's outcome. */

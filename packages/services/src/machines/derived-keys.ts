@@ -11,22 +11,20 @@ import type { MachineEndpoint } from './endpoint.ts';
 import { idempotencyOf, isRefusalOfClass } from './idempotency.ts';
 import type { NodeRequest } from './requests.ts';
 
-/** How long a key function may hold the node, ms. */
-const KEY_MS = 500;
-
 /** Undefined if the member has no key function. @throws GaiosError KEY_FAILED */
 const keyOf = (
-  { failures, shared }: MachineEndpoint,
+  { failures, shared, facts }: MachineEndpoint,
   definition: Definition,
   call: KeyedCall,
 ): string | undefined =>
   derivedKey(definition, call, {
     failed: (failure) => failures.failed(failure),
-    limited: (body) => {
-      const ended = shared.userCode.within(KEY_MS, body);
-      if (ended === undefined) throw new Error(`it was stopped after ${KEY_MS} ms`);
-      return ended.result;
-    },
+    limited: (body) =>
+      shared.userCode.run(
+        { ...facts, kind: 'key function', name: call.name },
+        body,
+        definition.release?.hash,
+      ),
   });
 
 /** `definition` is the version that will execute the call. @throws GaiosError WRONG_GROUP, KEY_FAILED */

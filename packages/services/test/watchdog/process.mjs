@@ -2,6 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeSync } from 'node:fs';
+import { followLateWork } from '../../../machine/dist/strict/late-work.js';
 import { ProcessWatchdog } from '../../dist/adapters/process-watchdog.js';
 
 const [dataDir, what, limit] = process.argv.slice(2);
@@ -40,6 +41,7 @@ if (what === 'unannounced' || what === 'system') {
   process.exit(0);
 }
 if (what === 'trial') watchdog.beganOther({ ...run, kind: 'migration', name: what });
+else if (what === 'killed view') watchdog.beganOther({ ...run, kind: 'view' });
 else if (what === 'view' || what === 'migration') watchdog.beganOther({ ...run, kind: what });
 else
   watchdog.began(
@@ -47,9 +49,15 @@ else
     Uint8Array.from({ length: 40 }, (_, index) => index),
   );
 if (what === 'loop' || what === 'view' || what === 'trial') loop();
+if (what === 'late') {
+  watchdog.whenBlocked(() => {});
+  const late = followLateWork({}, () => Promise.resolve().then(loop));
+  watchdog.ended();
+  await late;
+}
 if (what === 'exit') process.exit(3);
 noted();
-if (what === 'killed') kill();
+if (what.startsWith('killed')) kill();
 if (what === 'migration') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 4 * Number(limit));
 watchdog.ended();
 writeSync(1, 'finished');

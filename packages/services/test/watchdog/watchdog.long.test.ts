@@ -23,14 +23,15 @@ const run = (what, limitMs = Infinity, before = [], file = PROCESS) => {
   const [program, ...args] = [...before, process.execPath, file, dataDir, what, `${limitMs}`];
   return spawnSync(program, args, { cwd: dataDir, encoding: 'utf8', timeout: 60_000, killSignal: 'SIGHUP' });
 };
-const next = (storageId = 'disk') =>
+const opened = (storageId = 'disk') =>
   new ProcessWatchdog({
     dataDir,
     storageId,
     boot: 8,
     limits: { handlerMs: Infinity, migrationMs: Infinity },
     logger: { log: (_level, _message, facts) => logged.push(facts) },
-  }).unfinished;
+  });
+const next = (storageId?: string) => opened(storageId).unfinished;
 const restartComputer = () => {
   const path = join(dataDir, 'watchdog.json');
   writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), kernelBoot: 'another' }));
@@ -84,6 +85,16 @@ test('a slow handler that has finished leaves no note', () => {
 test('a view ends the process too, but is only logged', () => {
   expect(run('view', 200).signal).toBe('SIGKILL');
   expect([next(), logged]).toEqual([undefined, [expect.objectContaining({ kind: 'view', name: 'läuten' })]]);
+});
+
+test('a view that had only just begun when its process was killed is not suspect', () => {
+  run('killed view');
+  expect([opened().hangs, logged.length]).toEqual([[], 1]);
+});
+
+test('late work is blamed on its handler, which may have finished', () => {
+  run('late', 200);
+  expect(next()).toMatchObject({ name: 'läuten', instanceId: 3, boot: 7, isCertain: false });
 });
 
 test('a migration has its own limit', () => {

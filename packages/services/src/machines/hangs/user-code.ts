@@ -60,6 +60,10 @@ export class UserCode {
     return this.#hangOf({ kind, smId, name }, release) !== undefined;
   }
 
+  isRefused(run: Omit<OtherRun, 'groupIdx'>, release?: string): boolean {
+    return this.#hangOf(run, release)?.isUnstoppable === true;
+  }
+
   /** As `run`, for a function that may go on after it has returned. */
   runAsync<T>(run: OtherRun, input: Input, body: () => T, release?: string): T {
     if (this.asyncRuns.hasEndedProcess(run, input)) {
@@ -81,10 +85,13 @@ export class UserCode {
     const hang = this.#hangOf(run, release);
     // Without its hooks, the node would serve nobody.
     if (hang?.isUnstoppable === true && run.kind !== 'hook')
-      throw new Stopped('it has ended the last process in spite of a time limit; deploy a fix');
+      throw new Stopped('it has ended an earlier process, and no time limit can stop it; deploy a fix');
     if (this.#runsLeft > 0) this.#runsLeft = this.hasLostPeer ? this.#runsLeft - 1 : 0;
     const isLimited =
-      hang !== undefined || this.#runsLeft > 0 || (run.kind === 'feed' && this.#limitsFeed(run));
+      hang !== undefined ||
+      run.kind === 'key function' ||
+      this.#runsLeft > 0 ||
+      (run.kind === 'feed' && this.#limitsFeed(run));
     watchdog?.beganOther?.(run, isLimited);
     try {
       return isLimited ? this.#limited(run, body) : body();
