@@ -58,6 +58,9 @@ import { fittedTo, openRelease, releasedMachines, type OpenedRelease } from './r
 import { openWatchdog } from './open-watchdog.ts';
 import { version as gaiosVersion } from './version.ts';
 
+const EFFECTS_OFF =
+  'effects are off: no performer or whileMaster task runs. To run them, start with --perform-effects';
+
 /** The public object, which emits the events, and which the admin port and the backups call. */
 type AssembledNode = GuardedEmitter & AdminSource;
 
@@ -265,6 +268,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     });
     await this.runtime.replayed();
     for (const warning of release ? warningsOf(release.own) : []) this.telemetry.log('warn', warning, {});
+    if (!checked.performEffects) this.telemetry.log('warn', EFFECTS_OFF, {});
     for (const each of options.performers ?? [])
       this.runtime.services.perform(each[0], each[1], each[2], each[3]);
     this.clients = options.clients && new ClientPort(this.runtime, options.clients, gaiosVersion);
@@ -301,6 +305,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
   get #own(): OwnStatus {
     const notices = [
       ...this.runtime.notices,
+      ...(this.runtime.services.options.performEffects ? [] : [EFFECTS_OFF]),
       ...(this.#certificate?.notices ?? []),
       ...(this.clients?.notices ?? []),
       ...(this.backups.schedule?.notices ?? []),

@@ -128,6 +128,7 @@ export const settingRows: readonly SettingRow[] = [
   row('useMaster', 'boolean', 'whether leaders record themselves as masters'),
   row('masterPriority', 'count', 'how strongly this node is preferred as leader: 0 to 10'),
   row('balanceMasters', 'boolean', 'ask other leaders for the groups that this node should lead'),
+  row('performEffects', 'boolean', 'whether to run performers and whileMaster tasks'),
   row('holdUpgrades', 'boolean', 'whether a new version of a machine waits for an operator'),
   row('handlerLimitMs', 'ms', 'end the process if a handler takes longer; 0: never; under a release: 10s'),
   row('migrationLimitMs', 'ms', 'end the process if migrations take longer; default: 10m, for trials only'),

@@ -14,6 +14,7 @@ import { clientsViolations } from './client-options.ts';
 import type { ServiceOptions, ServicePorts } from './service-types.ts';
 
 export interface CheckedServiceOptions {
+  readonly performEffects: boolean;
   readonly holdUpgrades: boolean;
   readonly development: boolean;
   readonly tracing: ServiceOptions['tracing'];
@@ -35,6 +36,7 @@ export const serviceShapes: Shapes<ServiceOptions> = {
     is: (value) => Array.isArray(value) && value.every((each) => Array.isArray(each)),
     problem: "must be an array, such as [performer(Orders, 'mail', sendMail)]",
   },
+  performEffects: boolShape,
   clients: objectShape,
   holdUpgrades: boolShape,
   development: boolShape,
@@ -59,6 +61,7 @@ export const serviceViolations = (
 };
 
 export const checkedServiceOptions = (options: ServiceOptions): CheckedServiceOptions => ({
+  performEffects: options.performEffects ?? true,
   holdUpgrades: options.holdUpgrades ?? false,
   development: options.development ?? false,
   tracing: options.tracing,

@@ -19,6 +19,11 @@ export interface ServiceOptions {
   /** The functions that do the work of effects, each made with `performer(…)`. The same as calls of `node.perform`. */
   readonly performers?: readonly PerformerExport[] | undefined;
   /**
+   * With false, this node runs no performer and no `whileMaster` task, and effects stay pending. Set it on every node of a
+   * copy of production (docs/backups.md). Default true.
+   */
+  readonly performEffects?: boolean | undefined;
+  /**
    * The port for clients outside the cluster (docs/clients.md): `address` or your own `server` and `path`, and
    * `advertise`, `token`, `tls`, `origins` and `authorize`. Default: no client port.
    */

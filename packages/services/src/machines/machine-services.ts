@@ -262,6 +262,7 @@ export class MachineServices implements Services {
       throw this.#context.directory.absence(groupIdx);
     if (!this.#context.options.useMaster(groupIdx))
       throw new GaiosError('MASTER_NOT_USED', undefined, { facts: { groupIdx } });
+    if (!this.options.performEffects) return () => {};
     const group = groups.at(groupIdx);
     const added: Task = { task, runner: group && new MasterTaskRunner(group, this.#context, task) };
     const tasks = this.#tasks.get(groupIdx) ?? new Set();
