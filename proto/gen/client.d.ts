@@ -299,6 +299,9 @@ export namespace gaios {
                 /** Welcome electionTimeoutMs. */
                 electionTimeoutMs: number;
 
+                /** Welcome isDebugged. */
+                isDebugged: boolean;
+
                 /**
                  * Encodes the specified Welcome message. Does not implicitly {@link gaios.client.v1.Welcome.verify|verify} messages.
                  * @param message Welcome message or plain object to encode
@@ -349,6 +352,9 @@ export namespace gaios {
 
                     /** Welcome electionTimeoutMs */
                     electionTimeoutMs?: number;
+
+                    /** Welcome isDebugged */
+                    isDebugged?: boolean;
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

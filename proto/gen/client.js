@@ -698,6 +698,7 @@ export const gaios = $root.gaios = (() => {
                  * @property {Array.<gaios.client.v1.KeyedMachine.$Properties>} [machines] Welcome machines
                  * @property {number} [expiresMs] Welcome expiresMs
                  * @property {number} [electionTimeoutMs] Welcome electionTimeoutMs
+                 * @property {boolean} [isDebugged] Welcome isDebugged
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -803,6 +804,14 @@ export const gaios = $root.gaios = (() => {
                 Welcome.prototype.electionTimeoutMs = 0;
 
                 /**
+                 * Welcome isDebugged.
+                 * @member {boolean} isDebugged
+                 * @memberof gaios.client.v1.Welcome
+                 * @instance
+                 */
+                Welcome.prototype.isDebugged = false;
+
+                /**
                  * Encodes the specified Welcome message. Does not implicitly {@link gaios.client.v1.Welcome.verify|verify} messages.
                  * @function encode
                  * @memberof gaios.client.v1.Welcome
@@ -837,6 +846,8 @@ export const gaios = $root.gaios = (() => {
                         writer.uint32(/* id 8, wireType 1 =*/65).double(message.expiresMs);
                     if (message.electionTimeoutMs != null && $Object.hasOwnProperty.call(message, "electionTimeoutMs") && !$Object.is(message.electionTimeoutMs, 0))
                         writer.uint32(/* id 9, wireType 1 =*/73).double(message.electionTimeoutMs);
+                    if (message.isDebugged != null && $Object.hasOwnProperty.call(message, "isDebugged") && message.isDebugged !== false)
+                        writer.uint32(/* id 10, wireType 0 =*/80).bool(message.isDebugged);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -959,6 +970,15 @@ export const gaios = $root.gaios = (() => {
                                     message.electionTimeoutMs = value;
                                 else
                                     delete message.electionTimeoutMs;
+                                continue;
+                            }
+                        case 10: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.isDebugged = value;
+                                else
+                                    delete message.isDebugged;
                                 continue;
                             }
                         }

@@ -16,6 +16,8 @@ import { Tokens } from './tokens.ts';
 import type { ClientPorts, ClientTls, ConnectOptions } from './types.ts';
 
 const TIMEOUT_MS = 10_000;
+/** The default for calls to a node that may be at a breakpoint. */
+const DEBUGGED_TIMEOUT_MS = 3_600_000;
 /** How long `close` waits for the calls under way, ms. */
 const DRAIN_MS = 5_000;
 
@@ -110,7 +112,7 @@ export const connectOn = async (
     service,
     urgentService: () => (urgent ??= service.another()),
     clock,
-    timeoutMs: () => timeoutMs,
+    timeoutMs: () => options.timeoutMs ?? (service.isDebugged ? DEBUGGED_TIMEOUT_MS : TIMEOUT_MS),
     groupsOf,
     derivesKeys: (smId) => service.derivingKeys.has(smId),
     isOfNode: false,

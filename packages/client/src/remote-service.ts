@@ -68,6 +68,7 @@ export class RemoteService implements MachineService, ConnectionListener {
   #timer: Timer | undefined;
   #timerMs = Infinity;
   #tickMs = -Infinity;
+  #isDebugged = false;
   #probeEveryMs = Infinity;
   #silences = 0;
   #closed: GaiosError | undefined;
@@ -133,6 +134,7 @@ export class RemoteService implements MachineService, ConnectionListener {
         'UNAUTHENTICATED',
         'the new token belongs to a different subject: connect a new client for that subject',
       );
+    this.#isDebugged = welcome.isDebugged;
     this.#probeEveryMs = welcome.electionTimeoutMs / PROBES || Infinity;
     for (const { smId, groups, derivesKeys } of welcome.machines) {
       this.staticGroups.set(smId, groups);
@@ -317,6 +319,11 @@ export class RemoteService implements MachineService, ConnectionListener {
     return Math.min(nextMs, this.#connecting?.dueMs ?? Infinity);
   }
 
+  /** Whether the client is connected to a node that may be at a breakpoint. */
+  get isDebugged(): boolean {
+    return this.#isDebugged && this.#pool.open.length > 0;
+  }
+
   #tick(): void {
     const pool = this.#pool;
     const timeoutTicks = SILENCE_TICKS * 2 ** Math.min(DOUBLINGS_MAX, this.#silences);
@@ -324,6 +331,8 @@ export class RemoteService implements MachineService, ConnectionListener {
     for (const connection of pool.all) {
       connection.tick();
       const { state, silentTicks } = connection;
+      // A view that was sent again would stop at its breakpoint again.
+      if (this.#isDebugged && state === 'open') continue;
       needsAnother ||= state === 'open' && silentTicks >= SUSPECT_TICKS;
       if (silentTicks < (state === 'open' ? timeoutTicks : DIAL_TICKS)) continue;
       this.#endSilent(connection, `no answer for ${silentTicks * TICK_MS} ms`);

@@ -5,6 +5,7 @@ import { dirname, join, relative } from 'node:path';
 import type * as Esbuild from 'esbuild';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { ReleaseModules } from './api.ts';
+import { rememberRoot } from './inline-map.ts';
 import { addonsIn, importOf, isLibrary, mistakeOf, usesIn, type Mistake } from './mistakes.ts';
 import { codeByFile, hasComputedImport, ownFilesIn } from './mistakes.ts';
 import { MARKED, NO_ENVIRONMENT, OF_THE_SERVER, UNMARKED, WARNINGS } from './mistakes.ts';
@@ -81,6 +82,7 @@ export const bundle = async (entry: string, onSource?: (path: string) => void): 
   ]);
   const x_warnings = linesOf(ownFilesIn(parts, metafile, root), (file) => file);
   const notes = { file: relative(root, entry), x_exports: exported, x_warnings, x_globals };
+  rememberRoot(compact.code, root);
   return { code: compact.code, map: withNotes(compact.map, notes) };
 };
 

@@ -9,6 +9,7 @@ import { GaiosError, printable } from '@gaios/sm-base';
 import { API_LEVEL, PROCESS, type ReleaseModules } from './api.ts';
 import { classesOf } from './classes.ts';
 import { noticingReads } from './file-reads.ts';
+import { inlineMapOf } from './inline-map.ts';
 import { notesOf } from './notes.ts';
 import { inScope, ownScope, type Scope } from './own-global.ts';
 import { unpackRelease, type UnpackedRelease } from './pack.ts';
@@ -124,7 +125,7 @@ const evaluate = (
 ): Evaluated => {
   const { level } = unpacked;
   // A hashbang is valid only on the first line.
-  const code = unpacked.code.replace(/^#!/, '//');
+  const code = unpacked.code.replace(/^#!/, '//') + inlineMapOf(unpacked);
   const env = {};
   const ownProcess = new Proxy(process, {
     get: (real, key): unknown => (key === 'env' ? env : Reflect.get(real, key)),

@@ -1,6 +1,5 @@
 /** `gaios serve`: runs one node in the foreground (docs/server.md). */
 
-import inspector from 'node:inspector';
 import { warningsOf } from '@gaios/releases/internal';
 import { printable } from 'gaios';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
@@ -58,11 +57,9 @@ export const registerServe: Register = (parent, io) => {
     if (module === undefined) return;
     if (flags.label !== undefined && module.built === undefined)
       throw usageError(`--label names a release, but ${module.name} does not export \`machines\``);
-    // A debugger may hold a handler for as long as it likes.
-    const hasLimit = module.built !== undefined && inspector.url() === undefined;
     const options = optionsOf({
       ...sources,
-      defaults: { ...sources.defaults, ...(hasLimit && { handlerLimitMs: HANDLER_LIMIT }) },
+      defaults: { ...sources.defaults, ...(module.built && { handlerLimitMs: HANDLER_LIMIT }) },
       clients: module.clients,
       writeLog: (line) => io.out(line),
     });

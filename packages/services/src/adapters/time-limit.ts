@@ -1,6 +1,7 @@
 /** Stops a function that runs too long. This also stops a regular expression, but not a statement of SQLite. */
 
 import { createContext, Script } from 'node:vm';
+import { isDebugged } from './debugger.ts';
 
 export const TIMED_OUT: unique symbol = Symbol('timed out');
 
@@ -11,6 +12,7 @@ export class TimeLimit {
 
   /** Takes about 140 µs. When the time is over, no `catch` or `finally` within `body` runs. */
   run<T>(timeoutMs: number, body: () => T): T | typeof TIMED_OUT {
+    if (isDebugged()) return body();
     let ended: { readonly result: T } | { readonly thrown: unknown } | undefined;
     // What `body` throws is kept apart, since it could imitate the error of the timeout.
     this.#context['run'] = (): void => {

@@ -4,7 +4,8 @@ import { decodeValue, encodeValue } from '@gaios/codec';
 import type { EventPage, LiveAnswer, MachineAnswer, MachineRequest, Reply } from '@gaios/machine/caller';
 import { isPoll, type NodeUrl, type Welcome } from '@gaios/proto/client';
 import { GaiosError, printable, type ErrorCode } from '@gaios/sm-base';
-import { andThen, reasonOf, type Runtime } from '@gaios/engine/internal';
+import { systemClock, andThen, reasonOf, type Runtime } from '@gaios/engine/internal';
+import { isDebugged } from '../adapters/debugger.ts';
 import type { Guard } from '../machines/requests.ts';
 import type { MachineServices } from '../machines/machine-services.ts';
 import type { Admitted, Hooks } from './hooks.ts';
@@ -72,6 +73,7 @@ export class Backend {
   }
 
   get welcome(): Omit<Welcome, 'version' | 'subject' | 'machines' | 'expiresMs'> {
+    const { services, liveness } = this.#runtime;
     const { nodeId, clusterName, tuning } = this.#runtime.options;
     return {
       nodeId,
@@ -79,6 +81,11 @@ export class Backend {
       maxClockSkewMs: tuning.maxClockSkewMs,
       maxClockDriftPpm: tuning.maxClockDriftPpm,
       electionTimeoutMs: tuning.electionTimeoutMs,
+      isDebugged:
+        this.#runtime.ports.clock === systemClock &&
+        isDebugged() &&
+        services.options.development &&
+        liveness.nodeIds.length === 0,
     };
   }
 

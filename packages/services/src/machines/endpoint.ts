@@ -4,6 +4,7 @@ import type { MachineReplica, MachineStatus } from '@gaios/machine';
 import { NO_OBSERVER } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { Group } from '@gaios/engine/internal';
+import { isDebugged } from '../adapters/debugger.ts';
 import { smNameOf } from '../catalog/names.ts';
 import { Backlog } from './legacy/backlog.ts';
 import { CommandBatches } from './commands/batches.ts';
@@ -61,7 +62,8 @@ export class MachineEndpoint extends LocalMachine {
       get viewHint() {
         return live()?.viewHint;
       },
-      isChecking: shared.options.development,
+      // The checks repeat a handler, and its breakpoints. A test must have the same outcome under a debugger.
+      isChecking: shared.options.development && !(shared.isRealTime === true && isDebugged()),
       failed: (failure, reply) => {
         times.replied(reply);
         failures.failed(failure, reply);

@@ -7,6 +7,7 @@ import type { Definition, ViewQuery } from '@gaios/machine';
 import { sharedFileOf, type SharedFile } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { TimeLeft } from '@gaios/engine/internal';
+import { isDebugged } from '../../adapters/debugger.ts';
 import type { MachinesContext } from '../context.ts';
 import type { HandlerTimes } from '../load/handler-times.ts';
 import type { LocalMachine } from '../local-machine.ts';
@@ -58,7 +59,8 @@ export class Views {
   /** A linearizable read, whose result is the reply. May also throw. */
   read(call: ViewCall): Promise<Answered> {
     const { machine, definition, query } = call;
-    if (this.#context.isRealTime !== true || !definition.isStrict) return onNode(call, query);
+    // A debugger does not reach into a reader.
+    if (this.#context.isRealTime !== true || !definition.isStrict || isDebugged()) return onNode(call, query);
     const silences = this.#silencesOf(call);
     if (!machine.replica.hasFiles) return silences === 0 ? onNode(call, query) : this.#limited(call);
     const pool = definition.release && this.#pool;
@@ -94,7 +96,7 @@ export class Views {
   /** Whether `read` would use a reader now. */
   isForReader(call: ViewCall): boolean {
     const { machine, definition } = call;
-    if (this.#context.isRealTime !== true || this.#pool === undefined) return false;
+    if (this.#context.isRealTime !== true || this.#pool === undefined || isDebugged()) return false;
     if (definition.release === undefined || !machine.replica.hasFiles) return false;
     return this.#silencesOf(call) > 0 || this.#needsReader(call);
   }
