@@ -207,6 +207,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'sim/machine': ['ports', 'sim/checkers', 'sim/workload'],
     'sim/cluster': ['ports', 'sim/checkers', 'sim/workload', 'sim/machine'],
     'sim/faults': ['ports', 'sim/machine', 'sim/cluster'],
+    unit: ['ports', 'sim/typed'],
     'sim/typed': ['ports', 'conformance', 'sim/checkers', 'sim/machine', 'sim/cluster'],
     sim: [
       'ports',

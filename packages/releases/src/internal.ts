@@ -7,3 +7,4 @@ export { releaseLoader } from './loader.ts';
 export { buildOwnRelease, ownRelease, warningsOf, type LabelledRelease } from './own-release.ts';
 export { describeRelease, packRelease, type ReleaseDescription } from './pack.ts';
 export { tsconfigOf } from './tsconfig.ts';
+export { readSqlFile } from './sql-files.ts';

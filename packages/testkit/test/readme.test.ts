@@ -5,10 +5,13 @@ import { expect, test } from '@jest/globals';
 
 const read = (name: string): string => readFileSync(new URL(name, import.meta.url), 'utf8');
 
-test.each(['./seats.ts', './machine-example.test.ts', './cluster-example.test.ts', './example.test.ts'])(
-  'README.md shows %s',
-  (name) => {
-    const example = read(name).replaceAll("'@gaios/testkit", "'gaios/testkit");
-    expect(read('../README.md')).toContain(`\`\`\`ts\n${example}\`\`\`\n`);
-  },
-);
+test.each([
+  './seats.ts',
+  './unit-example.test.ts',
+  './machine-example.test.ts',
+  './cluster-example.test.ts',
+  './example.test.ts',
+])('README.md shows %s', (name) => {
+  const example = read(name).replaceAll("'@gaios/testkit", "'gaios/testkit");
+  expect(read('../README.md')).toContain(`\`\`\`ts\n${example}\`\`\`\n`);
+});
