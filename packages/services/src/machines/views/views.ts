@@ -62,6 +62,13 @@ export class Views {
     // A debugger does not reach into a reader.
     if (this.#context.isRealTime !== true || !definition.isStrict || isDebugged()) return onNode(call, query);
     const silences = this.#silencesOf(call);
+    const run = { kind: 'view', smId: definition.smId, name: query.name } as const;
+    if (machine.shared.userCode.isRefused(run, definition.release?.hash))
+      throw failed(
+        call,
+        'is refused, since its late work has ended an earlier process. Deploy a fix',
+        'TIME_LIMIT',
+      );
     if (!machine.replica.hasFiles) return silences === 0 ? onNode(call, query) : this.#limited(call);
     const pool = definition.release && this.#pool;
     if (pool !== undefined)
