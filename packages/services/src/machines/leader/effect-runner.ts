@@ -69,6 +69,7 @@ export class EffectRunner implements Due {
   /** Called when the state, the leader or the performers may have changed. */
   review(): void {
     const machine = this.#machine;
+    if (!machine.shared.options.performEffects) return;
     if (this.#term === undefined && !machine.group.leads) return;
     const backlog = machine.peek((replica, groupIdx) => replica.header(groupIdx).effects);
     if (backlog === 0 && (this.#term?.attempts.size ?? 0) === 0) return void (this.#term = undefined);
