@@ -9,6 +9,7 @@ import { isMainThread, Worker } from 'node:worker_threads';
 import { labelLateWork, lateWorkLabel } from '@gaios/machine/internal';
 import type { Logger } from '@gaios/sm-base';
 import type { HandlerRun, Hang, OtherRun, UnfinishedHandler, Watchdog } from '../api/watchdog.ts';
+import { isDebugged } from './debugger.ts';
 import {
   BEAT,
   HANDLER_KINDS,
@@ -189,13 +190,14 @@ export class ProcessWatchdog implements Watchdog {
       this.#name = name;
     }
     this.#run = (this.#run + 4) | 0;
-    Atomics.store(words, STATE, this.#run | RUNNING);
+    // A handler at a breakpoint must not be blamed if the developer ends the process there.
+    Atomics.store(words, STATE, this.#run | (isDebugged() ? IDLE : RUNNING));
   }
 
   /** Under a debugger, a breakpoint would look like a blocked event loop. */
   #beat(): void {
     const { words } = this.#shared;
-    if (process.getBuiltinModule('node:inspector').url() === undefined) Atomics.add(words, BEAT, 1);
+    if (!isDebugged()) Atomics.add(words, BEAT, 1);
     else Atomics.store(words, BEAT, 0);
   }
 

@@ -68,6 +68,7 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
   const POLL_MS = 50;
   const LONG_POLLS = 20;
   const PROGRESS_POLLS = 200;
+  const DEBUGGER_WAIT_MS = 1000;
   const STACK_WAIT_MS = 3000;
   /** Code that the node has not announced may be a long step of Gaios itself, so it gets this many times a handler's limit. */
   const BLOCKED_LIMITS = 30;
@@ -114,7 +115,20 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
       process.getBuiltinModule('node:vm').runInNewContext('triggerCheckFalse()');
     },
 
-    watchRun(state: number, polls: number): void {
+    /** A signal can open the debugger's port while the node is blocked. Only the node's thread knows of that. */
+    async isDebugged(): Promise<boolean> {
+      const session = new (process.getBuiltinModule('node:inspector').Session)();
+      const expression = "process.getBuiltinModule('node:inspector').url()";
+      session.connectToMainThread();
+      return new Promise<boolean>((resolve) => {
+        setTimeout(resolve, DEBUGGER_WAIT_MS, false);
+        session.post('Runtime.evaluate', { expression }, (error, answer) =>
+          resolve(!error && answer.result.type === 'string'),
+        );
+      }).finally(() => session.disconnect());
+    },
+
+    async watchRun(state: number, polls: number): Promise<void> {
       const run = state & ~3;
       const running = thread.running();
       const isMigration = running.kind === 'migration';
@@ -124,12 +138,14 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
       const isOver = polls * POLL_MS >= limitMs;
       if (isMigration && polls % PROGRESS_POLLS === 0 && limits.trialMs < Infinity)
         thread.log('info', 'a migration is still running', { ...running, durationMs: polls * POLL_MS });
+      const isSpared = isOver && (await thread.isDebugged().catch(() => false));
       if (
         (polls > 1 && !isLong && !isOver) ||
         Atomics.compareExchange(words, STATE, state, run | NOTING) !== state
       )
         return;
       try {
+        if (isSpared) return thread.tried(() => fs.ftruncateSync(fd));
         thread.note({
           ...running,
           ...thread.details(),
@@ -138,7 +154,7 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
         });
         if (isOver) thread.end('a handler has not finished within its limit', { ...running, limitMs });
       } finally {
-        Atomics.store(words, STATE, run | NOTED);
+        Atomics.store(words, STATE, run | (isSpared ? IDLE : NOTED));
         Atomics.notify(words, STATE);
       }
     },
@@ -180,6 +196,7 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
     async watchLoop(): Promise<void> {
       if (blocked.at !== thread.progress()) blocked = { at: thread.progress(), by: '', polls: 0, stacks: 0 };
       if (++blocked.polls % Math.max(4, Math.ceil(limits.handlerMs / POLL_MS)) !== 0) return;
+      if (await thread.isDebugged().catch(() => false)) return;
       const found = await thread.inspectNode().catch(() => {});
       if (found === undefined || blocked.at !== thread.progress()) return;
       const { stack, hang } = found;
@@ -200,7 +217,7 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
     const state = Atomics.load(words, STATE);
     polls = (state & ~3) === run && (state & 3) !== IDLE ? polls + 1 : 0;
     run = state & ~3;
-    if (polls > 0) thread.watchRun(state, polls);
+    if (polls > 0) await thread.watchRun(state, polls);
     else if (Atomics.load(words, BEAT) !== 0) await thread.watchLoop();
   }
 };
