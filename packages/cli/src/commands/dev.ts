@@ -4,16 +4,20 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { printable } from 'gaios';
+import { BACKUP } from '../checkpoint/fetch.ts';
+import { withS3 } from '../checkpoint/s3-options.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { DEV_PORT, DEV_PORT_MAX, devNodes, devSecret, type DevNode } from '../dev/cluster.ts';
+import { handOverInspector } from '../dev/inspector.ts';
+import { restoreCopy, type StagingFlags } from '../dev/staging.ts';
 import { Supervisor } from '../dev/supervisor.ts';
 import { integer } from '../parse.ts';
 import { withSettings } from '../server/setting-flags.ts';
 
-interface Flags {
+interface Flags extends StagingFlags {
+  readonly fromBackup?: string;
   readonly dataDir?: string;
   readonly port: number;
-  readonly json?: true;
 }
 
 export const registerDev: Register = (parent, io) => {
@@ -33,17 +37,24 @@ export const registerDev: Register = (parent, io) => {
       "base port, from which the nodes' ports are numbered; 0 picks free ports",
       integer(0, DEV_PORT_MAX),
       DEV_PORT,
-    );
-  const args = withSettings(command, ({ key }) =>
-    ['groupCount', 'logLevel', 'clients.origins'].includes(key),
+    )
+    .option('--from-backup <backup>', `start with effects off, on a copy of ${BACKUP}`)
+    .option('--partial', 'accept a backup that lacks groups');
+  const args = withSettings(withS3(command), ({ key }) =>
+    ['groupCount', 'logLevel', 'clients.origins', 'performEffects'].includes(key),
   );
   command.action(async (path: string | undefined, flags: Flags) => {
-    const nodes = await devNodes(flags.port);
+    const { fromBackup } = flags;
+    const inspector = handOverInspector();
+    // Each replica would stop at the same breakpoint.
+    const nodes = await devNodes(flags.port, inspector && 1);
     const isKept = flags.dataDir !== undefined;
     const folder = resolve(flags.dataDir ?? mkdtempSync(join(tmpdir(), 'gaios-dev-')));
     try {
+      const isRestored = fromBackup !== undefined;
+      if (isRestored) await restoreCopy(fromBackup, { folder, nodes }, flags, io);
       const secretFile = devSecret(folder);
-      const settings = { path, folder, nodes, args, json: flags.json === true };
+      const settings = { path, folder, nodes, args, json: flags.json === true, inspector, isRestored };
       const welcome = (): void =>
         io.out(
           flags.json
@@ -59,6 +70,7 @@ export const registerDev: Register = (parent, io) => {
     withJson(command),
     'gaios dev machines.ts',
     'gaios dev machines.js --data-dir data --port 8100',
+    'gaios dev server.ts --from-backup backup.tar --data-dir staging',
   );
 };
 
@@ -69,7 +81,9 @@ const welcomeText = (
   isKept: boolean,
 ): string =>
   [
-    'Three nodes are serving. Ctrl-C stops them.',
+    nodes.length === 1
+      ? 'One node is serving, so that a breakpoint stops once for a call. Ctrl-C stops it.'
+      : 'Three nodes are serving. Ctrl-C stops them.',
     '',
     `  clients   ws://${nodes[0]?.clients}`,
     `  console   http://${nodes[0]?.admin}/console`,

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { CliError, usageError } from '../failure.ts';
 
 const HOST = '127.0.0.1';
-const NODE_IDS = [1, 2, 3];
+export const NODE_IDS = [1, 2, 3];
 /** How far each kind of port is from `--port`, to which the node's id is added as well. */
 const OFFSETS = { peer: 0, admin: 100, clients: 200 };
 
@@ -17,7 +17,7 @@ export const DEV_PORT_MAX = 65_000;
 export type DevNode = { readonly nodeId: number } & Readonly<Record<keyof typeof OFFSETS, string>>;
 
 /** Tries all ports before any node starts. With port 0, the system chooses them. Rejects with CliError. */
-export const devNodes = async (port: number): Promise<DevNode[]> => {
+export const devNodes = async (port: number, count = NODE_IDS.length): Promise<DevNode[]> => {
   const held: Server[] = [];
   const take = (wanted: number): Promise<string> =>
     new Promise((resolve, reject) => {
@@ -30,7 +30,7 @@ export const devNodes = async (port: number): Promise<DevNode[]> => {
     });
   try {
     const nodes: DevNode[] = [];
-    for (const nodeId of NODE_IDS) {
+    for (const nodeId of NODE_IDS.slice(0, count)) {
       const at = (offset: number): Promise<string> => take(port === 0 ? 0 : port + offset + nodeId);
       nodes.push({
         nodeId,

@@ -8,16 +8,19 @@
  * `saved` goes last, so an interrupted start begins again with the same data.
  */
 
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { isSnapshotMachine, printable } from '@gaios/sm-base';
 import { withoutCheckpoints } from '@gaios/checkpoint';
 import { importCheckpoints, nodeFolder } from '../checkpoint/import.ts';
+import { usageError } from '../failure.ts';
 import { withFolderOrBackup, withLogFolder, type LogFolder } from '../log/folder.ts';
 import { makeMachines } from '../log/machines.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
 import { carryOver, type Change } from './carry-over.ts';
+import { NODE_IDS } from './cluster.ts';
 import type { DevSettings } from './protocol.ts';
+import { COPY_FILE } from './staging.ts';
 
 /** The data must not be left half way, so Ctrl-C does not interrupt this. */
 const NEVER = new AbortController().signal;
@@ -39,12 +42,13 @@ export class DevData {
 
   /** Call this before the nodes start. If it rejects, the data are as they were. */
   async prepare(): Promise<void> {
-    if (!existsSync(this.#saved) && this.#nodeFolders.length > 0) await this.#save(true);
+    const { folder, nodes, isRestored, isReload } = this.#settings;
+    if (!existsSync(this.#saved) && this.#nodeFolders.length > 0)
+      await this.#save(!isRestored || isReload === true);
     if (!existsSync(this.#saved)) return;
     const backup = this.#emptyWork('backup');
     const changes = await withFolderOrBackup(this.#saved, NEVER, (saved) => this.#carryOver([saved], backup));
     if (changes === undefined) return rmSync(this.#saved, { recursive: true });
-    const { folder, nodes } = this.#settings;
     const out = join(this.#work, 'nodes');
     await importCheckpoints({
       fetch: () => Promise.resolve(backup),
@@ -55,10 +59,9 @@ export class DevData {
       signal: NEVER,
       onBegin: () => () => {},
     });
-    for (const { nodeId } of nodes) {
-      rmSync(nodeFolder(folder, nodeId), { recursive: true, force: true });
-      renameSync(nodeFolder(out, nodeId), nodeFolder(folder, nodeId));
-    }
+    // The last run may have had more nodes.
+    for (const nodeId of NODE_IDS) rmSync(nodeFolder(folder, nodeId), { recursive: true, force: true });
+    for (const { nodeId } of nodes) renameSync(nodeFolder(out, nodeId), nodeFolder(folder, nodeId));
     if (!this.#tell(changes, [this.#saved])) renameSync(this.#saved, join(this.#work, 'done'));
     rmSync(this.#work, { recursive: true });
   }
@@ -69,10 +72,9 @@ export class DevData {
   }
 
   get #nodeFolders(): string[] {
-    const { folder, nodes } = this.#settings;
-    return nodes
-      .map(({ nodeId }) => nodeFolder(folder, nodeId))
-      .filter((path) => existsSync(join(path, 'checkpoints')));
+    return NODE_IDS.map((nodeId) => nodeFolder(this.#settings.folder, nodeId)).filter((path) =>
+      existsSync(join(path, 'checkpoints')),
+    );
   }
 
   async #save(isAfterCrash: boolean): Promise<void> {
@@ -104,9 +106,18 @@ export class DevData {
         await made.close();
         // A function `stateMachines` chooses the folders of its machines itself.
         const hasOwnFiles = this.#module.names.length === 0 && !machines.every(isSnapshotMachine);
-        if (hasOwnFiles || withoutCheckpoints(machines).length > 0) return undefined;
+        if (hasOwnFiles || withoutCheckpoints(machines).length > 0) return this.#checkNodeCount();
       }
     return carryOver(folders, this.#module, to);
+  }
+
+  /** Logs, unlike checkpoints, are tied to their members. */
+  #checkNodeCount(): undefined {
+    const { length } = this.#nodeFolders;
+    if (length === 0 || (length === 1) === (this.#settings.nodes.length === 1)) return undefined;
+    throw usageError(
+      `these machines cannot move their data between one node and three. Start ${length === 1 ? 'with' : 'without'} a debugger, as before, or choose another --data-dir`,
+    );
   }
 
   /** If anything was dropped, moves the folders that still have it into a data folder of their own, and returns true. */
@@ -115,6 +126,8 @@ export class DevData {
     if (!changes.some(({ isLoss }) => isLoss)) return false;
     const kept = join(this.#settings.folder, `before-${new Date().toISOString().replaceAll(':', '')}`);
     mkdirSync(kept);
+    const mark = join(this.#settings.folder, COPY_FILE);
+    if (existsSync(mark)) copyFileSync(mark, join(kept, COPY_FILE));
     for (const path of sources) renameSync(path, join(kept, basename(path)));
     const shown = relative('', kept).startsWith('..') ? kept : relative('', kept);
     this.#say(`To get the dropped data back, undo the change and start with --data-dir ${printable(shown)}`);

@@ -1,8 +1,8 @@
 /** One process that has loaded the module and runs the nodes, as `gaios dev` sees it. */
 
 import { fork, type ChildProcess } from 'node:child_process';
-import { close as closeInspector } from 'node:inspector';
 import { extname } from 'node:path';
+import { withoutInspectFlags } from './inspector.ts';
 import type { DevSettings, Failure, Order, Report, Stamps } from './protocol.ts';
 
 /** A handler with an endless loop keeps the process from stopping. The next one takes the data from the log. */
@@ -20,9 +20,7 @@ export class Generation {
   #isStopping = false;
 
   constructor(settings: DevSettings) {
-    // With `node --inspect`, the debugger belongs where the machines run.
-    closeInspector();
-    const child = (this.#child = fork(NODES, [JSON.stringify(settings)]));
+    const child = (this.#child = fork(NODES, [JSON.stringify(settings)], withoutInspectFlags()));
     const next = <K extends Report['kind']>(kind: K): Promise<Extract<Report, { kind: K }>> =>
       new Promise((resolve) => {
         child.on(
@@ -47,9 +45,14 @@ export class Generation {
     this.#send({ kind: 'start' });
   }
 
-  async stop({ saves }: { readonly saves: boolean }): Promise<Failure | undefined> {
+  /** The time limit begins when `limitAfter` resolves. */
+  async stop(
+    { saves }: { readonly saves: boolean },
+    limitAfter?: Promise<unknown>,
+  ): Promise<Failure | undefined> {
     this.#isStopping = true;
     this.#send({ kind: 'stop', saves });
+    await Promise.race([limitAfter, this.ended]);
     const timer = setTimeout(() => this.kill(), STOP_MS);
     return this.ended.finally(() => clearTimeout(timer));
   }

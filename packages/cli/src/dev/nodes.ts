@@ -1,10 +1,12 @@
-/** The process in which `gaios dev` loads the module and runs its three nodes. It takes its orders from supervisor.ts. */
+/** The process in which `gaios dev` loads the module and runs its nodes. It takes its orders from supervisor.ts. */
 
+import { close as closeInspector } from 'node:inspector';
 import Module, { createRequire, register } from 'node:module';
 import { dirname, extname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
 import { GaiosError, type Node, type NodeOptions } from 'gaios';
+import { systemClock } from 'gaios/engine';
 import { CliError } from '../failure.ts';
 import { loadMachines, type MachinesModule } from '../module/machines-module.ts';
 import { enableTypeScript } from '../module/typescript.ts';
@@ -14,8 +16,11 @@ import { optionsOf } from '../server/setting-flags.ts';
 import { devSettings } from './cluster.ts';
 import { DevData } from './data.ts';
 import { initialize, resolve as resolveHook } from './import-hooks.ts';
+import { openInspector } from './inspector.ts';
 import { DevOutput, thrownLine } from './output.ts';
+import { leaveOutPauses } from './pauses.ts';
 import type { DevSettings, Failure, Order, Report } from './protocol.ts';
+import { isCopy } from './staging.ts';
 import { stampOf } from './watch.ts';
 
 const LOOK_EVERY_MS = 20;
@@ -118,7 +123,8 @@ const runAll = async (
 };
 
 const main = async (settings: DevSettings): Promise<void> => {
-  const { folder, nodes, args } = settings;
+  const { folder, nodes, args, inspector } = settings;
+  if (!settings.isReload) openInspector(inspector);
   const stop = new AbortController();
   let saves = true;
   const isStarted = new Promise<boolean>((resolve) => {
@@ -132,6 +138,8 @@ const main = async (settings: DevSettings): Promise<void> => {
   process.on('disconnect', () => stop.abort());
   const module = await Promise.race([load(settings), whenAborted(stop.signal)]);
   if (module === undefined || !(await isStarted)) return;
+  openInspector(inspector);
+  if (inspector !== undefined) leaveOutPauses(systemClock);
 
   const failures: unknown[] = [];
   // A bug in the module's own code stops the nodes in good order, so that the data are saved.
@@ -145,7 +153,11 @@ const main = async (settings: DevSettings): Promise<void> => {
       args,
       // The variables of this shell may be meant for a real cluster.
       env: {},
-      defaults: { ...devSettings(own, nodes, folder), groupCount: module.groupCount },
+      defaults: {
+        ...devSettings(own, nodes, folder),
+        groupCount: module.groupCount,
+        performEffects: !isCopy(folder),
+      },
       clients: module.clients,
       writeLog: (line) => output.log(line),
     }),
@@ -153,6 +165,8 @@ const main = async (settings: DevSettings): Promise<void> => {
   const data = new DevData(settings, module, (text) => output.say(text));
   await data.prepare();
   await runAll(options, module, stop, output).catch((error: unknown) => failures.push(error));
+  // Saving replays the log, which would stop at every breakpoint again.
+  closeInspector();
   if (saves) await data.save();
   if (failures.length > 0) throw failures[0];
 };
@@ -164,5 +178,7 @@ Error.stackTraceLimit = FRAMES_MAX;
 await main(JSON.parse(process.argv[2] ?? '') as DevSettings).catch((error: unknown) =>
   report({ kind: 'failed', failure: failureOf(error) }),
 );
+// Otherwise the process would wait for the debugger to detach.
+closeInspector();
 // The module may have left a timer or a socket behind.
 process.stdout.write('', () => process.stderr.write('', () => process.exit()));

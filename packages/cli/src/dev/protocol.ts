@@ -2,6 +2,7 @@
 
 import type { ExitName } from '../failure.ts';
 import type { DevNode } from './cluster.ts';
+import type { InspectorSettings } from './inspector.ts';
 
 export interface DevSettings {
   /** The path of the module, as the user gave it. Absent for the recipes. */
@@ -11,6 +12,12 @@ export interface DevSettings {
   /** Flags for `readOptions`. */
   readonly args: readonly string[];
   readonly json: boolean;
+  /** Absent without a debugger. */
+  readonly inspector?: InspectorSettings | undefined;
+  /** Whether this command has filled the folder from a backup. */
+  readonly isRestored?: boolean;
+  /** Whether an earlier process of this command has run the nodes. */
+  readonly isReload?: boolean;
 }
 
 export type Order =

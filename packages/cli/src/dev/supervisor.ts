@@ -71,7 +71,7 @@ export class Supervisor {
       ...(settings.path === undefined ? [] : [resolve(settings.path)]),
     ];
     const before = Object.fromEntries(paths.map((path) => [path, stampOf(path)]));
-    const next = new Generation(settings);
+    const next = new Generation({ ...settings, isReload: this.#hasReloaded });
     const loaded = await Promise.race([next.loaded, this.#aborted]);
     if (loaded === undefined || loaded.failure !== undefined) {
       next.kill();
@@ -80,7 +80,8 @@ export class Supervisor {
       return loaded?.failure;
     }
     this.#stamps = loaded.stamps;
-    this.#tell(await this.#running?.stop({ saves: true }), false);
+    // The old process may be at a breakpoint, so only Ctrl-C ends the wait for it.
+    this.#tell(await this.#running?.stop({ saves: true }, settings.inspector && this.#aborted), false);
     this.#running = next;
     if (!this.#io.signal.aborted) next.start();
     void next.ready.then((advice) => this.#ready(advice));

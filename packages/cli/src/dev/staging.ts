@@ -1,0 +1,56 @@
+/** Fills the data folder of `gaios dev` from a backup, and marks it as a copy, whose effects are production's to perform. */
+
+import { existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, sep } from 'node:path';
+import { printable } from '@gaios/sm-base';
+import { fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
+import { importCheckpoints, nodeFolder } from '../checkpoint/import.ts';
+import { usageError } from '../failure.ts';
+import type { CliIo } from '../io.ts';
+import type { DevSettings } from './protocol.ts';
+
+/** This empty file marks a copy. */
+export const COPY_FILE = 'from-backup';
+const WORK = 'restoring';
+
+export interface StagingFlags extends FetchFlags {
+  readonly partial?: true;
+}
+
+/** The copy gets new members and new gids, so it is another cluster than production. */
+export const restoreCopy = async (
+  backup: string,
+  { folder, nodes }: Pick<DevSettings, 'folder' | 'nodes'>,
+  flags: StagingFlags,
+  io: CliIo,
+): Promise<void> => {
+  if (existsSync(backup) && (realPathOf(folder) + sep).startsWith(realPathOf(backup) + sep))
+    throw usageError('--data-dir must be outside the backup');
+  // An interrupted restore leaves these.
+  const leftovers = [COPY_FILE, WORK, 'lost+found'];
+  if (existsSync(folder) && readdirSync(folder).some((name) => !leftovers.includes(name)))
+    throw usageError(
+      `${printable(folder)} is not empty. To go on with its data, leave out --from-backup. For a new copy, choose another --data-dir`,
+    );
+  const { signal } = io;
+  const work = join(folder, WORK, 'nodes');
+  rmSync(work, { recursive: true, force: true });
+  mkdirSync(work, { recursive: true, mode: 0o700 });
+  await importCheckpoints({
+    fetch: (scratch) => fetchBackup(backup, flags, io, () => scratch),
+    out: work,
+    nodes: nodes.map(({ nodeId, peer }) => ({ nodeId, address: peer, role: 'voter' })),
+    partial: flags.partial === true,
+    signal,
+    onBegin: () => () => {},
+  });
+  // The mark comes first, so that no crash leaves the data without it.
+  writeFileSync(join(folder, COPY_FILE), '', { flush: true });
+  for (const { nodeId } of nodes) renameSync(nodeFolder(work, nodeId), nodeFolder(folder, nodeId));
+  rmSync(dirname(work), { recursive: true });
+};
+
+export const isCopy = (folder: string): boolean => existsSync(join(folder, COPY_FILE));
+
+const realPathOf = (path: string): string =>
+  existsSync(path) ? realpathSync(path) : join(realPathOf(dirname(path)), basename(path));
