@@ -10,6 +10,7 @@ import { manifestOf, publishedExports, publishedFolders } from './workspace.mjs'
 /** `gaios/sqlite` is `@gaios/sm-sqlite`. A package's own subpaths come along, as in `gaios/testkit/cluster`. */
 const subpaths = {
   client: '@gaios/client',
+  drizzle: '@gaios/sm-sqlite/drizzle',
   engine: 'gaios/engine',
   react: '@gaios/client/react',
   recipes: '@gaios/recipes',

@@ -60,9 +60,10 @@ const check = async (folder) => {
   try {
     const installed = new Map([...closure(folder), ...closure(find('@types/node', root))]);
     for (const [dependency, from] of installed) link(from, join(scratch, 'node_modules', dependency));
-    const entries = Object.keys(publishedExports(manifest)).map((entry) =>
-      join(name, entry).replaceAll('\\', '/'),
-    );
+    // The types of Drizzle itself need `skipLibCheck`.
+    const entries = Object.keys(publishedExports(manifest))
+      .filter((entry) => entry !== './drizzle')
+      .map((entry) => join(name, entry).replaceAll('\\', '/'));
     const lines = entries.map((entry, index) => `export * as entry${index} from '${entry}';\n`);
     writeFileSync(join(scratch, 'package.json'), '{ "type": "module" }\n');
     writeFileSync(join(scratch, 'index.ts'), lines.join(''));

@@ -44,6 +44,7 @@ export const API_PAGES = [
           { name: 'SqliteMachineOptions', members: words('directory safeIntegers databaseBytesMax') },
         ],
       },
+      { heading: 'Drizzle', from: 'gaios/drizzle', names: words('drizzle migrationsOf DrizzleDatabase') },
     ],
   },
   {

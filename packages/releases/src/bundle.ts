@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type * as Esbuild from 'esbuild';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { ReleaseModules } from './api.ts';
@@ -55,7 +56,7 @@ export const bundle = async (entry: string, onSource?: (path: string) => void): 
     esbuild,
     entry,
     root,
-    onSource === undefined ? [imports, sqlFiles] : [imports, telling(onSource), sqlFiles],
+    onSource === undefined ? [drizzle, imports, sqlFiles] : [drizzle, imports, telling(onSource), sqlFiles],
   );
   const [map, code] = outputFiles.map(({ text }) => text) as [string, string];
   const parts = codeByFile(code, metafile);
@@ -117,11 +118,29 @@ const imports: Esbuild.Plugin = {
     build.onResolve({ filter: /^@?gaios(\/|$)/ }, ({ path }) => {
       const entry = ENTRIES.get(path);
       if (entry !== undefined) return { path: entry, external: true, sideEffects: false };
-      const text = `a release cannot import ${path}. It may import gaios, gaios/sqlite and gaios/recipes; move this code into the module that starts the node`;
+      const text = `a release cannot import ${path}. It may import gaios, gaios/sqlite, gaios/drizzle and gaios/recipes; move this code into the module that starts the node`;
       return { errors: [{ text }] };
     });
     build.onResolve({ filter: /^(node:)?process$/ }, ({ importer }) =>
       isLibrary(importer) ? undefined : { errors: [{ text: NO_ENVIRONMENT }] },
+    );
+  },
+};
+
+/** The adapter is bundled from its source, which is the same however Gaios was installed. It gets its importer's Drizzle. */
+const drizzle: Esbuild.Plugin = {
+  name: 'drizzle',
+  setup: (build) => {
+    const adapter = join(fileURLToPath(import.meta.url), '../../../sm-sqlite/src/drizzle.ts');
+    build.onResolve({ filter: /^(gaios|@gaios\/sm-sqlite)\/drizzle$/ }, async ({ resolveDir, kind }) => {
+      const { errors } = await build.resolve('drizzle-orm', { resolveDir, kind });
+      if (errors.length === 0) return { path: adapter, pluginData: resolveDir };
+      return { errors: [{ text: 'gaios/drizzle needs Drizzle. Run: npm install drizzle-orm@0.45' }] };
+    });
+    build.onLoad({ filter: /drizzle\.ts$/ }, ({ path, pluginData }) =>
+      path === adapter
+        ? { contents: readFileSync(path), loader: 'ts', resolveDir: pluginData as string }
+        : undefined,
     );
   },
 };

@@ -13,7 +13,12 @@ import { GaiosError, type ExecuteContext, type QueryContext, type Slices } from 
 
 import { adaptCheckpoint } from './checkpoints/adapt.ts';
 import { CHECKPOINT_FILE, setAsideFolders } from './database/folder.ts';
-import type { MachineDatabase, ReadDatabase } from './base/machine-database.ts';
+import {
+  asArrays,
+  type MachineDatabase,
+  type ReadDatabase,
+  type StrictDatabase,
+} from './base/machine-database.ts';
 import { withOptions, withoutOptions, type ResultOptions } from './base/safe-integers.ts';
 import type { SqliteMachineOptions } from './base/settings.ts';
 import { purgeDerivedTables } from './purge/derived-tables.ts';
@@ -193,10 +198,16 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
   }
 }
 
-const withoutWrites = (database: ReadDatabase, hint?: (value: unknown) => void): MachineDatabase => ({
+const withoutWrites = (
+  database: ReadDatabase,
+  hint?: (value: unknown) => void,
+): MachineDatabase & Omit<StrictDatabase, keyof MachineDatabase> => ({
   get: (sql, ...parameters) => (hint?.(parameters), database.get(sql, ...parameters)),
   all: (sql, ...parameters) => (hint?.(parameters), database.all(sql, ...parameters)),
   value: (sql, ...parameters) => (hint?.(parameters), database.value(sql, ...parameters)),
+  array: (sql, ...parameters) => (hint?.(parameters), database.get(sql, ...asArrays(parameters)) as never),
+  arrays: (sql, ...parameters) => (hint?.(parameters), database.all(sql, ...asArrays(parameters)) as never),
+  transaction: (body) => body(),
   run: refuseWrite,
   exec: refuseWrite,
 });

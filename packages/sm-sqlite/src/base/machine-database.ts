@@ -9,6 +9,12 @@ export type SqlValue = null | number | bigint | string | Uint8Array;
 /** The values for `?`, or an object with the values for `:name`. */
 export type SqlParameters = readonly SqlValue[] | readonly [Readonly<Record<string, SqlValue>>];
 
+/** Precedes the parameters of a query whose rows come back as arrays. */
+export const AS_ARRAYS = Symbol('as arrays');
+
+export const asArrays = (parameters: SqlParameters): SqlParameters =>
+  [AS_ARRAYS, ...parameters] as SqlValue[];
+
 /** The columns of a row by name. */
 export type Row = Readonly<Record<string, SqlValue>>;
 
@@ -49,6 +55,15 @@ export interface StrictDatabase extends MachineDatabase {
   get<R extends Columns<R> = Row>(sql: string, ...parameters: SqlParameters): NoInfer<R> | undefined;
   all<R extends Columns<R> = Row>(sql: string, ...parameters: SqlParameters): NoInfer<R>[];
   value<V extends SqlValue = SqlValue>(sql: string, ...parameters: SqlParameters): NoInfer<V> | undefined;
+  /** All rows, each as an array. Unlike `all`, it keeps columns that have the same name, as in a join. */
+  arrays<R extends SqlValue[] = SqlValue[]>(sql: string, ...parameters: SqlParameters): NoInfer<R>[];
+  /** The first row as an array; undefined if there is none. */
+  array<R extends SqlValue[] = SqlValue[]>(sql: string, ...parameters: SqlParameters): NoInfer<R> | undefined;
+  /**
+   * Runs `body`, and undoes its SQL if it throws, but not its events, timers, effects or messages. A handler is a
+   * transaction already, so you need this only to catch an error and go on. Calls may nest.
+   */
+  transaction<T>(body: () => T): T;
 }
 
 /**

@@ -10,7 +10,9 @@ import type {
   RunResult,
   SqlParameters,
   SqlValue,
+  StrictDatabase,
 } from './machine-database.ts';
+import { asArrays } from './machine-database.ts';
 import type { SqliteMachineOptions } from './settings.ts';
 
 /** Precedes the parameters of a statement whose INTEGERs come back as bigints. */
@@ -19,10 +21,10 @@ export const AS_BIGINTS: unique symbol = Symbol('as bigints');
 const marked = (parameters: SqlParameters): SqlParameters => [AS_BIGINTS, ...parameters] as SqlValue[];
 
 class BigIntDatabase implements MachineDatabase {
-  readonly #plain: MachineDatabase;
+  readonly #plain: StrictDatabase;
 
   constructor(plain: ReadDatabase) {
-    this.#plain = plain as MachineDatabase;
+    this.#plain = plain as StrictDatabase;
   }
 
   static plainOf(database: ReadDatabase): ReadDatabase {
@@ -38,6 +40,11 @@ class BigIntDatabase implements MachineDatabase {
   readonly run = (sql: string, ...parameters: SqlParameters): RunResult =>
     this.#plain.run(sql, ...marked(parameters));
   readonly exec = (sql: string): void => this.#plain.exec(sql);
+  readonly array = (sql: string, ...parameters: SqlParameters): unknown =>
+    this.get(sql, ...asArrays(parameters));
+  readonly arrays = (sql: string, ...parameters: SqlParameters): unknown =>
+    this.all(sql, ...asArrays(parameters));
+  readonly transaction = <T>(body: () => T): T => this.#plain.transaction(body);
 }
 
 /** The options that change what a statement returns. */

@@ -18,6 +18,7 @@ import type {
   SqlParameters,
   SqlValue,
 } from '../base/machine-database.ts';
+import { AS_ARRAYS } from '../base/machine-database.ts';
 import { AS_BIGINTS } from '../base/safe-integers.ts';
 import { hasIntegerBinding, withIntegers } from '../tables/parameters.ts';
 import { ROLLS_BACK, type SqlRules } from '../sql/rules.ts';
@@ -353,9 +354,20 @@ const methodOf =
     }
   };
 
+const queryOf = <T>(execute: Method<T>): Method<T> =>
+  methodOf((statement, parameters) => {
+    if (parameters[0] !== AS_ARRAYS) return execute(statement, parameters);
+    statement.raw();
+    try {
+      return execute(statement, parameters.slice(1));
+    } finally {
+      statement.raw(false);
+    }
+  });
+
 const runOnly = methodOf((statement, parameters): RunResult => statement.run(...parameters));
-const allRows = methodOf((statement, parameters) => statement.all(...parameters) as Row[]);
-const firstRow = methodOf((statement, parameters) => statement.get(...parameters) as Row | undefined);
+const allRows = queryOf((statement, parameters) => statement.all(...parameters) as Row[]);
+const firstRow = queryOf((statement, parameters) => statement.get(...parameters) as Row | undefined);
 
 /** Does not use a `Row`, because objects list a column called `1` first and merge columns with the same name. */
 const firstColumn = methodOf((statement, parameters) => {

@@ -1,5 +1,6 @@
 /** The database as users' code gets it in operations and migrations: it checks their SQL, and tracks their savepoints. */
 
+import { types } from 'node:util';
 import { GaiosError, printable } from '@gaios/sm-base';
 
 import type {
@@ -10,6 +11,7 @@ import type {
   SqlParameters,
   SqlValue,
 } from '../base/machine-database.ts';
+import { asArrays } from '../base/machine-database.ts';
 import { legacyObjectionTo } from '../legacy/sql-rules.ts';
 import type { Cache } from './cache.ts';
 import type { BatchDatabase, StrictBatches } from './strict-batches.ts';
@@ -55,6 +57,9 @@ interface Savepoint {
 /** The statements that `run`, `get`, `all` and `value` refuse in every release. */
 const CONTROL = /^\s*(?:BEGIN|COMMIT|END|ROLLBACK|SAVEPOINT|RELEASE|ATTACH|DETACH|PRAGMA|VACUUM)\b/i;
 
+/** Only after a change of the schema does a rollback drop the statistics that ANALYZE has loaded. */
+export const CHANGE_OF_SCHEMA = 'CREATE TEMP TABLE gaios_change (id); DROP TABLE temp.gaios_change';
+
 export class UserDatabase implements MachineDatabase {
   readonly #own: OwnDatabase;
   readonly #rules: SqlRules;
@@ -63,6 +68,8 @@ export class UserDatabase implements MachineDatabase {
   #before: StatementListener | undefined;
   #isMigration = false;
   #isStrict = false;
+  /** Counts the statements that may have changed the schema or its statistics. */
+  #schemaChanges = 0;
   #savepoints: Savepoint[] = [];
   #listeners: SavepointListener[] = [];
 
@@ -131,6 +138,29 @@ export class UserDatabase implements MachineDatabase {
     return this.#own.value(sql, ...this.#own.bound(parameters));
   }
 
+  array(sql: string, ...parameters: SqlParameters): unknown {
+    return this.get(sql, ...asArrays(parameters));
+  }
+
+  arrays(sql: string, ...parameters: SqlParameters): unknown {
+    return this.all(sql, ...asArrays(parameters));
+  }
+
+  transaction<T>(body: () => T): T {
+    if (!this.#isInTransaction) throw ended();
+    const schemaChanges = this.#schemaChanges;
+    this.#own.run('SAVEPOINT gaios_nested');
+    try {
+      return finished(body());
+    } catch (error) {
+      if (this.#schemaChanges > schemaChanges) this.#own.exec(CHANGE_OF_SCHEMA);
+      this.#own.run('ROLLBACK TO gaios_nested');
+      throw error;
+    } finally {
+      this.#own.run('RELEASE gaios_nested');
+    }
+  }
+
   run(sql: string, ...parameters: SqlParameters): RunResult {
     if (!this.#isInTransaction) throw ended();
     this.#checkFirst(sql, parameters);
@@ -174,6 +204,7 @@ export class UserDatabase implements MachineDatabase {
 
   #check(summary: Summary, isExec: boolean): void {
     const { sql, control, changed, named, read, mayRollBack } = summary;
+    if (!summary.isAboutRows) this.#schemaChanges++;
     if (control === undefined && changed.length + named.length + read.length === 0 && !mayRollBack) return;
     const use = { isExec, isMigration: this.#isMigration, ...this.#rules };
     const objection = (this.#isStrict ? objectionTo : legacyObjectionTo)(summary, use);
@@ -186,6 +217,16 @@ export class UserDatabase implements MachineDatabase {
     throw error;
   }
 }
+
+/** It does not call `then`, which would run a query of Drizzle. */
+const finished = <T>(result: T): T => {
+  if (typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then !== 'function') return result;
+  if (types.isPromise(result)) result.catch(() => {});
+  throw new GaiosError(
+    'INVALID_ARGUMENT',
+    'a transaction must be synchronous; remove async and await, and end each query of Drizzle with .run(), .all(), .get() or .sync()',
+  );
+};
 
 const ended = (): GaiosError =>
   new GaiosError(

@@ -7,11 +7,10 @@ import { GaiosError } from '@gaios/sm-base';
 import { isOfStorage, messageOf, toGaiosError } from '../base/errors.ts';
 import { brokenKey, tableWithBrokenKey } from '../sql/foreign-keys.ts';
 import type { MachineDatabase, Migration } from '../base/machine-database.ts';
-import { AS_BIGINTS } from '../base/safe-integers.ts';
 import type { SqliteMachineOptions } from '../base/settings.ts';
 import { MigrationSteps, type StepRules } from './migration-steps.ts';
 import { recordIntegerBinding } from './parameters.ts';
-import { UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
+import { CHANGE_OF_SCHEMA, UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
 import {
   compareShortRecords,
   compareStepsInOrder,
@@ -43,9 +42,6 @@ export interface StrictTablesParts {
     options: SqliteMachineOptions,
   ) => { readonly migrations: readonly Migration[] } | undefined;
 }
-
-/** Only after a change of the schema does a rollback drop the statistics that ANALYZE has loaded. */
-const CHANGE_OF_SCHEMA = 'CREATE TEMP TABLE gaios_change (id); DROP TABLE temp.gaios_change';
 
 export class StrictTables implements UserState {
   readonly fields: readonly string[];
@@ -245,7 +241,9 @@ const recording = (database: MachineDatabase, calls: unknown[]): MachineDatabase
     get:
       (_, name: keyof MachineDatabase) =>
       (...parameters: [string]): unknown => {
-        calls.push(parameters.filter((each: unknown) => each !== AS_BIGINTS));
+        calls.push(
+          parameters.filter((each: unknown) => typeof each !== 'symbol' && typeof each !== 'function'),
+        );
         return database[name](...parameters);
       },
   });

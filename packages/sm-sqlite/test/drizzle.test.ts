@@ -1,0 +1,198 @@
+/** `gaios/drizzle` gives what Drizzle's own driver gives, on the methods of the database that it needs. */
+
+import { afterEach, expect, test } from '@jest/globals';
+import Database from 'better-sqlite3';
+import * as orm from 'drizzle-orm';
+import { drizzle as ownDriver } from 'drizzle-orm/better-sqlite3';
+import { alias, blob, integer, real, sqliteTable, text } from 'drizzle-orm/sqlite-core';
+import { drizzle, migrationsOf } from '../src/drizzle.ts';
+import { Bench } from './support/numbers.ts';
+import { errorOf, StrictLog } from './support/strict-log.ts';
+
+const { eq, sql } = orm;
+const bench = new Bench();
+afterEach(() => bench.end());
+
+const depots = sqliteTable('depots', { id: integer().primaryKey(), name: text().notNull() });
+const items = sqliteTable('items', {
+  id: integer().primaryKey(),
+  name: text(),
+  depotId: integer(),
+  price: real(),
+  isSold: integer({ mode: 'boolean' }),
+  madeAt: integer({ mode: 'timestamp_ms' }),
+  tags: text({ mode: 'json' }),
+  photo: blob({ mode: 'buffer' }),
+  serial: blob({ mode: 'bigint' }),
+});
+const schema = {
+  depots,
+  items,
+  ofDepots: orm.relations(depots, ({ many }) => ({ items: many(items) })),
+  ofItems: orm.relations(items, ({ one }) => ({
+    depot: one(depots, { fields: [items.depotId], references: [depots.id] }),
+  })),
+};
+const config = { schema, casing: 'snake_case' } as const;
+const SCHEMA = `CREATE TABLE depots (id INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE);
+  CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT, depot_id INTEGER REFERENCES depots, price REAL,
+    is_sold INTEGER, made_at INTEGER, tags TEXT, photo BLOB, serial BLOB);
+  INSERT INTO depots VALUES (1, 'Berlin'), (2, 'Oslo'), (3, 'Lima')`;
+
+const itemOf = (id: number) => ({
+  id,
+  name: ["it's", 'Ünï', '?', '', null][id % 5],
+  depotId: id % 3 || null,
+  price: id * 1.25,
+  isSold: id % 2 === 0,
+  madeAt: new Date(id * 1e11),
+  tags: { all: [id, null] },
+  photo: Buffer.from([0, id]),
+  serial: 2n ** 70n + BigInt(id),
+});
+const filters = [
+  undefined,
+  eq(items.id, -1),
+  eq(items.name, "it's"),
+  eq(items.isSold, true),
+  orm.isNull(items.depotId),
+  orm.gt(items.madeAt, new Date(5e11)),
+  orm.between(items.price, 2, 9.5),
+  orm.like(items.name, '%n%'),
+  orm.inArray(items.id, [1, 4, 9]),
+  orm.notInArray(items.id, []),
+  eq(items.photo, Buffer.from([0, 3])),
+  orm.or(orm.lt(items.id, 3), orm.not(eq(items.depotId, 1))),
+  sql`${items.tags} ->> '$.all[0]' > ${7}`,
+];
+const atDepot = eq(items.depotId, depots.id);
+const other = alias(items, 'other');
+const selects = [
+  (db, where) => db.select().from(items).where(where),
+  ...['innerJoin', 'leftJoin', 'rightJoin', 'fullJoin'].map((join) => (db, where) => {
+    const query = db.select().from(items);
+    return query[join](depots, atDepot).where(where);
+  }),
+  (db, where) =>
+    db
+      .select({ a: items.name, b: depots.name, c: sql`1` })
+      .from(items)
+      .crossJoin(depots)
+      .where(where),
+  (db, where) =>
+    db.select().from(items).leftJoin(other, eq(other.id, items.depotId)).where(where).limit(3).offset(1),
+  (db, where) =>
+    db
+      .select({ n: orm.count(), mean: orm.avg(items.price), last: orm.max(items.madeAt) })
+      .from(items)
+      .where(where)
+      .groupBy(items.depotId),
+  (db, where) =>
+    db
+      .selectDistinct({ name: items.name })
+      .from(items)
+      .where(where)
+      .union(db.select({ name: depots.name }).from(depots)),
+  (db, where) => {
+    const some = db.$with('some').as(db.select().from(items).where(where));
+    return db.with(some).select().from(some).orderBy(orm.desc(some.price));
+  },
+];
+const reads = [
+  ...selects.flatMap((select) =>
+    ['all', 'get', 'values'].map((end) => (db, where) => select(db, where)[end]()),
+  ),
+  (db, where) => db.query.items.findFirst({ where, with: { depot: true } }).sync(),
+  (db, where) =>
+    db.query.depots.findMany({ with: { items: { where, columns: { photo: false, serial: false } } } }).sync(),
+  (db, where) => db.select().from(items).where(where).limit(sql.placeholder('n')).prepare().all({ n: 2 }),
+  (db, where) => db.transaction((tx) => tx.all(sql`SELECT id, name FROM items WHERE ${where ?? 1}`)),
+];
+const refill = (db) => db.insert(items).values(Array.from({ length: 12 }, (_, id) => itemOf(id)));
+const writes = [
+  (db, where) =>
+    db
+      .update(items)
+      .set({ price: sql`${items.price} * ${2}` })
+      .where(where)
+      .run().changes,
+  (db, where) => db.update(items).set({ tags: [] }).where(where).returning().get(),
+  (db) => errorOf(() => refill(db).run()),
+  (db, where) =>
+    db.transaction((tx) => [
+      tx.update(items).set({ price: 0 }).where(where).returning({ id: items.id }).all(),
+      errorOf(() => tx.transaction((inner) => [inner.delete(items).run(), inner.rollback()])),
+    ]),
+  (db) =>
+    errorOf(() =>
+      db.transaction((tx) => [tx.transaction((inner) => inner.delete(items).run()), tx.rollback()]),
+    ),
+  (db, where) => db.delete(items).where(where).returning().all(),
+  (db) =>
+    refill(db)
+      .onConflictDoUpdate({ target: items.id, set: { price: sql`excluded.price` } })
+      .returning()
+      .all(),
+];
+
+test("533 queries give the same results as with Drizzle's own driver", () => {
+  const log = new StrictLog(bench, [[SCHEMA]]).upgrade();
+  const twin = ownDriver(new Database(':memory:').exec(SCHEMA), config);
+  let current;
+  const db = drizzle(() => current, config);
+  const compare = (place: 'call' | 'view', query, where?) => {
+    let result: unknown = 'the query has failed';
+    log[place]((database) => {
+      current = database;
+      result = query(db, where);
+    });
+    expect(result).toEqual(query(twin, where));
+  };
+  compare('call', (each) => refill(each).run());
+  for (const where of filters) {
+    for (const query of reads) compare('view', query, where);
+    for (const query of [...reads, ...writes]) compare('call', query, where);
+  }
+  expect(filters.length * (reads.length + writes.length)).toBe(533);
+});
+
+test.each([false, true])('arrays keep columns of the same name, with safeIntegers: %s', (safeIntegers) => {
+  const log = new StrictLog(bench, [[SCHEMA]], { safeIntegers, isChecking: true }).upgrade();
+  const query = 'SELECT name, id AS name FROM depots WHERE id = :id';
+  const one = safeIntegers ? 1n : 1;
+  const each = (database) =>
+    database.transaction(() =>
+      ['arrays', 'array', 'get', 'value'].map((name) => database[name](query, { id: 1 })),
+    );
+  const expected = [[['Berlin', one]], ['Berlin', one], { name: one }, 'Berlin'];
+  expect([log.call(each), log.view(each)]).toEqual([expected, expected]);
+  expect(() => log.view((database) => database.arrays('DELETE FROM depots RETURNING id'))).toThrow(
+    'read-only',
+  );
+});
+
+test.each([
+  ['is async', async (tx) => [tx.delete(depots).run(), await tx.delete(depots)]],
+  ['returns a query', (tx) => tx.delete(depots)],
+])('a transaction that %s changes nothing, and says what to write', async (_, body) => {
+  const log = new StrictLog(bench, [[SCHEMA]]).upgrade();
+  const error = log.call((database) => errorOf(() => drizzle(() => database).transaction(body)));
+  expect(error.message).toContain('remove async and await');
+  await new Promise(setImmediate);
+  expect(log.value('SELECT count(*) FROM depots')).toBe(3);
+});
+
+test('migrations follow the journal, and mistakes are named', () => {
+  const journal = {
+    entries: [
+      { idx: 0, tag: 'a' },
+      { idx: 2, tag: 'b' },
+    ],
+  };
+  const m0002 = 'INSERT INTO t VALUES (1) -- one\n--> statement-breakpoint\nINSERT INTO t VALUES (2)';
+  const steps = migrationsOf({ journal, migrations: { m0002, m0000: 'CREATE TABLE t (n)' } });
+  expect(new StrictLog(bench, [steps]).upgrade().value('SELECT sum(n) FROM t')).toBe(3);
+  expect(() => migrationsOf({ journal, migrations: { m0002 } })).toThrow('lists a.sql');
+  expect(() => migrationsOf('./drizzle')).toThrow('durable-sqlite');
+  expect(() => drizzle({})).toThrow('drizzle(() => this.database');
+});
