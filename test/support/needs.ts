@@ -19,6 +19,10 @@ const program = (packageName: string, name: string, ...args: string[]): Requirem
   remedy: `install the package ${packageName}`,
 });
 
+/** Debian keeps the programs of the server off the PATH. */
+export const postgresFolder = (): string =>
+  spawnSync('pg_config', ['--bindir'], { encoding: 'utf8' }).stdout?.trim() ?? '';
+
 /** `.ci/run` installs the packages that are named here. */
 const requirements = {
   bun: program('bun of conda-forge', 'bun', '--version'),
@@ -31,6 +35,10 @@ const requirements = {
   ip: program('iproute2', 'ip', '-V'),
   'kube-apiserver': program('kubernetes-server of conda-forge', 'kube-apiserver', '--version'),
   openssl: program('openssl', 'openssl', 'version'),
+  postgres: {
+    isMet: () => existsSync(`${postgresFolder()}/initdb`),
+    remedy: 'install the package postgresql',
+  },
   prometheus: program('prometheus', 'prometheus', '--version'),
   promtool: program('prometheus', 'promtool', '--version'),
   'redis-benchmark': program('redis-tools', 'redis-benchmark', '--version'),
