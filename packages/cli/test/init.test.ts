@@ -32,6 +32,10 @@ test.each([
 test('nothing is written into a folder that has files, or without a source of Gaios', async () => {
   const folder = newFolder();
   expect(await gaios(['init', folder])).toMatchObject({ code: 2, err: expect.stringContaining('--gaios') });
+  expect(await gaios(['init', folder, '--gaios', SOURCE, '--template', 'common'])).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('memory, sqlite'),
+  });
   writeFileSync(join(folder, 'notes'), 'mine');
   for (const target of [folder, join(folder, 'notes')])
     expect(await gaios(['init', target, '--gaios', SOURCE])).toMatchObject({

@@ -1,9 +1,10 @@
-/** `gaios init`: writes a small project from the files in `templates/`. */
+/** `gaios init`: writes a small project from the files in `templates/common/` and in the folder of one template. */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { printable } from '@gaios/sm-base';
+import { Option } from 'commander';
 import { version } from 'gaios';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
@@ -11,6 +12,7 @@ import { installProject, needsCompiler } from './install.ts';
 import { packOwnPackage } from './own-package.ts';
 
 interface Flags {
+  readonly template: string;
   readonly gaios?: string;
   readonly install?: true;
   readonly json?: true;
@@ -28,6 +30,11 @@ export const registerInit: Register = (parent, io) => {
     .command('init')
     .description('write a small TypeScript project with a machine, a client, a page, a test and a Dockerfile')
     .argument('<folder>', 'folder for the project; it must be new or empty')
+    .addOption(
+      new Option('--template <name>', 'a wallet in memory, or a shop on SQLite with Drizzle')
+        .choices(['memory', 'sqlite'])
+        .default('memory'),
+    )
     .option(
       '--gaios <source>',
       'where npm gets Gaios, such as a git URL (default: a copy of this installation)',
@@ -36,7 +43,7 @@ export const registerInit: Register = (parent, io) => {
     .action(async (folder: string, flags: Flags) => {
       checkEmpty(folder);
       const hasCopy = flags.gaios === undefined;
-      const files = filledTemplates({
+      const files = filledTemplates(flags.template, {
         name: packageName(folder),
         gaios: flags.gaios ?? `file:${ARCHIVE}`,
         compiles: String(needsCompiler()),
@@ -51,7 +58,11 @@ export const registerInit: Register = (parent, io) => {
           : nextSteps(folder, flags),
       );
     });
-  withExamples(withJson(command), 'gaios init wallet --install');
+  withExamples(
+    withJson(command),
+    'gaios init wallet --install',
+    'gaios init shop --template sqlite --install',
+  );
 };
 
 const checkEmpty = (folder: string): void => {
@@ -68,17 +79,23 @@ const packageName = (folder: string): string => {
   return name === '' || name === 'gaios' ? 'my-service' : name;
 };
 
-const filledTemplates = (values: Readonly<Record<string, string>>): Map<string, string | Uint8Array> => {
-  const names = readdirSync(TEMPLATES, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    name.endsWith(SUFFIX),
-  );
+const filledTemplates = (
+  template: string,
+  values: Readonly<Record<string, string>>,
+): Map<string, string | Uint8Array> => {
   // Only the manifest takes text from the user, so each value is written as in a string of JSON.
   const fill = (text: string): string =>
     text.replaceAll(/\{\{(\w+)\}\}/g, (_, key: string) => JSON.stringify(values[key]).slice(1, -1));
   return new Map(
-    names
-      .toSorted()
-      .map((name) => [name.slice(0, -SUFFIX.length), fill(readFileSync(join(TEMPLATES, name), 'utf8'))]),
+    ['common', template].flatMap((folder) =>
+      readdirSync(join(TEMPLATES, folder), { recursive: true, encoding: 'utf8' })
+        .filter((name) => name.endsWith(SUFFIX))
+        .toSorted()
+        .map((name) => [
+          name.slice(0, -SUFFIX.length),
+          fill(readFileSync(join(TEMPLATES, folder, name), 'utf8')),
+        ]),
+    ),
   );
 };
 
