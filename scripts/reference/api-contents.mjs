@@ -150,9 +150,19 @@ their own, and so do [its calls for state machines on bytes](engine.md). ${NOTE}
   {
     file: 'testing',
     title: 'Testing a machine',
-    about: '`simulate` and `TestCluster`',
+    about: '`TestMachines`, `simulate` and `TestCluster`',
     introduction: `[The testkit](../../packages/testkit/README.md) is the guide to these tools. ${NOTE}`,
     sections: [
+      {
+        heading: 'Without a cluster',
+        from: 'gaios/testkit/machines',
+        names: words('TestMachines TestMachinesOptions PendingEffect'),
+      },
+      {
+        heading: 'Importing SQL files',
+        from: 'gaios/testkit/sql',
+        names: words('sqlFiles createTransformer'),
+      },
       {
         heading: 'With random faults',
         from: 'gaios/testkit/sim',

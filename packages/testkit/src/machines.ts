@@ -35,8 +35,8 @@ export interface PendingEffect<Payload = unknown, Result = unknown> {
 /** No call times out, so neither a breakpoint nor a test's fake timers can disturb one. */
 const STOPPED: CallerClock = {
   monotonicMs: () => 0,
-  setTimer: (delayMs, callback) => {
-    if (delayMs === 0) void Promise.resolve().then(callback);
+  setTimer: (delayMs, fire) => {
+    if (delayMs === 0) void Promise.resolve().then(fire);
     return { cancel: () => {} };
   },
 };
@@ -60,7 +60,7 @@ export class TestMachines {
       !classes.every((each) => STRICT in Object(each?.prototype))
     )
       throw invalid(
-        'TestMachines takes an array of classes that extend StrictMachine or StrictSqliteMachine',
+        'TestMachines takes an array of classes that extend StrictMachine or StrictSqliteMachine; for other machines, use TestCluster',
       );
     const bySmId = new Map(classes.map((each: ReleasedClass) => [smIdOf(each), each]));
     if (bySmId.size < classes.length) throw invalid('two of the classes have the same smId');
