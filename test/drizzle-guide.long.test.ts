@@ -61,18 +61,18 @@ test('the guide runs, and a generated rebuild keeps the rows of child tables', a
   generate(schema + CHILDREN);
 
   const cluster = await TestCluster.start({ machines });
-  const handle = cluster.node(1).machine(1);
-  expect(await cluster.complete(handle.add('milk'))).toEqual({ id: 1, text: 'milk' });
-  await cluster.complete(handle.vote());
+  const handle = () => cluster.node(1).machine(1);
+  expect(await cluster.complete(handle().add('milk'))).toEqual({ id: 1, text: 'milk' });
+  await cluster.complete(handle().vote());
   expect(await cluster.complete(cluster.node(1).machine(2).add())).toEqual([{ name: 'new' }]);
 
   generate((schema + CHILDREN).replaceAll('text()', 'text().notNull()'));
   await cluster.deploy(machines);
   await cluster.waitForRelease();
-  expect(await cluster.complete(handle.list())).toEqual([{ id: 1, text: 'milk' }]);
-  expect(await cluster.complete(handle.votes())).toEqual([{ reply: 1 }]);
-  await cluster.complete(handle.clear());
-  expect(await cluster.complete(handle.votes())).toEqual([]);
+  expect(await cluster.complete(handle().list())).toEqual([{ id: 1, text: 'milk' }]);
+  expect(await cluster.complete(handle().votes())).toEqual([{ reply: 1 }]);
+  await cluster.complete(handle().clear());
+  expect(await cluster.complete(handle().votes())).toEqual([]);
   await cluster.close();
 
   const { code, hash } = unpackRelease(await buildRelease(machines));

@@ -182,6 +182,13 @@ test.each([
   expect(log.value('SELECT count(*) FROM depots')).toBe(3);
 });
 
+test('a handler that returns a query changes nothing, and says how to end it', () => {
+  const log = new StrictLog(bench, [[SCHEMA]]).upgrade();
+  expect(log.call((database) => drizzle(() => database).delete(depots))).toBe('failed');
+  expect(log.failures[0].message).toContain('with .run()');
+  expect(log.value('SELECT count(*) FROM depots')).toBe(3);
+});
+
 test('migrations follow the journal, and mistakes are named', () => {
   const journal = {
     entries: [

@@ -279,7 +279,7 @@ describe('strict rules', () => {
   const strictly = (sql) =>
     opened().run((database) => {
       const strict = new UserDatabase(UserDatabase.unrestricted(database), { ownsPrefix: true });
-      UserDatabase.beginPart(strict, 'operation', true);
+      UserDatabase.beginPart(strict, 'operation', { isStrict: true, agrees: false });
       return errorOf(() => strict.exec(sql));
     })[0];
 

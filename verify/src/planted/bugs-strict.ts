@@ -412,6 +412,27 @@ export const strictBugs = {
 
   // V10, V11
 
+  'sql-time-before-its-entry': bug(
+    'versions',
+    'SQL that failed for reading the clock succeeds in a replay',
+    { ...switchOfRules, name: 'sqlite-strict' },
+    { file: sqlite('tables/strict-tables'), find: 'revision >= SQL_REVISION', replace: 'revision >= 1' },
+  ),
+  'sql-reads-the-clock': bug('transactions', "SQL gets the node's own time", onSqlite, {
+    file: sqlite('sql/determinism'),
+    find: 'new Date(nowMs).toISOString()',
+    replace: "'now'",
+  }),
+  'sql-repeats-its-stream': bug(
+    'transactions',
+    'the statements of a handler draw the same numbers',
+    onSqlite,
+    {
+      file: TRANSACTIONS,
+      find: 'statements++',
+      replace: 'statements',
+    },
+  ),
   'new-rule-before-its-entry': bug(
     'versions',
     'a handler runs under the newest rules, whatever revision is in force',

@@ -8,10 +8,12 @@ import { Machine, StrictMachine } from 'gaios';
 import type { CommandContext, EffectOutcome, MachineEffect, MachineLimits } from 'gaios';
 import type { MachineTimer, Schema, StrictContext } from 'gaios';
 import { runOrder, runTask, UNSTORABLE, VERSIONS } from './tasks.ts';
-import type { EffectName, Line, Order, Parts, Payload, TimerName } from './tasks.ts';
+import type { Drawn, EffectName, Line, Order, Parts, Payload, TimerName } from './tasks.ts';
 
 /** What the kinds of machine do differently. */
-type Journal = Pick<Parts, 'length' | 'write' | 'meetsNewRule' | 'spoil'>;
+type Journal = Pick<Parts, 'length' | 'write' | 'meetsNewRule' | 'spoil'> & {
+  readonly withSql?: (drawn: Drawn) => Drawn;
+};
 
 /** The methods of a machine that `defineMembers` uses. Most are protected. */
 type Self = Record<TimerName, MachineTimer<Payload>> &
@@ -43,10 +45,13 @@ const defineMembers = (machine: object, version: number, journal: Journal): void
     add: (name, payload) => self[name].add(payload),
     emit: (event) => self.emit(event),
     setLimits: (limits) => self.setLimits(limits),
-    draw: () => ({
-      dateMs: Date.now(),
-      values: [at.random(), at.uuid(), Math.random(), crypto.randomUUID()],
-    }),
+    draw: () => {
+      const drawn = {
+        dateMs: Date.now(),
+        values: [at.random(), at.uuid(), Math.random(), crypto.randomUUID()],
+      };
+      return journal.withSql?.(drawn) ?? drawn;
+    },
     ...journal,
   });
   const timer = (): unknown =>
@@ -165,6 +170,15 @@ const onSqlite = (database: () => MachineDatabase): Journal => ({
   length: () => Number(database().value('SELECT max(rowid) FROM journal')),
   write: (line) => insertInto(database(), line),
   meetsNewRule: () => database().value('SELECT typeof(?)', 8) === 'integer',
+  withSql: ({ dateMs, values }) => {
+    try {
+      const sqlMs = Number(database().value("SELECT round(unixepoch('subsec') * 1000)"));
+      const more = [1, 2].map(() => database().value('SELECT hex(randomblob(16))'));
+      return { dateMs, sqlMs, values: [...values, ...more] };
+    } catch {
+      return { dateMs, values };
+    }
+  },
   spoil: () => void database().run('INSERT INTO links VALUES (1, 2)'),
 });
 

@@ -280,7 +280,7 @@ export class Model {
       },
       emit: (event) => void encodeValue(event),
       setLimits: ({ effectsMax = contents.effectsMax }) => void (contents.effectsMax = effectsMax),
-      draw: () => ({ dateMs: nowMs, values: [] }),
+      draw: () => ({ dateMs: nowMs, values: [], ...(this.#revision >= 3 && { sqlMs: nowMs }) }),
       meetsNewRule: () => this.#meetsNewRule(spoil),
       spoil,
     };

@@ -42,13 +42,20 @@ export type Cause =
   | { readonly kind: 'fire'; readonly from: number }
   | { readonly kind: 'continue'; readonly from: number; readonly outcome: EffectOutcome };
 
+export interface Drawn {
+  readonly dateMs: number;
+  /** The time in SQL, unless that is refused. */
+  readonly sqlMs?: number;
+  readonly values: readonly unknown[];
+}
+
 /** `id` and `values` cannot be foreseen, so the model leaves them empty. */
 export type Line =
   | (Cause & { readonly version: number; readonly nowMs: number })
   | { readonly kind: 'set' | 'emit' }
   | { readonly kind: 'cancel'; readonly existed: boolean }
   | { readonly kind: 'add'; readonly id: string }
-  | { readonly kind: 'draw'; readonly dateMs: number; readonly values: readonly unknown[] }
+  | ({ readonly kind: 'draw' } & Drawn)
   | { readonly kind: 'rule'; readonly isNew: boolean }
   | { readonly kind: 'migrate'; readonly dateMs: number };
 
@@ -63,7 +70,7 @@ export interface Parts {
   emit(event: unknown): void;
   setLimits(limits: Partial<MachineLimits>): void;
   /** What the agreed clock and chance say. */
-  draw(): { readonly dateMs: number; readonly values: readonly unknown[] };
+  draw(): Drawn;
   /** Tries something whose outcome differs between the revisions of the rules. True for the outcome of revision 2. */
   meetsNewRule(): boolean;
   /** Leaves something in the state that cannot be committed. */

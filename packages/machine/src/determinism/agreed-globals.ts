@@ -14,6 +14,8 @@ interface Agreed {
   readonly random: () => SeededRandom;
   /** If the code draws through `agreedRandom`: the stream for the rest of the process, such as a tracer that wraps `console`. */
   readonly ofProcess?: (() => SeededRandom) | undefined;
+  /** Reserves a stream for one SQL statement. The result starts that stream, also after the body has ended. */
+  readonly nextStream?: () => () => SeededRandom;
 }
 
 type Uuid = Crypto['randomUUID'];
@@ -26,6 +28,9 @@ let areCalendarsRedirected = false;
 
 /** For the `Math` and `crypto` of a release. Undefined while no body runs. */
 export const agreedRandom = (): SeededRandom | undefined => agreed?.random();
+
+/** For SQL. Undefined while no body runs. */
+export const agreedValues = (): Agreed | undefined => agreed;
 
 /**
  * Returns a function that gives the replacement of a global. Fake timers and spies exchange globals, too, so the

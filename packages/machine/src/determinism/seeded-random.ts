@@ -6,6 +6,7 @@ import { hash } from 'node:crypto';
 const NUMBER_DIGITS = 16;
 const UUID_DIGITS = 32;
 
+const BLOCK_BYTES = 64;
 const COUNTER_BYTES = 8;
 const HEAD_BYTES = COUNTER_BYTES + 4;
 
@@ -41,6 +42,13 @@ export class SeededRandom {
     const hex = this.#take(UUID_DIGITS);
     const variant = '89ab'[Number.parseInt(hex[16]!, 16) % 4]!;
     return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20)}`;
+  }
+
+  bytes(count: number): Buffer {
+    const bytes = Buffer.alloc(count);
+    for (let at = 0; at < count; at += BLOCK_BYTES)
+      bytes.write(this.#take(2 * Math.min(BLOCK_BYTES, count - at)), at, 'hex');
+    return bytes;
   }
 
   #take(count: number): string {

@@ -9,7 +9,7 @@ import { decodeValue, encodePooled } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';
 import { format1, format2 } from './entry-kinds.ts';
 import type { AnyRow, CommandEntry, CommandsEntry, Entry, Kind } from './entry-kinds.ts';
-import { REVISION, revisionOf } from './revisions.ts';
+import { revisionOf, SQL_REVISION } from './revisions.ts';
 
 /** The highest format that this version of Gaios reads. */
 export const ENTRY_FORMAT = 3;
@@ -103,7 +103,7 @@ export const decodeEntry = (value: Uint8Array): Entry | undefined => {
 /** @throws GaiosError MACHINE_VERSION_NEWER */
 const revisionIn = (field: unknown): number | undefined => {
   if (!Number.isSafeInteger(field) || (field as number) < 2) return undefined;
-  if ((field as number) > REVISION) throw newer(`revision ${field as number} of the rules`, ENTRY_FORMAT);
+  if ((field as number) > SQL_REVISION) throw newer(`revision ${field as number} of the rules`, ENTRY_FORMAT);
   return field as number;
 };
 

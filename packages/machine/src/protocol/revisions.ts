@@ -3,8 +3,11 @@
  * Old entries must replay as they ran, so a corrected rule applies only from the entry that names its revision.
  */
 
-/** The newest revision. Revision 1 is that of Gaios 0.3.0, and is never named. */
+/** The revision that every machine gets. Revision 1 is that of Gaios 0.3.0, and is never named. */
 export const REVISION = 2;
+
+/** The newest revision, which gives SQL the agreed time and random numbers. Only an `upgrade` on SQLite names it. */
+export const SQL_REVISION = 3;
 
 /** Of a header, an entry, the record of a version, or the code of a node. */
 export const revisionOf = (holder: { readonly revision?: number | undefined }): number =>

@@ -9,7 +9,11 @@ import { statusReply } from './replies.ts';
 export const synchronous = (result: unknown): unknown => {
   if (!isThenable(result)) return result;
   result.then(undefined, () => {});
-  throw new GaiosError('INVALID_ARGUMENT', 'a handler must be synchronous, but it returned a promise');
+  const advice = 'toSQL' in result ? '; end a query of Drizzle with .run(), .all(), .get() or .sync()' : '';
+  throw new GaiosError(
+    'INVALID_ARGUMENT',
+    `a handler must be synchronous, but it returned a promise${advice}`,
+  );
 };
 
 const isThenable = (value: unknown): value is PromiseLike<unknown> =>

@@ -121,11 +121,12 @@ export class StrictRules implements Rules {
     {
       groupIdx,
       nowMs,
-      revision = REVISION,
+      revision: supported = Infinity,
     }: { readonly groupIdx: number; readonly nowMs: number; readonly revision?: number },
     from: number,
     commands: readonly string[],
   ): UpgradeEntry {
+    const revision = Math.min(supported, this.#state.newestRevision ?? REVISION);
     const rehearse = (): void =>
       this.#state.rehearse(groupIdx, from === 0 ? undefined : this.previous, revision);
     migrating(this.#definition, () =>

@@ -224,5 +224,11 @@ export const withContext = <T>(
   let others: SeededRandom | undefined;
   const ofProcess =
     level < 2 ? undefined : () => (others ??= new SeededRandom(seedOf(value), `process ${number}`));
-  return withAgreedGlobals({ nowMs, random, ofProcess }, cloneDraft, () => body(at));
+  let statements = 0;
+  let seed: Uint8Array | undefined;
+  const nextStream = (): (() => SeededRandom) => {
+    const statement = statements++;
+    return () => new SeededRandom((seed ??= Uint8Array.from(seedOf(value))), `sql ${number} ${statement}`);
+  };
+  return withAgreedGlobals({ nowMs, random, ofProcess, nextStream }, cloneDraft, () => body(at));
 };

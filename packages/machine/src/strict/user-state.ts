@@ -48,6 +48,8 @@ export interface MigrationsCompared {
 }
 
 export interface UserState {
+  /** The highest revision that an `upgrade` names, if that is not `REVISION`. */
+  readonly newestRevision?: number;
   /** The shape of the initial state, or the steps of the schema, each as a short text for people. */
   readonly fields: readonly string[];
   /** As much of `fields` as an `upgrade` entry names. The text of a migration that has failed must be free to change. */

@@ -76,7 +76,7 @@ describe('an entry', () => {
     const log = byHand(new MemoryNumbers());
     log.upgrade(1);
     expect(log.execute({ ...SWITCH, revision: 0 }).status).toBe('undecodable');
-    expect(() => log.execute({ ...SWITCH, revision: 3 })).toThrow(NEWER);
+    expect(() => log.execute({ ...SWITCH, revision: 4 })).toThrow(NEWER);
   });
 
   test('raises the revision unless it is void, and never lowers it', () => {

@@ -2,7 +2,7 @@
 
 import { ENTRY_FORMAT, type Definition, type MachineReplica } from '@gaios/machine';
 import type { AttemptOptions, MachineTarget } from '@gaios/machine/caller';
-import { REVISION, revisionOf } from '@gaios/machine/internal';
+import { revisionOf, SQL_REVISION } from '@gaios/machine/internal';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import type { Code, NodeRequest, VersionCode } from './requests.ts';
 import type { MachinesContext } from './context.ts';
@@ -34,7 +34,7 @@ export class PeerCode {
     const strict = versions.all.filter(({ isStrict }) => isStrict);
     return {
       entryFormat: ENTRY_FORMAT,
-      revision: REVISION,
+      revision: SQL_REVISION,
       holdsUpgrades: this.#context.options.holdUpgrades,
       versions: strict.map((each) => versionCodeOf(each, versions.all[versions.all.indexOf(each) - 1])),
     };
@@ -91,7 +91,7 @@ export const commonCommands = (codes: readonly (Code | undefined)[], definition:
 
 /** The newest revision of the rules that all of these nodes have, and this node. */
 export const commonRevision = (codes: readonly (Code | undefined)[]): number =>
-  Math.min(REVISION, ...codes.map((code) => revisionOf(code ?? {})));
+  Math.min(SQL_REVISION, ...codes.map((code) => revisionOf(code ?? {})));
 
 export const nodesText = (nodeIds: readonly number[]): string =>
   `${nodeIds.length === 1 ? 'node' : 'nodes'} ${nodeIds.join(', ')}`;

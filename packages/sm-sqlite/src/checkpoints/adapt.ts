@@ -7,7 +7,7 @@ import { copyFileSync, mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import type Database from 'better-sqlite3';
 import { adaptStore, isNew, type Adapted, type MachineReplica } from '@gaios/machine';
-import { fittedClassOf } from '@gaios/machine/internal';
+import { fittedClassOf, NO_ENTRY, SeededRandom } from '@gaios/machine/internal';
 import { printable } from '@gaios/sm-base';
 
 import { openConnection, type Connection } from '../database/connection.ts';
@@ -30,10 +30,12 @@ export const adaptCheckpoint = (
   const [path, rebuiltPath] = [join(folder, CHECKPOINT_FILE), join(folder, 'rebuilt')];
   mkdirSync(folder);
   copyFileSync(join(directory, CHECKPOINT_FILE), path);
+  // Each replica adapts by itself, and must get the same rows.
+  const source = { nowMs: 0, random: (): SeededRandom => new SeededRandom(NO_ENTRY, `${source.nowMs}`) };
   const using = <T>(file: string, body: (connection: Connection) => T): T => {
     const connection = openConnection(file, { ...given, migrations: undefined });
     try {
-      return body(connection);
+      return connection.writes.functions.during(source, () => body(connection));
     } finally {
       connection.raw.close();
     }
@@ -43,6 +45,7 @@ export const adaptCheckpoint = (
     done: Number(connection.raw.pragma('user_version', { simple: true })),
     schema: schemaOf(connection.raw),
   }));
+  source.nowMs = old.header.nowMs;
   const target = fittedClassOf(replica, old.header);
   if (target === undefined) return folder;
   const { migrations } = target.machine as { readonly migrations: readonly Migration[] };

@@ -11,7 +11,6 @@ import Database from 'better-sqlite3';
 import { GaiosError } from '@gaios/sm-base';
 
 import type { ConnectionOptions } from './connection-options.ts';
-import { refuseChance } from '../sql/determinism.ts';
 import { codeOf, toGaiosError, type Facts } from '../base/errors.ts';
 import type { ReadDatabase } from '../base/machine-database.ts';
 import { checkOwner, createOwnTable, isFresh, migrate } from './schema.ts';
@@ -84,7 +83,6 @@ export const openSnapshot = (path: string, settings: Settings): Database.Databas
 export const readSnapshot = <T>(path: string, settings: Settings, body: (database: ReadDatabase) => T): T => {
   const raw = openSnapshot(path, settings);
   try {
-    refuseChance(raw);
     return body(
       new OpenDatabase(raw, new Statements(raw, settings.statementsMax), { ownsPrefix: true }).reads,
     );
@@ -141,7 +139,6 @@ const setUp = (
   if (settings.databaseBytesMax !== undefined) {
     raw.pragma(`max_page_count = ${Math.floor(settings.databaseBytesMax / PAGE_BYTES)}`);
   }
-  refuseChance(raw);
   if (isNew) createOwnTable(raw, owner);
   const statements = new Statements(raw, settings.statementsMax);
   const writes = new OpenDatabase(raw, statements, rules);

@@ -3,12 +3,13 @@
  * so none is used after a checkpoint has replaced the database.
  */
 
+import { randomBytes } from 'node:crypto';
 import type Database from 'better-sqlite3';
 import { GaiosError } from '@gaios/sm-base';
 
 import { Cache } from '../sql/cache.ts';
 import { violationDetector } from '../sql/deferred-keys.ts';
-import { forgetter } from '../sql/determinism.ts';
+import { forgetter, SqlFunctions } from '../sql/determinism.ts';
 import { codeOf, isOfStorage, messageOf, toNativeError } from '../base/errors.ts';
 import type {
   MachineDatabase,
@@ -52,6 +53,10 @@ export class Statements {
     return this.#kept.get(sql) ?? this.#keep(this.#kept, sql, this.#database.prepare(sql));
   }
 
+  drop(sql: string): void {
+    this.#kept.delete(sql);
+  }
+
   summarize(sql: string): readonly Summary[] {
     const kept = this.#summaries.get(sql);
     if (kept !== undefined) return kept;
@@ -81,6 +86,7 @@ export class OpenDatabase implements OwnDatabase {
   readonly reads: ReadDatabase;
   readonly cache: Cache;
   readonly batches: StrictBatches = new StrictBatches(this);
+  readonly functions: SqlFunctions;
   readonly transactions: Transactions;
   readonly temporary: TemporaryStorage;
   bindsIntegers = false;
@@ -96,6 +102,7 @@ export class OpenDatabase implements OwnDatabase {
   constructor(database: Database.Database, statements: Statements, rules: SqlRules) {
     this.#database = database;
     this.#statements = statements;
+    this.functions = new SqlFunctions(database);
     this.#user = new UserDatabase(this, rules);
     this.#ownsPrefix = rules.ownsPrefix;
     this.transactions = new Transactions(database);
@@ -108,7 +115,12 @@ export class OpenDatabase implements OwnDatabase {
     // In a machine on bytes, the name of the detector's table may be the user's.
     const detect = rules.ownsPrefix ? violationDetector(database) : (): boolean => false;
     this.hasDeferredViolations = () => this.#do(detect);
-    const reads = new ReadOnlyDatabase(this.transactions, statements, (parameters) => this.bound(parameters));
+    const reads = new ReadOnlyDatabase(
+      this.transactions,
+      statements,
+      (parameters) => this.bound(parameters),
+      (sql, read) => this.#locally(sql, read),
+    );
     this.reads = reads;
     this.cache = reads.cache;
     this.#readBinding();
@@ -244,14 +256,39 @@ export class OpenDatabase implements OwnDatabase {
   }
 
   #execute<T>(method: Method<T>, sql: string, parameters: SqlParameters): T {
-    return this.#do(() => {
-      const statement = this.#statements.of(sql);
-      const result = method(statement, parameters);
-      // With RETURNING, a query writes. And SQLite regards savepoints as read-only.
-      if (method === runOnly || !statement.readonly)
-        this.transactions.record((copies) => method(statement, copies), parameters);
-      return result;
-    });
+    return this.#do(() =>
+      this.#planning(sql, () => {
+        const statement = this.#statements.of(sql);
+        const result = method(statement, parameters);
+        const { used } = this.functions;
+        // With RETURNING, a query writes. And SQLite regards savepoints as read-only.
+        if (method === runOnly || !statement.readonly)
+          this.transactions.record(
+            (copies) => this.functions.during(used, () => method(statement, copies)),
+            parameters,
+          );
+        return result;
+      }),
+    );
+  }
+
+  /** Outside the log, SQL sees this node's clock and random numbers, as JavaScript does. */
+  #locally<T>(sql: string, read: () => T): T {
+    const source = this.#isInStep ? undefined : { nowMs: Date.now(), random: () => ({ bytes: randomBytes }) };
+    return this.functions.during(source, () => this.#planning(sql, read));
+  }
+
+  /**
+   * After ANALYZE, SQLite evaluates `date('now')` to choose a plan. A replica that kept this plan could later visit rows in
+   * another order than one that has restarted.
+   */
+  #planning<T>(sql: string, statement: () => T): T {
+    try {
+      return statement();
+    } finally {
+      if (this.functions.used !== undefined && this.cache.schema?.hasStatistics !== false)
+        this.#statements.drop(sql);
+    }
   }
 
   #readBinding(): void {
@@ -296,36 +333,45 @@ const withAdvice = (cause: unknown): unknown => {
   return Object.assign(new Error(`${messageOf(cause)}: ${ROLLS_BACK}`, { cause }), { code });
 };
 
+type AroundRead = <T>(sql: string, read: () => T) => T;
+
 /** Only reads. */
 class ReadOnlyDatabase implements ReadDatabase {
   readonly cache: Cache;
   readonly #statements: Statements;
   readonly #transactions: Transactions;
   readonly #bound: OwnDatabase['bound'];
+  readonly #around: AroundRead;
 
-  constructor(transactions: Transactions, statements: Statements, bound: OwnDatabase['bound']) {
+  constructor(
+    transactions: Transactions,
+    statements: Statements,
+    bound: OwnDatabase['bound'],
+    around: AroundRead,
+  ) {
     this.cache = new Cache(transactions, this);
     this.#transactions = transactions;
     this.#statements = statements;
     this.#bound = bound;
+    this.#around = around;
   }
 
   get(sql: string, ...parameters: SqlParameters): Row | undefined {
-    return this.#do(() => firstRow(this.#reading(sql), this.#bound(parameters)));
+    return this.#do(sql, () => firstRow(this.#reading(sql), this.#bound(parameters)));
   }
 
   all(sql: string, ...parameters: SqlParameters): Row[] {
-    return this.#do(() => allRows(this.#reading(sql), this.#bound(parameters)));
+    return this.#do(sql, () => allRows(this.#reading(sql), this.#bound(parameters)));
   }
 
   value(sql: string, ...parameters: SqlParameters): SqlValue | undefined {
-    return this.#do(() => firstColumn(this.#reading(sql), this.#bound(parameters)));
+    return this.#do(sql, () => firstColumn(this.#reading(sql), this.#bound(parameters)));
   }
 
-  #do<T>(statement: () => T): T {
+  #do<T>(sql: string, statement: () => T): T {
     try {
       this.#transactions.restore();
-      return statement();
+      return this.#around(sql, statement);
     } catch (error) {
       throw toNativeError(error);
     }

@@ -6,6 +6,7 @@
 import type { Header } from '@gaios/machine';
 
 import type { ReadDatabase } from '../base/machine-database.ts';
+import { DEFINITIONS, StoredDates } from './stored-dates.ts';
 
 export interface SchemaFacts {
   /** The tables for sessions, timers, events and effects exist. */
@@ -15,12 +16,16 @@ export interface SchemaFacts {
   /** Also true if a table only has the word "deferred" in its definition. */
   readonly mayDeferKeys: boolean;
   readonly hasVirtualTables: boolean;
+  /** ANALYZE has run. */
+  readonly hasStatistics: boolean;
+  readonly storedDates: StoredDates;
 }
 
 const SCHEMA_FACTS = `
 SELECT total(name = 'gaios_header') AS store, total(name = 'gaios_rows') AS strict,
   total(sql LIKE '%deferred%' AND name <> 'gaios_deferred') AS deferring,
-  total(sql LIKE 'CREATE VIRTUAL%') AS virtual
+  total(sql LIKE 'CREATE VIRTUAL%') AS virtual, total(name = 'sqlite_stat4') AS statistics,
+  (${DEFINITIONS}) AS definitions
 FROM (SELECT * FROM sqlite_schema UNION ALL SELECT * FROM sqlite_temp_schema) WHERE type = 'table'`;
 
 export class Cache {
@@ -37,12 +42,15 @@ export class Cache {
   /** Undefined in a batch that may have changed the schema, or before which nobody has asked. */
   get schema(): SchemaFacts | undefined {
     if (this.#schema !== undefined || !this.#transactions.isSettled) return this.#schema;
-    const { store, strict, deferring, virtual } = this.#reads.get(SCHEMA_FACTS) ?? {};
+    const { store, strict, deferring, virtual, statistics, definitions } =
+      this.#reads.get(SCHEMA_FACTS) ?? {};
     return (this.#schema = {
       hasStore: store !== 0,
       isStrict: strict !== 0,
       mayDeferKeys: deferring !== 0,
       hasVirtualTables: virtual !== 0,
+      hasStatistics: statistics !== 0,
+      storedDates: new StoredDates(definitions as string),
     });
   }
 

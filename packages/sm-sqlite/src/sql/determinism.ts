@@ -1,42 +1,96 @@
 /**
- * Refuses SQL whose result differs between replicas: random numbers, the current time, and the history of a connection.
- * The date functions remain available for explicit times.
+ * Replaces the SQL functions whose result differs between replicas: random numbers, the current time, and the history of a
+ * connection. A statement gets time and random numbers from its `Source`. Without one, these functions fail.
  */
 
 import Database from 'better-sqlite3';
 import { GaiosError } from '@gaios/sm-base';
 
-/** `total_changes` counts from the opening of the connection, and cannot be reset. */
-const REFUSED = [
-  'random',
-  'randomblob',
-  'current_time',
-  'current_date',
-  'current_timestamp',
-  'total_changes',
-];
+interface Stream {
+  bytes(count: number): Buffer;
+}
+
+export interface Source {
+  readonly nowMs: number;
+  /** Starts the statement's stream from its beginning. */
+  readonly random: () => Stream;
+  /** Whether a call of this date function with `count` arguments may come from the schema (stored-dates.ts). */
+  readonly mayStore?: (name: string, count: number) => boolean;
+}
+
+const KEYWORDS = { current_date: 'date', current_time: 'time', current_timestamp: 'datetime' };
 
 const DATES = ['date', 'time', 'datetime', 'julianday', 'unixepoch', 'strftime', 'timediff'] as const;
 
-/** The index of the argument with the time. Without this argument, a date function uses the current time. */
-const firstTime = (name: string): number => (name === 'strftime' ? 1 : 0);
+/** A rule of execution, and so not an option. */
+const RANDOM_BYTES_MAX = 16 * 1024 * 1024;
 
-export const refuseChance = (database: Database.Database): void => {
-  for (const name of REFUSED) {
-    database.function(name, { varargs: true }, () => {
-      throw notDeterministic(name);
+export class SqlFunctions {
+  /** The source of the running statement, once a function has needed it. */
+  used: Source | undefined;
+  #source: Source | undefined;
+  #stream: Stream | undefined;
+  readonly #plain = new PlainFunctions();
+
+  constructor(database: Database.Database) {
+    // SQLite itself keeps a function out of indexes and generated columns unless it is `deterministic`.
+    const options = { varargs: true };
+    // It counts from the opening of the connection, and cannot be reset.
+    database.function('total_changes', options, () => {
+      throw notDeterministic('total_changes');
     });
+    database.function('random', options, () => this.#draw('random', 8).readBigInt64BE());
+    database.function('randomblob', options, (count) => this.#draw('randomblob', Number(count)));
+    for (const [keyword, name] of Object.entries(KEYWORDS))
+      database.function(keyword, options, () => this.#plain.call(name, [timeOf(this.#use(keyword))]));
+    for (const name of DATES)
+      database.function(name, { ...options, deterministic: true, safeIntegers: true }, (...args) =>
+        this.#plain.call(name, this.#withTime(name, args)),
+      );
   }
-  const plain = new PlainFunctions();
-  for (const name of DATES) {
-    database.function(name, { varargs: true, deterministic: true, safeIntegers: true }, (...args) => {
-      const [first, ...others] = args.slice(firstTime(name));
-      if (first === undefined || isOneOf(CLOCK, first) || others.some((each) => isOneOf(LOCAL, each)))
-        throw notDeterministic(`${name} with the current time or the local time zone`);
-      return plain.call(name, args);
-    });
+
+  during<T>(source: Source | undefined, statement: () => T): T {
+    const { used } = this;
+    const [outer, stream] = [this.#source, this.#stream];
+    this.#source = source;
+    this.used = this.#stream = undefined;
+    try {
+      return statement();
+    } finally {
+      [this.used, this.#source, this.#stream] = [used, outer, stream];
+    }
   }
-};
+
+  #use(called: string): Source {
+    if (this.#source === undefined) throw notDeterministic(called);
+    return (this.used = this.#source);
+  }
+
+  #draw(name: string, count: number): Buffer {
+    this.#stream ??= this.#use(name).random();
+    if (count > RANDOM_BYTES_MAX)
+      throw new GaiosError('INVALID_ARGUMENT', `randomblob gives at most ${RANDOM_BYTES_MAX} bytes`);
+    return this.#stream.bytes(count >= 1 ? Math.trunc(count) : 1);
+  }
+
+  /** Puts the source's time wherever SQLite would read the clock. */
+  #withTime(name: string, args: readonly unknown[]): readonly unknown[] {
+    const start = name === 'strftime' ? 1 : 0;
+    const end = name === 'timediff' ? 2 : start + 1;
+    const [times, modifiers] = [args.length > start ? args.slice(start, end) : ['now'], args.slice(end)];
+    const isLocal = (each: unknown): boolean => isOneOf(LOCAL, each);
+    if (!isOneOf(CLOCK, times[0]) && !CLOCK.has(wordOf(times[1])) && !args.slice(start + 1).some(isLocal))
+      return args;
+    const source = this.#use(`${name} with the current time or the local time zone`);
+    if (modifiers.some(isLocal)) throw notDeterministic(`${name} with the local time zone`);
+    if (source.mayStore?.(name, args.length) === true) throw stored(name);
+    const given = times.map((each) => (CLOCK.has(wordOf(each)) ? timeOf(source) : each));
+    if (name !== 'timediff' && wordOf(times[0]).startsWith('subsec')) modifiers.push('subsec');
+    return [...args.slice(0, start), ...given, ...modifiers];
+  }
+}
+
+const timeOf = ({ nowMs }: Source): string => new Date(nowMs).toISOString();
 
 /** Arguments that stand for the current time. */
 const CLOCK = new Set(['now', 'subsec', 'subsecond']);
@@ -61,8 +115,16 @@ export const forgetter = (database: Database.Database): (() => void) => {
 };
 
 /** Compares as SQLite does: a blob counts as text, and text ends at the first NUL. */
-const isOneOf = (words: ReadonlySet<string>, arg: unknown): boolean =>
-  words.has(String(arg).replace(/\0.*/s, '').trim().toLowerCase());
+const wordOf = (arg: unknown): string => String(arg).replace(/\0.*/s, '').toLowerCase();
+
+const isOneOf = (words: ReadonlySet<string>, arg: unknown): boolean => words.has(wordOf(arg).trim());
+
+const stored = (called: string): GaiosError =>
+  new GaiosError(
+    'NOT_DETERMINISTIC',
+    `an index, generated column or CHECK calls ${called}(), and must not depend on the current time. If 'now' is meant for another call of ${called}(), write CURRENT_TIMESTAMP in its place`,
+    { facts: { reason: 'called', called } },
+  );
 
 const notDeterministic = (called: string): GaiosError =>
   new GaiosError('NOT_DETERMINISTIC', `SQL calls ${called}, whose result differs between replicas`, {

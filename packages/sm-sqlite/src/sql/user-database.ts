@@ -1,6 +1,7 @@
 /** The database as users' code gets it in operations and migrations: it checks their SQL, and tracks their savepoints. */
 
 import { types } from 'node:util';
+import { agreedValues } from '@gaios/machine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
 
 import type {
@@ -14,6 +15,8 @@ import type {
 import { asArrays } from '../base/machine-database.ts';
 import { legacyObjectionTo } from '../legacy/sql-rules.ts';
 import type { Cache } from './cache.ts';
+import type { SqlFunctions } from './determinism.ts';
+import { DEFINITIONS, StoredDates } from './stored-dates.ts';
 import type { BatchDatabase, StrictBatches } from './strict-batches.ts';
 import { objectionTo, type SqlRules } from './rules.ts';
 import type { Summary } from './summary.ts';
@@ -28,6 +31,7 @@ export interface OwnDatabase extends MachineDatabase, BatchDatabase {
   /** The same connection, for use outside a transaction. */
   readonly reads: ReadDatabase;
   readonly cache: Cache;
+  readonly functions: SqlFunctions;
   /** Whether users' whole numbers are bound as INTEGER (parameters.ts). */
   bindsIntegers: boolean;
   /** Users' parameters as they are to be bound. */
@@ -68,6 +72,9 @@ export class UserDatabase implements MachineDatabase {
   #before: StatementListener | undefined;
   #isMigration = false;
   #isStrict = false;
+  /** Whether SQL gets the agreed time and random numbers. */
+  #agrees = false;
+  #storedDates: StoredDates | undefined;
   /** Counts the statements that may have changed the schema or its statistics. */
   #schemaChanges = 0;
   #savepoints: Savepoint[] = [];
@@ -97,6 +104,8 @@ export class UserDatabase implements MachineDatabase {
     database.#before = undefined;
     database.#isMigration = kind === 'migration';
     database.#isStrict = false;
+    database.#agrees = false;
+    database.#storedDates = undefined;
     database.#savepoints = [];
     database.#listeners = [];
   }
@@ -105,12 +114,13 @@ export class UserDatabase implements MachineDatabase {
   static beginPart(
     database: MachineDatabase,
     kind: 'operation' | 'migration',
-    isStrict: boolean,
+    { isStrict, agrees }: { readonly isStrict: boolean; readonly agrees: boolean },
     before?: StatementListener,
   ): void {
     if (!(#own in database)) return;
     UserDatabase.begin(database, kind);
     database.#isStrict = isStrict;
+    database.#agrees = agrees;
     database.#before = before;
     database.#own.forget();
   }
@@ -122,20 +132,23 @@ export class UserDatabase implements MachineDatabase {
 
   get(sql: string, ...parameters: SqlParameters): Row | undefined {
     if (!this.#isInTransaction) return this.#own.reads.get(sql, ...parameters);
-    this.#checkFirst(sql, parameters);
-    return this.#own.get(sql, ...this.#own.bound(parameters));
+    return this.#agreeing(this.#checkFirst(sql, parameters), () =>
+      this.#own.get(sql, ...this.#own.bound(parameters)),
+    );
   }
 
   all(sql: string, ...parameters: SqlParameters): Row[] {
     if (!this.#isInTransaction) return this.#own.reads.all(sql, ...parameters);
-    this.#checkFirst(sql, parameters);
-    return this.#own.all(sql, ...this.#own.bound(parameters));
+    return this.#agreeing(this.#checkFirst(sql, parameters), () =>
+      this.#own.all(sql, ...this.#own.bound(parameters)),
+    );
   }
 
   value(sql: string, ...parameters: SqlParameters): SqlValue | undefined {
     if (!this.#isInTransaction) return this.#own.reads.value(sql, ...parameters);
-    this.#checkFirst(sql, parameters);
-    return this.#own.value(sql, ...this.#own.bound(parameters));
+    return this.#agreeing(this.#checkFirst(sql, parameters), () =>
+      this.#own.value(sql, ...this.#own.bound(parameters)),
+    );
   }
 
   array(sql: string, ...parameters: SqlParameters): unknown {
@@ -154,6 +167,7 @@ export class UserDatabase implements MachineDatabase {
       return finished(body());
     } catch (error) {
       if (this.#schemaChanges > schemaChanges) this.#own.exec(CHANGE_OF_SCHEMA);
+      this.#storedDates = undefined;
       this.#own.run('ROLLBACK TO gaios_nested');
       throw error;
     } finally {
@@ -163,8 +177,9 @@ export class UserDatabase implements MachineDatabase {
 
   run(sql: string, ...parameters: SqlParameters): RunResult {
     if (!this.#isInTransaction) throw ended();
-    this.#checkFirst(sql, parameters);
-    return this.#own.run(sql, ...this.#own.bound(parameters));
+    return this.#agreeing(this.#checkFirst(sql, parameters), () =>
+      this.#own.run(sql, ...this.#own.bound(parameters)),
+    );
   }
 
   /** Each statement is checked at its turn, so a failure leaves the same changes as one of SQLite does. */
@@ -173,8 +188,21 @@ export class UserDatabase implements MachineDatabase {
     for (const summary of this.#own.summarize(sql)) {
       this.#check(summary, true);
       this.#before?.(summary);
-      this.#execute(summary);
+      this.#agreeing(summary, () => this.#execute(summary));
     }
+  }
+
+  /** Each statement has its own random stream, so that it can be redone by itself. */
+  #agreeing<T>(summary: Summary | undefined, statement: () => T): T {
+    const { nowMs = 0, nextStream } = agreedValues() ?? {};
+    if (!this.#agrees || nextStream === undefined || summary === undefined) return statement();
+    const { sql, isAboutRows } = summary;
+    const own = this.#own;
+    const dates =
+      this.#storedDates ?? own.cache.schema?.storedDates ?? new StoredDates(own.value(DEFINITIONS) as string);
+    this.#storedDates = isAboutRows ? dates : undefined;
+    const mayStore = (name: string, count: number): boolean => dates.mayStore(sql, isAboutRows, name, count);
+    return own.functions.during({ nowMs, random: nextStream(), mayStore }, statement);
   }
 
   #execute({ sql, control }: Summary): void {
@@ -194,12 +222,13 @@ export class UserDatabase implements MachineDatabase {
   }
 
   /** better-sqlite3 compiles the first statement, and throws if there is another. */
-  #checkFirst(sql: string, parameters: SqlParameters): void {
+  #checkFirst(sql: string, parameters: SqlParameters): Summary | undefined {
     const first = this.#own.summarize(sql)[0];
-    if (first === undefined) return;
+    if (first === undefined) return undefined;
     this.#check(first, false);
     this.#before?.(first, parameters);
     if (!first.isAboutRows) this.#own.cache.forgetSchema();
+    return first;
   }
 
   #check(summary: Summary, isExec: boolean): void {

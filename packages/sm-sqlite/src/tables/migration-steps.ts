@@ -38,13 +38,13 @@ export class MigrationSteps {
     this.#rules = rules;
   }
 
-  run(user: MachineDatabase, step: Migration, isStrict: boolean): void {
+  run(user: MachineDatabase, step: Migration, isStrict: boolean, agrees = false): void {
     const own = UserDatabase.unrestricted(user);
     const { revision, isNew, isChosen } = this.#rules;
     const isRevised = isStrict && revision > 1;
     const guard = isNew || (isChosen && revision === 1) ? undefined : lossGuard(own, isStrict);
     const before = isRevised ? (summary: Summary): void => this.#obey(own, summary) : guard;
-    UserDatabase.beginPart(user, 'migration', isStrict, before);
+    UserDatabase.beginPart(user, 'migration', { isStrict, agrees: isStrict && agrees }, before);
     const result: unknown =
       typeof step === 'string' ? user.exec(step) : step(withOptions(user, this.#options));
     if (isUnfinished(result) && !(isChosen && revision === 1))

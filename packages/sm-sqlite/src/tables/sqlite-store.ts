@@ -17,8 +17,9 @@ import { UserDatabase } from '../sql/user-database.ts';
 /**
  * The highest format. Format 2 has `gaios_rows`, and is written once a strict class is in force. Format 3 has a revision in
  * its header, which Gaios 0.3.0 would ignore.
+ * Format 4 has revision 3. Gaios 0.4.0 would not notice that in the header.
  */
-const FORMAT = 3;
+const FORMAT = 4;
 
 const TABLES = `
 CREATE TABLE gaios_header (id INTEGER PRIMARY KEY, format INTEGER NOT NULL, header BLOB NOT NULL) STRICT, WITHOUT ROWID;
@@ -100,7 +101,7 @@ export class SqliteStore implements Store {
   }
 
   writeHeader(header: Header): void {
-    const format = header.revision !== undefined ? 3 : header.strict === undefined ? 1 : 2;
+    const format = header.revision !== undefined ? header.revision + 1 : header.strict === undefined ? 1 : 2;
     this.#cache?.forgetHeader();
     this.#database.run('REPLACE INTO gaios_header VALUES (0, ?, ?)', format, encodeValue(header));
   }

@@ -1,7 +1,13 @@
 /** The database of a `StrictSqliteMachine`. Each handler runs within a savepoint, and each upgrade runs migrations. */
 
 import { fingerprintOf, replicaOf, STRICT, type Transaction, type UserState } from '@gaios/machine';
-import { invalid, type MigrationsCompared, type Takeover, type TakeoverPlan } from '@gaios/machine/internal';
+import {
+  invalid,
+  SQL_REVISION,
+  type MigrationsCompared,
+  type Takeover,
+  type TakeoverPlan,
+} from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 
 import { isOfStorage, messageOf, toGaiosError } from '../base/errors.ts';
@@ -34,6 +40,8 @@ export interface StrictTablesParts {
   readonly name: string;
   readonly migrations: readonly Migration[];
   readonly checksOrder: boolean;
+  /** The API level of the release, if the class comes from one. */
+  readonly level: number | undefined;
   readonly options: SqliteMachineOptions;
   readonly shared: SharedDatabase;
   /** Makes an object of the class that uses the same `shared`. Undefined if the class is not on SQLite. */
@@ -44,6 +52,7 @@ export interface StrictTablesParts {
 }
 
 export class StrictTables implements UserState {
+  readonly newestRevision = SQL_REVISION;
   readonly fields: readonly string[];
   readonly entryFields: readonly string[];
   readonly #parts: StrictTablesParts;
@@ -78,8 +87,9 @@ export class StrictTables implements UserState {
     const calls: unknown[] = [];
     own.run('SAVEPOINT gaios_handler');
     const watch = own.batches.watch(handler);
+    const rules = { isStrict: true, agrees: this.#agrees(revision) };
     let mayHaveAnalyzed = false;
-    UserDatabase.beginPart(user, 'operation', true, ({ isAboutRows }, parameters) => {
+    UserDatabase.beginPart(user, 'operation', rules, ({ isAboutRows }, parameters) => {
       hint?.(parameters);
       mayHaveAnalyzed ||= !isAboutRows;
       watch.beforeStatement();
@@ -194,6 +204,11 @@ export class StrictTables implements UserState {
     return result as T;
   }
 
+  /** Whether SQL gets the agreed time and random numbers. In older entries it failed, and must fail again. */
+  #agrees(revision: number): boolean {
+    return revision >= SQL_REVISION || (this.#parts.level ?? 1) >= 2;
+  }
+
   #migrate(user: MachineDatabase, rules: StepRules, legacySteps: number, alwaysChecksKeys = true): void {
     const { migrations } = this.#parts;
     const own = UserDatabase.unrestricted(user);
@@ -205,7 +220,7 @@ export class StrictTables implements UserState {
     for (const [index, migration] of migrations.entries()) {
       if (index < done) continue;
       try {
-        steps.run(user, migration, index >= legacySteps);
+        steps.run(user, migration, index >= legacySteps, this.#agrees(rules.revision));
         if (own.fault !== undefined) throw own.fault.error;
       } catch (error) {
         // Not by what the step throws, which may have any code.
