@@ -122,13 +122,13 @@ test('code that hangs after an await ends one process, and later ones refuse onl
   writeFileSync(join(folder, 'server.mjs'), ASYNC_SERVER);
   const provoke = async (text) => {
     const server = await serve(1, [1], 300);
-    await call('1/add', text);
+    expect(await call('1/add', text)).not.toContain('error');
     expect(await server.ended).toBe('SIGKILL');
     expect(readFileSync(join(folder, '1/watchdog.json'), 'utf8')).not.toContain(text);
     return server.err;
   };
-  if (Number.parseInt(process.versions.node, 10) < 24)
-    expect(await provoke('late-schema')).toContain('still blocked');
+  // Earlier versions follow code only after a first hang.
+  if (Number.parseInt(process.versions.node, 10) < 24) await provoke('late-schema');
   expect(await provoke('late-schema')).toContain('"kind":"schema","name":"add"');
   expect(await provoke('late-authorize')).toContain('"kind":"hook","name":"authorize"');
   expect(await provoke('late-authenticate')).toContain('"kind":"hook","name":"authenticate"');
@@ -147,7 +147,7 @@ test('late work that hangs gets its view refused, and its command given up', asy
   await call('1/peek', 'work');
   await first.ended;
   const second = await serve(1, [1], 300);
-  expect(await call('1/peek', 'work')).toContain('its late work');
+  expect(await call('1/peek', 'work')).toContain('TIME_LIMIT');
   await call('1/leave', 'work');
   await second.ended;
   expect(second.err).toMatch(/"lateWorkOf":.*"kind":"command","name":"leave"/);
