@@ -36,6 +36,17 @@ const groups = (): (readonly number[])[] => asked.map((each) => each.groups);
 /** Lets microtasks and one round of the event loop run. */
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
 
+test('a commit that comes alone starts in the same turn', async () => {
+  for (const count of [1, 2]) {
+    const committed = queue.add(write(count));
+    await Promise.resolve();
+    expect(asked).toHaveLength(count);
+    asked.at(-1)?.resolve();
+    await committed;
+    await turn();
+  }
+});
+
 test('commits of one turn form one transaction, and those that arrive meanwhile the next', async () => {
   const all = [queue.add(write(1)), queue.add(write(2))];
   await turn();
