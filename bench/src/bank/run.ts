@@ -21,7 +21,7 @@ interface Row extends Work {
 
 const ACCOUNTS = 100_000;
 const ACCOUNTS_QUICK = 5_000;
-const STORES = ['memory', 'sqlite'] as const;
+const STORES = ['memory', 'sqlite', 'drizzle', 'prepared'] as const;
 const WAYS = ['procedure', 'statements'] as const;
 
 const USUAL = { spread: 'even', clients: CALLERS_MAX, stores: ['memory', 'sqlite'], ways: WAYS } as const;
@@ -47,11 +47,15 @@ const starter =
       plan,
       build,
       callersOf(plan, { store }),
-      new URL(`${store}-server.js`, import.meta.url),
+      new URL(`${store === 'prepared' ? 'drizzle' : store}-server.js`, import.meta.url),
     );
 
+/** Drizzle runs only on this checkout, since a version without the adapter would fail all rows. */
+const buildsFor = (builds: readonly Build[], store: GaiosTarget['store']): Build[] =>
+  builds.filter(({ isVersion }) => !isVersion || store === 'memory' || store === 'sqlite');
+
 const gaiosSides = (plan: Plan, builds: readonly Build[], store: GaiosTarget['store']): Side<Row>[] =>
-  ownSides(builds, starter(plan, store)).map((side) => ({
+  ownSides(buildsFor(builds, store), starter(plan, store)).map((side) => ({
     ...side,
     variant: store,
     measures: ({ id, stores }) => stores.includes(store) && plan.wants(`${id}/${store}`),

@@ -4,7 +4,7 @@
  * rows that the other did not know.
  */
 
-import { cpSync, existsSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Child, profiled } from './child.ts';
@@ -43,7 +43,11 @@ export const isBuilt = (folder: string): boolean =>
 
 const openVersion = async (source: string, parentFolder: string): Promise<Build> => {
   const root = isCommit(source) ? await buildRelease(source) : resolve(source);
-  const folder = makeFolder(parentFolder);
+  const outer = makeFolder(parentFolder);
+  // The benchmarks of older versions have no zod.
+  mkdirSync(join(outer, 'node_modules'));
+  symlinkSync(new URL('../node_modules/zod', OWN_BUILD), join(outer, 'node_modules', 'zod'));
+  const folder = join(outer, 'bench');
   cpSync(OWN_BUILD, folder, { recursive: true });
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   symlinkSync(join(root, 'bench', 'node_modules'), join(folder, 'node_modules'));

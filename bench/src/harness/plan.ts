@@ -139,7 +139,14 @@ const published = [
 ];
 /** The rows of `bench headline`, which docs/benchmarks.md publishes. Each list is one table, and the most important come first. */
 export const headline: readonly (readonly string[])[] = [
-  ['hot', 'even', 'shared', 'one', 'read'].flatMap((work) => [`bank/${work}/memory`, `bank/${work}/sqlite`]),
+  [
+    ...['hot', 'even', 'shared', 'one', 'read'].flatMap((work) => [
+      `bank/${work}/memory`,
+      `bank/${work}/sqlite`,
+    ]),
+    'bank/even/drizzle',
+    'bank/even/prepared',
+  ],
   ['jobs/w4', 'jobs/w50'],
   ['clients/set/c100', 'clients/get/c100'],
   ['machine/strict/c100'],

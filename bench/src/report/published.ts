@@ -10,6 +10,8 @@ const titles: Readonly<Record<string, string>> = {
   'bank/hot/sqlite': 'hot accounts, on SQLite',
   'bank/even/memory': 'even accounts, in memory',
   'bank/even/sqlite': 'even accounts, on SQLite',
+  'bank/even/drizzle': 'even accounts, through Drizzle',
+  'bank/even/prepared': 'even accounts, through Drizzle, prepared',
   'bank/one/memory': 'one caller, in memory',
   'bank/one/sqlite': 'one caller, on SQLite',
   'bank/shared/memory': 'even accounts, one shared client, in memory',
