@@ -223,9 +223,6 @@ importers:
       '@opentelemetry/api':
         specifier: ~1.9.0
         version: 1.9.1
-      drizzle-orm:
-        specifier: 0.45.4
-        version: 0.45.4(@opentelemetry/api@1.9.1)(@types/better-sqlite3@9.6.0)(better-sqlite3@13.2.0)(kysely@0.28.21)
       gaios:
         specifier: workspace:*
         version: link:../packages/node
@@ -6066,13 +6063,6 @@ snapshots:
       '@esbuild-kit/esm-loader': 2.6.5
       esbuild: 0.25.12
       tsx: 4.23.15
-
-  drizzle-orm@0.45.4(@opentelemetry/api@1.9.1)(@types/better-sqlite3@9.6.0)(better-sqlite3@13.2.0)(kysely@0.28.21):
-    optionalDependencies:
-      '@opentelemetry/api': 1.9.1
-      '@types/better-sqlite3': 9.6.0
-      better-sqlite3: 13.2.0
-      kysely: 0.28.21
 
   drizzle-orm@0.45.4(@opentelemetry/api@1.9.1)(@types/better-sqlite3@9.6.0)(better-sqlite3@scripts+better-sqlite3)(kysely@0.28.21):
     optionalDependencies:
