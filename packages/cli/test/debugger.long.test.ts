@@ -76,9 +76,11 @@ const attach = async () => {
 /** The value of the expression at the call's only stop, and the call's result. */
 const stopOnce = async (editor: DebuggerClient, call: Promise<unknown>, expression: string, pauseMs = 0) => {
   const stop = editor.stops.length + 1;
-  const resumed = editor
-    .valueAt(stop, expression)
-    .finally(() => sleep(pauseMs).then(() => editor.post('Debugger.resume')));
+  const resumed = editor.valueAt(stop, expression).then(async (value) => {
+    await sleep(pauseMs);
+    await editor.post('Debugger.resume');
+    return value;
+  });
   const both = await Promise.all([resumed, call]);
   expect(editor.stops).toHaveLength(stop);
   return both;

@@ -87,5 +87,5 @@ export {
   toJson,
 } from '@gaios/services/internal';
 export { nodeLoader } from './release-loader.ts';
-export { amountText, bytesText } from '@gaios/engine/internal';
+export { amountText, bytesText, systemClock } from '@gaios/engine/internal';
 export { PROGRESS_HEADER } from '@gaios/operations/internal';

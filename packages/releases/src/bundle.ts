@@ -6,13 +6,12 @@ import { fileURLToPath } from 'node:url';
 import type * as Esbuild from 'esbuild';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { ReleaseModules } from './api.ts';
-import { rememberRoot } from './inline-map.ts';
 import { addonsIn, importOf, isLibrary, mistakeOf, usesIn, type Mistake } from './mistakes.ts';
 import { codeByFile, hasComputedImport, ownFilesIn } from './mistakes.ts';
 import { MARKED, NO_ENVIRONMENT, OF_THE_SERVER, UNMARKED, WARNINGS } from './mistakes.ts';
 import { withNotes } from './notes.ts';
 import type { ReleaseParts } from './pack.ts';
-import { locator } from './positions.ts';
+import { locator, rememberRoot } from './positions.ts';
 import { readSqlFile } from './sql-files.ts';
 import { usedGlobals } from './used-globals.ts';
 

@@ -9,11 +9,10 @@ import { GaiosError, printable } from '@gaios/sm-base';
 import { API_LEVEL, PROCESS, type ReleaseModules } from './api.ts';
 import { classesOf } from './classes.ts';
 import { noticingReads } from './file-reads.ts';
-import { inlineMapOf } from './inline-map.ts';
 import { notesOf } from './notes.ts';
 import { inScope, ownScope, type Scope } from './own-global.ts';
 import { unpackRelease, type UnpackedRelease } from './pack.ts';
-import { locator, type Locate } from './positions.ts';
+import { inlineMapOf, locator, type Locate } from './positions.ts';
 import { registerScript } from './stacks.ts';
 
 /** A node needs its own release, the one in force, and a few more while it catches up. */

@@ -4,7 +4,6 @@ import type { MachineReplica, MachineStatus } from '@gaios/machine';
 import { NO_OBSERVER } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { Group } from '@gaios/engine/internal';
-import { isDebugged } from '../adapters/debugger.ts';
 import { smNameOf } from '../catalog/names.ts';
 import { Backlog } from './legacy/backlog.ts';
 import { CommandBatches } from './commands/batches.ts';
@@ -63,7 +62,7 @@ export class MachineEndpoint extends LocalMachine {
         return live()?.viewHint;
       },
       // The checks repeat a handler, and its breakpoints. A test must have the same outcome under a debugger.
-      isChecking: shared.options.development && !(shared.isRealTime === true && isDebugged()),
+      isChecking: shared.options.development && !shared.userCode.isDebugged,
       failed: (failure, reply) => {
         times.replied(reply);
         failures.failed(failure, reply);

@@ -4,6 +4,7 @@
  */
 
 import { isThenable } from '@gaios/engine/internal';
+import { isDebugged } from '../../adapters/debugger.ts';
 import { TIMED_OUT, TimeLimit } from '../../adapters/time-limit.ts';
 import type { Hang, OtherRun } from '../../api/watchdog.ts';
 import { SparseLog } from '../../util/sparse-log.ts';
@@ -44,6 +45,11 @@ export class UserCode {
     this.#guesses = isReleased && context.isRealTime === true;
     this.asyncRuns = new AsyncRuns(context);
     this.#log = new SparseLog(context);
+  }
+
+  /** Whether the code may stop at a breakpoint while the time goes on. */
+  get isDebugged(): boolean {
+    return this.#context.isRealTime === true && isDebugged();
   }
 
   get hasLostPeer(): boolean {

@@ -7,7 +7,6 @@ import type { Definition, ViewQuery } from '@gaios/machine';
 import { sharedFileOf, type SharedFile } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { TimeLeft } from '@gaios/engine/internal';
-import { isDebugged } from '../../adapters/debugger.ts';
 import type { MachinesContext } from '../context.ts';
 import type { HandlerTimes } from '../load/handler-times.ts';
 import type { LocalMachine } from '../local-machine.ts';
@@ -60,7 +59,8 @@ export class Views {
   read(call: ViewCall): Promise<Answered> {
     const { machine, definition, query } = call;
     // A debugger does not reach into a reader.
-    if (this.#context.isRealTime !== true || !definition.isStrict || isDebugged()) return onNode(call, query);
+    if (this.#context.isRealTime !== true || !definition.isStrict || machine.shared.userCode.isDebugged)
+      return onNode(call, query);
     const silences = this.#silencesOf(call);
     const run = { kind: 'view', smId: definition.smId, name: query.name } as const;
     if (machine.shared.userCode.isRefused(run, definition.release?.hash))
@@ -103,7 +103,8 @@ export class Views {
   /** Whether `read` would use a reader now. */
   isForReader(call: ViewCall): boolean {
     const { machine, definition } = call;
-    if (this.#context.isRealTime !== true || this.#pool === undefined || isDebugged()) return false;
+    if (this.#context.isRealTime !== true || this.#pool === undefined || machine.shared.userCode.isDebugged)
+      return false;
     if (definition.release === undefined || !machine.replica.hasFiles) return false;
     return this.#silencesOf(call) > 0 || this.#needsReader(call);
   }
