@@ -1,5 +1,5 @@
 /** `@gaios/releases/internal`: wiring for the other packages of Gaios. It may change in any release. */
-export type { ReleaseModules } from './api.ts';
+export { API_LEVEL, type ReleaseModules } from './api.ts';
 export { buildRelease, isSource, type BuildOptions } from './build.ts';
 export { changedBuiltIns } from './built-ins.ts';
 export { exportsOf, type Exports, type ModuleExports } from './exports.ts';

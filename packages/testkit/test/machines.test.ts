@@ -176,6 +176,16 @@ test('a migration that fails is named, and leaves no folder', () => {
   expect([folder, existsSync(folder)]).toEqual([expect.stringContaining('gaios-test-'), false]);
 });
 
+test('SQL has the time of the test', async () => {
+  class Clock extends OnSqlite {
+    static smId = 1;
+    now = this.command(() => this.database.value('SELECT CURRENT_TIMESTAMP'));
+  }
+  const machines = start([Clock]);
+  machines.advance(DAY_MS);
+  expect(await machines.machine(Clock).now()).toBe('2030-01-02 00:00:00');
+});
+
 class Spin extends InMemory {
   static smId = 1;
   begin = this.command(() => this.again.set('', 0));

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { busyChannels, waitingIn, type Channel, type ChannelStep } from '@gaios/machine';
 import type { MachineTarget } from '@gaios/machine/caller';
 import { invalid, type Release } from '@gaios/machine/internal';
+import { API_LEVEL } from '@gaios/releases/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { SeededRandom } from '../ports/seeded-random.ts';
 import { construct, isOnSqlite } from '../sim/typed/objects.ts';
@@ -30,7 +31,7 @@ export class Replicas implements Shared {
   #isClosed = false;
 
   constructor(classes: Release['classes'], options: Record<'seed' | 'nowMs' | 'groupCount', number>) {
-    this.release = { hash: 'imported', bytes: new Uint8Array(), classes };
+    this.release = { hash: 'imported', bytes: new Uint8Array(), level: API_LEVEL, classes };
     this.random = new SeededRandom(options.seed);
     this.nowMs = options.nowMs;
     this.#groupCount = options.groupCount;
