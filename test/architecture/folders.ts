@@ -220,6 +220,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'sim/typed',
     ],
     '.': [
+      'unit',
       'ports',
       'conformance',
       'lab',

@@ -1,0 +1,150 @@
+/** The project of `gaios init --template sqlite`, with the assembled package and this workspace's tools. Needs a build. */
+
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
+import { launchBrowser } from '../support/browser.ts';
+import { needs } from '../support/needs.ts';
+import { freePorts, Project, root } from './project.ts';
+
+const LONG_MS = 300_000;
+let scratch, project;
+const read = (file) => readFileSync(join(project.folder, file), 'utf8');
+
+beforeAll(async () => {
+  scratch = realpathSync(mkdtempSync(join(tmpdir(), 'gaios-template-')));
+  // One folder up, so that nothing is written into the workspace.
+  symlinkSync(join(root, 'node_modules'), join(scratch, 'node_modules'));
+  const modules = join(scratch, 'shop/node_modules');
+  const PATH = `${modules}/.bin:${root}node_modules/.bin:${process.env['PATH']}`;
+  project = new Project(join(scratch, 'shop'), { PATH });
+  await project.run(`node ${root}packages/cli/dist/main.js init . --template sqlite --gaios unused
+    node -e "import('${root}scripts/assemble.mjs').then(({ assemble }) => assemble('${modules}/gaios/dist'))"`);
+  cpSync(join(root, 'package.json'), join(modules, 'gaios/package.json'));
+  mkdirSync(join(modules, '.bin'));
+  symlinkSync('../gaios/dist/bin.js', join(modules, '.bin/gaios'));
+  symlinkSync(join(root, 'packages/testkit/node_modules/zod'), join(modules, 'zod'));
+}, LONG_MS);
+afterEach(() => Project.killAll());
+afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+
+test(
+  'its types and tests pass, it builds, and its migrations are current',
+  async () => {
+    expect(await project.run('npm test')).toMatch(/pass 4\b/);
+    expect(await project.run('gaios build src/machines.ts')).toContain('Shop');
+    expect(await project.run('npm run generate')).toContain('No schema changes');
+    const [own, tested] = [read('package.json'), read('node_modules/gaios/package.json')].map((text) =>
+      JSON.parse(text),
+    );
+    expect(own.dependencies['drizzle-orm']).toBe(`^${tested.devDependencies['drizzle-orm']}`);
+    expect(own.devDependencies['drizzle-kit']).toBe(`^${tested.devDependencies['drizzle-kit']}`);
+  },
+  LONG_MS,
+);
+
+needs('chromium')(
+  'its page shows what the client, an import and its buttons do',
+  async () => {
+    const moved = await freePorts();
+    for (const file of ['src/page.html', 'src/page.ts', 'src/client.ts'])
+      project.write(file, moved(read(file)));
+    const flags = `--development --node-id 1 --nodes 1=127.0.0.1:7101 --data-dir data \
+    --clients-address 127.0.0.1:7301 --clients-origins http://127.0.0.1:7600`;
+    await project.start(moved(`npm start -- ${flags} 2>&1`)).prints(/master|leader|started/);
+    await project.start('npm run page').prints(/The page is at/);
+    const browser = await launchBrowser();
+    try {
+      const page = await browser.newPage();
+      page.setDefaultTimeout(90_000);
+      const row = (hasText) => page.getByRole('listitem').filter({ hasText });
+      await page.goto(moved('http://127.0.0.1:7600/'));
+      await project.run('npm run client');
+      await row('2 × Green tea: paid').waitFor();
+      await project.run(moved(/^npx (gaios import .*)/m.exec(read('README.md'))[1]));
+      await row('Mug, blue at 9.00: 25 left').getByRole('button').click();
+      await row('1 × Mug, blue: paid').getByRole('button').click();
+      await row('1 × Mug, blue: shipped').waitFor();
+      await row('24 left').waitFor();
+    } finally {
+      await browser.close();
+    }
+  },
+  LONG_MS,
+);
+
+test('Node.js imports the generated migrations without tsx, too', async () => {
+  const script = "import('./src/drizzle/migrations.js').then((each) => console.log(each.default.migrations))";
+  expect(await project.run(`node --import gaios/register -e "${script}"`)).toContain('CREATE TABLE');
+});
+
+const TAXED = `import { Shop } from './src/machines.ts';
+import { tax } from './tax.js';
+export class Taxed extends Shop {
+  called = this.command((): number => {
+    return tax();
+  });
+  uncalled = this.command((): number => {
+    return 0;
+  });
+}
+`;
+
+const TEST = `import assert from 'node:assert/strict';
+import { TestMachines } from 'gaios/testkit/machines';
+const { Taxed } = await import('./taxed.ts');
+test('the shop', async () => {
+  const machines = new TestMachines([Taxed]);
+  const shop = machines.machine(Taxed);
+  assert.equal(await shop.called(), 7);
+  assert.equal(tax.mock.calls.length, 1);
+  await shop.addProducts([{ sku: 'a', name: 'A', priceCents: 5, stock: 1 }]);
+  await shop.place({ sku: 'a', quantity: 1 });
+  assert.throws(() => machines.effects(Taxed, 'charge')[0].answer(null), /NOT NULL/);
+  assert.deepEqual(await shop.latestOrders(), [{ id: 1, name: 'A', quantity: 1, status: 'placed' }]);
+  machines.close();
+});`;
+
+test.each([
+  {
+    name: 'jest',
+    config: `export default { extensionsToTreatAsEsm: ['.ts'], moduleNameMapper: { '^(\\\\./\\\\w+)\\\\.js$': '$1' },
+      transform: { '\\\\.ts$': '@swc/jest', '\\\\.sql$': 'gaios/testkit/sql' } };`,
+    head: `import { jest, test } from '@jest/globals';
+      const tax = jest.fn(() => 7);
+      jest.unstable_mockModule('./tax.js', () => ({ tax }));`,
+    command: 'NODE_OPTIONS=--experimental-vm-modules jest --cacheDirectory .cache --coverage',
+  },
+  {
+    name: 'vitest',
+    config: `import { sqlFiles } from 'gaios/testkit/sql'; export default { plugins: [sqlFiles()] };`,
+    head: `import { test, vi } from 'vitest';
+      import { tax } from './tax.js';
+      vi.mock('./tax.js', () => ({ tax: vi.fn(() => 7) }));`,
+    command: 'vitest run --coverage --coverage.reporter lcov',
+  },
+  {
+    name: 'node',
+    // Once a module is mocked, Node.js 20 resolves packages as `require` does. So Gaios comes first.
+    head: `import { mock, test } from 'node:test';
+      import 'gaios';
+      const tax = mock.fn(() => 7);
+      mock.module('./tax.js', { namedExports: { tax } });`,
+    command: `tsx --import gaios/register --enable-source-maps --experimental-test-module-mocks --experimental-test-coverage \
+      --test-reporter lcov --test-reporter-destination coverage/lcov.info --test-reporter tap --test-reporter-destination stdout --test`,
+  },
+])(
+  'coverage, mocks and the generated migrations work in $name',
+  async ({ name, config, head, command }) => {
+    project.write('taxed.ts', TAXED);
+    project.write('tax.js', 'export const tax = () => 19;');
+    project.write(`${name}.test.js`, `${head}\n${TEST}`);
+    if (config !== undefined) project.write(`${name}.config.js`, config);
+    const timeout = name === 'node' ? '' : `--testTimeout ${LONG_MS}`;
+    await project.run(`rm -rf coverage && mkdir coverage && ${command} ${timeout} ${name}.test.js`);
+    const lines = /SF:taxed\.ts\n(.*?)end_of_record/s.exec(read('coverage/lcov.info'))[1].split('\n');
+    expect(lines).toEqual(expect.arrayContaining(['DA:5,1', 'DA:8,0']));
+  },
+  LONG_MS,
+);
