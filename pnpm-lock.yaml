@@ -223,6 +223,12 @@ importers:
       '@opentelemetry/api':
         specifier: ~1.9.0
         version: 1.9.1
+      better-sqlite3:
+        specifier: link:../scripts/better-sqlite3
+        version: link:../scripts/better-sqlite3
+      drizzle-orm:
+        specifier: 0.45.4
+        version: 0.45.4(@opentelemetry/api@1.9.1)(@types/better-sqlite3@9.6.0)(better-sqlite3@scripts+better-sqlite3)(kysely@0.28.21)
       gaios:
         specifier: workspace:*
         version: link:../packages/node

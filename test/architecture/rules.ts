@@ -153,6 +153,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     ...BELOW_RUNTIME,
     '@gaios/storage-sqlite',
     '@gaios/sm-sqlite',
+    '@gaios/sm-sqlite/drizzle',
     '@gaios/transport-ws',
     '@gaios/codec',
     '@gaios/machine',
