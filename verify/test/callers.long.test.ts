@@ -4,7 +4,14 @@ import { expect, test } from '@jest/globals';
 import { drawCallersScenario, runCallers } from '../src/callers/workload.ts';
 
 const SEEDS_MAX = 40;
-const KINDS = ['unknown', 'compacted', 'IDEMPOTENCY_KEY_REUSED', 'IDEMPOTENCY_KEYS_FULL', 'shared entry'];
+const KINDS = [
+  'unknown',
+  'compacted',
+  'IDEMPOTENCY_KEY_REUSED',
+  'IDEMPOTENCY_KEYS_FULL',
+  'shared entry',
+  'wrong hint',
+];
 
 // Any change of the runtime changes what a seed does, so the test takes seeds until everything has happened.
 test('on both kinds of machine, under the faults of nodes and of clients, while replicas move', async () => {

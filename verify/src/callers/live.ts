@@ -1,7 +1,9 @@
 /** Watchers of live views, and their checkers (docs/internals/invariants.md, "Callers"). */
 
+import type { MachineReplica } from '@gaios/machine';
+import type { SeededRandom } from '@gaios/testkit';
 import { violated } from '@gaios/testkit/internal';
-import { latestOf, type Latest, type Letter, type Reads } from './post.ts';
+import { latestOf, READS, type Latest, type Letter, type Reads } from './post.ts';
 
 /** One watcher, which stays until the end of the run. */
 export class Followed {
@@ -45,4 +47,16 @@ export const checkResults = (letters: readonly Letter[], followed: readonly Foll
       if (JSON.stringify(result) !== JSON.stringify(real))
         violated('live', `the view of ${subject} never had the result ${JSON.stringify(result)}`);
     }
+};
+
+/** Replaces each hint of a handler by one that has nothing to do with its change: the argument of one view, or of none. */
+export const mislead = ({ observer }: MachineReplica, random: SeededRandom, count: () => void): void => {
+  const real = Object.getOwnPropertyDescriptor(observer, 'changeHint');
+  if (real?.configurable !== true) return;
+  const wrong = random.pick([...READS, 'nothing']);
+  const get = (): typeof observer.changeHint => {
+    const hint = real.get?.call(observer) as typeof observer.changeHint;
+    return hint && ((): void => (count(), hint(wrong)));
+  };
+  Object.defineProperty(observer, 'changeHint', { get, configurable: false });
 };

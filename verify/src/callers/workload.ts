@@ -12,7 +12,7 @@ import { replicasIn, type WorkloadReport } from '../harness/run.ts';
 import { checkTombstones } from '../purges/checkers.ts';
 import { Purger } from '../purges/operator.ts';
 import { checkFeeds, checkKeys, checkQuotas, checkReplies, sharedEntriesIn, type Seen } from './checkers.ts';
-import { checkResults, type Followed } from './live.ts';
+import { checkResults, mislead, type Followed } from './live.ts';
 import { commandsIn, mixUp } from './mix-up.ts';
 import { MemoryPost, SqlitePost, type Letter, type Order } from './post.ts';
 import { burst, follow, one, SUBJECTS, tasks, type Task } from './tasks.ts';
@@ -79,6 +79,8 @@ class Workload extends HostWorkload<Task> {
   readonly #limits: Order['limits'];
   readonly #tokenLifeMs: number;
   readonly #isCalm: boolean;
+  /** Live views get only wrong hints. */
+  readonly #misleads: boolean;
   readonly #purger: Purger | undefined;
 
   constructor(scenario: Scenario, world: World, purges: boolean) {
@@ -96,7 +98,9 @@ class Workload extends HostWorkload<Task> {
     ];
     this.#groups = Array.from({ length: groups }, () => ({ sent: [], watched: [] }));
     this.#isCalm = world.nodeIds.length === 1 && faults.length === 0 && !purges;
-    this.#tokenLifeMs = random.pick([2_000, 3_000, 60_000]);
+    this.#misleads = scenario.seed % 4 === 1;
+    // A watcher with a new token gets a run at once, which would hide a sweep that has missed it.
+    this.#tokenLifeMs = random.pick(this.#misleads ? [86_400_000] : [2_000, 3_000, 60_000]);
     this.#limits = {
       eventsMax: random.pick([2, 8, 1_000]),
       sessionsMax: 10 * SESSIONS_OF_SUBJECT,
@@ -213,6 +217,9 @@ class Workload extends HostWorkload<Task> {
 
   protected startAny(host: Host, groupIdx: number, parent: SeededRandom): void {
     const random = parent.fork();
+    if (this.#misleads)
+      for (const replica of replicasIn(this.world, groupIdx))
+        mislead(replica, random, () => this.count('wrong hint'));
     this.start(host, groupIdx, random.pick(tasks), random);
     if (parent.chance(FOLLOWERS)) this.start(host, groupIdx, follow, parent.fork());
     if (parent.chance(CROWDS)) for (const each of this.hosts) this.start(each, groupIdx, one, parent.fork());

@@ -149,6 +149,11 @@ export const callerBugs = {
     find: 'this.changes++;\n    const held',
     replace: 'this.changes += Number(instanceId < 50);\n    const held',
   }),
+  'live-without-sweep': bug('live', 'a live view runs again only after a hint', inMemory, {
+    file: services('machines/live/live-views'),
+    find: 'return poll.turn();',
+    replace: 'return 0;',
+  }),
   'live-stays-stale': bug('live', 'a watcher does not ask again after its node has failed', withFaults, {
     file: machine('handle/live-watcher'),
     find: 'await this.#backOff();\n        } else',

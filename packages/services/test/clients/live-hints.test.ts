@@ -1,8 +1,11 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import { eq } from 'drizzle-orm';
+import { integer, sqliteTable, text } from 'drizzle-orm/sqlite-core';
 import { range } from '../../../machine/test/classes/kinds.ts';
 import { MemoryNumbers, SqliteNumbers, strictKinds } from '../../../machine/test/classes/strict.ts';
 import { replicaOf } from '../../../machine/src/index.ts';
 import { unchecked } from '../../../node/src/index.ts';
+import { drizzle } from '../../../sm-sqlite/src/drizzle.ts';
 import { Poll } from '../../src/machines/live/poll.ts';
 import { startUsers } from './users.ts';
 
@@ -19,7 +22,7 @@ const startWatching = async (Numbers, view, argumentOf = (at) => at) => {
   class Board extends Numbers {
     touch = this.command(unchecked(), () => void (replica = replicaOf(this)));
     /** The argument is no hint. */
-    write = this.command(unchecked(), (text) => this.put(text.trim(), 1));
+    write = this.command(unchecked(), (key) => this.put(key.trim(), 1));
     nest = this.command(() => void (this.state.users = new Map([[LAST, { cart: [] }]])));
     push = this.command(() => this.state.users.get(LAST).cart.push('pen'));
     of = this.view(unchecked(), (at) => (runs.push(at), this.numberOf(`key ${at}`)));
@@ -46,7 +49,7 @@ const startWatching = async (Numbers, view, argumentOf = (at) => at) => {
     await done(command);
     await cluster.advance(100);
     // Hints neither add a run nor save one.
-    expect(runs.toSorted()).toEqual([...range(VIEWS), 'total'].toSorted());
+    expect([runs.length, new Set(runs).size]).toEqual([VIEWS + 1, VIEWS + 1]);
     return runs;
   };
   const firstAfter = async (command) => (await runsAfter(command)).slice(0, 6);
@@ -81,8 +84,23 @@ describe.each(strictKinds)('on a %s, a live view runs first', (_kind, Numbers) =
   });
 });
 
-test('the parameters that a view binds are hints', async () => {
-  const { board, firstAfter, got } = await startWatching(SqliteNumbers, 'of');
+const numbers = sqliteTable('numbers', { key: text(), number: integer() });
+
+class DrizzleNumbers extends SqliteNumbers {
+  db = drizzle(() => this.database);
+  put(key, number) {
+    this.db.insert(numbers).values({ key, number }).returning().all();
+  }
+  numberOf(key) {
+    return this.db.select().from(numbers).where(eq(numbers.key, key)).get()?.number;
+  }
+}
+
+test.each([
+  ['SQL', SqliteNumbers],
+  ['Drizzle', DrizzleNumbers],
+])('the parameters that a view binds through %s are hints', async (_, Numbers) => {
+  const { board, firstAfter, got } = await startWatching(Numbers, 'of');
   expect(await firstAfter(board.write(` key ${LAST}`))).toContain(LAST);
   expect(got[LAST]).toBe(1);
 });
