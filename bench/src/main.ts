@@ -24,6 +24,7 @@ import { runJobs } from './jobs/run.ts';
 import { compareKv } from './kv/compare.ts';
 import { runKv } from './kv/run.ts';
 import { compareCommands } from './machine/commands.ts';
+import { runLive } from './live/run.ts';
 import { runMachine } from './machine/run.ts';
 import { runMaster } from './master/run.ts';
 import { runParts } from './parts/run.ts';
@@ -55,6 +56,7 @@ const runs: Record<Suite, Run> = {
   machine: async (plan, builds, { samples, comparisons }) => {
     await compareCommands(plan, builds, comparisons);
     await runMachine(plan, samples, comparisons);
+    await runLive(plan, samples, comparisons);
   },
   clients: (plan, builds, { comparisons }) => runClients(plan, builds, comparisons),
   jobs: (plan, builds, { comparisons }) => runJobs(plan, builds, comparisons),

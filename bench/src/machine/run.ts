@@ -11,7 +11,6 @@ import type { LoadOptions, LoadResult } from '../harness/load.ts';
 import type { Plan } from '../harness/plan.ts';
 import { noFigures, type Samples } from '../harness/samples.ts';
 import { compareInTurns, type Running, type Side } from '../harness/turns.ts';
-import { runLive } from './live.ts';
 import type { Pauses, Records } from './pause-child.ts';
 import { RELEASE_MEMORY, RELEASE_START, releaseMemory, releaseStart } from './releases.ts';
 import type { Stock } from './replica-child.ts';
@@ -233,7 +232,6 @@ export const runMachine = async (plan: Plan, samples: Samples, comparisons: Comp
     const turns = id === REPORT ? Math.ceil((plan.turns * plan.turnMs) / REPORT_MS) : plan.turns;
     if (plan.wants(id)) await compareInTurns({ ...plan, turns }, [{ id }], sides, comparisons);
   }
-  await runLive(plan, samples, comparisons);
   for (const { rows, run } of blocks) {
     const wanted = rows.filter((row) => plan.wants(row));
     for (let round = 0; round < plan.rounds && wanted.length > 0; round++) {

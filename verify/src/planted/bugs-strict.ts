@@ -439,8 +439,8 @@ export const strictBugs = {
     switchOfRules,
     {
       file: TRANSACTIONS,
-      find: 'begin(isTrial, revisionOf(header), number)',
-      replace: 'begin(isTrial, 2, number)',
+      find: 'begin(isTrial, revisionOf(header), number,',
+      replace: 'begin(isTrial, 2, number,',
     },
   ),
   'revision-goes-down': bug(

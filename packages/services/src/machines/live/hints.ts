@@ -5,7 +5,6 @@
 
 import { types } from 'node:util';
 import { LANES, type FairQueue, type Lane } from './fair-queue.ts';
-import type { Poll } from './poll.ts';
 
 /** So many parts of one argument, or of the parameters of one statement, are looked at. */
 const PARTS_MAX = 64;
@@ -27,7 +26,7 @@ interface Hint {
 
 /** A view with its argument, and with its caller if it reads that. */
 export class HintedView {
-  readonly polls = new Set<Poll>();
+  readonly polls = new Set<{ promote(queue: FairQueue, lane: Lane): void }>();
   hints: readonly Hint[] = [];
   /** The machine's count of changes at its last run. */
   changes = 0;
