@@ -75,6 +75,13 @@ test('the guide runs, and a generated rebuild keeps the rows of child tables', a
   expect(await cluster.complete(handle().votes())).toEqual([]);
   await cluster.close();
 
+  write('package.json', '{ "type": "module" }');
+  const register = join(root, 'packages/releases/dist/register.js');
+  const script = "import('./drizzle/migrations.js').then((all) => console.log(all.default.migrations.m0001))";
+  expect(
+    String(execFileSync(process.execPath, ['--import', register, '-e', script], { cwd: folder })),
+  ).toContain('foreign_keys=OFF');
+
   const { code, hash } = unpackRelease(await buildRelease(machines));
   expect(code.match(/DROP TABLE/g)).toHaveLength(2);
   expect(new Set(code.match(/(?<=require\(")[^"]+/g))).toEqual(new Set(['gaios/sqlite']));

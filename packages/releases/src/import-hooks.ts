@@ -19,6 +19,9 @@ export const resolve: ResolveHook = (specifier, context, next) => {
 };
 
 const sqlAsModule = (resolved: ResolveFnOutput): ResolveFnOutput => {
+  // The module that drizzle-kit writes imports its journal without the attribute that Node.js requires.
+  if (resolved.url.endsWith('/meta/_journal.json'))
+    return { ...resolved, importAttributes: { type: 'json' } };
   if (!/^file:[^?#]*\.sql($|[?#])/i.test(resolved.url) || !existsSync(new URL(resolved.url))) return resolved;
   const source = `export default ${JSON.stringify(readSqlFile(fileURLToPath(resolved.url)))}`;
   const url = `data:text/javascript;base64,${Buffer.from(source).toString('base64')}`;
