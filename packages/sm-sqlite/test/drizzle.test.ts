@@ -189,6 +189,21 @@ test('a handler that returns a query changes nothing, and says how to end it', (
   expect(log.value('SELECT count(*) FROM depots')).toBe(3);
 });
 
+test('the first ten frames of an error have the line of the query', () => {
+  const log = new StrictLog(bench, [['']]).upgrade(3);
+  const stackOf = (database) => {
+    try {
+      return drizzle(() => database)
+        .select()
+        .from(depots)
+        .all();
+    } catch (error) {
+      return error.stack.split('\n').slice(0, 11).join();
+    }
+  };
+  for (const stack of [log.call(stackOf), log.view(stackOf)]) expect(stack).toContain('drizzle.test.ts');
+});
+
 test('migrations follow the journal, and mistakes are named', () => {
   const journal = {
     entries: [

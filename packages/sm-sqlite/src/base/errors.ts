@@ -58,3 +58,10 @@ export const toGaiosError = (error: unknown, otherwise: ErrorCode, facts: Facts)
     cause: error,
   });
 };
+
+/** Begins the stack at the caller. A stack has ten frames, and the user's line must be among them. */
+export const withShortStack = (error: unknown): unknown => {
+  if (types.isNativeError(error) && Object.isExtensible(error))
+    Error.captureStackTrace(error, withShortStack);
+  return error;
+};

@@ -9,8 +9,8 @@ import { GaiosError } from '@gaios/sm-base';
 
 import { Cache } from '../sql/cache.ts';
 import { violationDetector } from '../sql/deferred-keys.ts';
-import { forgetter, SqlFunctions } from '../sql/determinism.ts';
-import { codeOf, isOfStorage, messageOf, toNativeError } from '../base/errors.ts';
+import { forgetter, SqlFunctions, type Source } from '../sql/determinism.ts';
+import { codeOf, isOfStorage, messageOf, toNativeError, withShortStack } from '../base/errors.ts';
 import type {
   MachineDatabase,
   ReadDatabase,
@@ -274,7 +274,7 @@ export class OpenDatabase implements OwnDatabase {
 
   /** Outside the log, SQL sees this node's clock and random numbers, as JavaScript does. */
   #locally<T>(sql: string, read: () => T): T {
-    const source = this.#isInStep ? undefined : { nowMs: Date.now(), random: () => ({ bytes: randomBytes }) };
+    const source = this.#isInStep ? undefined : new LocalSource();
     return this.functions.during(source, () => this.#planning(sql, read));
   }
 
@@ -333,6 +333,19 @@ const withAdvice = (cause: unknown): unknown => {
   return Object.assign(new Error(`${messageOf(cause)}: ${ROLLS_BACK}`, { cause }), { code });
 };
 
+/** Reads the clock only on demand, since Gaios also queries the database while it executes a batch. */
+class LocalSource implements Source {
+  #nowMs: number | undefined;
+
+  get nowMs(): number {
+    return (this.#nowMs ??= Date.now());
+  }
+
+  random(): ReturnType<Source['random']> {
+    return { bytes: randomBytes };
+  }
+}
+
 type AroundRead = <T>(sql: string, read: () => T) => T;
 
 /** Only reads. */
@@ -373,7 +386,7 @@ class ReadOnlyDatabase implements ReadDatabase {
       this.#transactions.restore();
       return this.#around(sql, statement);
     } catch (error) {
-      throw toNativeError(error);
+      throw withShortStack(toNativeError(error));
     }
   }
 

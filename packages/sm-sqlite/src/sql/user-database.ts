@@ -4,6 +4,7 @@ import { types } from 'node:util';
 import { agreedValues } from '@gaios/machine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
 
+import { withShortStack } from '../base/errors.ts';
 import type {
   MachineDatabase,
   ReadDatabase,
@@ -15,7 +16,7 @@ import type {
 import { asArrays } from '../base/machine-database.ts';
 import { legacyObjectionTo } from '../legacy/sql-rules.ts';
 import type { Cache } from './cache.ts';
-import type { SqlFunctions } from './determinism.ts';
+import type { Source, SqlFunctions } from './determinism.ts';
 import { DEFINITIONS, StoredDates } from './stored-dates.ts';
 import type { BatchDatabase, StrictBatches } from './strict-batches.ts';
 import { objectionTo, type SqlRules } from './rules.ts';
@@ -192,17 +193,25 @@ export class UserDatabase implements MachineDatabase {
     }
   }
 
-  /** Each statement has its own random stream, so that it can be redone by itself. */
   #agreeing<T>(summary: Summary | undefined, statement: () => T): T {
+    const source = this.#agrees && summary !== undefined ? this.#sourceOf(summary) : undefined;
+    try {
+      return source === undefined ? statement() : this.#own.functions.during(source, statement);
+    } catch (error) {
+      throw withShortStack(error);
+    }
+  }
+
+  /** Each statement has its own random stream, so that it can be redone by itself. */
+  #sourceOf({ sql, isAboutRows }: Summary): Source | undefined {
     const { nowMs = 0, nextStream } = agreedValues() ?? {};
-    if (!this.#agrees || nextStream === undefined || summary === undefined) return statement();
-    const { sql, isAboutRows } = summary;
+    if (nextStream === undefined) return undefined;
     const own = this.#own;
     const dates =
       this.#storedDates ?? own.cache.schema?.storedDates ?? new StoredDates(own.value(DEFINITIONS) as string);
     this.#storedDates = isAboutRows ? dates : undefined;
     const mayStore = (name: string, count: number): boolean => dates.mayStore(sql, isAboutRows, name, count);
-    return own.functions.during({ nowMs, random: nextStream(), mayStore }, statement);
+    return { nowMs, random: nextStream(), mayStore };
   }
 
   #execute({ sql, control }: Summary): void {
