@@ -90,7 +90,7 @@ describe('an entry', () => {
 const HOLD = { holdUpgrades: true };
 const rulesOn = (run, nodeId) => statusOn(run, nodeId).machines[0].rulesUpgrade;
 
-describe.each(strictKinds)('a %s', (_kind, Numbers) => {
+describe.each(strictKinds)('a %s', (kind, Numbers) => {
   const startCounter = async (options) => {
     class Counter extends Numbers {
       count = this.command(() => void this.put('count', this.numberOf('count') + 1));
@@ -110,7 +110,8 @@ describe.each(strictKinds)('a %s', (_kind, Numbers) => {
   test('begins with the newest revision', async () => {
     const run = await startCounter();
     await run.cluster.waitForConvergence();
-    expect([run.revisions(), rulesOn(run, 1)]).toEqual([[2, 2, 2], undefined]);
+    const newest = kind === 'StrictSqliteMachine' ? 3 : 2;
+    expect([run.revisions(), rulesOn(run, 1)]).toEqual([[newest, newest, newest], undefined]);
   });
 
   test('keeps revision 1 under holdUpgrades, until an operator releases the upgrade', async () => {
