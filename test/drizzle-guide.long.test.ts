@@ -85,7 +85,7 @@ test('the guide runs, and a generated rebuild keeps the rows of child tables', a
   const { code, hash } = unpackRelease(await buildRelease(machines));
   expect(code.match(/DROP TABLE/g)).toHaveLength(2);
   expect(new Set(code.match(/(?<=require\(")[^"]+/g))).toEqual(new Set(['gaios/sqlite']));
-  for (const name of readdirSync(join(folder, 'drizzle'), { recursive: true }).filter(
+  for (const name of readdirSync(join(folder, 'drizzle'), { recursive: true, encoding: 'utf8' }).filter(
     (each) => each !== 'meta',
   ))
     write(`drizzle/${name}`, readFileSync(join(folder, 'drizzle', name), 'utf8').replaceAll('\n', '\r\n'));
