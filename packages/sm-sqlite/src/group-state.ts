@@ -120,7 +120,7 @@ export class GroupState {
       );
     };
     try {
-      writes.transactions.run(positionAfter(at, last), body, this.#mayWait);
+      writes.cache.learnFrom(() => writes.transactions.run(positionAfter(at, last), body, this.#mayWait));
     } catch (error) {
       // Deferred foreign keys are checked at the end of the transaction, so the operations may have caused this.
       throw toGaiosError(error, 'MACHINE_APPLY_FAILED', {

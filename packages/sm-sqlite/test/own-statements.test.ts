@@ -68,11 +68,27 @@ test('one more command in an entry costs four statements besides its own', () =>
   expect(eleven.filter((sql) => sql.includes('sqlite_schema'))).toEqual([]);
 });
 
-test('reads between two batches read the header once', () => {
+test('after a batch, neither reads nor the next entry read the header again', () => {
   const log = begun();
   log.call(note);
-  const statements = statementsOf(() => [1, 2, 3].map(() => log.value('SELECT 1')));
-  expect(statements.filter((sql) => sql.includes('gaios_header'))).toHaveLength(1);
+  const statements = statementsOf(() => [log.value('SELECT 1'), log.call(note), log.value('SELECT 1')]);
+  expect(statements.filter((sql) => sql.includes('FROM gaios_header'))).toEqual([]);
+});
+
+test('a change of a header that is not written reaches no entry', () => {
+  const log = begun();
+  const header = log.replica.header(0);
+  header.timersSet = header.strict.advances = 7;
+  log.call(note);
+  expect(log.replica.header(0)).toMatchObject({ timersSet: 0, strict: { advances: 0 } });
+});
+
+test('the header of a failed batch stays forgotten if the next batch writes none', () => {
+  const log = begun([], 2, { databaseBytesMax: 500_000 });
+  const entries = [log.entry(note), log.entry('INSERT INTO notes VALUES (9, zeroblob(1000000))')];
+  expect(errorOf(() => log.batch(entries)).code).toBe('STORAGE_FULL');
+  log.batch([{ ...log.entry(note), version: 9 }]);
+  expect(log.replica.header(0).nowMs).toBe(1000);
 });
 
 test('reads see the header of the last batch that has succeeded, or of a loaded checkpoint', async () => {

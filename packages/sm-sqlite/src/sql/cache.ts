@@ -28,13 +28,20 @@ SELECT total(name = 'gaios_header') AS store, total(name = 'gaios_rows') AS stri
   (${DEFINITIONS}) AS definitions
 FROM (SELECT * FROM sqlite_schema UNION ALL SELECT * FROM sqlite_temp_schema) WHERE type = 'table'`;
 
+interface Transactions {
+  readonly isSettled: boolean;
+  restore(): void;
+}
+
 export class Cache {
-  readonly #transactions: { readonly isSettled: boolean };
+  readonly #transactions: Transactions;
   readonly #reads: ReadDatabase;
   #schema: SchemaFacts | undefined;
   #header: Header | undefined;
+  /** The header that was written last. It may yet be rolled back. */
+  #written: Header | undefined;
 
-  constructor(transactions: { readonly isSettled: boolean }, reads: ReadDatabase) {
+  constructor(transactions: Transactions, reads: ReadDatabase) {
     this.#transactions = transactions;
     this.#reads = reads;
   }
@@ -59,16 +66,31 @@ export class Cache {
     this.#schema = undefined;
   }
 
-  /** Reads between two batches share one header. An operation gets its own, which it may change. */
+  /** Each caller gets a header of its own, which it may change. */
   header(read: () => Header): Header {
-    return this.#transactions.isSettled ? (this.#header ??= read()) : read();
+    // A redo that fails here is an error of the storage. Later it would count as an error of the user's view.
+    this.#transactions.restore();
+    if (this.#header === undefined && this.#transactions.isSettled) this.#header = read();
+    return this.#header === undefined ? read() : copyOf(this.#header);
   }
 
-  /** Call this before each write of the header. */
-  forgetHeader(): void {
+  /** Call this before each write of the header. No rollback to a savepoint may undo that write. */
+  writingHeader(header: Header): void {
     this.#header = undefined;
+    this.#written = copyOf(header);
+  }
+
+  /** Runs a batch, and learns the header that it has written, unless it throws. */
+  learnFrom(batch: () => void): void {
+    this.#written = undefined;
+    batch();
+    this.#header ??= this.#written;
   }
 }
+
+/** The other objects in a header are replaced, and never changed. */
+const copyOf = (header: Header): Header =>
+  header.strict === undefined ? { ...header } : { ...header, strict: { ...header.strict } };
 
 /** Undefined for a database that only wraps another. */
 export const cacheOf = (database: ReadDatabase): Cache | undefined => (database as { cache?: Cache }).cache;

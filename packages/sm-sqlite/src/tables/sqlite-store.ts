@@ -102,7 +102,7 @@ export class SqliteStore implements Store {
 
   writeHeader(header: Header): void {
     const format = header.revision !== undefined ? header.revision + 1 : header.strict === undefined ? 1 : 2;
-    this.#cache?.forgetHeader();
+    this.#cache?.writingHeader(header);
     this.#database.run('REPLACE INTO gaios_header VALUES (0, ?, ?)', format, encodeValue(header));
   }
 
