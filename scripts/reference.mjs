@@ -42,7 +42,9 @@ const pages = [
   written('reading-metrics', 'sums and maxima over nodes'),
   written('limits', 'clients, sessions, readers and recipes'),
   written('admin', 'requests, and the proof for changes'),
-  written('commands', 'exit codes and output'),
+  written('commands', 'inputs, outputs and exit codes'),
+  written('hangs', 'every place where your code runs'),
+  written('imports', 'the entries of the package'),
   written('json', 'maps, dates and bigints'),
   written('phxpaxos', 'their equivalents in Gaios'),
 ];
