@@ -5,7 +5,7 @@ import { printable } from '@gaios/sm-base';
 import type { NodeStatus } from 'gaios';
 import { summarizeMachines, type MachineSummary, type WaitingUpgrade } from 'gaios/internal';
 import { counted, groupsText, nodesText, ranges } from '../table.ts';
-import { oldClassesOf, type LogKept, type OldClasses } from './old-classes.ts';
+import { oldClassesOf, type LogKept, type OldClasses } from '../previous/old-classes.ts';
 
 export interface MachineReport extends MachineSummary {
   /** Only if some node has a class that is no longer in force in any group. */

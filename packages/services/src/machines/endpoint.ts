@@ -18,7 +18,7 @@ import type { Targets } from './releases/targets.ts';
 import type { SkipCoordinator } from './skips/skips.ts';
 import { Subscriptions } from './watchers/subscriptions.ts';
 import { Watched } from './hangs/watched.ts';
-import { Upgrades } from './upgrades.ts';
+import { Upgrades } from './previous/upgrades.ts';
 import type { Views } from './views/views.ts';
 
 export class MachineEndpoint extends LocalMachine {

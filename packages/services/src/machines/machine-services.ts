@@ -21,7 +21,7 @@ import type { ReleasedMachines } from './releases/released-machines.ts';
 import { Switches } from './releases/switches.ts';
 import { Targets } from './releases/targets.ts';
 import { TrialMarkers } from './trials/markers.ts';
-import { UpgradeTrials } from './trials/upgrade-trials.ts';
+import { UpgradeTrials } from './previous/upgrade-trials.ts';
 import { ForwardedRequests } from './forwarded.ts';
 import { Router } from './router.ts';
 import type { SharedServices } from './local-machine.ts';

@@ -13,7 +13,7 @@ import { pausedReceipt } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { LocalMachine } from './local-machine.ts';
 import type { NodeRequest } from './requests.ts';
-import type { Upgrades } from './upgrades.ts';
+import type { Upgrades } from './previous/upgrades.ts';
 
 /** Begins or prolongs a pause of the messages to a group. With `forMs` 0, it ends the pause. */
 export interface MessagePause {

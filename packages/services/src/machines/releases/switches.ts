@@ -12,7 +12,7 @@ import type { LocalMachine } from '../local-machine.ts';
 import type { Decision, NodeAnswer, NodeRequest } from '../requests.ts';
 import { LocalTrial } from '../trials/local-trial.ts';
 import { SLOW_MS } from '../trials/slow-trials.ts';
-import { ASK_AGAIN_MS, OWN_WORK, Upgrades, type Called } from '../upgrades.ts';
+import { ASK_AGAIN_MS, OWN_WORK, Upgrades, type Called } from '../previous/upgrades.ts';
 import type { KeptRelease } from './register.ts';
 import type { ReleasedReplica, Targets } from './targets.ts';
 

@@ -11,7 +11,7 @@ import type { AllGroups, PeerAsker } from '../trials/all-groups.ts';
 import { TrialRequests } from '../trials/trial-requests.ts';
 import type { MachinesContext } from '../context.ts';
 import type { Decision } from '../requests.ts';
-import { ASK_AGAIN_MS, holdsUpgrade } from '../upgrades.ts';
+import { ASK_AGAIN_MS, holdsUpgrade } from '../previous/upgrades.ts';
 import { choose, proposeToRegister, readRegister, type ChoiceParts, type Outcome } from './choice.ts';
 import { PeerReleases } from './peer-releases.ts';
 import type { ReleasedMachines } from './released-machines.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { QueueMachine } from '@gaios/recipes';
 import type { NodeStatus } from 'gaios';
-import { machineLines, machinesOf } from './report.ts';
+import { machineLines, machinesOf } from '../machine/report.ts';
 
 const members = [1, 2].map((nodeId) => ({ nodeId }));
 const group = (groupIdx: number, machine: object = {}, more: object = {}) => ({

@@ -10,12 +10,12 @@ import type { AttemptOptions } from '@gaios/machine/caller';
 import { entryVersionOf, REVISION, revisionOf } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { type Due, limited, reasonOf } from '@gaios/engine/internal';
-import type { LocalMachine } from './local-machine.ts';
-import { confirmGroups, confirmGroupsIfPossible, isRefusal } from './key-groups.ts';
-import { codeFor, commonCommands, commonRevision, hasVersion, nodesText, type Survey } from './peer-code.ts';
-import type { Code, Decision, NodeAnswer, NodeRequest } from './requests.ts';
-import { SlowTrials } from './trials/slow-trials.ts';
-import { identityOf } from './trials/upgrade-trials.ts';
+import type { LocalMachine } from '../local-machine.ts';
+import { confirmGroups, confirmGroupsIfPossible, isRefusal } from '../key-groups.ts';
+import { codeFor, commonCommands, commonRevision, hasVersion, nodesText, type Survey } from '../peer-code.ts';
+import type { Code, Decision, NodeAnswer, NodeRequest } from '../requests.ts';
+import { SlowTrials } from '../trials/slow-trials.ts';
+import { identityOf } from './upgrade-trials.ts';
 
 /** Code changes only with a restart, which is an event. Asking again is for messages that were lost, ms. */
 export const ASK_AGAIN_MS = { min: 100, max: 30_000 };
