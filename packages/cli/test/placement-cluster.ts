@@ -4,7 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { jest } from '@jest/globals';
 import { GaiosError, type NodeOptions } from 'gaios';
 import { toJson, wireError } from '../../operations/src/admin/answer.ts';
-import { actions, queries } from '../../operations/src/admin/routes.ts';
+import { routes } from '../../operations/src/admin/routes.ts';
 import { AdminServer, type AdminPorts } from '../../operations/src/admin/server.ts';
 import { LOG, LogMachine } from '../../node/test/checkpoint-cluster.ts';
 import { text } from '../../node/test/machines.ts';
@@ -128,10 +128,11 @@ export class PlacementCluster {
     };
     return {
       address: `node-${nodeId}`,
-      get: (path) => ask((source, internals) => queries[path](source, new URLSearchParams(), internals).body),
+      get: (path) =>
+        ask((source, internals) => routes.get(path).get(source, new URLSearchParams(), internals).body),
       post: (path, fields, { signal, onProgress: progress = () => {} }) =>
         ask((source, internals) =>
-          actions[path]({ ...internals, source, fields, signal, progress } as never),
+          routes.get(path).post({ ...internals, source, fields, signal, progress } as never),
         ),
     };
   }

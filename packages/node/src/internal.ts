@@ -7,7 +7,9 @@ export {
   usableCheckpoints,
 } from '@gaios/engine/internal';
 export {
+  type ActionPath,
   ahead,
+  type AnswerOf,
   type BackupSource,
   backUpTo,
   Bucket,
@@ -23,7 +25,6 @@ export {
   fillTarget,
   folderWriter,
   followed,
-  type FoundMachine,
   groupBy,
   grouped,
   groupsNamedBy,
@@ -33,7 +34,6 @@ export {
   isS3,
   lacksQuorum,
   type ListedGroup,
-  type LogPage,
   type MachineSummary,
   nodesText,
   oldGroup,
@@ -44,6 +44,7 @@ export {
   PAUSE_ANSWER_MS,
   PURGE_DEFAULTS,
   quantity,
+  type QueryPath,
   ranges,
   readTar,
   runs,
@@ -63,6 +64,7 @@ export {
   TOP_SECONDS_MAX,
   type WaitingUpgrade,
   type WireDeadLetter,
+  type WireError,
   type WireMessage,
   withVariables,
 } from '@gaios/operations/internal';

@@ -15,7 +15,7 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { checkServerIdentity as checkHost, type PeerCertificate } from 'node:tls';
 import { parseAddress, proveRequest, type NodeStatus, type Progress } from 'gaios';
-import { PROGRESS_HEADER } from 'gaios/internal';
+import { PROGRESS_HEADER, type ActionPath, type AnswerOf, type QueryPath } from 'gaios/internal';
 import { parseJson, printable } from '@gaios/sm-base';
 import { CliError, usageError } from '../failure.ts';
 
@@ -44,6 +44,8 @@ export interface PostOptions {
 }
 
 export interface GetOptions {
+  /** The parameters, without the question mark. */
+  readonly query?: string;
   readonly also?: readonly number[];
   readonly timeout?: number;
   readonly signal?: AbortSignal;
@@ -75,24 +77,21 @@ export class AdminClient {
    * Rejects with CliError: `unreachable`, or the error that the node returned.
    * @param options `also`: HTTP statuses from 400 on that count as answers; `timeout`: ms, default 10,000
    */
-  async get<T>(path: string, { also = [], timeout = LOOK_MS, signal }: GetOptions = {}): Promise<T> {
-    const response = await this.#look({ path, timeout, signal }, this.#credentials.token === undefined);
-    return this.#answerOf(response, await text(response), also) as T;
+  async get<P extends QueryPath>(path: P, options: GetOptions = {}): Promise<AnswerOf<P>> {
+    const response = await this.#look(path, options, this.#credentials.token === undefined);
+    return this.#answerOf(response, await text(response), options.also) as AnswerOf<P>;
   }
 
   /** Like `get`, for users' values, which may need a proof. Undefined if the node does not show them to this sender. */
-  async getValues<T>(
-    path: string,
-    { also = [], timeout = LOOK_MS, signal }: GetOptions = {},
-  ): Promise<T | undefined> {
-    const response = await this.#look({ path, timeout, signal }, true);
-    const answer = this.#answerOf(response, await text(response), [...NOT_ALLOWED, ...also]);
-    return NOT_ALLOWED.includes(response.statusCode ?? 0) ? undefined : (answer as T);
+  async getValues<P extends QueryPath>(path: P, options: GetOptions = {}): Promise<AnswerOf<P> | undefined> {
+    const response = await this.#look(path, options, true);
+    const answer = this.#answerOf(response, await text(response), [...NOT_ALLOWED, ...(options.also ?? [])]);
+    return NOT_ALLOWED.includes(response.statusCode ?? 0) ? undefined : (answer as AnswerOf<P>);
   }
 
   /** Rejects like `get`. Checks the answer, since the port of some other service may answer `/status`, too. */
   async status(options?: GetOptions): Promise<NodeStatus> {
-    const answer = await this.get<Partial<NodeStatus> | null>('/status', options);
+    const answer: Partial<NodeStatus> | null = await this.get('/status', options);
     if (Array.isArray(answer?.groups) && Array.isArray(answer.notices)) return answer as NodeStatus;
     throw new CliError(`${this.address} is not the admin port of a Gaios node (option \`adminAddress\`)`);
   }
@@ -101,12 +100,12 @@ export class AdminClient {
    * Resolves with the final result. Rejects with CliError. After `unreachable` the node may still have received the
    * request, so only what may be repeated is sent this way.
    */
-  async post<T>(path: string, fields: unknown, options: PostOptions): Promise<T> {
-    return (await this.#endOf(await this.#posted(path, fields, options), options)) as T;
+  async post<P extends ActionPath>(path: P, fields: unknown, options: PostOptions): Promise<AnswerOf<P>> {
+    return (await this.#endOf(await this.#posted(path, fields, options), options)) as AnswerOf<P>;
   }
 
   /** Like `post`, for an answer that consists of bytes. The caller reads or destroys it. */
-  async download(path: string, fields: unknown, options: PostOptions): Promise<IncomingMessage> {
+  async download(path: ActionPath, fields: unknown, options: PostOptions): Promise<IncomingMessage> {
     const { signal, timeoutMs } = options;
     const response = await this.#posted(path, fields, { signal, timeoutMs });
     if (response.statusCode === 200) return response;
@@ -115,7 +114,9 @@ export class AdminClient {
   }
 
   /** `mayProve`: a refused request is repeated with a proof of the secret. */
-  async #look(options: Call['options'], mayProve: boolean): Promise<IncomingMessage> {
+  async #look(path: string, given: GetOptions, mayProve: boolean): Promise<IncomingMessage> {
+    const { query, timeout = LOOK_MS, signal } = given;
+    const options = { path: query ? `${path}?${query}` : path, timeout, signal };
     const { token, secrets } = this.#credentials;
     const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
     const response = await this.#send({ options: { ...options, headers } });

@@ -25,7 +25,7 @@ export const askCluster = async (clients: readonly AdminClient[]): Promise<Clust
   const heard = await askAll(clients, async (client) => {
     const [status, { live }] = await Promise.all([
       client.status(),
-      client.get<{ readonly live?: readonly number[] }>('/placement', { also: [404] }),
+      client.get('/placement', { also: [404] }),
     ]);
     return { client, status, groupIdxs: [...(live ?? []), ...status.groups.map(({ groupIdx }) => groupIdx)] };
   });

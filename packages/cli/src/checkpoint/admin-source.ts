@@ -51,8 +51,7 @@ const sourceOf = (client: AdminClient, status: NodeStatus, options: AdminSourceO
     const signal = pause.forMs === 0 ? new AbortController().signal : options.signal;
     const timeoutMs = PAUSE_ANSWER_MS;
     const fields = { group, ...pause, timeoutMs };
-    return (await ofNode(client.post<{ mark?: string }>('/checkpoint/pause', fields, { signal, timeoutMs })))
-      ?.mark;
+    return (await ofNode(client.post('/checkpoint/pause', fields, { signal, timeoutMs })))?.mark;
   },
   open: (group, id) => fetchCheckpoint(client, group, id, options),
 });

@@ -3,12 +3,10 @@
 import type { NodeStatus } from 'gaios';
 import { answersOf, askAll } from '../admin/ask.ts';
 import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
-import type { MembershipAnswer } from '../admin/wire.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { nodeId as parseNodeId } from '../parse.ts';
 import { groupsThatNeed, type Witness } from '../placement/needed.ts';
-import type { NodeReport } from '../placement/survey.ts';
 import { ranges } from '../table.ts';
 
 export const registerDiskCheck: Register = (parent, io) => {
@@ -19,8 +17,8 @@ export const registerDiskCheck: Register = (parent, io) => {
     .action(async (nodeId: number, flags: AdminFlags) => {
       const heard = await askAll(await clientsOf(flags, io), async (client): Promise<Witness> => {
         const status: NodeStatus = await client.status();
-        const { groups: memberships } = await client.get<MembershipAnswer>('/membership');
-        const { live } = await client.get<NodeReport>('/placement');
+        const { groups: memberships } = await client.get('/membership');
+        const { live } = await client.get('/placement');
         return { status, memberships, live };
       });
       const witnesses = answersOf(heard);

@@ -88,7 +88,7 @@ const showFailures = async (wanted: string | undefined, flags: MachineFlags, io:
   const chosen = await choose(wanted, flags, io);
   const heard = await askAll(
     chosen.cluster.nodes.map(({ client }) => client),
-    (client) => client.getValues<{ readonly failures: readonly FailureText[] }>('/machine/failures'),
+    (client) => client.getValues('/machine/failures'),
   );
   const texts = answersOf(heard)
     .flatMap((answer) => answer?.failures ?? [])

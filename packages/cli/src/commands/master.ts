@@ -2,11 +2,11 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
+import type { AnswerOf } from 'gaios/internal';
 import { grouped } from 'gaios/internal';
 import { askAll, askFirst } from '../admin/ask.ts';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { clientsOf, finishAdmin, withAdmin, type AdminFlags, type TimedFlags } from '../admin/options.ts';
-import type { BalanceAnswer, MasterAnswer } from '../admin/wire.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, reported, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -30,9 +30,9 @@ const postOptions = (io: CliIo, timeoutMs: number): PostOptions => ({ signal: io
 const withTimeout = (command: Command, what: string): Command =>
   command.addOption(timeoutOption(what, TRANSFER_MS));
 
-const mastersOf = (clients: readonly AdminClient[], group?: number): Promise<MasterAnswer> =>
+const mastersOf = (clients: readonly AdminClient[], group?: number): Promise<AnswerOf<'/master'>> =>
   askFirst(clients, (client) =>
-    client.get<MasterAnswer>(`/master${group === undefined ? '' : `?group=${group}`}`),
+    client.get('/master', { query: group === undefined ? '' : `group=${group}` }),
   );
 
 const registerList = (parent: Command, io: CliIo): void => {
@@ -47,7 +47,7 @@ const registerList = (parent: Command, io: CliIo): void => {
   finishAdmin(command, 'gaios master list --admin 127.0.0.1:7201');
 };
 
-const listText = ({ groups }: MasterAnswer): string => {
+const listText = ({ groups }: AnswerOf<'/master'>): string => {
   const cellsOf = ({ master, leader }: (typeof groups)[number]): Cell[] => [
     masterText(master),
     leader === 0 ? 'none' : leader,
@@ -60,7 +60,7 @@ const listText = ({ groups }: MasterAnswer): string => {
   );
 };
 
-const masterText = (master: MasterAnswer['groups'][number]['master']): string | number => {
+const masterText = (master: AnswerOf<'/master'>['groups'][number]['master']): string | number => {
   if (master === undefined) return 'not used';
   return master.node === 0 ? 'none' : master.node;
 };
@@ -131,16 +131,12 @@ const balance = async (
   clients: readonly AdminClient[],
   flags: TimedFlags,
   io: CliIo,
-): Promise<readonly BalanceAnswer[]> => {
-  const answers = new Map<number, BalanceAnswer>();
+): Promise<readonly AnswerOf<'/master/balance'>[]> => {
+  const answers = new Map<number, AnswerOf<'/master/balance'>>();
   for (let round = 1; round <= BALANCE_ROUNDS; round++) {
     for (const client of clients) {
       const options = postOptions(io, BALANCE_MS_MAX);
-      const answer = await client.post<BalanceAnswer>(
-        '/master/balance',
-        { timeoutMs: flags.timeout },
-        options,
-      );
+      const answer = await client.post('/master/balance', { timeoutMs: flags.timeout }, options);
       const moved = [...(answers.get(answer.nodeId)?.moved ?? []), ...answer.moved];
       answers.set(answer.nodeId, { ...answer, moved });
     }
@@ -150,7 +146,7 @@ const balance = async (
   return [...answers.values()];
 };
 
-const balanceText = (answers: readonly BalanceAnswer[]): string => {
+const balanceText = (answers: readonly AnswerOf<'/master/balance'>[]): string => {
   const rows = answers.map(({ nodeId: id, leads, moved, failed }) => [
     id,
     moved.length,

@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { askFirst } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
 import { clientsOf, withAdmin, type AdminFlags } from '../admin/options.ts';
-import type { ChangeAnswer, MembershipAnswer, PlanAnswer, WireProgress } from '../admin/wire.ts';
+import type { ChangeAnswer, WireProgress } from '../admin/wire.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { reported, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -47,9 +47,9 @@ const registerList = (parent: Command, io: CliIo): void => {
     .command('list')
     .description('list the members with their roles, addresses and disks')
     .action(async (flags: Flags) => {
-      const query = flags.group === undefined ? '' : `?group=${flags.group}`;
+      const query = flags.group === undefined ? '' : `group=${flags.group}`;
       const answer = await askFirst(await clientsOf(flags, io), (client) =>
-        client.get<MembershipAnswer>(`/membership${query}`),
+        client.get('/membership', { query }),
       );
       io.out(flags.json ? jsonLine(answer) : membershipText(answer));
     });
@@ -62,7 +62,7 @@ const registerPlan = (parent: Command, row: OperationRow, io: CliIo): void => {
     const fields = { operation, group: flags.group };
     const options = { signal: io.signal, timeoutMs: PLAN_MS };
     const answer = await askFirst(await chosen(operation, flags, io), (client) =>
-      client.post<PlanAnswer>('/membership/plan', fields, options),
+      client.post('/membership/plan', fields, options),
     );
     io.out(flags.json ? jsonLine(answer) : planText(answer));
     const refused = answer.groups.filter((each) => 'error' in each || each.plan.refusals.length > 0);
@@ -113,7 +113,7 @@ const change = async (operation: TypedOperation, flags: ChangeFlags, io: CliIo):
   };
   try {
     return await askFirst(await chosen(operation, flags, io), (client) =>
-      client.post<ChangeAnswer>('/membership/change', fields, { ...options, onProgress }),
+      client.post('/membership/change', fields, { ...options, onProgress }),
     );
   } finally {
     progress.flush();

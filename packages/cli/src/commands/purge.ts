@@ -33,11 +33,7 @@ export const registerPurge: Register = (parent, io) => {
       const { olderThan: olderThanMs = 0 } = flags;
       const options = longCall(flags, io, PURGE_DEFAULTS.timeoutMs);
       const result = await askFirst(await clientsOf(flags, io), (client) =>
-        client.post<PurgeResult>(
-          '/purge',
-          { olderThanMs, shrink: flags.shrink, timeoutMs: options.timeoutMs },
-          options,
-        ),
+        client.post('/purge', { olderThanMs, shrink: flags.shrink, timeoutMs: options.timeoutMs }, options),
       );
       io.out(flags.json ? jsonLine(result) : resultText(result));
     });

@@ -50,14 +50,17 @@ const measure = async (
   seconds: number,
   signal: AbortSignal,
 ): Promise<Top> => {
-  const options = { also: [404], timeout: seconds * 1000 + 2 * TOP_GRACE_MS, signal };
+  const options = {
+    query: `seconds=${seconds}`,
+    also: [404],
+    timeout: seconds * 1000 + 2 * TOP_GRACE_MS,
+    signal,
+  };
   let failure: CliError | undefined;
   for (const client of clients) {
     try {
-      const top =
-        (await client.getValues<Partial<Top>>(`/top/values?seconds=${seconds}`, options)) ??
-        (await client.get<Partial<Top>>(`/top?seconds=${seconds}`, options));
-      if (top.members !== undefined) return top as Top;
+      const top = (await client.getValues('/top/values', options)) ?? (await client.get('/top', options));
+      if (top.members !== undefined) return top;
       failure = new CliError(
         `${client.address} runs an older release that does not have /top: upgrade that node`,
       );

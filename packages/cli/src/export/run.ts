@@ -4,7 +4,6 @@ import { chmodSync, lstatSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { nodeFiles } from '@gaios/checkpoint';
 import { GaiosError, printable } from '@gaios/sm-base';
-import type { FoundMachine } from 'gaios/internal';
 import { askFirst } from '../admin/ask.ts';
 import { longCall, type LongFlags } from '../admin/long-call.ts';
 import { clientsOf } from '../admin/options.ts';
@@ -15,7 +14,7 @@ import { save } from '../checkpoint/save.ts';
 import { newest } from '../checkpoint/select.ts';
 import { jsonLine } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
-import { known } from '../inspect/ask.ts';
+import { locate } from '../inspect/ask.ts';
 import type { CliIo } from '../io.ts';
 import { writePlain } from './plain.ts';
 
@@ -90,9 +89,8 @@ const backUp = async (machine: string, flags: ExportFlags, io: CliIo, idleMs: nu
   const query = new URLSearchParams({ machine });
   if (flags.key !== undefined) query.set('key', flags.key);
   if (flags.allGroups ?? flags.group !== undefined) query.set('group', `${flags.group ?? 'all'}`);
-  const path = `/machine/find?${query.toString()}`;
   const { smId, groupIdxs } = await askFirst(clients, (client) =>
-    known(client, client.get<FoundMachine>(path, { signal: io.signal, also: [404] })),
+    locate(client, { query: query.toString(), signal: io.signal }),
   );
   const onFork = (text: string): void => io.err(`warning: ${printable(text)}\n`);
   const options = { ...longCall(flags, io, idleMs), onFork };

@@ -3,9 +3,9 @@
 import { Option, type Command } from 'commander';
 import { decodeValue } from '@gaios/codec';
 import { printable } from '@gaios/sm-base';
-import { INSPECT_LIMITS, type FoundMachine } from 'gaios/internal';
+import { INSPECT_LIMITS, type AnswerOf } from 'gaios/internal';
 import { askFirst } from '../admin/ask.ts';
-import type { AdminClient } from '../admin/client.ts';
+import type { AdminClient, GetOptions } from '../admin/client.ts';
 import { clientsOf, type TimedFlags } from '../admin/options.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -21,6 +21,7 @@ export interface InspectFlags extends TimedFlags {
 export type GroupAnswer<T> =
   { readonly groupIdx: number; readonly result: T } | { readonly groupIdx: number; readonly error: CliError };
 
+type DataPath = '/machine/sql' | '/machine/state';
 type Parameters = [name: string, value: string][];
 
 /** Node.js takes 16 KiB of headers, which include the URL. */
@@ -50,13 +51,13 @@ export const withInspectOptions = (
  * and it leaves out the groups that have no such data.
  */
 export const askGroups = async <T>(
-  { machine, path, parameters }: { machine: string; path: string; parameters: Parameters },
+  { machine, path, parameters }: { machine: string; path: DataPath; parameters: Parameters },
   flags: InspectFlags,
   io: CliIo,
 ): Promise<GroupAnswer<T>[]> => {
-  const urlOf = (start: string, all: Parameters): string => {
-    const url = `${start}?${new URLSearchParams([...all, ['timeoutMs', `${flags.timeout}`]]).toString()}`;
-    if (url.length <= URL_LENGTH_MAX) return url;
+  const queryOf = (start: string, all: Parameters): string => {
+    const query = new URLSearchParams([...all, ['timeoutMs', `${flags.timeout}`]]).toString();
+    if (`${start}?${query}`.length <= URL_LENGTH_MAX) return query;
     throw usageError(`the arguments are too long: as a URL, they may have ${URL_LENGTH_MAX} characters`);
   };
   const clients = await clientsOf(flags, io);
@@ -75,20 +76,14 @@ export const askGroups = async <T>(
   const [first, { smId, groupIdxs }] = await ask(
     clients,
     async (client) =>
-      [
-        client,
-        await known(
-          client,
-          client.get<FoundMachine>(urlOf('/machine/find', given), { ...options, also: [404] }),
-        ),
-      ] as const,
+      [client, await locate(client, { ...options, query: queryOf('/machine/find', given) })] as const,
   );
   const answers: GroupAnswer<T>[] = [];
   for (const groupIdx of groupIdxs) {
     const target = Object.entries({ machine: `${smId}`, group: `${groupIdx}`, limit: `${flags.limit}` });
-    const url = urlOf(path, [...target, ...parameters]);
+    const query = queryOf(path, [...target, ...parameters]);
     const answer = await ask([...new Set([first, ...clients])], (client) =>
-      client.getValues<{ readonly result: string }>(url, options),
+      client.getValues(path, { ...options, query }),
     ).catch((error: unknown) => {
       if (flags.allGroups && error instanceof CliError && error.code !== undefined) return error;
       throw error;
@@ -104,9 +99,12 @@ export const askGroups = async <T>(
 const HIDDEN =
   'the nodes hide their data. Add the right --secret-file or a certificate, or start the nodes with adminShowsValues';
 
-/** A port that lacks the path answers with an error that is only a text. */
-export const known = async (client: AdminClient, pending: Promise<FoundMachine>): Promise<FoundMachine> => {
-  const answer = await pending;
+/** Finds a machine and its groups. A node that is too old for this request answers with an error that has no code. */
+export const locate = async (
+  client: AdminClient,
+  options: GetOptions,
+): Promise<AnswerOf<'/machine/find'>> => {
+  const answer = await client.get('/machine/find', { ...options, also: [404] });
   const { error } = answer as { readonly error?: string | { code: string; message: string } };
   if (error === undefined) return answer;
   if (typeof error !== 'string') throw new CliError(error.message, { code: error.code });

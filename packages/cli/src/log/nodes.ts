@@ -6,7 +6,7 @@ import { GaiosError, parseJson, type LogRecord } from '@gaios/sm-base';
 import { MANIFEST_NAME, unsealManifest } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
 import type { GroupStatus } from 'gaios';
-import { folderWriter, type LogPage } from 'gaios/internal';
+import { folderWriter, type AnswerOf } from 'gaios/internal';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { askCluster, type Cluster } from '../admin/cluster.ts';
 import { fetchCheckpoint } from '../checkpoint/admin-source.ts';
@@ -82,7 +82,7 @@ const copyGroup = async (
   root: string,
   options: PostOptions,
 ): Promise<GroupLogParts> => {
-  const pageAt = (from: number): Promise<LogPage> =>
+  const pageAt = (from: number): Promise<AnswerOf<'/log/fetch'>> =>
     client.post('/log/fetch', { group: groupIdx, from }, options);
   const first = await pageAt(1);
   const { life, gid, chosenUpTo } = first;

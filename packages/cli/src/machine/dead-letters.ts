@@ -125,17 +125,16 @@ const lettersOf = async (
   { smId, withDeadLetters }: MachineSummary,
   { limit, withValues }: { readonly limit: number; readonly withValues: boolean },
 ): Promise<Letter[]> => {
-  type Page = { readonly deadLetters: readonly WireDeadLetter[] };
   const letters: Letter[] = [];
   for (const groupIdx of withDeadLetters) {
     for (let after = 0; letters.length < limit;) {
       const count = Math.min(PAGE, limit - letters.length);
-      const query = `?machine=${smId}&group=${groupIdx}&after=${after}&limit=${count}`;
+      const query = `machine=${smId}&group=${groupIdx}&after=${after}&limit=${count}`;
       const { deadLetters } = await askFirst(
         clientsFor(cluster, smId, groupIdx),
         async (client) =>
-          (withValues ? await client.getValues<Page>(`/machine/dead-letters/values${query}`) : undefined) ??
-          client.get<Page>(`/machine/dead-letters${query}`),
+          (withValues ? await client.getValues('/machine/dead-letters/values', { query }) : undefined) ??
+          client.get('/machine/dead-letters', { query }),
       );
       letters.push(...deadLetters.map((each) => decodedLetter(groupIdx, each)));
       if (deadLetters.length < count) break;
@@ -190,10 +189,7 @@ const settle = async ({ action, wanted, places }: Settling, flags: SettleFlags, 
       const { removed, failed } = await askFirst(
         clientsFor(chosen.cluster, machine.smId, groupIdx),
         (client) =>
-          client.post<DeadLettersResult>(`/machine/${action}`, fields, {
-            signal: io.signal,
-            timeoutMs: flags.timeout,
-          }),
+          client.post(`/machine/${action}`, fields, { signal: io.signal, timeoutMs: flags.timeout }),
       );
       const fateOf = (id: number): keyof Settled =>
         removed.includes(id) ? 'removed' : failed.includes(id) ? 'failed' : 'missing';

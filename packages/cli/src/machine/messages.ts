@@ -141,13 +141,12 @@ const inDoubt = async (
   { smId, group, toGroup, toMachine }: Named<StoppedChannel>,
   limit: number,
 ): Promise<Stopped['messages']> => {
-  type Page = { readonly messages: readonly WireMessage[] };
-  const query = `?machine=${smId}&group=${group}&toMachine=${toMachine}&toGroup=${toGroup}&limit=${limit}`;
+  const query = `machine=${smId}&group=${group}&toMachine=${toMachine}&toGroup=${toGroup}&limit=${limit}`;
   const { messages } = await askFirst(
     clientsFor(cluster, smId, group),
     async (client) =>
-      (await client.getValues<Page>(`/machine/messages/values${query}`)) ??
-      client.get<Page>(`/machine/messages${query}`),
+      (await client.getValues('/machine/messages/values', { query })) ??
+      client.get('/machine/messages', { query }),
   );
   return messages.map(({ payload, ...fields }) => ({
     ...fields,
@@ -210,7 +209,7 @@ const resume = async (wanted: string | undefined, place: Place, flags: Flags, io
   const fields = { machine: smId, ...place, resend, timeoutMs: flags.timeout };
   const options = { signal: io.signal, timeoutMs: flags.timeout };
   const { wasStopped } = await askFirst(clientsFor(chosen.cluster, smId, place.group), (client) =>
-    client.post<{ readonly wasStopped: boolean }>('/machine/resume', fields, options),
+    client.post('/machine/resume', fields, options),
   );
   if (!wasStopped)
     throw new CliError(

@@ -69,7 +69,7 @@ const skip = async (wanted: string | undefined, flags: Flags, io: CliIo): Promis
     const fields = { machine: smId, group: groupIdx, refuse, acceptLoss, retry, timeoutMs };
     try {
       const result = await askFirst(clients, (client) =>
-        client.post<SkipResult>('/machine/skip', fields, { signal: io.signal, timeoutMs }),
+        client.post('/machine/skip', fields, { signal: io.signal, timeoutMs }),
       );
       if (result.outcome !== 'none') results.push({ groupIdx, ...result });
     } catch (error) {
@@ -153,10 +153,7 @@ const allow = async (wanted: string | undefined, flags: Flags, io: CliIo): Promi
   for (const [{ groupIdx, smId, machine }] of grouped(refusing, (each) => `${each.groupIdx}/${each.smId}`)) {
     const fields = { machine: smId, group: groupIdx, timeoutMs: flags.timeout };
     const { allowed } = await askFirst(clientsFor(chosen.cluster, smId, groupIdx), (client) =>
-      client.post<{ readonly allowed: readonly string[] }>('/machine/allow', fields, {
-        signal: io.signal,
-        timeoutMs: flags.timeout,
-      }),
+      client.post('/machine/allow', fields, { signal: io.signal, timeoutMs: flags.timeout }),
     );
     results.push(...allowed.map((name) => ({ groupIdx, smId, machine, name })));
   }
@@ -191,11 +188,7 @@ export const skipRemarks = async (heard: readonly Heard<NodeStatus>[]): Promise<
   const stalled = heard
     .filter((each) => 'answer' in each && hasCaller(each.answer))
     .map(({ client }) => client);
-  const shown = answersOf(
-    await askEach(stalled, (client) =>
-      client.getValues<{ readonly givenUp: readonly (InGroup & GivenUpHandler)[] }>('/machine/given-up'),
-    ),
-  );
+  const shown = answersOf(await askEach(stalled, (client) => client.getValues('/machine/given-up')));
   const callers = shown
     .flatMap((answer) => answer?.givenUp ?? [])
     .filter(({ subject }) => subject !== undefined)

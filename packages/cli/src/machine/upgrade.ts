@@ -97,7 +97,7 @@ const take = async (steps: readonly Step[], flags: UpgradeFlags, io: CliIo): Pro
     const progress = flags.json ? undefined : setInterval(report, 1000 * PROGRESS_S);
     try {
       const { version } = await askFirst(clients, (client) =>
-        client.post<{ readonly version: number }>('/machine/upgrade', fields, options),
+        client.post('/machine/upgrade', fields, options),
       );
       results.push({ ...at, version, ...(hasNewRules === true && { hasNewRules }) });
     } catch (error) {

@@ -3,14 +3,8 @@
 import { printable } from '@gaios/sm-base';
 import type { Membership } from 'gaios';
 import { groupBy, grouped } from 'gaios/internal';
-import type {
-  ChangeAnswer,
-  ChangedGroup,
-  MembershipAnswer,
-  PlanAnswer,
-  WireError,
-  WirePlan,
-} from '../admin/wire.ts';
+import type { AnswerOf, WireError } from 'gaios/internal';
+import type { ChangeAnswer, PlanAnswer, WirePlan } from '../admin/wire.ts';
 import { groupRanges, table } from '../table.ts';
 import { lackOf, stepWords } from './words.ts';
 
@@ -19,7 +13,7 @@ const DISK_LENGTH = 8;
 
 type Cells = readonly (string | number)[];
 
-export const membershipText = ({ groups }: MembershipAnswer): string =>
+export const membershipText = ({ groups }: AnswerOf<'/membership'>): string =>
   grouped(groups, (group) => JSON.stringify(memberRows(group)))
     .map((alike) => `${headOf(alike)}\n${table(['node', 'role', 'address', 'disk'], memberRows(alike[0]))}`)
     .join('\n');
@@ -79,7 +73,7 @@ export const changeText = ({ groups }: ChangeAnswer): string => {
   return table(['groups', 'result', 'members'], rows);
 };
 
-const endOf = (group: ChangedGroup): string[] => {
+const endOf = (group: ChangeAnswer['groups'][number]): string[] => {
   if ('error' in group) return [errorText(group.error), '-'];
   if ('unchanged' in group) return ['already done', '-'];
   const { members, steps } = group.changed;

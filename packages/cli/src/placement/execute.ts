@@ -3,11 +3,12 @@
  * request names the state that a group should reach, so it may be repeated, and so may the whole command.
  */
 
+import type { ActionPath, AnswerOf } from 'gaios/internal';
 import type { WireProgress } from '../admin/wire.ts';
 import { CliError } from '../failure.ts';
 import { progressWords } from '../member/words.ts';
 import type { GroupPlan, Layout } from './plan.ts';
-import { survey, type Admin, type Survey } from './survey.ts';
+import { survey, type Survey } from './survey.ts';
 import type { PostOptions } from '../admin/client.ts';
 
 export interface ExecuteOptions extends Pick<PostOptions, 'byProgress' | 'onUnderWay'> {
@@ -139,7 +140,7 @@ class Execution {
   #moveMaster({ groupIdx: group, to: { master } }: GroupPlan): Promise<void> {
     return this.#persist(group, async (post) => {
       const ask = async (nodeId: number): Promise<number> =>
-        ((await post(nodeId, '/placement/master', { group, nodeId: master })) as { leader: number }).leader;
+        (await post(nodeId, '/placement/master', { group, nodeId: master })).leader;
       const leader = await ask(master);
       if (leader === master) return;
       if (this.#admins.has(leader) && (await ask(leader)) === master && (await ask(master)) === master)
@@ -201,7 +202,7 @@ class Execution {
   }
 }
 
-type Post = (nodeId: number, path: string, fields: object) => ReturnType<Admin['post']>;
+type Post = <P extends ActionPath>(nodeId: number, path: P, fields: object) => Promise<AnswerOf<P>>;
 
 const REPEAT = 'completed moves were not undone: run the command again to continue';
 

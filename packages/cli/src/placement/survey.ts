@@ -1,5 +1,6 @@
 /** Asks the nodes which groups they run, and puts the answers together. */
 
+import type { AnswerOf } from 'gaios/internal';
 import type { AdminClient } from '../admin/client.ts';
 import { CliError } from '../failure.ts';
 import { ranges } from '../table.ts';
@@ -7,23 +8,10 @@ import type { GroupLayout, Layout } from './plan.ts';
 
 export type Admin = Pick<AdminClient, 'address' | 'get' | 'post'>;
 
-/** The answer to `GET /placement` (packages/operations/src/admin/placement.ts). */
-export interface NodeReport {
-  readonly nodeId: number;
-  readonly zone?: string;
-  readonly kinds?: readonly string[];
-  /** The indexes of all live groups of the cluster. */
-  readonly live: readonly number[];
-  /** For each of `live`: its members according to the directory. Absent before 0.3.0. */
-  readonly listed?: readonly (readonly number[])[];
-  readonly groups: readonly GroupReport[];
-}
-
-interface GroupReport extends Omit<GroupLayout, 'master'> {
-  readonly gid: number;
-  readonly version: number;
-  readonly leader: number;
-}
+type Report = AnswerOf<'/placement'>;
+/** Nodes before 0.3.0 do not send `listed`. */
+type NodeReport = Omit<Report, 'listed'> & Partial<Report>;
+type GroupReport = Report['groups'][number];
 
 export interface Survey {
   readonly layout: Layout;
@@ -77,7 +65,7 @@ export const survey = async (clients: readonly Admin[], mayBeDown: readonly numb
 };
 
 const reportOf = async (admin: Admin): Promise<{ admin: Admin; report: NodeReport }> => {
-  const report = await admin.get<Partial<NodeReport> | null>('/placement', { also: [404] });
+  const report: Partial<NodeReport> | null = await admin.get('/placement', { also: [404] });
   if (Array.isArray(report?.groups) && Array.isArray(report.live))
     return { admin, report: report as NodeReport };
   throw new CliError(`${admin.address} runs a release that cannot move replicas: upgrade all nodes first`);

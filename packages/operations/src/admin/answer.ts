@@ -3,15 +3,20 @@
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';
 
-export interface Answer {
+export interface Answer<Body = unknown> {
   readonly code: number;
-  readonly body: unknown;
+  readonly body: Body;
   /** The content type of a body that is text already. Default: the body is encoded as JSON. */
   readonly type?: string;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-export const failure = (code: number, error: string): Answer => ({ code, body: { error } });
+export type Failure = { readonly error: string };
+
+export const failure = (code: number, error: string): Answer<Failure> => ({
+  code,
+  body: { error },
+});
 
 /** The HTTP status for each error code. All others are failures of the node: 500. */
 const statusOf: Partial<Record<ErrorCode, number>> = {
@@ -69,6 +74,13 @@ export const wireError = (error: unknown): WireError => {
   const { code, message, facts, outcome } = error;
   return { code, message, facts, ...(outcome === undefined ? {} : { outcome }) };
 };
+
+/** The type of a value after `toJson`. A field `error` of unknown type holds what was thrown. */
+export type Json<T> = T extends GaiosError
+  ? WireError
+  : T extends object
+    ? { readonly [K in keyof T]: [K, unknown] extends ['error', T[K]] ? WireError : Json<T[K]> }
+    : T;
 
 /** Deeper than every answer, and less deep than what `parseJson` of a client accepts. */
 const DEPTH_MAX = 24;

@@ -2,61 +2,67 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { isCheckpointId, piecesOf, type CheckpointStore, type StoredCheckpoint } from '@gaios/checkpoint';
-import { invalid, onlyFields, requiredInteger } from './body.ts';
+import { invalid, requiredInteger } from './body.ts';
 import { Download } from './download.ts';
-import { requiredGroup, timeoutOf, type Action } from './source.ts';
-
-export const createCheckpoint: Action = async ({ source, fields, signal }) => {
-  onlyFields(fields, ['group', 'timeoutMs'], 'a checkpoint');
-  const groupIdx = requiredGroup(fields);
-  return { groupIdx, ...(await source.checkpoint(groupIdx, { ...timeoutOf(fields), signal })) };
-};
-
-/** `/purge` replaces the checkpoints and the log of all members (docs/erasure.md). `purge` checks the values. */
-export const purgeCluster: Action = ({ source, fields, signal }) => {
-  onlyFields(fields, ['olderThanMs', 'shrink', 'timeoutMs'], 'a purge');
-  return source.purge({ ...fields, signal });
-};
+import { post, requiredGroup, timeoutOf } from './source.ts';
 
 const PAUSE_MS_MAX = 60_000;
 const PAUSE_ID_LENGTH_MAX = 64;
 
-/** A backup holds back the messages to a group while it makes its checkpoints. */
-export const pauseForBackup: Action = async ({ pauseMessages, fields }) => {
-  onlyFields(fields, ['group', 'id', 'forMs', 'timeoutMs'], 'a pause');
-  const groupIdx = requiredGroup(fields);
-  const { id } = fields;
-  if (typeof id !== 'string' || id.length > PAUSE_ID_LENGTH_MAX)
-    throw invalid(`id must be a string of up to ${PAUSE_ID_LENGTH_MAX} characters`);
-  const forMs = requiredInteger(fields, 'forMs', 0, PAUSE_MS_MAX);
-  const options = { timeoutMs: PAUSE_MS_MAX, ...timeoutOf(fields) };
-  return { mark: await pauseMessages(groupIdx, { id, forMs }, options) };
-};
+export const checkpointRoutes = {
+  '/checkpoint/create': post('a checkpoint', ['group', 'timeoutMs'], async ({ source, fields, signal }) => {
+    const groupIdx = requiredGroup(fields);
+    return { groupIdx, ...(await source.checkpoint(groupIdx, { ...timeoutOf(fields), signal })) };
+  }),
 
-/**
- * Sends the sealed manifest, and then the files in its order. It is one answer, so that the checkpoint is pinned for
- * exactly as long as the connection lasts, and the client never names a file.
- */
-export const fetchCheckpoint: Action = async ({ checkpoints: store, checkSound, fields }) => {
-  onlyFields(fields, ['group', 'id'], 'a download');
-  const groupIdx = requiredGroup(fields);
-  const { id } = fields;
-  if (typeof id !== 'string' || !isCheckpointId(id)) throw invalid('id is not a valid checkpoint id');
-  const facts = { groupIdx, id };
-  if (store === undefined)
-    throw new GaiosError('CHECKPOINT_NOT_OFFERED', 'this node keeps no checkpoints', { facts });
-  const pin = store.pin(groupIdx, id);
-  const { sealed, manifest } = pin.checkpoint;
-  await checkSound(groupIdx, manifest.instanceId).catch((error: unknown) => {
-    pin.release();
-    throw error;
-  });
-  return new Download({
-    bytes: sealed.length + manifest.bytesTotal,
-    headers: { 'gaios-manifest-bytes': sealed.length },
-    pieces: contentOf(store, pin.checkpoint),
-    release: () => pin.release(),
-  });
+  /** `/purge` replaces the checkpoints and the log of all members (docs/erasure.md). `purge` checks the values. */
+  '/purge': post('a purge', ['olderThanMs', 'shrink', 'timeoutMs'], ({ source, fields, signal }) =>
+    source.purge({ ...fields, signal }),
+  ),
+
+  /** A backup holds back the messages to a group while it makes its checkpoints. */
+  '/checkpoint/pause': post(
+    'a pause',
+    ['group', 'id', 'forMs', 'timeoutMs'],
+    async ({ pauseMessages, fields }) => {
+      const groupIdx = requiredGroup(fields);
+      const { id } = fields;
+      if (typeof id !== 'string' || id.length > PAUSE_ID_LENGTH_MAX)
+        throw invalid(`id must be a string of up to ${PAUSE_ID_LENGTH_MAX} characters`);
+      const forMs = requiredInteger(fields, 'forMs', 0, PAUSE_MS_MAX);
+      const options = { timeoutMs: PAUSE_MS_MAX, ...timeoutOf(fields) };
+      return { mark: await pauseMessages(groupIdx, { id, forMs }, options) };
+    },
+  ),
+
+  /**
+   * Sends the sealed manifest, and then the files in its order. It is one answer, so that the checkpoint is pinned for
+   * exactly as long as the connection lasts, and the client never names a file.
+   */
+  '/checkpoint/fetch': post(
+    'a download',
+    ['group', 'id'],
+    async ({ checkpoints: store, checkSound, fields }) => {
+      const groupIdx = requiredGroup(fields);
+      const { id } = fields;
+      if (typeof id !== 'string' || !isCheckpointId(id)) throw invalid('id is not a valid checkpoint id');
+      const facts = { groupIdx, id };
+      if (store === undefined)
+        throw new GaiosError('CHECKPOINT_NOT_OFFERED', 'this node keeps no checkpoints', { facts });
+      const pin = store.pin(groupIdx, id);
+      const { sealed, manifest } = pin.checkpoint;
+      await checkSound(groupIdx, manifest.instanceId).catch((error: unknown) => {
+        pin.release();
+        throw error;
+      });
+      return new Download({
+        bytes: sealed.length + manifest.bytesTotal,
+        headers: { 'gaios-manifest-bytes': sealed.length },
+        pieces: contentOf(store, pin.checkpoint),
+        release: () => pin.release(),
+      });
+    },
+  ),
 };
 
 async function* contentOf(store: CheckpointStore, checkpoint: StoredCheckpoint): AsyncGenerator<Uint8Array> {

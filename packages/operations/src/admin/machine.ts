@@ -1,7 +1,7 @@
 /** `/machine`: failures, dead letters, messages and upgrades of strict machines, for `gaios machine` and the console. */
 
 import { encodeState } from '@gaios/codec';
-import type { DeadLetter, MachineStatus, MessageInDoubt } from '@gaios/machine';
+import type { DeadLetter, DeadLettersResult, MachineStatus, MessageInDoubt } from '@gaios/machine';
 import { RESERVED_SM_ID } from '@gaios/sm-base';
 import { GROUP_MAX } from '@gaios/engine/internal';
 import type { MachineAdmin, ReleaseWait } from '@gaios/services/internal';
@@ -9,7 +9,15 @@ import type { NodeStatus } from '../api/node-types.ts';
 import type { FailureText } from '../console/data.ts';
 import { failure } from './answer.ts';
 import { booleanField, integerField, invalid, onlyFields, requiredInteger, type Fields } from './body.ts';
-import { requiredGroup, timeoutOf, type Action, type AdminSource, type Query } from './source.ts';
+import {
+  getValues,
+  post,
+  requiredGroup,
+  timeoutOf,
+  type Action,
+  type AdminSource,
+  type Query,
+} from './source.ts';
 
 /** A dead letter as the port sends it. Only an answer with values has `key`, `payload` and `outcome`. */
 export interface WireDeadLetter extends Pick<DeadLetter, 'id' | 'kind' | 'name' | 'failedMs'> {
@@ -19,7 +27,7 @@ export interface WireDeadLetter extends Pick<DeadLetter, 'id' | 'kind' | 'name' 
   readonly outcome?: string;
 }
 
-/** A message in doubt as the port sends it, with its payload as that of a dead letter. */
+/** A message in doubt as the port sends it, with its payload as CBOR in base64. */
 export interface WireMessage extends Pick<MessageInDoubt, 'id' | 'name'> {
   readonly payload?: string;
 }
@@ -47,45 +55,23 @@ export const withoutFailureTexts = (status: NodeStatus): object => {
   };
 };
 
-/** The last failure of each handler over all groups of this node, and the migrations that fail. */
-export const showFailures: Query = (source, query) => {
-  if (query.size > 0) return failure(400, 'unknown parameter');
-  const last = new Map<string, FailureText>();
-  const { groups, releases } = source.status();
-  const migration = ({
-    smId = 0,
-    groupIdx = 0,
-    error,
-  }: Pick<ReleaseWait, 'smId' | 'groupIdx' | 'error'> = {}): void => {
-    if (error !== undefined) last.set(`${smId}`, { smId, groupIdx, message: error, stack: '', wallMs: 0 });
-  };
-  for (const { groupIdx, machines = [] } of groups)
-    for (const { smId, failures = [], upgrade, pendingSwitch } of machines) {
-      migration({ smId, groupIdx, ...upgrade, ...pendingSwitch });
-      for (const { name, message, stack, wallMs } of failures)
-        if (wallMs > (last.get(`${smId}/${name}`)?.wallMs ?? -1))
-          last.set(`${smId}/${name}`, { smId, groupIdx, name, message, stack, wallMs });
-    }
-  migration(releases?.waiting);
-  return { code: 200, body: { failures: [...last.values()] } };
-};
-
 export const fieldsIn = (query: URLSearchParams): Fields =>
   Object.fromEntries(
     Array.from(query, ([name, text]) => [name, /^\d{1,15}$/.test(text) ? Number(text) : text]),
   );
 
-export const showDeadLetters =
-  ({ withValues }: { readonly withValues: boolean }): Query =>
-  async (source, query) => {
+const showDeadLetters = (hasValues: boolean): Query<{ deadLetters: WireDeadLetter[] }> => ({
+  hasValues,
+  get: async (source, query) => {
     const fields = fieldsIn(query);
     onlyFields(fields, ['machine', 'group', 'after', 'limit'], 'the query');
     const letters = await adminOf(source, fields).deadLetters({
       afterId: integerField(fields, 'after', 0, Number.MAX_SAFE_INTEGER),
       countMax: integerField(fields, 'limit', 1, 1_000),
     });
-    return { code: 200, body: { deadLetters: letters.map((each) => wireLetter(each, withValues)) } };
-  };
+    return { code: 200, body: { deadLetters: letters.map((each) => wireLetter(each, hasValues)) } };
+  },
+});
 
 const wireLetter = (letter: DeadLetter, withValues: boolean): WireDeadLetter => {
   const { id, kind, name, failedMs, key, payload, outcome } = letter;
@@ -100,9 +86,9 @@ const wireLetter = (letter: DeadLetter, withValues: boolean): WireDeadLetter => 
 const encoded = (value: unknown): string =>
   Buffer.from(encodeState(value, { exact: true })).toString('base64');
 
-export const showMessages =
-  ({ withValues }: { readonly withValues: boolean }): Query =>
-  async (source, query) => {
+const showMessages = (hasValues: boolean): Query<{ messages: WireMessage[] }> => ({
+  hasValues,
+  get: async (source, query) => {
     const fields = fieldsIn(query);
     onlyFields(fields, ['machine', 'group', 'toMachine', 'toGroup', 'limit'], 'the query');
     const countMax = integerField(fields, 'limit', 1, 1_000_000);
@@ -110,46 +96,84 @@ export const showMessages =
     const messages: WireMessage[] = found.map(({ id, name, payload }) => ({
       id,
       name,
-      ...(withValues && { payload: encoded(payload) }),
+      ...(hasValues && { payload: encoded(payload) }),
     }));
     return { code: 200, body: { messages } };
-  };
-
-export const resumeMessages: Action = async ({ source, fields, signal }) => {
-  onlyFields(
-    fields,
-    ['machine', 'group', 'toMachine', 'toGroup', 'resend', 'timeoutMs'],
-    'a decision about messages',
-  );
-  const { resend } = fields;
-  if (typeof resend !== 'boolean') throw invalid('resend must be true or false');
-  const options = { resend, ...timeoutOf(fields), signal };
-  return { wasStopped: await adminOf(source, fields).resumeMessages(receiverOf(fields), options) };
-};
+  },
+});
 
 const receiverOf = (fields: Fields): { readonly groupIdx: number; readonly smId: number } => ({
   groupIdx: requiredInteger(fields, 'toGroup', 0, GROUP_MAX),
   smId: requiredInteger(fields, 'toMachine', 1, RESERVED_SM_ID - 1),
 });
 
-export const upgradeMachine: Action = async ({ source, fields, signal }) => {
-  onlyFields(fields, ['machine', 'group', 'confirm', 'without', 'timeoutMs'], 'an upgrade');
-  const { without = [] } = fields;
-  if (!Array.isArray(without)) throw invalid('without is not a list of node ids');
-  const decision = { confirm: booleanField(fields, 'confirm'), without: without as number[] };
-  return { version: await adminOf(source, fields).upgrade({ ...decision, ...timeoutOf(fields), signal }) };
-};
-
-export const settleDeadLetters =
-  (method: 'retryDeadLetters' | 'dropDeadLetters'): Action =>
-  ({ source, fields, signal }) => {
-    onlyFields(fields, ['machine', 'group', 'ids', 'timeoutMs'], 'a request to retry or drop dead letters');
+const settleDeadLetters = (method: 'retryDeadLetters' | 'dropDeadLetters'): Action<DeadLettersResult> => ({
+  what: 'a request to retry or drop dead letters',
+  fields: ['machine', 'group', 'ids', 'timeoutMs'],
+  post: ({ source, fields, signal }) => {
     const { ids } = fields;
     if (!Array.isArray(ids)) throw invalid('ids is not a list of numbers');
     return adminOf(source, fields)[method](ids as number[], { ...timeoutOf(fields), signal });
-  };
+  },
+});
 
-const adminOf = (source: AdminSource, fields: Fields): MachineAdmin =>
+export const adminOf = (source: AdminSource, fields: Fields): MachineAdmin =>
   source.machineAdmin(requiredInteger(fields, 'machine', 1, RESERVED_SM_ID - 1), {
     groupIdx: requiredGroup(fields),
   });
+
+export const machineRoutes = {
+  /** The last failure of each handler over all groups of this node, and the migrations that fail. */
+  '/machine/failures': getValues((source, query) => {
+    if (query.size > 0) return failure(400, 'unknown parameter');
+    const last = new Map<string, FailureText>();
+    const { groups, releases } = source.status();
+    const migration = ({
+      smId = 0,
+      groupIdx = 0,
+      error,
+    }: Pick<ReleaseWait, 'smId' | 'groupIdx' | 'error'> = {}): void => {
+      if (error !== undefined) last.set(`${smId}`, { smId, groupIdx, message: error, stack: '', wallMs: 0 });
+    };
+    for (const { groupIdx, machines = [] } of groups)
+      for (const { smId, failures = [], upgrade, pendingSwitch } of machines) {
+        migration({ smId, groupIdx, ...upgrade, ...pendingSwitch });
+        for (const { name, message, stack, wallMs } of failures)
+          if (wallMs > (last.get(`${smId}/${name}`)?.wallMs ?? -1))
+            last.set(`${smId}/${name}`, { smId, groupIdx, name, message, stack, wallMs });
+      }
+    migration(releases?.waiting);
+    return { code: 200, body: { failures: [...last.values()] } };
+  }),
+
+  '/machine/resume': post(
+    'a decision about messages',
+    ['machine', 'group', 'toMachine', 'toGroup', 'resend', 'timeoutMs'],
+    async ({ source, fields, signal }) => {
+      const { resend } = fields;
+      if (typeof resend !== 'boolean') throw invalid('resend must be true or false');
+      const options = { resend, ...timeoutOf(fields), signal };
+      return { wasStopped: await adminOf(source, fields).resumeMessages(receiverOf(fields), options) };
+    },
+  ),
+
+  '/machine/upgrade': post(
+    'an upgrade',
+    ['machine', 'group', 'confirm', 'without', 'timeoutMs'],
+    async ({ source, fields, signal }) => {
+      const { without = [] } = fields;
+      if (!Array.isArray(without)) throw invalid('without is not a list of node ids');
+      const decision = { confirm: booleanField(fields, 'confirm'), without: without as number[] };
+      return {
+        version: await adminOf(source, fields).upgrade({ ...decision, ...timeoutOf(fields), signal }),
+      };
+    },
+  ),
+
+  '/machine/dead-letters': showDeadLetters(false),
+  '/machine/dead-letters/values': showDeadLetters(true),
+  '/machine/messages': showMessages(false),
+  '/machine/messages/values': showMessages(true),
+  '/machine/retry': settleDeadLetters('retryDeadLetters'),
+  '/machine/drop': settleDeadLetters('dropDeadLetters'),
+};

@@ -11,73 +11,73 @@ import {
   whyNotLeave,
 } from '@gaios/engine/internal';
 import type { NodeEvents } from '../api/node-types.ts';
-import { booleanField, integerField, invalid, onlyFields, type Fields } from './body.ts';
+import { booleanField, integerField, invalid, type Fields } from './body.ts';
 import { operationOf, restOf } from './operations.ts';
-import {
-  chosenGroup,
-  groupsOf,
-  queriedGroups,
-  timeoutOf,
-  type Action,
-  type ActionCall,
-  type Query,
-} from './source.ts';
+import { get, post, chosenGroup, groupsOf, queriedGroups, timeoutOf, type ActionCall } from './source.ts';
 
 /** The result for one group. `unchanged`: the operation was already done there. */
-type GroupEnd =
+export type GroupEnd =
   | { readonly groupIdx: number; readonly changed: ChangedMembership }
   | { readonly groupIdx: number; readonly unchanged: true; readonly version: number }
   | { readonly groupIdx: number; readonly error: unknown };
 
-export const showMembership: Query = (source, query) => ({
-  code: 200,
-  body: {
-    nodeId: source.nodeId,
-    groups: queriedGroups(source, query).map((groupIdx) => source.showMembership(groupIdx)),
-  },
-});
+export const membershipRoutes = {
+  '/membership': get((source, query) => ({
+    code: 200,
+    body: {
+      nodeId: source.nodeId,
+      groups: queriedGroups(source, query).map((groupIdx) => source.showMembership(groupIdx)),
+    },
+  })),
 
-export const planMembership: Action = async ({ source, fields }) => {
-  onlyFields(fields, ['group', 'operation'], 'a plan');
-  const operation = operationOf(fields['operation'], source.nodeId);
-  const group = chosenGroup(source, fields);
-  const refusal = group === 'all' ? await whyNotLeave(source, operation, {}) : undefined;
-  if (refusal !== undefined) throw refusal;
-  const ends = await inStages(operation, group === 'all' ? groupsOf(source) : [group], async (groupIdx) => ({
-    groupIdx,
-    plan: await source.planMembership(groupIdx, operation),
-  }));
-  const [first] = ends;
-  // An invalid operation fails in every group. One error is enough then.
-  if (first !== undefined && 'error' in first && ends.every((each) => 'error' in each)) throw first.error;
-  return { groups: ends };
-};
-
-export const changeMembership: Action = async (call) => {
-  const { source, fields, signal, progress } = call;
-  onlyFields(fields, ['group', 'operation', 'force', 'version', 'timeoutMs'], 'a change');
-  const operation = operationOf(fields['operation'], source.nodeId);
-  const options: ChangeOptions = { ...changeOptions(fields), signal };
-  const group = chosenGroup(source, fields);
-  const all = group === 'all' ? groupsOf(source) : [group];
-  if (options.version !== undefined && all.length > 1)
-    throw invalid('`version` needs `group`, since each group has a version of its own');
-  const groups = new Set(all);
-  const follow = (event: NodeEvents['membershipProgress'][0]): void => {
-    if (groups.has(event.groupIdx)) progress(event);
-  };
-  source.on('membershipProgress', follow);
-  try {
-    const change = changer(call, operation, all, options);
-    const ends = await (group === 'all'
-      ? rollOut(source, operation, all, options, change)
-      : inStages(operation, all, change));
-    const failed = ends.filter((each) => 'error' in each);
-    if (failed.length === ends.length) throw commonError(failed);
+  '/membership/plan': post('a plan', ['group', 'operation'], async ({ source, fields }) => {
+    const operation = operationOf(fields['operation'], source.nodeId);
+    const group = chosenGroup(source, fields);
+    const refusal = group === 'all' ? await whyNotLeave(source, operation, {}) : undefined;
+    if (refusal !== undefined) throw refusal;
+    const ends = await inStages(
+      operation,
+      group === 'all' ? groupsOf(source) : [group],
+      async (groupIdx) => ({
+        groupIdx,
+        plan: await source.planMembership(groupIdx, operation),
+      }),
+    );
+    const [first] = ends;
+    // An invalid operation fails in every group. One error is enough then.
+    if (first !== undefined && 'error' in first && ends.every((each) => 'error' in each)) throw first.error;
     return { groups: ends };
-  } finally {
-    source.off('membershipProgress', follow);
-  }
+  }),
+
+  '/membership/change': post(
+    'a change',
+    ['group', 'operation', 'force', 'version', 'timeoutMs'],
+    async (call) => {
+      const { source, fields, signal, progress } = call;
+      const operation = operationOf(fields['operation'], source.nodeId);
+      const options: ChangeOptions = { ...changeOptions(fields), signal };
+      const group = chosenGroup(source, fields);
+      const all = group === 'all' ? groupsOf(source) : [group];
+      if (options.version !== undefined && all.length > 1)
+        throw invalid('`version` needs `group`, since each group has a version of its own');
+      const groups = new Set(all);
+      const follow = (event: NodeEvents['membershipProgress'][0]): void => {
+        if (groups.has(event.groupIdx)) progress(event);
+      };
+      source.on('membershipProgress', follow);
+      try {
+        const change = changer(call, operation, all, options);
+        const ends = await (group === 'all'
+          ? rollOut(source, operation, all, options, change)
+          : inStages(operation, all, change));
+        const failed = ends.filter((each) => 'error' in each);
+        if (failed.length === ends.length) throw commonError(failed);
+        return { groups: ends };
+      } finally {
+        source.off('membershipProgress', follow);
+      }
+    },
+  ),
 };
 
 const changeOptions = (fields: Fields): ChangeOptions => {

@@ -7,80 +7,92 @@ import { GaiosError } from '@gaios/sm-base';
 import { NODE_ID_MAX, type TargetMember } from '@gaios/engine/internal';
 import type { NodeEvents } from '../api/node-types.ts';
 import { failure } from './answer.ts';
-import { invalid, onlyFields, requiredInteger, type Fields } from './body.ts';
-import { requiredGroup, timeoutOf, type Action, type Query } from './source.ts';
+import { invalid, requiredInteger, type Fields } from './body.ts';
+import { get, post, requiredGroup, timeoutOf } from './source.ts';
 
-export const showPlacement: Query = (source, query, { placement }) => {
-  if (query.size > 0) return failure(400, 'unknown parameter');
-  const { nodeId, zone, groups: running } = source.status();
-  const groups = running.map(({ groupIdx, kind, leader, master }) => {
-    const { gid, version, members, outgoing } = source.showMembership(groupIdx);
-    const [voters, learners] = [idsOf(members, 'voter'), idsOf(members, 'learner')];
-    const [isJoint, usesMaster] = [outgoing !== undefined, master !== undefined];
-    return { groupIdx, kind, gid, version, voters, learners, isJoint, leader, usesMaster };
-  });
-  const entries = source.showGroups().filter(({ state }) => state === 'live');
-  const live = entries.map(({ groupIdx }) => groupIdx);
-  const listed = entries.map(({ members }) => members.map((member) => member.nodeId));
-  return { code: 200, body: { nodeId, zone, kinds: placement.kinds, live, listed, groups } };
+export const placementRoutes = {
+  '/placement': get((source, query, { placement }) => {
+    if (query.size > 0) return failure(400, 'unknown parameter');
+    const { nodeId, zone, groups: running } = source.status();
+    const groups = running.map(({ groupIdx, kind, leader, master }) => {
+      const { gid, version, members, outgoing } = source.showMembership(groupIdx);
+      const [voters, learners] = [idsOf(members, 'voter'), idsOf(members, 'learner')];
+      const [isJoint, usesMaster] = [outgoing !== undefined, master !== undefined];
+      return { groupIdx, kind, gid, version, voters, learners, isJoint, leader, usesMaster };
+    });
+    const entries = source.showGroups().filter(({ state }) => state === 'live');
+    const live = entries.map(({ groupIdx }) => groupIdx);
+    // For each live group, its members according to the directory.
+    const listed = entries.map(({ members }) => members.map((member) => member.nodeId));
+    return { code: 200, body: { nodeId, zone, kinds: placement.kinds, live, listed, groups } };
+  }),
+
+  /** Without a directory, every node runs every initial group, whether it is a member or not. */
+  '/placement/directory': post(
+    'a request to found the directory',
+    ['timeoutMs'],
+    async ({ placement, fields, signal }) => {
+      await placement.foundDirectory({ ...timeoutOf(fields), signal });
+      return {};
+    },
+  ),
+
+  /** Gives a group these voters and learners, with the addresses that they have in group 0. */
+  '/placement/members': post(
+    'a placement',
+    ['group', 'voters', 'learners', 'timeoutMs'],
+    async ({ source, placement, fields, signal, progress }) => {
+      const groupIdx = requiredGroup(fields);
+      const options = { ...timeoutOf(fields), signal };
+      // This node may not have heard yet of one that was just added.
+      await source.readBarrier(0, options);
+      const nodes = source.showMembership(0).members;
+      const membersOf = (name: string, role: TargetMember['role']): TargetMember[] =>
+        nodeIdsOf(fields, name).map((nodeId) => {
+          const address = nodes.find((node) => node.nodeId === nodeId)?.address;
+          if (address !== undefined) return { nodeId, address, role };
+          const facts = { groupIdx, nodeId };
+          throw new GaiosError('UNKNOWN_MEMBER', `node ${nodeId} is not a member of group 0`, { facts });
+        });
+      const target = [...membersOf('voters', 'voter'), ...membersOf('learners', 'learner')];
+      // A node that was added while the plan was carried out must not be removed by it.
+      for (const { nodeId, address, role } of groupIdx === 0 ? nodes : [])
+        if (target.every((member) => member.nodeId !== nodeId)) target.push({ nodeId, address, role });
+      const follow = (event: NodeEvents['membershipProgress'][0]): void => {
+        if (event.groupIdx === groupIdx) progress(event);
+      };
+      source.on('membershipProgress', follow);
+      try {
+        await placement.move(groupIdx, target, options);
+        return { groupIdx };
+      } finally {
+        source.off('membershipProgress', follow);
+      }
+    },
+  ),
+
+  /**
+   * If this node leads the group, it hands it to `nodeId`, or keeps it against `balanceMasters` if it is that node.
+   * Returns the leader as far as this node knows.
+   */
+  '/placement/master': post(
+    'a placement',
+    ['group', 'nodeId', 'timeoutMs'],
+    async ({ source, placement, fields, signal }) => {
+      const groupIdx = requiredGroup(fields);
+      const nodeId = requiredInteger(fields, 'nodeId', 1, NODE_ID_MAX);
+      const options = { ...timeoutOf(fields), signal };
+      const leader = placement.leaderOf(groupIdx);
+      if (leader !== source.nodeId) return { groupIdx, leader };
+      if (nodeId === leader) placement.keepMaster(groupIdx);
+      else await source.transferMaster(groupIdx, nodeId, options);
+      return { groupIdx, leader: nodeId };
+    },
+  ),
 };
 
 const idsOf = (members: readonly TargetMember[], wanted: TargetMember['role']): number[] =>
   members.flatMap(({ nodeId, role }) => (role === wanted ? nodeId : [])).toSorted((a, b) => a - b);
-
-/** Without a directory, every node runs every initial group, whether it is a member or not. */
-export const foundDirectory: Action = async ({ placement, fields, signal }) => {
-  onlyFields(fields, ['timeoutMs'], 'a request to found the directory');
-  await placement.foundDirectory({ ...timeoutOf(fields), signal });
-  return {};
-};
-
-/** Gives a group these voters and learners, with the addresses that they have in group 0. */
-export const placeMembers: Action = async ({ source, placement, fields, signal, progress }) => {
-  onlyFields(fields, ['group', 'voters', 'learners', 'timeoutMs'], 'a placement');
-  const groupIdx = requiredGroup(fields);
-  const options = { ...timeoutOf(fields), signal };
-  // This node may not have heard yet of one that was just added.
-  await source.readBarrier(0, options);
-  const nodes = source.showMembership(0).members;
-  const membersOf = (name: string, role: TargetMember['role']): TargetMember[] =>
-    nodeIdsOf(fields, name).map((nodeId) => {
-      const address = nodes.find((node) => node.nodeId === nodeId)?.address;
-      if (address !== undefined) return { nodeId, address, role };
-      const facts = { groupIdx, nodeId };
-      throw new GaiosError('UNKNOWN_MEMBER', `node ${nodeId} is not a member of group 0`, { facts });
-    });
-  const target = [...membersOf('voters', 'voter'), ...membersOf('learners', 'learner')];
-  // A node that was added while the plan was carried out must not be removed by it.
-  for (const { nodeId, address, role } of groupIdx === 0 ? nodes : [])
-    if (target.every((member) => member.nodeId !== nodeId)) target.push({ nodeId, address, role });
-  const follow = (event: NodeEvents['membershipProgress'][0]): void => {
-    if (event.groupIdx === groupIdx) progress(event);
-  };
-  source.on('membershipProgress', follow);
-  try {
-    await placement.move(groupIdx, target, options);
-    return { groupIdx };
-  } finally {
-    source.off('membershipProgress', follow);
-  }
-};
-
-/**
- * If this node leads the group, it hands it to `nodeId`, or keeps it against `balanceMasters` if it is that node.
- * Returns the leader as far as this node knows.
- */
-export const placeMaster: Action = async ({ source, placement, fields, signal }) => {
-  onlyFields(fields, ['group', 'nodeId', 'timeoutMs'], 'a placement');
-  const groupIdx = requiredGroup(fields);
-  const nodeId = requiredInteger(fields, 'nodeId', 1, NODE_ID_MAX);
-  const options = { ...timeoutOf(fields), signal };
-  const leader = placement.leaderOf(groupIdx);
-  if (leader !== source.nodeId) return { groupIdx, leader };
-  if (nodeId === leader) placement.keepMaster(groupIdx);
-  else await source.transferMaster(groupIdx, nodeId, options);
-  return { groupIdx, leader: nodeId };
-};
 
 const nodeIdsOf = (fields: Fields, name: string): number[] => {
   const list = fields[name];

@@ -19,13 +19,13 @@ import { answerPlainHttp, isLoopbackIp, trustAnchors } from '@gaios/transport-ws
 import { BY_PROGRESS, type TlsSource } from '@gaios/engine/internal';
 import type { NodeOptions } from '../api/node-types.ts';
 import { failure } from './answer.ts';
-import { parseBody, readBody } from './body.ts';
+import { onlyFields, parseBody, readBody } from './body.ts';
 import { answerConsole, isForConsole } from './console.ts';
 import { Download } from './download.ts';
 import { Gate, type GateOptions } from './access/gate.ts';
 import { answerStranger } from './probes.ts';
 import { Reply } from './reply.ts';
-import { actions, notFound, queries, valueQueries } from './routes.ts';
+import { notFound, routes } from './routes.ts';
 import { PROGRESS_HEADER, type Action, type AdminInternals, type AdminSource } from './source.ts';
 import { refusesValues, valuesNeedOf, type ReadingRules } from './values.ts';
 
@@ -135,9 +135,9 @@ export class AdminServer {
     const path = at < 0 ? url : url.slice(0, at);
     const query = new URLSearchParams(at < 0 ? '' : url.slice(at + 1));
     try {
-      const action = Object.hasOwn(actions, path) ? actions[path] : undefined;
+      const route = routes.get(path);
       const { console: shown } = this.#ports;
-      if (action !== undefined) await this.#act(action, request, response, reply);
+      if (route !== undefined && 'post' in route) await this.#act(route, request, response, reply);
       else if (shown !== undefined && isForConsole(request, path))
         reply.answer(await answerConsole(shown, this.#readingRules, { request, path, query }));
       else await this.#query(request, response, reply, path, query);
@@ -170,17 +170,16 @@ export class AdminServer {
     const { method = '' } = request;
     // A challenge is open to everybody, since it is worthless without the secret.
     if (path === '/challenge' && method === 'GET') return this.#challenge(reply);
-    const hasValues = Object.hasOwn(valueQueries, path);
+    const route = routes.get(path);
+    const hasValues = route !== undefined && 'get' in route && route.hasValues;
     const refusal = hasValues ? refusesValues(this.#readingRules, request) : this.#gate.refusesQuery(request);
     if (refusal !== undefined) return reply.answer(answerStranger(this.#source, request) ?? refusal);
     if (method !== 'GET' && method !== 'HEAD')
       return reply.answer(failure(405, 'this path accepts only GET and HEAD'));
-    const table = hasValues ? valueQueries : queries;
-    const handler = Object.hasOwn(table, path) ? table[path] : undefined;
-    if (handler === undefined) return reply.answer(notFound());
+    if (route === undefined || 'post' in route) return reply.answer(notFound());
     const isOfOtherSite = ['cross-site', 'same-site'].includes(String(request.headers['sec-fetch-site']));
     reply.answer(
-      await handler(this.#source, query, this.#ports, { signal: goneSignal(response), isOfOtherSite }),
+      await route.get(this.#source, query, this.#ports, { signal: goneSignal(response), isOfOtherSite }),
     );
   }
 
@@ -201,6 +200,8 @@ export class AdminServer {
     const body = await readBody(request);
     const refusal = this.#gate.refusesChange(request, body);
     if (refusal !== undefined) return reply.answer(refusal);
+    const fields = parseBody(body);
+    onlyFields(fields, action.fields, action.what);
     const wanted = request.headers[PROGRESS_HEADER];
     const { clock, underWay } = this.#ports;
     const report = (): void => {
@@ -210,10 +211,10 @@ export class AdminServer {
     let timer = wanted === undefined ? undefined : clock.setTimer(REPORT_MS, report);
     let result: unknown;
     try {
-      result = await action({
+      result = await action.post({
         ...this.#ports,
         source: this.#source,
-        fields: { ...parseBody(body), [BY_PROGRESS]: wanted === 'extend' },
+        fields: { ...fields, [BY_PROGRESS]: wanted === 'extend' },
         signal: goneSignal(response),
         progress: (event) => reply.progress(event),
       });

@@ -21,7 +21,7 @@ import type { PurgeOptions, PurgeResult } from '../api/purge-types.ts';
 import type { PauseMessages } from '../backups/requests.ts';
 import type { NodeConsole } from '../console/console.ts';
 import type { ClusterLoad } from '../top/cluster-load.ts';
-import type { Answer } from './answer.ts';
+import type { Answer, Failure } from './answer.ts';
 import { integerField, invalid, requiredInteger, type Fields } from './body.ts';
 import type { MetricsPage } from './metrics.ts';
 
@@ -60,12 +60,16 @@ export interface Sender {
 }
 
 /** A `GET` endpoint, which changes nothing. */
-export type Query = (
-  source: AdminSource,
-  query: URLSearchParams,
-  internals: AdminInternals,
-  sender: Sender,
-) => Answer | Promise<Answer>;
+export interface Query<Body = unknown> {
+  /** The answer holds users' values, so not everybody who may read gets it (values.ts). */
+  readonly hasValues: boolean;
+  get(
+    source: AdminSource,
+    query: URLSearchParams,
+    internals: AdminInternals,
+    sender: Sender,
+  ): Answer<Body | Failure> | Promise<Answer<Body | Failure>>;
+}
 
 export interface ActionCall extends AdminInternals {
   readonly source: AdminSource;
@@ -76,11 +80,29 @@ export interface ActionCall extends AdminInternals {
   readonly progress: (event: unknown) => void;
 }
 
-/**
- * A `POST` endpoint. The sender has proved that it may make changes. Returns the final result, or a promise of it.
- * Fails with a GaiosError.
- */
-export type Action = (call: ActionCall) => unknown;
+/** A `POST` endpoint. The sender has proved that it may make changes (gate.ts). */
+export interface Action<Result = unknown> {
+  /** What error messages call the request. */
+  readonly what: string;
+  /** The server refuses a body with any other field. */
+  readonly fields: readonly string[];
+  /** Fails with a GaiosError. */
+  post(call: ActionCall): Result | Promise<Result>;
+}
+
+type Reader = Query['get'];
+type BodyOf<A> = A extends Answer ? Exclude<A['body'], Failure> : never;
+type QueryOf<R extends Reader> = Query<BodyOf<Awaited<ReturnType<R>>>>;
+
+export const get = <R extends Reader>(read: R): QueryOf<R> => ({ hasValues: false, get: read }) as QueryOf<R>;
+
+export const getValues = <R extends Reader>(read: R): QueryOf<R> => ({ ...get(read), hasValues: true });
+
+export const post = <Result>(
+  what: string,
+  fields: string[],
+  act: Action<Result>['post'],
+): Action<Result> => ({ what, fields, post: act });
 
 /**
  * With `show`, the answer to an action has lines `{"underWay": …}`. With `extend`, its `timeoutMs` also limits only the

@@ -1,19 +1,26 @@
 /** `/top`: who makes the load of the cluster, for `gaios top` and the console. */
 
-import { isTopSeconds, TOP_SECONDS_MAX } from '../top/cluster-load.ts';
+import { isTopSeconds, TOP_SECONDS_MAX, type Top } from '../top/cluster-load.ts';
 import { failure } from './answer.ts';
 import type { Query } from './source.ts';
 
 /** Subjects and keys are users' values. */
-export const showTop =
-  ({ withValues }: { readonly withValues: boolean }): Query =>
-  async (_source, query, { load }) => {
+const showTop = (hasValues: boolean): Query<Top> => ({
+  hasValues,
+  get: async (_source, query, { load }) => {
     const [text = '2', ...more] = query.getAll('seconds');
     query.delete('seconds');
     if (query.size > 0) return failure(400, 'unknown parameter');
     const seconds = /^\d{1,2}$/.test(text) && more.length === 0 ? Number(text) : 0;
     if (!isTopSeconds(seconds))
       return failure(400, `seconds must be an integer from 1 to ${TOP_SECONDS_MAX}`);
-    const { subjects, keys, ...rest } = await load.top(seconds);
-    return { code: 200, body: withValues ? { ...rest, subjects, keys } : rest };
-  };
+    const top = await load.top(seconds);
+    const { subjects: _subjects, keys: _keys, ...rest } = top;
+    return { code: 200, body: hasValues ? top : rest };
+  },
+});
+
+export const topRoutes = {
+  '/top': showTop(false),
+  '/top/values': showTop(true),
+};

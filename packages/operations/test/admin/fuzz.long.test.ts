@@ -4,8 +4,11 @@ import { afterEach, expect, test } from '@jest/globals';
 import { SeededRandom } from '@gaios/testkit';
 import { GaiosError, proveRequest, type Node } from '../../../node/src/index.ts';
 import { errorAnswer, toJson } from '../../src/admin/answer.ts';
-import { actions, queries } from '../../src/admin/routes.ts';
+import { routes } from '../../src/admin/routes.ts';
 import { closeAll, runAlone } from '../../../node/test/alone.ts';
+
+const actions = [...routes].flatMap(([path, row]) => ('post' in row ? path : []));
+const queries = [...routes].flatMap(([path, row]) => ('get' in row && !row.hasValues ? path : []));
 
 const SECRET = 'a secret of more than sixteen bytes';
 const SEED = Number(process.env['SEED'] ?? 1);
@@ -31,7 +34,7 @@ const post = async (node: Node, path: string, body: string) => {
 
 const nested = (depth: number): string => `${'['.repeat(depth)}${']'.repeat(depth)}`;
 
-test.each(Object.keys(actions))('%s refuses a body that is 10,000 levels deep', async (path) => {
+test.each(actions)('%s refuses a body that is 10,000 levels deep', async (path) => {
   const node = await runAlone({ secret: SECRET });
   expect(await post(node, path, `{"group":${nested(10_000)}}`)).toMatchObject({
     status: 400,
@@ -134,17 +137,17 @@ const drawField = (random: SeededRandom, name: string): string => {
 };
 
 test(`no request is a failure of the node (SEED=${SEED})`, async () => {
-  expect(Object.keys(FIELDS)).toEqual(Object.keys(actions));
+  expect(Object.keys(FIELDS).toSorted()).toEqual(actions.toSorted());
   const node = await runAlone({ secret: SECRET, timeoutMs: 3000 });
   const random = new SeededRandom(SEED);
   const statuses = new Set<number>();
   const failures: unknown[] = [];
   for (let count = 0; count < REQUESTS; count++) {
-    const path = random.pick([...Object.keys(actions), '/membership/plan', '/membership/change']);
+    const path = random.pick([...actions, '/membership/plan', '/membership/change']);
     const whole = drawObject(random, FIELDS[path] ?? []);
     const body = random.chance(0.05) ? whole.slice(0, random.below(whole.length)) : whole;
     const query = `${random.pick(['group', 'forRestart', '%', '__proto__'])}=${encodeURIComponent(random.pick(ODD).slice(0, 60))}`;
-    const look = `${random.pick(Object.keys(queries))}?${query}`;
+    const look = `${random.pick(queries)}?${query}`;
     const isLook = random.chance(0.15);
     const { status, last } = isLook
       ? await answerOf(await fetch(`http://${node.adminAddress}${look}`))

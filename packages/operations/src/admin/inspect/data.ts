@@ -8,13 +8,15 @@ import { parseArgument, parsePath, type Inspection } from '@gaios/services/inter
 import { failure } from '../answer.ts';
 import { invalid, onlyFields, requiredInteger, type Fields } from '../body.ts';
 import { fieldsIn } from '../machine.ts';
-import { requiredGroup, type Query } from '../source.ts';
+import { getValues, requiredGroup, type Query } from '../source.ts';
 import { INSPECT_LIMITS, limitIn, textIn, timeoutIn } from './parameters.ts';
 
 /** The `result` is CBOR in base64, since JSON cannot hold every value. */
-const inspecting =
-  (names: readonly string[], read: (query: URLSearchParams, fields: Fields) => Inspection): Query =>
-  async (_source, query, { service }, { signal, isOfOtherSite }) => {
+const inspecting = (
+  names: readonly string[],
+  read: (query: URLSearchParams, fields: Fields) => Inspection,
+): Query<{ result: string }> =>
+  getValues(async (_source, query, { service }, { signal, isOfOtherSite }) => {
     // Such a page cannot read the answer, but the time that it takes would tell it about the data.
     if (isOfOtherSite) return failure(403, 'a page of another site must not send this request');
     const fields = fieldsIn(query);
@@ -25,23 +27,24 @@ const inspecting =
       { timeoutMs: timeoutIn(fields), signal },
     );
     return { code: 200, body: { result: Buffer.from(result).toString('base64') } };
-  };
+  });
 
-export const runSql = inspecting(['sql', 'parameter'], (query, fields) => ({
-  of: 'sql',
-  sql: textIn(query, 'sql'),
-  parameters: query.getAll('parameter').map(sqlValueOf),
-  limit: limitIn(fields, INSPECT_LIMITS.rows),
-}));
-
-export const showState = inspecting(['path'], (query, fields) => {
-  const steps = parsePath(query.get('path') ?? '', (json) => parseArgument(json, true));
-  return {
-    of: 'state',
-    steps: encodeValue(steps, { exact: true }),
-    limit: limitIn(fields, INSPECT_LIMITS.entries),
-  };
-});
+export const dataRoutes = {
+  '/machine/sql': inspecting(['sql', 'parameter'], (query, fields) => ({
+    of: 'sql',
+    sql: textIn(query, 'sql'),
+    parameters: query.getAll('parameter').map(sqlValueOf),
+    limit: limitIn(fields, INSPECT_LIMITS.rows),
+  })),
+  '/machine/state': inspecting(['path'], (query, fields) => {
+    const steps = parsePath(query.get('path') ?? '', (json) => parseArgument(json, true));
+    return {
+      of: 'state',
+      steps: encodeValue(steps, { exact: true }),
+      limit: limitIn(fields, INSPECT_LIMITS.entries),
+    };
+  }),
+};
 
 const sqlValueOf = (json: string): SqlValue => {
   const value = parseArgument(json);

@@ -8,40 +8,42 @@ import type { ListedMachine, NodeService } from '@gaios/services/internal';
 import { distinct } from '../../util/lists.ts';
 import { integerField, invalid, onlyFields } from '../body.ts';
 import { fieldsIn } from '../machine.ts';
-import { groupsOf, type Query } from '../source.ts';
+import { get, groupsOf } from '../source.ts';
 import { textIn, timeoutIn } from './parameters.ts';
 
-export interface FoundMachine {
-  readonly smId: number;
-  /** The groups to ask. For `group=all`, some of them may lack the machine. */
-  readonly groupIdxs: readonly number[];
-}
+export const findRoutes = {
+  /** Takes a machine's `smName`, id or class, and a `key`, a `group` (which may be `all`) or neither. */
+  '/machine/find': get(async (source, query, { service }, { signal }) => {
+    const fields = fieldsIn(query);
+    onlyFields(fields, ['machine', 'key', 'group', 'timeoutMs'], 'the query');
+    const key = query.get('key');
+    if (key !== null && query.has('group')) throw invalid('give either a key or a group');
+    const isAll = fields['group'] === 'all';
+    const only = isAll ? undefined : integerField(fields, 'group', 0, GROUP_MAX);
+    const live = source.showGroups().filter(({ state }) => state === 'live');
+    const all = distinct([...groupsOf(source), ...live.map(({ groupIdx }) => groupIdx)]);
+    const options = { timeoutMs: timeoutIn(fields), signal };
+    const machine = await search(
+      service,
+      textIn(query, 'machine'),
+      only === undefined ? all : [only],
+      options,
+    );
+    const { smId, className, groupIdxs, groups: declared } = machine;
 
-/** Takes a machine's `smName`, id or class, and a `key`, a `group` (which may be `all`) or neither. */
-export const findMachine: Query = async (source, query, { service }, { signal }) => {
-  const fields = fieldsIn(query);
-  onlyFields(fields, ['machine', 'key', 'group', 'timeoutMs'], 'the query');
-  const key = query.get('key');
-  if (key !== null && query.has('group')) throw invalid('give either a key or a group');
-  const isAll = fields['group'] === 'all';
-  const only = isAll ? undefined : integerField(fields, 'group', 0, GROUP_MAX);
-  const live = source.showGroups().filter(({ state }) => state === 'live');
-  const all = distinct([...groupsOf(source), ...live.map(({ groupIdx }) => groupIdx)]);
-  const options = { timeoutMs: timeoutIn(fields), signal };
-  const machine = await search(service, textIn(query, 'machine'), only === undefined ? all : [only], options);
-  const { smId, className, groupIdxs, groups: declared } = machine;
-
-  const choose = async (): Promise<readonly number[]> => {
-    if (only !== undefined) return [only];
-    if (isAll) return declared === undefined ? all : [...Array(declared).keys()];
-    const groups = declared ?? (groupIdxs.includes(0) ? await registeredGroups(service, smId, options) : 0);
-    if (key === null && groups <= 1) return [Math.min(...groupIdxs)];
-    if (key === null)
-      throw invalid(`${className} is spread over ${groups} groups: add --key, --group or --all-groups`);
-    if (groups === 0) throw invalid(`${className} has never been called with a key: leave out --key`);
-    return [groupOfKey(key, groups)];
-  };
-  return { code: 200, body: { smId, groupIdxs: await choose() } satisfies FoundMachine };
+    // The groups to ask. For `group=all`, some of them may lack the machine.
+    const choose = async (): Promise<readonly number[]> => {
+      if (only !== undefined) return [only];
+      if (isAll) return declared === undefined ? all : [...Array(declared).keys()];
+      const groups = declared ?? (groupIdxs.includes(0) ? await registeredGroups(service, smId, options) : 0);
+      if (key === null && groups <= 1) return [Math.min(...groupIdxs)];
+      if (key === null)
+        throw invalid(`${className} is spread over ${groups} groups: add --key, --group or --all-groups`);
+      if (groups === 0) throw invalid(`${className} has never been called with a key: leave out --key`);
+      return [groupOfKey(key, groups)];
+    };
+    return { code: 200, body: { smId, groupIdxs: await choose() } };
+  }),
 };
 
 /** A group that is out of reach matters only if no other one has the machine. */
