@@ -8,9 +8,9 @@ import { keepLatest } from '../util/lists.ts';
 import { waitUntil } from '../util/sleep.ts';
 import type { ComparedMachine, ComparedMachines } from './compared-machine.ts';
 import type { Compare, HashRow } from './comparison-values.ts';
-import type { Judge } from './judge.ts';
+import type { DivergenceDetector } from './divergence-detector.ts';
 import { FILES, PATIENCE_MS, ROUNDS_KEPT, STATE, type Round, type RowVerdict } from './round.ts';
-import { report, say } from './say.ts';
+import { report, proposeAuditValue } from './propose.ts';
 import type { AuditedCheckpoints, AuditParts } from './types.ts';
 
 /** How long a backup waits for a verdict while this node hashes its own checkpoint. */
@@ -55,17 +55,17 @@ export class CheckpointRounds {
   checkpoints: AuditedCheckpoints | undefined;
   readonly #parts: AuditParts;
   readonly #machines: ComparedMachines;
-  readonly #judge: Judge;
+  readonly #detector: DivergenceDetector;
   readonly #own = new Map<number, MadeReport>();
   #others: readonly MadeReport[] = [];
   #kept: readonly CheckpointRound[] = [];
   #hashing = 0;
   #restsUntilMs = -Infinity;
 
-  constructor(parts: AuditParts, machines: ComparedMachines, judge: Judge) {
+  constructor(parts: AuditParts, machines: ComparedMachines, detector: DivergenceDetector) {
     this.#parts = parts;
     this.#machines = machines;
-    this.#judge = judge;
+    this.#detector = detector;
   }
 
   get rounds(): Round[] {
@@ -86,7 +86,7 @@ export class CheckpointRounds {
     };
     const isCompared = (nodeId: number, machine: ComparedMachine): boolean =>
       nodeId === self.nodeId
-        ? this.#judge.hasDecided(machine.smId, instanceId)
+        ? this.#detector.hasDecided(machine.smId, instanceId)
         : isEqual(nodeId, machine) !== undefined;
     const notCompared = [...new Set([...round.voters, self.nodeId])].filter((nodeId) =>
       used.some((machine) => !isCompared(nodeId, machine)),
@@ -182,7 +182,7 @@ export class CheckpointRounds {
       found.round.isReported = true;
       found.toldMs = this.#nowMs;
     } else found.round.hear({ nodeId, storageId: '', rows, code: {} });
-    this.#judge.judge(found.round);
+    this.#detector.check(found.round);
     if (this.#nowMs >= this.#restsUntilMs) this.#askForStates(found);
   }
 
@@ -194,7 +194,7 @@ export class CheckpointRounds {
     this.endRest();
     this.#askForStates(found);
     const isOpen = ([smId, aspect]: HashRow): boolean =>
-      aspect === FILES && !this.#judge.hasDecided(smId, instanceId);
+      aspect === FILES && !this.#detector.hasDecided(smId, instanceId);
     const mayCome = (): boolean => this.#hashing > 0 || this.#nowMs < found.toldMs + PATIENCE_MS;
     const isDone = (): boolean => round.isOver || !round.mine.some(isOpen) || !mayCome();
     await waitUntil(this.#parts.clock, isDone, PATIENCE_MAX_MS);
@@ -238,11 +238,11 @@ export class CheckpointRounds {
       round.voters.some((nodeId) => round.agreesWith(nodeId, smId, FILES) === false);
     const hints = round
       .verdicts()
-      .filter((each) => (this.#judge.isHint(each) || isUnequal(each)) && !round.has(each.smId, STATE));
+      .filter((each) => (this.#detector.isHint(each) || isUnequal(each)) && !round.has(each.smId, STATE));
     if (hints.length === 0 || found.states !== 'not needed') return;
     found.states = 'asked for';
     const differing = { checkpoint: round.instanceId, smIds: hints.map(({ smId }) => smId) };
-    void say(this.#parts, { kind: 'compare', differing });
+    void proposeAuditValue(this.#parts, { kind: 'compare', differing });
   }
 
   async #hashCheckpoint(found: CheckpointRound, machine: ComparedMachine): Promise<void> {
@@ -255,7 +255,7 @@ export class CheckpointRounds {
     round.mine.push(...rows);
     report(this.#parts, round, rows, [machine]);
     this.emitDivergences(round.instanceId);
-    this.#judge.judge(round);
+    this.#detector.check(round);
   }
 
   async #timed(found: CheckpointRound, hash: () => Promise<HashRow[]>): Promise<HashRow[]> {

@@ -11,11 +11,11 @@ import { CheckpointRounds } from './checkpoint-rounds.ts';
 import { ComparedMachines, type ComparedMachine } from './compared-machine.ts';
 import type { Compare, HashRow, Hashes } from './comparison-values.ts';
 import type { Forks } from './forks.ts';
-import { Judge } from './judge.ts';
+import { DivergenceDetector } from './divergence-detector.ts';
 import { Round, ROUNDS_KEPT, STATE } from './round.ts';
 import { RoundBudget } from './round-budget.ts';
 import { RoundSchedule } from './round-schedule.ts';
-import { report, say } from './say.ts';
+import { report, proposeAuditValue } from './propose.ts';
 import type { AuditedCheckpoints, AuditParts } from './types.ts';
 import { isMajority } from './verdict.ts';
 
@@ -37,7 +37,7 @@ export class Comparison {
   readonly checkpointRounds: CheckpointRounds;
   readonly #parts: AuditParts;
   readonly #forks: Forks;
-  readonly #judge: Judge;
+  readonly #detector: DivergenceDetector;
   readonly #budget: RoundBudget;
   #rounds: readonly Round[] = [];
   /** Those with hashes from the background, whose reports may come many rounds later. */
@@ -53,8 +53,8 @@ export class Comparison {
     this.machines = new ComparedMachines(parts);
     this.#budget = new RoundBudget(parts);
     this.schedule = new RoundSchedule(parts, this.machines, forks, this.#budget);
-    this.#judge = new Judge(parts, this.machines, forks);
-    this.checkpointRounds = new CheckpointRounds(parts, this.machines, this.#judge);
+    this.#detector = new DivergenceDetector(parts, this.machines, forks);
+    this.checkpointRounds = new CheckpointRounds(parts, this.machines, this.#detector);
   }
 
   attach(checkpoints: AuditedCheckpoints): void {
@@ -88,7 +88,7 @@ export class Comparison {
     const round = this.#kept.find((each) => each.instanceId === hashes.instanceId && !each.isOver);
     if (round?.checksum !== hashes.checksum) return;
     round.hear(hashes);
-    this.#judge.judge(round, { isReplayed: instanceId <= this.#parts.replayTo });
+    this.#detector.check(round, { isReplayed: instanceId <= this.#parts.replayTo });
     this.schedule.heard(round);
     this.checkpointRounds.emitDivergences(round.instanceId);
   }
@@ -146,7 +146,7 @@ export class Comparison {
     if (round.isOver) return;
     round.mine.push(...rows);
     report(this.#parts, round, rows, [machine]);
-    this.#judge.judge(round);
+    this.#detector.check(round);
   }
 
   get #kept(): Round[] {
@@ -188,7 +188,9 @@ export class Comparison {
       .catch(() => {});
     if (!this.machines.haveOutcomes && this.#lastWithOutcomes?.hasHeardMajority !== false) return;
     let from = Infinity;
-    void say(this.#parts, { kind: 'compare' }).then((end) => (from = typeof end === 'number' ? end : 0));
+    void proposeAuditValue(this.#parts, { kind: 'compare' }).then(
+      (end) => (from = typeof end === 'number' ? end : 0),
+    );
     const isConfirmed = (): boolean =>
       this.#rounds.some((each) => each.instanceId >= from && each.hasHeardMajority);
     await waitUntil(clock, () => from === 0 || isConfirmed() || !this.#mayConfirm, LAST_ROUND_MS);

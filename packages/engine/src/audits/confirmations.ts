@@ -36,7 +36,7 @@ export interface ConfirmingGroup {
   readonly groupIdx: number;
   /** Its configuration is that of the operation that is being executed. */
   readonly membership: { readonly machine: { readonly configuration: Configuration } };
-  readonly proposals: Pick<Proposals, 'start' | 'confirmationOf'>;
+  readonly proposals: Pick<Proposals, 'start' | 'propose' | 'confirmationOf'>;
   readonly view: { readonly chosenUpTo: number };
 }
 

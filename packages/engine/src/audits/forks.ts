@@ -12,7 +12,7 @@ import type { OwnForks } from './comparison-values.ts';
 import { RELEASED, type ComparedMachine } from './compared-machine.ts';
 import { isFork, statusOf, subjectOf, type Fork } from './fork.ts';
 import { FILES, PATIENCE_MS, STATE, type RowVerdict } from './round.ts';
-import { say } from './say.ts';
+import { proposeAuditValue } from './propose.ts';
 import type { AuditedCheckpoints, AuditParts } from './types.ts';
 
 /** A replica that differs again this soon after it has reloaded would do so for ever. */
@@ -399,7 +399,7 @@ export class Forks implements Due {
   async #announce(): Promise<void> {
     const { self, group, deadlines, clock } = this.#parts;
     const { nodeId, storageId, boot } = self;
-    const end = await say(this.#parts, {
+    const end = await proposeAuditValue(this.#parts, {
       kind: 'forks',
       nodeId,
       storageId,

@@ -15,7 +15,7 @@ import { Comparison } from './comparison.ts';
 import type { ComparisonValue } from './comparison-values.ts';
 import { Confirmations } from './confirmations.ts';
 import { AUDIT, Forks } from './forks.ts';
-import { say } from './say.ts';
+import { proposeAuditValue } from './propose.ts';
 import type { AuditedCheckpoints, AuditParts } from './types.ts';
 import { completed, type AuditValue, type Finding, type GotResults } from './values.ts';
 import { differences, isConfirmed, nameOf, type Verdict } from './verdict.ts';
@@ -115,15 +115,15 @@ export class GroupAudit implements AuditHooks {
     const { tuning, leads } = this.#parts.group;
     this.comparison.schedule.progressed();
     const results = this.confirmations.take();
-    if (results !== undefined) void this.#say(results);
+    if (results !== undefined) void this.#propose(results);
     if (this.#unsaid.length > 0) {
       const unsaid = this.#unsaid;
       this.#unsaid = NONE;
-      for (const found of unsaid) void this.#say(found);
+      for (const found of unsaid) void this.#propose(found);
     }
     if (!this.isOn || this.#count < tuning.auditInterval || this.#isAsked || !leads) return;
     this.#isAsked = true;
-    void this.#say({ kind: 'look' });
+    void this.#propose({ kind: 'look' });
   }
 
   inspect(instanceId: number): void | Promise<void> {
@@ -246,8 +246,8 @@ export class GroupAudit implements AuditHooks {
   }
 
   /** Proposes a value only once. If it is lost, this replica is not compared. */
-  async #say(value: AuditValue): Promise<void> {
-    const end = await say(this.#parts, value);
+  async #propose(value: AuditValue): Promise<void> {
+    const end = await proposeAuditValue(this.#parts, value);
     if (value.kind === 'look' && typeof end !== 'number') this.#isAsked = false;
   }
 }

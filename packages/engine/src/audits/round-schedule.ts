@@ -4,10 +4,10 @@ import type { Due } from '../util/deadlines.ts';
 import { sleep } from '../util/sleep.ts';
 import type { ComparedMachines } from './compared-machine.ts';
 import type { Forks } from './forks.ts';
-import { CONTESTED_MS } from './judge.ts';
+import { CONTESTED_MS } from './divergence-detector.ts';
 import { FILES, PATIENCE_MS, RELEASE, type Round } from './round.ts';
 import type { RoundBudget } from './round-budget.ts';
-import { say } from './say.ts';
+import { proposeAuditValue } from './propose.ts';
 import type { AuditedCheckpoints, AuditParts } from './types.ts';
 
 /** As shares of the interval: how long a follower leaves a round to the leader, and the wait after a failure. */
@@ -131,7 +131,7 @@ export class RoundSchedule implements Due {
   async #ask(): Promise<void> {
     const trial = this.#trial;
     this.#isAsking = true;
-    const instanceId = await say(this.#parts, { kind: 'compare' });
+    const instanceId = await proposeAuditValue(this.#parts, { kind: 'compare' });
     this.#isAsking = false;
     if (typeof instanceId !== 'number') return this.#owe(RETRY_DELAY);
     if (trial?.from === Infinity)

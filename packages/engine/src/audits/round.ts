@@ -14,7 +14,7 @@ export const ROUNDS_KEPT = 8;
 /** How long a node waits for the hashes of others, who may be of a release that sends none. */
 export const PATIENCE_MS = 10_000;
 
-export type Testimony = Pick<Hashes, 'nodeId' | 'storageId' | 'rows' | 'code'>;
+export type HashReport = Pick<Hashes, 'nodeId' | 'storageId' | 'rows' | 'code'>;
 
 export interface RowVerdict {
   readonly smId: number;
@@ -25,7 +25,7 @@ export interface RowVerdict {
    */
   readonly kind: 'agreed' | 'outvoted' | 'split' | 'contested' | 'unknown';
   /** If outvoted: by whom. An earlier process of this node may be among them. */
-  readonly majority: readonly Testimony[];
+  readonly majority: readonly HashReport[];
 }
 
 export class Round {
@@ -38,7 +38,7 @@ export class Round {
   isReported = false;
   /** It says nothing of the present state any more, or the group has stopped. */
   isOver = false;
-  readonly #heard: Testimony[] = [];
+  readonly #heard: HashReport[] = [];
 
   constructor({ instanceId, checksum, voters }: Pick<Round, 'instanceId' | 'checksum' | 'voters'>) {
     this.instanceId = instanceId;
@@ -46,8 +46,8 @@ export class Round {
     this.voters = voters;
   }
 
-  hear(testimony: Testimony): void {
-    if (this.voters.includes(testimony.nodeId)) this.#heard.push(testimony);
+  hear(report: HashReport): void {
+    if (this.voters.includes(report.nodeId)) this.#heard.push(report);
   }
 
   get hasHeardMajority(): boolean {
@@ -72,14 +72,14 @@ export class Round {
 
   #verdict(row: HashRow): RowVerdict {
     const [smId, aspect, , own] = row;
-    const sides = new Map<string, Testimony[]>();
+    const sides = new Map<string, HashReport[]>();
     const counted = new Set<number>();
-    for (const testimony of this.#heard) {
-      const hash = testimony.rows.find((each) => isLike(each, row))?.[3];
+    for (const report of this.#heard) {
+      const hash = report.rows.find((each) => isLike(each, row))?.[3];
       // A node that has restarted may report again. What it said first is what it had then.
-      if (hash === undefined || counted.has(testimony.nodeId)) continue;
-      counted.add(testimony.nodeId);
-      sides.set(hash, [...(sides.get(hash) ?? []), testimony]);
+      if (hash === undefined || counted.has(report.nodeId)) continue;
+      counted.add(report.nodeId);
+      sides.set(hash, [...(sides.get(hash) ?? []), report]);
     }
     for (const [hash, majority] of sides)
       if (isMajority(majority.length, this.voters))

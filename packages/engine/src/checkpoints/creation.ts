@@ -398,13 +398,11 @@ export class CheckpointCreation {
     if (this.#stopped || this.#group.refusal(true) !== undefined) return;
     const { timeoutMs } = this.#shared;
     const options = { timeoutMs, waitForRoom: true };
-    proposals
-      .start({ requests: markerOf(value), contexts: [undefined], single: true, options, isBackground: true })
-      .catch((error: unknown) =>
-        this.#shared.telemetry.log('debug', 'the other nodes could not be notified of a checkpoint', {
-          error,
-        }),
-      );
+    proposals.propose(markerOf(value), options, true).catch((error: unknown) =>
+      this.#shared.telemetry.log('debug', 'the other nodes could not be notified of a checkpoint', {
+        error,
+      }),
+    );
   }
 }
 

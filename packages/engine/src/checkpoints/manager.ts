@@ -18,7 +18,7 @@ import {
 } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
 import { systemClock } from '../adapters/system-ports.ts';
-import type { CallOptions, EngineOptions, ProposeResult } from '../api/types.ts';
+import type { CallOptions, EngineOptions } from '../api/types.ts';
 import { isByProgress, limited } from '../util/with-timeout.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { checkAdded, endOf, machinesAhead, setAsideAhead } from './ahead-of-log.ts';
@@ -250,15 +250,10 @@ export class CheckpointManager {
     const { clock } = this.#node;
     const checkpoints = this.of(groupIdx);
     group.audit.comparison.checkpointRounds.endRest();
-    const call = {
-      requests: markerOf({ kind: 'take' }),
-      contexts: [undefined],
-      single: true,
-      options: { ...options, waitForRoom: true },
-    };
+    const marker = markerOf({ kind: 'take' });
     const { timeoutMs = 0, signal } = options;
     const untilMs = clock.monotonicMs() + timeoutMs;
-    const { instanceId } = (await group.proposals.start(call)) as ProposeResult;
+    const { instanceId } = await group.proposals.propose(marker, { ...options, waitForRoom: true });
     const leftMs = Math.max(0, untilMs - clock.monotonicMs());
     const facts = { groupIdx, instanceId };
     const made = checkpoints.creation.at(instanceId);

@@ -13,9 +13,10 @@ import type { FrameworkMachine } from '../execution/framework-state.ts';
 export type MarkerValue = { readonly kind: 'take' } | MadeReport;
 
 /** The request to propose. */
-export const markerOf = (value: MarkerValue): readonly ProposalRequest[] => [
-  { smId: CHECKPOINT_SM_ID, payload: encodeJson(value) },
-];
+export const markerOf = (value: MarkerValue): ProposalRequest => ({
+  smId: CHECKPOINT_SM_ID,
+  payload: encodeJson(value),
+});
 
 const isReport = (value: Partial<MadeReport>): value is MadeReport =>
   value.kind === 'made' &&

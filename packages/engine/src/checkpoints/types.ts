@@ -75,7 +75,7 @@ export interface CheckpointedGroup {
   readonly executor: Executor;
   readonly audit: GroupAudit;
   readonly installations: Installations;
-  readonly proposals: Pick<Proposals, 'start'>;
+  readonly proposals: Pick<Proposals, 'propose'>;
   readonly isStopped: boolean;
   /** The log that this node had on disk at its start is executed, or never will be. */
   readonly hasReplayed: boolean;

@@ -2,7 +2,7 @@
 
 import { encodeCommand, type DirectoryCommand, type DirectoryResult } from '@gaios/config-sm';
 import { DIRECTORY_SM_ID, GaiosError } from '@gaios/sm-base';
-import type { CallOptions, ProposeResult } from '../api/types.ts';
+import type { CallOptions } from '../api/types.ts';
 import type { Group } from '../group/group.ts';
 import type { GroupTable } from '../group/table.ts';
 
@@ -20,19 +20,14 @@ export class Group0 {
 
   /** Rejects as `Node.readBarrier` does. With `isBound`, also unless this node may propose. */
   async barrier(options: CallOptions, isBound = false): Promise<void> {
-    await this.#group(isBound).reads.start({ smId: 0, query: undefined, options });
+    await this.#group(isBound).read(options);
   }
 
   /** Rejects as `Node.propose` does. */
   async propose(command: DirectoryCommand, options: CallOptions): Promise<DirectoryResult> {
-    const requests = [{ smId: DIRECTORY_SM_ID, payload: encodeCommand(command) }];
-    const call = {
-      requests,
-      contexts: [undefined],
-      single: true,
-      options: { ...options, waitForRoom: true },
-    };
-    return ((await this.#group(true).proposals.start(call)) as ProposeResult<DirectoryResult>).result;
+    const request = { smId: DIRECTORY_SM_ID, payload: encodeCommand(command) };
+    const { proposals } = this.#group(true);
+    return (await proposals.propose<DirectoryResult>(request, { ...options, waitForRoom: true })).result;
   }
 
   #group(forProposal: boolean): Group {

@@ -30,6 +30,7 @@ import { eventHandlers, type EventHandlers } from './events.ts';
 import { GroupLeadership } from './leadership.ts';
 import { GroupQuorum } from './quorum.ts';
 import { GroupSender } from './sender.ts';
+import type { ServedGroup } from './served-group.ts';
 import { stallsHost } from './stalls-host.ts';
 import { describeState, type StateAndReason } from './state.ts';
 import { OtherVoters, whyNoLeader, type WhyNoLeader } from '../requests/no-leader.ts';
@@ -39,6 +40,7 @@ import { Installations } from '../execution/installation.ts';
 import { GroupMaster } from '../leadership/master.ts';
 import { GroupMembership } from '../membership/membership.ts';
 import type { Tuning } from '../api/tuning.ts';
+import type { ReadOptions, ReadResult } from '../api/types.ts';
 import type { GroupView } from '../requests/group-view.ts';
 import { Overload } from '../requests/overload.ts';
 import { Proposals } from '../requests/proposals.ts';
@@ -50,14 +52,13 @@ import { LogRepair } from '../recovery/log-repair.ts';
 import { Timestamps } from '../peers/timestamps.ts';
 import { Waiters } from '../requests/waiters.ts';
 
-export class Group implements DrivenGroup, GroupView, ExecutorHost {
+export class Group implements DrivenGroup, GroupView, ExecutorHost, ServedGroup {
   dueMs = Infinity;
   heapIndex = -1;
   marked = false;
   gathered: Driven['gathered'] = undefined;
   /** The group is being destroyed: it finishes what is under way and accepts nothing new. */
   draining = false;
-  /** Set by the services. A peer that it refuses asks again, or asks another node. */
   servesLogTo: ((peer: Speaker) => boolean) | undefined = undefined;
   readonly groupIdx: number;
   readonly bootstrap: GroupBootstrap;
@@ -221,7 +222,6 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     return this.replica.view;
   }
 
-  /** All nodes that follow the log. During a joint change, these are the members of both sides. */
   get members(): readonly Member[] {
     const { members, outgoing = [] } = this.view.configuration;
     const leaving = outgoing.filter((old) => !members.some(({ nodeId }) => nodeId === old.nodeId));
@@ -250,7 +250,6 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     return this.#stopped !== undefined;
   }
 
-  /** Whether the log that was on disk at the start is executed, or cannot be executed now. */
   get hasReplayed(): boolean {
     const { isStalled, lacksLog, executedUpTo } = this.executor;
     return this.isStopped || isStalled || lacksLog || executedUpTo >= this.#replayTo;
@@ -269,7 +268,6 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     return this.#stopped?.error;
   }
 
-  /** Resolves when `hasReplayed` is true. */
   replayed(): Promise<void> {
     if (this.hasReplayed) return Promise.resolve();
     const earlier = this.#onReplayed;
@@ -285,7 +283,6 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     return this.executor.isStalled ? this.executor.stalledError() : undefined;
   }
 
-  /** The error with which every call would fail now; undefined if calls are accepted. */
   refusal(forProposal: boolean): GaiosError | undefined {
     const { groupIdx } = this;
     if (this.#stopped !== undefined) {
@@ -325,10 +322,22 @@ export class Group implements DrivenGroup, GroupView, ExecutorHost {
     return this.#isRemoved;
   }
 
-  /** The explanation for a call that found no leader. */
   get whyNoLeader(): WhyNoLeader {
     const beginning = { isInitial: this.bootstrap.life === 0, foundsNothing: this.#foundsNothing };
     return whyNoLeader(this.#others.facts, beginning);
+  }
+
+  read(options: ReadOptions, smId = 0, query?: unknown): Promise<ReadResult> {
+    return this.reads.start({ smId, query, options });
+  }
+
+  viewed(): void {
+    this.audit.comparison.schedule.viewed();
+  }
+
+  removeMachine(smId: number): void {
+    this.machines.remove(smId);
+    this.audit.comparison.machines.changed();
   }
 
   // ---------------------------------------------------------------- inputs of the replica

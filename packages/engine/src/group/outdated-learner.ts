@@ -4,7 +4,7 @@
  */
 
 import { GaiosError } from '@gaios/sm-base';
-import type { Group } from './group.ts';
+import type { ServedGroup } from './served-group.ts';
 
-export const isOutdatedLearner = ({ view, executor: { stall } }: Pick<Group, 'view' | 'executor'>): boolean =>
+export const isOutdatedLearner = ({ view, executor: { stall } }: ServedGroup): boolean =>
   !view.votes && stall?.error instanceof GaiosError && stall.error.code === 'MACHINE_VERSION_NEWER';

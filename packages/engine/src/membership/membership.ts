@@ -54,7 +54,7 @@ interface MembershipGroup {
   readonly view: ReplicaView;
   readonly replica: { campaign(mayStand: boolean): void };
   readonly executor: { readonly executedUpTo: number; readonly availableUpTo: number };
-  readonly proposals: Pick<Proposals, 'start'>;
+  readonly proposals: Pick<Proposals, 'propose'>;
   readonly leadership: {
     transfer(nodeId: number): boolean;
     fortifiersCover(configuration: Configuration): boolean;
@@ -544,9 +544,8 @@ export class GroupMembership implements Due, MemberProbeHost {
   async #start(payload: Uint8Array): Promise<unknown> {
     const refusal = this.#group.refusal(true);
     if (refusal !== undefined) throw refusal;
-    const requests = [{ smId: SYSTEM_SM_ID, payload }];
     const options = { timeoutMs: this.#group.tuning.timeoutMs, waitForRoom: true };
-    return this.#group.proposals.start({ requests, contexts: [], single: true, options });
+    return this.#group.proposals.propose({ smId: SYSTEM_SM_ID, payload }, options);
   }
 
   /**

@@ -116,7 +116,7 @@ export interface ProposeCall {
   /**
    * An internal proposal that tells the other nodes something. Neither `close` nor the end of the group waits for it.
    */
-  readonly isBackground?: true;
+  readonly isBackground?: boolean;
 }
 
 export class Proposals implements Due, WaitingProposals {
@@ -153,6 +153,16 @@ export class Proposals implements Due, WaitingProposals {
   /** Calls that have not ended, including those that wait for room. */
   get calls(): number {
     return this.#count + this.#waiting.size - this.#background;
+  }
+
+  /** Proposes one value, without an `SMCtx`. */
+  propose<R>(
+    request: ProposalRequest,
+    options: ProposeOptions,
+    isBackground = false,
+  ): Promise<ProposeResult<R>> {
+    const call = { requests: [request], contexts: NONE, single: true, options, isBackground };
+    return this.start(call) as Promise<ProposeResult<R>>;
   }
 
   /** Resolves with one `ProposeResult` if `call.single`, else with `ProposeResult[]`. */

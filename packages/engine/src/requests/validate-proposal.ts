@@ -15,7 +15,7 @@ import type { Tuning } from '../api/tuning.ts';
 
 interface ProposingGroup {
   readonly groupIdx: number;
-  readonly machines: SMFac;
+  readonly machines: Pick<SMFac, 'get'>;
   readonly tuning: Pick<Tuning, 'valueBytesMax' | 'batchProposeMax'>;
 }
 

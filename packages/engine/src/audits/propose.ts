@@ -1,7 +1,6 @@
 /** Proposes a value for the machine of the audits. */
 
 import { AUDIT_SM_ID, type ErrorCode } from '@gaios/sm-base';
-import type { ProposeResult } from '../api/types.ts';
 import type { ComparedMachine } from './compared-machine.ts';
 import type { HashRow } from './comparison-values.ts';
 import { encodeJson } from './encoding.ts';
@@ -13,20 +12,18 @@ import type { AuditValue } from './values.ts';
  * Reports are still sent if the group refuses proposals for these reasons. A replica that differs is stalled, and the
  * others have to learn of it. A draining group ends only when no caller waits for a confirmation any more.
  */
-const SPEAKS_WHILE: readonly ErrorCode[] = ['GROUP_STALLED', 'GROUP_DRAINING'];
+const IGNORED_REFUSALS: readonly ErrorCode[] = ['GROUP_STALLED', 'GROUP_DRAINING'];
 
 /** Resolves with the instance of the value, or with the error. It makes one attempt, and never rejects. */
-export const say = async (
+export const proposeAuditValue = async (
   { group, telemetry }: AuditParts,
   value: AuditValue,
 ): Promise<number | { readonly outcome?: string | undefined }> => {
   const refusal = group.refusal(true);
-  if (refusal !== undefined && !SPEAKS_WHILE.includes(refusal.code)) return { outcome: 'not-executed' };
-  const requests = [{ smId: AUDIT_SM_ID, payload: encodeJson(value) }];
-  const options = { waitForRoom: true };
+  if (refusal !== undefined && !IGNORED_REFUSALS.includes(refusal.code)) return { outcome: 'not-executed' };
+  const request = { smId: AUDIT_SM_ID, payload: encodeJson(value) };
   try {
-    const call = { requests, contexts: [undefined], single: true, options, isBackground: true } as const;
-    return ((await group.proposals.start(call)) as ProposeResult).instanceId;
+    return (await group.proposals.propose(request, { waitForRoom: true }, true)).instanceId;
   } catch (error) {
     telemetry.log('debug', 'a value for an audit could not be proposed', { error });
     return error as { readonly outcome?: string };
@@ -45,5 +42,5 @@ export const report = (
   const { instanceId, checksum } = round;
   const code = Object.fromEntries(machines.map((machine) => [machine.smId, machine.code]));
   round.isReported = true;
-  void say(parts, { kind: 'hashes', nodeId, storageId, instanceId, checksum, rows, code });
+  void proposeAuditValue(parts, { kind: 'hashes', nodeId, storageId, instanceId, checksum, rows, code });
 };

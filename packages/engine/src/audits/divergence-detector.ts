@@ -1,4 +1,4 @@
-/** Turns the verdicts of rounds into forks of this replica, and into their end. */
+/** Decides from the verdicts of each round whether this replica has forked, or agrees with the others again. */
 
 import { sleep } from '../util/sleep.ts';
 import type { ComparedMachines } from './compared-machine.ts';
@@ -17,7 +17,7 @@ interface Occasion {
   readonly isLate?: boolean;
 }
 
-export class Judge {
+export class DivergenceDetector {
   readonly #parts: AuditParts;
   readonly #machines: ComparedMachines;
   readonly #forks: Forks;
@@ -38,15 +38,15 @@ export class Judge {
     return Math.max(differedAt, this.#lastAgreed(smId, STATE), this.#lastAgreed(smId, FILES)) >= instanceId;
   }
 
-  /** Call when a round has heard or found something. */
-  judge(round: Round, occasion: Occasion = {}): void {
+  /** Call when a round has a new hash, from this replica or from another. */
+  check(round: Round, occasion: Occasion = {}): void {
     const verdicts = round.verdicts().filter((each) => !this.isHint(each) && !this.#isOvertaken(each, round));
     for (const smId of new Set(verdicts.map((each) => each.smId))) {
       const ofMachine = verdicts.filter((each) => each.smId === smId);
-      this.#judgeMachine(smId, ofMachine, round, occasion);
+      this.#checkMachine(smId, ofMachine, round, occasion);
     }
     if (occasion.isLate !== true && round.isReported && verdicts.some(({ kind }) => kind === 'contested'))
-      void this.#judgeLater(round);
+      void this.#checkLater(round);
   }
 
   /** Files that differ prove nothing if the state can be hashed instead. */
@@ -65,7 +65,7 @@ export class Judge {
     return this.#agreedAt.get(`${smId}/${aspect}`) ?? 0;
   }
 
-  #judgeMachine(smId: number, verdicts: readonly RowVerdict[], round: Round, occasion: Occasion): void {
+  #checkMachine(smId: number, verdicts: readonly RowVerdict[], round: Round, occasion: Occasion): void {
     const { instanceId } = round;
     const machine = this.#machines.get(smId);
     const those = (...kinds: RowVerdict['kind'][]): RowVerdict[] =>
@@ -92,8 +92,8 @@ export class Judge {
     this.#differedAt.set(smId, Math.max(instanceId, this.#differedAt.get(smId) ?? 0));
   }
 
-  async #judgeLater(round: Round): Promise<void> {
+  async #checkLater(round: Round): Promise<void> {
     await sleep(this.#parts.clock, CONTESTED_MS);
-    if (!round.isOver && !this.#parts.group.executor.isStalled) this.judge(round, { isLate: true });
+    if (!round.isOver && !this.#parts.group.executor.isStalled) this.check(round, { isLate: true });
   }
 }

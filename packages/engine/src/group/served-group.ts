@@ -1,0 +1,60 @@
+/** All that the services may use of a group. `Group` implements it directly, so no call pays for a wrapper. */
+
+import type { Member, ReplicaView, Speaker } from '@gaios/core';
+import type { GaiosError, SMFac } from '@gaios/sm-base';
+import type { Tuning } from '../api/tuning.ts';
+import type { ReadOptions, ReadResult } from '../api/types.ts';
+import type { Executor } from '../execution/executor.ts';
+import type { GroupMaster } from '../leadership/master.ts';
+import type { Timestamps } from '../peers/timestamps.ts';
+import type { GroupBootstrap } from '../recovery/bootstrap.ts';
+import type { WhyNoLeader } from '../requests/no-leader.ts';
+import type { Proposals } from '../requests/proposals.ts';
+import type { GroupLeadership } from './leadership.ts';
+
+type Progress = 'executedUpTo' | 'holds' | 'idle' | 'isRestoring';
+type Stalls = 'isStalled' | 'stall' | 'differs' | 'halt' | 'retry' | 'lacksMachine' | 'committed';
+
+export interface ServedGroup {
+  readonly groupIdx: number;
+  /** 0 until this node knows that the group is founded. */
+  readonly gid: number;
+  readonly bootstrap: Pick<GroupBootstrap, 'life' | 'members'>;
+  readonly tuning: Readonly<Tuning>;
+  /** What the Paxos replica knows. It may be ahead of execution. */
+  readonly view: Pick<
+    ReplicaView,
+    'configuration' | 'bound' | 'votes' | 'leader' | 'ballot' | 'chosenUpTo' | 'minChosen'
+  >;
+  /** All nodes that follow the log. During a joint change, these are the members of both sides. */
+  readonly members: readonly Member[];
+  /** Set by the services. A peer that it refuses asks again, or asks another node. */
+  servesLogTo: ((peer: Speaker) => boolean) | undefined;
+
+  /** Whether this node believes that it leads. Only `master.isMine` rules out a second leader. */
+  readonly leads: boolean;
+  readonly leadership: Pick<GroupLeadership, 'isKnown' | 'handOver'>;
+  readonly master: Pick<GroupMaster, 'isUsed' | 'check' | 'isMine' | 'known'>;
+  /** The explanation for a call that found no leader. */
+  readonly whyNoLeader: WhyNoLeader;
+  readonly timestamps: Pick<Timestamps, 'next'>;
+
+  readonly isStopped: boolean;
+  readonly stall: GaiosError | undefined;
+  /** The error with which every call would fail now, if any. Check it before you propose or read. */
+  refusal(forProposal: boolean): GaiosError | undefined;
+  readonly proposals: Pick<Proposals, 'propose' | 'onExecuted'>;
+  /** Queries a machine. Without `smId` and `query`, it is a read barrier. */
+  read(options: ReadOptions, smId?: number, query?: unknown): Promise<ReadResult>;
+  /** Call when a view runs. It may change the state by mistake, so the state will be checked. */
+  viewed(): void;
+
+  readonly machines: Pick<SMFac, 'get' | 'users'>;
+  /** Only for a machine that has executed nothing. */
+  removeMachine(smId: number): void;
+  readonly executor: Pick<Executor, Progress | Stalls | 'between' | 'beginWork'>;
+  /** Whether the log that was on disk at the start is executed, or cannot be executed now. */
+  readonly hasReplayed: boolean;
+  /** Resolves when `hasReplayed` is true. */
+  replayed(): Promise<void>;
+}
