@@ -26,6 +26,7 @@ const LIBRARIES = 'libraries are declared, and the pure layers have none';
 const INSIDE = 'relative imports stay inside their package';
 const FOLDERS = 'folders import only the folders that they may';
 const HTTP = 'the engine knows nothing of HTTP';
+const SERVED = 'the services see a group only as ServedGroup';
 const CROWDED = 'no folder is crowded';
 const CIRCLES = 'there are no import cycles';
 const FORMS = 'named exports only, no enums, no namespaces';
@@ -60,6 +61,8 @@ const broken: readonly (readonly [string, Sources])[] = [
   [DOWNWARDS, { 'packages/operations/src/x.ts': `import type { Node } from 'gaios';` }],
   [HTTP, runtime(`import type { Server } from 'node:http';`)],
   [HTTP, runtime(`fetch(url);`)],
+  [SERVED, { 'packages/services/src/x.ts': `(group as Group).audit;` }],
+  [SERVED, { 'packages/services/src/x.ts': `let runtime: Runtime<MachineServices>;` }],
   [CROWDED, Object.fromEntries(Array.from({ length: 23 }, (_, at) => [`packages/core/src/x${at}.ts`, '']))],
   [INSIDE, transport(`import { x } from '../../core/src/x.ts';`)],
   [INSIDE, transport(`import { x } from '../test/x.ts';`)],
@@ -110,6 +113,8 @@ const kept: readonly (readonly [string, Sources])[] = [
     transport(`import { WebSocket } from 'ws'; import net from 'node:net'; import { x } from '#proto';`),
   ],
   [DOWNWARDS, { 'packages/services/src/x.ts': `import { x } from '@gaios/engine/internal';` }],
+  [SERVED, { 'packages/services/src/x.ts': `let group: ServedGroup;` }],
+  [SERVED, { 'packages/operations/src/x.ts': `let group: Group;` }],
   [HTTP, { 'packages/services/src/x.ts': `import { createServer } from 'node:http';` }],
   [INSIDE, { 'packages/core/src/deep/x.ts': `import { x } from '../y.ts';` }],
   [

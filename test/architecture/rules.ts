@@ -283,6 +283,12 @@ export const engineKnowsNoHttp: Rule = ({ files }) =>
       ...nodeModules(file, (specifier) => /^(node:)?http/.test(specifier)),
     ]);
 
+/** The services get `ServedGroup` and `ServedRuntime`. These other types would open all of a group to them. */
+export const servicesUseServedGroup: Rule = ({ files }) =>
+  files
+    .filter(({ path }) => path.startsWith('packages/services/src/'))
+    .flatMap((file) => using(file, ['type Group', 'type Runtime', 'type Calls']));
+
 /** A folder with more files has more than one subject. Tests do not count. */
 const FOLDER_FILES_MAX = 22;
 
@@ -407,6 +413,7 @@ export const rules: Readonly<Record<string, Rule>> = {
   'relative imports stay inside their package': relativeImportsStayInside,
   'folders import only the folders that they may': foldersImportWhatTheyMay,
   'the engine knows nothing of HTTP': engineKnowsNoHttp,
+  'the services see a group only as ServedGroup': servicesUseServedGroup,
   'no folder is crowded': foldersAreSmall,
   'there are no import cycles': noCycles,
   'named exports only, no enums, no namespaces': namedExportsAndNoEnums,

@@ -50,7 +50,7 @@ export type { Inspection, NodeService } from './machines/requests.ts';
 export { byTable, type Load, type LoadRow } from './machines/load/load-meter.ts';
 export { MachineServices } from './machines/machine-services.ts';
 export { machineAdmin } from './machines/machine-admin.ts';
-export type { MessagePause } from './machines/receiving.ts';
+export type { MessagePause } from './machines/message-inbox.ts';
 export { answerViewJob, type ViewJob } from './machines/views/view-job.ts';
 export {
   describeRegisterEntry,

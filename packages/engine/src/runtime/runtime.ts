@@ -41,6 +41,16 @@ export interface RuntimeParts<S extends Services> extends GroupCallbacks, Stored
   readonly services: (context: ServicesContext) => S;
 }
 
+/** What the client port may use of a running node. */
+export interface ServedRuntime<S extends Services> extends Pick<
+  Runtime<S>,
+  'services' | 'options' | 'ports' | 'telemetry' | 'liveness'
+> {
+  readonly groups: ServicesContext['groups'];
+  readonly peers: Pick<Peers, 'clientUrls'>;
+  readonly directory: Pick<DirectoryManager, 'machine'>;
+}
+
 export class Runtime<S extends Services = Services> implements Components, PeersHost {
   readonly options: CheckedOptions;
   readonly ports: RuntimePorts;

@@ -5,16 +5,15 @@ import type { StateMachine } from '@gaios/sm-base';
 import type { GroupInfo } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { DirectoryManager } from '../directory/manager.ts';
-import type { Group } from '../group/group.ts';
-import type { GroupTable } from '../group/table.ts';
+import type { ServedGroup } from '../group/served-group.ts';
 import type { GroupShared } from '../group/types.ts';
 import type { Peers } from '../peers/peers.ts';
 
 /** What the services are made from. */
 export interface ServicesContext extends NodeContext {
   readonly peers: Pick<Peers, 'liveness' | 'sender'>;
-  /** Those that run here. */
-  readonly groups: Pick<GroupTable, 'at' | 'all'>;
+  /** The groups that run on this node. */
+  readonly groups: { readonly all: readonly ServedGroup[]; at(groupIdx: number): ServedGroup | undefined };
   readonly directory: Pick<DirectoryManager, 'entryOf' | 'exists' | 'absence' | 'startGroups' | 'show'>;
   /** A machine has a new version from this instance on, so its group needs a checkpoint. */
   readonly upgraded: (groupIdx: number, instanceId: number) => void;
@@ -25,11 +24,11 @@ export interface ServicesContext extends NodeContext {
 export interface Services {
   /** Called with the machines of a group that is about to start. Throws to refuse them. */
   take(groupIdx: number, machines: readonly StateMachine[]): readonly StateMachine[];
-  /** Their own machines, which have reserved ids. */
+  /** The services' own machines, which have reserved ids. */
   readonly builtIn: GroupShared['builtIn'];
   /** A group that is about to start loads and executes nothing until this resolves. Undefined: it need not wait. */
   hasAllMachines(groupIdx: number): Promise<undefined> | undefined;
-  started(group: Group): void;
+  started(group: ServedGroup): void;
   /** The group has executed something, or its leader may have changed. */
   changed(groupIdx: number): void;
   stalled(groupIdx: number): void;

@@ -4,7 +4,7 @@ import { decodeValue, encodeValue } from '@gaios/codec';
 import type { EventPage, LiveAnswer, MachineAnswer, MachineRequest, Reply } from '@gaios/machine/caller';
 import { isPoll, type NodeUrl, type Welcome } from '@gaios/proto/client';
 import { GaiosError, printable, type ErrorCode } from '@gaios/sm-base';
-import { systemClock, andThen, reasonOf, type Runtime } from '@gaios/engine/internal';
+import { systemClock, andThen, reasonOf, type ServedRuntime } from '@gaios/engine/internal';
 import { isDebugged } from '../adapters/debugger.ts';
 import type { Guard } from '../machines/requests.ts';
 import type { MachineServices } from '../machines/machine-services.ts';
@@ -61,12 +61,12 @@ const withCause = (answer: MachineAnswer): Reply => {
 export class Backend {
   /** The node is closing, and takes no new calls. */
   isClosing = false;
-  readonly #runtime: Runtime<MachineServices>;
+  readonly #runtime: ServedRuntime<MachineServices>;
   readonly #hooks: Hooks;
   readonly #log: SparseLog;
   readonly #callBytes = new Shares(ALL_CALL_BYTES_MAX);
 
-  constructor(runtime: Runtime<MachineServices>, hooks: Hooks, log: SparseLog) {
+  constructor(runtime: ServedRuntime<MachineServices>, hooks: Hooks, log: SparseLog) {
     this.#log = log;
     this.#runtime = runtime;
     this.#hooks = hooks;

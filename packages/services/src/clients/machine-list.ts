@@ -1,15 +1,15 @@
 /** Finds the machines of the whole cluster, whichever nodes run their groups. */
 
-import type { Runtime } from '@gaios/engine/internal';
+import type { ServedRuntime } from '@gaios/engine/internal';
 import { keyOf, type ListedMachine } from '../catalog/catalog.ts';
 import type { MachineServices } from '../machines/machine-services.ts';
 import type { Backend } from './backend.ts';
 
 export class MachineList {
-  readonly #runtime: Runtime<MachineServices>;
+  readonly #runtime: ServedRuntime<MachineServices>;
   readonly #backend: Backend;
 
-  constructor(runtime: Runtime<MachineServices>, backend: Backend) {
+  constructor(runtime: ServedRuntime<MachineServices>, backend: Backend) {
     this.#runtime = runtime;
     this.#backend = backend;
   }

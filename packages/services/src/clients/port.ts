@@ -4,7 +4,7 @@ import type { Server } from 'node:http';
 import { Server as TlsServer } from 'node:tls';
 import type { FrameSocket } from '@gaios/proto/client';
 import { formatAddress, parseAddress } from '@gaios/sm-base';
-import { type Reading, type Runtime, systemClock, type TlsReloader } from '@gaios/engine/internal';
+import { type Reading, type ServedRuntime, systemClock, type TlsReloader } from '@gaios/engine/internal';
 import type { ServiceMetricName } from '../api/service-metrics.ts';
 import { afterPromises } from '../adapters/after-promises.ts';
 import { advertisedUrl, isWildcard } from '../api/client-options.ts';
@@ -25,7 +25,7 @@ import { WebSockets } from './websockets.ts';
 export class ClientPort {
   /** Where clients reach this node. Undefined while the user's server does not listen. */
   url: string | undefined;
-  readonly #runtime: Runtime<MachineServices>;
+  readonly #runtime: ServedRuntime<MachineServices>;
   readonly #options: ClientsOptions;
   readonly #version: string;
   readonly #parts: ConnectionParts;
@@ -34,7 +34,7 @@ export class ClientPort {
   #sockets: Sockets | undefined;
   #stop: (() => Promise<void>) | undefined;
 
-  constructor(runtime: Runtime<MachineServices>, options: ClientsOptions, version: string) {
+  constructor(runtime: ServedRuntime<MachineServices>, options: ClientsOptions, version: string) {
     const { clock } = runtime.ports;
     this.#runtime = runtime;
     this.#options = options;

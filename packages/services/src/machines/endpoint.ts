@@ -3,7 +3,7 @@
 import type { MachineReplica, MachineStatus } from '@gaios/machine';
 import { NO_OBSERVER } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
-import type { Group } from '@gaios/engine/internal';
+import type { ServedGroup } from '@gaios/engine/internal';
 import { smNameOf } from '../catalog/names.ts';
 import { Backlog } from './legacy/backlog.ts';
 import { CommandBatches } from './commands/batches.ts';
@@ -11,8 +11,8 @@ import { Failures } from './failures.ts';
 import { LiveViews } from './live/live-views.ts';
 import { HandlerTimes, subjectOf } from './load/handler-times.ts';
 import { LocalMachine, LACKS_CLASS, type SharedServices } from './local-machine.ts';
-import { Purging } from './purge/purging.ts';
-import { Receiving } from './receiving.ts';
+import { MachinePurge } from './purge/machine-purge.ts';
+import { MessageInbox } from './message-inbox.ts';
 import { Switches } from './releases/switches.ts';
 import type { Targets } from './releases/targets.ts';
 import type { SkipCoordinator } from './skips/skips.ts';
@@ -23,20 +23,20 @@ import type { Views } from './views/views.ts';
 
 export class MachineEndpoint extends LocalMachine {
   readonly upgrades: Upgrades;
-  readonly receiving: Receiving;
+  readonly inbox: MessageInbox;
   readonly backlog = new Backlog(this);
   readonly subscriptions: Subscriptions = new Subscriptions(this, (failure) => this.failures.failed(failure));
   readonly failures = new Failures(this);
   readonly times = new HandlerTimes(this);
   readonly batches = new CommandBatches(this, this.failures.explained);
-  readonly purging = new Purging(this);
+  readonly purge = new MachinePurge(this);
   readonly views: Views;
   readonly skips: SkipCoordinator;
   readonly watched: Watched;
   #liveViews: LiveViews | undefined;
 
   constructor(
-    group: Group,
+    group: ServedGroup,
     replica: MachineReplica,
     shared: SharedServices,
     views: Views,
@@ -46,7 +46,7 @@ export class MachineEndpoint extends LocalMachine {
     super(group, replica, shared);
     const switches = targets && replica.loadRelease && new Switches(this, targets);
     this.upgrades = switches ?? new Upgrades(this);
-    this.receiving = new Receiving(this, this.upgrades);
+    this.inbox = new MessageInbox(this, this.upgrades);
     this.views = views;
     this.skips = skips;
     const gate = skips.gateFor(this);

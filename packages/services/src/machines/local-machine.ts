@@ -5,7 +5,7 @@ import type { AttemptOptions, Reply } from '@gaios/machine/caller';
 import { entryVersionOf } from '@gaios/machine/internal';
 import { EXECUTED_BEFORE, GaiosError, type ErrorCode } from '@gaios/sm-base';
 import {
-  type Group,
+  type ServedGroup,
   notExecuted,
   type ProposeOptions,
   type ProposeResult,
@@ -42,8 +42,6 @@ export interface SharedServices extends MachinesContext {
   readonly performerCalls: PerformerCalls;
   /** By `smId/name`, over all groups: when a failure of a handler was last logged, and how many there were since. */
   readonly loggedFailures: Map<string, { readonly atMs: number; unlogged: number }>;
-  /** A version has taken effect at this instance. The log up to it needs the old class. */
-  readonly upgraded: (groupIdx: number, instanceId: number) => void;
 }
 
 /** This process has no class for the state that the machine has, or cannot load its release. */
@@ -55,10 +53,8 @@ export const LACKS_CLASS: ReadonlySet<ErrorCode> = new Set([
   'INVALID_RELEASE',
 ]);
 
-const NO_CONTEXTS: readonly undefined[] = [];
-
 export class LocalMachine {
-  readonly group: Group;
+  readonly group: ServedGroup;
   readonly replica: MachineReplica;
   readonly shared: SharedServices;
   /** Watchers that wait for an event. */
@@ -66,7 +62,7 @@ export class LocalMachine {
   /** The number of events when they were last woken. */
   #eventsEmitted = 0;
 
-  constructor(group: Group, replica: MachineReplica, shared: SharedServices) {
+  constructor(group: ServedGroup, replica: MachineReplica, shared: SharedServices) {
     this.group = group;
     this.replica = replica;
     this.shared = shared;
@@ -171,16 +167,15 @@ export class LocalMachine {
     const { group } = this;
     const refusal = group.refusal(true);
     if (refusal !== undefined) throw refusal;
-    const requests = [requestOf(group, value, this.replica.smId, options)];
-    const call = { requests, contexts: NO_CONTEXTS, options, single: true };
-    return group.proposals.start(isBackground ? { ...call, isBackground } : call).then(replyOf);
+    const request = requestOf(group, value, this.replica.smId, options);
+    return group.proposals.propose<Reply>(request, options, isBackground).then(replyOf);
   }
 
   /** A linearizable read; without a query, a barrier. May also throw. */
   read(options: AttemptOptions, query?: unknown): Promise<ReadResult> {
     this.check();
-    if (query !== undefined) this.group.audit.comparison.schedule.viewed();
-    return this.group.reads.start({ smId: query === undefined ? 0 : this.replica.smId, query, options });
+    if (query !== undefined) this.group.viewed();
+    return this.group.read(options, query === undefined ? 0 : this.replica.smId, query);
   }
 
   /** @throws GaiosError if the group refuses reads */
@@ -227,8 +222,7 @@ export class LocalMachine {
 }
 
 /** A database from another node may hold the entry already. The session has the reply, which a repeat fetches. */
-const replyOf = (proposed: unknown): Reply => {
-  const { result } = proposed as ProposeResult<Reply | typeof EXECUTED_BEFORE>;
+const replyOf = ({ result }: ProposeResult<Reply | typeof EXECUTED_BEFORE>): Reply => {
   if (result === EXECUTED_BEFORE) throw new GaiosError('RESULT_LOST', undefined, { outcome: 'executed' });
   return result;
 };

@@ -132,9 +132,9 @@ const handlers: { readonly [K in Exclude<NodeKind, 'named' | 'list'>]: Handler<K
 
   inspect,
 
-  life: (machine) => Promise.resolve(machine.receiving.life),
+  life: (machine) => Promise.resolve(machine.inbox.life),
 
-  deliver: (machine, request, options) => machine.receiving.deliver(request, options),
+  deliver: (machine, request, options) => machine.inbox.deliver(request, options),
 
   messagesInDoubt: async (machine, { to, countMax }, options) => {
     if (!Number.isInteger(to?.groupIdx) || !Number.isInteger(to.smId))

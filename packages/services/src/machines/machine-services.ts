@@ -5,7 +5,7 @@ import { Handles, type AttemptOptions, type MachineService, type MachineTarget }
 import { allowReaders, delayCommits, invalid } from '@gaios/machine/internal';
 import type { ForwardMessage } from '@gaios/proto';
 import { GaiosError, printable, type SMCtx, type StateMachine } from '@gaios/sm-base';
-import { type Group, noMachine, type Services, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
+import { type ServedGroup, noMachine, type Services, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
 import type { MasterTask, Performer, PerformOptions } from '../api/machine-types.ts';
 import type { MachinesStatus } from '../api/service-types.ts';
 import { Catalog } from '../catalog/catalog.ts';
@@ -34,8 +34,8 @@ import { Locator, type Location } from './locator.ts';
 import { MasterTaskRunner } from './leader/master-task.ts';
 import { PeerCode } from './peer-code.ts';
 import { PerformerCalls } from './performer-calls.ts';
-import type { Purging } from './purge/purging.ts';
-import type { MessagePause } from './receiving.ts';
+import type { MachinePurge } from './purge/machine-purge.ts';
+import type { MessagePause } from './message-inbox.ts';
 import type { NodeService, PeerHandler } from './requests.ts';
 import { MachineEndpoint } from './endpoint.ts';
 import { Stopwatch } from './leader/stopwatch.ts';
@@ -282,13 +282,13 @@ export class MachineServices implements Services {
     const group = this.#context.groups.at(groupIdx);
     if (group === undefined) throw this.#context.directory.absence(groupIdx);
     const machines = this.#running.get(groupIdx) ?? [];
-    const counts = await Promise.all(machines.map(({ machine }) => machine.receiving.pause(wanted, options)));
+    const counts = await Promise.all(machines.map(({ machine }) => machine.inbox.pause(wanted, options)));
     return `${group.bootstrap.life}/${counts.reduce((sum, count) => sum + count, 0)}`;
   }
 
   /** One for each machine of a group that runs here. */
-  purging(groupIdx: number): readonly Purging[] {
-    return this.#running.get(groupIdx)?.map(({ machine }) => machine.purging) ?? [];
+  purging(groupIdx: number): readonly MachinePurge[] {
+    return this.#running.get(groupIdx)?.map(({ machine }) => machine.purge) ?? [];
   }
 
   status(groupIdx: number): MachinesStatus {
@@ -343,7 +343,7 @@ export class MachineServices implements Services {
     return first?.hasReplayed === false ? first.replayed().then(() => undefined) : undefined;
   }
 
-  started(group: Group): void {
+  started(group: ServedGroup): void {
     if (this.#isClosed) return;
     for (const machine of group.machines.users()) this.added(group, machine);
     // A start that is repeated has the machines of its first attempt.
@@ -352,7 +352,7 @@ export class MachineServices implements Services {
       each.runner = new MasterTaskRunner(group, this.#context, each.task, each.runner);
   }
 
-  added(group: Group, stateMachine: StateMachine): void {
+  added(group: ServedGroup, stateMachine: StateMachine): void {
     const replica = replicaOf(stateMachine);
     if (replica === undefined) return;
     this.#noteGroups(replica);
@@ -437,7 +437,8 @@ export class MachineServices implements Services {
   }
 
   /** For a machine that has executed nothing. */
-  readonly #remove = ({ groupIdx, machines, audit }: Group, smId: number): void => {
+  readonly #remove = (group: ServedGroup, smId: number): void => {
+    const { groupIdx } = group;
     const running = this.#running.get(groupIdx) ?? [];
     const removed = running.find(({ machine }) => machine.replica.smId === smId);
     if (removed !== undefined) {
@@ -446,8 +447,7 @@ export class MachineServices implements Services {
       removed.machine.replica.release();
       this.#running.set(groupIdx, running.toSpliced(running.indexOf(removed), 1));
     }
-    machines.remove(smId);
-    audit.comparison.machines.changed();
+    group.removeMachine(smId);
   };
 
   #noteGroups({ smId, definition: { groups, keyFunctions } }: MachineReplica): void {

@@ -1,6 +1,6 @@
 /** Runs a task of `node.whileMaster` in one group: once for each mastership, and never twice at the same time. */
 
-import type { Group, NodeContext } from '@gaios/engine/internal';
+import type { ServedGroup, NodeContext } from '@gaios/engine/internal';
 import type { MasterTask } from '../../api/machine-types.ts';
 import { Mastership } from './mastership.ts';
 
@@ -8,7 +8,7 @@ import { Mastership } from './mastership.ts';
 const RESTART_MS = 1_000;
 
 export class MasterTaskRunner {
-  readonly #group: Group;
+  readonly #group: ServedGroup;
   readonly #shared: NodeContext;
   readonly #task: MasterTask;
   readonly #mastership: Mastership;
@@ -18,7 +18,7 @@ export class MasterTaskRunner {
   #doneFor: AbortSignal | undefined;
   #notBeforeMs = 0;
 
-  constructor(group: Group, shared: NodeContext, task: MasterTask, earlier?: MasterTaskRunner) {
+  constructor(group: ServedGroup, shared: NodeContext, task: MasterTask, earlier?: MasterTaskRunner) {
     this.#turn = earlier === undefined ? { isRunning: false } : earlier.#turn;
     this.#group = group;
     this.#shared = shared;

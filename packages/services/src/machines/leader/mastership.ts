@@ -4,19 +4,19 @@
  */
 
 import { GaiosError } from '@gaios/sm-base';
-import type { Due, Group, NodeContext } from '@gaios/engine/internal';
+import type { Due, ServedGroup, NodeContext } from '@gaios/engine/internal';
 
 export class Mastership implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  readonly #group: Group;
+  readonly #group: ServedGroup;
   readonly #shared: NodeContext;
   readonly #polled: () => void;
   #current: { readonly version: number; readonly controller: AbortController } | undefined;
   #isStopped = false;
 
   /** `polled` is called when it is time for the next `check`. */
-  constructor(group: Group, shared: NodeContext, polled: () => void) {
+  constructor(group: ServedGroup, shared: NodeContext, polled: () => void) {
     this.#group = group;
     this.#shared = shared;
     this.#polled = polled;

@@ -49,7 +49,7 @@ export class Receivers implements NodeService {
   async lifeNow(groupIdx: number, options: AttemptOptions): Promise<number | undefined> {
     const directory = this.#context.groups.at(0);
     if (directory === undefined) throw this.#context.directory.absence(0);
-    await directory.reads.start({ smId: 0, query: undefined, options });
+    await directory.read(options);
     return this.lifeOf(groupIdx);
   }
 }

@@ -112,10 +112,11 @@ export class Stopwatch implements Due {
   }
 
   get #hasQuorum(): boolean {
-    const { view, leadership } = this.#machine.group;
+    const { view } = this.#machine.group;
+    const { liveness } = this.#machine.shared.peers;
     const voters = votersOf(view.configuration);
     return (
-      2 * voters.filter((nodeId) => nodeId === view.leader || leadership.isUp(nodeId)).length > voters.length
+      2 * voters.filter((nodeId) => nodeId === view.leader || liveness.isUp(nodeId)).length > voters.length
     );
   }
 

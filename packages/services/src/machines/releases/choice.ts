@@ -5,7 +5,7 @@
 
 import type { MachineTarget } from '@gaios/machine/caller';
 import { highestCost } from '@gaios/machine/internal';
-import type { Group, ProposeResult } from '@gaios/engine/internal';
+import type { ServedGroup } from '@gaios/engine/internal';
 import type { ReleaseWait } from '../../api/release-types.ts';
 import type { AllGroups } from '../trials/all-groups.ts';
 import type { TrialRequests } from '../trials/trial-requests.ts';
@@ -184,19 +184,18 @@ const waitForAdoption = ({ context }: ChoiceParts, nodeIds: readonly number[]): 
 
 /** Afterwards, this node's register has all that was recorded before the call. */
 export const readRegister = async (context: MachinesContext): Promise<void> => {
-  await groupZero(context, false).reads.start({ smId: 0, query: undefined, options: OWN_WORK });
+  await groupZero(context, false).read(OWN_WORK);
 };
 
 /** Resolves with whether the entry has counted. */
 export const proposeToRegister = async (context: MachinesContext, entry: RegisterEntry): Promise<boolean> => {
-  const requests = [{ smId: RELEASES_SM_ID, payload: encodeRegisterEntry(entry) }];
+  const request = { smId: RELEASES_SM_ID, payload: encodeRegisterEntry(entry) };
   const options = { ...OWN_WORK, waitForRoom: true };
-  const call = { requests, contexts: [undefined], options, single: true, isBackground: true as const };
-  return ((await groupZero(context, true).proposals.start(call)) as ProposeResult<boolean>).result;
+  return (await groupZero(context, true).proposals.propose<boolean>(request, options, true)).result;
 };
 
 /** @throws GaiosError if it refuses calls */
-const groupZero = ({ groups, directory }: MachinesContext, forProposal: boolean): Group => {
+const groupZero = ({ groups, directory }: MachinesContext, forProposal: boolean): ServedGroup => {
   const group = groups.at(0);
   if (group === undefined) throw directory.absence(0);
   const refusal = group.refusal(forProposal);

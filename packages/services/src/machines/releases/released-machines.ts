@@ -6,7 +6,7 @@
 import { Machine, replicaOf } from '@gaios/machine';
 import type { LoadRelease, Release } from '@gaios/machine/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
-import { reasonOf, type Group, type Telemetry } from '@gaios/engine/internal';
+import { reasonOf, type ServedGroup, type Telemetry } from '@gaios/engine/internal';
 import type { ServicePorts } from '../../api/service-types.ts';
 import { Register, type KeptRelease } from './register.ts';
 
@@ -81,8 +81,8 @@ export class ReleasedMachines {
    */
   complete(
     kept: readonly KeptRelease[],
-    groups: readonly Group[],
-    remove: (group: Group, smId: number) => void,
+    groups: readonly ServedGroup[],
+    remove: (group: ServedGroup, smId: number) => void,
   ): void {
     for (const release of kept)
       for (const smId of release.smIds)

@@ -4,7 +4,7 @@
  */
 
 import { mayVote, quorumSystem } from '@gaios/core';
-import { reasonOf, type Group } from '@gaios/engine/internal';
+import { reasonOf, type ServedGroup } from '@gaios/engine/internal';
 import { comparePositions } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { GivenUpHandler, SkipChoices, SkipResult } from '../../api/skip-types.ts';
@@ -13,8 +13,8 @@ import { isSame, placeOf, type Place, type SkipRecord, type StuckHandler } from 
 import type { Answer, Question } from './member.ts';
 
 export interface CommandParts {
-  readonly group: Pick<Group, 'groupIdx' | 'gid' | 'members'> & {
-    readonly view: Pick<Group['view'], 'gid' | 'configuration'>;
+  readonly group: Pick<ServedGroup, 'groupIdx' | 'gid' | 'members'> & {
+    readonly view: Pick<ServedGroup['view'], 'configuration'>;
   };
   readonly nodeId: number;
   readonly smId: number;
@@ -102,7 +102,8 @@ export class SkipCommand {
 
   /** Why somebody may have heard the outcome of the handler. */
   #risks({ instanceId }: Place, { answers, missing }: Round): string[] {
-    const { gid, configuration } = this.#parts.group.view;
+    const { gid, view } = this.#parts.group;
+    const { configuration } = view;
     const risks = [...missing].map(([nodeId, reason]) => `node ${nodeId} cannot be asked: ${reason}`);
     for (const [nodeId, { standing }] of answers) {
       if (standing === 'unsure')

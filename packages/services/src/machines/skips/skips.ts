@@ -1,6 +1,6 @@
 /** What a node does about handlers that cannot finish (docs/internals/machines.md, "Skips"). It connects the files of this folder. */
 
-import { requestOf, type Due, type Group } from '@gaios/engine/internal';
+import type { Due, ServedGroup } from '@gaios/engine/internal';
 import type { AttemptOptions, MachineTarget } from '@gaios/machine/caller';
 import { hasApplied, invalid } from '@gaios/machine/internal';
 import { GaiosError, NO_BYTES, printable } from '@gaios/sm-base';
@@ -43,7 +43,7 @@ export class SkipCoordinator implements Due {
   /** The skips for which this process has looked at the state. */
   readonly #checked = new Set<SkipRecord>();
   /** The groups that reload because of a skip. */
-  readonly #reloading = new Set<Group>();
+  readonly #reloading = new Set<ServedGroup>();
 
   constructor(context: MachinesContext, parts: SkipsParts, peers: PeerTopics) {
     this.#context = context;
@@ -224,14 +224,5 @@ export class SkipCoordinator implements Due {
 }
 
 /** Adds an empty value to the log. A stalled replica never hears of its outcome. */
-const nudge = async (group: Group): Promise<unknown> => {
-  const options = { timeoutMs: NUDGE_MS };
-  const requests = [requestOf(group, NO_BYTES, 0, options)];
-  return group.proposals.start({
-    requests,
-    contexts: [undefined],
-    single: true,
-    options,
-    isBackground: true,
-  });
-};
+const nudge = async (group: ServedGroup): Promise<unknown> =>
+  group.proposals.propose({ smId: 0, payload: NO_BYTES }, { timeoutMs: NUDGE_MS }, true);

@@ -1,7 +1,7 @@
 /** Tries a release on this node's replica of one machine, and keeps the verdict (docs/internals/machines.md, "Trials"). */
 
 import { votersOf } from '@gaios/core';
-import { sleep, type Group } from '@gaios/engine/internal';
+import { sleep, type ServedGroup } from '@gaios/engine/internal';
 import type { AttemptOptions } from '@gaios/machine/caller';
 import { measureCost, type MigrationCost, type Release, type SwitchTrial } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
@@ -102,7 +102,7 @@ export class LocalTrial {
   /** Gives away the groups that have a quorum without this node. If that fails, they hold an election. */
   async #handOver(): Promise<void> {
     const { groups, peers, clock, nodeId } = this.#machine.shared;
-    const canSpareThis = ({ view }: Group): boolean => {
+    const canSpareThis = ({ view }: ServedGroup): boolean => {
       const voters = votersOf(view.configuration);
       return 2 * voters.filter((each) => each !== nodeId && peers.liveness.isUp(each)).length > voters.length;
     };

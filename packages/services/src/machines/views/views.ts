@@ -176,7 +176,7 @@ export class Views {
       const file = sharedFileOf(machine.replica.definition.machine, machine.group.groupIdx);
       if (file === undefined) return machine.read(left(), query);
       await machine.read(left());
-      machine.group.audit.comparison.schedule.viewed();
+      machine.group.viewed();
       const end = await this.#job(call, pool, file);
       // The replica may have been found to differ from the others meanwhile.
       machine.check();

@@ -23,7 +23,7 @@ export interface MessagePause {
 
 const NOT_YET: Receipt = { outcomes: [] };
 
-export class Receiving {
+export class MessageInbox {
   readonly #machine: LocalMachine;
   readonly #upgrades: Upgrades;
   /** When this process first saw the last entry of each pause, on its monotonic clock. */

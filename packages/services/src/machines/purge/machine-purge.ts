@@ -10,7 +10,7 @@ import type { LocalMachine } from '../local-machine.ts';
 /** Gaios 0.3.0 stalls at a `purge` entry, as it does in this revision. */
 const PURGE_REVISION = 2;
 
-export class Purging {
+export class MachinePurge {
   /** Counts the progress of `purgeFiles`. */
   steps = 0;
   readonly #machine: LocalMachine;
