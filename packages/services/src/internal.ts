@@ -14,7 +14,6 @@ export {
   type EffectContext,
   giveUp,
   type GiveUp,
-  type MachineAdmin,
   type MasterTask,
   type MasterTaskContext,
   performer,
@@ -49,7 +48,7 @@ export { parsePath } from './machines/inspection/state-path.ts';
 export type { Inspection, NodeService } from './machines/requests.ts';
 export { byTable, type Load, type LoadRow } from './machines/load/load-meter.ts';
 export { MachineServices } from './machines/machine-services.ts';
-export { machineAdmin } from './machines/machine-admin.ts';
+export { machineAdmin, type MachineAdmin } from './machines/machine-admin.ts';
 export type { MessagePause } from './machines/message-inbox.ts';
 export { answerViewJob, type ViewJob } from './machines/views/view-job.ts';
 export {

@@ -16,6 +16,7 @@ export interface Limits {
   readonly signal?: AbortSignal | undefined;
   /** Asked when the time is up: how much longer to wait, since the work has made progress. */
   readonly moreMs?: () => number;
+  readonly timeoutError?: () => GaiosError;
   /** Facts of the error. */
   readonly facts: Readonly<Record<string, unknown>>;
 }
@@ -24,7 +25,7 @@ export interface Limits {
 export const limited = <T>(
   clock: Clock,
   work: Promise<T>,
-  { timeoutMs, signal, facts, moreMs }: Limits,
+  { timeoutMs, signal, facts, moreMs, timeoutError }: Limits,
 ): Promise<T> =>
   new Promise((settle, reject) => {
     // The work may never end, so it must not keep the timer and the listener of a caller that has left.
@@ -38,7 +39,7 @@ export const limited = <T>(
     const timeOut = (): void => {
       const leftMs = moreMs?.() ?? 0;
       if (leftMs > 0) timer = clock.setTimer(leftMs, timeOut);
-      else fail(new GaiosError('TIMEOUT', undefined, { facts }));
+      else fail(timeoutError?.() ?? new GaiosError('TIMEOUT', undefined, { facts }));
     };
     let timer = clock.setTimer(timeoutMs, timeOut);
     signal?.addEventListener('abort', abort, { once: true });

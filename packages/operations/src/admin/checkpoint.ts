@@ -4,15 +4,15 @@ import { GaiosError } from '@gaios/sm-base';
 import { isCheckpointId, piecesOf, type CheckpointStore, type StoredCheckpoint } from '@gaios/checkpoint';
 import { invalid, requiredInteger } from './body.ts';
 import { Download } from './download.ts';
-import { post, requiredGroup, timeoutOf } from './source.ts';
+import { optionsOf, post, requiredGroup, timeoutOf } from './source.ts';
 
 const PAUSE_MS_MAX = 60_000;
 const PAUSE_ID_LENGTH_MAX = 64;
 
 export const checkpointRoutes = {
-  '/checkpoint/create': post('a checkpoint', ['group', 'timeoutMs'], async ({ source, fields, signal }) => {
-    const groupIdx = requiredGroup(fields);
-    return { groupIdx, ...(await source.checkpoint(groupIdx, { ...timeoutOf(fields), signal })) };
+  '/checkpoint/create': post('a checkpoint', ['group', 'timeoutMs'], async (call) => {
+    const groupIdx = requiredGroup(call.fields);
+    return { groupIdx, ...(await call.source.checkpoint(groupIdx, optionsOf(call))) };
   }),
 
   /** `/purge` replaces the checkpoints and the log of all members (docs/erasure.md). `purge` checks the values. */

@@ -2,18 +2,14 @@
 
 import { NODE_ID_MAX } from '@gaios/engine/internal';
 import { requiredInteger } from './body.ts';
-import { post, requiredGroup, timeoutOf } from './source.ts';
+import { optionsOf, post, requiredGroup } from './source.ts';
 
 export const forkRoutes = {
-  '/fork/keep': post(
-    'a request to keep a state',
-    ['group', 'timeoutMs'],
-    async ({ source, fields, signal }) => {
-      const groupIdx = requiredGroup(fields);
-      await source.keepState(groupIdx, { ...timeoutOf(fields), signal });
-      return { groupIdx };
-    },
-  ),
+  '/fork/keep': post('a request to keep a state', ['group', 'timeoutMs'], async (call) => {
+    const groupIdx = requiredGroup(call.fields);
+    await call.source.keepState(groupIdx, optionsOf(call));
+    return { groupIdx };
+  }),
 
   '/fork/reload': post('a reload', ['group', 'from'], async ({ source, fields }) => {
     const groupIdx = requiredGroup(fields);

@@ -11,11 +11,11 @@ import { failure } from './answer.ts';
 import { booleanField, integerField, invalid, onlyFields, requiredInteger, type Fields } from './body.ts';
 import {
   getValues,
+  optionsOf,
   post,
   requiredGroup,
-  timeoutOf,
   type Action,
-  type AdminSource,
+  type ActionCall,
   type Query,
 } from './source.ts';
 
@@ -65,7 +65,7 @@ const showDeadLetters = (hasValues: boolean): Query<{ deadLetters: WireDeadLette
   get: async (source, query) => {
     const fields = fieldsIn(query);
     onlyFields(fields, ['machine', 'group', 'after', 'limit'], 'the query');
-    const letters = await adminOf(source, fields).deadLetters({
+    const letters = await adminOf({ source, fields }).deadLetters({
       afterId: integerField(fields, 'after', 0, Number.MAX_SAFE_INTEGER),
       countMax: integerField(fields, 'limit', 1, 1_000),
     });
@@ -92,7 +92,7 @@ const showMessages = (hasValues: boolean): Query<{ messages: WireMessage[] }> =>
     const fields = fieldsIn(query);
     onlyFields(fields, ['machine', 'group', 'toMachine', 'toGroup', 'limit'], 'the query');
     const countMax = integerField(fields, 'limit', 1, 1_000_000);
-    const found = await adminOf(source, fields).messagesInDoubt(receiverOf(fields), { countMax });
+    const found = await adminOf({ source, fields }).messagesInDoubt(receiverOf(fields), { countMax });
     const messages: WireMessage[] = found.map(({ id, name, payload }) => ({
       id,
       name,
@@ -110,14 +110,14 @@ const receiverOf = (fields: Fields): { readonly groupIdx: number; readonly smId:
 const settleDeadLetters = (method: 'retryDeadLetters' | 'dropDeadLetters'): Action<DeadLettersResult> => ({
   what: 'a request to retry or drop dead letters',
   fields: ['machine', 'group', 'ids', 'timeoutMs'],
-  post: ({ source, fields, signal }) => {
-    const { ids } = fields;
+  post: (call) => {
+    const { ids } = call.fields;
     if (!Array.isArray(ids)) throw invalid('ids is not a list of numbers');
-    return adminOf(source, fields)[method](ids as number[], { ...timeoutOf(fields), signal });
+    return adminOf(call)[method](ids as number[], optionsOf(call));
   },
 });
 
-export const adminOf = (source: AdminSource, fields: Fields): MachineAdmin =>
+export const adminOf = ({ source, fields }: Pick<ActionCall, 'source' | 'fields'>): MachineAdmin =>
   source.machineAdmin(requiredInteger(fields, 'machine', 1, RESERVED_SM_ID - 1), {
     groupIdx: requiredGroup(fields),
   });
@@ -149,24 +149,22 @@ export const machineRoutes = {
   '/machine/resume': post(
     'a decision about messages',
     ['machine', 'group', 'toMachine', 'toGroup', 'resend', 'timeoutMs'],
-    async ({ source, fields, signal }) => {
-      const { resend } = fields;
+    async (call) => {
+      const { resend } = call.fields;
       if (typeof resend !== 'boolean') throw invalid('resend must be true or false');
-      const options = { resend, ...timeoutOf(fields), signal };
-      return { wasStopped: await adminOf(source, fields).resumeMessages(receiverOf(fields), options) };
+      const options = { resend, ...optionsOf(call) };
+      return { wasStopped: await adminOf(call).resumeMessages(receiverOf(call.fields), options) };
     },
   ),
 
   '/machine/upgrade': post(
     'an upgrade',
     ['machine', 'group', 'confirm', 'without', 'timeoutMs'],
-    async ({ source, fields, signal }) => {
-      const { without = [] } = fields;
+    async (call) => {
+      const { without = [] } = call.fields;
       if (!Array.isArray(without)) throw invalid('without is not a list of node ids');
-      const decision = { confirm: booleanField(fields, 'confirm'), without: without as number[] };
-      return {
-        version: await adminOf(source, fields).upgrade({ ...decision, ...timeoutOf(fields), signal }),
-      };
+      const decision = { confirm: booleanField(call.fields, 'confirm'), without: without as number[] };
+      return { version: await adminOf(call).upgrade({ ...decision, ...optionsOf(call) }) };
     },
   ),
 

@@ -4,7 +4,7 @@ import { GaiosError } from '@gaios/sm-base';
 import { NODE_ID_MAX } from '@gaios/engine/internal';
 import { requiredInteger } from './body.ts';
 import { movesToBalance, type Move } from './balance.ts';
-import { get, post, queriedGroups, requiredGroup, timeoutOf } from './source.ts';
+import { get, optionsOf, post, queriedGroups, requiredGroup, timeoutOf } from './source.ts';
 
 export const masterRoutes = {
   '/master': get((source, query) => {
@@ -22,16 +22,12 @@ export const masterRoutes = {
     return { code: 200, body: { nodeId: source.nodeId, groups } };
   }),
 
-  '/master/transfer': post(
-    'a transfer',
-    ['group', 'nodeId', 'timeoutMs'],
-    async ({ source, fields, signal }) => {
-      const groupIdx = requiredGroup(fields);
-      const nodeId = requiredInteger(fields, 'nodeId', 1, NODE_ID_MAX);
-      await source.transferMaster(groupIdx, nodeId, { ...timeoutOf(fields), signal });
-      return { groupIdx, ...source.getMasterWithVersion(groupIdx) };
-    },
-  ),
+  '/master/transfer': post('a transfer', ['group', 'nodeId', 'timeoutMs'], async (call) => {
+    const groupIdx = requiredGroup(call.fields);
+    const nodeId = requiredInteger(call.fields, 'nodeId', 1, NODE_ID_MAX);
+    await call.source.transferMaster(groupIdx, nodeId, optionsOf(call));
+    return { groupIdx, ...call.source.getMasterWithVersion(groupIdx) };
+  }),
 
   /**
    * In the API, dropping a group at another node than the master keeps that node from standing for election. A user of

@@ -8,7 +8,7 @@ import { NODE_ID_MAX, type TargetMember } from '@gaios/engine/internal';
 import type { NodeEvents } from '../api/node-types.ts';
 import { failure } from './answer.ts';
 import { invalid, requiredInteger, type Fields } from './body.ts';
-import { get, post, requiredGroup, timeoutOf } from './source.ts';
+import { get, optionsOf, post, requiredGroup, timeoutOf } from './source.ts';
 
 export const placementRoutes = {
   '/placement': get((source, query, { placement }) => {
@@ -28,14 +28,10 @@ export const placementRoutes = {
   }),
 
   /** Without a directory, every node runs every initial group, whether it is a member or not. */
-  '/placement/directory': post(
-    'a request to found the directory',
-    ['timeoutMs'],
-    async ({ placement, fields, signal }) => {
-      await placement.foundDirectory({ ...timeoutOf(fields), signal });
-      return {};
-    },
-  ),
+  '/placement/directory': post('a request to found the directory', ['timeoutMs'], async (call) => {
+    await call.placement.foundDirectory(optionsOf(call));
+    return {};
+  }),
 
   /** Gives a group these voters and learners, with the addresses that they have in group 0. */
   '/placement/members': post(

@@ -5,7 +5,7 @@ import type { NodeStatus } from '../api/node-types.ts';
 import { failure } from './answer.ts';
 import { booleanField } from './body.ts';
 import { adminOf } from './machine.ts';
-import { getValues, post, timeoutOf } from './source.ts';
+import { getValues, optionsOf, post } from './source.ts';
 
 /** A subject is a value, and monitoring systems read the status. */
 export const withoutCallers = (status: NodeStatus): NodeStatus => {
@@ -31,19 +31,15 @@ export const skipRoutes = {
   '/machine/skip': post(
     'a skip',
     ['machine', 'group', 'refuse', 'acceptLoss', 'retry', 'timeoutMs'],
-    ({ source, fields, signal }) => {
+    (call) => {
       const [refuse, acceptLoss, retry] = ['refuse', 'acceptLoss', 'retry'].map((name) =>
-        booleanField(fields, name),
+        booleanField(call.fields, name),
       );
-      return adminOf(source, fields).skip({ refuse, acceptLoss, retry, ...timeoutOf(fields), signal });
+      return adminOf(call).skip({ refuse, acceptLoss, retry, ...optionsOf(call) });
     },
   ),
 
-  '/machine/allow': post(
-    'a request to allow calls',
-    ['machine', 'group', 'timeoutMs'],
-    async ({ source, fields, signal }) => ({
-      allowed: await adminOf(source, fields).allow({ ...timeoutOf(fields), signal }),
-    }),
-  ),
+  '/machine/allow': post('a request to allow calls', ['machine', 'group', 'timeoutMs'], async (call) => ({
+    allowed: await adminOf(call).allow(optionsOf(call)),
+  })),
 };

@@ -115,6 +115,8 @@ export const timeoutOf = (fields: Fields): { readonly timeoutMs?: number } => {
   return timeoutMs === undefined ? {} : { timeoutMs, ...(isByProgress(fields) && { [BY_PROGRESS]: true }) };
 };
 
+export const optionsOf = ({ fields, signal }: ActionCall): CallOptions => ({ ...timeoutOf(fields), signal });
+
 export const requiredGroup = (fields: Fields): number => requiredInteger(fields, 'group', 0, GROUP_MAX);
 
 export const groupsOf = (source: AdminSource): number[] =>

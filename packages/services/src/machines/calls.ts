@@ -9,7 +9,7 @@ import {
 } from '@gaios/machine';
 import type { AttemptOptions, Reply, SessionId } from '@gaios/machine/caller';
 import { GaiosError, NO_BYTES, printable } from '@gaios/sm-base';
-import { andThen, isThenable, notExecuted, timeLeft, type TimeLeft } from '@gaios/engine/internal';
+import { andThen, isThenable, limited, notExecuted, timeLeft, type TimeLeft } from '@gaios/engine/internal';
 import type { ServiceMetricName } from '../api/service-metrics.ts';
 import type { CommandOrder } from './commands/order.ts';
 import { checkGroup } from './derived-keys.ts';
@@ -115,7 +115,7 @@ export const checkForPeer = async (
 ): Promise<NodeAnswer<'check'>> => {
   const left = timeLeft(machine.shared.clock, options);
   const pending = check(machine, { kind, name, argument }, left);
-  const checked = await (isThenable(pending) ? bounded(machine, pending, left()) : pending);
+  const checked = await (isThenable(pending) ? awaitChecks(machine, pending, left) : pending);
   return { argument: checked.argument, checkedBy: checked.definition.version };
 };
 
@@ -127,7 +127,7 @@ export const allowed = (
   guard?: Guard,
 ): Checked | Promise<Checked> => {
   const pending = accepted(machine, request, left, guard);
-  return isThenable(pending) ? bounded(machine, pending, left()) : pending;
+  return isThenable(pending) ? awaitChecks(machine, pending, left) : pending;
 };
 
 const accepted = (
@@ -250,7 +250,7 @@ const proposeInTurn = async (
   const turn = sequence && order.join(sequence);
   let reply: Promise<Reply>;
   try {
-    const [admitted] = await bounded(machine, Promise.all([pending, turn?.ready]), left());
+    const [admitted] = await awaitChecks(machine, Promise.all([pending, turn?.ready]), left);
     if (sequence !== undefined && sequence.session.gid !== machine.group.gid)
       await confirmSession(machine, sequence.session, left());
     reply = propose(machine, request, admitted, left());
@@ -262,7 +262,7 @@ const proposeInTurn = async (
   return reply;
 };
 
-/** Makes sure that a session of another gid is foreign, and not this node behind. */
+/** The gids may differ only because this node lags. So it passes a read barrier before it rejects the session. */
 const confirmSession = async (
   machine: MachineEndpoint,
   { gid }: SessionId,
@@ -287,20 +287,14 @@ const queryOf = (
   },
 });
 
-/** A user's schema may never answer. */
-const bounded = <T>({ shared }: MachineEndpoint, promise: Promise<T>, options: AttemptOptions): Promise<T> =>
-  new Promise((resolve, reject) => {
-    const { timeoutMs, signal } = options;
-    const abort = (): void => reject(new GaiosError('ABORTED', undefined, { cause: signal?.reason }));
-    const detail =
-      'the call timed out while waiting for clients.authorize, for its schema, or for the schema of an earlier command';
-    // A moment later than a read among the checks gives up, which knows the better reason.
-    const timer = shared.clock.setTimer(timeoutMs + 1, () =>
-      reject(new GaiosError('TIMEOUT', detail, { facts: { timeoutMs } })),
-    );
-    signal?.addEventListener('abort', abort);
-    void promise.then(resolve, reject).finally(() => {
-      timer.cancel();
-      signal?.removeEventListener('abort', abort);
-    });
-  });
+const CHECKS_TIMED_OUT =
+  'the call timed out while waiting for clients.authorize, for its schema, or for the schema of an earlier command';
+
+/** Limits the wait, since a user's schema may never answer. */
+const awaitChecks = <T>({ shared }: MachineEndpoint, checks: Promise<T>, left: TimeLeft): Promise<T> => {
+  const { timeoutMs, signal } = left();
+  const timeoutError = (): GaiosError =>
+    new GaiosError('TIMEOUT', CHECKS_TIMED_OUT, { facts: { timeoutMs } });
+  // Add 1 ms so that a pending read times out first; its error is more specific.
+  return limited(shared.clock, checks, { timeoutMs: timeoutMs + 1, signal, facts: {}, timeoutError });
+};

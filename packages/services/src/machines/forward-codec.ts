@@ -8,7 +8,8 @@ import { isKeyed, needsBound } from '@gaios/machine/caller';
 import { FORWARDED_ANSWER_BYTES_MAX, FORWARDED_REQUEST_BYTES_MAX } from '@gaios/proto';
 import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';
-import type { NodeKind, NodeRequest, PeerHandler, PeerRequest } from './requests.ts';
+import { fieldsOf, requestRows } from './requests.ts';
+import type { Fields, NodeKind, NodeRequest, PeerHandler, PeerRequest } from './requests.ts';
 
 const KEYED_COMMAND = 'keyedCommand';
 const BOUNDED_VIEW = 'boundedView';
@@ -33,59 +34,6 @@ const asSent = (request: NodeRequest | PeerRequest): object => {
 export const encodeAnswer = (answer: unknown): Uint8Array =>
   encodeValue(answer, { name: 'answer', exact: true, bytesMax: FORWARDED_ANSWER_BYTES_MAX });
 
-type Fields = Readonly<Record<string, unknown>>;
-
-const fieldsOf = (value: unknown): Fields =>
-  typeof value === 'object' && value !== null ? (value as Fields) : {};
-
-const isSession = (value: unknown): boolean => {
-  const { gid, id } = fieldsOf(value);
-  return typeof gid === 'number' && typeof id === 'string';
-};
-
-const isCall = ({ name, argument }: Fields): boolean =>
-  typeof name === 'string' && argument instanceof Uint8Array;
-
-const isCallOfKind = (fields: Fields): boolean =>
-  isCall(fields) && ['command', 'view', 'feed'].includes(fields['of'] as string);
-
-const hasCursor = ({ after }: Fields): boolean => after === undefined || typeof after === 'string';
-
-/** Only the types. The service checks the values, as it does for every caller. */
-const shapes: { readonly [K in NodeKind]: (fields: Fields) => boolean } = {
-  describe: () => true,
-  open: () => true,
-  close: ({ session }) => isSession(session),
-  command: (fields) =>
-    isCall(fields) &&
-    (fields['sequence'] === undefined || isSession(fieldsOf(fields['sequence'])['session'])),
-  view: (fields) => isCall(fields) && Number.isInteger(fields['silences'] ?? 0),
-  check: isCallOfKind,
-  route: isCallOfKind,
-  hasAnswer: ({ name, idempotency, version }) =>
-    typeof name === 'string' && Array.isArray(idempotency) && Number.isInteger(version),
-  events: hasCursor,
-  feed: (fields) => isCall(fields) && hasCursor(fields),
-  live: (fields) =>
-    isCall(fields) && typeof fields['after'] === 'string' && Number.isInteger(fields['silences']),
-  groups: ({ groups }) => typeof groups === 'number',
-  code: () => true,
-  upgrade: () => true,
-  tryUpgrade: ({ revision }) => Number.isInteger(revision),
-  trySwitch: ({ to }) => Number.isInteger(to),
-  named: ({ smName }) => typeof smName === 'string',
-  list: () => true,
-  deadLetters: () => true,
-  skip: ({ choices }) => fieldsOf(choices) === choices,
-  allow: () => true,
-  inspect: ({ query }) => ['sql', 'state', 'groups'].includes(fieldsOf(query)['of'] as string),
-  life: () => true,
-  deliver: () => true,
-  messagesInDoubt: () => true,
-  resumeMessages: () => true,
-  settleDeadLetters: ({ action }) => action === 'retry' || action === 'drop',
-};
-
 /** Gaios 0.2.0 has the same words, and nothing else tells its refusal of a later kind from that of an argument. */
 export const NOT_UNDERSTOOD = 'the node that runs the group does not understand the request';
 
@@ -98,7 +46,7 @@ export const decodeRequest = (
   const fields = ALIASES.has(sent['kind']) ? { ...sent, kind: ALIASES.get(sent['kind']) } : sent;
   const { kind, groupIdx, smId } = fields;
   if (typeof kind === 'string' && Number.isInteger(groupIdx) && Number.isInteger(smId)) {
-    if (Object.hasOwn(shapes, kind) && shapes[kind as NodeKind](fields))
+    if (Object.hasOwn(requestRows, kind) && requestRows[kind as NodeKind].accepts(fields))
       return fields as unknown as NodeRequest;
     if (handlers?.get(kind)?.accepts(fields) === true)
       return { kind: 'peer', topic: kind, groupIdx: groupIdx as number, body: fields };

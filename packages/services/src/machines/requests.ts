@@ -51,7 +51,7 @@ type CallKind = 'command' | 'view' | 'feed' | 'live';
 export type CallRequest<K extends CallKind = CallKind> = MachineRequest<K> & {
   /** The argument is the output of this version's schema. If another version is in force, the reply is `early`, or the page empty. */
   readonly checkedBy?: number;
-  /** With `checkedBy` and an idempotency key: that of the call before the schema. */
+  /** With `checkedBy` and an idempotency key: the fingerprint of the call before the schema ran. */
   readonly fingerprint?: string | undefined;
 };
 
@@ -74,34 +74,71 @@ export type Inspection =
   /** The number of groups that group 0 has registered for the keys, or 0. */
   | { readonly of: 'groups' };
 
-interface Exchanges {
+export type Fields = Readonly<Record<string, unknown>>;
+
+export const fieldsOf = (value: unknown): Fields =>
+  typeof value === 'object' && value !== null ? (value as Fields) : {};
+
+const isSession = (value: unknown): boolean => {
+  const { gid, id } = fieldsOf(value);
+  return typeof gid === 'number' && typeof id === 'string';
+};
+
+const isCall = ({ name, argument }: Fields): boolean =>
+  typeof name === 'string' && argument instanceof Uint8Array;
+
+const isCallOfKind = (fields: Fields): boolean =>
+  isCall(fields) && ['command', 'view', 'feed'].includes(fields['of'] as string);
+
+const hasCursor = ({ after }: Fields): boolean => after === undefined || typeof after === 'string';
+
+interface Row<Request = unknown, Answer = unknown> {
+  /** If the answer is lost, the outcome is `not-executed` for a request that only reads, and otherwise `unknown`. */
+  readonly effect: 'reads' | 'writes';
+  /** Checks the types of the fields that a peer has sent. The handler checks the values, for every caller. */
+  readonly accepts: (fields: Fields) => boolean;
+  /** Only for the compiler. */
+  readonly types?: [Request, Answer];
+}
+
+const row = <Request, Answer>(
+  effect: Row['effect'],
+  accepts: Row['accepts'] = () => true,
+): Row<Request, Answer> => ({ effect, accepts });
+
+/** The requests that only nodes and operators make. local-service.ts answers them. */
+const nodeRows = {
   /** Runs the schema of a call for the guard of another node. */
-  check: [
-    request: { readonly of: Exclude<CallKind, 'live'>; readonly name: string; readonly argument: Uint8Array },
-    answer: { readonly argument: Uint8Array; readonly checkedBy: number },
-  ];
+  check: row<
+    { readonly of: Exclude<CallKind, 'live'>; readonly name: string; readonly argument: Uint8Array },
+    { readonly argument: Uint8Array; readonly checkedBy: number }
+  >('reads', isCallOfKind),
   /** Whether the group has an answer to this very call. Without one, it fails until `version` is in force. */
-  hasAnswer: [
-    request: {
+  hasAnswer: row<
+    {
       readonly name: string;
       readonly idempotency: Idempotency;
       readonly caller: Uint8Array | undefined;
       readonly version: number;
     },
-    answer: boolean,
-  ];
+    boolean
+  >(
+    'reads',
+    ({ name, idempotency, version }) =>
+      typeof name === 'string' && Array.isArray(idempotency) && Number.isInteger(version),
+  ),
   /** Gaios 0.2.0 does not know it, so it fails with NOT_DEPLOYED. */
-  code: [request: unknown, answer: Code];
+  code: row<unknown, Code>('reads'),
   /** Answers with the version that is in force afterwards. */
-  upgrade: [request: Partial<Decision>, answer: number];
+  upgrade: row<Partial<Decision>, number>('writes'),
   /** Tries the migration between two classes. `isUpgraded`: the group has run it. An empty answer means that it may run. */
-  tryUpgrade: [
-    request: { readonly from: string; readonly to: string; readonly revision: number },
-    answer: { readonly isUpgraded?: boolean; readonly error?: string },
-  ];
+  tryUpgrade: row<
+    { readonly from: string; readonly to: string; readonly revision: number },
+    { readonly isUpgraded?: boolean; readonly error?: string }
+  >('writes', ({ revision }) => Number.isInteger(revision)),
   /** Tries the node's own release or the target, by its hash. With `skipsClass`, a machine that runs a class only says so. */
-  trySwitch: [
-    request: {
+  trySwitch: row<
+    {
       readonly hash: string;
       readonly to: number;
       readonly skipsClass: boolean;
@@ -109,42 +146,68 @@ interface Exchanges {
       readonly skipsMigrations?: boolean;
       readonly retries?: boolean;
     },
-    answer: SwitchTrial & { readonly runsClass?: 'newest' | 'older' },
-  ];
+    SwitchTrial & { readonly runsClass?: 'newest' | 'older' }
+  >('writes', ({ to }) => Number.isInteger(to)),
   /** These two concern the whole group, so `smId` is 0. `list` also tells of the node's other groups. */
-  named: [request: { readonly smName: string }, answer: number];
-  list: [request: unknown, answer: Listing];
-  deadLetters: [
-    request: { readonly countMax: number; readonly afterId?: number },
-    answer: readonly DeadLetter[],
-  ];
-  settleDeadLetters: [
-    request: { readonly action: 'retry' | 'drop'; readonly ids: readonly number[] },
-    answer: DeadLettersResult,
-  ];
+  named: row<{ readonly smName: string }, number>('reads', ({ smName }) => typeof smName === 'string'),
+  list: row<unknown, Listing>('reads'),
+  deadLetters: row<{ readonly countMax: number; readonly afterId?: number }, readonly DeadLetter[]>('reads'),
+  settleDeadLetters: row<
+    { readonly action: 'retry' | 'drop'; readonly ids: readonly number[] },
+    DeadLettersResult
+  >('writes', ({ action }) => action === 'retry' || action === 'drop'),
   /** Answers with an encoded `SqlResult`, `Excerpt` or number. */
-  inspect: [request: { readonly query: Inspection }, answer: Uint8Array];
-  skip: [request: { readonly choices: SkipChoices }, answer: SkipResult];
+  inspect: row<{ readonly query: Inspection }, Uint8Array>('reads', ({ query }) =>
+    ['sql', 'state', 'groups'].includes(fieldsOf(query)['of'] as string),
+  ),
+  skip: row<{ readonly choices: SkipChoices }, SkipResult>(
+    'writes',
+    ({ choices }) => fieldsOf(choices) === choices,
+  ),
   /** Answers with the members whose calls were refused. */
-  allow: [request: unknown, answer: readonly string[]];
+  allow: row<unknown, readonly string[]>('writes'),
   /** The incarnation of the group, to which a sender of messages binds its channel. */
-  life: [request: unknown, answer: number];
-  deliver: [
-    request: {
+  life: row<unknown, number>('reads'),
+  deliver: row<
+    {
       readonly life: number;
       readonly delivery: Omit<DeliveryEntry, 'kind'>;
       /** Between groups of one machine: the internal commands that the sender's code has. */
       readonly internals: readonly string[];
     },
-    answer: Receipt,
-  ];
-  messagesInDoubt: [
-    request: { readonly to: MachineTarget; readonly countMax: number },
-    answer: readonly MessageInDoubt[],
-  ];
+    Receipt
+  >('writes'),
+  messagesInDoubt: row<{ readonly to: MachineTarget; readonly countMax: number }, readonly MessageInDoubt[]>(
+    'reads',
+  ),
   /** Answers whether the channel was stopped. */
-  resumeMessages: [request: { readonly to: MachineTarget; readonly resends: boolean }, answer: boolean];
-}
+  resumeMessages: row<{ readonly to: MachineTarget; readonly resends: boolean }, boolean>('writes'),
+};
+
+/** Adds the requests of handles, whose types are in `@gaios/machine`. */
+export const requestRows: Readonly<Record<NodeKind, Row>> = {
+  ...nodeRows,
+  describe: row('reads'),
+  open: row('writes'),
+  close: row('writes', ({ session }) => isSession(session)),
+  command: row(
+    'writes',
+    (fields) =>
+      isCall(fields) &&
+      (fields['sequence'] === undefined || isSession(fieldsOf(fields['sequence'])['session'])),
+  ),
+  view: row('reads', (fields) => isCall(fields) && Number.isInteger(fields['silences'] ?? 0)),
+  route: row('reads', isCallOfKind),
+  events: row('reads', hasCursor),
+  feed: row('reads', (fields) => isCall(fields) && hasCursor(fields)),
+  live: row(
+    'reads',
+    (fields) => isCall(fields) && typeof fields['after'] === 'string' && Number.isInteger(fields['silences']),
+  ),
+  groups: row('writes', ({ groups }) => typeof groups === 'number'),
+};
+
+type Exchanges = { [K in keyof typeof nodeRows]: NonNullable<(typeof nodeRows)[K]['types']> };
 
 export type NodeKind = RequestKind | keyof Exchanges;
 

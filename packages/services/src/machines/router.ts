@@ -12,14 +12,15 @@ import { type Due, notExecuted, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
 import { decodeError, encodeRequest, NOT_UNDERSTOOD } from './forward-codec.ts';
 import { GuardedCalls } from './guarded-calls.ts';
 import type { Locator } from './locator.ts';
-import type {
-  CallRequest,
-  NodeAnswer,
-  NodeKind,
-  NodeRequest,
-  NodeService,
-  PeerRequest,
-  RequestOptions,
+import {
+  requestRows,
+  type CallRequest,
+  type NodeAnswer,
+  type NodeKind,
+  type NodeRequest,
+  type NodeService,
+  type PeerRequest,
+  type RequestOptions,
 } from './requests.ts';
 import type { MachinesContext } from './context.ts';
 
@@ -34,7 +35,7 @@ const PEER_SHARE = 0.9;
 
 /** These describe the other node and not the group, which the next node may serve. */
 const OF_THE_PEER: ReadonlySet<ErrorCode> = new Set(['CLOSED', 'GROUP_STOPPED']);
-/** After these, too, the next node gets its turn. */
+/** After these errors, the next attempt goes to another node. */
 const TRY_ANOTHER: ReadonlySet<ErrorCode> = new Set([
   'UNAVAILABLE',
   'NOT_A_MEMBER',
@@ -42,31 +43,11 @@ const TRY_ANOTHER: ReadonlySet<ErrorCode> = new Set([
   'TIMEOUT',
   'GROUP_STALLED',
 ]);
-const READS: ReadonlySet<NodeKind | 'peer'> = new Set([
-  'describe',
-  'view',
-  'check',
-  'route',
-  'hasAnswer',
-  'events',
-  'feed',
-  'live',
-  'code',
-  'named',
-  'list',
-  'deadLetters',
-  'life',
-  'messagesInDoubt',
-  'inspect',
-]);
-
-/** Nobody repeats these, so their attempt gets all the time. */
-const TRIED_ONCE: ReadonlySet<NodeKind | 'peer'> = new Set(['peer', 'inspect']);
 
 interface Waiting extends Due {
   readonly to: number;
   readonly groupIdx: number;
-  /** The outcome of a failure that does not say its own. */
+  /** The outcome to report if the error has none. */
   readonly outcome: Outcome;
   readonly isView: boolean;
   readonly resolve: (answer: unknown) => void;
@@ -136,7 +117,7 @@ export class Router implements NodeService {
     call.resolve(decodeValue(body));
   }
 
-  /** If that has left an outdated learner, its calls would only time out. Their handles repeat them, to a voter. */
+  /** If this learner stalled for lack of the new code, fails its calls now so that they retry on a voter. */
   stalled(groupIdx: number): void {
     if (this.#locator.serves(groupIdx)) return;
     const error = new GaiosError('UNAVAILABLE', `this node lacks the code that group ${groupIdx} now runs`);
@@ -255,12 +236,16 @@ export class Router implements NodeService {
   }
 }
 
-/** Of a request whose answer is missing. */
-const outcomeOf = (kind: NodeKind | 'peer'): Outcome => (READS.has(kind) ? 'not-executed' : 'unknown');
+/** The outcome of a request whose answer is missing. */
+const outcomeOf = (kind: NodeKind | 'peer'): Outcome =>
+  kind !== 'peer' && requestRows[kind].effect === 'reads' ? 'not-executed' : 'unknown';
 
+/** A request that nobody repeats gets all the time for its one attempt. */
 const attemptMsOf = (request: NodeRequest | PeerRequest, timeoutMs: number): number => {
   const isRepeatable =
-    request.kind === 'command' ? request.sequence !== undefined : !TRIED_ONCE.has(request.kind);
+    request.kind === 'command'
+      ? request.sequence !== undefined
+      : request.kind !== 'peer' && request.kind !== 'inspect';
   const shareMs = isRepeatable ? Math.max(ATTEMPT_MIN_MS, timeoutMs / 2) : timeoutMs;
   return Math.min(timeoutMs, shareMs, TIMEOUT_MAX_MS);
 };
