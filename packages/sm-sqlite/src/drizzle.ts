@@ -6,6 +6,7 @@
  */
 
 import { createTableRelationsHelpers, DefaultLogger, extractTablesRelationalConfig } from 'drizzle-orm';
+import { getTableColumns, getTableName, is, Param, SQL, type Column, type Table } from 'drizzle-orm';
 import type { DrizzleConfig, ExtractTablesWithRelations, RelationalSchemaConfig } from 'drizzle-orm';
 import { BetterSQLiteSession } from 'drizzle-orm/better-sqlite3/session';
 import { BaseSQLiteDatabase, SQLiteSyncDialect, SQLiteTransaction } from 'drizzle-orm/sqlite-core';
@@ -28,6 +29,7 @@ export const drizzle = <Schema extends Record<string, unknown> = Record<string, 
     throw new TypeError('drizzle needs a function; write drizzle(() => this.database, { schema })');
   type Tables = ExtractTablesWithRelations<Schema>;
   const dialect = new SQLiteSyncDialect(config.casing && { casing: config.casing });
+  refuseFrozenDefaults(dialect, database);
   const schema = config.schema && relationsOf(config.schema);
   const logger = config.logger === true ? new DefaultLogger() : config.logger;
   const client = clientOf(database) as never;
@@ -38,6 +40,49 @@ export const drizzle = <Schema extends Record<string, unknown> = Record<string, 
   session.transaction = (body) =>
     database().transaction(() => body(new Transaction('sync', dialect, session, schema)));
   return new BaseSQLiteDatabase('sync', dialect, session, schema);
+};
+
+/** Drizzle calls `$defaultFn` and `$onUpdate` when it builds a statement. In a field, all rows would get that one result. */
+const refuseFrozenDefaults = (dialect: SQLiteSyncDialect, database: () => StrictDatabase): void => {
+  const [insert, update] = [dialect.buildInsertQuery.bind(dialect), dialect.buildUpdateSet.bind(dialect)];
+  dialect.buildInsertQuery = (config) => {
+    if (Array.isArray(config.values) && !isInHandler(database))
+      for (const row of config.values)
+        checkDefaults(config.table, row, (column) =>
+          (column.default ?? null) === null ? (column.defaultFn ?? column.onUpdateFn) : undefined,
+        );
+    return insert(config);
+  };
+  dialect.buildUpdateSet = (table, set) => {
+    if (!isInHandler(database)) checkDefaults(table, set, (column) => column.onUpdateFn);
+    return update(table, set);
+  };
+};
+
+const isInHandler = (database: () => StrictDatabase): boolean => {
+  try {
+    return database() !== undefined;
+  } catch {
+    return false;
+  }
+};
+
+const checkDefaults = (
+  table: Table,
+  row: Readonly<Record<string, unknown>>,
+  functionOf: (column: Column) => (() => unknown) | undefined,
+): void => {
+  for (const [key, column] of Object.entries(getTableColumns(table))) {
+    const [given, compute] = [row[key], functionOf(column)];
+    if (
+      (is(given, Param) ? given.value : given) === undefined &&
+      compute !== undefined &&
+      !is(compute(), SQL)
+    )
+      throw new TypeError(
+        `a prepared statement would give every row the same ${getTableName(table)}.${key}, because Drizzle calls $defaultFn and $onUpdate only once for it. Give that column a placeholder, or build the query in the handler`,
+      );
+  }
 };
 
 const relationsOf = <Schema extends Record<string, unknown>>(

@@ -136,7 +136,7 @@ const writes = [
 ];
 
 test("533 queries give the same results as with Drizzle's own driver", () => {
-  const log = new StrictLog(bench, [[SCHEMA]]).upgrade();
+  const log = new StrictLog(bench, [[SCHEMA]]).upgrade(3);
   const twin = ownDriver(new Database(':memory:').exec(SCHEMA), config);
   let current;
   const db = drizzle(() => current, config);
@@ -157,7 +157,7 @@ test("533 queries give the same results as with Drizzle's own driver", () => {
 });
 
 test.each([false, true])('arrays keep columns of the same name, with safeIntegers: %s', (safeIntegers) => {
-  const log = new StrictLog(bench, [[SCHEMA]], { safeIntegers, isChecking: true }).upgrade();
+  const log = new StrictLog(bench, [[SCHEMA]], { safeIntegers, isChecking: true }).upgrade(3);
   const query = 'SELECT name, id AS name FROM depots WHERE id = :id';
   const one = safeIntegers ? 1n : 1;
   const each = (database) =>
@@ -175,7 +175,7 @@ test.each([
   ['is async', async (tx) => [tx.delete(depots).run(), await tx.delete(depots)]],
   ['returns a query', (tx) => tx.delete(depots)],
 ])('a transaction that %s changes nothing, and says what to write', async (_, body) => {
-  const log = new StrictLog(bench, [[SCHEMA]]).upgrade();
+  const log = new StrictLog(bench, [[SCHEMA]]).upgrade(3);
   const error = log.call((database) => errorOf(() => drizzle(() => database).transaction(body)));
   expect(error.message).toContain('remove async and await');
   await new Promise(setImmediate);
@@ -183,10 +183,45 @@ test.each([
 });
 
 test('a handler that returns a query changes nothing, and says how to end it', () => {
-  const log = new StrictLog(bench, [[SCHEMA]]).upgrade();
+  const log = new StrictLog(bench, [[SCHEMA]]).upgrade(3);
   expect(log.call((database) => drizzle(() => database).delete(depots))).toBe('failed');
   expect(log.failures[0].message).toContain('with .run()');
   expect(log.value('SELECT count(*) FROM depots')).toBe(3);
+});
+
+test('a statement in a field cannot keep the result of $defaultFn or $onUpdate', () => {
+  const notes = sqliteTable('notes', {
+    id: text().$defaultFn(() => crypto.randomUUID()),
+    changed: integer().$onUpdate(() => Date.now()),
+    stamp: text().$onUpdate(() => sql`CURRENT_TIMESTAMP`),
+  });
+  const db = drizzle(() => {
+    throw new Error('no handler runs');
+  });
+  const [id, changed] = [sql.placeholder('id'), sql`${sql.placeholder('changed')}`];
+  const insert = (values) => db.insert(notes).values(values);
+  expect(() =>
+    insert([
+      { id, changed },
+      { id: undefined, changed },
+    ]).prepare(),
+  ).toThrow('notes.id');
+  expect(() => insert({ id }).prepare()).toThrow('notes.changed');
+  expect(() => db.update(notes).set({ id: 'a' }).prepare()).toThrow('notes.changed');
+  const upsert = (set) => insert({ id, changed }).onConflictDoUpdate({ target: notes.id, set }).prepare();
+  expect(() => upsert({ id: 'a' })).toThrow('notes.changed');
+  expect(() => upsert({ changed })).not.toThrow();
+
+  const log = new StrictLog(bench, [['CREATE TABLE notes (id, changed, stamp)']]).upgrade(3);
+  expect(
+    log.call(
+      (database) =>
+        drizzle(() => database)
+          .insert(notes)
+          .values({})
+          .run().changes,
+    ),
+  ).toBe(1);
 });
 
 test('the first ten frames of an error have the line of the query', () => {
@@ -213,7 +248,7 @@ test('migrations follow the journal, and mistakes are named', () => {
   };
   const m0002 = 'INSERT INTO t VALUES (1) -- one\n--> statement-breakpoint\nINSERT INTO t VALUES (2)';
   const steps = migrationsOf({ journal, migrations: { m0002, m0000: 'CREATE TABLE t (n)' } });
-  expect(new StrictLog(bench, [steps]).upgrade().value('SELECT sum(n) FROM t')).toBe(3);
+  expect(new StrictLog(bench, [steps]).upgrade(3).value('SELECT sum(n) FROM t')).toBe(3);
   expect(() => migrationsOf({ journal, migrations: { m0002 } })).toThrow('lists a.sql');
   expect(() => migrationsOf('./drizzle')).toThrow('durable-sqlite');
   expect(() => drizzle({})).toThrow('drizzle(() => this.database');
