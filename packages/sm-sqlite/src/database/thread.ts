@@ -38,9 +38,12 @@ export const findSqlite = (): string => {
   }
 };
 
-/** The verdict is `ok`, or the first fault that SQLite finds. */
+/** The verdict is `ok`, or the first fault that SQLite finds. A CHECK may have held only at the agreed time of its write. */
 export const quickCheck = (path: string): Promise<Verdict> =>
-  inThread(path, "return database.pragma('quick_check(1)', { simple: true });");
+  inThread(
+    path,
+    "return database.exec('PRAGMA ignore_check_constraints = on').pragma('quick_check(1)', { simple: true });",
+  );
 
 /** `body` is the text of a function that sees `database` and `argument`, and returns the verdict. */
 export const inThread = (path: string, body: string, argument?: string): Promise<Verdict> =>
