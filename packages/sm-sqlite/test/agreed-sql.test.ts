@@ -1,7 +1,11 @@
 /** The time and random numbers in SQL. */
 
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
+import { quickCheck } from '../src/database/thread.ts';
+import { SqliteMachine } from '../src/index.ts';
 import { Bench } from './support/numbers.ts';
 import { ReleasedLog, withSteps } from './support/released-log.ts';
 import { errorOf, StrictLog } from './support/strict-log.ts';
@@ -108,6 +112,44 @@ test('a release of API level 1 fails as it did', () => {
   expect([log.call('exec', INSERT), log.switchTo(old([SCHEMA, INSERT]))]).toEqual(['failed', false]);
   expect(log.trial(withSteps([SCHEMA, INSERT])).error).toBeUndefined();
   expect([log.switchTo(withSteps([SCHEMA, INSERT])), log.call('exec', INSERT)]).toEqual([true, undefined]);
+});
+
+test('a step draws the same numbers if the earlier steps have run as those of an older class', () => {
+  class Plain extends SqliteMachine {
+    static smId = 1;
+    migrations = [SCHEMA];
+  }
+  const [rows, others] = [{ Plain }, {}].map((options) => {
+    const log = new TimedLog(bench, [[SCHEMA, INSERT, INSERT]], options);
+    log.batch([{ ...log.upgradeEntry(3), version: 0, from: 0 }]);
+    return log.view(rowsOf);
+  });
+  expect(others).toEqual(rows);
+  expect(new Set(rows.map(({ n }) => n)).size).toBe(2);
+});
+
+test.each([false, true])(
+  'a method that Gaios 0.4.0 lacks fails as it did, with safeIntegers: %s',
+  (safeIntegers) => {
+    const log = begun('', { safeIntegers }, 2);
+    const outcomes = () => [
+      log.call((database) => database.transaction(() => 'a')),
+      log.call((database) => database.array("SELECT 'a'")),
+      log.call((database) => database.arrays("SELECT 'a'")),
+    ];
+    expect(outcomes()).toEqual(['failed', 'failed', 'failed']);
+    log.upgrade(3);
+    expect(outcomes()).toEqual(['a', ['a'], [['a']]]);
+  },
+);
+
+test('a CHECK on the time does not make a checkpoint look damaged', async () => {
+  const log = begun("CREATE TABLE t (due CHECK (due > CURRENT_DATE)); INSERT INTO t VALUES ('2002-01-01')");
+  log.machine.close();
+  const file = readdirSync(log.directory, { recursive: true, encoding: 'utf8' }).find((name) =>
+    /\.(sqlite|db)$/.test(name),
+  );
+  expect(await quickCheck(join(log.directory, file))).toEqual({ verdict: 'ok' });
 });
 
 const INDEXED = 'CREATE TABLE t (a); CREATE INDEX i ON T ("DATE"(coalesce(a, 1)))';

@@ -15,7 +15,7 @@ interface Agreed {
   /** If the code draws through `agreedRandom`: the stream for the rest of the process, such as a tracer that wraps `console`. */
   readonly ofProcess?: (() => SeededRandom) | undefined;
   /** Reserves a stream for one SQL statement. The result starts that stream, also after the body has ended. */
-  readonly nextStream?: () => () => SeededRandom;
+  readonly nextStream?: (step?: number) => () => SeededRandom;
 }
 
 type Uuid = Crypto['randomUUID'];

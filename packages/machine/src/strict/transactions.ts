@@ -226,9 +226,13 @@ export const withContext = <T>(
     level < 2 ? undefined : () => (others ??= new SeededRandom(seedOf(value), `process ${number}`));
   let statements = 0;
   let seed: Uint8Array | undefined;
-  const nextStream = (): (() => SeededRandom) => {
+  let lastStep: number | undefined;
+  const nextStream = (step?: number): (() => SeededRandom) => {
+    // Each step of a migration counts anew: a node that still has a `SqliteMachine` ran the first steps at its start.
+    if (step !== lastStep) [lastStep, statements] = [step, 0];
+    const part = step === undefined ? number : `step ${step}`;
     const statement = statements++;
-    return () => new SeededRandom((seed ??= Uint8Array.from(seedOf(value))), `sql ${number} ${statement}`);
+    return () => new SeededRandom((seed ??= Uint8Array.from(seedOf(value))), `sql ${part} ${statement}`);
   };
   return withAgreedGlobals({ nowMs, random, ofProcess, nextStream }, cloneDraft, () => body(at));
 };

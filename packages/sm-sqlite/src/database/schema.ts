@@ -102,7 +102,10 @@ export const migrate = (
     for (const [index, migration] of migrations.entries()) {
       if (index < version) continue;
       try {
-        writes.step((database) => steps.run(database, migration, isStrict), 'migration');
+        writes.step(
+          (database) => steps.run(database, migration, { isStrict, agrees: isStrict }),
+          'migration',
+        );
         if (isStrict && index === known - 1) steps.checkKeys(writes);
       } catch (error) {
         throw toGaiosError(error, 'MACHINE_SCHEMA_FAILED', { ...facts, step: index + 1 });

@@ -13,7 +13,7 @@ import type {
   SqlParameters,
   SqlValue,
 } from '../base/machine-database.ts';
-import { asArrays } from '../base/machine-database.ts';
+import { AS_ARRAYS, asArrays } from '../base/machine-database.ts';
 import { legacyObjectionTo } from '../legacy/sql-rules.ts';
 import type { Cache } from './cache.ts';
 import type { Source, SqlFunctions } from './determinism.ts';
@@ -54,6 +54,13 @@ export type StatementListener = (summary: Summary, parameters?: SqlParameters) =
 /** Called when the user sets a savepoint. What it returns is called after each rollback to that savepoint. */
 export type SavepointListener = () => () => void;
 
+export interface PartRules {
+  readonly isStrict: boolean;
+  readonly agrees: boolean;
+  /** The index in `migrations`, if the part is a step. */
+  readonly step?: number;
+}
+
 interface Savepoint {
   readonly name: string;
   readonly restores: readonly (() => void)[];
@@ -75,6 +82,7 @@ export class UserDatabase implements MachineDatabase {
   #isStrict = false;
   /** Whether SQL gets the agreed time and random numbers. */
   #agrees = false;
+  #step: number | undefined;
   #storedDates: StoredDates | undefined;
   /** Counts the statements that may have changed the schema or its statistics. */
   #schemaChanges = 0;
@@ -115,13 +123,14 @@ export class UserDatabase implements MachineDatabase {
   static beginPart(
     database: MachineDatabase,
     kind: 'operation' | 'migration',
-    { isStrict, agrees }: { readonly isStrict: boolean; readonly agrees: boolean },
+    { isStrict, agrees, step }: PartRules,
     before?: StatementListener,
   ): void {
     if (!(#own in database)) return;
     UserDatabase.begin(database, kind);
     database.#isStrict = isStrict;
     database.#agrees = agrees;
+    database.#step = step;
     database.#before = before;
     database.#own.forget();
   }
@@ -162,6 +171,7 @@ export class UserDatabase implements MachineDatabase {
 
   transaction<T>(body: () => T): T {
     if (!this.#isInTransaction) throw ended();
+    this.#requireNewMethods();
     const schemaChanges = this.#schemaChanges;
     this.#own.run('SAVEPOINT gaios_nested');
     try {
@@ -193,6 +203,14 @@ export class UserDatabase implements MachineDatabase {
     }
   }
 
+  /** Gaios 0.4.0 lacks these methods. An entry that called one got a TypeError, and must get it again. */
+  #requireNewMethods(): void {
+    if (!this.#agrees)
+      throw new TypeError(
+        'transaction, array, arrays and Drizzle need a strict machine with the rules of Gaios 0.5.0. Upgrade all nodes, and then deploy a newly built release or a new version of the class',
+      );
+  }
+
   #agreeing<T>(summary: Summary | undefined, statement: () => T): T {
     const source = this.#agrees && summary !== undefined ? this.#sourceOf(summary) : undefined;
     try {
@@ -211,7 +229,7 @@ export class UserDatabase implements MachineDatabase {
       this.#storedDates ?? own.cache.schema?.storedDates ?? new StoredDates(own.value(DEFINITIONS) as string);
     this.#storedDates = isAboutRows ? dates : undefined;
     const mayStore = (name: string, count: number): boolean => dates.mayStore(sql, isAboutRows, name, count);
-    return { nowMs, random: nextStream(), mayStore };
+    return { nowMs, random: nextStream(this.#step), mayStore };
   }
 
   #execute({ sql, control }: Summary): void {
@@ -232,6 +250,7 @@ export class UserDatabase implements MachineDatabase {
 
   /** better-sqlite3 compiles the first statement, and throws if there is another. */
   #checkFirst(sql: string, parameters: SqlParameters): Summary | undefined {
+    if ((parameters as readonly unknown[]).includes(AS_ARRAYS)) this.#requireNewMethods();
     const first = this.#own.summarize(sql)[0];
     if (first === undefined) return undefined;
     this.#check(first, false);

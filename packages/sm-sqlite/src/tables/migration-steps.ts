@@ -8,7 +8,7 @@ import { brokenKey, dependentTable, tableWithBrokenKey } from '../sql/foreign-ke
 import type { MachineDatabase, Migration } from '../base/machine-database.ts';
 import { withOptions, type ResultOptions } from '../base/safe-integers.ts';
 import type { Summary } from '../sql/summary.ts';
-import { refused, UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
+import { refused, UserDatabase, type OwnDatabase, type PartRules } from '../sql/user-database.ts';
 
 export interface StepRules {
   /** That of a strict machine. The other classes keep the rules of revision 1. */
@@ -38,13 +38,14 @@ export class MigrationSteps {
     this.#rules = rules;
   }
 
-  run(user: MachineDatabase, step: Migration, isStrict: boolean, agrees = false): void {
+  run(user: MachineDatabase, step: Migration, part: PartRules): void {
+    const { isStrict } = part;
     const own = UserDatabase.unrestricted(user);
     const { revision, isNew, isChosen } = this.#rules;
     const isRevised = isStrict && revision > 1;
     const guard = isNew || (isChosen && revision === 1) ? undefined : lossGuard(own, isStrict);
     const before = isRevised ? (summary: Summary): void => this.#obey(own, summary) : guard;
-    UserDatabase.beginPart(user, 'migration', { isStrict, agrees: isStrict && agrees }, before);
+    UserDatabase.beginPart(user, 'migration', part, before);
     const result: unknown =
       typeof step === 'string' ? user.exec(step) : step(withOptions(user, this.#options));
     if (isUnfinished(result) && !(isChosen && revision === 1))

@@ -220,7 +220,12 @@ export class StrictTables implements UserState {
     for (const [index, migration] of migrations.entries()) {
       if (index < done) continue;
       try {
-        steps.run(user, migration, index >= legacySteps, this.#agrees(rules.revision));
+        const isStrict = index >= legacySteps;
+        steps.run(user, migration, {
+          isStrict,
+          agrees: isStrict && this.#agrees(rules.revision),
+          step: index,
+        });
         if (own.fault !== undefined) throw own.fault.error;
       } catch (error) {
         // Not by what the step throws, which may have any code.
