@@ -131,9 +131,7 @@ export class PlacementCluster {
       get: (path) =>
         ask((source, internals) => routes.get(path).get(source, new URLSearchParams(), internals).body),
       post: (path, fields, { signal, onProgress: progress = () => {} }) =>
-        ask((source, internals) =>
-          routes.get(path).post({ ...internals, source, fields, signal, progress } as never),
-        ),
+        ask((source, internals) => routes.get(path).post({ ...internals, source, fields, signal, progress })),
     };
   }
 
