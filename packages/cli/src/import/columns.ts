@@ -103,8 +103,15 @@ export class Columns {
 
   #columnOf(name: string, row: Row): Column | null {
     if (!this.#known.has(name))
-      this.#known.set(name, this.#options.ignore?.includes(name.trim()) ? null : this.#find(name, row));
+      this.#known.set(name, this.#isIgnored(name, row) ? null : this.#find(name, row));
     return this.#known.get(name) ?? null;
+  }
+
+  /** `--ignore createdAt` also means `created_at`, unless a column has exactly that name. */
+  #isIgnored(name: string, { names }: Row): boolean {
+    return (this.#options.ignore ?? []).some((given) =>
+      names.some((each) => each.trim() === given) ? name.trim() === given : folded(name) === folded(given),
+    );
   }
 
   #find(name: string, { line, delimiter }: Row): Column {
@@ -138,6 +145,8 @@ export class Columns {
 const fromText = (schemas: readonly Schema[], options: CellOptions): ((text: string) => Converted) => {
   const [types, literals] = [new Set(schemas.flatMap(typesOf)), new Set(schemas.flatMap(literalsOf))];
   const takesText = types.has('string') || types.has('any');
+  // As in `z.json()`, whose strings have quotes.
+  const isJson = ['object', 'array', 'number', 'boolean'].every((type) => types.has(type));
   const candidates = Object.entries(converters).filter(
     ([type]) => types.has(type) && (!takesText || type === 'object' || type === 'array'),
   );
@@ -148,7 +157,7 @@ const fromText = (schemas: readonly Schema[], options: CellOptions): ((text: str
       if (typeof json === 'string') return json;
       first ??= json;
     }
-    return takesText || first === undefined ? JSON.stringify(text) : first;
+    return (takesText && !isJson) || first === undefined ? JSON.stringify(text) : first;
   };
 };
 

@@ -29,27 +29,39 @@ type Reader = (text: string | undefined) => Iterable<Row> | Promise<Iterable<Row
 export async function* rowsOf(
   pieces: AsyncIterable<string>,
   options: CsvOptions,
+  warn: (text: string) => void,
 ): AsyncGenerator<Iterable<Row>> {
   let read: Reader | undefined;
   for await (const text of pieces) {
-    read ??= /^\s*(\{|\[\s*[{[\]])/.test(text) ? jsonReader() : csvReader(text, options);
+    read ??= /^\s*(\{|\[\s*[{[\]])/.test(text) ? jsonReader(warn) : csvReader(text, options);
     yield await read(text);
   }
   if (read !== undefined) yield await read(undefined);
 }
 
-const jsonReader = (): Reader => {
-  let [rest, line] = ['', 0];
+const jsonReader = (warn: (text: string) => void): Reader => {
+  let [rest, line, hadBackslash] = ['', 0, false];
   return function* (text = '\n') {
     const lines = (rest + text).split(/\r?\n|\r(?=\{)/);
     rest = lines.pop() as string;
     for (const each of lines) {
       line++;
+      if (!hadBackslash && each.includes('\\')) {
+        hadBackslash = true;
+        if (mayBeDoubled(each)) warn(`line ${line}: ${DOUBLED}`);
+      }
       if (each.trim() !== '') yield jsonRow(each.trim(), line);
     }
     if (rest.length > ROW_LENGTH_MAX) throw new BadLine(line + 1, `the line is too long. ${ONE_OBJECT}`);
   };
 };
+
+const DOUBLED =
+  "if PostgreSQL's \\copy wrote this file, it has doubled every backslash, and the text is wrong. Use `psql -At -c 'SELECT …'` instead";
+
+/** A path such as "C:\\temp" looks the same, so this is no reason to refuse a line. */
+const mayBeDoubled = (line: string): boolean =>
+  !line.replace(/\\\\(\\\\|["/bfnrt]|u[\da-fA-F]{4})/g, '').includes('\\');
 
 const ONE_OBJECT = "Each line must hold one JSON object; `jq -c '.[]'` converts an array";
 
@@ -162,6 +174,7 @@ const cellsOf = (
     }
     if (options.null !== undefined) return cell;
     if (cell !== '\\N' && cell !== 'NULL') return cell === '' ? undefined : cell;
-    throw new BadLine(line, `if ${cell} means null, add --null '${cell}'. If it is text, add --null ''`);
+    const advice = `if ${cell} is text, add --null ''. If it means null, add --null '${cell}'`;
+    throw new BadLine(line, `${advice}, and check the rows before it: their empty cells were read as null`);
   });
 };

@@ -49,7 +49,7 @@ export const importFile = async (
     batches = new Batches(file, call, isNew ? { rows: 0, hash: '', fromLine } : earlier);
     const afterLine = batches.progress.last?.line;
     await batches.begin();
-    const rows = rowsOf(textOf(path, flags.encoding, flags.json ? () => {} : bar.add), flags);
+    const rows = rowsOf(textOf(path, flags.encoding, flags.json ? () => {} : bar.add), flags, warn);
     const rowsMax = Math.min(flags.batch, schema.maxItems ?? Infinity);
     const empty = await feed(rows, columns, batches, rowsMax, io.signal).finally(() => bar.end());
     if (empty > 0) warn(`skipped ${rowsText(empty)} without any value`);

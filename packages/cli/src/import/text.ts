@@ -1,5 +1,6 @@
 /** Reads a file as text, in pieces. It never guesses an encoding, and never replaces a character. */
 
+import { isAscii } from 'node:buffer';
 import { createReadStream } from 'node:fs';
 import { printable } from '@gaios/sm-base';
 import { CliError } from '../failure.ts';
@@ -13,8 +14,10 @@ export class BadLine extends CliError {
 
 /** By byte order mark. */
 const ENCODINGS: Readonly<Record<string, string>> = { efbb: 'utf-8', fffe: 'utf-16le', feff: 'utf-16be' };
-/** The first bytes of gzip, zip (as in .xlsx and .ods), .xls and the archives of pg_dump. */
-const PACKED = /^(1f8b|504b0304|d0cf11e0|5047444d50)/;
+/** The first bytes of gzip, zip (as in .xlsx and .ods), .xls and PostgreSQL's binary formats. */
+const PACKED = /^(1f8b|504b0304|d0cf11e0|5047444d50|5047434f50)/;
+/** These accept any bytes, so they would garble UTF-8 without an error. */
+const SINGLE_BYTE = /^(windows-|iso-8859-|macintosh)/;
 
 export const countLines = (text: string): number => text.match(/\r\n?|\n/g)?.length ?? 0;
 
@@ -25,6 +28,7 @@ export async function* textOf(
 ): AsyncGenerator<string> {
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   let line = 1;
+  let wasAscii = true;
   const decode = (chunk?: Buffer): string => {
     try {
       // Without `stream`, some versions of Node.js read windows-1252 as Latin-1.
@@ -39,6 +43,11 @@ export async function* textOf(
   };
   for await (const chunk of createReadStream(path) as AsyncIterable<Buffer>) {
     decoder ??= new TextDecoder(encodingOf(chunk, encoding), { fatal: true });
+    if (wasAscii && !isAscii(chunk)) {
+      wasAscii = false;
+      if (SINGLE_BYTE.test(decoder.encoding) && looksLikeUtf8(chunk))
+        throw new CliError(`the file looks like UTF-8, not ${decoder.encoding}: leave out --encoding`);
+    }
     const text = decode(chunk);
     line += countLines(text.endsWith('\r') ? text.slice(0, -1) : text);
     onBytes(chunk.length);
@@ -47,10 +56,16 @@ export async function* textOf(
   yield decode();
 }
 
+/** The piece may end within a character, which proves nothing. */
+const looksLikeUtf8 = (chunk: Buffer): boolean => {
+  const text = new TextDecoder().decode(chunk, { stream: true });
+  return /\P{ASCII}/u.test(text) && !text.includes('\uFFFD');
+};
+
 const encodingOf = (first: Buffer, given: string | undefined): string => {
   const start = first.toString('hex', 0, 5);
   if (PACKED.test(start))
-    throw new CliError('the file is a workbook or an archive: save it as CSV, or unpack it');
+    throw new CliError('the file is a workbook, an archive or a binary dump: save it as CSV, or unpack it');
   if (/^(fffe0000|0000feff)/.test(start)) throw new CliError('the file is UTF-32: save it as UTF-8');
   const encoding = ENCODINGS[start.slice(0, 4)] ?? given;
   if (encoding === undefined && first.subarray(0, 16).includes(0))

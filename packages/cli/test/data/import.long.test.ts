@@ -104,6 +104,32 @@ describe('reading', () => {
     expect(await load('payments', postgres.TEXT)).toEqual(failure(/line 2: .*text format.*csv header/));
   });
 
+  test.each([
+    [String.raw`a\\nb`, true],
+    [String.raw`say \\"hi\\"`, true],
+    [String.raw`C:\\\\Users`, true],
+    [String.raw`C:\\Users\\ann`, false],
+    [String.raw`C:\\temp\n`, false],
+  ])('the JSON text %s may come from \\copy: %s', async (name, warns) => {
+    const { err } = await load('items', `{"id":1}\n{"id":2,"name":"${name}"}`);
+    expect(/line 2: .*doubled every backslash/.test(err)).toBe(warns);
+  });
+
+  test('UTF-8 is not garbled by --encoding', async () => {
+    expect(await load('items', 'id,name\n1,é', '--encoding', 'cp1252')).toEqual(failure(/looks like UTF-8/));
+    await load('items', Buffer.from('id,name\n1,é', 'latin1'), '--encoding', 'cp1252');
+    expect(await machine().all()).toEqual([{ id: 1, name: 'é' }]);
+  });
+
+  test('z.json() does not take broken JSON as a string', async () => {
+    expect(await load('payments', 'id,extra\n1,"{a,b}"')).toEqual(failure(/column extra: .*not valid JSON/));
+  });
+
+  test('--ignore finds a column as a field does, but prefers the exact name', async () => {
+    await load('items', 'id,ID,Name\n1,2,secret', '--ignore', 'name', '--ignore', 'ID');
+    expect(await machine().all()).toEqual([{ id: 1 }]);
+  });
+
   const utf16 = () => Buffer.from('\uFEFFid\tname\tprice\r\n1\té €\t1.5\r\n', 'utf16le');
   test.each([
     ['a byte order mark', '\uFEFF"ID", Name ,Price\r\n1,é €,1.5', []],
@@ -147,7 +173,7 @@ describe('reading', () => {
     ['id,name\n1,a,b', /line 2: expected 2 cells/],
     ['id,name\n1,"a\n2,b', /line 2: a quote/],
     ['id,name\n,a', /column id: the cell has no value/],
-    ['id,name\n1,NULL', /--null/],
+    ['id,name\n1,NULL', /--null.*empty cells were read as null/],
     ['id;price\n1;1.234', /ambiguous/],
     ['id;price\n1;1,5', /--decimal/],
     ['id,price\n1,9007199254740993', /would be rounded/],
@@ -160,6 +186,7 @@ describe('reading', () => {
     ['id,tags\n1,"{1,2}"', /to_json/],
     ['id,tags\n1,[9007199254740993]', /line 2: .*would become/],
     [Buffer.from('id,name\n1,\xE9a', 'latin1'), /line 2: .*--encoding/],
+    ['PGCOPY\n\0', /binary dump/],
     ['PK\x03\x04', /save it as CSV/],
     ['[{"id":1}]', /line 1: .*jq/],
     ['\n{"id":1', /line 2: .*not valid JSON/],
