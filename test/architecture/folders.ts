@@ -89,7 +89,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'machines/purge': ['machines'],
     'machines/trials': ['api', 'machines'],
     'machines/previous': ['machines', 'machines/trials'],
-    'machines/releases': ['api', 'machines', 'machines/previous', 'machines/trials'],
+    'machines/releases': ['api', 'machines', 'machines/trials'],
     'machines/skips': ['api', 'machines'],
     'machines/views': ['api', 'machines', 'machines/load'],
     'machines/hangs': ['util', 'api', 'adapters', 'machines'],

@@ -208,8 +208,8 @@ export const releaseBugs = {
     calm('migration', 'rollback'),
     {
       file: CHOICE,
-      find: 'if (objections.length > 0 && decision?.confirm !== true)',
-      replace: 'if (objections.length > 0 && decision?.confirm === false)',
+      find: 'if (toConfirm.length > 0 && decision?.confirm !== true)',
+      replace: 'if (toConfirm.length > 0 && decision?.confirm === false)',
     },
   ),
   'correction-needs-operator': bug(

@@ -287,7 +287,7 @@ export const strictBugs = {
     'versions',
     'the leader upgrades as soon as it has the version',
     rollingDeployment,
-    { file: UPGRADES, find: ' || this.#found.waitsFor.length > 0) return;', replace: ') return;' },
+    { file: UPGRADES, find: ' || this.#pending.waitsFor.length > 0) return;', replace: ') return;' },
   ),
   'silent-voter-has-version': bug(
     'versions',

@@ -159,8 +159,8 @@ const check = (machine: MachineEndpoint, request: Unchecked, left: TimeLeft): Ch
       definition,
       argument: output,
     }));
-  const afterBarrier = (): Promise<Checked> => machine.upgrades.prepare(kind, name, left()).then(by);
-  const definition = machine.upgrades.readyFor(kind, name);
+  const afterBarrier = (): Promise<Checked> => machine.rollout.prepare(kind, name, left()).then(by);
+  const definition = machine.rollout.readyFor(kind, name);
   if (definition === undefined) return afterBarrier();
   if (definition === machine.replica.definition) return by(definition);
   // If this replica lags, a later version may be in force, whose schema takes the argument.

@@ -14,6 +14,7 @@ import { LocalMachine, LACKS_CLASS, type SharedServices } from './local-machine.
 import { MachinePurge } from './purge/machine-purge.ts';
 import { MessageInbox } from './message-inbox.ts';
 import { Switches } from './releases/switches.ts';
+import type { Rollout } from './rollout.ts';
 import type { Targets } from './releases/targets.ts';
 import type { SkipCoordinator } from './skips/skips.ts';
 import { Subscriptions } from './watchers/subscriptions.ts';
@@ -22,7 +23,8 @@ import { Upgrades } from './previous/upgrades.ts';
 import type { Views } from './views/views.ts';
 
 export class MachineEndpoint extends LocalMachine {
-  readonly upgrades: Upgrades;
+  readonly rollout: Rollout;
+  readonly classUpgrades: Upgrades = new Upgrades(this);
   readonly inbox: MessageInbox;
   readonly backlog = new Backlog(this);
   readonly subscriptions: Subscriptions = new Subscriptions(this, (failure) => this.failures.failed(failure));
@@ -44,9 +46,9 @@ export class MachineEndpoint extends LocalMachine {
     targets?: Targets,
   ) {
     super(group, replica, shared);
-    const switches = targets && replica.loadRelease && new Switches(this, targets);
-    this.upgrades = switches ?? new Upgrades(this);
-    this.inbox = new MessageInbox(this, this.upgrades);
+    const switches = targets && replica.loadRelease && new Switches(this, targets, this.classUpgrades);
+    this.rollout = switches ?? this.classUpgrades;
+    this.inbox = new MessageInbox(this, this.rollout);
     this.views = views;
     this.skips = skips;
     const gate = skips.gateFor(this);
@@ -104,7 +106,7 @@ export class MachineEndpoint extends LocalMachine {
 
   override executed(): void {
     if (this.replica.hasFiles) this.#checkClass();
-    this.upgrades.review();
+    this.rollout.review();
     this.subscriptions.executed();
     this.#liveViews?.executed();
     super.executed();
@@ -129,7 +131,7 @@ export class MachineEndpoint extends LocalMachine {
     return this.peek((replica, groupIdx) => ({
       ...replica.status(groupIdx, this.shared.clock.wallMs()),
       ...(smName !== undefined && { smName }),
-      ...this.upgrades.status(),
+      ...this.rollout.status(),
       ...this.failures.status(),
     }));
   }

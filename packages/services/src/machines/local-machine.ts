@@ -1,6 +1,6 @@
 /** One machine of a group that runs on this node: the ways to its log and its committed state. */
 
-import { encodeEntry, type Definition, type Entry, type MachineReplica } from '@gaios/machine';
+import { encodeEntry, isNew, type Definition, type Entry, type MachineReplica } from '@gaios/machine';
 import type { AttemptOptions, Reply } from '@gaios/machine/caller';
 import { entryVersionOf } from '@gaios/machine/internal';
 import { EXECUTED_BEFORE, GaiosError, type ErrorCode } from '@gaios/sm-base';
@@ -61,11 +61,13 @@ export class LocalMachine {
   readonly #watchers = new Set<() => void>();
   /** The number of events when they were last woken. */
   #eventsEmitted = 0;
+  #isBegun: boolean;
 
   constructor(group: ServedGroup, replica: MachineReplica, shared: SharedServices) {
     this.group = group;
     this.replica = replica;
     this.shared = shared;
+    this.#isBegun = !replica.definition.isStrict;
   }
 
   get facts(): { readonly groupIdx: number; readonly smId: number } {
@@ -75,6 +77,11 @@ export class LocalMachine {
   /** Whether the committed state may be used. That of a stalled replica may be half changed, or differ from the others. */
   get serves(): boolean {
     return !this.group.isStopped && !this.group.executor.isStalled;
+  }
+
+  /** Whether the machine has a version. Only a strict machine needs an entry for that. */
+  get isBegun(): boolean {
+    return (this.#isBegun ||= this.peek((replica, at) => !isNew(replica.header(at))) === true);
   }
 
   /** Undefined if the state cannot be read now. The group reports why, as it cannot execute either. */

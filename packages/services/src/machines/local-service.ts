@@ -113,12 +113,12 @@ const handlers: { readonly [K in Exclude<NodeKind, 'named' | 'list'>]: Handler<K
     if (typeof confirm !== 'boolean') throw invalid('confirm must be true or false');
     if (!Array.isArray(without) || !without.every(Number.isInteger))
       throw invalid('without must be an array of node ids');
-    return machine.upgrades.upgradeNow(options, { confirm, without });
+    return machine.rollout.upgradeNow(options, { confirm, without });
   },
 
-  tryUpgrade: (machine, request, options) => machine.upgrades.tryUpgrade(request, options),
+  tryUpgrade: (machine, request, options) => machine.classUpgrades.tryUpgrade(request, options),
 
-  trySwitch: (machine, request, options) => machine.upgrades.trySwitch(request, options),
+  trySwitch: (machine, request, options) => machine.rollout.trySwitch(request, options),
 
   skip: (machine, { choices }, options) => machine.skips.skip(machine.facts, choices, options),
 
@@ -184,7 +184,7 @@ const submit = async (
   options: AttemptOptions,
 ): ReturnType<MachineEndpoint['submit']> => {
   try {
-    if (!machine.upgrades.isBegun) await machine.upgrades.begin(options);
+    if (!machine.isBegun) await machine.rollout.begin(options);
   } catch (error) {
     throw notExecuted(error);
   }

@@ -133,7 +133,7 @@ export class MachineServices implements Services {
       const replicas = (): Switches[] =>
         [...this.#running.values()]
           .flat()
-          .flatMap(({ machine: { upgrades } }) => (upgrades instanceof Switches ? upgrades : []));
+          .flatMap(({ machine: { rollout } }) => (rollout instanceof Switches ? rollout : []));
       this.targets = new Targets({ context, released, groups, router: this.#router, replicas });
       this.answerPeers(RELEASE_TOPIC, this.targets.peers);
       this.#register.onChange = (kept) => this.#registerChanged(kept);
@@ -186,7 +186,7 @@ export class MachineServices implements Services {
     this.#shared.peerCode.peerUp(nodeId);
     this.targets?.reconsider();
     for (const running of this.#running.values())
-      for (const { machine } of running) machine.upgrades.peerUp();
+      for (const { machine } of running) machine.classUpgrades.peerUp();
   }
 
   peerDown(nodeId: number): void {
@@ -431,8 +431,7 @@ export class MachineServices implements Services {
   #registerChanged(kept: readonly KeptRelease[]): void {
     if (this.#isClosed) return;
     this.#released?.complete(kept, this.#context.groups.all, this.#remove);
-    for (const running of this.#running.values())
-      for (const { machine } of running) machine.upgrades.review();
+    for (const running of this.#running.values()) for (const { machine } of running) machine.rollout.review();
     this.targets?.reconsider();
   }
 
@@ -482,7 +481,7 @@ const namesOf = (replica: MachineReplica): NonNullable<MachinesStatus['unreadabl
 
 const stop = ({ machine, workers }: Running): void => {
   machine.batches.flush();
-  machine.upgrades.stop();
+  machine.rollout.stop();
   for (const worker of workers) worker.stop();
 };
 

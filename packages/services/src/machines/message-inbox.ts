@@ -13,7 +13,7 @@ import { pausedReceipt } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { LocalMachine } from './local-machine.ts';
 import type { NodeRequest } from './requests.ts';
-import type { Upgrades } from './previous/upgrades.ts';
+import type { Rollout } from './rollout.ts';
 
 /** Begins or prolongs a pause of the messages to a group. With `forMs` 0, it ends the pause. */
 export interface MessagePause {
@@ -25,13 +25,13 @@ const NOT_YET: Receipt = { outcomes: [] };
 
 export class MessageInbox {
   readonly #machine: LocalMachine;
-  readonly #upgrades: Upgrades;
+  readonly #rollout: Rollout;
   /** When this process first saw the last entry of each pause, on its monotonic clock. */
   #seenMs = new Map<string, number>();
 
-  constructor(machine: LocalMachine, upgrades: Upgrades) {
+  constructor(machine: LocalMachine, rollout: Rollout) {
     this.#machine = machine;
-    this.#upgrades = upgrades;
+    this.#rollout = rollout;
   }
 
   /** The incarnation of the group. @throws GaiosError UNKNOWN_NAME if the machine takes no messages at all. */
@@ -49,13 +49,13 @@ export class MessageInbox {
     { life, delivery, internals }: NodeRequest<'deliver'>,
     options: AttemptOptions,
   ): Promise<Receipt> {
-    const [machine, upgrades] = [this.#machine, this.#upgrades];
+    const [machine, rollout] = [this.#machine, this.#rollout];
     const { replica, group } = machine;
     if (!isDelivery({ ...delivery }) || !Array.isArray(internals))
       throw new GaiosError('INVALID_ARGUMENT', 'the delivery of messages is malformed');
     if (life !== group.bootstrap.life)
       throw new GaiosError('UNAVAILABLE', 'this node runs another incarnation of the group');
-    if (!upgrades.isBegun) await upgrades.begin(options);
+    if (!machine.isBegun) await rollout.begin(options);
     const definition = machine.inForce() as Definition;
     const { isStrict, version } = definition;
     const { from, previous, number } = delivery;
@@ -70,9 +70,9 @@ export class MessageInbox {
     if (pauses.length > 0 && !(await this.#endAbandoned(pauses, options))) return pausedReceipt(messages);
     // The log refuses a name that it has not recorded. One that is on its way to all voters is worth the wait.
     for (const name of new Set(messages.map(([, each]) => each))) {
-      const isComing = upgrades.mayCome('internal', name);
-      if (isComing && upgrades.readyFor('internal', name) === undefined)
-        await upgrades.prepare('internal', name, options);
+      const isComing = rollout.mayCome('internal', name);
+      if (isComing && rollout.readyFor('internal', name) === undefined)
+        await rollout.prepare('internal', name, options);
     }
     const entry = { kind: 'delivery', from, previous, number, messages } as const;
     // Callers that wait for room would otherwise keep every delivery out.

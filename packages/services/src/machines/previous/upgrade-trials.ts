@@ -8,7 +8,7 @@ import { GaiosError } from '@gaios/sm-base';
 import { isTooOld, type AllGroups } from '../trials/all-groups.ts';
 
 /** Why an upgrade has to wait for another group: its trial has failed there, or none of its nodes could make it. */
-export interface Obstacle {
+export interface BlockingGroup {
   readonly groupIdx: number;
   readonly error?: string;
 }
@@ -26,8 +26,8 @@ export class UpgradeTrials {
   /** The classes that this process has run in any group, as `smId identity`. */
   readonly #known = new Set<string>();
   /** The groups that this node leads share a trial that is under way. */
-  readonly #underWay = new Map<string, Promise<Obstacle | undefined>>();
-  /** Where the last obstacle was. It is asked first, so that the other groups are not tried in vain. */
+  readonly #underWay = new Map<string, Promise<BlockingGroup | undefined>>();
+  /** The group that last blocked an upgrade. It is asked first, so that the other groups are not tried in vain. */
   #lastIdx = 0;
 
   constructor(groups: AllGroups) {
@@ -43,7 +43,7 @@ export class UpgradeTrials {
   }
 
   /** Never rejects. */
-  obstacleTo(upgrade: Upgrade): Promise<Obstacle | undefined> {
+  blockingGroup(upgrade: Upgrade): Promise<BlockingGroup | undefined> {
     const { next, revision, isOrdered } = upgrade;
     const key = `${next.smId} ${identityOf(next)} ${revision} ${isOrdered}`;
     const shared = this.#underWay.get(key) ?? this.#tryAll(upgrade).finally(() => this.#underWay.delete(key));
@@ -51,7 +51,7 @@ export class UpgradeTrials {
     return shared;
   }
 
-  async #tryAll({ from, next, revision, isOrdered }: Upgrade): Promise<Obstacle | undefined> {
+  async #tryAll({ from, next, revision, isOrdered }: Upgrade): Promise<BlockingGroup | undefined> {
     const all = this.#groups.groupIdxs;
     if (all.length === 1) return undefined;
     const asked = {

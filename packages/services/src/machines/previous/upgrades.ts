@@ -1,70 +1,54 @@
 /**
- * Takes a strict machine from one version to the next (docs/changing-machines.md). It writes into the log only what every
- * voter's running process can execute: the first version of a new machine, the next version, commands that were added, and
- * the newest revision of the rules.
+ * Takes a class that is not in a release from one version to the next (docs/versions.md). It writes into the log only what
+ * every voter's running process can execute: the first version of a new machine, the next version, commands that were
+ * added, and the newest revision of the rules.
  */
 
 import { votersOf } from '@gaios/core';
-import { isNew, type Definition, type MachineStatus, type PendingUpgrade } from '@gaios/machine';
+import { type Definition, type MachineStatus, type PendingUpgrade } from '@gaios/machine';
 import type { AttemptOptions } from '@gaios/machine/caller';
 import { entryVersionOf, REVISION, revisionOf } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
-import { type Due, limited, reasonOf } from '@gaios/engine/internal';
-import type { LocalMachine } from '../local-machine.ts';
+import { reasonOf } from '@gaios/engine/internal';
 import { confirmGroups, confirmGroupsIfPossible, isRefusal } from '../key-groups.ts';
 import { codeFor, commonCommands, commonRevision, hasVersion, nodesText, type Survey } from '../peer-code.ts';
-import type { Code, Decision, NodeAnswer, NodeRequest } from '../requests.ts';
-import { SlowTrials } from '../trials/slow-trials.ts';
+import type { Code, NodeAnswer, NodeRequest } from '../requests.ts';
+import { ASK_AGAIN_MS, holdsUpgrade, OWN_WORK, Rollout, type Called } from '../rollout.ts';
+import { KEPT_FACTOR, SLOW_MS } from '../trials/local-trial.ts';
 import { identityOf } from './upgrade-trials.ts';
 
-/** Code changes only with a restart, which is an event. Asking again is for messages that were lost, ms. */
-export const ASK_AGAIN_MS = { min: 100, max: 30_000 };
-export const OWN_WORK: AttemptOptions = { timeoutMs: 10_000 };
-
-export type Called = 'command' | 'internal' | 'view' | 'feed';
-
-/** These run on one node alone, so the others need not have them. */
+/** Views and feeds run on one node, so the other nodes need not have them. */
 const isRead = (kind: Called): boolean => kind === 'view' || kind === 'feed';
 
-export class Upgrades implements Due {
-  dueMs = Infinity;
-  heapIndex = -1;
-  readonly #machine: LocalMachine;
-  readonly #slowTrials: SlowTrials<NodeAnswer<'tryUpgrade'>>;
-  /** The machine has executed an entry, or needs no first one. */
-  #hasBegun: boolean;
+export class Upgrades extends Rollout {
+  /** A slow trial can cost this node its connection or its leadership, so its answer is kept for whoever asks next. */
+  #slowTrial: { to: string; untilMs: number; answer: NodeAnswer<'tryUpgrade'> } | undefined;
   /** The commands of this version that the log has recorded, as last read. */
   #recorded: { readonly definition: Definition; readonly commands: ReadonlySet<string> } | undefined;
   /** The newest version is in force, with all of its commands, under the newest rules. */
   #isSettled: boolean;
-  #beginning: Promise<void> | undefined;
   #recording: Promise<Survey> | undefined;
-  #isAdvancing = false;
-  #waitMs = ASK_AGAIN_MS.min;
   #led = false;
-  #found: PendingUpgrade | undefined;
-  #foundForRules: PendingUpgrade | undefined;
+  #pending: PendingUpgrade | undefined;
+  #pendingRevision: PendingUpgrade | undefined;
   #upgradedAt = 0;
 
-  constructor(machine: LocalMachine) {
-    this.#machine = machine;
-    this.#slowTrials = new SlowTrials(machine.shared.clock);
+  constructor(machine: Rollout['machine']) {
+    super(machine);
     machine.shared.upgradeTrials.add(machine.replica);
-    this.#hasBegun = this.#isSettled = !machine.replica.definition.isStrict;
+    this.#isSettled = !machine.replica.definition.isStrict;
   }
 
   // Calls
 
-  /** The version that checks and executes a call, if nothing has to be waited for. @throws GaiosError GROUP_STALLED */
   readyFor(kind: Called, name: string): Definition | undefined {
-    const definition = this.isBegun ? this.#machine.inForce() : undefined;
+    const definition = this.machine.isBegun ? this.machine.inForce() : undefined;
     if (definition?.find(kind, name) === undefined) return undefined;
     return isRead(kind) || this.#isRecorded(definition, name) ? definition : undefined;
   }
 
-  /** Rejects with UNKNOWN_NAME or NOT_DEPLOYED, and as a proposal does. */
   async prepare(kind: Called, name: string, options: AttemptOptions): Promise<Definition> {
-    const machine = this.#machine;
+    const machine = this.machine;
     const { all, newest } = machine.replica.versions;
     if (!all.some((each) => each.find(kind, name))) newest.member(kind, name);
     await this.begin(options);
@@ -81,7 +65,7 @@ export class Upgrades implements Due {
     if (isRead(kind) || this.#isRecorded(definition, name)) return definition;
     const survey = await this.within(options, this.#record(definition));
     if (this.#isRecorded(definition, name) || machine.inForce() !== definition)
-      return this.prepare(kind, name, options);
+      return machine.rollout.prepare(kind, name, options);
     const lacking = nodesWhere(survey, (code) => codeFor(code, definition)?.commands.includes(name) !== true);
     throw this.notDeployed(
       `the command ${name} is new, and cannot be used until its code is running on ${nodesText(lacking)}`,
@@ -89,39 +73,20 @@ export class Upgrades implements Due {
     );
   }
 
-  /** Whether code that this node has, and that is or may come to be in force, has the member. */
   mayCome(kind: Called, name: string): boolean {
-    const version = this.#machine.inForce()?.version ?? 0;
-    return this.#machine.replica.versions.all.some(
-      (each) => each.version >= version && each.find(kind, name),
-    );
+    const version = this.machine.inForce()?.version ?? 0;
+    return this.machine.replica.versions.all.some((each) => each.version >= version && each.find(kind, name));
   }
 
-  /** Whether the machine has a version. */
-  get isBegun(): boolean {
-    return (this.#hasBegun ||= this.#machine.peek((replica, at) => !isNew(replica.header(at))) === true);
-  }
-
-  /** Gives a new machine its first version. Rejects with NOT_DEPLOYED, and as a proposal does. */
-  async begin(options: AttemptOptions): Promise<void> {
-    if (this.isBegun) return;
-    // Each caller has a read of its own, which says why a group does not serve.
-    await this.#machine.read(options);
-    if (this.isBegun) return;
-    this.#beginning ??= this.#begin().finally(() => (this.#beginning = undefined));
-    await this.within(options, this.#beginning);
-  }
-
-  /** For an operator: upgrades as far as the voters allow, also if that is held. Returns the version in force. */
-  async upgradeNow(options: AttemptOptions, _decision: Decision): Promise<number> {
-    const machine = this.#machine;
+  async upgradeNow(options: AttemptOptions): Promise<number> {
+    const machine = this.machine;
     await machine.read(options);
     // Otherwise its first call might still give it an old version.
     await this.begin(options);
     const before = machine.inForce();
-    for (let next = this.#next; next !== undefined && this.isBegun; next = this.#next) {
+    for (let next = this.#next; next !== undefined && this.machine.isBegun; next = this.#next) {
       const survey = await this.#survey();
-      const { waitsFor } = this.#judge(next, survey);
+      const { waitsFor } = this.#assess(next, survey);
       if (waitsFor.length > 0)
         throw this.notDeployed(
           `version ${next.version} cannot take effect until it is running on ${nodesText(waitsFor)}`,
@@ -130,7 +95,7 @@ export class Upgrades implements Due {
       await this.#upgrade(next, survey, options, true);
     }
     if (this.#hasOldRules) {
-      const { waitsFor } = this.#judgeRules(await this.#withLearners(await this.#survey()));
+      const { waitsFor } = this.#assessRevision(await this.#withLearners(await this.#survey()));
       if (waitsFor.length === 0) await this.#revise(options);
       // After an upgrade of the class, an error would look as if nothing had changed.
       else if (machine.inForce() === before)
@@ -149,7 +114,7 @@ export class Upgrades implements Due {
     request: NodeRequest<'tryUpgrade'>,
     options: AttemptOptions,
   ): Promise<NodeAnswer<'tryUpgrade'>> {
-    const machine = this.#machine;
+    const machine = this.machine;
     const { replica, group } = machine;
     const [from, next] = [request.from, request.to].map((wanted) =>
       replica.versions.all.find((each) => identityOf(each) === wanted),
@@ -163,22 +128,26 @@ export class Upgrades implements Due {
     await machine.read(options);
     return group.executor.between(() => {
       const inForce = machine.inForce();
-      if (!this.isBegun || inForce === undefined) return {};
+      if (!this.machine.isBegun || inForce === undefined) return {};
       if (next !== undefined && inForce.version >= next.version) {
         const history = replica.history(group.groupIdx);
         return { isUpgraded: history.some((each) => each.to === next.version && each.from > 0) };
       }
       if (next === undefined || inForce !== from) throw this.notDeployed('it is not ready for this upgrade');
-      return this.#slowTrials.run(request.to, () => this.#rehearse(from, next, request.revision));
+      const { clock } = machine.shared;
+      const startMs = clock.monotonicMs();
+      if (this.#slowTrial?.to === request.to && startMs < this.#slowTrial.untilMs)
+        return this.#slowTrial.answer;
+      const answer = this.#rehearse(from, next, request.revision);
+      const tookMs = clock.monotonicMs() - startMs;
+      const untilMs = startMs + KEPT_FACTOR * tookMs;
+      this.#slowTrial = tookMs < SLOW_MS ? undefined : { to: request.to, untilMs, answer };
+      return answer;
     });
   }
 
-  trySwitch(_request: NodeRequest<'trySwitch'>, _options: AttemptOptions): Promise<NodeAnswer<'trySwitch'>> {
-    return Promise.reject(this.notDeployed('this node has it as a class, and not in a release'));
-  }
-
   #rehearse(from: Definition, next: Definition, least: number): NodeAnswer<'tryUpgrade'> {
-    const { replica, group, shared } = this.#machine;
+    const { replica, group, shared } = this.machine;
     const { groupIdx } = group;
     const revision = Math.max(least, revisionOf(replica.header(groupIdx)));
     try {
@@ -192,49 +161,43 @@ export class Upgrades implements Due {
 
   // In the background
 
-  /** Called when the state or the leader may have changed. */
   review(): void {
-    if (this.#isSettled || (!this.isBegun && this.#next === undefined)) return;
-    const { group } = this.#machine;
+    if (this.#isSettled || (!this.machine.isBegun && this.#next === undefined)) return;
+    const { group } = this.machine;
     if (group.leads && !this.#led) this.peerUp();
     this.#led = group.leads;
-    const definition = this.#machine.peek((replica, at) => replica.inForce(at));
+    const definition = this.inForce;
     if (definition !== undefined) {
       if (this.#recorded?.definition !== definition) this.#readRecord(definition);
       this.#isSettled = this.#next === undefined && !this.#hasNewCommands(definition) && !this.#hasOldRules;
-    } else if (this.isBegun) return;
-    if (!this.#isSettled && !this.#isAdvancing && this.heapIndex < 0) this.#wait();
+    } else if (this.machine.isBegun) return;
+    if (!this.#isSettled && !this.isAdvancing && this.heapIndex < 0) this.wait();
   }
 
   peerUp(): void {
-    this.#waitMs = ASK_AGAIN_MS.min;
-    if (this.heapIndex >= 0) this.#wait();
+    this.waitMs = ASK_AGAIN_MS.min;
+    if (this.heapIndex >= 0) this.wait();
   }
 
-  onDue(): void {
-    this.#isAdvancing = true;
-    this.#waitMs = Math.min(ASK_AGAIN_MS.max, 2 * this.#waitMs);
-    // A group that cannot serve says why itself.
-    void this.#advance()
-      .catch(() => {})
-      .finally(() => {
-        this.#isAdvancing = false;
-        this.review();
-      });
+  protected schedule(): void {
+    this.machine.rollout.review();
   }
 
   stop(): void {
     this.#isSettled = true;
-    this.#machine.shared.deadlines.remove(this);
+    this.machine.shared.deadlines.remove(this);
   }
 
   status(): Partial<MachineStatus> {
     if (!this.#hasOldRules) return this.#versionsStatus();
-    return { ...this.#versionsStatus(), rulesUpgrade: this.#foundForRules ?? this.#judgeRules(new Map()) };
+    return {
+      ...this.#versionsStatus(),
+      rulesUpgrade: this.#pendingRevision ?? this.#assessRevision(new Map()),
+    };
   }
 
   #versionsStatus(): Partial<MachineStatus> {
-    const { replica, group } = this.#machine;
+    const { replica, group } = this.machine;
     const versions = replica.versions.all.map(({ version }) => version);
     if (versions.length === 1) return {};
     const { groupIdx, view } = group;
@@ -242,24 +205,27 @@ export class Upgrades implements Due {
       .history(groupIdx)
       .find((each) => each.from > 0 && each.instanceId >= view.minChosen);
     // A new machine may begin with any version. A replica that has not loaded its state yet looks new, too.
-    const oldestVersionNeeded = this.isBegun
+    const oldestVersionNeeded = this.machine.isBegun
       ? (replayed?.from ?? replica.version(groupIdx))
       : (versions[0] as number);
     const own = {
       versions,
       oldestVersionNeeded,
       ...(replayed && { oldestVersionNeededUpTo: replayed.instanceId }),
-      ...(!this.isBegun && { version: 0 }),
+      ...(!this.machine.isBegun && { version: 0 }),
     };
     const next = this.#next;
     // The hold of a class keeps the leader from beginning a new machine, but its first call gives it the newest version.
-    if (next === undefined || (!this.isBegun && replica.versions.all.some(isHolding))) return own;
-    return { ...own, upgrade: this.#found?.to === next.version ? this.#found : this.#judge(next, new Map()) };
+    if (next === undefined || (!this.machine.isBegun && replica.versions.all.some(isHolding))) return own;
+    return {
+      ...own,
+      upgrade: this.#pending?.to === next.version ? this.#pending : this.#assess(next, new Map()),
+    };
   }
 
-  async #advance(): Promise<void> {
-    const { group } = this.#machine;
-    const definition = this.#machine.inForce();
+  protected async advance(): Promise<void> {
+    const { group } = this.machine;
+    const definition = this.machine.inForce();
     if (!group.hasReplayed) return;
     if (definition !== undefined) {
       this.#readRecord(definition);
@@ -269,43 +235,43 @@ export class Upgrades implements Due {
     const next = this.#next;
     if (next === undefined) return;
     // An upgrade that this node holds itself may wait for weeks, and the group is to stay silent meanwhile.
-    if (this.#judge(next, new Map()).isHeld) return;
+    if (this.#assess(next, new Map()).isHeld) return;
     const survey = await this.#survey();
-    const { error: earlier } = this.#found?.to === next.version ? this.#found : { error: undefined };
-    this.#found = { ...this.#judge(next, survey), ...(earlier === undefined ? {} : { error: earlier }) };
-    if (!group.leads || this.#found.isHeld || this.#found.waitsFor.length > 0) return;
+    const { error: earlier } = this.#pending?.to === next.version ? this.#pending : { error: undefined };
+    this.#pending = { ...this.#assess(next, survey), ...(earlier === undefined ? {} : { error: earlier }) };
+    if (!group.leads || this.#pending.isHeld || this.#pending.waitsFor.length > 0) return;
     try {
       const waitsForGroup = await this.#upgrade(next, survey, OWN_WORK);
-      if (waitsForGroup !== undefined) this.#found = { ...this.#found, waitsForGroup };
+      if (waitsForGroup !== undefined) this.#pending = { ...this.#pending, waitsForGroup };
     } catch (error) {
       if (!(error instanceof GaiosError) || !(error.code === 'MACHINE_MIGRATION_FAILED' || isRefusal(error)))
         throw error;
-      this.#found = { ...this.#found, error: reasonOf(error) };
-      this.#waitMs = ASK_AGAIN_MS.max;
-      const facts = { ...this.#machine.facts, error };
+      this.#pending = { ...this.#pending, error: reasonOf(error) };
+      this.waitMs = ASK_AGAIN_MS.max;
+      const facts = { ...this.machine.facts, error };
       if (earlier === undefined)
-        this.#machine.shared.telemetry.log('error', 'a machine cannot be upgraded', facts);
+        this.machine.shared.telemetry.log('error', 'a machine cannot be upgraded', facts);
     }
   }
 
   async #advanceRules(): Promise<void> {
-    if (!this.#hasOldRules || this.#judgeRules(new Map()).isHeld) return;
-    const { waitsFor, isHeld } = (this.#foundForRules = this.#judgeRules(
+    if (!this.#hasOldRules || this.#assessRevision(new Map()).isHeld) return;
+    const { waitsFor, isHeld } = (this.#pendingRevision = this.#assessRevision(
       await this.#withLearners(await this.#survey()),
     ));
-    if (this.#machine.group.leads && !isHeld && waitsFor.length === 0) await this.#revise(OWN_WORK);
+    if (this.machine.group.leads && !isHeld && waitsFor.length === 0) await this.#revise(OWN_WORK);
   }
 
   // Steps
 
   async #revise(options: AttemptOptions): Promise<void> {
-    await this.#machine.submit({ kind: 'deployed', commands: [], revision: REVISION }, options, true);
+    await this.machine.submit({ kind: 'deployed', commands: [], revision: REVISION }, options, true);
   }
 
   /** A voter that is down may have any code. Waiting for it would keep a group with a quorum from ever starting. */
-  async #begin(): Promise<void> {
+  protected async proposeFirstVersion(): Promise<void> {
     const survey = await this.#survey();
-    const { replica, group } = this.#machine;
+    const { replica, group } = this.machine;
     const { plain, newest } = replica.versions;
     // In group 0, a version from before `static groups` would look like one that has data from calls without a key.
     const all = replica.versions.all.filter(({ groups }) => group.groupIdx > 0 || groups === newest.groups);
@@ -324,7 +290,7 @@ export class Upgrades implements Due {
         lacking,
       );
     }
-    await confirmGroupsIfPossible(this.#machine, first);
+    await confirmGroupsIfPossible(this.machine, first);
     if (first === plain) return;
     const running = [...(await this.#withLearners(survey)).values()].filter((code) => code !== undefined);
     const common = {
@@ -341,14 +307,14 @@ export class Upgrades implements Due {
     options: AttemptOptions,
     isOrdered = false,
   ): Promise<number | undefined> {
-    const { all } = this.#machine.replica.versions;
-    const from = this.isBegun ? all[all.indexOf(next) - 1] : undefined;
-    if (next.groups !== (from?.groups ?? 0)) await confirmGroups(this.#machine, next, options);
+    const { all } = this.machine.replica.versions;
+    const from = this.machine.isBegun ? all[all.indexOf(next) - 1] : undefined;
+    if (next.groups !== (from?.groups ?? 0)) await confirmGroups(this.machine, next, options);
     const revision = commonRevision([...(await this.#withLearners(survey)).values()]);
-    const obstacle =
-      from && (await this.#machine.shared.upgradeTrials.obstacleTo({ from, next, revision, isOrdered }));
-    if (obstacle?.error !== undefined) throw this.#failedIn(obstacle.groupIdx, obstacle.error, next);
-    if (obstacle !== undefined) return obstacle.groupIdx;
+    const blocking =
+      from && (await this.machine.shared.upgradeTrials.blockingGroup({ from, next, revision, isOrdered }));
+    if (blocking?.error !== undefined) throw this.#failedIn(blocking.groupIdx, blocking.error, next);
+    if (blocking !== undefined) return blocking.groupIdx;
     await this.#propose(
       next,
       from,
@@ -359,7 +325,7 @@ export class Upgrades implements Due {
   }
 
   #failedIn(groupIdx: number, reason: string, { smId, version }: Definition): GaiosError {
-    const detail = groupIdx === this.#machine.group.groupIdx ? reason : `in group ${groupIdx}, ${reason}`;
+    const detail = groupIdx === this.machine.group.groupIdx ? reason : `in group ${groupIdx}, ${reason}`;
     return new GaiosError('MACHINE_MIGRATION_FAILED', detail, { facts: { groupIdx, smId, version } });
   }
 
@@ -369,10 +335,10 @@ export class Upgrades implements Due {
     common: { readonly commands: readonly string[]; readonly revision: number },
     options: AttemptOptions,
   ): Promise<void> {
-    const machine = this.#machine;
+    const machine = this.machine;
     const { executor, groupIdx } = machine.group;
     const entry = await executor.between(() => {
-      const isItsTurn = from === undefined ? !this.isBegun : machine.inForce() === from;
+      const isItsTurn = from === undefined ? !this.machine.isBegun : machine.inForce() === from;
       const revision = Math.max(common.revision, revisionOf(machine.replica.header(groupIdx)));
       const at = { groupIdx, nowMs: machine.shared.clock.wallMs(), revision };
       return isItsTurn ? to.rules.prepareUpgrade?.(at, from?.version ?? 0, common.commands) : undefined;
@@ -389,20 +355,20 @@ export class Upgrades implements Due {
         (name) => !this.#isRecorded(definition, name),
       );
       const entry = { kind: 'deployed', commands, version: definition.version } as const;
-      if (commands.length > 0) await this.#machine.propose(this.#machine.encode(entry), OWN_WORK, true);
+      if (commands.length > 0) await this.machine.propose(this.machine.encode(entry), OWN_WORK, true);
       return survey;
     };
     return (this.#recording ??= record().finally(() => (this.#recording = undefined)));
   }
 
   #survey(): Promise<Survey> {
-    const { shared, replica, facts, group } = this.#machine;
+    const { shared, replica, facts, group } = this.machine;
     return shared.peerCode.survey(replica, facts, votersOf(group.view.configuration));
   }
 
   /** Adds the learners that are up. One with an older Gaios would stall at a new revision, and fail its callers. */
   async #withLearners(voters: Survey): Promise<Survey> {
-    const { shared, replica, facts, group } = this.#machine;
+    const { shared, replica, facts, group } = this.machine;
     const learners = group.members
       .map(({ nodeId }) => nodeId)
       .filter((nodeId) => !voters.has(nodeId) && shared.peers.liveness.isUp(nodeId));
@@ -411,10 +377,9 @@ export class Upgrades implements Due {
       : new Map([...voters, ...(await shared.peerCode.survey(replica, facts, learners))]);
   }
 
-  #judge(next: Definition, survey: Survey): PendingUpgrade {
-    const { replica, shared } = this.#machine;
+  #assess(next: Definition, survey: Survey): PendingUpgrade {
+    const { replica, shared, isBegun } = this.machine;
     const own = shared.peerCode.own(replica);
-    const { isBegun } = this;
     const isClassHeld = (isBegun ? [next] : replica.versions.all).some(isHolding);
     const lacks = (code: Code | undefined): boolean =>
       isBegun ? codeFor(code, next)?.previous !== codeFor(own, next)?.previous : !hasVersion(code, next);
@@ -425,8 +390,8 @@ export class Upgrades implements Due {
     };
   }
 
-  #judgeRules(survey: Survey): PendingUpgrade {
-    const { holdUpgrades } = this.#machine.shared.options;
+  #assessRevision(survey: Survey): PendingUpgrade {
+    const { holdUpgrades } = this.machine.shared.options;
     return {
       to: REVISION,
       waitsFor: nodesWhere(survey, (code) => commonRevision([code]) < REVISION),
@@ -438,15 +403,15 @@ export class Upgrades implements Due {
 
   get #hasOldRules(): boolean {
     if (this.#isSettled) return false;
-    const header = this.#machine.peek((replica, at) => replica.header(at));
+    const header = this.machine.peek((replica, at) => replica.header(at));
     return header?.strict !== undefined && revisionOf(header) < REVISION;
   }
 
   /** The version after the one in force. A machine that nobody calls begins with the newest, so that the others can go. */
   get #next(): Definition | undefined {
-    const { all, newest } = this.#machine.replica.versions;
-    if (!this.isBegun) return all.length > 1 ? newest : undefined;
-    const definition = this.#machine.peek((replica, at) => replica.inForce(at));
+    const { all, newest } = this.machine.replica.versions;
+    if (!this.machine.isBegun) return all.length > 1 ? newest : undefined;
+    const definition = this.inForce;
     return definition && all[all.indexOf(definition) + 1];
   }
 
@@ -464,44 +429,19 @@ export class Upgrades implements Due {
 
   /** After an upgrade, a checkpoint is to take the place of the log before it, so that the old class can go. */
   #readRecord(definition: Definition): ReadonlySet<string> {
-    const { replica, group, shared } = this.#machine;
+    const { replica, group, shared } = this.machine;
     const record = replica.history(group.groupIdx).find(({ to }) => to === definition.version);
     this.#recorded = { definition, commands: new Set(record?.commands) };
     if (record !== undefined && record.from > 0 && record.instanceId > this.#upgradedAt) {
       this.#upgradedAt = record.instanceId;
       this.peerUp();
       shared.upgraded(group.groupIdx, record.instanceId);
-      const facts = { ...this.#machine.facts, version: record.to, instanceId: record.instanceId };
+      const facts = { ...this.machine.facts, version: record.to, instanceId: record.instanceId };
       if (group.hasReplayed) shared.telemetry.log('info', 'a new version of a machine is in force', facts);
     }
     return this.#recorded.commands;
   }
-
-  #wait(): void {
-    const { clock, deadlines } = this.#machine.shared;
-    deadlines.set(this, clock.monotonicMs() + this.#waitMs);
-  }
-
-  /** A call waits for an entry that is not its own. Whatever becomes of that entry, the call is not executed. */
-  protected async within<T>(options: AttemptOptions, work: Promise<T>): Promise<T> {
-    try {
-      return await limited(this.#machine.shared.clock, work, { ...options, facts: this.#machine.facts });
-    } catch (error) {
-      if (!(error instanceof GaiosError)) throw error;
-      const { code, message, facts, cause } = error;
-      throw new GaiosError(code, message, { facts, cause, outcome: 'not-executed' });
-    }
-  }
-
-  protected notDeployed(why: string, nodeIds: readonly number[] = []): GaiosError {
-    const { replica, facts } = this.#machine;
-    return new GaiosError('NOT_DEPLOYED', `${replica.name}: ${why}`, { facts: { ...facts, nodeIds } });
-  }
 }
-
-/** `static holdUpgrade` is not inherited. */
-export const holdsUpgrade = (machineClass: object): boolean =>
-  Object.hasOwn(machineClass, 'holdUpgrade') && Reflect.get(machineClass, 'holdUpgrade') === true;
 
 const isHolding = ({ machine }: Definition): boolean => holdsUpgrade(machine.constructor);
 

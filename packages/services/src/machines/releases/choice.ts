@@ -12,6 +12,7 @@ import type { TrialRequests } from '../trials/trial-requests.ts';
 import type { MachinesContext } from '../context.ts';
 import { nodesText } from '../peer-code.ts';
 import type { Decision } from '../requests.ts';
+import { OWN_WORK } from '../rollout.ts';
 import type { PeerReleases, ReleaseSurvey } from './peer-releases.ts';
 import { encodeRegisterEntry, RELEASES_SM_ID, type RegisterEntry } from './register.ts';
 import type { ReleasedMachines } from './released-machines.ts';
@@ -33,8 +34,6 @@ export interface Outcome {
   readonly asksAgain?: boolean;
 }
 
-const OWN_WORK = { timeoutMs: 10_000 };
-
 /** `last` is what the attempt before has waited for. Any `decision` ends a hold. Rejects as a read or a proposal in group 0 does. */
 export const choose = async (
   parts: ChoiceParts,
@@ -45,7 +44,7 @@ export const choose = async (
   const { own, register } = released;
   await readRegister(context);
   const after = register.number;
-  const isTarget = register.target?.hash === own.hash && !register.isOutrun;
+  const isTarget = register.isTarget(own.hash);
   const { members, voters } = groups.nodeIds;
   const survey = await peers.survey(members);
   const asksAgain = members.some((id) => survey.get(id) === undefined && context.peers.liveness.isUp(id));
@@ -73,11 +72,11 @@ export const choose = async (
   const ifAdoption = deployment(members.filter(lacks)) ?? held;
   const isWanted = (): boolean => register.number === after;
   const plan = { to: after + 1, firstIdx: last?.groupIdx, ifAdoption, decision, isWanted };
-  const { made, obstacle } = await tryEverywhere(parts, own, plan);
+  const { made, blockedBy } = await tryEverywhere(parts, own, plan);
   if (!isWanted()) return choose(parts, undefined, decision);
   const isAdoption = made.some(({ runsClass }) => runsClass !== undefined);
-  if (obstacle !== undefined)
-    return { waiting: obstacle, isAdoption, asksAgain: asksAgain || obstacle !== ifAdoption };
+  if (blockedBy !== undefined)
+    return { waiting: blockedBy, isAdoption, asksAgain: asksAgain || blockedBy !== ifAdoption };
 
   if (made.some(({ needsTrial }) => needsTrial)) {
     // During a long trial, the operator may have begun to go back.
@@ -91,9 +90,9 @@ export const choose = async (
     const behind = notAdopted(parts, survey, needsThis).filter((nodeId) => !isExcused(nodeId));
     if (behind.length > 0) return waitForAdoption(parts, behind);
   }
-  const objections = unconfirmed(made);
-  if (objections.length > 0 && decision?.confirm !== true)
-    return { waiting: confirmation(parts, objections), isAdoption };
+  const toConfirm = unconfirmed(made);
+  if (toConfirm.length > 0 && decision?.confirm !== true)
+    return { waiting: confirmation(parts, toConfirm), isAdoption };
 
   const confirmed = [
     ...new Set(made.flatMap((each) => (each.needsConfirmation === undefined ? [] : each.smId))),
@@ -162,13 +161,13 @@ const deployment = (nodeIds: readonly number[]): ReleaseWait | undefined =>
         nodeIds,
       };
 
-/** One confirmation overrules all objections, so the operator has to see them all. */
-const confirmation = ({ released }: ChoiceParts, objections: readonly Trial[]): ReleaseWait => {
-  const texts = objections.map(
+/** One confirmation covers all of these trials, so the operator has to see them all. */
+const confirmation = ({ released }: ChoiceParts, toConfirm: readonly Trial[]): ReleaseWait => {
+  const texts = toConfirm.map(
     ({ smId, needsConfirmation }) => `${released.own.classes.get(smId)?.name}, ${needsConfirmation}`,
   );
   const message = `for ${[...new Set(texts)].join('. For ')}. To switch anyway, run \`gaios machine upgrade --confirm\``;
-  const { groupIdx, smId } = objections[0]!;
+  const { groupIdx, smId } = toConfirm[0]!;
   return { reason: 'confirmation', message, nodeIds: [], groupIdx, smId };
 };
 

@@ -34,7 +34,7 @@ interface State {
   readonly history: readonly ReleaseTarget[];
   readonly kept: readonly KeptRelease[];
   readonly adoption: 'none' | 'underWay' | 'done';
-  /** Some group has a version that the target's number is not above, as after a repair of group 0. */
+  /** The target is stale: some group has already used its number, as after a repair of group 0. */
   readonly isOutrun: boolean;
 }
 
@@ -63,7 +63,7 @@ export class Register extends StateMachine<boolean> {
     return this.#state.history.at(-1);
   }
 
-  /** That of the target; 0 if there is none. */
+  /** The target's number; 0 if there is none. */
   get number(): number {
     return this.target?.number ?? 0;
   }
@@ -80,8 +80,12 @@ export class Register extends StateMachine<boolean> {
     return this.#state.adoption;
   }
 
-  get isOutrun(): boolean {
+  get isTargetStale(): boolean {
     return this.#state.isOutrun;
+  }
+
+  isTarget(hash: string): boolean {
+    return this.target?.hash === hash && !this.isTargetStale;
   }
 
   /** The release that a machine is to run. */

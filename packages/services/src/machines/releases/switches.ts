@@ -1,18 +1,13 @@
-/**
- * Takes one machine of one group to the release that the register has for it (docs/internals/machines.md, "Releases"). Until
- * the machine has adopted releases, it is upgraded as any class is.
- */
+/** Takes one machine of one group to the release that the registry has for it (docs/internals/machines.md, "Releases"). */
 
 import type { Definition, Failure, MachineStatus, VersionRecord } from '@gaios/machine';
-import { resultOf, type AttemptOptions, type MachineTarget } from '@gaios/machine/caller';
+import { resultOf, type AttemptOptions } from '@gaios/machine/caller';
 import type { MigrationCost, Release, SwitchTrial } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
-import { sleep, type Due } from '@gaios/engine/internal';
-import type { LocalMachine } from '../local-machine.ts';
+import { sleep } from '@gaios/engine/internal';
 import type { Decision, NodeAnswer, NodeRequest } from '../requests.ts';
-import { LocalTrial } from '../trials/local-trial.ts';
-import { SLOW_MS } from '../trials/slow-trials.ts';
-import { ASK_AGAIN_MS, OWN_WORK, Upgrades, type Called } from '../previous/upgrades.ts';
+import { LocalTrial, SLOW_MS } from '../trials/local-trial.ts';
+import { ASK_AGAIN_MS, OWN_WORK, Rollout, type Called } from '../rollout.ts';
 import type { KeptRelease } from './register.ts';
 import type { ReleasedReplica, Targets } from './targets.ts';
 
@@ -27,11 +22,11 @@ const REPLAY_MS = { min: 125, max: 1_000 };
 /** How long the leader leaves its followers to learn of a slow switch. */
 const ANNOUNCE_MS = 250;
 
-export class Switches extends Upgrades implements ReleasedReplica {
-  readonly #machine: LocalMachine;
+export class Switches extends Rollout implements ReleasedReplica {
   readonly #targets: Targets;
   readonly #trial: LocalTrial;
-  readonly #next: Due = { dueMs: Infinity, heapIndex: -1, onDue: () => this.#advance() };
+  /** Serves the machine until it has adopted releases. */
+  readonly #classes: Rollout;
   /** What the last review has seen. */
   #seen: {
     readonly definition?: Definition | undefined;
@@ -40,37 +35,30 @@ export class Switches extends Upgrades implements ReleasedReplica {
   } = {};
   /** Switches up to this instance were logged, or come from before the start. */
   #loggedUpTo: number;
-  #beginning: Promise<void> | undefined;
   #replayMs = 0;
-  #isAdvancing = false;
   #isStopped = false;
-  #waitMs = ASK_AGAIN_MS.min;
   /** Why this node has not proposed the switch. */
-  #objection: Pending | undefined;
+  #failedTrial: Pending | undefined;
   #voidReason: string | undefined;
   /** The switch that has put this definition in force, so that a status need not read the history. */
   #shown: { readonly definition: Definition; readonly record: VersionRecord | undefined } | undefined;
 
-  constructor(machine: LocalMachine, targets: Targets) {
+  constructor(machine: Rollout['machine'], targets: Targets, classes: Rollout) {
     super(machine);
-    this.#machine = machine;
+    this.#classes = classes;
     this.#targets = targets;
     this.#loggedUpTo = machine.group.view.chosenUpTo;
     this.#trial = new LocalTrial(machine);
   }
 
-  get facts(): MachineTarget {
-    return this.#machine.facts;
-  }
-
   get runsClass(): boolean {
-    const definition = this.#inForce;
-    return definition !== undefined && definition.release === undefined && this.isBegun;
+    const definition = this.inForce;
+    return definition !== undefined && definition.release === undefined && this.machine.isBegun;
   }
 
   get needsClasses(): boolean {
-    const { minChosen } = this.#machine.group.view;
-    const history = this.#machine.peek((replica, at) => replica.history(at)) ?? [];
+    const { minChosen } = this.machine.group.view;
+    const history = this.machine.peek((replica, at) => replica.history(at)) ?? [];
     return (
       history.at(-1)?.release === undefined ||
       history.some(({ isAdoption, instanceId }) => isAdoption === true && instanceId >= minChosen)
@@ -79,19 +67,19 @@ export class Switches extends Upgrades implements ReleasedReplica {
 
   // Calls
 
-  override readyFor(kind: Called, name: string): Definition | undefined {
-    const definition = this.isBegun ? this.#machine.inForce() : undefined;
-    if (definition?.release === undefined) return super.readyFor(kind, name);
+  readyFor(kind: Called, name: string): Definition | undefined {
+    const definition = this.machine.isBegun ? this.machine.inForce() : undefined;
+    if (definition?.release === undefined) return this.#classes.readyFor(kind, name);
     return definition.find(kind, name) && definition;
   }
 
-  override async prepare(kind: Called, name: string, options: AttemptOptions): Promise<Definition> {
-    const machine = this.#machine;
+  async prepare(kind: Called, name: string, options: AttemptOptions): Promise<Definition> {
+    const machine = this.machine;
     await this.begin(options);
     // This replica may lag, and not know of a switch that the caller has seen.
     await machine.read(options);
     const definition = machine.inForce() as Definition;
-    if (definition.release === undefined) return super.prepare(kind, name, options);
+    if (definition.release === undefined) return this.#classes.prepare(kind, name, options);
     if (definition.find(kind, name) !== undefined) return definition;
     if (!this.mayCome(kind, name)) definition.member(kind, name);
     throw this.notDeployed(
@@ -99,29 +87,21 @@ export class Switches extends Upgrades implements ReleasedReplica {
     );
   }
 
-  override mayCome(kind: Called, name: string): boolean {
-    const { replica } = this.#machine;
+  mayCome(kind: Called, name: string): boolean {
+    const { replica } = this.machine;
     const { own } = this.#targets.released;
-    const hash = this.#inForce?.release?.hash;
-    if (hash === undefined) return super.mayCome(kind, name);
+    const hash = this.inForce?.release?.hash;
+    if (hash === undefined) return this.#classes.mayCome(kind, name);
     return (
       hash !== own.hash && own.classes.has(replica.smId) && replica.definition.find(kind, name) !== undefined
     );
   }
 
-  override async begin(options: AttemptOptions): Promise<void> {
-    if (this.isBegun) return;
-    await this.#machine.read(options);
-    if (this.isBegun) return;
-    this.#beginning ??= this.#begin().finally(() => (this.#beginning = undefined));
-    await this.within(options, this.#beginning);
-  }
-
-  /** The other machines and groups follow by themselves, since the target is that of the whole cluster. */
-  override async upgradeNow(options: AttemptOptions, decision: Decision): Promise<number> {
-    const machine = this.#machine;
+  /** The other machines and groups follow by themselves, since the whole cluster has one target. */
+  async upgradeNow(options: AttemptOptions, decision: Decision): Promise<number> {
+    const machine = this.machine;
     await machine.read(options);
-    if (this.#runsOlderClass) return super.upgradeNow(options, decision);
+    if (this.#runsOlderClass) return this.#classes.upgradeNow(options, decision);
     await this.within(options, this.#targets.decide(decision));
     await this.#switch(options, decision);
     return machine.inForce()?.version ?? 0;
@@ -131,7 +111,7 @@ export class Switches extends Upgrades implements ReleasedReplica {
     { hash, to, skipsClass, skipsMigrations, retries }: NodeRequest<'trySwitch'>,
     options: AttemptOptions,
   ): Promise<NodeAnswer<'trySwitch'>> {
-    const machine = this.#machine;
+    const machine = this.machine;
     const wanted = { release: this.#releaseWith(hash), to };
     const verdict = async (): Promise<SwitchTrial> =>
       skipsMigrations === true
@@ -155,20 +135,20 @@ export class Switches extends Upgrades implements ReleasedReplica {
 
   // In the background
 
-  override review(): void {
-    const [definition, kept, { leads }] = [this.#inForce, this.#kept, this.#machine.group];
+  review(): void {
+    const [definition, kept, { leads }] = [this.inForce, this.#kept, this.machine.group];
     const seen = this.#seen;
-    if (definition?.release === undefined && this.runsClass) super.review();
+    if (this.runsClass) this.#classes.review();
     if (definition === seen.definition && kept === seen.kept && leads === seen.leads) return;
     this.#seen = { definition, kept, leads };
     if (definition?.release !== undefined && definition !== seen.definition) this.#switched(definition);
-    this.#waitMs = ASK_AGAIN_MS.min;
-    this.#schedule();
+    this.waitMs = ASK_AGAIN_MS.min;
+    this.schedule();
   }
 
   /** Runs a switch of the log. */
   executing<T>(body: () => T): T {
-    const { shared, facts, group } = this.#machine;
+    const { shared, facts, group } = this.machine;
     const expected = group.hasReplayed ? this.#cost : undefined;
     if (expected !== undefined)
       shared.telemetry.log('info', 'a migration begins, and blocks this node', { ...facts, expected });
@@ -180,7 +160,7 @@ export class Switches extends Upgrades implements ReleasedReplica {
 
   /** A switch in the log was void. */
   failed({ message, cause: error }: Failure): void {
-    const { group, shared, facts } = this.#machine;
+    const { group, shared, facts } = this.machine;
     this.#voidReason = message;
     if (group.hasReplayed)
       shared.telemetry.log('error', 'a switch was void, and the machine stays as it was', {
@@ -190,17 +170,17 @@ export class Switches extends Upgrades implements ReleasedReplica {
       });
   }
 
-  override stop(): void {
-    super.stop();
+  stop(): void {
+    this.#classes.stop();
     this.#isStopped = true;
-    this.#schedule();
+    this.schedule();
   }
 
-  override status(): Partial<MachineStatus> {
-    const { replica, group } = this.#machine;
+  status(): Partial<MachineStatus> {
+    const { replica, group } = this.machine;
     const pendingSwitch = this.#pending;
     const pending = pendingSwitch && { pendingSwitch };
-    if (this.runsClass) return { ...super.status(), ...pending };
+    if (this.runsClass) return { ...this.#classes.status(), ...pending };
     const definition = replica.inForce(group.groupIdx);
     if (definition?.release === undefined) return { version: 0, ...pending };
     if (this.#shown?.definition !== definition)
@@ -211,38 +191,29 @@ export class Switches extends Upgrades implements ReleasedReplica {
   }
 
   get #pending(): Pending | undefined {
-    const { replica, group } = this.#machine;
+    const { replica, group } = this.machine;
     const to = this.#kept?.number ?? 0;
     if (to <= this.#version) return undefined;
-    if (this.#objection?.to === to && group.leads) return this.#objection;
+    if (this.#failedTrial?.to === to && group.leads) return this.#failedTrial;
     if (replica.voidSwitch(group.groupIdx)?.to !== to) return { to, ...(this.#cost && { cost: this.#cost }) };
     return { to, error: this.#voidReason ?? 'the switch was void' };
   }
 
-  #schedule(): void {
-    const { group, shared } = this.#machine;
+  protected schedule(): void {
+    const { group, shared } = this.machine;
     const isBehind = (this.#kept?.number ?? 0) > this.#version;
-    if (this.#isStopped || !group.leads || !(isBehind || this.#isOutrun)) shared.deadlines.remove(this.#next);
-    else if (!this.#isAdvancing) shared.deadlines.set(this.#next, shared.clock.monotonicMs() + this.#waitMs);
+    if (this.#isStopped || !group.leads || !(isBehind || this.#isTargetStale)) shared.deadlines.remove(this);
+    else if (!this.isAdvancing) this.wait();
   }
 
-  #advance(): void {
-    this.#isAdvancing = true;
-    this.#waitMs = Math.min(ASK_AGAIN_MS.max, 2 * this.#waitMs);
-    const work = this.#isOutrun ? this.#targets.outrun(() => this.#isOutrun) : this.#switch(OWN_WORK);
-    // A group that cannot serve says why itself, and status shows an objection.
-    void work
-      .catch(() => {})
-      .finally(() => {
-        this.#isAdvancing = false;
-        this.#schedule();
-      });
+  protected advance(): Promise<void> {
+    return this.#isTargetStale ? this.#targets.markStale(() => this.#isTargetStale) : this.#switch(OWN_WORK);
   }
 
   #switched({ smId, version, release, groups, keyFunctions }: Definition): void {
-    const { replica, group, shared, facts } = this.#machine;
+    const { replica, group, shared, facts } = this.machine;
     const history = replica.history(group.groupIdx);
-    super.stop();
+    this.#classes.stop();
     if (groups > 0) shared.staticGroups.set(smId, groups);
     else shared.staticGroups.delete(smId);
     if (keyFunctions.size > 0) shared.derivingKeys.add(smId);
@@ -261,15 +232,16 @@ export class Switches extends Upgrades implements ReleasedReplica {
 
   // Steps
 
-  async #begin(): Promise<void> {
-    const { smId } = this.#machine.replica;
-    if (this.#kept === undefined && (await this.#targets.beginsAsClass(smId))) return super.begin(OWN_WORK);
+  protected async proposeFirstVersion(): Promise<void> {
+    const { smId } = this.machine.replica;
+    if (this.#kept === undefined && (await this.#targets.beginsAsClass(smId)))
+      return this.#classes.begin(OWN_WORK);
     await this.#switch(OWN_WORK);
   }
 
   /** Rejects with MACHINE_MIGRATION_FAILED if the trial fails or the switch is void, and as a proposal does. */
   async #switch(options: AttemptOptions, decision?: Decision): Promise<void> {
-    const machine = this.#machine;
+    const machine = this.machine;
     const { smId } = machine.replica;
     await machine.read(options);
     const kept = this.#kept;
@@ -283,10 +255,10 @@ export class Switches extends Upgrades implements ReleasedReplica {
     const isConfirmed = kept.confirmed.includes(smId);
     const { version, error, needsConfirmation, isInterrupted } = await this.#verdict(kept, options, decision);
     if (version >= to) return;
-    if (error !== undefined) throw this.#object({ to, error, ...(isInterrupted && { isInterrupted }) });
+    if (error !== undefined) throw this.#trialFailed({ to, error, ...(isInterrupted && { isInterrupted }) });
     if (needsConfirmation !== undefined && !isConfirmed)
-      throw this.#object({ to, error: needsConfirmation, needsConfirmation: true });
-    this.#objection = undefined;
+      throw this.#trialFailed({ to, error: needsConfirmation, needsConfirmation: true });
+    this.#failedTrial = undefined;
     const entry = machine.encode({ kind: 'switch', version, to, hash, bytes, label, isConfirmed });
     if (isSlow) this.#waitForFollowers();
     // Callers that wait for room would otherwise keep the switch out.
@@ -298,12 +270,12 @@ export class Switches extends Upgrades implements ReleasedReplica {
   /** Only the leader can make all replicas begin a slow migration together. */
   async #leaveToLeader(to: number): Promise<void> {
     while (!this.#isStopped && this.#pending?.to === to && this.#pending.error === undefined)
-      await sleep(this.#machine.shared.clock, ANNOUNCE_MS);
+      await sleep(this.machine.shared.clock, ANNOUNCE_MS);
   }
 
   /** A leader that is blocked cannot announce that the switch is chosen. Its replicas would migrate one after the other. */
   #waitForFollowers(): void {
-    const { group, shared } = this.#machine;
+    const { group, shared } = this.machine;
     const work = group.executor.beginWork();
     work.slices().hold();
     void sleep(shared.clock, ANNOUNCE_MS + 10 * group.tuning.announceDelayMs).then(() => work.end());
@@ -315,7 +287,7 @@ export class Switches extends Upgrades implements ReleasedReplica {
     options: AttemptOptions,
     decision: Decision | undefined,
   ): Promise<SwitchTrial> {
-    const { replica, group, facts } = this.#machine;
+    const { replica, group, facts } = this.machine;
     const { number: to, hash } = kept;
     const checked = await this.#trial.check({ release: this.#releaseWith(hash), to });
     if (checked.needsTrial !== true || replica.voidSwitch(group.groupIdx)?.to !== to) return checked;
@@ -325,57 +297,51 @@ export class Switches extends Upgrades implements ReleasedReplica {
     return decision === undefined ? verdict : this.within(options, verdict);
   }
 
-  #object(objection: Pending): GaiosError {
-    const { shared, facts } = this.#machine;
-    const { to, error } = objection;
-    if (this.#objection?.to !== to)
+  #trialFailed(failedTrial: Pending): GaiosError {
+    const { shared, facts } = this.machine;
+    const { to, error } = failedTrial;
+    if (this.#failedTrial?.to !== to)
       shared.telemetry.log('error', 'a machine cannot switch to a release', {
         ...facts,
         number: to,
         reason: error,
       });
-    this.#objection = objection;
+    this.#failedTrial = failedTrial;
     return this.#failure(to, error);
   }
 
   #failure(to: number, reason = 'the switch was void'): GaiosError {
-    const { replica, facts } = this.#machine;
+    const { replica, facts } = this.machine;
     const detail = `${replica.name} cannot switch to release ${to} in group ${facts.groupIdx}: ${reason}`;
     return new GaiosError('MACHINE_MIGRATION_FAILED', detail, { facts });
   }
 
   // The state
 
-  get #inForce(): Definition | undefined {
-    return this.#machine.peek(inForceOf);
-  }
-
   get #runsOlderClass(): boolean {
-    return this.runsClass && this.#inForce !== this.#machine.replica.definition;
+    return this.runsClass && this.inForce !== this.machine.replica.definition;
   }
 
   /** 0 for a new machine, and for one that cannot be read. */
   get #version(): number {
-    const definition = this.#inForce;
+    const definition = this.inForce;
     return definition?.isStrict === true ? definition.version : 0;
   }
 
   get #kept(): KeptRelease | undefined {
-    return this.#targets.released.register.keptFor(this.#machine.replica.smId);
+    return this.#targets.released.register.keptFor(this.machine.replica.smId);
   }
 
   get #cost(): MigrationCost | undefined {
-    return this.#kept?.costs?.find(({ smId }) => smId === this.facts.smId)?.cost;
+    return this.#kept?.costs?.find(({ smId }) => smId === this.machine.facts.smId)?.cost;
   }
 
   /** The machine cannot take the target's number. Usually, this node's register only lags. */
-  get #isOutrun(): boolean {
+  get #isTargetStale(): boolean {
     const { register } = this.#targets.released;
     const kept = this.#kept;
-    if (kept?.number !== register.number || register.isOutrun || this.#version < kept.number) return false;
-    return this.#version > kept.number || this.#inForce?.release?.hash !== kept.hash;
+    if (kept?.number !== register.number || register.isTargetStale || this.#version < kept.number)
+      return false;
+    return this.#version > kept.number || this.inForce?.release?.hash !== kept.hash;
   }
 }
-
-const inForceOf = (replica: LocalMachine['replica'], groupIdx: number): Definition | undefined =>
-  replica.inForce(groupIdx);

@@ -7,28 +7,24 @@ import type { MachineTarget } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
 import type { Due } from '@gaios/engine/internal';
 import type { ReleasesStatus, ReleaseWait } from '../../api/release-types.ts';
-import type { AllGroups, PeerAsker } from '../trials/all-groups.ts';
+import type { PeerAsker } from '../trials/all-groups.ts';
 import { TrialRequests } from '../trials/trial-requests.ts';
-import type { MachinesContext } from '../context.ts';
 import type { Decision } from '../requests.ts';
-import { ASK_AGAIN_MS, holdsUpgrade } from '../previous/upgrades.ts';
+import { ASK_AGAIN_MS, holdsUpgrade } from '../rollout.ts';
 import { choose, proposeToRegister, readRegister, type ChoiceParts, type Outcome } from './choice.ts';
 import { PeerReleases } from './peer-releases.ts';
 import type { ReleasedMachines } from './released-machines.ts';
 
 /** A machine of a release, in a group of this node. */
 export interface ReleasedReplica {
-  readonly facts: MachineTarget;
+  readonly machine: { readonly facts: MachineTarget };
   /** A class of this process executes its entries. */
   readonly runsClass: boolean;
   /** False once a release is in force, and the replica has deleted the log from before. */
   readonly needsClasses: boolean;
 }
 
-export interface TargetsParts {
-  readonly context: MachinesContext;
-  readonly released: ReleasedMachines;
-  readonly groups: AllGroups;
+export interface TargetsParts extends Pick<ChoiceParts, 'context' | 'released' | 'groups'> {
   readonly router: PeerAsker;
   readonly replicas: () => readonly ReleasedReplica[];
 }
@@ -57,7 +53,7 @@ export class Targets implements Due {
       hash: released.own.hash,
       level: released.own.level ?? 1,
       holdsUpgrades: context.options.holdUpgrades || [...released.own.classes.values()].some(holdsUpgrade),
-      needClasses: replicas().flatMap((each) => (each.needsClasses ? each.facts : [])),
+      needClasses: replicas().flatMap((each) => (each.needsClasses ? each.machine.facts : [])),
     }));
     this.trials = new TrialRequests(groups, context.clock);
     this.#parts = { context, released, groups, trials: this.trials, peers: this.peers };
@@ -71,7 +67,8 @@ export class Targets implements Due {
     const { register } = this.released;
     const isFirst = register.number === 0;
     // A cluster that runs classes must not come to depend on group 0.
-    if (this.#replicas().some((each) => each.runsClass && (isFirst || each.facts.smId === smId))) return true;
+    if (this.#replicas().some((each) => each.runsClass && (isFirst || each.machine.facts.smId === smId)))
+      return true;
     if (isFirst) {
       const survey = await this.peers.survey(this.#parts.groups.nodeIds.members);
       if ([...survey.values()].some((answer) => answer !== undefined && answer.hash === undefined))
@@ -93,12 +90,12 @@ export class Targets implements Due {
       throw errorOf(waiting, true);
   }
 
-  /** Asks for a new number, if a group's version really is not below that of the target. */
-  async outrun(isOutrun: () => boolean): Promise<void> {
+  /** Asks for a new target number, if the target is still stale after a read barrier. */
+  async markStale(isStale: () => boolean): Promise<void> {
     const { context } = this.#parts;
     const { register } = this.released;
     await readRegister(context);
-    if (isOutrun() && !register.isOutrun)
+    if (isStale() && !register.isTargetStale)
       await proposeToRegister(context, { kind: 'outrun', after: register.number });
   }
 
@@ -140,7 +137,9 @@ export class Targets implements Due {
   status(): ReleasesStatus {
     const { own, register } = this.released;
     const { target, history } = register;
-    const isPending = this.#replicas().some((each) => each.runsClass && !register.keptFor(each.facts.smId));
+    const isPending = this.#replicas().some(
+      (each) => each.runsClass && !register.keptFor(each.machine.facts.smId),
+    );
     const adoption = isPending ? 'pending' : register.adoption;
     const waiting = this.trials.waiting ?? this.#waiting;
     return {
@@ -176,8 +175,7 @@ export class Targets implements Due {
   }
 
   get #isTarget(): boolean {
-    const { own, register } = this.released;
-    return register.target?.hash === own.hash && !register.isOutrun;
+    return this.released.register.isTarget(this.released.own.hash);
   }
 
   get #hasWork(): boolean {

@@ -12,13 +12,13 @@ export type Trial = MachineTarget & NodeAnswer<'trySwitch'>;
 
 export interface Trials {
   readonly made: readonly Trial[];
-  /** Why they have ended early. */
-  readonly obstacle?: ReleaseWait;
+  /** Why the trials have ended early. */
+  readonly blockedBy?: ReleaseWait;
 }
 
 export interface TrialPlan extends Asking {
   readonly to: number;
-  /** The group to begin with. If it still has an obstacle, the other groups are not tried in vain. */
+  /** The group to begin with. If it still blocks the release, the other groups are not tried in vain. */
   readonly firstIdx: number | undefined;
   /** What an adoption would wait for. It ends the trials at the first machine that runs a class. */
   readonly ifAdoption: ReleaseWait | undefined;
@@ -43,16 +43,16 @@ export const tryEverywhere = async (
       } catch (error) {
         const why = error instanceof GaiosError ? error.code : 'an error';
         const message = `the release cannot be tried in group ${groupIdx}, which answers with ${why}`;
-        return { made, obstacle: { reason: 'group', message, nodeIds: [], ...at } };
+        return { made, blockedBy: { reason: 'group', message, nodeIds: [], ...at } };
       }
       made.push(trial);
-      const obstacle = (trial.runsClass === undefined ? undefined : ifAdoption) ?? obstacleIn(trial, name);
-      if (obstacle !== undefined) return { made, obstacle };
+      const blockedBy = (trial.runsClass === undefined ? undefined : ifAdoption) ?? reasonToWait(trial, name);
+      if (blockedBy !== undefined) return { made, blockedBy };
     }
   return { made };
 };
 
-const obstacleIn = (
+const reasonToWait = (
   { groupIdx, smId, runsClass, error, isInterrupted }: Trial,
   name: string,
 ): ReleaseWait | undefined => {
@@ -74,7 +74,7 @@ const obstacleIn = (
   };
 };
 
-/** The trials whose objection only an operator can overrule. */
+/** The trials that need an operator's confirmation. */
 export const unconfirmed = (made: readonly Trial[]): Trial[] => {
   const fewest = new Map<number, number>();
   for (const { smId, version, migrations } of made)

@@ -6,8 +6,10 @@ import type { AttemptOptions } from '@gaios/machine/caller';
 import { measureCost, type MigrationCost, type Release, type SwitchTrial } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { LocalMachine } from '../local-machine.ts';
-import { KEPT_FACTOR, SLOW_MS } from './slow-trials.ts';
 
+export const SLOW_MS = 500;
+/** The result of a slow trial is kept for this many times as long as the trial took. */
+export const KEPT_FACTOR = 100;
 /** Each round leaves time for the calls in flight, and for clients to find the new leader. */
 const HAND_OVER = { rounds: 4, waitMs: 250 };
 
