@@ -10,8 +10,8 @@ import { readSnapshot } from './database/connection.ts';
 import type { ReaderSource } from './database/reader-gate.ts';
 import { StrictSqliteMachine } from './strict-sqlite-machine.ts';
 
-/** Takes the place of the object that a node runs, which lends the database to the classes of releases. */
-abstract class Lender extends StrictSqliteMachine {
+/** Takes the place of the object that a node runs, which shares its database with the classes of releases. */
+abstract class SnapshotHost extends StrictSqliteMachine {
   readonly migrations: readonly Migration[] = [];
   source: ReaderSource | undefined;
 
@@ -30,17 +30,17 @@ export const snapshotViews = (
   loadRelease: LoadRelease,
 ): ((source: unknown, query: ViewQuery, observer?: MachineReplica['observer']) => Reply) => {
   /** By smId. Each keeps the object of the release that it has last seen. */
-  const lenders = new Map<number, Lender>();
+  const hosts = new Map<number, SnapshotHost>();
   return (given, query, observer = NO_OBSERVER) => {
     const source = given as ReaderSource;
     const { groupIdx, smId } = source.owner;
-    const lender =
-      lenders.get(smId) ??
-      new (class Reader extends Lender {
+    const host =
+      hosts.get(smId) ??
+      new (class Reader extends SnapshotHost {
         static readonly smId = smId;
       })(source.settings);
-    lenders.set(smId, lender);
-    lender.source = source;
-    return Object.assign(lender[REPLICA](), { loadRelease, observer }).view(groupIdx, query);
+    hosts.set(smId, host);
+    host.source = source;
+    return Object.assign(host[REPLICA](), { loadRelease, observer }).view(groupIdx, query);
   };
 };

@@ -260,7 +260,7 @@ export const strictBugs = {
     },
   ),
   'previous-inherited': bug('versions', 'a subclass inherits `previous`', probe('missingVersions'), {
-    file: machine('strict/upgrade'),
+    file: machine('previous/upgrade'),
     find: "!Object.hasOwn(constructor, 'previous')",
     replace: "!('previous' in constructor)",
   }),
@@ -354,7 +354,7 @@ export const strictBugs = {
     'an upgrade drops the pending effects whose name it removes',
     probe('removedNames'),
     {
-      file: machine('strict/upgrade'),
+      file: machine('strict/switch'),
       find: "addDeadLetter(store, header, { kind: 'effect', name, key: id, payload });",
       replace: 'void [name, payload];',
     },

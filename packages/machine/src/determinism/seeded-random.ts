@@ -1,4 +1,4 @@
-/** The chance that handlers see. Logs are replayed with it, so what it yields for a seed must never change. */
+/** The seeded random generator for handlers. Logs are replayed with it, so its output for a seed must never change. */
 
 import { hash } from 'node:crypto';
 

@@ -30,7 +30,7 @@ import {
 import { DONE, resultReply, statusReply } from './replies.ts';
 import { NO_OBSERVER, type Adapted, type Observer, type Operation } from './rules.ts';
 import { closeSession, openSession } from './sessions.ts';
-import { Skipping } from './skips.ts';
+import { SkipState } from './skips.ts';
 import { countsOf, type MachineStatus } from './status.ts';
 import { strictOf, type Header, type Store, type StoredEffect } from './store.ts';
 import { isNew, versionRecords, Versions, type VersionRecord } from './versions.ts';
@@ -46,7 +46,7 @@ export interface ViewQuery {
   readonly version?: number;
   /** Calls the handler of a strict machine in place of the replica, for example under a time limit. */
   readonly around?: ((handler: () => unknown) => unknown) | undefined;
-  /** The reply says whether the run has left its caller unread, and so is right for every caller. */
+  /** If the view never reads `at.caller`, mark the reply as shareable between callers. */
   readonly isLive?: boolean;
 }
 
@@ -77,7 +77,7 @@ export class MachineReplica {
   readonly outcomes = new Outcomes();
   readonly eventTimes = new EventTimes();
   readonly answerAges = new AnswerAges();
-  readonly skipping: Skipping;
+  readonly skipping: SkipState;
   observer: Observer = NO_OBSERVER;
   /** Set by `gaios dev`, outside any node. A checkpoint that is loaded is then fitted to the class (strict/adapt.ts). */
   adapted: Adapted | undefined;
@@ -102,7 +102,7 @@ export class MachineReplica {
     this.#parts = parts;
     this.definition = STRICT in parts.machine ? new Definition(parts) : new LegacyDefinition(parts);
     this.smId = this.definition.smId;
-    this.skipping = new Skipping(this.hasFiles);
+    this.skipping = new SkipState(this.hasFiles);
   }
 
   get name(): string {

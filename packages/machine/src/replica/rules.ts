@@ -4,7 +4,7 @@ import type { CommandEntry, Entry, UpgradeEntry } from '../protocol/entry-kinds.
 import type { ViewContext } from '../protocol/members.ts';
 import type { MachineTarget, Reply } from '../protocol/service.ts';
 import type { MachineLimits } from './limits.ts';
-import type { Skipping } from './skips.ts';
+import type { SkipState } from './skips.ts';
 import type { Header, Store } from './store.ts';
 
 /** The execution of one entry. */
@@ -14,7 +14,7 @@ export interface Operation {
   readonly value: Uint8Array;
   readonly instanceId: number;
   readonly observer: Observer;
-  readonly skipping?: Skipping;
+  readonly skipping?: SkipState;
   /** How many effects and handlers it has had so far. They number the ids and the streams of random numbers. */
   effects: number;
   handlers: number;

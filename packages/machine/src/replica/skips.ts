@@ -89,7 +89,7 @@ export const recordedSkips = (skips: readonly Skip[]): SkipSource => ({
   admit: (entry) => skipsOf(entry, skips),
 });
 
-export class Skipping {
+export class SkipState {
   source: SkipSource | undefined;
   /** Whether an error undoes the whole entry, as in a database. */
   readonly #undoes: boolean;

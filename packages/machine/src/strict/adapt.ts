@@ -20,7 +20,8 @@ import {
 } from '../replica/versions.ts';
 import { allDurations } from './durations.ts';
 import type { StrictReleases } from './releases.ts';
-import { recordUpgrade, retireNames } from './upgrade.ts';
+import { recordUpgrade } from '../previous/upgrade.ts';
+import { retireNames } from './switch.ts';
 import { firstWaiting } from './waiting-timers.ts';
 
 /** The class of the version in force, if it is still there. Its successors then take over by real upgrades. */

@@ -34,7 +34,8 @@ import { followLateWork } from './late-work.ts';
 import { StrictReleases } from './releases.ts';
 import { NO_ENTRY, report, Transactions, withContext, type Verdict } from './transactions.ts';
 import { BackgroundHandlers } from './background-handlers.ts';
-import { migrating, previousClassOf, recordCommands, recordUpgrade, retireNames } from './upgrade.ts';
+import { migrating, previousClassOf, recordCommands, recordUpgrade } from '../previous/upgrade.ts';
+import { retireNames } from './switch.ts';
 import type { UserState } from './user-state.ts';
 
 /** Calls the handler of a view. */

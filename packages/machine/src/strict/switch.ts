@@ -10,16 +10,26 @@ import { revisionOf } from '../protocol/revisions.ts';
 import type { Definition } from '../replica/definition.ts';
 import { reasonOf } from '../replica/handlers.ts';
 import { versionOf } from '../replica/members.ts';
+import { removeEffect } from '../replica/outbox.ts';
 import { releaseRows, type SwitchTrial, type TrialOptions } from '../replica/releases.ts';
 import { NO_OBSERVER, type Observer, type Operation } from '../replica/rules.ts';
-import { EMPTY_STRICT_HEADER, strictOf, type Header, type Store } from '../replica/store.ts';
+import {
+  EMPTY_STRICT_HEADER,
+  strictOf,
+  type Header,
+  type Store,
+  type StoredEffect,
+} from '../replica/store.ts';
+import { cancelTimer } from '../replica/timers.ts';
 import { formOf, groupsFields, isGroupsField, versionRecords } from '../replica/versions.ts';
+import { addDeadLetter } from './dead-letters.ts';
+import { allDurations, cancelDuration } from './durations.ts';
 import { haveOtherKeys } from './key-functions.ts';
 import { followLateWork } from './late-work.ts';
 import { isOutOfResources } from './out-of-resources.ts';
 import { withContext } from './transactions.ts';
-import { retireNames } from './upgrade.ts';
 import type { Takeover, TakeoverPlan, UserState } from './user-state.ts';
+import { firstWaiting, stopWaiting } from './waiting-timers.ts';
 
 /** How many switches a machine remembers. */
 const HISTORY_MAX = 32;
@@ -36,9 +46,9 @@ export interface Switch {
   readonly next: Side;
 }
 
-type Objections = Pick<SwitchTrial, 'error' | 'needsConfirmation' | 'changedStep'>;
+type Problems = Pick<SwitchTrial, 'error' | 'needsConfirmation' | 'changedStep'>;
 
-interface Plan extends Objections {
+interface Plan extends Problems {
   readonly takeover: TakeoverPlan;
   /** The record of migrations afterwards. */
   readonly record: readonly string[];
@@ -50,17 +60,17 @@ type Context = Parameters<typeof withContext>[0];
 export const executeSwitch = (operation: Operation, entry: SwitchEntry, sides: Switch): boolean => {
   const { store, header, observer } = operation;
   const plan = planOf(store, header, sides);
-  const objection = plan.error ?? (entry.isConfirmed === true ? undefined : plan.needsConfirmation);
+  const problem = plan.error ?? (entry.isConfirmed === true ? undefined : plan.needsConfirmation);
   const begin = (): Takeover => sides.next.state.takeOver(plan.takeover);
   const failure =
-    objection === undefined
+    problem === undefined
       ? migrate(sides.next.definition, begin, {
           context: operation,
           observer,
           isTrial: false,
           level: sides.next.definition.release?.level,
         })
-      : { message: objection };
+      : { message: problem };
   if (failure === undefined) recordSwitch(operation, entry, sides, plan);
   else observer.switchFailed?.({ name: 'migrations', ...failure });
   return failure === undefined;
@@ -71,10 +81,10 @@ export const trySwitch = (
   { groupIdx, context, ...options }: { readonly groupIdx: number; readonly context: Context } & TrialOptions,
   read: <T>(body: (store: Store) => T) => T,
   sides: Switch,
-): Objections & Pick<SwitchTrial, 'migrations' | 'needsTrial'> => {
-  const { takeover, record, ...objections } = read((store) => planOf(store, store.readHeader(), sides));
-  const trial = { ...objections, migrations: takeover.ran.length };
-  if (objections.error !== undefined) return trial;
+): Problems & Pick<SwitchTrial, 'migrations' | 'needsTrial'> => {
+  const { takeover, record, ...problems } = read((store) => planOf(store, store.readHeader(), sides));
+  const trial = { ...problems, migrations: takeover.ran.length };
+  if (problems.error !== undefined) return trial;
   const migratesData = sides.old !== undefined && record.length > takeover.ran.length;
   if (options.skipsMigrations === true && migratesData) return { ...trial, needsTrial: true };
   const { definition, state } = sides.next;
@@ -100,18 +110,18 @@ const planOf = (store: Store, header: Header, { old, next }: Switch): Plan => {
   const recorded = versionRecords(store).get(`${version}`)?.fields ?? [];
   const isAdoption = release === undefined;
   const ran = isAdoption ? next.state.ranByClass : (releaseRows(store).get('migrations') ?? []);
-  const { record, skipped = [], ...objections } = next.state.compareMigrations(ran);
+  const { record, skipped = [], ...problems } = next.state.compareMigrations(ran);
   const plan = { takeover: { old: old.state, isAdoption, ran: [...skipped, ...ran], revision }, record };
   const error =
     groupsError(next.definition, recorded) ??
     (isAdoption ? adoptionError(next.definition, version, recorded) : undefined) ??
-    objections.error;
+    problems.error;
   if (error !== undefined) return { ...plan, error };
   const changed = isAdoption ? undefined : changedCall(old.definition, next.definition);
-  if (changed === undefined) return { ...plan, ...objections };
+  if (changed === undefined) return { ...plan, ...problems };
   return {
     ...plan,
-    needsConfirmation: [objections.needsConfirmation, changed].filter(Boolean).join('. Also, '),
+    needsConfirmation: [problems.needsConfirmation, changed].filter(Boolean).join('. Also, '),
   };
 };
 
@@ -232,4 +242,33 @@ const recordSwitch = (operation: Operation, entry: SwitchEntry, { old, next }: S
   records.put(`${to}`, record, to);
   for (const each of records.first(Infinity).slice(0, -HISTORY_MAX)) records.delete(`${each.to}`);
   if (old !== undefined && before !== undefined) retireNames(operation, old.definition, definition);
+};
+
+/** Pending timers and effects whose names the new version lacks become dead letters. */
+export const retireNames = (
+  { store, header }: Pick<Operation, 'store' | 'header'>,
+  old: { namesOf(kind: 'timer' | 'effect'): readonly string[] },
+  next: Definition,
+): void => {
+  const removed = (kind: 'timer' | 'effect'): string[] =>
+    old
+      .namesOf(kind)
+      .filter((name) => next.find(kind, name) === undefined)
+      .toSorted();
+  const timers = removed('timer');
+  const others =
+    timers.length === 0 ? [] : [...firstWaiting(store, header, Infinity), ...allDurations(store, header)];
+  const waiting = others.filter(({ name }) => timers.includes(name));
+  for (const { name, key, payload } of [...waiting, ...timers.flatMap((each) => store.timersNamed(each))]) {
+    stopWaiting(store, header, name, key);
+    cancelDuration(store, header, name, key);
+    cancelTimer(store, header, name, key);
+    addDeadLetter(store, header, { kind: 'timer', name, key, payload });
+  }
+  const effects = removed('effect');
+  for (const { position } of store.effectsAfter(0).filter(({ name }) => effects.includes(name))) {
+    const { id, name, payload } = store.effect(position) as StoredEffect;
+    removeEffect(store, header, [position, id]);
+    addDeadLetter(store, header, { kind: 'effect', name, key: id, payload });
+  }
 };

@@ -16,7 +16,7 @@ import { BACKUP_DEFAULTS, backupViolations } from '../api/backup-options.ts';
 import type { BackupAnswer, BackupRequest } from './requests.ts';
 import type { BackupEvents, BackupOptions, BackupResult, BackupSchedule } from '../api/backup-types.ts';
 import { backUpTo, type Sources } from './destination.ts';
-import { Lender, type LenderParts } from './lender.ts';
+import { BackupResponder, type BackupResponderParts } from './responder.ts';
 import { PAUSE_ANSWER_MS } from './pause.ts';
 import type { BackupSource } from './ports.ts';
 import { Schedule } from './schedule.ts';
@@ -33,7 +33,7 @@ interface SourceOptions {
   readonly signal: AbortSignal;
 }
 
-export interface NodeBackupsParts extends LenderParts {
+export interface NodeBackupsParts extends BackupResponderParts {
   readonly nodeId: number;
   readonly clock: Clock;
   readonly telemetry: Telemetry;
@@ -58,7 +58,7 @@ const eventRows: EventRows<BackupEvents> = {
 };
 
 export class NodeBackups {
-  readonly lender: Lender;
+  readonly responder: BackupResponder;
   readonly schedule: Schedule | undefined;
   readonly #parts: NodeBackupsParts;
   readonly #closing = new AbortController();
@@ -68,7 +68,7 @@ export class NodeBackups {
 
   constructor(parts: NodeBackupsParts, options: BackupSchedule | undefined) {
     this.#parts = parts;
-    this.lender = new Lender(parts, () => this.schedule?.isBackingUp === true);
+    this.responder = new BackupResponder(parts, () => this.schedule?.isBackingUp === true);
     if (options === undefined) return;
     const { s3, checkpointTimeoutMs } = options;
     const { signal } = this.#closing;
@@ -183,7 +183,7 @@ export class NodeBackups {
     const ask = (request: BackupRequest, timeoutMs = ANSWER_MS): Promise<BackupAnswer> => {
       const cleansUp = request.step === 'close' || request.forMs === 0;
       return nodeId === this.#parts.nodeId
-        ? this.lender.answer(request, timeoutMs, signal)
+        ? this.responder.answer(request, timeoutMs, signal)
         : this.#parts.askPeer(nodeId, request, { timeoutMs, ...(!cleansUp && { signal }) });
     };
     // The node applies the limit. Asking it now and then finds a lost message, and a node that is too old for that.

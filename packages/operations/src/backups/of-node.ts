@@ -31,7 +31,7 @@ export const backupsOf = (
   const backups = new NodeBackups(parts, schedule);
   services.answerPeers(BACKUP_TOPIC, {
     accepts: isBackupRequest,
-    answer: (request: BackupRequest, timeoutMs) => backups.lender.answer(request, timeoutMs),
+    answer: (request: BackupRequest, timeoutMs) => backups.responder.answer(request, timeoutMs),
   });
   return backups;
 };

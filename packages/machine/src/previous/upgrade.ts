@@ -1,4 +1,4 @@
-/** Puts a version in force, at its `upgrade` entry (docs/changing-machines.md). */
+/** Puts a class that is not in a release in force, at its `upgrade` entry (docs/versions.md). */
 
 import { GaiosError } from '@gaios/sm-base';
 import { staticGroupsOf } from '../protocol/classes.ts';
@@ -6,14 +6,9 @@ import type { UpgradeEntry } from '../protocol/entry-kinds.ts';
 import { invalid } from '../protocol/errors.ts';
 import type { Definition } from '../replica/definition.ts';
 import { reasonOf } from '../replica/handlers.ts';
-import { removeEffect } from '../replica/outbox.ts';
 import type { Operation } from '../replica/rules.ts';
-import { EMPTY_STRICT_HEADER, strictOf, type StoredEffect } from '../replica/store.ts';
-import { cancelTimer } from '../replica/timers.ts';
+import { EMPTY_STRICT_HEADER, strictOf } from '../replica/store.ts';
 import { versionRecords, type VersionRecord } from '../replica/versions.ts';
-import { addDeadLetter } from './dead-letters.ts';
-import { allDurations, cancelDuration } from './durations.ts';
-import { firstWaiting, stopWaiting } from './waiting-timers.ts';
 
 export const recordUpgrade = (
   { store, header, instanceId }: Pick<Operation, 'store' | 'header' | 'instanceId'>,
@@ -31,35 +26,6 @@ export const recordCommands = ({ store, header }: Operation, commands: readonly 
   const record = versionRecords(store).get(`${version}`) as VersionRecord;
   const all = [...new Set([...record.commands, ...commands])];
   versionRecords(store).put(`${version}`, { ...record, commands: all }, version);
-};
-
-/** Pending timers and effects whose names the new version lacks become dead letters. */
-export const retireNames = (
-  { store, header }: Pick<Operation, 'store' | 'header'>,
-  old: { namesOf(kind: 'timer' | 'effect'): readonly string[] },
-  next: Definition,
-): void => {
-  const removed = (kind: 'timer' | 'effect'): string[] =>
-    old
-      .namesOf(kind)
-      .filter((name) => next.find(kind, name) === undefined)
-      .toSorted();
-  const timers = removed('timer');
-  const others =
-    timers.length === 0 ? [] : [...firstWaiting(store, header, Infinity), ...allDurations(store, header)];
-  const waiting = others.filter(({ name }) => timers.includes(name));
-  for (const { name, key, payload } of [...waiting, ...timers.flatMap((each) => store.timersNamed(each))]) {
-    stopWaiting(store, header, name, key);
-    cancelDuration(store, header, name, key);
-    cancelTimer(store, header, name, key);
-    addDeadLetter(store, header, { kind: 'timer', name, key, payload });
-  }
-  const effects = removed('effect');
-  for (const { position } of store.effectsAfter(0).filter(({ name }) => effects.includes(name))) {
-    const { id, name, payload } = store.effect(position) as StoredEffect;
-    removeEffect(store, header, [position, id]);
-    addDeadLetter(store, header, { kind: 'effect', name, key: id, payload });
-  }
 };
 
 /** Errors of the disk keep their code. */

@@ -7,7 +7,7 @@ import type { BackupAnswer, BackupRequest, PauseMessages } from './requests.ts';
 import type { NodeStatus } from '../api/node-types.ts';
 import { sourceGroups } from './ports.ts';
 
-export interface LenderParts {
+export interface BackupResponderParts {
   readonly clock: Pick<Clock, 'setTimer'>;
   readonly status: () => NodeStatus;
   readonly checkpoint: (groupIdx: number, options: CheckpointOptions) => Promise<CheckpointInfo>;
@@ -22,13 +22,13 @@ export interface LenderParts {
 /** A checkpoint of which nothing is read for this long may be deleted. Its reader may be dead. */
 const SILENCE_MS = 120_000;
 
-export class Lender {
-  readonly #parts: LenderParts;
+export class BackupResponder {
+  readonly #parts: BackupResponderParts;
   readonly #isBackingUp: () => boolean;
   readonly #making = new Set<BackupRequest>();
   readonly #pins = new Map<string, { readonly pin: Pin; readonly timer: Timer }>();
 
-  constructor(parts: LenderParts, isBackingUp: () => boolean) {
+  constructor(parts: BackupResponderParts, isBackingUp: () => boolean) {
     this.#parts = parts;
     this.#isBackingUp = isBackingUp;
   }
