@@ -70,13 +70,13 @@ export {
 } from '@gaios/operations/internal';
 export {
   decodeSkips,
-  describeRegisterEntry,
+  describeRegistryEntry,
   type Excerpt,
   type ExcerptContainer,
   type KeptRelease,
   hasMoved,
   makeReleased,
-  Register,
+  ReleaseRegistry,
   RELEASES_SM_ID,
   type ListedMachine,
   type ListedMember,

@@ -52,11 +52,11 @@ export { machineAdmin, type MachineAdmin } from './machines/machine-admin.ts';
 export type { MessagePause } from './machines/message-inbox.ts';
 export { answerViewJob, type ViewJob } from './machines/views/view-job.ts';
 export {
-  describeRegisterEntry,
+  describeRegistryEntry,
   type KeptRelease,
-  Register,
+  ReleaseRegistry,
   RELEASES_SM_ID,
-} from './machines/releases/register.ts';
+} from './machines/releases/registry.ts';
 export {
   hasMoved,
   makeReleased,

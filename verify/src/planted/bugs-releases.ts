@@ -127,7 +127,7 @@ export const releaseBugs = {
     {
       file: CHOICE,
       find: 'const number = 1 + made',
-      replace: 'const number = register.history.find((each) => each.hash === own.hash)?.number ?? 1 + made',
+      replace: 'const number = registry.history.find((each) => each.hash === own.hash)?.number ?? 1 + made',
     },
   ),
 
@@ -235,10 +235,10 @@ export const releaseBugs = {
   ),
   'dropped-machine-forgotten': bug(
     'releases',
-    'the register forgets a machine that the target lacks',
+    'the registry forgets a machine that the target lacks',
     given(calm('removal', 'field'), { mix: 'checkpoints', simulatedMs: 3_000 }),
     {
-      file: services('machines/releases/register'),
+      file: services('machines/releases/registry'),
       find: 'kept: [...earlier, owned(release)]',
       replace: 'kept: [...earlier.slice(0, 0), owned(release)]',
     },
@@ -289,8 +289,8 @@ export const releaseBugs = {
     probe('hastyEdit'),
     {
       file: CHOICE,
-      find: "register.adoption === 'underWay' && !isTarget",
-      replace: "register.adoption === 'done' && !isTarget",
+      find: "registry.adoption === 'underWay' && !isTarget",
+      replace: "registry.adoption === 'done' && !isTarget",
     },
   ),
 

@@ -16,7 +16,7 @@ import {
 import { decodeChange } from '@gaios/core';
 import { decodeCommand } from '@gaios/config-sm';
 import { decodeMasterRecord } from '@gaios/master';
-import { describeRegisterEntry, entryText, RELEASES_SM_ID } from 'gaios/internal';
+import { describeRegistryEntry, entryText, RELEASES_SM_ID } from 'gaios/internal';
 import { MachineEntry } from './typed-machines.ts';
 
 type Decode = (value: Uint8Array) => unknown;
@@ -30,7 +30,7 @@ const BUILT_IN: ReadonlyMap<number, { readonly name: string; readonly decode: De
   [MASTER_SM_ID, { name: 'master', decode: decodeMasterRecord }],
   [DIRECTORY_SM_ID, { name: 'directory', decode: decodeCommand }],
   [CHECKPOINT_SM_ID, { name: 'checkpoint', decode: fromJson }],
-  [RELEASES_SM_ID, { name: 'releases', decode: describeRegisterEntry }],
+  [RELEASES_SM_ID, { name: 'releases', decode: describeRegistryEntry }],
   [AUDIT_SM_ID, { name: 'audit', decode: fromJson }],
 ]);
 

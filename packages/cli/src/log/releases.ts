@@ -1,13 +1,13 @@
 /** The machines that a module with releases stands for. No other module ever runs code from a log or a backup. */
 
 import type { StateMachine } from '@gaios/sm-base';
-import { hasMoved, makeReleased, OfflineState, Register } from 'gaios/internal';
+import { hasMoved, makeReleased, OfflineState, ReleaseRegistry } from 'gaios/internal';
 import type { MachinesModule } from '../module/machines-module.ts';
 import { isDamage } from './group-log.ts';
 import type { LogSource } from './source.ts';
 
 /** A replay of many groups would otherwise read the log of group 0 for each of them. */
-const registers = new WeakMap<LogSource, Promise<Register>>();
+const registries = new WeakMap<LogSource, Promise<ReleaseRegistry>>();
 
 interface Options {
   readonly directory: string;
@@ -18,7 +18,7 @@ interface Options {
 }
 
 /** The machines that the module's release has moved between memory and SQLite. */
-export const movedMachines = ({ kept }: Register, own: MachinesModule['built']): number[] =>
+export const movedMachines = ({ kept }: ReleaseRegistry, own: MachinesModule['built']): number[] =>
   kept.flatMap(({ smIds, bytes, hash }) =>
     smIds.filter((smId) => own?.classes.has(smId) && hasMoved(smId, own, own.load(bytes, hash))),
   );
@@ -31,10 +31,10 @@ export const releasedMachines = async (
 ): Promise<StateMachine[]> => {
   if (own === undefined) return [];
   const { load } = own;
-  if (!registers.has(source)) registers.set(source, registerOf(source));
-  const register = await registers.get(source)!;
-  const moved = mayMove ? [] : movedMachines(register, own);
-  const others = register.kept.flatMap(({ smIds: ids, bytes, hash }) =>
+  if (!registries.has(source)) registries.set(source, registryOf(source));
+  const registry = await registries.get(source)!;
+  const moved = mayMove ? [] : movedMachines(registry, own);
+  const others = registry.kept.flatMap(({ smIds: ids, bytes, hash }) =>
     ids
       .filter((smId) => (own.classes.has(smId) ? moved.includes(smId) : !taken.includes(smId)))
       .map((smId) => makeReleased(load(bytes, hash), smId, directory, load)),
@@ -43,12 +43,12 @@ export const releasedMachines = async (
   return [...smIds.map((smId) => makeReleased(own, smId, directory, load)), ...others];
 };
 
-/** As at the end of the log of group 0, or at its first damage. The register forgets no machine, so it serves for any earlier time. */
-const registerOf = async (source: LogSource): Promise<Register> => {
-  const register = new Register();
-  if (!source.groupIdxs.includes(0)) return register;
+/** As at the end of the log of group 0, or at its first damage. The registry forgets no machine, so it serves for any earlier time. */
+const registryOf = async (source: LogSource): Promise<ReleaseRegistry> => {
+  const registry = new ReleaseRegistry();
+  if (!source.groupIdxs.includes(0)) return registry;
   const log = await source.open(0);
-  const state = new OfflineState(0, log.life, [register]);
+  const state = new OfflineState(0, log.life, [registry]);
   try {
     const after = (await log.restore(state, Infinity))?.manifest.instanceId ?? 0;
     for await (const { instanceId, value } of log.records(after + 1, log.meta.chosenUpTo))
@@ -56,5 +56,5 @@ const registerOf = async (source: LogSource): Promise<Register> => {
   } catch (error) {
     if (!isDamage(error)) throw error;
   }
-  return register;
+  return registry;
 };

@@ -8,7 +8,7 @@ import { GaiosError, printable, type SMFac, type StateMachine } from '@gaios/sm-
 import { CheckpointStore, join, loadMachine, Making, nodeFiles as files } from '@gaios/checkpoint';
 import type { ReplayOperation } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
-import { executeOne, OfflineState, Register } from 'gaios/internal';
+import { executeOne, OfflineState, ReleaseRegistry } from 'gaios/internal';
 import type { FoundCheckpoint } from '../checkpoint/find.ts';
 import { copyCheckpoint, readFramework } from '../checkpoint/read.ts';
 import { CliError, usageError } from '../failure.ts';
@@ -103,7 +103,7 @@ export class Replay {
   startsAfter = 0;
   readonly #options: ReplayOptions;
   readonly #module: MachinesModule;
-  readonly #register = new Register();
+  readonly #registry = new ReleaseRegistry();
   readonly #state: OfflineState;
   /** A machine that copied its files while operations went on contains more than the rest of its checkpoint. */
   readonly #heldUpTo = new Map<number, number>();
@@ -116,7 +116,7 @@ export class Replay {
     this.machines = machines;
     this.#module = module;
     this.#options = options;
-    this.#state = new OfflineState(groupIdx, life, groupIdx === 0 ? [this.#register] : []);
+    this.#state = new OfflineState(groupIdx, life, groupIdx === 0 ? [this.#registry] : []);
     if (options.machine !== undefined) chooseMachine(machines, options.machine);
   }
 
@@ -194,7 +194,7 @@ export class Replay {
       else await machine.executeBatchForCheckpoint([value], [context]);
       lastOperations.set(smId, instanceId);
     }
-    if (lenient !== undefined) this.#register.forget(movedMachines(this.#register, this.#module.built));
+    if (lenient !== undefined) this.#registry.forget(movedMachines(this.#registry, this.#module.built));
     const store = await CheckpointStore.open({ files, codec: manifestCodec }, { root });
     const used = this.machines.users().filter(({ smId }) => lastOperations.has(smId));
     await Making.freeze({ ...this.#state.freeze(to), lastOperations }, used).run({ store });

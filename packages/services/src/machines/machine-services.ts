@@ -16,7 +16,7 @@ import { Receivers } from './leader/receivers.ts';
 import { EffectRunner, type Registration } from './leader/effect-runner.ts';
 import { AllGroups } from './trials/all-groups.ts';
 import { RELEASE_TOPIC } from './releases/peer-releases.ts';
-import { Register, type KeptRelease } from './releases/register.ts';
+import { ReleaseRegistry, type KeptRelease } from './releases/registry.ts';
 import type { ReleasedMachines } from './releases/released-machines.ts';
 import { Switches } from './releases/switches.ts';
 import { Targets } from './releases/targets.ts';
@@ -90,7 +90,7 @@ export class MachineServices implements Services {
   /** Undefined without the option `machines`. */
   readonly targets: Targets | undefined;
   readonly #released: ReleasedMachines | undefined;
-  readonly #register: Register;
+  readonly #registry: ReleaseRegistry;
   readonly #context: MachinesContext;
   readonly #shared: SharedServices;
   readonly #receivers: Receivers;
@@ -128,7 +128,7 @@ export class MachineServices implements Services {
       : this.#router;
     const groups = new AllGroups(context, local, this.#router, this.#locator);
     this.#released = released;
-    this.#register = released?.register ?? new Register();
+    this.#registry = released?.registry ?? new ReleaseRegistry();
     if (released !== undefined) {
       const replicas = (): Switches[] =>
         [...this.#running.values()]
@@ -136,7 +136,7 @@ export class MachineServices implements Services {
           .flatMap(({ machine: { rollout } }) => (rollout instanceof Switches ? rollout : []));
       this.targets = new Targets({ context, released, groups, router: this.#router, replicas });
       this.answerPeers(RELEASE_TOPIC, this.targets.peers);
-      this.#register.onChange = (kept) => this.#registerChanged(kept);
+      this.#registry.onChange = (kept) => this.#registryChanged(kept);
     }
     this.#shared = {
       trialMarkers: new TrialMarkers(skips.folder),
@@ -333,11 +333,11 @@ export class MachineServices implements Services {
       this.catalog.names.add(replica);
   }
 
-  builtIn(groupIdx: number): readonly Register[] {
-    return groupIdx === 0 ? [this.#register] : [];
+  builtIn(groupIdx: number): readonly ReleaseRegistry[] {
+    return groupIdx === 0 ? [this.#registry] : [];
   }
 
-  /** The register names the machines that this node's own release lacks. Without them, the group would stall. */
+  /** The registry names the machines that this node's own release lacks. Without them, the group would stall. */
   hasAllMachines(groupIdx: number): Promise<undefined> | undefined {
     const first = groupIdx === 0 || this.#released === undefined ? undefined : this.#context.groups.at(0);
     return first?.hasReplayed === false ? first.replayed().then(() => undefined) : undefined;
@@ -428,7 +428,7 @@ export class MachineServices implements Services {
     for (const replica of [...this.#withFiles.values()].flat()) replica.release();
   }
 
-  #registerChanged(kept: readonly KeptRelease[]): void {
+  #registryChanged(kept: readonly KeptRelease[]): void {
     if (this.#isClosed) return;
     this.#released?.complete(kept, this.#context.groups.all, this.#remove);
     for (const running of this.#running.values()) for (const { machine } of running) machine.rollout.review();

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from '@jest/globals';
 import type { StateMachine } from '@gaios/sm-base';
-import { Register } from '../../src/machines/releases/register.ts';
+import { ReleaseRegistry } from '../../src/machines/releases/registry.ts';
 import { asClasses, counter, fleets, release, type Fleet } from './fleet.ts';
 
 const start = fleets();
@@ -80,7 +80,7 @@ describe('an adoption', () => {
   });
 
   test('leaves no trace in checkpoints before it', () => {
-    expect(new Register().encodeState()).toHaveLength(0);
+    expect(new ReleaseRegistry().encodeState()).toHaveLength(0);
   });
 });
 

@@ -12,7 +12,7 @@ import { Node, type PerformerExport } from '../../../node/src/index.ts';
 import { nodeLoader } from '../../../node/src/release-loader.ts';
 import { closeAll, closesLater, runAlone } from '../../../node/test/alone.ts';
 import { MachineServices } from '../../src/machines/machine-services.ts';
-import { RELEASES_SM_ID } from '../../src/machines/releases/register.ts';
+import { RELEASES_SM_ID } from '../../src/machines/releases/registry.ts';
 import { asClasses, counter, fleets, release, TABLE, titles, type Calls } from './fleet.ts';
 
 const start = fleets();
@@ -98,7 +98,7 @@ test('the option performers does the work of effects', async () => {
   expect(await fleet.call('total')).toBe(8);
 });
 
-test('raw values are refused for a released machine and for the register', async () => {
+test('raw values are refused for a released machine and for the registry', async () => {
   const { cluster } = await start({ voters: 1, machines: ONE });
   const node = cluster.node(1);
   const value = Uint8Array.of(1);

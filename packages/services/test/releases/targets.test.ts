@@ -4,7 +4,7 @@ import { describe, expect, jest, test } from '@jest/globals';
 import { packRelease } from '@gaios/releases/internal';
 import type { Node } from '../../../node/src/index.ts';
 import { PeerReleases } from '../../src/machines/releases/peer-releases.ts';
-import { Register } from '../../src/machines/releases/register.ts';
+import { ReleaseRegistry } from '../../src/machines/releases/registry.ts';
 import { counter, fleets, INDEX, release, titles, type Fleet } from './fleet.ts';
 
 const start = fleets();
@@ -196,11 +196,11 @@ test('a release gets a new number if group 0 has lost a later target', async () 
   await fleet.inForce(1);
   await fleet.cluster.deploy(TEN);
   await fleet.inForce(2);
-  // At its next replay, the register misses the second target, which the machines have.
-  const real = Reflect.get(Register.prototype, 'execute');
+  // At its next replay, the registry misses the second target, which the machines have.
+  const real = Reflect.get(ReleaseRegistry.prototype, 'execute');
   const chosenUpTo = fleet.cluster.node(1).status().groups[0].chosenUpTo;
-  const forgetful = jest.spyOn(Register.prototype, 'execute').mockImplementation(function (
-    this: Register,
+  const forgetful = jest.spyOn(ReleaseRegistry.prototype, 'execute').mockImplementation(function (
+    this: ReleaseRegistry,
     value,
     at,
   ) {

@@ -14,7 +14,7 @@ import { nodesText } from '../peer-code.ts';
 import type { Decision } from '../requests.ts';
 import { OWN_WORK } from '../rollout.ts';
 import type { PeerReleases, ReleaseSurvey } from './peer-releases.ts';
-import { encodeRegisterEntry, RELEASES_SM_ID, type RegisterEntry } from './register.ts';
+import { encodeRegistryEntry, RELEASES_SM_ID, type RegistryEntry } from './registry.ts';
 import type { ReleasedMachines } from './released-machines.ts';
 import { tryEverywhere, unconfirmed, type Trial } from './trials.ts';
 
@@ -41,10 +41,10 @@ export const choose = async (
   decision?: Decision,
 ): Promise<Outcome> => {
   const { context, released, groups, peers } = parts;
-  const { own, register } = released;
-  await readRegister(context);
-  const after = register.number;
-  const isTarget = register.isTarget(own.hash);
+  const { own, registry } = released;
+  await readRegistry(context);
+  const after = registry.number;
+  const isTarget = registry.isTarget(own.hash);
   const { members, voters } = groups.nodeIds;
   const survey = await peers.survey(members);
   const asksAgain = members.some((id) => survey.get(id) === undefined && context.peers.liveness.isUp(id));
@@ -54,7 +54,7 @@ export const choose = async (
   const isExcused = (nodeId: number): boolean => decision?.without.includes(nodeId) === true;
   const lacks = (nodeId: number): boolean =>
     survey.get(nodeId)?.hash !== own.hash && !(isDown(nodeId) && isExcused(nodeId));
-  // A new cluster must begin with a quorum. But an earlier Gaios would stall at the first entry of the register.
+  // A new cluster must begin with a quorum. But an earlier Gaios would stall at the first entry of the registry.
   const blocksFirst = (nodeId: number): boolean =>
     !isDown(nodeId) && (voters.includes(nodeId) ? lacks(nodeId) : survey.get(nodeId)?.hash === undefined);
   // A learner gets the code from the log, but would stall at an API level that its Gaios lacks.
@@ -70,7 +70,7 @@ export const choose = async (
   if (early !== undefined) return { waiting: early, asksAgain };
 
   const ifAdoption = deployment(members.filter(lacks)) ?? held;
-  const isWanted = (): boolean => register.number === after;
+  const isWanted = (): boolean => registry.number === after;
   const plan = { to: after + 1, firstIdx: last?.groupIdx, ifAdoption, decision, isWanted };
   const { made, blockedBy } = await tryEverywhere(parts, own, plan);
   if (!isWanted()) return choose(parts, undefined, decision);
@@ -84,7 +84,7 @@ export const choose = async (
     const waiting = deployment([...now.keys()].filter((nodeId) => now.get(nodeId)?.hash !== own.hash));
     if (waiting !== undefined) return { waiting, isAdoption, asksAgain: true };
   }
-  if (register.adoption === 'underWay' && !isTarget) {
+  if (registry.adoption === 'underWay' && !isTarget) {
     // A group that has not adopted the last target needs this one.
     const needsThis = new Set(made.filter(({ runsClass }) => runsClass !== undefined).map(keyOf));
     const behind = notAdopted(parts, survey, needsThis).filter((nodeId) => !isExcused(nodeId));
@@ -97,7 +97,7 @@ export const choose = async (
   const confirmed = [
     ...new Set(made.flatMap((each) => (each.needsConfirmation === undefined ? [] : each.smId))),
   ];
-  if (isTarget && confirmed.every((smId) => register.keptFor(smId)?.confirmed.includes(smId))) return {};
+  if (isTarget && confirmed.every((smId) => registry.keptFor(smId)?.confirmed.includes(smId))) return {};
   const number = 1 + made.reduce((highest, { version }) => Math.max(highest, version), after);
   const { hash, label, bytes } = own;
   const costs = [...own.classes.keys()].flatMap((smId) => {
@@ -113,7 +113,7 @@ export const choose = async (
     confirmed,
     ...(costs.length > 0 && { costs }),
   };
-  if (!(await proposeToRegister(context, { kind: 'target', after, release, isAdoption })))
+  if (!(await proposeToRegistry(context, { kind: 'target', after, release, isAdoption })))
     return choose(parts, undefined, decision);
   context.telemetry.log('info', 'a release is the new target', { number, hash, label, isAdoption });
   return {};
@@ -121,22 +121,22 @@ export const choose = async (
 
 const endAdoption = async (parts: ChoiceParts, survey: ReleaseSurvey, after: number): Promise<Outcome> => {
   const { context, released } = parts;
-  if (released.register.adoption !== 'underWay') return {};
+  if (released.registry.adoption !== 'underWay') return {};
   const behind = notAdopted(parts, survey, new Set());
   if (behind.length > 0) return waitForAdoption(parts, behind);
-  if (await proposeToRegister(context, { kind: 'adopted', after }))
+  if (await proposeToRegistry(context, { kind: 'adopted', after }))
     context.telemetry.log('info', 'the cluster has adopted releases, and no longer needs `previous`', {});
   return {};
 };
 
-/** The members that may still need the classes for a machine of the register, apart from those in `ignored`. */
+/** The members that may still need the classes for a machine of the registry, apart from those in `ignored`. */
 const notAdopted = (
   { released }: ChoiceParts,
   survey: ReleaseSurvey,
   ignored: ReadonlySet<string>,
 ): number[] => {
   const counts = (each: MachineTarget): boolean =>
-    released.register.keptFor(each.smId) !== undefined && !ignored.has(keyOf(each));
+    released.registry.keptFor(each.smId) !== undefined && !ignored.has(keyOf(each));
   return [...survey].flatMap(([nodeId, answer]) =>
     answer?.hash === undefined || answer.needClasses.some(counts) ? nodeId : [],
   );
@@ -179,16 +179,16 @@ const waitForAdoption = ({ context }: ChoiceParts, nodeIds: readonly number[]): 
   return { waiting: { reason: 'adoption', message, nodeIds }, asksAgain };
 };
 
-// The register
+// The registry
 
-/** Afterwards, this node's register has all that was recorded before the call. */
-export const readRegister = async (context: MachinesContext): Promise<void> => {
+/** Afterwards, this node's registry has all that was recorded before the call. */
+export const readRegistry = async (context: MachinesContext): Promise<void> => {
   await groupZero(context, false).read(OWN_WORK);
 };
 
 /** Resolves with whether the entry has counted. */
-export const proposeToRegister = async (context: MachinesContext, entry: RegisterEntry): Promise<boolean> => {
-  const request = { smId: RELEASES_SM_ID, payload: encodeRegisterEntry(entry) };
+export const proposeToRegistry = async (context: MachinesContext, entry: RegistryEntry): Promise<boolean> => {
+  const request = { smId: RELEASES_SM_ID, payload: encodeRegistryEntry(entry) };
   const options = { ...OWN_WORK, waitForRoom: true };
   return (await groupZero(context, true).proposals.propose<boolean>(request, options, true)).result;
 };

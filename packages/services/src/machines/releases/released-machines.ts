@@ -1,5 +1,5 @@
 /**
- * Makes the machines of a node that uses releases: those of its own release, and those that only the register has. Such an
+ * Makes the machines of a node that uses releases: those of its own release, and those that only the registry has. Such an
  * object holds the machine's state. The code that executes an entry comes from the log.
  */
 
@@ -8,7 +8,7 @@ import type { LoadRelease, Release } from '@gaios/machine/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import { reasonOf, type ServedGroup, type Telemetry } from '@gaios/engine/internal';
 import type { ServicePorts } from '../../api/service-types.ts';
-import { Register, type KeptRelease } from './register.ts';
+import { ReleaseRegistry, type KeptRelease } from './registry.ts';
 
 export interface OwnRelease extends Release {
   readonly label?: string | undefined;
@@ -43,7 +43,7 @@ export const hasMoved = (smId: number, one: Release, other: Release): boolean =>
 const isInMemory = (machine: unknown): boolean => machine instanceof Machine;
 
 export class ReleasedMachines {
-  readonly register = new Register();
+  readonly registry = new ReleaseRegistry();
   readonly own: OwnRelease;
   readonly load: LoadRelease;
   readonly #parts: ReleasedMachinesParts;

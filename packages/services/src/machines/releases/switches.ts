@@ -8,7 +8,7 @@ import { sleep } from '@gaios/engine/internal';
 import type { Decision, NodeAnswer, NodeRequest } from '../requests.ts';
 import { LocalTrial, SLOW_MS } from '../trials/local-trial.ts';
 import { ASK_AGAIN_MS, OWN_WORK, Rollout, type Called } from '../rollout.ts';
-import type { KeptRelease } from './register.ts';
+import type { KeptRelease } from './registry.ts';
 import type { ReleasedReplica, Targets } from './targets.ts';
 
 type Pending = NonNullable<MachineStatus['pendingSwitch']>;
@@ -329,18 +329,18 @@ export class Switches extends Rollout implements ReleasedReplica {
   }
 
   get #kept(): KeptRelease | undefined {
-    return this.#targets.released.register.keptFor(this.machine.replica.smId);
+    return this.#targets.released.registry.keptFor(this.machine.replica.smId);
   }
 
   get #cost(): MigrationCost | undefined {
     return this.#kept?.costs?.find(({ smId }) => smId === this.machine.facts.smId)?.cost;
   }
 
-  /** The machine cannot take the target's number. Usually, this node's register only lags. */
+  /** The machine cannot take the target's number. Usually, this node's registry only lags. */
   get #isTargetStale(): boolean {
-    const { register } = this.#targets.released;
+    const { registry } = this.#targets.released;
     const kept = this.#kept;
-    if (kept?.number !== register.number || register.isTargetStale || this.#version < kept.number)
+    if (kept?.number !== registry.number || registry.isTargetStale || this.#version < kept.number)
       return false;
     return this.#version > kept.number || this.inForce?.release?.hash !== kept.hash;
   }

@@ -11,7 +11,7 @@ import type { PeerAsker } from '../trials/all-groups.ts';
 import { TrialRequests } from '../trials/trial-requests.ts';
 import type { Decision } from '../requests.ts';
 import { ASK_AGAIN_MS, holdsUpgrade } from '../rollout.ts';
-import { choose, proposeToRegister, readRegister, type ChoiceParts, type Outcome } from './choice.ts';
+import { choose, proposeToRegistry, readRegistry, type ChoiceParts, type Outcome } from './choice.ts';
 import { PeerReleases } from './peer-releases.ts';
 import type { ReleasedMachines } from './released-machines.ts';
 
@@ -60,12 +60,12 @@ export class Targets implements Due {
   }
 
   /**
-   * For a new machine that the register does not have. Resolves with true if it has to begin as a class, since the cluster
-   * has not adopted releases. Otherwise the register has the machine now. Rejects as `decide` does.
+   * For a new machine that the registry does not have. Resolves with true if it has to begin as a class, since the cluster
+   * has not adopted releases. Otherwise the registry has the machine now. Rejects as `decide` does.
    */
   async beginsAsClass(smId: number): Promise<boolean> {
-    const { register } = this.released;
-    const isFirst = register.number === 0;
+    const { registry } = this.released;
+    const isFirst = registry.number === 0;
     // A cluster that runs classes must not come to depend on group 0.
     if (this.#replicas().some((each) => each.runsClass && (isFirst || each.machine.facts.smId === smId)))
       return true;
@@ -77,10 +77,10 @@ export class Targets implements Due {
     // An attempt that is under way may have asked the nodes before the last of them had this release.
     await this.#choosing?.catch(() => {});
     const { waiting, isAdoption } = await this.#choose();
-    if (register.keptFor(smId) !== undefined) return false;
+    if (registry.keptFor(smId) !== undefined) return false;
     if (isAdoption === true) return true;
     // Callers may not see the data that the error of a migration quotes. Before the first target there is none.
-    throw errorOf(waiting, register.number === 0);
+    throw errorOf(waiting, registry.number === 0);
   }
 
   /** Rejects with NOT_DEPLOYED or MACHINE_MIGRATION_FAILED unless this node's release is the target afterwards. */
@@ -93,10 +93,10 @@ export class Targets implements Due {
   /** Asks for a new target number, if the target is still stale after a read barrier. */
   async markStale(isStale: () => boolean): Promise<void> {
     const { context } = this.#parts;
-    const { register } = this.released;
-    await readRegister(context);
-    if (isStale() && !register.isTargetStale)
-      await proposeToRegister(context, { kind: 'outrun', after: register.number });
+    const { registry } = this.released;
+    await readRegistry(context);
+    if (isStale() && !registry.isTargetStale)
+      await proposeToRegistry(context, { kind: 'outrun', after: registry.number });
   }
 
   /** Called when a group has executed something, or its leader may have changed. */
@@ -111,7 +111,7 @@ export class Targets implements Due {
     this.reconsider();
   }
 
-  /** The nodes, the groups or the register have changed. */
+  /** The nodes, the groups or the registry have changed. */
   reconsider(): void {
     this.#waitMs = ASK_AGAIN_MS.min;
     if (this.#hasWork) return this.#wait();
@@ -135,12 +135,12 @@ export class Targets implements Due {
   }
 
   status(): ReleasesStatus {
-    const { own, register } = this.released;
-    const { target, history } = register;
+    const { own, registry } = this.released;
+    const { target, history } = registry;
     const isPending = this.#replicas().some(
-      (each) => each.runsClass && !register.keptFor(each.machine.facts.smId),
+      (each) => each.runsClass && !registry.keptFor(each.machine.facts.smId),
     );
-    const adoption = isPending ? 'pending' : register.adoption;
+    const adoption = isPending ? 'pending' : registry.adoption;
     const waiting = this.trials.waiting ?? this.#waiting;
     return {
       own: { hash: own.hash, ...(own.label !== undefined && { label: own.label }) },
@@ -175,12 +175,12 @@ export class Targets implements Due {
   }
 
   get #isTarget(): boolean {
-    return this.released.register.isTarget(this.released.own.hash);
+    return this.released.registry.isTarget(this.released.own.hash);
   }
 
   get #hasWork(): boolean {
     if (this.#isStopped || !this.#leads) return false;
-    return !this.#isTarget || this.released.register.adoption === 'underWay';
+    return !this.#isTarget || this.released.registry.adoption === 'underWay';
   }
 
   #wait(): void {

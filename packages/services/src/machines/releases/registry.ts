@@ -1,5 +1,5 @@
 /**
- * The register of releases, a state machine in group 0 (docs/internals/machines.md, "Releases"). It records the targets, and
+ * The registry of releases, a state machine in group 0 (docs/internals/machines.md, "Releases"). It records the targets, and
  * keeps for each machine the last release that has it. It never runs that code, so every node has it, whatever its options.
  */
 
@@ -22,7 +22,7 @@ export interface KeptRelease extends Pick<ReleaseTarget, 'number' | 'hash' | 'la
 }
 
 /** Each is void unless `after` is the number of the present target, or 0 if there is none. */
-export type RegisterEntry = { readonly after: number } & (
+export type RegistryEntry = { readonly after: number } & (
   | { readonly kind: 'target'; readonly release: KeptRelease; readonly isAdoption: boolean }
   | { readonly kind: 'adopted' }
   | { readonly kind: 'outrun' }
@@ -42,16 +42,16 @@ const FORMAT = 1;
 const HISTORY_MAX = 32;
 const EMPTY: State = { format: FORMAT, history: [], kept: [], adoption: 'none', isOutrun: false };
 
-export const encodeRegisterEntry = (entry: RegisterEntry): Uint8Array => encodeState(entry);
+export const encodeRegistryEntry = (entry: RegistryEntry): Uint8Array => encodeState(entry);
 
 /** For people: the code is left out. @throws GaiosError NOT_DECODABLE */
-export const describeRegisterEntry = (value: Uint8Array): object => {
-  const entry = decodeState(value) as RegisterEntry;
+export const describeRegistryEntry = (value: Uint8Array): object => {
+  const entry = decodeState(value) as RegistryEntry;
   if (entry.kind !== 'target') return entry;
   return { ...entry, release: { ...entry.release, bytes: entry.release.bytes.length } };
 };
 
-export class Register extends StateMachine<boolean> {
+export class ReleaseRegistry extends StateMachine<boolean> {
   readonly smId = RELEASES_SM_ID;
   /** While it is empty, checkpoints and comparisons are those of a Gaios without it. */
   readonly mayBeAbsent = true;
@@ -101,7 +101,7 @@ export class Register extends StateMachine<boolean> {
 
   /** Returns whether the entry has counted. Only the services of nodes propose, so one that cannot be read stalls. */
   execute(value: Uint8Array, { nowMs }: ExecuteContext): boolean {
-    const entry = decodeState(value) as RegisterEntry;
+    const entry = decodeState(value) as RegistryEntry;
     if (entry.after !== this.number) return false;
     this.#replace(applied(this.#state, entry, nowMs));
     return true;
@@ -125,7 +125,7 @@ export class Register extends StateMachine<boolean> {
   }
 }
 
-const applied = (state: State, entry: RegisterEntry, atMs: number): State => {
+const applied = (state: State, entry: RegistryEntry, atMs: number): State => {
   if (entry.kind === 'adopted') return { ...state, adoption: 'done' };
   if (entry.kind === 'outrun') return { ...state, isOutrun: true };
   if (entry.kind !== 'target') throw tooNew();
