@@ -145,8 +145,8 @@ export const machineBugs = {
     change: [
       {
         file: services('machines/local-machine'),
-        find: 'this.replica.smId, query, options });',
-        replace: "this.replica.smId, query, options: { ...options, consistency: 'local' } });",
+        find: 'this.group.read(options,',
+        replace: "this.group.read({ ...options, consistency: 'local' },",
       },
     ],
     detectors: [probe('staleView')],

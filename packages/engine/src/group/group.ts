@@ -24,7 +24,7 @@ import type { ExecutorHost } from '../execution/types.ts';
 import { Executor } from '../execution/executor.ts';
 import { GuardedReplica } from '../driver/guarded-replica.ts';
 import { reasonOf } from '../util/errors.ts';
-import type { DrivenGroup, EndCode, GroupParts, GroupShared } from './types.ts';
+import type { EndCode, GroupParts, GroupShared } from './types.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import { eventHandlers, type EventHandlers } from './events.ts';
 import { GroupLeadership } from './leadership.ts';
@@ -52,7 +52,7 @@ import { LogRepair } from '../recovery/log-repair.ts';
 import { Timestamps } from '../peers/timestamps.ts';
 import { Waiters } from '../requests/waiters.ts';
 
-export class Group implements DrivenGroup, GroupView, ExecutorHost, ServedGroup {
+export class Group implements Driven, GroupView, ExecutorHost, ServedGroup {
   dueMs = Infinity;
   heapIndex = -1;
   marked = false;

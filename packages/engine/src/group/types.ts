@@ -8,13 +8,10 @@ import type { NodeContext } from '../context/node-context.ts';
 import type { Balanced } from '../leadership/balancer.ts';
 import type { ClockWarnings } from '../peers/clock-warnings.ts';
 import type { Coalescing } from '../driver/coalescing.ts';
-import type { Due } from '../util/deadlines.ts';
-import type { Driven, Driver } from '../driver/driver.ts';
+import type { Driver } from '../driver/driver.ts';
 import type { Candidate } from '../leadership/elections.ts';
 import type { FrameworkMachine } from '../execution/framework-state.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
-import type { ReplicaGuard } from '../driver/guarded-replica.ts';
-import type { GateTarget } from '../driver/durability-gate.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
 import type { LeaseClock } from '../peers/lease-clock.ts';
 import type { Tuning } from '../api/tuning.ts';
@@ -22,9 +19,6 @@ import type { TypedMachines } from '../audits/types.ts';
 import type { PeerSender } from '../peers/peer-sender.ts';
 import type { ProposalGate } from '../requests/proposal-gate.ts';
 import type { SlowProposals } from '../requests/slow-proposals.ts';
-
-/** A group as driver/ sees it: its turns, its deadline, the inputs of its replica, and its durable effects. */
-export interface DrivenGroup extends Driven, Due, ReplicaGuard, GateTarget {}
 
 /** What a group reports to its node. */
 export interface GroupListener {

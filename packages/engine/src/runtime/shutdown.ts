@@ -3,6 +3,7 @@
  * closed.
  */
 
+import { sleep } from '../util/sleep.ts';
 import type { Components } from './components.ts';
 
 /**
@@ -93,7 +94,7 @@ export class Shutdown {
     const { clock } = node;
     const untilMs = clock.monotonicMs() + node.options.tuning.campaignTimeoutMs;
     while (leaving.some((group) => group.leads) && clock.monotonicMs() < untilMs) {
-      await new Promise<void>((resolve) => void clock.setTimer(HAND_OVER_CHECK_MS, resolve));
+      await sleep(clock, HAND_OVER_CHECK_MS);
     }
   }
 

@@ -4,7 +4,7 @@ import type { Clock } from '@gaios/sm-base';
 
 const CHECK_MS = 5;
 
-export const sleep = (clock: Clock, delayMs: number): Promise<void> =>
+export const sleep = (clock: Pick<Clock, 'setTimer'>, delayMs: number): Promise<void> =>
   new Promise((resolve) => void clock.setTimer(delayMs, resolve));
 
 /** For short waits on conditions that many events can change. */

@@ -5,7 +5,7 @@
  */
 
 import { GaiosError, type Clock, type Random } from '@gaios/sm-base';
-import type { Runtime } from '@gaios/engine/internal';
+import { sleep, type Runtime } from '@gaios/engine/internal';
 import { byTable, type Load, type LoadRow, type MachineServices } from '@gaios/services/internal';
 
 /** The answer of `GET /top`. Each table has the rows with the most time and those with the most calls, by time. */
@@ -99,7 +99,7 @@ export class ClusterLoad {
           if (code !== 'UNAVAILABLE') break;
         }
       }
-      await new Promise<void>((resolve) => void clock.setTimer(RETRY_MS, resolve));
+      await sleep(clock, RETRY_MS);
     }
     return 'did not answer';
   }

@@ -7,7 +7,7 @@ import { decodeState, encodeValue, VALUE_BYTES_MAX } from '@gaios/codec';
 import type { EffectRef, StoredEffect } from '@gaios/machine';
 import type { EffectOutcome } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
-import type { Due } from '@gaios/engine/internal';
+import { sleep, type Due } from '@gaios/engine/internal';
 import { GiveUp, type Performer } from '../../api/machine-types.ts';
 import { SparseLog } from '../../util/sparse-log.ts';
 import { EffectLine, type Turn } from './effect-line.ts';
@@ -285,7 +285,7 @@ export class EffectRunner implements Due {
         this.#performed.splice(0, effects.length);
       } catch {
         if (this.#isStopped) break;
-        await new Promise<void>((resolve) => void machine.shared.clock.setTimer(BACKOFF_MIN_MS, resolve));
+        await sleep(machine.shared.clock, BACKOFF_MIN_MS);
       }
     }
     this.#isRemoving = false;
