@@ -124,14 +124,18 @@ test('the sweep finds a change without a hint', async () => {
   expect(got[LAST]).toBe(1);
 });
 
-test('a sweep that outlasts the requests reaches every view, while wrong hints never pause', async () => {
-  const { board, cluster, done, runs } = await startWatching(MemoryNumbers, 'of');
+const countEachRunAs = (ms, runs) => {
   const turn = Reflect.get(Poll.prototype, 'turn');
-  // Each run counts as 10 ms, so a sweep takes 16 s.
   jest.spyOn(Poll.prototype, 'turn').mockImplementation(function () {
     const { length } = runs;
-    return turn.call(this) + 10 * (runs.length - length);
+    return turn.call(this) + ms * (runs.length - length);
   });
+};
+
+test('a sweep that outlasts the requests reaches every view, while wrong hints never pause', async () => {
+  const { board, cluster, done, runs } = await startWatching(MemoryNumbers, 'of');
+  // A sweep takes 16 s.
+  countEachRunAs(10, runs);
   runs.length = 0;
   for (const _ of range(100)) {
     await done(board.touch(range(10)));
@@ -139,6 +143,23 @@ test('a sweep that outlasts the requests reaches every view, while wrong hints n
   }
   expect(new Set(runs).size).toBe(VIEWS + 1);
   expect(runs.filter((at) => at === 5).length).toBeGreaterThan(20);
+});
+
+test('a watcher that asks again just after its run misses no sweep', async () => {
+  const { board, cluster, done, runs, got } = await startWatching(MemoryNumbers, 'of', (at) =>
+    Math.min(at, 97),
+  );
+  await done(board.write('key 97'));
+  await cluster.advance(100);
+  expect(got.slice(97, VIEWS)).toEqual([1, 1, 1]);
+  // A sweep takes 20 s.
+  countEachRunAs(40, runs);
+  runs.length = 0;
+  for (const _ of range(50)) {
+    await done(board.touch(null));
+    await cluster.advance(1_000);
+  }
+  expect(runs.filter((at) => at === 97).length).toBeGreaterThan(1);
 });
 
 test('no hints are collected once the watchers have gone', async () => {

@@ -51,6 +51,7 @@ export class LiveViews implements Due {
   /** The machine's count of changes when they were last woken. */
   #changes = 0;
   #requests = 0;
+  #places = 0;
 
   constructor(machine: Machine) {
     this.#machine = machine;
@@ -88,7 +89,12 @@ export class LiveViews implements Due {
         ended: () => {
           this.#polls.delete(poll);
           this.#waiting.delete(poll);
-          if (poll.place !== undefined) this.#vacant.set(keys.own, poll.place);
+          // Equal watchers keep their earliest place. Otherwise the sweep might never reach any of them.
+          if (
+            poll.place !== undefined &&
+            poll.place.number < (this.#vacant.get(keys.own)?.number ?? Infinity)
+          )
+            this.#vacant.set(keys.own, poll.place);
           deadlines.remove(poll);
           signal?.removeEventListener('abort', poll.onDue);
         },
@@ -107,6 +113,8 @@ export class LiveViews implements Due {
     const kept = this.#results.find(keys);
     poll.follow(kept?.view);
     if (kept?.tag !== after.seen) poll.promote(machine.shared.liveQueues.onNode, LANES.strong);
+    // Otherwise its turn would only raise the floor, and it would wait for a second sweep.
+    else if (kept.changes >= poll.floor) poll.floor = changes;
     this.#enqueue(poll);
     return poll.answer;
   }
@@ -145,7 +153,8 @@ export class LiveViews implements Due {
     const queue = this.#machine.shared.liveQueues.onNode;
     if (poll.view !== undefined) poll.promote(queue, this.hints.laneOf(poll.view));
     if (poll.place !== undefined) return;
-    const place: Place = { subject: poll.subject, poll, run: () => this.#sweep(place) };
+    const number = this.#places++;
+    const place: Place = { number, subject: poll.subject, poll, run: () => this.#sweep(place) };
     queue.add((poll.place = place));
   }
 

@@ -22,6 +22,8 @@ export interface PollParts {
 }
 
 export interface Place extends Job {
+  /** An earlier place has a lower number. */
+  readonly number: number;
   poll: Poll;
 }
 
