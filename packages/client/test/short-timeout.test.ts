@@ -59,6 +59,19 @@ test('a client that only watches pings four times a second, and still follows', 
   expect(await cluster.complete(next, 500)).toMatchObject({ value: { event: 7 } });
 });
 
+test('watchers ask ever more rarely while there is no quorum', async () => {
+  const { cluster, leader, journal, sent } = await start();
+  const watchers = [journal.watch(), journal.live('entries')];
+  await cluster.complete(watchers[1].next());
+  for (const each of watchers) void each.next();
+  await cluster.advance(100);
+  for (const nodeId of cluster.nodeIds) if (nodeId !== leader) cluster.crash(nodeId);
+  sent.requests = 0;
+  await cluster.advance(1_500);
+  expect(sent.requests).toBeGreaterThan(watchers.length);
+  expect(sent.requests).toBeLessThanOrEqual(12 * watchers.length);
+});
+
 test.each([false, true])(
   'repeats nothing when its link turns slow (a follower is cut off: %s)',
   async (isCut) => {

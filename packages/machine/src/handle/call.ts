@@ -12,9 +12,12 @@ export type CallerClock = Pick<Clock, 'monotonicMs' | 'setTimer'>;
 
 const BACKOFF_MAX_MS = 250;
 
-/** The wait before an attempt that follows `failures` failed ones, ms. It grows slowly from 20 ms on, since it adds to a failover. */
+/** The wait before an attempt that follows `failures` failed ones, ms. It doubles, since thousands of watchers fail together. */
+export const watcherBackoffMs = (failures: number): number => Math.min(BACKOFF_MAX_MS, 2 ** (failures + 1));
+
+/** The same for a call. It grows slowly from 20 ms on, since it adds to a failover. */
 export const backoffMs = (failures: number): number =>
-  Math.min(BACKOFF_MAX_MS, 2 ** (failures + 1), Math.round(16 * 1.1 ** failures));
+  Math.min(watcherBackoffMs(failures), Math.round(16 * 1.1 ** failures));
 
 export class Call {
   isOver = false;

@@ -3,7 +3,7 @@
 import { GaiosError } from '@gaios/sm-base';
 import type { AttemptOptions, LiveAnswer } from '../protocol/service.ts';
 import { isSilence, notRepeated } from '../protocol/silences.ts';
-import { backoffMs, resultOf, type CallerClock } from './call.ts';
+import { watcherBackoffMs, resultOf, type CallerClock } from './call.ts';
 import { CallError, isTransient } from './errors.ts';
 import type { WatchingCallers } from './own-commands.ts';
 import type { Signals } from './signals.ts';
@@ -164,7 +164,9 @@ export class LiveWatcher implements AsyncIterableIterator<unknown> {
 
   async #backOff(): Promise<void> {
     if (this.#stop.signal.aborted) return;
-    await new Promise<void>((resolve) => void this.#parts.clock.setTimer(backoffMs(this.#failures), resolve));
+    await new Promise<void>(
+      (resolve) => void this.#parts.clock.setTimer(watcherBackoffMs(this.#failures), resolve),
+    );
   }
 
   #tell(isConnected: boolean): void {

@@ -4,7 +4,7 @@ import { decodeState } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';
 import { cursorsOf } from '../protocol/cursor.ts';
 import type { AttemptOptions, EventPage } from '../protocol/service.ts';
-import { backoffMs, type CallerClock } from './call.ts';
+import { watcherBackoffMs, type CallerClock } from './call.ts';
 import { CallError, isTransient } from './errors.ts';
 import type { Signals } from './signals.ts';
 import type { WatchedEvent } from './types.ts';
@@ -102,7 +102,7 @@ export class Watcher implements AsyncIterableIterator<WatchedEvent<unknown>> {
         if (!isTransient(error) || (isBeyondLimit(error) && !this.#isAdmitted))
           throw new CallError(error, 'not-executed');
       }
-      await new Promise<void>((resolve) => void clock.setTimer(backoffMs(failures), resolve));
+      await new Promise<void>((resolve) => void clock.setTimer(watcherBackoffMs(failures), resolve));
     }
     return undefined;
   }
