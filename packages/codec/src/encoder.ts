@@ -248,7 +248,9 @@ export class Encoder {
   }
 
   private writeDate(date: Date): void {
-    if (keysOf(date).length > 0) this.refuse('it is a Date with properties; keep them beside the Date');
+    // The dates of fake timers have a constructor of their own.
+    if (keysOf(date).some((key) => key !== 'constructor' || !('isFake' in Date)))
+      this.refuse('it is a Date with properties; keep them beside the Date');
     this.hasDates = true;
     this.writer.date(this.options.pinned?.leafOf(date) ?? date);
   }

@@ -35,6 +35,8 @@ const classOf = (prototype: object | null): { readonly name: string } | undefine
 const kindOfPrototype = (prototype: object | null): Kind | undefined => {
   if (prototype !== null && Object.hasOwn(prototype, STAND_IN))
     return kindOfPrototype(prototypeOf(prototype));
+  // The fake timers of Jest and Vitest replace `Date` with a subclass.
+  if (prototype === Date.prototype) return 'date';
   const type = classOf(prototype);
   if (prototype === null || type === undefined) return undefined;
   if (type.name === 'Buffer')

@@ -186,6 +186,17 @@ test('SQL has the time of the test', async () => {
   expect(await machines.machine(Clock).now()).toBe('2030-01-02 00:00:00');
 });
 
+test('the dates of fake timers are dates in arguments, states and results', async () => {
+  class Stamps extends InMemory {
+    static smId = 1;
+    stamp = this.command(z.date(), (date) => this.write([date, new Date()]));
+  }
+  jest.useFakeTimers({ now: 3 });
+  const stamps = start([Stamps], { nowMs: 7 }).machine(Stamps);
+  await stamps.stamp(new Date());
+  expect((await stamps.lines())[0].map((date) => date.getTime())).toEqual([3, 7]);
+});
+
 class Spin extends InMemory {
   static smId = 1;
   begin = this.command(() => this.again.set('', 0));
