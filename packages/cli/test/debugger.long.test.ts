@@ -1,6 +1,8 @@
 /** `gaios dev` and `gaios serve` under a debugger. */
 
+import { once } from 'node:events';
 import { readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
@@ -100,6 +102,7 @@ test('with --inspect, each call stops once, outlasts its timeout, and stops on t
   // A view that was as slow would otherwise run in a reader.
   expect(await stopOnce(editor, notes.count('b'), 'text')).toEqual(['b', 0]);
   expect(project.process.out.match(/ELECTED/g)).toHaveLength(1);
+  expect(project.process.out + project.process.err).not.toContain('was slow');
 
   await project.edit(`\n\n${MACHINES}`);
   expect(editor.stops).toHaveLength(5);
@@ -108,7 +111,14 @@ test('with --inspect, each call stops once, outlasts its timeout, and stops on t
 });
 
 test('NODE_OPTIONS and a preload work too, and the data moves between three nodes and one', async () => {
-  await dev([], { NODE_OPTIONS: '--inspect=0' });
+  // Under `npm run`, npm itself has the port.
+  const npm = createServer().listen(0, '127.0.0.1').unref();
+  await once(npm, 'listening');
+  await dev([], { NODE_OPTIONS: `--inspect=${npm.address().port}` });
+  npm.close();
+  await project.edit(`\n${MACHINES}`);
+  const [first, ...later] = project.process.err.match(/(?<=listening on ws:..)[^/]+/g);
+  expect(later).toEqual([first]);
   expect(await stopOnce(await attach(), client.machine(1).pay(1), 'cents')).toEqual([1, 1]);
   await client.close();
   expect(await project.process.signal('SIGINT')).toBe(0);

@@ -45,7 +45,7 @@ export const registerDev: Register = (parent, io) => {
   );
   command.action(async (path: string | undefined, flags: Flags) => {
     const { fromBackup } = flags;
-    const inspector = handOverInspector();
+    const inspector = await handOverInspector();
     // Each replica would stop at the same breakpoint.
     const nodes = await devNodes(flags.port, inspector && 1);
     const isKept = flags.dataDir !== undefined;

@@ -92,6 +92,8 @@ export class HandlerTimes {
   /** A plain line and no event, since the console shows events to readers who may not see the subject. */
   #logSlow(kind: HandlerKind, name: string, caller: Uint8Array | undefined, ms: number): void {
     const { facts, replica, shared } = this.#machine;
+    // It has probably waited at a breakpoint.
+    if (shared.options.development && shared.userCode.isDebugged) return;
     const { slowLines } = shared.observation;
     const key = `${facts.smId}/${name}`;
     const last = slowLines.get(key);
