@@ -54,6 +54,14 @@ const block = (members) =>
         .map(([, text]) => indent(text))
         .join('\n')}\n}`;
 
+const union = (texts) => {
+  const members = texts.toSorted(byText);
+  const line = members.join(' | ');
+  return line.length <= UNION_CHARACTERS_MAX
+    ? line
+    : `\n${members.map((each) => indent(`| ${each}`)).join('\n')}`;
+};
+
 /** What is between the children of a node: keywords and punctuation. */
 const withoutComments = (text) => text.replaceAll(/\/\*[^]*?\*\/|\/\/.*/g, '').replaceAll(/\s+/g, ' ');
 
@@ -116,7 +124,10 @@ class Report {
     const visible = members
       .filter(({ member }) => ts.isConstructorDeclaration(member) || !has(member, hidden))
       .filter(({ member }) => member.name === undefined || !ts.isPrivateIdentifier(member.name))
-      .map(({ member, bound }) => [this.#key(member), this.#text(member, bound)]);
+      .map(({ member, bound, isRow }) => [
+        this.#key(member),
+        isRow ? this.#option(member) : this.#text(member, bound),
+      ]);
     const kind = ts.isClassDeclaration(node) ? 'class' : 'interface';
     const abstract = has(node, ts.ModifierFlags.Abstract) ? 'abstract ' : '';
     const parameters = node.typeParameters?.map((each) => this.#text(each, new Map())).join(', ');
@@ -131,6 +142,11 @@ class Report {
     const clause = node.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword);
     for (const base of clause?.types ?? []) {
       const symbol = this.#symbolAt(base.expression);
+      if (symbol?.name === 'OptionsOf') {
+        const [table] = this.#symbolAt(base.typeArguments[0].typeName).declarations;
+        members.push(...table.members.map((member) => ({ member, bound, isRow: true })));
+        continue;
+      }
       const declaration = isOwn(symbol) ? symbol.declarations.find(hasMembers) : undefined;
       if (declaration === undefined) {
         bases.push(this.#text(base, bound));
@@ -143,6 +159,17 @@ class Report {
       bases.push(...(isNamed ? [this.#text(base, bound)] : inherited.bases));
     }
     return { bases, members };
+  }
+
+  /** The property that `OptionsOf` makes of a row such as `zone: Row<string>`. */
+  #option({ name, type: row }) {
+    const [type] = row.typeArguments;
+    const textOf = (each) => this.#text(each, new Map());
+    if (row.typeName?.text === 'RequiredRow') return `readonly ${name.text}: ${textOf(type)};`;
+    const members = (ts.isUnionTypeNode(type) ? type.types : [type]).map((each) =>
+      ts.isFunctionTypeNode(each) ? `(${textOf(each)})` : textOf(each),
+    );
+    return `readonly ${name.text}?: ${union([...members, 'undefined'])};`.replace(' \n', '\n');
   }
 
   #bind(declaration, base, bound) {
@@ -173,13 +200,7 @@ class Report {
     if (ts.isTypeLiteralNode(node)) {
       return block(node.members.map((each) => [this.#key(each), this.#text(each, bound)]));
     }
-    if (ts.isUnionTypeNode(node)) {
-      const members = node.types.map((each) => this.#text(each, bound)).toSorted(byText);
-      const line = members.join(' | ');
-      return line.length <= UNION_CHARACTERS_MAX
-        ? line
-        : `\n${members.map((each) => indent(`| ${each}`)).join('\n')}`;
-    }
+    if (ts.isUnionTypeNode(node)) return union(node.types.map((each) => this.#text(each, bound)));
     if (ts.isImportTypeNode(node) && node.qualifier !== undefined) {
       const types = node.typeArguments?.map((each) => this.#text(each, bound)).join(', ');
       return `${node.isTypeOf ? 'typeof ' : ''}${this.#text(node.qualifier, bound)}${types ? `<${types}>` : ''}`;

@@ -13,6 +13,7 @@ export type {
   CheckpointStatus,
 } from './api/checkpoint-types.ts';
 export { bounded, session } from './api/consistency.ts';
+export { type EngineOptions, engineRows } from './api/engine-options.ts';
 export type { ForkStatus } from './api/fork-types.ts';
 export { callHook, guardLogger, guardMetrics } from './api/hooks.ts';
 export { GROUP_COUNT_MAX, GROUP_MAX, INSTANCE_MAX, NODE_ID_MAX, TIMEOUT_MAX_MS } from './api/limits.ts';
@@ -24,15 +25,17 @@ export {
   type MetricRow,
   type Reading,
 } from './api/metrics.ts';
-export {
-  boolShape,
-  isObject,
-  objectShape,
-  type Shapes,
-  textShape,
-  type Violation,
-  whatIs,
-} from './api/option-shapes.ts';
+export { booleanRow, checkFields, collect, isObject, must, whatIs, withDefaults } from './api/option-rows.ts';
+export type {
+  Defaulted,
+  OptionsOf,
+  Report,
+  Row,
+  Rows,
+  RowWithDefault,
+  SettingType,
+  Violation,
+} from './api/option-rows.ts';
 export {
   type CheckedOptions,
   checkEngineOptions,
@@ -55,7 +58,6 @@ export type {
   EngineApi,
   EngineEvents,
   EngineGroupStatus,
-  EngineOptions,
   EnginePorts,
   EngineStatus,
   GroupChange,

@@ -194,7 +194,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       release &&
       releasedMachines(release, options, this.telemetry, (...added) => this.addStateMachine(...added));
     const callbacks = userCallbacks(options, this.telemetry);
-    this.#watchdog = openWatchdog(options, ports, this.telemetry);
+    this.#watchdog = openWatchdog(options, checked, ports, this.telemetry);
     const watchdog = options.ports?.watchdog ?? this.#watchdog;
     const ends = new Map([...stored].map(([groupIdx, replica]) => [groupIdx, endOf(replica)]));
     const start = { unfinished: watchdog?.unfinished, endOf: (groupIdx: number) => ends.get(groupIdx) ?? 0 };
@@ -228,7 +228,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     });
     this.backups = backupsOf(this.runtime, this.#node, options.backups);
     this.purges = new NodePurges(this.runtime, options.purges, async () => this.backups.schedule?.oldest());
-    this.admin = await openAdmin(this.#node, options, this.#certificate?.tls, {
+    const adminOptions = { ...options, adminShowsValues: checked.adminShowsValues };
+    this.admin = await openAdmin(this.#node, adminOptions, this.#certificate?.tls, {
       nodesOnRecord: () => [...checked.nodes, ...ports.transport.peers()],
       ...ports,
       checkpoints,

@@ -77,6 +77,7 @@ export {
   hasMoved,
   makeReleased,
   ReleaseRegistry,
+  RELEASE_DEFAULTS,
   RELEASES_SM_ID,
   type ListedMachine,
   type ListedMember,

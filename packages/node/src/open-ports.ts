@@ -23,14 +23,14 @@ export const openPorts = async (
   whyUnknown: Runtime['whyUnknown'],
   tls: TlsSource | undefined,
 ): Promise<RuntimePorts> => {
-  const { ports = {}, dataDir = '', synchronous = 'full', largeValueMode = false } = options;
-  const { nodeId } = checked;
+  const { ports = {}, dataDir = '' } = options;
+  const { nodeId, synchronous, largeValueMode } = checked;
   const clock = ports.clock ?? systemClock;
   const random = ports.random ?? systemRandom();
   // Created before the storage opens the folder, since its options may be wrong.
   const transport = ports.transport ?? makeTransport(options, checked, { clock, random, whyUnknown }, tls);
   const thread = largeValueMode ? 'worker' : 'main';
-  const ifMoved = options.ifMoved === 'rebuild' ? 'replace' : (options.ifMoved ?? 'replace');
+  const ifMoved = checked.ifMoved === 'rebuild' ? 'replace' : checked.ifMoved;
   const storage =
     ports.storage ?? (await SqliteLogStorage.open({ dataDir, nodeId, synchronous, thread, ifMoved }));
   return { clock, random, transport, storage };

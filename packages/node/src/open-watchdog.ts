@@ -1,7 +1,7 @@
 /** The watchdog of a node that runs in real time, on a real folder. */
 
 import { systemClock, type RuntimePorts } from '@gaios/engine/internal';
-import type { NodeOptions } from '@gaios/operations/internal';
+import type { CheckedNodeOptions, NodeOptions } from '@gaios/operations/internal';
 import { ProcessWatchdog } from '@gaios/services/internal';
 import type { Logger } from '@gaios/sm-base';
 
@@ -9,7 +9,8 @@ import type { Logger } from '@gaios/sm-base';
 const TRIAL_LIMIT_MS = 600_000;
 
 export const openWatchdog = (
-  { dataDir, ports: given, handlerLimitMs = 0, migrationLimitMs }: NodeOptions,
+  { dataDir, ports: given, migrationLimitMs }: NodeOptions,
+  { handlerLimitMs }: CheckedNodeOptions,
   { clock, storage }: RuntimePorts,
   logger: Logger,
 ): ProcessWatchdog | undefined => {

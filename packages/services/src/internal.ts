@@ -24,12 +24,13 @@ export {
 export type { ReleasesStatus, ReleaseTarget, ReleaseWait } from './api/release-types.ts';
 export { clientMetricRows, machineMetricRows } from './api/service-metrics.ts';
 export {
-  checkedServiceOptions,
   type CheckedServiceOptions,
-  serviceShapes,
+  RELEASE_DEFAULTS,
+  type ServiceOptions,
+  serviceRows,
   serviceViolations,
 } from './api/service-options.ts';
-export type { GroupStatus, ServiceEvents, ServiceOptions, ServicePorts } from './api/service-types.ts';
+export type { GroupStatus, ServiceEvents, ServicePorts } from './api/service-types.ts';
 export type { GivenUpHandler, SkipChoices, SkipResult } from './api/skip-types.ts';
 export type { HandlerRun, UnfinishedHandler, Watchdog } from './api/watchdog.ts';
 export type { ListedMachine, ListedMember } from './catalog/catalog.ts';

@@ -2,6 +2,7 @@
 
 import { warningsOf } from '@gaios/releases/internal';
 import { printable } from 'gaios';
+import { RELEASE_DEFAULTS } from 'gaios/internal';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import { loadMachines, ModuleFailure } from '../module/machines-module.ts';
@@ -16,8 +17,6 @@ interface Flags {
   readonly helpTuning?: true;
   readonly json?: true;
 }
-
-const HANDLER_LIMIT = '10s';
 
 const MORE_HELP =
   '\nEach flag can also be set as an environment variable (GAIOS_DATA_DIR) or as a key in the config file (dataDir).\n' +
@@ -59,7 +58,7 @@ export const registerServe: Register = (parent, io) => {
       throw usageError(`--label names a release, but ${module.name} does not export \`machines\``);
     const options = optionsOf({
       ...sources,
-      defaults: { ...sources.defaults, ...(module.built && { handlerLimitMs: HANDLER_LIMIT }) },
+      defaults: { ...sources.defaults, ...(module.built && RELEASE_DEFAULTS) },
       clients: module.clients,
       writeLog: (line) => io.out(line),
     });

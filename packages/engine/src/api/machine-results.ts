@@ -5,7 +5,7 @@
 
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import { abandon } from './hooks.ts';
-import { whatIs } from './option-shapes.ts';
+import { whatIs } from './option-rows.ts';
 
 export interface Asked {
   readonly groupIdx: number;

@@ -1,30 +1,24 @@
 /** Checks the options of `Node.run` and fills in defaults. Reports all violations at once. */
 
 import { GaiosError, isSameAddress, parseAddress } from '@gaios/sm-base';
-import { GROUP_KIND_LENGTH_MAX, GROUP_KINDS_MAX } from '@gaios/config-sm';
 import { countedMs } from '@gaios/master';
 import { reasonOf } from '../util/errors.ts';
-import { GROUP_COUNT_MAX, NODE_ID_MAX, PRIORITY_MAX, SLEEP_SLACK_MS } from './limits.ts';
-import type { NodeAddress, EngineOptions } from './types.ts';
+import { engineRows, nameRule, nodeIdRule, type EngineOptions } from './engine-options.ts';
+import { PRIORITY_MAX, SLEEP_SLACK_MS } from './limits.ts';
+import type { NodeAddress } from './types.ts';
 import { abandon, callHook, guardLogger } from './hooks.ts';
-import { shapeViolations, whatIs, type Shapes, type Violation } from './option-shapes.ts';
+import { checkValues, collect, isObject, must, whatIs, withDefaults } from './option-rows.ts';
+import type { Defaulted, Report, Rows, Violation } from './option-rows.ts';
 import { isThenable } from '../util/thenable.ts';
 import { optionRelations, optionRows, type OptionName, type OptionRow, type Tuning } from './tuning.ts';
 
 /** The options as the rest of the package uses them. */
-export interface CheckedOptions {
+export interface CheckedOptions extends Omit<Defaulted<typeof engineRows>, 'masterPriority' | 'useMaster'> {
   readonly nodeId: number;
   readonly nodes: readonly (NodeAddress & { readonly role: 'voter' | 'learner' })[];
-  readonly clusterName: string;
   readonly zone: string | undefined;
-  readonly groupCount: number;
   readonly groupKinds: readonly string[] | undefined;
-  readonly changeValueBeforePropose: boolean;
-  readonly bootstrap: boolean;
-  readonly leaseReads: boolean;
   readonly masterPriority: (groupIdx: number) => number;
-  readonly balanceMasters: boolean;
-  readonly useCheckpointReplayer: boolean;
   readonly followNodeId: number | undefined;
   readonly useMaster: (groupIdx: number) => boolean;
   /** The rows of `tuning` that the user has set. Some defaults adapt to the state or the load, and these must not. */
@@ -34,8 +28,6 @@ export interface CheckedOptions {
 
 /** Each pair of nodes has its own connections and heartbeats, and Paxos groups are small. */
 const NODES_MAX = 128;
-const CLUSTER_NAME_MAX = 128;
-const ZONE_LENGTH_MAX = 128;
 const CHECKPOINT_SEND_BYTES_MIN = 32 * 1024;
 export const SECRET_BYTES_MIN = 16;
 /** A change needs two. Each further one may cost a dial. */
@@ -46,45 +38,39 @@ const SUPPORT_OPTIONS = ['tuning.heartbeatIntervalMs', 'tuning.electionTimeoutMs
 
 const names = Object.keys(optionRows) as OptionName[];
 
-interface ValueChecks {
-  readonly priorities: number[];
-  readonly tuning: Tuning;
-}
-
-/** The checks of the options that are not the engine's. */
-export interface OtherOptions<Options> {
-  readonly shapes: Shapes<Omit<Options, keyof EngineOptions>>;
-  violations(options: Options): readonly Violation[];
-}
-
-/** @throws GaiosError INVALID_OPTIONS; `facts.violations` lists everything that is wrong */
+/**
+ * @param rows the rows of all options, including the engine's
+ * @param otherViolations the checks of the layers above that involve several options
+ * @throws GaiosError INVALID_OPTIONS; `facts.violations` lists everything that is wrong
+ */
 export const checkEngineOptions = <Options extends EngineOptions>(
   options: Options,
-  others: OtherOptions<Options>,
+  rows: Rows,
+  otherViolations: (options: Options) => readonly Violation[],
 ): CheckedOptions => {
-  const misshapen = shapeViolations(options, others.shapes);
+  if (!isObject(options))
+    throw invalidOptions([{ option: 'options', value: whatIs(options), problem: 'must be an object' }]);
+  const misshapen = collect('', (report) => checkShapes(rows, options, report));
   const bad = new Set(misshapen.map(({ option }) => option));
   // The other checks rely on correct types. They run without the misshapen options, to find what else is wrong.
-  const sound = bad.size === 0 ? options : without(options, bad);
-  const more: Violation[] = [];
-  const { priorities, tuning } = checkValues(sound, others, more);
-  const rest = more.filter(({ option }) => !bad.has(/^\w*/.exec(option)?.[0] ?? ''));
-  const violations = [...misshapen, ...(bad.has('options') ? [] : rest)];
+  const sound: Options = bad.size === 0 ? options : without(options, bad);
+  const more = collect('', (report) => {
+    checkValues(rows, sound, report);
+    for (const check of [checkLocation, checkNodes, checkSecret, checkFollowed]) check(sound, report);
+  });
+  more.push(...otherViolations(sound));
+  const priorities = checkPriorities(sound, more);
+  const tuning = checkTuning(sound, more);
+  const violations = [...misshapen, ...more.filter(({ option }) => !bad.has(/^\w*/.exec(option)?.[0] ?? ''))];
   if (violations.length > 0) throw invalidOptions(violations);
   return {
+    ...withDefaults(engineRows, options),
     nodeId: options.nodeId,
     nodes: options.nodes.map((node) => ({ ...node, role: node.role ?? 'voter' })),
-    clusterName: options.clusterName ?? 'gaios',
     // A name that was read from a file must be the same zone as one that was typed.
     zone: options.zone?.trim(),
-    groupCount: options.groupCount ?? 1,
     groupKinds: options.groupKinds,
-    changeValueBeforePropose: options.changeValueBeforePropose ?? false,
-    bootstrap: options.bootstrap ?? true,
-    leaseReads: options.leaseReads ?? true,
     masterPriority: (groupIdx) => priorities[groupIdx] ?? laterPriority(options, priorities, groupIdx),
-    balanceMasters: options.balanceMasters ?? false,
-    useCheckpointReplayer: options.useCheckpointReplayer ?? true,
     followNodeId: options.followNodeId,
     useMaster: (groupIdx) => usesMaster(options, groupIdx),
     tuned: [...Object.entries(options.tuning ?? {}), ['timeoutMs', options.timeoutMs]].flatMap(
@@ -94,31 +80,21 @@ export const checkEngineOptions = <Options extends EngineOptions>(
   };
 };
 
-/** `options` may be of any type here. */
-const without = <Options extends object>(
-  options: Options | undefined,
-  gone: ReadonlySet<string>,
-): Options => {
-  const rest = Object.entries(options ?? {}).filter(([name]) => !gone.has(name));
-  return Object.fromEntries(rest) as Options;
+const without = <Options extends object>(options: Options, gone: ReadonlySet<string>): Options =>
+  Object.fromEntries(Object.entries(options).filter(([name]) => !gone.has(name))) as Options;
+
+/** Unknown names are refused because a misspelt `secret` must not mean that there is none. */
+const checkShapes = (rows: Rows, options: object, report: Report): void => {
+  for (const [name, value] of Object.entries(options)) {
+    if (value === undefined) continue;
+    const shape = rows[name]?.shape;
+    if (!Object.hasOwn(rows, name)) report(name, whatIs(value), whyUnknown(name));
+    else if (shape?.is(value) === false) report(name, whatIs(value), shape.problem);
+  }
 };
 
-const checkValues = <Options extends EngineOptions>(
-  options: Options,
-  others: OtherOptions<Options>,
-  violations: Violation[],
-): ValueChecks => {
-  checkIdentity(options, violations);
-  checkNodes(options, violations);
-  checkSecurity(options, violations);
-  violations.push(...others.violations(options));
-  const priorities = checkPriorities(options, violations);
-  checkMaster(options, violations);
-  checkMembership(options, violations);
-  checkFollowed(options, violations);
-  checkGroups(options, violations);
-  return { priorities, tuning: checkTuning(options, violations) };
-};
+const whyUnknown = (name: string): string =>
+  Object.hasOwn(optionRows, name) ? 'is an option of `tuning`, not of `Node.run` itself' : 'is not an option';
 
 /** Checks a value against the bounds of its row, for the setters. @throws GaiosError INVALID_ARGUMENT */
 export const checkRow = (name: OptionName, value: number): number => {
@@ -145,82 +121,38 @@ const show = (value: unknown): string => {
   }
 };
 
-const isInteger = (value: unknown, min: number, max: number): boolean =>
-  Number.isInteger(value) && (value as number) >= min && (value as number) <= max;
-
-const checkIdentity = (options: EngineOptions, violations: Violation[]): void => {
-  const { nodeId, groupCount, clusterName, dataDir, ports, synchronous, stateMachines } = options;
-  if (!isInteger(nodeId, 1, NODE_ID_MAX)) {
-    violations.push({
-      option: 'nodeId',
-      value: nodeId,
-      problem: `must be an integer from 1 to ${NODE_ID_MAX}`,
-    });
-  }
-  if (groupCount !== undefined && !isInteger(groupCount, 1, GROUP_COUNT_MAX)) {
-    const problem = `must be an integer from 1 to ${GROUP_COUNT_MAX}`;
-    violations.push({ option: 'groupCount', value: groupCount, problem });
-  }
-  if (clusterName !== undefined && (clusterName.length < 1 || clusterName.length > CLUSTER_NAME_MAX)) {
-    const problem = `must have 1 to ${CLUSTER_NAME_MAX} characters`;
-    violations.push({ option: 'clusterName', value: clusterName, problem });
-  }
-  const zone = options.zone?.trim();
-  if (zone !== undefined && (zone.length < 1 || zone.length > ZONE_LENGTH_MAX)) {
-    violations.push({ option: 'zone', value: zone, problem: `must have 1 to ${ZONE_LENGTH_MAX} characters` });
-  }
-  if (ports?.storage === undefined && (typeof dataDir !== 'string' || dataDir === '')) {
-    violations.push({
-      option: 'dataDir',
-      value: dataDir,
-      problem: "is required: the folder for this node's data",
-    });
-  }
-  if (synchronous !== undefined && !['full', 'extra', 'off'].includes(synchronous)) {
-    violations.push({ option: 'synchronous', value: synchronous, problem: 'must be full, extra or off' });
-  }
-  if (stateMachines !== undefined && typeof stateMachines !== 'function') {
-    violations.push({
-      option: 'stateMachines',
-      value: stateMachines,
-      problem: 'must be a function of groupIdx',
-    });
-  }
+const checkLocation = ({ zone, dataDir, ports }: EngineOptions, report: Report): void => {
+  if (zone !== undefined && !nameRule.is(zone.trim())) report('zone', zone.trim(), nameRule.problem);
+  if (ports?.storage === undefined && (typeof dataDir !== 'string' || dataDir === ''))
+    report('dataDir', dataDir, "is required: the folder for this node's data");
 };
 
 /**
  * Asks for the priority of every initial group at once: a function that fails should do so here, not in an election.
  */
-const checkPriorities = (
-  { masterPriority, groupCount }: EngineOptions,
-  violations: Violation[],
-): number[] => {
-  const priorities: number[] = Array.from(
-    { length: isInteger(groupCount, 1, GROUP_COUNT_MAX) ? (groupCount as number) : 1 },
-    () => PRIORITY_MAX,
-  );
-  if (masterPriority === undefined) return priorities;
-  for (const groupIdx of priorities.keys()) {
-    const answer = askPriority(masterPriority, groupIdx);
+const checkPriorities = (options: EngineOptions, violations: Violation[]): number[] => {
+  const count = engineRows.groupCount.check?.is(options.groupCount) ? options.groupCount! : 1;
+  const priorities: number[] = [];
+  while (priorities.length < count) {
+    const answer = askPriority(options, priorities.length);
     if (typeof answer !== 'number') {
       violations.push(answer);
       break;
     }
-    priorities[groupIdx] = answer;
+    priorities.push(answer);
   }
   return priorities;
 };
 
-const askPriority = (
-  masterPriority: EngineOptions['masterPriority'],
-  groupIdx: number,
-): number | Violation => {
-  let problem = `must be an integer from 0 to ${PRIORITY_MAX}, also for group ${groupIdx}`;
+const askPriority = (options: EngineOptions, groupIdx: number): number | Violation => {
+  const { masterPriority = engineRows.masterPriority.default } = options;
+  const rule = must.beInteger(0, PRIORITY_MAX);
+  let problem = `${rule.problem}, also for group ${groupIdx}`;
   const value = callHook(
     () => (typeof masterPriority === 'function' ? masterPriority(groupIdx) : masterPriority),
     (error) => (problem += `; the function threw: ${reasonOf(error)}`),
   );
-  return isInteger(value, 0, PRIORITY_MAX) ? (value as number) : { option: 'masterPriority', value, problem };
+  return rule.is(value) ? (value as number) : { option: 'masterPriority', value, problem };
 };
 
 /**
@@ -229,7 +161,7 @@ const askPriority = (
  * error. A function that knows only the first groups may well throw.
  */
 const laterPriority = (options: EngineOptions, known: number[], groupIdx: number): number => {
-  const answer = askPriority(options.masterPriority ?? PRIORITY_MAX, groupIdx);
+  const answer = askPriority(options, groupIdx);
   if (typeof answer !== 'number') warn(options, 'the group gets the default priority', groupIdx, answer);
   const priority = typeof answer === 'number' ? answer : PRIORITY_MAX;
   known[groupIdx] = priority;
@@ -238,7 +170,7 @@ const laterPriority = (options: EngineOptions, known: number[], groupIdx: number
 
 /** If the user's function throws, the group does not start, as with `stateMachines`. */
 const usesMaster = (options: EngineOptions, groupIdx: number): boolean => {
-  const { useMaster = true } = options;
+  const { useMaster = engineRows.useMaster.default } = options;
   const value: unknown = typeof useMaster === 'function' ? useMaster(groupIdx) : useMaster;
   if (isThenable(value)) {
     abandon(value);
@@ -253,59 +185,25 @@ const warn = ({ logger }: EngineOptions, message: string, groupIdx: number, viol
     guardLogger(logger).log('warn', message, { groupIdx, error: invalidOptions([violation]) });
 };
 
-const checkGroups = ({ groupKinds, onGroupChange }: EngineOptions, violations: Violation[]): void => {
-  const isKind = (kind: unknown): boolean => typeof kind === 'string' && kind.length <= GROUP_KIND_LENGTH_MAX;
-  const areKinds = groupKinds === undefined || (Array.isArray(groupKinds) && groupKinds.every(isKind));
-  if (!areKinds || (groupKinds?.length ?? 0) > GROUP_KINDS_MAX) {
-    const problem = `must be at most ${GROUP_KINDS_MAX} strings of at most ${GROUP_KIND_LENGTH_MAX} characters`;
-    violations.push({ option: 'groupKinds', value: groupKinds, problem });
-  }
-  if (onGroupChange !== undefined && typeof onGroupChange !== 'function') {
-    violations.push({
-      option: 'onGroupChange',
-      value: onGroupChange,
-      problem: 'must be a function of the group',
-    });
-  }
-};
-
-const checkMaster = ({ useMaster, onMasterChange }: EngineOptions, violations: Violation[]): void => {
-  if (useMaster !== undefined && !['boolean', 'function'].includes(typeof useMaster)) {
-    const problem = 'must be true, false or a function of groupIdx';
-    violations.push({ option: 'useMaster', value: useMaster, problem });
-  }
-  if (onMasterChange !== undefined && typeof onMasterChange !== 'function') {
-    const problem = 'must be a function of groupIdx, node and version';
-    violations.push({ option: 'onMasterChange', value: onMasterChange, problem });
-  }
-};
-
-const checkMembership = ({ onMembershipChange }: EngineOptions, violations: Violation[]): void => {
-  if (onMembershipChange === undefined || typeof onMembershipChange === 'function') return;
-  const problem = 'must be a function of groupIdx, members and version';
-  violations.push({ option: 'onMembershipChange', value: onMembershipChange, problem });
-};
-
 /** Checks `followNodeId` against `nodes` only. The members in the log may be others by now, but are not known yet. */
-const checkFollowed = ({ followNodeId, nodeId, nodes }: EngineOptions, violations: Violation[]): void => {
+const checkFollowed = ({ followNodeId, nodeId, nodes }: EngineOptions, report: Report): void => {
   if (followNodeId === undefined) return;
-  const all: readonly NodeAddress[] = Array.isArray(nodes) ? nodes : [];
-  const add = (problem: string): void => {
-    violations.push({ option: 'followNodeId', value: followNodeId, problem });
-  };
-  if (!isInteger(followNodeId, 1, NODE_ID_MAX)) add(`must be an integer from 1 to ${NODE_ID_MAX}`);
-  else if (followNodeId === nodeId) add('is this node itself');
-  else if (!all.some((node) => node.nodeId === followNodeId)) add('is not among `nodes`');
-  if (all.some((node) => node.nodeId === nodeId && (node.role ?? 'voter') === 'voter'))
+  const all = nodes ?? [];
+  const add = (problem: string): void => report('followNodeId', followNodeId, problem);
+  if (nodeIdRule.is(followNodeId)) {
+    if (followNodeId === nodeId) add('is this node itself');
+    else if (!all.some((node) => node.nodeId === followNodeId)) add('is not among `nodes`');
+  }
+  if (all.some((node) => node.nodeId === nodeId && isVoter(node)))
     add('is only for learners, but `nodes` lists this node as a voter');
 };
 
-const checkNodes = (options: EngineOptions, violations: Violation[]): void => {
-  const nodes: readonly NodeAddress[] = Array.isArray(options.nodes) ? options.nodes : [];
-  if (nodes.length < 1 || nodes.length > NODES_MAX) {
-    const problem = `must name 1 to ${NODES_MAX} nodes`;
-    violations.push({ option: 'nodes', value: nodes.length, problem });
-  }
+const isVoter = ({ role }: NodeAddress): boolean => (role ?? 'voter') === 'voter';
+
+const checkNodes = (options: EngineOptions, report: Report): void => {
+  const nodes = options.nodes ?? [];
+  if (nodes.length < 1 || nodes.length > NODES_MAX)
+    report('nodes', nodes.length, `must name 1 to ${NODES_MAX} nodes`);
   // A transport that the user passed may have addresses of another form.
   const isReachable = (address: string): boolean =>
     options.ports?.transport !== undefined || parseAddress(address) !== undefined;
@@ -313,12 +211,8 @@ const checkNodes = (options: EngineOptions, violations: Violation[]): void => {
   const seenAddresses: string[] = [];
   for (const [index, node] of nodes.entries()) {
     const { nodeId, address, role, ...others } = node ?? {};
-    const option = `nodes[${index}]`;
-    const add = (field: string, value: unknown, problem: string): void => {
-      violations.push({ option: `${option}.${field}`, value, problem });
-    };
-    if (!isInteger(nodeId, 1, NODE_ID_MAX))
-      add('nodeId', nodeId, `must be an integer from 1 to ${NODE_ID_MAX}`);
+    const add: Report = (field, value, problem) => report(`nodes[${index}].${field}`, value, problem);
+    if (!nodeIdRule.is(nodeId)) add('nodeId', nodeId, nodeIdRule.problem);
     if (seenIds.has(nodeId)) add('nodeId', nodeId, 'is named twice');
     if (typeof address !== 'string' || address === '' || !isReachable(address))
       add('address', address, 'must be host:port');
@@ -329,27 +223,21 @@ const checkNodes = (options: EngineOptions, violations: Violation[]): void => {
     seenIds.add(nodeId);
     seenAddresses.push(address);
   }
-  if (nodes.length > 0 && !seenIds.has(options.nodeId)) {
-    violations.push({ option: 'nodeId', value: options.nodeId, problem: 'is not among `nodes`' });
-  }
-  if (nodes.length > 0 && !nodes.some((node) => (node.role ?? 'voter') === 'voter')) {
-    violations.push({ option: 'nodes', value: nodes.length, problem: 'must include a voter' });
-  }
+  if (nodes.length === 0) return;
+  if (!seenIds.has(options.nodeId)) report('nodeId', options.nodeId, 'is not among `nodes`');
+  if (!nodes.some(isVoter)) report('nodes', nodes.length, 'must include a voter');
 };
 
-const checkSecurity = ({ secret }: EngineOptions, violations: Violation[]): void => {
+const checkSecret = ({ secret }: EngineOptions, report: Report): void => {
   if (secret === undefined) return;
   const secrets = [secret].flat();
-  if (secrets.length === 0 || secrets.length > SECRETS_MAX) {
-    const problem = `must list 1 to ${SECRETS_MAX} secrets`;
-    violations.push({ option: 'secret', value: secrets.length, problem });
-  }
+  if (secrets.length === 0 || secrets.length > SECRETS_MAX)
+    report('secret', secrets.length, `must list 1 to ${SECRETS_MAX} secrets`);
   for (const [at, each] of secrets.entries()) {
     // The secret itself is never shown, only its length.
     const value = Buffer.byteLength(each);
     const option = Array.isArray(secret) ? `secret[${at}]` : 'secret';
-    if (value < SECRET_BYTES_MIN)
-      violations.push({ option, value, problem: `must have at least ${SECRET_BYTES_MIN} bytes` });
+    if (value < SECRET_BYTES_MIN) report(option, value, `must have at least ${SECRET_BYTES_MIN} bytes`);
   }
 };
 
@@ -361,8 +249,9 @@ const checkTuning = (options: EngineOptions, violations: Violation[]): Tuning =>
       violations.push({ option: `tuning.${name}`, value: given[name], problem: 'is not an option' });
     }
   }
+  const { largeValueMode } = withDefaults(engineRows, options);
   const tuning = Object.fromEntries(
-    names.map((name) => [name, given[name] ?? defaultOf(optionRows[name], options.largeValueMode ?? false)]),
+    names.map((name) => [name, given[name] ?? defaultOf(optionRows[name], largeValueMode)]),
   ) as Tuning;
   for (const name of names) {
     const problem = rowProblem(optionRows[name], tuning[name]);
@@ -393,8 +282,8 @@ const checkSupport = (tuning: Tuning, violations: Violation[]): void => {
   const { heartbeatIntervalMs, electionTimeoutMs, maxClockDriftPpm } = tuning;
   const countedShare = countedMs(1, maxClockDriftPpm);
   const leastMs = Math.ceil((HEARTBEATS_COVERED * heartbeatIntervalMs + SLEEP_SLACK_MS) / countedShare);
-  const isToldAlready = violations.some(({ option }) => SUPPORT_OPTIONS.includes(option));
-  if (isToldAlready || electionTimeoutMs >= leastMs) return;
+  const isReported = violations.some(({ option }) => SUPPORT_OPTIONS.includes(option));
+  if (isReported || electionTimeoutMs >= leastMs) return;
   const problem = `must be at least ${leastMs} with a heartbeatIntervalMs of ${heartbeatIntervalMs} and a maxClockDriftPpm of ${maxClockDriftPpm}: ${SLEEP_SLACK_MS} ms and the drift of two clocks are subtracted from a lease, and the rest must outlast a lost heartbeat`;
   violations.push({ option: 'tuning.electionTimeoutMs', value: electionTimeoutMs, problem });
 };

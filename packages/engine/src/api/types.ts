@@ -1,6 +1,6 @@
 /**
  * The public types of the engine: what a user passes in and gets back. The calls are documented on `Node`, in
- * packages/node. The bounds and defaults of all numeric options are in `tuning.ts`.
+ * packages/node. The options are in `engine-options.ts` and `tuning.ts`.
  */
 
 import type { ForkStatus } from './fork-types.ts';
@@ -19,9 +19,7 @@ import type {
   Clock,
   FileSystem,
   Identity,
-  Logger,
   LogStorage,
-  Metrics,
   PeerStatus,
   RefusalKind,
   Random,
@@ -31,7 +29,6 @@ import type {
   Transport,
 } from '@gaios/sm-base';
 import type { CheckpointEvents, CheckpointsApi, CheckpointStatus } from './checkpoint-types.ts';
-import type { OptionName } from './tuning.ts';
 import type { Progress } from './progress.ts';
 
 /** A node of the cluster, as the operator names it. */
@@ -68,155 +65,6 @@ export interface EnginePorts {
   readonly random?: Random | undefined;
   /** Where checkpoints are stored. */
   readonly files?: FileSystem | undefined;
-}
-
-export interface EngineOptions {
-  /** The id of this node in `nodes`. */
-  readonly nodeId: number;
-  /** All initial members, including this node. The same on every node. */
-  readonly nodes: readonly NodeAddress[];
-  /** Folder of this node's data. Created with mode 0700 if it is missing. Required unless `ports.storage` is given. */
-  readonly dataDir?: string | undefined;
-  /**
-   * What to do if the data folder looks moved or copied, and so may lack votes (docs/recovery.md).
-   * - `rebuild` (default): set its contents aside and learn from the others. If a majority does so, nothing is served
-   *   until their folders are adopted.
-   * - `refuse`: reject with STORAGE_MOVED. The node is down until its folder is adopted or emptied.
-   * - `trust`: go on with it. If it is an old copy, or one of two, acknowledged writes may be lost.
-   */
-  readonly ifMoved?: 'rebuild' | 'refuse' | 'trust' | undefined;
-  /** Names the cluster in handshakes, so that nodes of different clusters never talk to each other. Default `gaios`. */
-  readonly clusterName?: string | undefined;
-  /**
-   * The rack or availability zone of this node, 1 to 128 characters. `gaios rebalance` spreads the replicas of each
-   * group over the zones (docs/scaling.md). Default: the node is a zone of its own.
-   */
-  readonly zone?: string | undefined;
-  /**
-   * How many groups the first start founds: groups 0 … groupCount-1. Default 1. With a lower number, a later start
-   * still runs every group that the disk, the peers or the directory of groups name.
-   */
-  readonly groupCount?: number | undefined;
-  /**
-   * Makes the state machines of a group. Must return a fresh array of fresh machines at each call.
-   *
-   * - `kind`: the kind that was passed to `createGroup`; '' for the groups of `groupCount`. Throw for an unknown kind:
-   *   this node then does not run the group.
-   * - `life`: counts the groups that were created under this index, from 1; 0 for the groups of `groupCount`. A machine
-   *   with files of its own should include it in their names, so that a new group does not find the files of an old
-   *   one.
-   */
-  readonly stateMachines?: ((groupIdx: number, kind: string, life: number) => StateMachine[]) | undefined;
-  /**
-   * The kinds that `stateMachines` knows, besides ''. Each node announces its kinds to the others through group 0, and
-   * `createGroup` refuses a member that does not know the kind. Default: every kind is passed to `stateMachines`.
-   */
-  readonly groupKinds?: readonly string[] | undefined;
-  /**
-   * Secret that all nodes share, at least 16 bytes. While it is being changed, a list of up to 4: the first signs, and
-   * all are accepted (docs/security.md). Without `secret` or `tls`, only loopback addresses are allowed.
-   */
-  readonly secret?: string | Uint8Array | readonly (string | Uint8Array)[] | undefined;
-  /**
-   * Authority, certificate and key for mutual TLS: `{ caFile, certFile, keyFile }`, which are reloaded when they
-   * change, or the PEM texts `{ ca, cert, key }`. With `secret` as well, the node accepts either, so that a cluster can
-   * move from one to the other (docs/security.md).
-   */
-  readonly tls?: TlsOptions | TlsFiles | undefined;
-  /** Address to listen on. Default: the address of this node in `nodes`. */
-  readonly listenAddress?: string | undefined;
-  /** Timeout of all calls that name none, ms. Default 10,000. */
-  readonly timeoutMs?: number | undefined;
-  /** Allows values of up to 50 MiB instead of 10 MiB, and lengthens internal timeouts. Default false. */
-  readonly largeValueMode?: boolean | undefined;
-  /**
-   * `full` (default): fsync at each commit. `extra`: also sync the directory. `off`: no fsync; for tests only, because
-   * a power failure may lose promises.
-   */
-  readonly synchronous?: 'full' | 'extra' | 'off' | undefined;
-  /** Lets state machines rewrite values at the leader with `beforePropose`. Default false. */
-  readonly changeValueBeforePropose?: boolean | undefined;
-  /**
-   * Whether a leader that holds a lease answers linearizable reads without asking a quorum. Default true. If false,
-   * reads of level `lease` fail with NO_LEASE.
-   *
-   * Leases rely on clocks that keep `tuning.maxClockDriftPpm`, and on a machine uptime that includes the time that the
-   * machine was suspended. Set this to false where that may not hold. Then each round of reads asks a quorum.
-   */
-  readonly leaseReads?: boolean | undefined;
-  /**
-   * Whether this node may found the groups that the options name when its folder is empty. Default true. Founding a
-   * group takes all voters in `nodes`. If false, a node with an empty folder waits for members of an existing group.
-   *
-   * A node that is the only voter in `nodes` founds its groups at once and asks nobody, even if the cluster has grown
-   * and only this node's folder was lost. Once there are other nodes, set this to false on it, or name them in `nodes`.
-   */
-  readonly bootstrap?: boolean | undefined;
-  /**
-   * How much this node should lead, and so be master: 0 … 10, higher is preferred. Default 10. A function is called
-   * once for each group, at the start or when the group appears.
-   *
-   * Each node knows only its own priority. With a lower one it waits longer before it stands for election
-   * (`tuning.electionPriorityMs` for each step), so it leads only what no better node takes in time. A current leader
-   * is replaced only with `balanceMasters`.
-   */
-  readonly masterPriority?: number | ((groupIdx: number) => number) | undefined;
-  /**
-   * Whether this node asks other leaders for the groups that it should lead: those for which its `masterPriority` is
-   * higher than the leader's, or equal and this node comes first in an order that spreads the groups evenly. Leaders
-   * hand over one group at a time with `transferMaster`, and no operation is lost. Set it alike on all nodes. Default
-   * false.
-   */
-  readonly balanceMasters?: boolean | undefined;
-  /**
-   * For learners: the node to learn the log from. This saves the leader from sending it. The node learns from others
-   * while this one is down, does not answer, or no longer has what is needed. Ignored in groups in which this node is a
-   * voter. Default: any node that has the log.
-   */
-  readonly followNodeId?: number | undefined;
-  /**
-   * Whether the leader of a group records itself as master; a function decides for each group. Default true. This costs
-   * no message and no timer, and only the one instance that each new leader needs anyway. Set it alike on every node.
-   */
-  readonly useMaster?: boolean | ((groupIdx: number) => boolean) | undefined;
-  /**
-   * Called for each version of the master, in order, and once per version in the life of this process. After a start,
-   * it first reports the stored version, once the log on disk is replayed. The callback reports history: another node
-   * may be master already. Use `isMaster` to find out. Runs synchronously and must not throw.
-   */
-  readonly onMasterChange?: ((groupIdx: number, node: number, version: number) => void) | undefined;
-  /**
-   * Called for each membership that is executed, in order, and once per version in the life of this process. After a
-   * start, it first reports the stored membership, once the log on disk is replayed. Never called for a membership that
-   * is not on this node's disk. Runs synchronously and must not throw.
-   */
-  readonly onMembershipChange?:
-    ((groupIdx: number, members: readonly NodeAddress[], version: number) => void) | undefined;
-  /**
-   * Called for each group that is created, drained or destroyed, and when its members change, as this node executes
-   * group 0. At the start it is called for all known groups. Not called before the first `createGroup` or
-   * `destroyGroup` of the cluster, because there is no directory of groups until then.
-   */
-  readonly onGroupChange?: ((group: GroupInfo) => void) | undefined;
-  /**
-   * Whether this node makes checkpoints, sends them to others, and deletes the log that they cover
-   * (docs/checkpoints.md). Applies to groups whose machines all support checkpoints. Default true. Checkpoints are in
-   * `<dataDir>/checkpoints`.
-   */
-  readonly checkpoints?: boolean | undefined;
-  /**
-   * Whether machines with `executeForCheckpoint` build their checkpoints from the start on. Default true. If false,
-   * they begin after `continueCheckpointReplayer`.
-   */
-  readonly useCheckpointReplayer?: boolean | undefined;
-  /** Gets the log lines, see `pinoLogger`. Default: nothing is logged. */
-  readonly logger?: Logger | undefined;
-  /** Sends the metrics to a registry of your own; see `promMetrics`. The admin port serves them without this option. */
-  readonly metrics?: Metrics | undefined;
-  /** Replacements for storage, transport, clock and others, as the testkit passes them. */
-  readonly ports?: EnginePorts | undefined;
-  /** Timeouts, sizes and limits, such as `electionTimeoutMs`. Most clusters need none of them (docs/reference/tuning.md). */
-  readonly tuning?: Readonly<Partial<Record<OptionName, number | undefined>>> | undefined;
 }
 
 export interface CallOptions {

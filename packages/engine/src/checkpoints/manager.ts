@@ -18,7 +18,8 @@ import {
 } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
 import { systemClock } from '../adapters/system-ports.ts';
-import type { CallOptions, EngineOptions } from '../api/types.ts';
+import { type EngineOptions, engineRows } from '../api/engine-options.ts';
+import type { CallOptions } from '../api/types.ts';
 import { isByProgress, limited } from '../util/with-timeout.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { checkAdded, endOf, machinesAhead, setAsideAhead } from './ahead-of-log.ts';
@@ -70,7 +71,7 @@ export const openCheckpoints = async (
   keep: number,
   telemetry: Telemetry,
 ): Promise<CheckpointStore | undefined> => {
-  const { checkpoints = true, ports = {} } = options;
+  const { checkpoints = engineRows.checkpoints.default, ports = {} } = options;
   const folder = dataFolderOf(options);
   if (!checkpoints || folder === undefined) return undefined;
   const files = new PatientFiles(folder.files, {

@@ -4,7 +4,7 @@ import type { CheckpointStore } from '@gaios/checkpoint';
 import type { Member, StoredReplica } from '@gaios/core';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import { abandon } from '../api/hooks.ts';
-import { whatIs } from '../api/option-shapes.ts';
+import { whatIs } from '../api/option-rows.ts';
 import { invalidOptions } from '../api/options.ts';
 import type { GroupInfo } from '../api/types.ts';
 import { CheckpointMarker } from '../checkpoints/marker.ts';

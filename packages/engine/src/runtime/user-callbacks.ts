@@ -2,7 +2,7 @@
 
 import { callHook } from '../api/hooks.ts';
 import type { Telemetry } from '../api/telemetry.ts';
-import type { EngineOptions } from '../api/types.ts';
+import type { EngineOptions } from '../api/engine-options.ts';
 import type { GroupCallbacks } from './group-lifecycle.ts';
 
 export const userCallbacks = (

@@ -8,7 +8,7 @@ import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { cleanPem, GaiosError, type Clock, type Timer } from '@gaios/sm-base';
 import type { Reading } from '../api/metrics.ts';
-import type { Violation } from '../api/option-shapes.ts';
+import type { Violation } from '../api/option-rows.ts';
 import { invalidOptions } from '../api/options.ts';
 import type { TlsSource } from '../api/tls-source.ts';
 import type { TlsFiles, TlsOptions } from '../api/types.ts';

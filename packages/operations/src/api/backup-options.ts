@@ -2,19 +2,46 @@
 
 import { isAbsolute, relative, resolve } from 'node:path';
 import { parseUrl } from '@gaios/services/internal';
-import { TIMEOUT_MAX_MS, type Violation, whatIs } from '@gaios/engine/internal';
-import type { BackupSchedule, S3Options } from './backup-types.ts';
+import { checkFields, collect, must, TIMEOUT_MAX_MS, whatIs } from '@gaios/engine/internal';
+import type { Report, Rows, Violation } from '@gaios/engine/internal';
+import type { BackupOptions, BackupSchedule, S3Options } from './backup-types.ts';
 
 const DAY_MS = 86_400_000;
 
 export const BACKUP_DEFAULTS = { everyMs: DAY_MS, keep: 7, checkpointTimeoutMs: 300_000 } as const;
 
-/** The name of a backup tells seconds apart. */
-const BOUNDS = {
-  everyMs: [1_000, 366 * DAY_MS],
-  keep: [1, 100_000],
-  checkpointTimeoutMs: [1, TIMEOUT_MAX_MS],
-} as const;
+export const backupScheduleRows: Rows<BackupSchedule> = {
+  to: { flag: ['destination', 'make backups on a schedule, in this folder or s3://bucket/prefix'] },
+  // Backups are named by the second in which they begin.
+  everyMs: {
+    check: must.beInteger(1_000, 366 * DAY_MS),
+    flag: ['ms', 'time between two backups; default: 1d'],
+  },
+  keep: {
+    check: must.beInteger(1, 100_000),
+    flag: ['count', 'number of complete backups to keep; default: 7'],
+  },
+  partial: {
+    check: must.beBoolean,
+    flag: ['boolean', 'if some groups cannot be backed up, back up the others'],
+  },
+  checkpointTimeoutMs: {
+    check: must.beInteger(1, TIMEOUT_MAX_MS),
+    flag: ['ms', 'time limit for making each checkpoint of a backup; default: 5m without progress'],
+  },
+  s3: {},
+};
+
+const { everyMs: _everyMs, keep: _keep, ...sharedRows } = backupScheduleRows;
+const backupRows: Rows<BackupOptions> = { ...sharedRows, signal: {} };
+
+export const s3Rows: Rows<S3Options> = {
+  endpoint: { flag: ['text', 'URL of the S3 storage; default: AWS_ENDPOINT_URL, or Amazon S3'] },
+  region: { flag: ['text', 'S3 region; default: AWS_REGION'] },
+  accessKeyId: { flag: ['text', 'S3 access key id; default: AWS_ACCESS_KEY_ID'] },
+  secretAccessKey: { flag: ['token', 'file with the S3 secret access key; default: AWS_SECRET_ACCESS_KEY'] },
+  sessionToken: {},
+};
 
 export interface S3Address {
   readonly bucket: string;
@@ -36,7 +63,7 @@ export const S3_FORM = 'must have the form s3://bucket/name';
 /** `s3://bucket/x`, `host:/backup` or `user@host:backup`. A time such as `backup-10:30` is a fine name. */
 const REMOTE = /^(?:[\w+.-]+:[/\\~]|[^/@]+@[^/:]+:|s3:)/i;
 
-/** Why a path was hardly meant as a folder. */
+/** Explains why a path is probably a mistake. Undefined if it can be a local folder. */
 export const whyNoFolder = (path: string): string | undefined => {
   if (path.trim() === '') return 'is empty: give a folder';
   if (path.startsWith('~')) return 'begins with ~, which the shell has not expanded: give the full path';
@@ -46,21 +73,13 @@ export const whyNoFolder = (path: string): string | undefined => {
 
 const VARIABLES = { accessKeyId: 'AWS_ACCESS_KEY_ID', secretAccessKey: 'AWS_SECRET_ACCESS_KEY' } as const;
 
-type Add = (name: string, value: unknown, problem: string) => void;
-
-const collect = (prefix: string, check: (add: Add) => void): Violation[] => {
-  const violations: Violation[] = [];
-  check((name, value, problem) => violations.push({ option: prefix + name, value, problem }));
-  return violations;
-};
-
 export const scheduleViolations = (
   schedule: BackupSchedule,
   { dataDir, checkpoints }: { readonly dataDir?: unknown; readonly checkpoints?: unknown },
 ): Violation[] =>
   collect('backups.', (add) => {
-    checkNames(schedule, ['to', 'everyMs', 'keep', 'partial', 'checkpointTimeoutMs', 's3'], '', add);
-    checkShared(schedule, add);
+    checkFields(backupScheduleRows, schedule, add);
+    checkDestination(schedule, add);
     const { to } = schedule;
     if (typeof to !== 'string') return add('to', undefined, 'is required: a folder, or s3://bucket/prefix');
     if (checkpoints === false) add('to', to, 'needs checkpoints, which are turned off');
@@ -70,8 +89,8 @@ export const scheduleViolations = (
 
 export const backupViolations = (options: object): Violation[] =>
   collect('', (add) => {
-    checkNames(options, ['to', 'partial', 'checkpointTimeoutMs', 's3', 'signal'], '', add);
-    checkShared(options, add);
+    checkFields(backupRows, options, add);
+    checkDestination(options, add);
     const { to } = options as { readonly to?: { readonly write?: unknown } | string };
     if (typeof to !== 'string' && typeof to?.write !== 'function')
       add('to', whatIs(to), 'must be a folder, s3://bucket/name, or a Writable');
@@ -84,20 +103,7 @@ const isWithin = (path: string, folder: string): boolean => {
   return way.split('/')[0] !== '..' && !isAbsolute(way);
 };
 
-const checkNames = (given: object, names: readonly string[], prefix: string, add: Add): void => {
-  for (const [name, value] of Object.entries(given))
-    if (!names.includes(name))
-      add(prefix + name, whatIs(value), `is not an option; the options are ${names.join(', ')}`);
-};
-
-const checkShared = (options: Partial<BackupSchedule>, add: Add): void => {
-  const { to, partial, s3 } = options;
-  for (const [name, [least, most]] of Object.entries(BOUNDS)) {
-    const value = options[name as keyof typeof BOUNDS];
-    if (value !== undefined && !(Number.isInteger(value) && value >= least && value <= most))
-      add(name, value, `must be an integer from ${least} to ${most}`);
-  }
-  if (partial !== undefined && typeof partial !== 'boolean') add('partial', partial, 'must be true or false');
+const checkDestination = ({ to, s3 }: Partial<BackupSchedule>, add: Report): void => {
   if (typeof to !== 'string') return;
   // The address may contain a password.
   if (isS3(to) && parseS3(to) === undefined) add('to', undefined, S3_FORM);
@@ -106,8 +112,8 @@ const checkShared = (options: Partial<BackupSchedule>, add: Add): void => {
   if (why !== undefined) add('to', to, why);
 };
 
-const checkS3 = (s3: Partial<S3Options>, add: Add): void => {
-  checkNames(s3, ['endpoint', 'region', 'accessKeyId', 'secretAccessKey', 'sessionToken'], 's3.', add);
+const checkS3 = (s3: Partial<S3Options>, add: Report): void => {
+  checkFields(s3Rows, s3, (name, value, problem) => add(`s3.${name}`, value, problem));
   const { endpoint, region } = s3;
   const url = parseUrl(endpoint);
   if (endpoint === undefined && region === undefined)
@@ -142,7 +148,7 @@ const s3OfVariables = (env: Readonly<Record<string, string | undefined>>): Parti
   return Object.fromEntries(Object.entries(found).filter(([, value]) => value !== undefined));
 };
 
-/** Credentials belong together, so a key that was given takes no part of another one from the variables. */
+/** Credentials belong together, so the variables do not complete a different access key. */
 export const withVariables = (
   given: Partial<S3Options>,
   env: Readonly<Record<string, string | undefined>>,

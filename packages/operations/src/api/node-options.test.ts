@@ -4,7 +4,7 @@ import { GaiosError } from '@gaios/sm-base';
 import { transportOptionRows } from '@gaios/transport-ws';
 import type { NodeOptions } from './node-types.ts';
 import { optionRows, type OptionRow } from '../../../engine/src/api/tuning.ts';
-import type { Violation } from '../../../engine/src/api/option-shapes.ts';
+import type { Violation } from '../../../engine/src/api/option-rows.ts';
 import { checkOptions } from './node-options.ts';
 import { checkRow } from '../../../engine/src/api/options.ts';
 

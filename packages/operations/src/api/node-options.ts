@@ -1,66 +1,52 @@
-/** Checks the options of operations, and with them all options of `Node.run`. */
+/** Checks all options of `Node.run`, and fills in their defaults. */
 
 import { parseAddress } from '@gaios/sm-base';
 import {
-  checkedServiceOptions,
   type CheckedServiceOptions,
   isLocalHost,
-  serviceShapes,
+  serviceRows,
   serviceViolations,
 } from '@gaios/services/internal';
 import {
-  boolShape,
-  type CheckedOptions,
   checkEngineOptions,
-  isObject,
+  collect,
+  engineRows,
   SECRET_BYTES_MIN,
-  type Shapes,
-  textShape,
-  type Violation,
+  withDefaults,
 } from '@gaios/engine/internal';
+import type { CheckedOptions, Defaulted, Report, Rows, Violation } from '@gaios/engine/internal';
 import { scheduleViolations } from './backup-options.ts';
-import type { NodeOptions, OperationsOptions } from './node-types.ts';
+import type { NodeOptions } from './node-types.ts';
+import { operationsRows } from './operations-options.ts';
 import { purgeScheduleViolations } from './purge-options.ts';
 
-export type CheckedNodeOptions = CheckedOptions & CheckedServiceOptions;
+export type CheckedNodeOptions = CheckedOptions & CheckedServiceOptions & Defaulted<typeof operationsRows>;
 
-const operationsShapes: Shapes<OperationsOptions> = {
-  adminAddress: undefined,
-  adminToken: textShape,
-  adminShowsValues: boolShape,
-  backups: { is: isObject, problem: "must be an object, such as { to: '/backup' }" },
-  purges: { is: isObject, problem: 'must be an object, such as { olderThanMs: 86_400_000 }' },
-};
+export const nodeRows: Rows<NodeOptions> = Object.assign({}, engineRows, serviceRows, operationsRows);
 
 /** @throws GaiosError INVALID_OPTIONS; `facts.violations` lists everything that is wrong */
 export const checkOptions = (options: NodeOptions): CheckedNodeOptions => ({
-  ...checkEngineOptions(options, {
-    shapes: { ...serviceShapes, ...operationsShapes },
-    violations: otherViolations,
-  }),
-  ...checkedServiceOptions(options),
+  ...checkEngineOptions(options, nodeRows, otherViolations),
+  ...withDefaults(serviceRows, options),
+  ...withDefaults(operationsRows, options),
+  tracing: options.tracing,
 });
 
-const otherViolations = (options: NodeOptions): Violation[] => {
-  const violations: Violation[] = [];
-  checkAdmin(options, violations);
-  violations.push(...serviceViolations(options, options.ports));
-  if (options.backups !== undefined) violations.push(...scheduleViolations(options.backups, options));
-  if (options.purges !== undefined) violations.push(...purgeScheduleViolations(options.purges, options));
-  return violations;
-};
+const otherViolations = (options: NodeOptions): Violation[] => [
+  ...collect('', (report) => checkAdmin(options, report)),
+  ...serviceViolations(options, options.ports),
+  ...(options.backups === undefined ? [] : scheduleViolations(options.backups, options)),
+  ...(options.purges === undefined ? [] : purgeScheduleViolations(options.purges, options)),
+];
 
-const checkAdmin = ({ adminAddress, adminToken }: OperationsOptions, violations: Violation[]): void => {
-  if (adminToken !== undefined && Buffer.byteLength(adminToken) < SECRET_BYTES_MIN) {
-    const problem = `must have at least ${SECRET_BYTES_MIN} bytes`;
-    violations.push({ option: 'adminToken', value: Buffer.byteLength(adminToken), problem });
-  }
+const checkAdmin = ({ adminAddress, adminToken }: NodeOptions, report: Report): void => {
+  if (adminToken !== undefined && Buffer.byteLength(adminToken) < SECRET_BYTES_MIN)
+    report('adminToken', Buffer.byteLength(adminToken), `must have at least ${SECRET_BYTES_MIN} bytes`);
   if (adminAddress === undefined) return;
   const parsed = typeof adminAddress === 'string' ? parseAddress(adminAddress) : undefined;
-  if (parsed === undefined) {
-    violations.push({ option: 'adminAddress', value: adminAddress, problem: 'must be host:port' });
-  } else if (adminToken === undefined && !isLocalHost(parsed.host)) {
+  if (parsed === undefined) report('adminAddress', adminAddress, 'must be host:port');
+  else if (adminToken === undefined && !isLocalHost(parsed.host)) {
     const problem = 'must be on loopback (localhost, 127.0.0.1, [::1]) unless adminToken is set';
-    violations.push({ option: 'adminAddress', value: adminAddress, problem });
+    report('adminAddress', adminAddress, problem);
   }
 };

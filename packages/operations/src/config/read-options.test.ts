@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { Authority } from '../../../transport-ws/test/certificates.ts';
 import { optionRows } from '../../../engine/src/api/tuning.ts';
+import { nodeRows } from '../api/node-options.ts';
 import { readOptions, type OptionSources } from './read-options.ts';
 import { optionOf, settingRows } from './settings.ts';
 
@@ -48,15 +49,23 @@ describe('the table', () => {
   ];
 
   test('has a row for every option that is data, and for every row of tuning', () => {
-    const body = ['engine/src/api/types', 'services/src/api/service-types', 'operations/src/api/node-types']
-      .map((file) => readFileSync(new URL(`../../../${file}.ts`, import.meta.url), 'utf8'))
-      .map((types) => /^export interface (?:Engine|Service|Operations)Options \{$(.*?)^\}$/ms.exec(types)![1])
-      .join('');
-    const declared = [...body.matchAll(/^ {2}readonly (\w+)/gm)].map(([, name]) => name);
+    const declared = Object.keys(nodeRows);
     const covered = new Set(settingRows.map((row) => optionOf(row).split('.')[0]));
     expect(declared.filter((name) => !covered.has(name)).toSorted()).toEqual(CODE.toSorted());
     const keys = new Set(settingRows.map(({ key }) => key));
     expect(Object.keys(optionRows).filter((name) => !keys.has(`tuning.${name}`))).toEqual(['timeoutMs']);
+  });
+
+  test('has the defaults that the doc comments state', () => {
+    const source = ['engine/src/api/engine', 'services/src/api/service', 'operations/src/api/operations']
+      .map((file) => readFileSync(new URL(`../../../${file}-options.ts`, import.meta.url), 'utf8'))
+      .join('')
+      .replaceAll(/\n {3}\*(?!\/)/g, '');
+    for (const [name, row] of Object.entries(nodeRows).filter(([, each]) => 'default' in each)) {
+      const [comment] = new RegExp(`/\\*\\*.*\\s+\\*/\n  ${name}\\b`).exec(source)!;
+      const [, after, before] = /Default `?(\w+)|`(\w+)` \(default\)/.exec(comment) ?? [];
+      expect([name, after ?? before]).toEqual([name, JSON.stringify(row.default).replaceAll('"', '')]);
+    }
   });
 
   test('gives each row names of its own, which no Kubernetes service can have', () => {

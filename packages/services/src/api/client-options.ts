@@ -2,49 +2,76 @@
 
 import { parseAddress } from '@gaios/sm-base';
 import { isLoopbackIp } from '@gaios/transport-ws';
-import { type Violation, whatIs } from '@gaios/engine/internal';
+import {
+  checkFields,
+  collect,
+  must,
+  type Report,
+  type Rows,
+  type Violation,
+  whatIs,
+} from '@gaios/engine/internal';
 import type { ClientsOptions } from './client-types.ts';
 
-const NAMES = [
-  'address',
-  'server',
-  'path',
-  'advertise',
-  'token',
-  'tls',
-  'origins',
-  'authenticate',
-  'authorize',
-];
 const TOKEN_BYTES = [16, 4_096] as const;
 const URL_LENGTH_MAX = 512;
 
-type Add = (name: string, value: unknown, problem: string) => void;
+const isPath = (path: unknown): boolean =>
+  typeof path === 'string' && /^(\/[\w.~-]+)*\/?$/.test(path) && path.length <= 200;
 
-export const clientsViolations = (clients: ClientsOptions, hasListener: boolean): Violation[] => {
-  const violations: Violation[] = [];
-  const add: Add = (name, value, problem) => violations.push({ option: `clients.${name}`, value, problem });
-  for (const [name, value] of Object.entries(clients))
-    if (!NAMES.includes(name))
-      add(name, whatIs(value), `is not an option; the options are ${NAMES.join(', ')}`);
-  if (!hasListener) checkPlace(clients, add);
-  const { path, advertise, authenticate, authorize } = clients;
-  if (
-    path !== undefined &&
-    (typeof path !== 'string' || !/^(\/[\w.~-]+)*\/?$/.test(path) || path.length > 200)
-  )
-    add('path', path, 'must be a path such as /gaios');
-  if (advertise !== undefined && advertisedUrl(advertise, 'ws', '') === undefined)
-    add('advertise', advertise, 'must be host:port or a URL at which clients can reach this node');
-  if (authenticate !== undefined && typeof authenticate !== 'function')
-    add('authenticate', whatIs(authenticate), 'must be a function of the credentials');
-  if (authorize !== undefined && typeof authorize !== 'function')
-    add('authorize', whatIs(authorize), 'must be a function of the call');
-  checkTokens(clients, add);
-  checkTls(clients, add);
-  checkOrigins(clients, add);
-  return violations;
+const isDialable = (advertise: unknown): boolean => advertisedUrl(advertise, 'ws', '') !== undefined;
+
+const isPem = (value: unknown): boolean =>
+  (typeof value === 'string' || Buffer.isBuffer(value)) && value.includes('-----BEGIN ');
+
+const isTls = (tls: unknown): boolean => {
+  const given = Object.entries(tls ?? {}).filter(([, value]) => value !== undefined);
+  const names = given.map(([name]) => name).toSorted();
+  if (/^(ca,)?cert,key$/.test(names.join())) return given.every(([, value]) => isPem(value));
+  const arePaths = given.every(([, value]) => typeof value === 'string' && !isPem(value));
+  return arePaths && /^(caFile,)?certFile,keyFile$/.test(names.join());
 };
+
+export const clientRows: Rows<ClientsOptions> = {
+  address: { flag: ['text', 'host:port of the client port, such as 127.0.0.1:7300'] },
+  server: {},
+  path: {
+    check: must.satisfy(isPath, 'must be a path such as /gaios'),
+    flag: ['text', 'URL path under which clients are served; default: /'],
+  },
+  advertise: {
+    check: must.satisfy(isDialable, 'must be host:port or a URL at which clients can reach this node'),
+    flag: [
+      'text',
+      'host:port or URL at which clients reach this node, if it differs from the listening address',
+    ],
+  },
+  token: { flag: ['tokens', "file with the clients' token; if you give several, any of them is accepted"] },
+  tls: {
+    shape: must.satisfy(
+      isTls,
+      'must have either cert, key and optionally ca as PEM text, or certFile, keyFile and optionally caFile',
+    ),
+    fields: {
+      certFile: { flag: ['path', 'certificate of the client port (PEM)'] },
+      keyFile: { flag: ['path', 'private key of the client port (PEM)'] },
+      caFile: {
+        flag: ['path', "certificate authority that must have signed the clients' certificates (PEM)"],
+      },
+    },
+  },
+  origins: { flag: ['texts', 'origins of other sites whose pages may connect'] },
+  authenticate: { shape: must.beFunctionOf('the credentials') },
+  authorize: { shape: must.beFunctionOf('the call') },
+};
+
+export const clientsViolations = (clients: ClientsOptions, hasListener: boolean): Violation[] =>
+  collect('clients.', (add) => {
+    checkFields(clientRows, clients, add);
+    if (!hasListener) checkListener(clients, add);
+    checkTokens(clients, add);
+    checkOrigins(clients, add);
+  });
 
 export const hasAuthority = ({ tls }: ClientsOptions): boolean => {
   const { ca, caFile } = (tls ?? {}) as { readonly ca?: unknown; readonly caFile?: unknown };
@@ -70,7 +97,7 @@ export const advertisedUrl = (advertise: unknown, scheme: string, path: string):
   return url.username + url.password + url.search + url.hash === '' ? url.href.replace(/\/$/, '') : undefined;
 };
 
-const checkPlace = (clients: ClientsOptions, add: Add): void => {
+const checkListener = (clients: ClientsOptions, add: Report): void => {
   const { address, server, token, tls, authenticate } = clients;
   if (server !== undefined) {
     if (typeof server?.address !== 'function' || typeof server.emit !== 'function')
@@ -90,7 +117,7 @@ const checkPlace = (clients: ClientsOptions, add: Add): void => {
     );
 };
 
-const checkTokens = ({ token }: ClientsOptions, add: Add): void => {
+const checkTokens = ({ token }: ClientsOptions, add: Report): void => {
   if (token === undefined) return;
   const tokens: unknown[] = [token].flat();
   if (tokens.length === 0) add('token', 'an empty list', 'must list at least one token');
@@ -102,29 +129,7 @@ const checkTokens = ({ token }: ClientsOptions, add: Add): void => {
   }
 };
 
-const isPem = (value: unknown): boolean =>
-  (typeof value === 'string' || Buffer.isBuffer(value)) && value.includes('-----BEGIN ');
-
-const checkTls = ({ tls }: ClientsOptions, add: Add): void => {
-  if (tls === undefined) return;
-  const given = Object.entries(tls ?? {}).filter(([, value]) => value !== undefined);
-  const names = given
-    .map(([name]) => name)
-    .toSorted()
-    .join();
-  const areTexts = /^(ca,)?cert,key$/.test(names) && given.every(([, value]) => isPem(value));
-  const areFiles =
-    /^(caFile,)?certFile,keyFile$/.test(names) &&
-    given.every(([, value]) => typeof value === 'string' && !isPem(value));
-  if (!areTexts && !areFiles)
-    add(
-      'tls',
-      whatIs(tls),
-      'must have either cert, key and optionally ca as PEM text, or certFile, keyFile and optionally caFile',
-    );
-};
-
-const checkOrigins = ({ origins, token, authenticate }: ClientsOptions, add: Add): void => {
+const checkOrigins = ({ origins, token, authenticate }: ClientsOptions, add: Report): void => {
   if (origins === undefined) return;
   if (!Array.isArray(origins)) return add('origins', origins, 'must be a list');
   for (const origin of origins as unknown[]) {

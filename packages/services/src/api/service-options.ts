@@ -1,49 +1,101 @@
-/** Checks the options of the services, and fills in their defaults. */
+/** The options of the services, one row each. */
 
 import { types } from 'node:util';
-import {
-  boolShape,
-  type EngineOptions,
-  type EnginePorts,
-  objectShape,
-  type Shapes,
-  type Violation,
+import { booleanRow, must } from '@gaios/engine/internal';
+import type {
+  Defaulted,
+  EngineOptions,
+  EnginePorts,
+  OptionsOf,
+  Row,
+  RowWithDefault,
+  Violation,
 } from '@gaios/engine/internal';
-import { tracingShape } from '@gaios/machine/caller';
-import { clientsViolations } from './client-options.ts';
-import type { ServiceOptions, ServicePorts } from './service-types.ts';
+import { type OpenTelemetryApi, tracingShape } from '@gaios/machine/caller';
+import { clientRows, clientsViolations } from './client-options.ts';
+import type { ClientsOptions } from './client-types.ts';
+import type { PerformerExport } from './machine-types.ts';
+import type { ServicePorts } from './service-types.ts';
 
-export interface CheckedServiceOptions {
-  readonly performEffects: boolean;
-  readonly holdUpgrades: boolean;
-  readonly development: boolean;
-  readonly tracing: ServiceOptions['tracing'];
-}
+const RELEASE_LIMIT = '10s';
+
+/** The defaults that differ when `gaios serve` runs a release. */
+export const RELEASE_DEFAULTS = { handlerLimitMs: RELEASE_LIMIT };
 
 const isUrl = (value: unknown): boolean => Object.prototype.toString.call(value) === '[object URL]';
+
+const isModule = (value: unknown): boolean =>
+  (typeof value === 'string' && value !== '') || isUrl(value) || types.isUint8Array(value);
+
+const areArrays = (value: unknown): boolean => Array.isArray(value) && value.every(Array.isArray);
 
 const limitShape = {
   is: (value: unknown): boolean => value === 0 || (Number.isSafeInteger(value) && (value as number) >= 100),
   problem: 'must be a whole number of milliseconds, at least 100; or 0 for no limit',
 };
 
-export const serviceShapes: Shapes<ServiceOptions> = {
-  machines: {
-    is: (value) => (typeof value === 'string' && value !== '') || isUrl(value) || types.isUint8Array(value),
-    problem: "must name a module, such as new URL('./machines.ts', import.meta.url)",
-  },
-  performers: {
-    is: (value) => Array.isArray(value) && value.every((each) => Array.isArray(each)),
-    problem: "must be an array, such as [performer(Orders, 'mail', sendMail)]",
-  },
-  performEffects: boolShape,
-  clients: objectShape,
-  holdUpgrades: boolShape,
-  development: boolShape,
-  handlerLimitMs: limitShape,
-  migrationLimitMs: limitShape,
-  tracing: tracingShape,
-};
+class ServiceRows {
+  /**
+   * The module that exports your strict machines, as a URL or a path; or the file that `gaios build` has made of it, or that
+   * file's bytes. Every group runs these machines, and the cluster keeps their code (docs/changing-machines.md). The node
+   * then runs code that it gets from its peers, so several nodes need `secret` or `tls`. Default: none.
+   */
+  machines: Row<URL | string | Uint8Array> = {
+    shape: must.satisfy(isModule, "must name a module, such as new URL('./machines.ts', import.meta.url)"),
+  };
+  /** The functions that do the work of effects, each made with `performer(…)`. The same as calls of `node.perform`. */
+  performers: Row<readonly PerformerExport[]> = {
+    shape: must.satisfy(areArrays, "must be an array, such as [performer(Orders, 'mail', sendMail)]"),
+  };
+  /**
+   * With false, this node runs no performer and no `whileMaster` task, and effects stay pending. Set it on every node of a
+   * copy of production (docs/backups.md). Default true.
+   */
+  performEffects = booleanRow(true, 'whether to run performers and whileMaster tasks');
+  /**
+   * The port for clients outside the cluster (docs/clients.md): `address` or your own `server` and `path`, and
+   * `advertise`, `token`, `tls`, `origins` and `authorize`. Default: no client port.
+   */
+  clients: Row<ClientsOptions> = { shape: must.beObject(), fields: clientRows };
+  /**
+   * A new release, or a new version of a strict machine, takes effect only when an operator says so, and not as soon as every voter has it.
+   * Until then you can go back to the old code. One voter with this option is enough. Default false.
+   */
+  holdUpgrades = booleanRow(false, 'whether a new version of a machine waits for an operator');
+  /**
+   * Checks the handlers of strict machines for mistakes that would let replicas differ, and tells clients why a command has
+   * failed. `gaios dev` and the testkit set it. It is slow, and the messages may quote other callers' data. Default false.
+   */
+  development = booleanRow(false, 'check handlers for mistakes, and tell clients why a command failed');
+  /**
+   * Ends the whole process when one handler or another function of yours has run for this long, so that its supervisor starts it
+   * again (docs/failures.md). Default 0, which means never. Under a release, `gaios serve` sets 10,000.
+   */
+  handlerLimitMs: RowWithDefault<number> = {
+    default: 0,
+    shape: limitShape,
+    flag: ['ms', `end the process if a handler takes longer; 0: never; under a release: ${RELEASE_LIMIT}`],
+  };
+  /** The same for the migrations of one machine. Default: none, but 600,000 for their trial with `handlerLimitMs`. */
+  migrationLimitMs: Row<number> = {
+    shape: limitShape,
+    flag: ['ms', 'end the process if migrations take longer; default: 10m, for trials only'],
+  };
+  /**
+   * The module `@opentelemetry/api`. With it, the node makes spans for calls and performers (docs/monitoring.md, "Tracing").
+   * Default: no spans.
+   */
+  tracing: Row<OpenTelemetryApi> = {
+    shape: tracingShape,
+    flag: ['boolean', 'make spans with the installed @opentelemetry/api'],
+  };
+}
+
+export const serviceRows = new ServiceRows();
+
+export interface ServiceOptions extends OptionsOf<ServiceRows> {}
+
+export type CheckedServiceOptions = Defaulted<ServiceRows> & Pick<ServiceOptions, 'tracing'>;
 
 export const serviceViolations = (
   options: ServiceOptions & Pick<EngineOptions, 'nodes' | 'secret' | 'tls'>,
@@ -51,7 +103,7 @@ export const serviceViolations = (
 ): Violation[] => {
   const { clients, machines, nodes, secret, tls } = options;
   const violations = clients === undefined ? [] : clientsViolations(clients, ports?.clients !== undefined);
-  // Whoever brings a transport decides whom it admits.
+  // A custom transport does its own authentication.
   const isOpen = secret === undefined && tls === undefined && ports?.transport === undefined;
   if (machines === undefined || !isOpen || !(nodes?.length > 1)) return violations;
   const problem =
@@ -59,10 +111,3 @@ export const serviceViolations = (
     'Give all nodes the same `secret`, or `tls`';
   return [...violations, { option: 'secret', value: undefined, problem }];
 };
-
-export const checkedServiceOptions = (options: ServiceOptions): CheckedServiceOptions => ({
-  performEffects: options.performEffects ?? true,
-  holdUpgrades: options.holdUpgrades ?? false,
-  development: options.development ?? false,
-  tracing: options.tracing,
-});

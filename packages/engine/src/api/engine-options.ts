@@ -1,0 +1,285 @@
+/** The options of the engine, one row each. options.ts has the checks that involve several options. */
+
+import { GROUP_KIND_LENGTH_MAX, GROUP_KINDS_MAX } from '@gaios/config-sm';
+import type { Logger, Metrics, StateMachine } from '@gaios/sm-base';
+import { GROUP_COUNT_MAX, NODE_ID_MAX, PRIORITY_MAX } from './limits.ts';
+import { booleanRow, isObject, must } from './option-rows.ts';
+import type { OptionsOf, RequiredRow, Row, RowWithDefault } from './option-rows.ts';
+import type { OptionName } from './tuning.ts';
+import type { EnginePorts, GroupInfo, NodeAddress, TlsFiles, TlsOptions } from './types.ts';
+
+const NAME_LENGTH_MAX = 128;
+
+export const nodeIdRule = must.beInteger(1, NODE_ID_MAX);
+
+export const nameRule = must.satisfy(
+  (name) => name !== '' && (name as string).length <= NAME_LENGTH_MAX,
+  `must have 1 to ${NAME_LENGTH_MAX} characters`,
+);
+
+const areObjects = (value: unknown): boolean => Array.isArray(value) && value.every(isObject);
+
+const isKind = (kind: unknown): boolean => typeof kind === 'string' && kind.length <= GROUP_KIND_LENGTH_MAX;
+
+const has =
+  (...methods: string[]) =>
+  (value: unknown): boolean =>
+    isObject(value) && methods.every((name) => typeof value[name] === 'function');
+
+const isBytes = (value: unknown): value is string | Uint8Array =>
+  typeof value === 'string' || value instanceof Uint8Array;
+
+/** PEM text contains this marker. A path, which is the likely mistake, does not. */
+const isPem = (value: unknown): boolean => isBytes(value) && value.toString().includes('-----BEGIN ');
+
+const isPath = (value: unknown): boolean => typeof value === 'string' && value !== '' && !isPem(value);
+
+const isTls = (value: unknown): boolean => {
+  if (!isObject(value)) return false;
+  const texts = [value['ca'], value['cert'], value['key']];
+  const files = [value['caFile'], value['certFile'], value['keyFile']];
+  if (files.every((file) => file === undefined)) return texts.every(isPem);
+  return files.every(isPath) && texts.every((pem) => pem === undefined);
+};
+
+class EngineRows {
+  /** The id of this node in `nodes`. */
+  nodeId: RequiredRow<number> = {
+    required: true,
+    check: nodeIdRule,
+    flag: ['id', 'id of this node, or `hostname` to take it from the number in the host name'],
+  };
+  /** All initial members, including this node. The same on every node. */
+  nodes: RequiredRow<readonly NodeAddress[]> = {
+    required: true,
+    shape: must.satisfy(areObjects, 'must be an array of { nodeId, address }'),
+    flag: ['nodes', 'the initial members: 1=a:7100,2=b:7100,3=c:7100/learner'],
+    otherFlags: {
+      nodePattern: [
+        'pattern',
+        'instead of a list of nodes: an address with {id} (from 1) or {ordinal} (from 0)',
+      ],
+      nodeCount: ['count', 'number of initial voters, if you use a node pattern'],
+    },
+  };
+  /** Folder of this node's data. Created with mode 0700 if it is missing. Required unless `ports.storage` is given. */
+  dataDir: Row<string> = { flag: ['path', "folder for this node's data"] };
+  /**
+   * What to do if the data folder looks moved or copied, and so may lack votes (docs/recovery.md).
+   * - `rebuild` (default): set its contents aside and learn from the others. If a majority does so, nothing is served
+   *   until their folders are adopted.
+   * - `refuse`: reject with STORAGE_MOVED. The node is down until its folder is adopted or emptied.
+   * - `trust`: go on with it. If it is an old copy, or one of two, acknowledged writes may be lost.
+   */
+  ifMoved: RowWithDefault<'rebuild' | 'refuse' | 'trust'> = {
+    default: 'rebuild',
+    shape: must.beOneOf('rebuild', 'refuse', 'trust'),
+    flag: ['text', 'what to do with a folder that looks copied: rebuild, refuse or trust'],
+  };
+  /** Names the cluster in handshakes, so that nodes of different clusters never talk to each other. Default `gaios`. */
+  clusterName: RowWithDefault<string> = {
+    default: 'gaios',
+    shape: must.beString,
+    check: nameRule,
+    flag: ['text', 'name of the cluster'],
+  };
+  /**
+   * The rack or availability zone of this node, 1 to 128 characters. `gaios rebalance` spreads the replicas of each
+   * group over the zones (docs/scaling.md). Default: the node is a zone of its own.
+   */
+  zone: Row<string> = { shape: must.beString, flag: ['text', 'rack or availability zone of this node'] };
+  /**
+   * How many groups the first start founds: groups 0 … groupCount-1. Default 1. With a lower number, a later start
+   * still runs every group that the disk, the peers or the directory of groups name.
+   */
+  groupCount: RowWithDefault<number> = {
+    default: 1,
+    check: must.beInteger(1, GROUP_COUNT_MAX),
+    flag: ['count', 'number of groups to create at the first start'],
+  };
+  /**
+   * Makes the state machines of a group. Must return a fresh array of fresh machines at each call.
+   *
+   * - `kind`: the kind that was passed to `createGroup`; '' for the groups of `groupCount`. Throw for an unknown kind:
+   *   this node then does not run the group.
+   * - `life`: counts the groups that were created under this index, from 1; 0 for the groups of `groupCount`. A machine
+   *   with files of its own should include it in their names, so that a new group does not find the files of an old
+   *   one.
+   */
+  stateMachines: Row<(groupIdx: number, kind: string, life: number) => StateMachine[]> = {
+    check: must.beFunctionOf('groupIdx'),
+  };
+  /**
+   * The kinds that `stateMachines` knows, besides ''. Each node announces its kinds to the others through group 0, and
+   * `createGroup` refuses a member that does not know the kind. Default: every kind is passed to `stateMachines`.
+   */
+  groupKinds: Row<readonly string[]> = {
+    check: {
+      is: (value) => Array.isArray(value) && value.length <= GROUP_KINDS_MAX && value.every(isKind),
+      problem: `must be at most ${GROUP_KINDS_MAX} strings of at most ${GROUP_KIND_LENGTH_MAX} characters`,
+    },
+    flag: ['texts', 'the kinds of groups that this node runs'],
+  };
+  /**
+   * Secret that all nodes share, at least 16 bytes. While it is being changed, a list of up to 4: the first signs, and
+   * all are accepted (docs/security.md). Without `secret` or `tls`, only loopback addresses are allowed.
+   */
+  secret: Row<string | Uint8Array | readonly (string | Uint8Array)[]> = {
+    shape: {
+      is: (value) => isBytes(value) || (Array.isArray(value) && Array.from(value).every(isBytes)),
+      problem: 'must be a string or a Uint8Array, or a list of them',
+    },
+    flag: [
+      'secrets',
+      "file with the nodes' shared secret; if you give several, the first one is used to sign",
+    ],
+  };
+  /**
+   * Authority, certificate and key for mutual TLS: `{ caFile, certFile, keyFile }`, which are reloaded when they
+   * change, or the PEM texts `{ ca, cert, key }`. With `secret` as well, the node accepts either, so that a cluster can
+   * move from one to the other (docs/security.md).
+   */
+  tls: Row<TlsOptions | TlsFiles> = {
+    shape: must.satisfy(
+      isTls,
+      'must have either ca, cert and key as PEM text (not file names), or caFile, certFile and keyFile',
+    ),
+    fields: {
+      caFile: { flag: ['path', 'certificate authority of the nodes (PEM)'] },
+      certFile: { flag: ['path', 'certificate of this node (PEM)'] },
+      keyFile: { flag: ['path', 'private key of this node (PEM)'] },
+    },
+  };
+  /** Address to listen on. Default: the address of this node in `nodes`. */
+  listenAddress: Row<string> = {
+    shape: must.beString,
+    flag: ['text', "host:port on which to listen for peers; default: this node's address"],
+  };
+  /** Timeout of all calls that name none, ms. Default 10,000. */
+  timeoutMs: Row<number> = { flag: ['ms', 'default timeout for calls'] };
+  /** Allows values of up to 50 MiB instead of 10 MiB, and lengthens internal timeouts. Default false. */
+  largeValueMode = booleanRow(false, 'allow values of up to 50 MiB');
+  /**
+   * `full` (default): fsync at each commit. `extra`: also sync the directory. `off`: no fsync; for tests only, because
+   * a power failure may lose promises.
+   */
+  synchronous: RowWithDefault<'full' | 'extra' | 'off'> = {
+    default: 'full',
+    check: must.beOneOf('full', 'extra', 'off'),
+    flag: ['text', 'how the log is synced: full, extra or off'],
+  };
+  /** Lets state machines rewrite values at the leader with `beforePropose`. Default false. */
+  changeValueBeforePropose = booleanRow(false, 'let machines rewrite values at the leader');
+  /**
+   * Whether a leader that holds a lease answers linearizable reads without asking a quorum. Default true. If false,
+   * reads of level `lease` fail with NO_LEASE.
+   *
+   * Leases rely on clocks that keep `tuning.maxClockDriftPpm`, and on a machine uptime that includes the time that the
+   * machine was suspended. Set this to false where that may not hold. Then each round of reads asks a quorum.
+   */
+  leaseReads = booleanRow(true, 'whether a leader with a lease reads without asking a quorum');
+  /**
+   * Whether this node may found the groups that the options name when its folder is empty. Default true. Founding a
+   * group takes all voters in `nodes`. If false, a node with an empty folder waits for members of an existing group.
+   *
+   * A node that is the only voter in `nodes` founds its groups at once and asks nobody, even if the cluster has grown
+   * and only this node's folder was lost. Once there are other nodes, set this to false on it, or name them in `nodes`.
+   */
+  bootstrap = booleanRow(true, 'whether this node may create new groups when its folder is empty');
+  /**
+   * How much this node should lead, and so be master: 0 … 10, higher is preferred. Default 10. A function is called
+   * once for each group, at the start or when the group appears.
+   *
+   * Each node knows only its own priority. With a lower one it waits longer before it stands for election
+   * (`tuning.electionPriorityMs` for each step), so it leads only what no better node takes in time. A current leader
+   * is replaced only with `balanceMasters`.
+   */
+  masterPriority: RowWithDefault<number | ((groupIdx: number) => number)> = {
+    default: PRIORITY_MAX,
+    flag: ['count', 'how strongly this node is preferred as leader: 0 to 10'],
+  };
+  /**
+   * Whether this node asks other leaders for the groups that it should lead: those for which its `masterPriority` is
+   * higher than the leader's, or equal and this node comes first in an order that spreads the groups evenly. Leaders
+   * hand over one group at a time with `transferMaster`, and no operation is lost. Set it alike on all nodes. Default
+   * false.
+   */
+  balanceMasters = booleanRow(false, 'ask other leaders for the groups that this node should lead');
+  /**
+   * For learners: the node to learn the log from. This saves the leader from sending it. The node learns from others
+   * while this one is down, does not answer, or no longer has what is needed. Ignored in groups in which this node is a
+   * voter. Default: any node that has the log.
+   */
+  followNodeId: Row<number> = {
+    check: nodeIdRule,
+    flag: ['count', 'for a learner: the node to learn the log from'],
+  };
+  /**
+   * Whether the leader of a group records itself as master; a function decides for each group. Default true. This costs
+   * no message and no timer, and only the one instance that each new leader needs anyway. Set it alike on every node.
+   */
+  useMaster: RowWithDefault<boolean | ((groupIdx: number) => boolean)> = {
+    default: true,
+    check: {
+      is: (value) => typeof value === 'boolean' || typeof value === 'function',
+      problem: 'must be true, false or a function of groupIdx',
+    },
+    flag: ['boolean', 'whether leaders record themselves as masters'],
+  };
+  /**
+   * Called for each version of the master, in order, and once per version in the life of this process. After a start,
+   * it first reports the stored version, once the log on disk is replayed. The callback reports history: another node
+   * may be master already. Use `isMaster` to find out. Runs synchronously and must not throw.
+   */
+  onMasterChange: Row<(groupIdx: number, node: number, version: number) => void> = {
+    check: must.beFunctionOf('groupIdx, node and version'),
+  };
+  /**
+   * Called for each membership that is executed, in order, and once per version in the life of this process. After a
+   * start, it first reports the stored membership, once the log on disk is replayed. Never called for a membership that
+   * is not on this node's disk. Runs synchronously and must not throw.
+   */
+  onMembershipChange: Row<(groupIdx: number, members: readonly NodeAddress[], version: number) => void> = {
+    check: must.beFunctionOf('groupIdx, members and version'),
+  };
+  /**
+   * Called for each group that is created, drained or destroyed, and when its members change, as this node executes
+   * group 0. At the start it is called for all known groups. Not called before the first `createGroup` or
+   * `destroyGroup` of the cluster, because there is no directory of groups until then.
+   */
+  onGroupChange: Row<(group: GroupInfo) => void> = { check: must.beFunctionOf('the group') };
+  /**
+   * Whether this node makes checkpoints, sends them to others, and deletes the log that they cover
+   * (docs/checkpoints.md). Applies to groups whose machines all support checkpoints. Default true. Checkpoints are in
+   * `<dataDir>/checkpoints`.
+   */
+  checkpoints = booleanRow(true, 'whether to make checkpoints, and delete the log that they cover');
+  /**
+   * Whether machines with `executeForCheckpoint` build their checkpoints from the start on. Default true. If false,
+   * they begin after `continueCheckpointReplayer`.
+   */
+  useCheckpointReplayer = booleanRow(
+    true,
+    'whether to build checkpoints with executeForCheckpoint from the moment the node starts',
+  );
+  /** Gets the log lines, see `pinoLogger`. Default: nothing is logged. */
+  logger: Row<Logger> = {
+    shape: must.satisfy(has('log'), 'must have log(level, message, facts); for pino, pass pinoLogger(pino)'),
+    otherFlags: { logLevel: ['level', 'error, warn, info or debug'] },
+  };
+  /** Sends the metrics to a registry of your own; see `promMetrics`. The admin port serves them without this option. */
+  metrics: Row<Metrics> = {
+    shape: {
+      is: has('count', 'gauge', 'observe'),
+      problem: 'must have count, gauge and observe; for prom-client, pass promMetrics(client)',
+    },
+  };
+  /** Replacements for storage, transport, clock and others, as the testkit passes them. */
+  ports: Row<EnginePorts> = { shape: must.beObject() };
+  /** Timeouts, sizes and limits, such as `electionTimeoutMs`. Most clusters need none of them (docs/reference/tuning.md). */
+  tuning: Row<Readonly<Partial<Record<OptionName, number | undefined>>>> = { shape: must.beObject() };
+}
+
+export const engineRows = new EngineRows();
+
+export interface EngineOptions extends OptionsOf<EngineRows> {}

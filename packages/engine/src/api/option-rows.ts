@@ -1,0 +1,143 @@
+/**
+ * An option of `Node.run` is one row of a table. Its type, check, default, flag and variable follow from that row.
+ * A table is a class, because a field, unlike the property of a literal, can have a type annotation.
+ */
+
+import { isThenable } from '../util/thenable.ts';
+
+/** How the value of a flag is written. `readOptions` has a parser for each. */
+export type SettingType =
+  | 'text'
+  | 'texts'
+  | 'boolean'
+  | 'count'
+  | 'ms'
+  | 'bytes'
+  | 'percent'
+  | 'ppm'
+  | 'path'
+  | 'destination'
+  | 'secrets'
+  | 'token'
+  | 'tokens'
+  | 'id'
+  | 'nodes'
+  | 'pattern'
+  | 'level';
+
+type Flag = readonly [type: SettingType, help: string];
+
+export interface Rule {
+  readonly is: (value: unknown) => boolean;
+  readonly problem: string;
+}
+
+export interface Row<Value = unknown> {
+  readonly default?: Value;
+  readonly required?: true;
+  /** Checked first. A violation shows only the type of the value, which may be a secret, or large. */
+  readonly shape?: Rule;
+  /** A violation shows the value. */
+  readonly check?: Rule;
+  /** Gives the option a flag, a variable and a key in the config file. For a secret, their names end in "file". */
+  readonly flag?: Flag;
+  /** Flags with other names than the option's, from which `readOptions` makes its value. */
+  readonly otherFlags?: Readonly<Record<string, Flag>>;
+  /** For an object: the rows of its fields, which may have flags too. */
+  readonly fields?: Rows;
+}
+
+export type RowWithDefault<Value> = Row<Value> & { readonly default: Value };
+export type RequiredRow<Value> = Row<Value> & { readonly required: true };
+export type Rows<Options = Record<string, unknown>> = { readonly [K in keyof Options]-?: Row<Options[K]> };
+
+type ValueOf<R> = R extends Row ? Required<R>['default'] : never;
+
+/** What users pass. Each property keeps the doc comment of its row. */
+export type OptionsOf<T> = {
+  readonly [K in keyof T as T[K] extends { required: true } ? K : never]: ValueOf<T[K]>;
+} & {
+  readonly [K in keyof T as T[K] extends { required: true } ? never : K]?: ValueOf<T[K]> | undefined;
+};
+
+export type Defaulted<T> = {
+  readonly [K in keyof T as T[K] extends { default: unknown } ? K : never]: ValueOf<T[K]>;
+};
+
+/** The value of each option that has a default. */
+export const withDefaults = <T extends object>(rows: T, options: OptionsOf<T>): Defaulted<T> =>
+  Object.fromEntries(
+    Object.entries(rows as Rows)
+      .filter(([, row]) => row.default !== undefined)
+      .map(([name, row]) => [name, Reflect.get(options, name) ?? row.default]),
+  ) as Defaulted<T>;
+
+/** One thing that is wrong with the options. */
+export interface Violation {
+  readonly option: string;
+  readonly value: unknown;
+  readonly problem: string;
+}
+
+/** Describes a value that must not be shown, or cannot be. */
+export const whatIs = (value: unknown): string => {
+  if (value === undefined || value === null) return 'nothing';
+  if (isThenable(value)) return 'a promise';
+  return typeof value === 'object' ? 'an object' : `a ${typeof value}`;
+};
+
+export type Report = (option: string, value: unknown, problem: string) => void;
+
+/** Returns what `check` reports, with `prefix` before the name of each option. */
+export const collect = (prefix: string, check: (report: Report) => void): Violation[] => {
+  const violations: Violation[] = [];
+  check((name, value, problem) => violations.push({ option: prefix + name, value, problem }));
+  return violations;
+};
+
+export const checkValues = (rows: Rows, given: object, report: Report): void => {
+  for (const [name, { required, shape, check }] of Object.entries(rows)) {
+    const value: unknown = Reflect.get(given, name);
+    if (value === undefined && !required) continue;
+    if (value !== undefined && shape?.is(value) === false) report(name, whatIs(value), shape.problem);
+    else if (check?.is(value) === false) report(name, value, check.problem);
+  }
+};
+
+/** Like `checkValues`, but also refuses a name that has no row. */
+export const checkFields = (rows: Rows, given: object, report: Report): void => {
+  for (const [name, value] of Object.entries(given))
+    if (!Object.hasOwn(rows, name))
+      report(name, whatIs(value), `is not an option; the options are ${Object.keys(rows).join(', ')}`);
+  checkValues(rows, Object(given), report);
+};
+
+export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null;
+
+const satisfy = (is: Rule['is'], problem: string): Rule => ({ is, problem });
+
+/** The rules for `shape` and `check`. */
+export const must = {
+  satisfy,
+  beBoolean: satisfy((value) => typeof value === 'boolean', 'must be true or false'),
+  beString: satisfy((value) => typeof value === 'string', 'must be a string'),
+  beObject: (example?: string): Rule =>
+    satisfy(isObject, example === undefined ? 'must be an object' : `must be an object, such as ${example}`),
+  beFunctionOf: (parameters: string): Rule =>
+    satisfy((value) => typeof value === 'function', `must be a function of ${parameters}`),
+  beInteger: (min: number, max: number): Rule => ({
+    is: (value) => Number.isInteger(value) && (value as number) >= min && (value as number) <= max,
+    problem: `must be an integer from ${min} to ${max}`,
+  }),
+  beOneOf: (...choices: string[]): Rule => ({
+    is: (value) => choices.includes(value as string),
+    problem: `must be ${choices.slice(0, -1).join(', ')} or ${choices.at(-1)}`,
+  }),
+};
+
+export const booleanRow = (byDefault: boolean, help: string): RowWithDefault<boolean> => ({
+  default: byDefault,
+  shape: must.beBoolean,
+  flag: ['boolean', help],
+});
