@@ -18,7 +18,7 @@ import type { Rollout } from './rollout.ts';
 import type { Targets } from './releases/targets.ts';
 import type { SkipCoordinator } from './skips/skips.ts';
 import { Subscriptions } from './watchers/subscriptions.ts';
-import { Watched } from './hangs/watched.ts';
+import { WatchdogScope } from './hangs/watchdog-scope.ts';
 import { Upgrades } from './previous/upgrades.ts';
 import type { Views } from './views/views.ts';
 
@@ -34,7 +34,7 @@ export class MachineEndpoint extends LocalMachine {
   readonly purge = new MachinePurge(this);
   readonly views: Views;
   readonly skips: SkipCoordinator;
-  readonly watched: Watched;
+  readonly watchdog: WatchdogScope;
   #liveViews: LiveViews | undefined;
 
   constructor(
@@ -52,8 +52,8 @@ export class MachineEndpoint extends LocalMachine {
     this.views = views;
     this.skips = skips;
     const gate = skips.gateFor(this);
-    this.watched = new Watched(shared.watchdog, this.facts);
-    const { failures, backlog, subscriptions, batches, times, watched } = this;
+    this.watchdog = new WatchdogScope(shared.watchdog, this.facts);
+    const { failures, backlog, subscriptions, batches, times, watchdog } = this;
     let isInView = false;
     const live = (): LiveViews | undefined => this.#liveViews;
     replica.observer = {
@@ -72,7 +72,7 @@ export class MachineEndpoint extends LocalMachine {
       mistaken: (mistake, reply) => failures.mistaken(mistake, reply),
       switchFailed: (failure) => switches?.failed(failure),
       migrating: (body, name = 'migrations') =>
-        watched.run(
+        watchdog.run(
           'migration',
           name,
           switches && name === 'migrations' ? () => switches.executing(body) : body,
@@ -84,13 +84,13 @@ export class MachineEndpoint extends LocalMachine {
       handlerBegan: (kind, name, caller, operation) => {
         gate?.handlerBegan(kind, name, operation);
         isInView = kind === 'view';
-        if (isInView) watched.began('view', name);
+        if (isInView) watchdog.began('view', name);
         else replica.observer.changeHint?.(subjectOf(caller));
         times.began(kind, name, caller);
       },
       handlerEnded: (reply) => {
         gate?.handlerEnded();
-        if (isInView) watched.ended();
+        if (isInView) watchdog.ended();
         isInView = false;
         times.ended(reply);
       },

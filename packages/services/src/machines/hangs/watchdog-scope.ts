@@ -2,7 +2,7 @@
 
 import type { OtherRun, Watchdog } from '../../api/watchdog.ts';
 
-export class Watched {
+export class WatchdogScope {
   readonly #watchdog: Watchdog | undefined;
   readonly #groupIdx: number;
   readonly #smId: number;
