@@ -24,7 +24,7 @@ export class Call {
   /** A copy was sent, and it is not known that it will never be executed. */
   isUnaccounted = false;
   timeoutMs: number;
-  /** Its own, which follows that of the user. */
+  /** A per-call signal that aborts when the user's signal does. */
   signal: AbortSignal | undefined;
   readonly name: string;
   argument!: Uint8Array;
@@ -124,7 +124,7 @@ export class Call {
     this.#giveUp(new GaiosError('ABORTED', undefined, { cause: this.signal?.reason }));
   }
 
-  /** A reply that the machine has recorded is the truth about all copies. */
+  /** A recorded reply settles the call, whatever happened to its other attempts. */
   answer({ status, value, cause }: Reply): void {
     try {
       const result = resultOf(this.name, status, value, cause);
