@@ -3,6 +3,7 @@
  * entry is void if the target has changed since the attempt began.
  */
 
+import { encodeState } from '@gaios/codec';
 import type { MachineTarget } from '@gaios/machine/caller';
 import { highestCost } from '@gaios/machine/internal';
 import type { ServedGroup } from '@gaios/engine/internal';
@@ -14,7 +15,7 @@ import { nodesText } from '../peer-code.ts';
 import type { Decision } from '../requests.ts';
 import { OWN_WORK } from '../rollout.ts';
 import type { PeerReleases, ReleaseSurvey } from './peer-releases.ts';
-import { encodeRegistryEntry, RELEASES_SM_ID, type RegistryEntry } from './registry.ts';
+import { RELEASES_SM_ID, type RegistryEntry } from './registry.ts';
 import type { ReleasedMachines } from './released-machines.ts';
 import { tryEverywhere, unconfirmed, type Trial } from './trials.ts';
 
@@ -44,7 +45,7 @@ export const choose = async (
   const { own, registry } = released;
   await readRegistry(context);
   const after = registry.number;
-  const isTarget = registry.isTarget(own.hash);
+  const { isTarget } = released;
   const { members, voters } = groups.nodeIds;
   const survey = await peers.survey(members);
   const asksAgain = members.some((id) => survey.get(id) === undefined && context.peers.liveness.isUp(id));
@@ -188,7 +189,7 @@ export const readRegistry = async (context: MachinesContext): Promise<void> => {
 
 /** Resolves with whether the entry has counted. */
 export const proposeToRegistry = async (context: MachinesContext, entry: RegistryEntry): Promise<boolean> => {
-  const request = { smId: RELEASES_SM_ID, payload: encodeRegistryEntry(entry) };
+  const request = { smId: RELEASES_SM_ID, payload: encodeState(entry) };
   const options = { ...OWN_WORK, waitForRoom: true };
   return (await groupZero(context, true).proposals.propose<boolean>(request, options, true)).result;
 };

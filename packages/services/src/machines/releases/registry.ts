@@ -42,8 +42,6 @@ const FORMAT = 1;
 const HISTORY_MAX = 32;
 const EMPTY: State = { format: FORMAT, history: [], kept: [], adoption: 'none', isOutrun: false };
 
-export const encodeRegistryEntry = (entry: RegistryEntry): Uint8Array => encodeState(entry);
-
 /** For people: the code is left out. @throws GaiosError NOT_DECODABLE */
 export const describeRegistryEntry = (value: Uint8Array): object => {
   const entry = decodeState(value) as RegistryEntry;
@@ -82,10 +80,6 @@ export class ReleaseRegistry extends StateMachine<boolean> {
 
   get isTargetStale(): boolean {
     return this.#state.isOutrun;
-  }
-
-  isTarget(hash: string): boolean {
-    return this.target?.hash === hash && !this.isTargetStale;
   }
 
   /** The release that a machine is to run. */

@@ -60,6 +60,11 @@ export class ReleasedMachines {
     this.load = parts.load;
   }
 
+  /** Whether this node's own release is the target. */
+  get isTarget(): boolean {
+    return this.registry.target?.hash === this.own.hash && !this.registry.isTargetStale;
+  }
+
   /** Whether the machine belongs to a release. */
   has(smId: number): boolean {
     return this.own.classes.has(smId) || this.#others.has(smId);

@@ -86,7 +86,7 @@ export class Targets implements Due {
   /** Rejects with NOT_DEPLOYED or MACHINE_MIGRATION_FAILED unless this node's release is the target afterwards. */
   async decide(decision: Decision): Promise<void> {
     const { waiting } = await choose(this.#parts, undefined, decision);
-    if (waiting !== undefined && !(waiting.reason === 'adoption' && this.#isTarget))
+    if (waiting !== undefined && !(waiting.reason === 'adoption' && this.released.isTarget))
       throw errorOf(waiting, true);
   }
 
@@ -160,11 +160,7 @@ export class Targets implements Due {
 
   #attempted({ waiting, asksAgain }: Outcome): void {
     if (!this.#hasWork) return;
-    this.#note(waiting);
     if ((asksAgain === true || waiting === undefined) && this.heapIndex < 0) this.#wait();
-  }
-
-  #note(waiting: ReleaseWait | undefined): void {
     const isNews = waiting?.message !== this.#waiting?.message;
     this.#waiting = waiting;
     if (waiting === undefined || !isNews) return;
@@ -174,13 +170,9 @@ export class Targets implements Due {
     this.#parts.context.telemetry.log(level, 'a release waits', { hash, label, reason: message, error });
   }
 
-  get #isTarget(): boolean {
-    return this.released.registry.isTarget(this.released.own.hash);
-  }
-
   get #hasWork(): boolean {
     if (this.#isStopped || !this.#leads) return false;
-    return !this.#isTarget || this.released.registry.adoption === 'underWay';
+    return !this.released.isTarget || this.released.registry.adoption === 'underWay';
   }
 
   #wait(): void {
