@@ -16,7 +16,7 @@ const OVERTAKEN_MAX = 2;
 /** A view in one group. */
 export interface LiveSource {
   readonly join: () => ReturnType<WatchingCallers['join']>;
-  readonly ask: (after: string, silences: number, options: AttemptOptions) => Promise<LiveAnswer>;
+  readonly ask: (after: string, unansweredAttempts: number, options: AttemptOptions) => Promise<LiveAnswer>;
 }
 
 export interface LiveWatcherParts extends LiveOptions {
@@ -50,7 +50,7 @@ export class LiveWatcher implements AsyncIterableIterator<unknown> {
   /** A node has had room for it. From then on it waits for room, so that only new watchers are refused. */
   #isAdmitted = false;
   #failures = 0;
-  #silences = 0;
+  #unansweredAttempts = 0;
 
   constructor(parts: LiveWatcherParts) {
     this.#parts = parts;
@@ -143,19 +143,22 @@ export class LiveWatcher implements AsyncIterableIterator<unknown> {
     const { name } = this.#parts;
     const { signal } = this.#stop;
     try {
-      const answer = await ask(after, this.#silences, { timeoutMs: barrierMs(this.#failures), signal });
+      const answer = await ask(after, this.#unansweredAttempts, {
+        timeoutMs: barrierMs(this.#failures),
+        signal,
+      });
       this.#isAdmitted = true;
       this.#failures = 0;
       // Without a result, the view may not have run yet.
-      if (answer.reply !== undefined) this.#silences = 0;
+      if (answer.reply !== undefined) this.#unansweredAttempts = 0;
       this.#tell(true);
       return answer;
     } catch (error) {
       if (signal.aborted) return undefined;
-      if (this.#silences > 1 && error instanceof GaiosError && error.facts['hasNoReader'] === true)
+      if (this.#unansweredAttempts > 1 && error instanceof GaiosError && error.facts['hasNoReader'] === true)
         throw notRepeated(name, error);
       if (!isTransient(error) || (isBeyondLimit(error) && !this.#isAdmitted)) throw error;
-      if (isSilence(error)) this.#silences++;
+      if (isSilence(error)) this.#unansweredAttempts++;
       // One failure is a change of node or token.
       if (this.#failures++ > 0) this.#tell(false);
       return undefined;

@@ -395,7 +395,7 @@ export class Stub {
     call.follow(signal, this.#parts.signals);
   }
 
-  #view(call: Call, failures: number, silences = 0): void {
+  #view(call: Call, failures: number, unansweredAttempts = 0): void {
     if (call.isOver) return;
     if (this.#closed !== undefined) return call.fail(this.#closed);
     const { service, clock, target } = this.#parts;
@@ -408,7 +408,7 @@ export class Stub {
       name,
       argument,
       caller,
-      silences,
+      silences: unansweredAttempts,
       key,
       traceparent,
     } as const;
@@ -420,7 +420,8 @@ export class Stub {
         if (!isTransient(error)) return call.fail(error);
         call.failure = error;
         call.wait();
-        const again = (): void => this.#view(call, failures + 1, silences + Number(isSilence(error)));
+        const again = (): void =>
+          this.#view(call, failures + 1, unansweredAttempts + Number(isSilence(error)));
         return void clock.setTimer(backoffMs(failures), again);
       },
     );

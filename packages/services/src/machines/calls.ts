@@ -99,7 +99,8 @@ export const view = async (
       const pending = allowed(machine, request, left, options.guard);
       const checked = isThenable(pending) ? await pending : pending;
       const query = queryOf(machine, request, checked);
-      const call = { machine, definition: checked.definition, query, silences: request.silences, left };
+      const { definition } = checked;
+      const call = { machine, definition, query, unansweredAttempts: request.silences, left };
       const reply = (await machine.views.read(call)).result as Reply;
       if (reply.status !== 'early' || request.checkedBy !== undefined) return reply;
     }

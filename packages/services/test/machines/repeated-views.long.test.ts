@@ -57,7 +57,7 @@ describe('a handle', () => {
     const told: unknown[] = [];
     const read = Reflect.get(Views.prototype, 'read');
     jest.spyOn(Views.prototype, 'read').mockImplementation(function (this: Views, view) {
-      const fate = fates[told.push(view.silences) - 1];
+      const fate = fates[told.push(view.unansweredAttempts) - 1];
       const { nodeId } = view.machine.shared.options;
       if (fate === undefined) return read.call(this, view);
       if (fate === 'busy') throw new GaiosError('OVERLOADED');

@@ -68,7 +68,7 @@ export class LiveViews implements Due {
   ): Promise<LiveAnswer> {
     const machine = this.#machine;
     const { clock, deadlines } = machine.shared;
-    const { name, argument, caller, owner, silences } = request;
+    const { name, argument, caller, owner, silences: unansweredAttempts } = request;
     const { signal } = options;
     const epoch = this.#epoch;
     await machine.read(options);
@@ -100,7 +100,7 @@ export class LiveViews implements Due {
         },
       },
       after.epoch === epoch ? Math.min(after.floor, changes) : changes,
-      silences,
+      unansweredAttempts,
     );
     this.#polls.add(poll);
     // Otherwise, watchers that have come together, as after a failover, would always ask again together.
@@ -184,7 +184,7 @@ export class LiveViews implements Due {
         machine,
         definition,
         query,
-        silences: poll.silences,
+        unansweredAttempts: poll.unansweredAttempts,
         left: this.#waitTime(),
         now: this.#now,
       };
@@ -261,7 +261,7 @@ export class LiveViews implements Due {
     poll.isRunning = false;
     // Another version is in force, whose schema has to check the argument.
     if (reply.status === 'early') return this.#askAgain(poll);
-    poll.silences = 0;
+    poll.unansweredAttempts = 0;
     const result = this.#results.add(poll.parts.keys, changes, reply);
     if (reply.isPublic !== true) collect(hashes, poll.subject);
     this.hints.ran(result.view, changes, hashes);

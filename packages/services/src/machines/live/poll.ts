@@ -43,17 +43,17 @@ export class Poll implements Job, Due {
   readonly subject: string;
   /** A result must include this many changes of the machine. */
   floor: number;
-  /** As in the request, until the view has run. */
-  silences: number;
+  /** The field `silences` of the request, until the view has run. */
+  unansweredAttempts: number;
   readonly answer: Promise<LiveAnswer>;
   #resolve!: (answer: LiveAnswer) => void;
   #reject!: (error: unknown) => void;
 
-  constructor(parts: PollParts, floor: number, silences: number) {
+  constructor(parts: PollParts, floor: number, unansweredAttempts: number) {
     this.parts = parts;
     this.subject = parts.subject;
     this.floor = floor;
-    this.silences = silences;
+    this.unansweredAttempts = unansweredAttempts;
     this.answer = new Promise((resolve, reject) => {
       this.#resolve = resolve;
       this.#reject = reject;

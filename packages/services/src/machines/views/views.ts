@@ -22,8 +22,8 @@ export interface ViewCall {
   /** The version that has checked the argument. */
   readonly definition: Definition;
   readonly query: ViewQuery;
-  /** As in the request. */
-  readonly silences: number | undefined;
+  /** The field `silences` of the request. */
+  readonly unansweredAttempts: number | undefined;
   readonly left: TimeLeft;
   /** The time that it may still run in readers; each run is deducted. With it, `left` limits only the waits. */
   readonly budget?: { leftMs: number };
@@ -61,7 +61,7 @@ export class Views {
     // A debugger does not reach into a reader.
     if (this.#context.isRealTime !== true || !definition.isStrict || machine.shared.userCode.isDebugged)
       return onNode(call, query);
-    const silences = this.#silencesOf(call);
+    const unansweredAttempts = this.#unansweredAttemptsOf(call);
     const run = { kind: 'view', smId: definition.smId, name: query.name } as const;
     if (machine.shared.userCode.isRefused(run, definition.release?.hash))
       throw failed(
@@ -69,12 +69,13 @@ export class Views {
         'is refused, since its late work has ended an earlier process. Deploy a fix',
         'TIME_LIMIT',
       );
-    if (!machine.replica.hasFiles) return silences === 0 ? onNode(call, query) : this.#limited(call);
+    if (!machine.replica.hasFiles)
+      return unansweredAttempts === 0 ? onNode(call, query) : this.#limited(call);
     const pool = definition.release && this.#pool;
     if (pool !== undefined)
       return this.isForReader(call) ? this.#inReader(call, pool) : this.#timed(call, pool);
     if (definition.release !== undefined) this.#warnOfBundle();
-    if (silences <= 1) return onNode(call, query);
+    if (unansweredAttempts <= 1) return onNode(call, query);
     throw new GaiosError(
       'NOT_DEPLOYED',
       'this node has no reader for a view that may have blocked two nodes',
@@ -88,7 +89,7 @@ export class Views {
    */
   readAtOnce(call: ViewCall): unknown {
     const { machine, definition } = call;
-    if (this.#silencesOf(call) > 0) return undefined;
+    if (this.#unansweredAttemptsOf(call) > 0) return undefined;
     if (this.#context.isRealTime === true && definition.release !== undefined && machine.replica.hasFiles) {
       if (this.#pool === undefined) this.#warnOfBundle();
       else machine.times.onEnded = (ms) => this.#ranOnNode(call, ms);
@@ -106,7 +107,7 @@ export class Views {
     if (this.#context.isRealTime !== true || this.#pool === undefined || machine.shared.userCode.isDebugged)
       return false;
     if (definition.release === undefined || !machine.replica.hasFiles) return false;
-    return this.#silencesOf(call) > 0 || this.#needsReader(call);
+    return this.#unansweredAttemptsOf(call) > 0 || this.#needsReader(call);
   }
 
   /** Resolves when all readers have ended. Undefined if this node has none. */
@@ -124,13 +125,18 @@ export class Views {
   }
 
   /**
-   * Callers over HTTP count no silences, so the node remembers the view that has ended its process. For a caller of Gaios
-   * 0.3.0 it also guesses, but only under a release, since the guess can fail a slow view that has always worked.
+   * Callers over HTTP do not count their attempts, so the node remembers the view that has ended its process.
+   * For a caller of Gaios 0.3.0 it also guesses, but only under a release: the guess can fail a slow view that has worked.
    */
-  #silencesOf({ machine, definition: { smId, release }, query, silences }: ViewCall): number {
+  #unansweredAttemptsOf({
+    machine,
+    definition: { smId, release },
+    query,
+    unansweredAttempts,
+  }: ViewCall): number {
     const { userCode } = machine.shared;
-    if (userCode.hasEndedProcess('view', smId, query.name, release?.hash)) return silences || 1;
-    return silences ?? (release !== undefined && userCode.hasLostPeer ? 1 : 0);
+    if (userCode.hasEndedProcess('view', smId, query.name, release?.hash)) return unansweredAttempts || 1;
+    return unansweredAttempts ?? (release !== undefined && userCode.hasLostPeer ? 1 : 0);
   }
 
   #needsReader({ definition, query: { name } }: ViewCall): boolean {
