@@ -48,7 +48,6 @@ export interface ServedGroup {
   read(options: ReadOptions, smId?: number, query?: unknown): Promise<ReadResult>;
   /** Call when a view runs. It may change the state by mistake, so the state will be checked. */
   viewed(): void;
-  readonly audit: { readonly comparison: { readonly schedule: { viewed(): void } } };
 
   readonly machines: Pick<SMFac, 'get' | 'users'>;
   /** Only for a machine that has executed nothing. */

@@ -237,7 +237,7 @@ export class LiveViews implements Due {
 
   readonly #now = (query: ViewQuery): Reply => {
     const { group, replica } = this.#machine;
-    group.audit.comparison.schedule.viewed();
+    group.viewed();
     return replica.view(group.groupIdx, query);
   };
 
