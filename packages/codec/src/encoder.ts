@@ -249,7 +249,11 @@ export class Encoder {
 
   private writeDate(date: Date): void {
     // The dates of fake timers have a constructor of their own.
-    if (keysOf(date).some((key) => key !== 'constructor' || !('isFake' in Date)))
+    if (
+      keysOf(date).some(
+        (key) => key !== 'constructor' || !('isFake' in Object.getPrototypeOf(date).constructor),
+      )
+    )
       this.refuse('it is a Date with properties; keep them beside the Date');
     this.hasDates = true;
     this.writer.date(this.options.pinned?.leafOf(date) ?? date);
