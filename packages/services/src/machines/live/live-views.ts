@@ -51,7 +51,6 @@ export class LiveViews implements Due {
   /** The machine's count of changes when they were last woken. */
   #changes = 0;
   #requests = 0;
-  #places = 0;
 
   constructor(machine: Machine) {
     this.#machine = machine;
@@ -89,12 +88,7 @@ export class LiveViews implements Due {
         ended: () => {
           this.#polls.delete(poll);
           this.#waiting.delete(poll);
-          // Equal watchers keep their earliest place. Otherwise the sweep might never reach any of them.
-          if (
-            poll.place !== undefined &&
-            poll.place.number < (this.#vacant.get(keys.own)?.number ?? Infinity)
-          )
-            this.#vacant.set(keys.own, poll.place);
+          if (poll.place !== undefined) this.#vacant.set(keys.own, poll.place);
           deadlines.remove(poll);
           signal?.removeEventListener('abort', poll.onDue);
         },
@@ -153,8 +147,7 @@ export class LiveViews implements Due {
     const queue = this.#machine.shared.liveQueues.onNode;
     if (poll.view !== undefined) poll.promote(queue, this.hints.laneOf(poll.view));
     if (poll.place !== undefined) return;
-    const number = this.#places++;
-    const place: Place = { number, subject: poll.subject, poll, run: () => this.#sweep(place) };
+    const place: Place = { subject: poll.subject, poll, run: () => this.#sweep(place) };
     queue.add((poll.place = place));
   }
 

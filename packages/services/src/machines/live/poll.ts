@@ -22,8 +22,6 @@ export interface PollParts {
 }
 
 export interface Place extends Job {
-  /** An earlier place has a lower number. */
-  readonly number: number;
   poll: Poll;
 }
 
