@@ -4,6 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { jest } from '@jest/globals';
 import { GaiosError, type NodeOptions } from 'gaios';
 import { toJson, wireError } from '../../operations/src/admin/answer.ts';
+import { onlyFields } from '../../operations/src/admin/body.ts';
 import { routes } from '../../operations/src/admin/routes.ts';
 import { AdminServer, type AdminPorts } from '../../operations/src/admin/server.ts';
 import { LOG, LogMachine } from '../../node/test/checkpoint-cluster.ts';
@@ -131,7 +132,11 @@ export class PlacementCluster {
       get: (path) =>
         ask((source, internals) => routes.get(path).get(source, new URLSearchParams(), internals).body),
       post: (path, fields, { signal, onProgress: progress = () => {} }) =>
-        ask((source, internals) => routes.get(path).post({ ...internals, source, fields, signal, progress })),
+        ask((source, internals) => {
+          const action = routes.get(path);
+          onlyFields(fields, action.fields, action.what);
+          return action.post({ ...internals, source, fields, signal, progress });
+        }),
     };
   }
 

@@ -176,7 +176,7 @@ test('SQL in a reader has the rules and bindings of the node, and cannot write',
   switchTo(2);
   expect(view('sql', ['SELECT typeof(?)', 8])).toBe('integer');
   expect(view('sql', ['SELECT 9007199254740993'])).toBe(9_007_199_254_740_993n);
-  expect(() => view('sql', ['SELECT random()'])).toThrow('differs between replicas');
+  expect(() => view('sql', ['SELECT total_changes()'])).toThrow('differs between replicas');
   for (const sql of ["INSERT INTO notes VALUES ('a') RETURNING text", 'COMMIT'])
     expect(() => view('sql', [sql])).toThrow('not read-only');
 });
