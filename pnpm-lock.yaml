@@ -344,12 +344,18 @@ importers:
       '@gaios/core':
         specifier: workspace:*
         version: link:../core
+      '@gaios/engine':
+        specifier: workspace:*
+        version: link:../engine
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
       '@gaios/master':
         specifier: workspace:*
         version: link:../master
+      '@gaios/operations':
+        specifier: workspace:*
+        version: link:../operations
       '@gaios/proto':
         specifier: workspace:*
         version: link:../../proto
@@ -359,6 +365,9 @@ importers:
       '@gaios/releases':
         specifier: workspace:*
         version: link:../releases
+      '@gaios/services':
+        specifier: workspace:*
+        version: link:../services
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -767,6 +776,9 @@ importers:
       '@gaios/core':
         specifier: workspace:*
         version: link:../core
+      '@gaios/engine':
+        specifier: workspace:*
+        version: link:../engine
       '@gaios/machine':
         specifier: workspace:*
         version: link:../machine
@@ -779,6 +791,9 @@ importers:
       '@gaios/releases':
         specifier: workspace:*
         version: link:../releases
+      '@gaios/services':
+        specifier: workspace:*
+        version: link:../services
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../sm-base
@@ -877,6 +892,9 @@ importers:
       '@gaios/releases':
         specifier: workspace:*
         version: link:../packages/releases
+      '@gaios/services':
+        specifier: workspace:*
+        version: link:../packages/services
       '@gaios/sm-base':
         specifier: workspace:*
         version: link:../packages/sm-base

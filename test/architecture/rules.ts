@@ -110,6 +110,8 @@ export const layers: Readonly<Record<string, Layer>> = {
   // The simulator corrupts frames, so it frames payloads as production does.
   'packages/testkit': impure(
     '@gaios/testkit',
+    '@gaios/engine',
+    '@gaios/services',
     ...BELOW_RUNTIME,
     '@gaios/client',
     '@gaios/transport-ws',
@@ -118,6 +120,9 @@ export const layers: Readonly<Record<string, Layer>> = {
   ),
   'packages/cli': impure(
     '@gaios/cli',
+    '@gaios/engine',
+    '@gaios/operations',
+    '@gaios/services',
     '@gaios/client',
     '@gaios/recipes',
     '@gaios/recipes/client',
@@ -134,6 +139,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'examples/kv': impure('kv', '@gaios/sm-sqlite', 'gaios/engine'),
   verify: impure(
     '@gaios/verify',
+    '@gaios/services',
     ...BELOW_RUNTIME,
     'gaios',
     'gaios/internal',

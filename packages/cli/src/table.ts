@@ -1,9 +1,9 @@
 /** Text tables. Columns are as wide as their content, and aligned to the left, or to the right for numbers. */
 
 import { printable } from '@gaios/sm-base';
-import { ranges } from 'gaios/internal';
+import { ranges } from '@gaios/operations/internal';
 
-export { groupsText, nodesText, ranges } from 'gaios/internal';
+export { groupsText, nodesText, ranges } from '@gaios/operations/internal';
 
 /** `null` is the NULL of SQL. */
 export type Cell = string | number | bigint | null | undefined;

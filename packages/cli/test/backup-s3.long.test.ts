@@ -7,7 +7,7 @@ import { createServer, request, type IncomingMessage, type ServerResponse } from
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, expect, jest } from '@jest/globals';
-import { Bucket } from 'gaios/internal';
+import { Bucket } from '@gaios/operations/internal';
 import { freePort, until } from '../../node/test/sockets.ts';
 import { needs } from '../../../test/support/needs.ts';
 import { openStore, writeCheckpoint } from './checkpoint-folders.ts';

@@ -9,7 +9,7 @@ import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { GaiosError } from 'gaios';
-import { backUpTo, readTar } from 'gaios/internal';
+import { backUpTo, readTar } from '@gaios/operations/internal';
 import { writeTar } from '../../operations/src/backups/tar.ts';
 import { needs } from '../../../test/support/needs.ts';
 import { folderSource } from '../src/checkpoint/folder-source.ts';

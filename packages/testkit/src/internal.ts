@@ -1,6 +1,6 @@
 /** `@gaios/testkit/internal`: what `verify/` needs beyond the public entries. Not published. */
 
-export { decodeSkips, SKIPS_FILE } from 'gaios/internal';
+export { decodeSkips, SKIPS_FILE } from '@gaios/services/internal';
 export { MemoryClientNetwork } from './ports/memory-clients.ts';
 export { violated } from './sim/checkers/violation.ts';
 export { clusterView } from './sim/cluster-view.ts';

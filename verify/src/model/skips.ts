@@ -10,7 +10,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Configuration } from '@gaios/core';
 import { GaiosError } from '@gaios/sm-base';
-import { skipProtocol, type SkipRecord } from 'gaios/internal';
+import { skipProtocol, type SkipRecord } from '@gaios/services/internal';
 
 const { atStart, ledgerAfter, SkipCommand, withSkips } = skipProtocol;
 type Ledger = skipProtocol.Ledger;

@@ -8,7 +8,8 @@ import type { StateMachine } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
 import type { TestCluster } from '@gaios/testkit/cluster';
 import { Node, type ReleasesStatus } from 'gaios';
-import { makeReleased, nodeLoader } from 'gaios/internal';
+import { makeReleased } from '@gaios/services/internal';
+import { nodeLoader } from 'gaios/internal';
 import { endOf, expectEqual, onCluster } from '../harness/probe.ts';
 
 interface Till {

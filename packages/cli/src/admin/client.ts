@@ -15,7 +15,7 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { checkServerIdentity as checkHost, type PeerCertificate } from 'node:tls';
 import { parseAddress, proveRequest, type NodeStatus, type Progress } from 'gaios';
-import { PROGRESS_HEADER, type ActionPath, type AnswerOf, type QueryPath } from 'gaios/internal';
+import { PROGRESS_HEADER, type ActionPath, type AnswerOf, type QueryPath } from '@gaios/operations/internal';
 import { parseJson, printable } from '@gaios/sm-base';
 import { CliError, usageError } from '../failure.ts';
 

@@ -2,7 +2,7 @@
 
 import { printable } from '@gaios/sm-base';
 import type { NodeStatus } from 'gaios';
-import { distinct } from 'gaios/internal';
+import { distinct } from '@gaios/operations/internal';
 import { nodesText } from '../table.ts';
 
 export interface Versions {

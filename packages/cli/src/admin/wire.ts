@@ -1,7 +1,7 @@
 /** Names for the answers of the admin port that several files use. */
 
 import type { ProgressEvent } from 'gaios';
-import type { AnswerOf } from 'gaios/internal';
+import type { AnswerOf } from '@gaios/operations/internal';
 
 export type PlanAnswer = AnswerOf<'/membership/plan'>;
 /** In JSON, `behind` is `null` for a node that has not answered. */

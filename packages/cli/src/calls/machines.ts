@@ -1,7 +1,7 @@
 /** Finds the machine that a command names, and lists what there is. */
 
 import type { MemberDescription } from '@gaios/machine/caller';
-import type { ListedMachine, ListedMember } from 'gaios/internal';
+import type { ListedMachine, ListedMember } from '@gaios/services/internal';
 import { jsonLine } from '../command.ts';
 import { CliError } from '../failure.ts';
 import type { CliIo } from '../io.ts';

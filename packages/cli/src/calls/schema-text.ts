@@ -1,6 +1,6 @@
 /** A JSON Schema in one line, written as a type of TypeScript. It leaves out all rules but the shape. */
 
-import type { ListedMember } from 'gaios/internal';
+import type { ListedMember } from '@gaios/services/internal';
 
 interface Shape {
   readonly type?: string | readonly string[];

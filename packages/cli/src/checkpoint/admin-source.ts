@@ -10,7 +10,7 @@ import {
   type BackupSource,
   type OpenCheckpoint,
   type Sources,
-} from 'gaios/internal';
+} from '@gaios/operations/internal';
 import { answersOf, askAll, errorsOf } from '../admin/ask.ts';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { CliError } from '../failure.ts';

@@ -1,6 +1,6 @@
 /** A progress bar on stderr. If stderr is no terminal, it prints a new line now and then instead. */
 
-import { amountText } from 'gaios/internal';
+import { amountText } from '@gaios/engine/internal';
 import type { CliIo } from '../io.ts';
 
 const WIDTH = 30;
@@ -9,7 +9,7 @@ const DRAW_EVERY_MS = 100;
 /** Time between two lines in a log, ms. */
 const SAY_EVERY_MS = 10_000;
 
-export { bytesText } from 'gaios/internal';
+export { bytesText } from '@gaios/engine/internal';
 
 export class ProgressBar {
   readonly #io: CliIo;

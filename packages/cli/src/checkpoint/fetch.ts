@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { S3Options } from 'gaios';
-import { Bucket, openSeries, readTar, s3Address, type S3Ports } from 'gaios/internal';
+import { Bucket, openSeries, readTar, s3Address, type S3Ports } from '@gaios/operations/internal';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { s3Of, type S3Flags } from './s3-options.ts';

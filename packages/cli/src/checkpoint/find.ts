@@ -25,7 +25,13 @@ import {
   type ManifestFile,
 } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
-import { CONTENTS_BYTES_MAX, CONTENTS_NAME, decodeContents, followed, type Contents } from 'gaios/internal';
+import {
+  CONTENTS_BYTES_MAX,
+  CONTENTS_NAME,
+  decodeContents,
+  followed,
+  type Contents,
+} from '@gaios/operations/internal';
 
 export interface FoundCheckpoint extends IdentifiedManifest {
   readonly groupIdx: number;

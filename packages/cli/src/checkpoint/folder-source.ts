@@ -7,7 +7,7 @@ import { GaiosError } from '@gaios/sm-base';
 import { checkIsFile, join, machineFolder, nodeFiles as files, piecesOf } from '@gaios/checkpoint';
 import type { ManifestFile } from '@gaios/checkpoint';
 import type { CheckpointInfo } from 'gaios';
-import type { BackupSource, OpenCheckpoint, Sources } from 'gaios/internal';
+import type { BackupSource, OpenCheckpoint, Sources } from '@gaios/operations/internal';
 import { findCheckpoints, findGroup, pathOf, type FoundCheckpoint } from './find.ts';
 import { meant, newest, type Selection } from './select.ts';
 

@@ -19,7 +19,7 @@ import {
 } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
-import { fillTarget, type ListedGroup, type OnBytes } from 'gaios/internal';
+import { fillTarget, type ListedGroup, type OnBytes } from '@gaios/operations/internal';
 import { findCheckpoints, type Found, type FoundCheckpoint } from './find.ts';
 import { incomplete, lacksOf } from './lacks.ts';
 import { newIncarnations, type NewGroup } from './new-incarnation.ts';

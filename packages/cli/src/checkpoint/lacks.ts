@@ -1,7 +1,13 @@
 /** Whether a backup has all groups: those in its own list, and those that its checkpoint of group 0 names. */
 
 import { GaiosError, printable } from '@gaios/sm-base';
-import { distinct, grouped, groupsNamedBy, type ListedGroup, type OldGroup } from 'gaios/internal';
+import {
+  distinct,
+  grouped,
+  groupsNamedBy,
+  type ListedGroup,
+  type OldGroup,
+} from '@gaios/operations/internal';
 import { groupRanges } from '../table.ts';
 import type { Found } from './find.ts';
 

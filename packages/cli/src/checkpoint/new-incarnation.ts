@@ -19,7 +19,7 @@ import {
 } from '@gaios/config-sm';
 import { MasterStateMachine } from '@gaios/master';
 import { encodeFrameworkState, type FrameworkState } from '@gaios/proto';
-import { directoryOf, type ListedGroup, type OldGroup } from 'gaios/internal';
+import { directoryOf, type ListedGroup, type OldGroup } from '@gaios/operations/internal';
 
 export interface NewGroup {
   readonly groupIdx: number;

@@ -16,7 +16,7 @@ import {
   writeFile,
   type ManifestFile,
 } from '@gaios/checkpoint';
-import { oldGroup, type OldGroup, type OnBytes } from 'gaios/internal';
+import { oldGroup, type OldGroup, type OnBytes } from '@gaios/operations/internal';
 import { checkSize, pathOf, problemOf, type FoundCheckpoint, type Problem } from './find.ts';
 
 export interface Progress {

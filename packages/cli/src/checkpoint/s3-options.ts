@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import type { S3Options } from 'gaios';
-import { isS3, s3Violations, withVariables } from 'gaios/internal';
+import { isS3, s3Violations, withVariables } from '@gaios/operations/internal';
 import { unreadable, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 

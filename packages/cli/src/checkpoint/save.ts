@@ -4,7 +4,7 @@ import type { Writable } from 'node:stream';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { Command } from 'commander';
 import type { BackupResult } from 'gaios';
-import { backUpTo, type Sources } from 'gaios/internal';
+import { backUpTo, type Sources } from '@gaios/operations/internal';
 import { usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { ProgressBar } from './bar.ts';

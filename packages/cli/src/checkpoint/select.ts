@@ -1,7 +1,7 @@
 /** Selects checkpoints by the command's options. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { ahead, isLevel } from 'gaios/internal';
+import { ahead, isLevel } from '@gaios/operations/internal';
 import type { FoundCheckpoints, FoundCheckpoint } from './find.ts';
 
 export interface Selection {

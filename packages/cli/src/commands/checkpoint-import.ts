@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { GaiosError, isSameAddress, printable } from '@gaios/sm-base';
 import { describeDisk } from '@gaios/storage-sqlite';
 import type { TargetMember } from 'gaios';
-import { targetPath } from 'gaios/internal';
+import { targetPath } from '@gaios/operations/internal';
 import { ProgressBar } from '../checkpoint/bar.ts';
 import { BACKUP, fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
 import { importCheckpoints, type Imported, type ImportOptions } from '../checkpoint/import.ts';

@@ -5,7 +5,7 @@
 import { printable } from '@gaios/sm-base';
 import { resolve } from 'node:path';
 import { Option } from 'commander';
-import type { ListedGroup } from 'gaios/internal';
+import type { ListedGroup } from '@gaios/operations/internal';
 import { bytesText, ProgressBar } from '../checkpoint/bar.ts';
 import { BACKUP, fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
 import { findCheckpoints, type Found, type FoundCheckpoint, type Problem } from '../checkpoint/find.ts';

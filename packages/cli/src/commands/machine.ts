@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { printable } from '@gaios/sm-base';
-import { summarizeReleases, type FailureText, type MachineSummary } from 'gaios/internal';
+import { summarizeReleases, type FailureText, type MachineSummary } from '@gaios/operations/internal';
 import { answersOf, askAll } from '../admin/ask.ts';
 import { finishAdmin } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';

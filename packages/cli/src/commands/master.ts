@@ -2,8 +2,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
-import type { AnswerOf } from 'gaios/internal';
-import { grouped } from 'gaios/internal';
+import type { AnswerOf } from '@gaios/operations/internal';
+import { grouped } from '@gaios/operations/internal';
 import { askAll, askFirst } from '../admin/ask.ts';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { clientsOf, finishAdmin, withAdmin, type AdminFlags, type TimedFlags } from '../admin/options.ts';

@@ -2,7 +2,7 @@
 
 import { warningsOf } from '@gaios/releases/internal';
 import { printable } from 'gaios';
-import { RELEASE_DEFAULTS } from 'gaios/internal';
+import { RELEASE_DEFAULTS } from '@gaios/services/internal';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import { loadMachines, ModuleFailure } from '../module/machines-module.ts';

@@ -9,7 +9,7 @@ import {
   lacksQuorum,
   summarizeBackups,
   summarizeReleases,
-} from 'gaios/internal';
+} from '@gaios/operations/internal';
 import { answersOf, askAll, errorsOf, type Heard } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
 import { clustersProblem, NAME_ONE_CLUSTER } from '../admin/one-cluster.ts';

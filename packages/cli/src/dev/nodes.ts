@@ -6,7 +6,7 @@ import { dirname, extname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
 import { GaiosError, type Node, type NodeOptions } from 'gaios';
-import { systemClock } from 'gaios/internal';
+import { systemClock } from '@gaios/engine/internal';
 import { CliError } from '../failure.ts';
 import { loadMachines, type MachinesModule } from '../module/machines-module.ts';
 import { enableTypeScript } from '../module/typescript.ts';

@@ -3,7 +3,7 @@
 import { Option, type Command } from 'commander';
 import { decodeValue } from '@gaios/codec';
 import { printable } from '@gaios/sm-base';
-import { INSPECT_LIMITS, type AnswerOf } from 'gaios/internal';
+import { INSPECT_LIMITS, type AnswerOf } from '@gaios/operations/internal';
 import { askFirst } from '../admin/ask.ts';
 import type { AdminClient, GetOptions } from '../admin/client.ts';
 import { clientsOf, type TimedFlags } from '../admin/options.ts';

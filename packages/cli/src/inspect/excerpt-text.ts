@@ -1,7 +1,7 @@
 /** An excerpt of a state, for people and as tagged JSON. */
 
 import { printable } from '@gaios/sm-base';
-import type { Excerpt, ExcerptContainer } from 'gaios/internal';
+import type { Excerpt, ExcerptContainer } from '@gaios/services/internal';
 import { timeText } from '../log/decode.ts';
 import { faithfulJson } from '../log/json.ts';
 

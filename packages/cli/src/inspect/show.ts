@@ -1,6 +1,7 @@
 /** `gaios machine show`: a part of a state in memory (docs/looking-at-data.md). */
 
-import { INSPECT_LIMITS, type Excerpt } from 'gaios/internal';
+import { INSPECT_LIMITS } from '@gaios/operations/internal';
+import type { Excerpt } from '@gaios/services/internal';
 import { finishAdmin } from '../admin/options.ts';
 import type { Register } from '../command.ts';
 import { askGroups, jsonOf, tellErrors, withInspectOptions, type InspectFlags } from './ask.ts';

@@ -16,7 +16,8 @@ import {
 import { decodeChange } from '@gaios/core';
 import { decodeCommand } from '@gaios/config-sm';
 import { decodeMasterRecord } from '@gaios/master';
-import { describeRegistryEntry, entryText, RELEASES_SM_ID } from 'gaios/internal';
+import { entryText } from '@gaios/operations/internal';
+import { describeRegistryEntry, RELEASES_SM_ID } from '@gaios/services/internal';
 import { MachineEntry } from './typed-machines.ts';
 
 type Decode = (value: Uint8Array) => unknown;

@@ -3,7 +3,7 @@
 import { decodeBatch, RESERVED_SM_ID, unwrapRequest } from '@gaios/sm-base';
 import type { LogRecord, Proposal, UnwrappedValue } from '@gaios/sm-base';
 import { agreedTime } from '@gaios/core';
-import { OfflineState } from 'gaios/internal';
+import { OfflineState } from '@gaios/engine/internal';
 import type { GroupLog } from './group-log.ts';
 
 /**

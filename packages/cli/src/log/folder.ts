@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { GaiosError, type StoredGroup } from '@gaios/sm-base';
 import { decodeConcluded } from '@gaios/core';
 import { ReadOnlyFolder } from '@gaios/storage-sqlite';
-import { OfflineDirectory, usableCheckpoints } from 'gaios/internal';
+import { OfflineDirectory, usableCheckpoints } from '@gaios/engine/internal';
 import { findCheckpoints, type Found, type FoundCheckpoint } from '../checkpoint/find.ts';
 import { GroupLog, type GroupLogParts } from './group-log.ts';
 import { skipsIn } from './skips.ts';

@@ -5,7 +5,7 @@
 
 import { types } from 'node:util';
 import { LargeMap } from '@gaios/codec/internal';
-import { tagOf } from 'gaios/internal';
+import { tagOf } from '@gaios/services/internal';
 
 /** Output that is ready, among values that wait for their turn. */
 class Text {

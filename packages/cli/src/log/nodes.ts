@@ -6,7 +6,7 @@ import { GaiosError, parseJson, type LogRecord } from '@gaios/sm-base';
 import { MANIFEST_NAME, unsealManifest } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
 import type { GroupStatus } from 'gaios';
-import { folderWriter, type AnswerOf } from 'gaios/internal';
+import { folderWriter, type AnswerOf } from '@gaios/operations/internal';
 import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { askCluster, type Cluster } from '../admin/cluster.ts';
 import { fetchCheckpoint } from '../checkpoint/admin-source.ts';

@@ -1,7 +1,8 @@
 /** The machines that a module with releases stands for. No other module ever runs code from a log or a backup. */
 
 import type { StateMachine } from '@gaios/sm-base';
-import { hasMoved, makeReleased, OfflineState, ReleaseRegistry } from 'gaios/internal';
+import { OfflineState } from '@gaios/engine/internal';
+import { hasMoved, makeReleased, ReleaseRegistry } from '@gaios/services/internal';
 import type { MachinesModule } from '../module/machines-module.ts';
 import { isDamage } from './group-log.ts';
 import type { LogSource } from './source.ts';

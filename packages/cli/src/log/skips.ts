@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeSkips, SKIPS_FILE, type SkipRecord } from 'gaios/internal';
+import { decodeSkips, SKIPS_FILE, type SkipRecord } from '@gaios/services/internal';
 
 /**
  * Those of any of these data folders, since a node that was down may lack some.

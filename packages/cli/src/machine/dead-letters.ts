@@ -4,7 +4,7 @@ import { InvalidArgumentError } from 'commander';
 import { decodeState } from '@gaios/codec';
 import type { DeadLettersResult } from '@gaios/machine';
 import { printable } from '@gaios/sm-base';
-import type { MachineSummary, WireDeadLetter } from 'gaios/internal';
+import type { MachineSummary, WireDeadLetter } from '@gaios/operations/internal';
 import { askFirst } from '../admin/ask.ts';
 import { finishAdmin, type TimedFlags } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';

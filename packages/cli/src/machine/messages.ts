@@ -7,7 +7,7 @@ import { InvalidArgumentError, Option } from 'commander';
 import { decodeState } from '@gaios/codec';
 import type { MachineStatus, StoppedChannel, StuckChannel } from '@gaios/machine';
 import { printable } from '@gaios/sm-base';
-import type { MachineSummary, WireMessage } from 'gaios/internal';
+import type { MachineSummary, WireMessage } from '@gaios/operations/internal';
 import { askFirst } from '../admin/ask.ts';
 import { finishAdmin, type TimedFlags } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';

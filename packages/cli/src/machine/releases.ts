@@ -1,6 +1,6 @@
 /** What `gaios status` and `gaios machine list` say about releases. */
 
-import type { ReleaseSummary } from 'gaios/internal';
+import type { ReleaseSummary } from '@gaios/operations/internal';
 import { timeText } from '../log/decode.ts';
 import { table } from '../table.ts';
 import type { Chosen } from './choose.ts';

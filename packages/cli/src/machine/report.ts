@@ -3,7 +3,7 @@
 import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { printable } from '@gaios/sm-base';
 import type { NodeStatus } from 'gaios';
-import { summarizeMachines, type MachineSummary, type WaitingUpgrade } from 'gaios/internal';
+import { summarizeMachines, type MachineSummary, type WaitingUpgrade } from '@gaios/operations/internal';
 import { counted, groupsText, nodesText, ranges } from '../table.ts';
 import { oldClassesOf, type LogKept, type OldClasses } from '../previous/old-classes.ts';
 

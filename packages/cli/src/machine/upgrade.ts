@@ -1,7 +1,7 @@
 /** `gaios machine upgrade`: an operator puts a release, the newest class, or the newest rules in force. */
 
 import { printable } from '@gaios/sm-base';
-import type { MachineSummary } from 'gaios/internal';
+import type { MachineSummary } from '@gaios/operations/internal';
 import { askFirst } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
 import { finishAdmin, type TimedFlags } from '../admin/options.ts';

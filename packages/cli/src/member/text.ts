@@ -2,8 +2,8 @@
 
 import { printable } from '@gaios/sm-base';
 import type { Membership } from 'gaios';
-import { groupBy, grouped } from 'gaios/internal';
-import type { AnswerOf, WireError } from 'gaios/internal';
+import { groupBy, grouped } from '@gaios/operations/internal';
+import type { AnswerOf, WireError } from '@gaios/operations/internal';
 import type { ChangeAnswer, PlanAnswer, WirePlan } from '../admin/wire.ts';
 import { groupRanges, table } from '../table.ts';
 import { lackOf, stepWords } from './words.ts';

@@ -3,7 +3,7 @@
  * request names the state that a group should reach, so it may be repeated, and so may the whole command.
  */
 
-import type { ActionPath, AnswerOf } from 'gaios/internal';
+import type { ActionPath, AnswerOf } from '@gaios/operations/internal';
 import type { WireProgress } from '../admin/wire.ts';
 import { CliError } from '../failure.ts';
 import { progressWords } from '../member/words.ts';

@@ -1,6 +1,6 @@
 /** Asks the nodes which groups they run, and puts the answers together. */
 
-import type { AnswerOf } from 'gaios/internal';
+import type { AnswerOf } from '@gaios/operations/internal';
 import type { AdminClient } from '../admin/client.ts';
 import { CliError } from '../failure.ts';
 import { ranges } from '../table.ts';

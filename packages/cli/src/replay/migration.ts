@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { encodeEntry, isNew, replicaOf, type Definition } from '@gaios/machine';
 import type { MigrationCost } from '@gaios/machine/internal';
 import { isSnapshotMachine, type StateMachine } from '@gaios/sm-base';
-import { executeOne } from 'gaios/internal';
+import { executeOne } from '@gaios/engine/internal';
 import { isSqlite } from '../log/inspect.ts';
 import { currentReplica, inForce, isStrictClass } from '../log/typed-machines.ts';
 

@@ -8,7 +8,8 @@ import { GaiosError, printable, type SMFac, type StateMachine } from '@gaios/sm-
 import { CheckpointStore, join, loadMachine, Making, nodeFiles as files } from '@gaios/checkpoint';
 import type { ReplayOperation } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
-import { executeOne, OfflineState, ReleaseRegistry } from 'gaios/internal';
+import { executeOne, OfflineState } from '@gaios/engine/internal';
+import { ReleaseRegistry } from '@gaios/services/internal';
 import type { FoundCheckpoint } from '../checkpoint/find.ts';
 import { copyCheckpoint, readFramework } from '../checkpoint/read.ts';
 import { CliError, usageError } from '../failure.ts';

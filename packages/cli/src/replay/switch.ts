@@ -3,7 +3,7 @@
 import { encodeEntry, type MachineReplica } from '@gaios/machine';
 import type { Release, SwitchTrial } from '@gaios/machine/internal';
 import type { StateMachine } from '@gaios/sm-base';
-import { executeOne } from 'gaios/internal';
+import { executeOne } from '@gaios/engine/internal';
 import { currentReplica } from '../log/typed-machines.ts';
 import { RANDOM } from './migration.ts';
 

@@ -1,7 +1,7 @@
 /** Finds, in the logs of a group, the last instance that a restore to a point in time executes. */
 
 import { GaiosError } from '@gaios/sm-base';
-import { OfflineState } from 'gaios/internal';
+import { OfflineState } from '@gaios/engine/internal';
 import { timeText } from '../log/decode.ts';
 import type { GroupLog } from '../log/group-log.ts';
 

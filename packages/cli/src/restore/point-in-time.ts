@@ -5,7 +5,7 @@
  */
 
 import { GaiosError, printable } from '@gaios/sm-base';
-import { backUpTo, directoryOf, groupsNamedBy, type BackupSource } from 'gaios/internal';
+import { backUpTo, directoryOf, groupsNamedBy, type BackupSource } from '@gaios/operations/internal';
 import { findCheckpoints, findGroup, type Found, type FoundCheckpoint } from '../checkpoint/find.ts';
 import { infoOf, openFound } from '../checkpoint/folder-source.ts';
 import { readGroup } from '../checkpoint/read.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { replicaOf } from '@gaios/machine';
 import { printable, SMFac, type NodeOptions, type StateMachine } from 'gaios';
-import { MachineNames, makeReleased } from 'gaios/internal';
+import { MachineNames, makeReleased } from '@gaios/services/internal';
 import { usageError } from '../failure.ts';
 import { groupCountOf, type MachinesModule } from '../module/machines-module.ts';
 import type { BuiltRelease } from '../module/release.ts';

@@ -2,7 +2,7 @@
 
 import { expect, jest, test } from '@jest/globals';
 import { decodeValue, encodeValue } from '@gaios/codec';
-import { parseArgument } from 'gaios/internal';
+import { parseArgument } from '@gaios/services/internal';
 import { excerptOf, type Excerpt } from '../../../services/src/machines/inspection/excerpt.ts';
 import {
   KEYS_SEARCHED_MAX,

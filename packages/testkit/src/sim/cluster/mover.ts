@@ -6,7 +6,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import type { Node, TargetMember } from 'gaios';
-import { placementOf } from 'gaios/internal';
+import { placementOf } from '@gaios/engine/internal';
 import type { OperatorParts, Operator } from './operator.ts';
 import { votersIn } from './roster.ts';
 import type { SimNode } from './sim-node.ts';

@@ -3,7 +3,7 @@
  */
 
 import type { ChangedMembership, ChangeOptions, MembershipOperation, Node, TargetMember } from 'gaios';
-import { placementOf } from 'gaios/internal';
+import { placementOf } from '@gaios/engine/internal';
 
 type OperationOf<K extends MembershipOperation['kind']> = Extract<MembershipOperation, { kind: K }>;
 type Members = readonly TargetMember[];
