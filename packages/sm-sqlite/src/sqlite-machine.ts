@@ -30,7 +30,7 @@ import { SqliteStore } from './tables/sqlite-store.ts';
 import type { SharedDatabase } from './tables/strict-tables.ts';
 
 /** The key of the `SharedDatabase`. A symbol, since a name could be that of a field in a user's subclass. */
-export const SHARED_DATABASE: unique symbol = Symbol('shared database');
+export const LENT: unique symbol = Symbol('shared database');
 
 /**
  * A `Machine` with `migrations` and `this.database` in place of `state`. Its sessions, timers, events and effects change
@@ -61,7 +61,7 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
   readonly #replica: MachineReplica;
   readonly #options: ResultOptions;
   /** @internal */
-  [SHARED_DATABASE]: SharedDatabase = {
+  [LENT]: SharedDatabase = {
     database: undefined,
     legacySteps: 0,
     rehearse: (groupIdx, body) => this[REHEARSE](groupIdx, body),
@@ -84,8 +84,7 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
         }),
       release: () => this.close(),
       purge: {
-        inEntry: () =>
-          purgeDerivedTables(UserDatabase.unrestricted(this[SHARED_DATABASE].database as MachineDatabase)),
+        inEntry: () => purgeDerivedTables(UserDatabase.unrestricted(this[LENT].database as MachineDatabase)),
         of: (groupIdx) => this[PURGE](groupIdx),
         setAside: () => setAsideFolders(this[CONNECTION_OPTIONS](0).settings.directory, this.smId),
       },
@@ -95,7 +94,7 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
 
   /** Available in the handlers of commands, timers and views. */
   protected get database(): MachineDatabase {
-    const { database } = this[SHARED_DATABASE];
+    const { database } = this[LENT];
     if (database !== undefined) return withOptions(database, this.#options);
     throw new GaiosError('INVALID_ARGUMENT', 'the database is available only in a command, timer or view');
   }
@@ -188,7 +187,7 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
   }
 
   #with<T>(database: MachineDatabase, body: () => T): T {
-    const shared = this[SHARED_DATABASE];
+    const shared = this[LENT];
     const outer = shared.database;
     shared.database = database;
     try {

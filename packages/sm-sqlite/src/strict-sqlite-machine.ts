@@ -10,7 +10,7 @@ import type { ExecuteContext } from '@gaios/sm-base';
 
 import type { Migration, StrictDatabase } from './base/machine-database.ts';
 import type { SqliteMachineOptions } from './base/settings.ts';
-import { SHARED_DATABASE, SqliteMachine } from './sqlite-machine.ts';
+import { LENT, SqliteMachine } from './sqlite-machine.ts';
 import { BATCHES, MIGRATIONS_AT_OPEN } from './sqlite-state-machine.ts';
 import type { BatchParts } from './sql/strict-batches.ts';
 import { StrictTables, type SharedDatabase } from './tables/strict-tables.ts';
@@ -93,7 +93,7 @@ export abstract class StrictSqliteMachine<Types extends MachineTypes = MachineTy
       throw invalid(
         `${definition.name} is on SQLite, so its migrations are an array in a field that is not static`,
       );
-    const shared: SharedDatabase = this[SHARED_DATABASE];
+    const shared: SharedDatabase = this[LENT];
     const tables = new StrictTables({
       name: definition.name,
       migrations: this.migrations,
@@ -104,7 +104,7 @@ export abstract class StrictSqliteMachine<Types extends MachineTypes = MachineTy
       construct: (otherClass, options) => {
         if (!(otherClass.prototype instanceof SqliteMachine)) return undefined;
         const other = Reflect.construct(otherClass, [options]) as SqliteMachine;
-        other[SHARED_DATABASE] = shared;
+        other[LENT] = shared;
         return other;
       },
     });
