@@ -50,7 +50,10 @@ const failing = [
     ],
     'a NOT NULL violation': [(machine) => machine.put('none', null), /NOT NULL constraint failed/],
     'a boolean as parameter': [(machine) => machine.put('flag', true), /can only bind/],
-    'the time in SQL': [({ database }) => database.value("SELECT datetime('now')"), /SQL calls datetime/],
+    'the local time in SQL': [
+      ({ database }) => database.value("SELECT datetime('now', 'localtime')"),
+      /SQL calls datetime/,
+    ],
     'a COMMIT': [({ database }) => database.exec('COMMIT'), /Gaios begins and ends the transaction/],
     'a deferred foreign key': [
       ({ database }) =>
