@@ -70,6 +70,24 @@ test('with three nodes on each computer, the loss of any computer costs no group
     expect(await world.logAt(cluster.leaderOf(groupIdx).nodeId, groupIdx)).toEqual(['a', 'b', 'c']);
 });
 
+test('a master that moves away during the command is put back', async () => {
+  world = await PlacementCluster.start({ voters: 3, groupCount: 3 });
+  await world.complete(world.rebalance(3));
+  const adminOf = world.admin.bind(world);
+  let placed = 0;
+  world.admin = (nodeId) => ({
+    ...adminOf(nodeId),
+    post: async (path, ...rest) => {
+      const answer = await adminOf(nodeId).post(path, ...rest);
+      const leader = world.cluster.leaderOf(1);
+      if (path === '/placement/master' && ++placed === 3)
+        await leader.transferMaster(1, (leader.nodeId % 3) + 1);
+      return answer;
+    },
+  });
+  expect(counts(await world.complete(world.rebalance(3, { concurrency: 1 })))).toEqual(['3/1', '3/1', '3/1']);
+});
+
 test('balanceMasters leaves the masters where they were put', async () => {
   const node = { balanceMasters: true, tuning: { balanceAfterMs: 500 } };
   world = await PlacementCluster.start({ voters: 4, groupCount: 8, node });

@@ -43,7 +43,10 @@ export const execute = async (
   for (let round = 1; round <= ROUNDS_MAX; round++) {
     const after = await execution.run(plan);
     plan = planOf(after.layout);
-    if (!plan.some(({ changesMembers }) => changesMembers)) return after;
+    if (plan.some(({ changesMembers }) => changesMembers)) continue;
+    // An election may have moved a master meanwhile. That is worth another round, but is no failure.
+    const hasMasters = plan.every(({ from, to }) => to.master === 0 || from.master === to.master);
+    if (hasMasters || round === ROUNDS_MAX) return after;
   }
   throw new CliError(`someone else keeps changing the members; ${REPEAT}`, { code: 'VERSION_CONFLICT' });
 };
