@@ -311,7 +311,7 @@ export class SimNode {
         ...(this.clientPort && { clients: this.clientPort.listener(process) }),
       },
       ...(this.clientPort && { clients: this.clientPort.options }),
-      ...(files === undefined ? {} : { logger: watcher.checkpoints.loggerOf(this) }),
+      logger: watcher.loggerOf(this),
     });
   }
 

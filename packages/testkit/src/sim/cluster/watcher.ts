@@ -6,7 +6,7 @@
 import { crc32 } from 'node:zlib';
 import type { Reply } from '@gaios/machine/caller';
 import { decodePayload } from '@gaios/proto';
-import { EXECUTED_BEFORE, GaiosError, type GroupWrite, type StateMachine } from '@gaios/sm-base';
+import { EXECUTED_BEFORE, GaiosError, type GroupWrite, type Logger, type StateMachine } from '@gaios/sm-base';
 import type { Member } from '@gaios/core';
 import type { GroupStatus, Node, NodeEvents, NodeStatus } from 'gaios';
 import type { UnderWay } from '../../ports/memory-disk.ts';
@@ -187,15 +187,28 @@ export class Watcher {
       this.fail(new SimViolation('divergence', `node ${node.nodeId}: ${JSON.stringify(event)}`)),
     );
     running.on('auditDivergence', (event) => this.#differs(node, event.groupIdx, JSON.stringify(event)));
-    running.on('stalled', ({ groupIdx, error }) => {
-      if (this.expectedStalls.some((isExpected) => isExpected(node.nodeId, error)))
-        return this.tell(node.nodeId, `group ${groupIdx}: stalls: ${brief(error)}`);
-      // An injected failure: the node loads a checkpoint and tries again.
-      if (error instanceof GaiosError && error.facts['injected'] === true) return;
-      if (error instanceof GaiosError && error.code === 'REPLICA_DIFFERS')
-        return this.#differs(node, groupIdx, error.message);
-      this.fail(new SimViolation('stalled', `group ${groupIdx} of node ${node.nodeId}: ${describe(error)}`));
-    });
+  }
+
+  /** Hears of the events that can happen during a start, before anybody can listen to the node. */
+  loggerOf(node: WatchedNode): Logger {
+    return {
+      log: (_level, message, facts: unknown) => {
+        if (message === 'state machine cannot execute')
+          this.#stalled(node, facts as NodeEvents['stalled'][0]);
+        else if (message === 'a checkpoint was removed')
+          this.checkpoints.removed(node, facts as NodeEvents['checkpointRemoved'][0]);
+      },
+    };
+  }
+
+  #stalled(node: WatchedNode, { groupIdx, error }: NodeEvents['stalled'][0]): void {
+    if (this.expectedStalls.some((isExpected) => isExpected(node.nodeId, error)))
+      return this.tell(node.nodeId, `group ${groupIdx}: stalls: ${brief(error)}`);
+    // An injected failure: the node loads a checkpoint and tries again.
+    if (error instanceof GaiosError && error.facts['injected'] === true) return;
+    if (error instanceof GaiosError && error.code === 'REPLICA_DIFFERS')
+      return this.#differs(node, groupIdx, error.message);
+    this.fail(new SimViolation('stalled', `group ${groupIdx} of node ${node.nodeId}: ${describe(error)}`));
   }
 
   crashed(node: WatchedNode, underWay: UnderWay): void {
