@@ -293,6 +293,12 @@ export const releaseBugs = {
       replace: "registry.adoption === 'done' && !isTarget",
     },
   ),
+  'adoption-waits-for-removed': bug(
+    'releases',
+    'an adoption waits for a replica that has left its group',
+    probe('removedReplica'),
+    { file: services('machines/releases/switches'), find: 'return !isRemoved;', replace: 'return true;' },
+  ),
 
   // W11
 

@@ -276,6 +276,23 @@ export const releaseProbes = {
       await cluster.waitForRelease(120_000);
     }),
 
+  /** Node 2 hears of its removal from group 1, and of nothing after that. */
+  removedReplica: () =>
+    onCluster(
+      { voters: 1, learners: 1, groupCount: 2, stateMachines: () => [asClass()] },
+      async (cluster) => {
+        await add(cluster, 1);
+        await cluster.deploy(tillWith(), { stateMachines: () => [], holdUpgrades: true });
+        await cluster.advance(1_000);
+        await cluster.complete(cluster.node(1).removeMember(1, 2));
+        await cluster.complete(cluster.node(1).machineAdmin(1).upgrade());
+        expectEqual('an adoption beside a removed replica', await progressOf(cluster, 60_000), [
+          2,
+          undefined,
+        ]);
+      },
+    ),
+
   /** The field of `process` stands for what differs between two versions of Node. */
   otherRuntime: () => {
     const machines = tillWith(

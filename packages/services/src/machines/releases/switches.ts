@@ -57,12 +57,11 @@ export class Switches extends Rollout implements ReleasedReplica {
   }
 
   get needsClasses(): boolean {
-    const { minChosen } = this.machine.group.view;
+    const { view, isRemoved } = this.machine.group;
     const history = this.machine.peek((replica, at) => replica.history(at)) ?? [];
-    return (
-      history.at(-1)?.release === undefined ||
-      history.some(({ isAdoption, instanceId }) => isAdoption === true && instanceId >= minChosen)
-    );
+    // A removed replica may never see the adoption. Once the members have cut their logs, it can only load a checkpoint.
+    if (history.at(-1)?.release === undefined) return !isRemoved;
+    return history.some(({ isAdoption, instanceId }) => isAdoption === true && instanceId >= view.minChosen);
   }
 
   // Calls
@@ -193,7 +192,7 @@ export class Switches extends Rollout implements ReleasedReplica {
   get #pending(): Pending | undefined {
     const { replica, group } = this.machine;
     const to = this.#kept?.number ?? 0;
-    if (to <= this.#version) return undefined;
+    if (to <= this.#version || group.isRemoved) return undefined;
     if (this.#failedTrial?.to === to && group.leads) return this.#failedTrial;
     if (replica.voidSwitch(group.groupIdx)?.to !== to) return { to, ...(this.#cost && { cost: this.#cost }) };
     return { to, error: this.#voidReason ?? 'the switch was void' };

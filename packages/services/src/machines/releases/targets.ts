@@ -20,7 +20,7 @@ export interface ReleasedReplica {
   readonly machine: { readonly facts: MachineTarget };
   /** A class of this process executes its entries. */
   readonly runsClass: boolean;
-  /** False once a release is in force, and the replica has deleted the log from before. */
+  /** Whether an adoption has to wait for this replica to switch, or to delete the log from before. */
   readonly needsClasses: boolean;
 }
 
