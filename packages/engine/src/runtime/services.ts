@@ -11,7 +11,7 @@ import type { Peers } from '../peers/peers.ts';
 
 /** What the services are made from. */
 export interface ServicesContext extends NodeContext {
-  readonly peers: Pick<Peers, 'liveness' | 'sender'>;
+  readonly peers: Pick<Peers, 'liveness' | 'sender' | 'has'>;
   /** The groups that run on this node. */
   readonly groups: { readonly all: readonly ServedGroup[]; at(groupIdx: number): ServedGroup | undefined };
   readonly directory: Pick<DirectoryManager, 'entryOf' | 'exists' | 'absence' | 'startGroups' | 'show'>;

@@ -41,6 +41,17 @@ export const choose = async (
   last?: ReleaseWait,
   decision?: Decision,
 ): Promise<Outcome> => {
+  const outcome = await attempt(parts, last, decision);
+  return outcome.waiting === undefined
+    ? outcome
+    : { ...outcome, waiting: withUnreachable(parts, outcome.waiting) };
+};
+
+const attempt = async (
+  parts: ChoiceParts,
+  last: ReleaseWait | undefined,
+  decision: Decision | undefined,
+): Promise<Outcome> => {
   const { context, released, groups, peers } = parts;
   const { own, registry } = released;
   await readRegistry(context);
@@ -74,7 +85,7 @@ export const choose = async (
   const isWanted = (): boolean => registry.number === after;
   const plan = { to: after + 1, firstIdx: last?.groupIdx, ifAdoption, decision, isWanted };
   const { made, blockedBy } = await tryEverywhere(parts, own, plan);
-  if (!isWanted()) return choose(parts, undefined, decision);
+  if (!isWanted()) return attempt(parts, undefined, decision);
   const isAdoption = made.some(({ runsClass }) => runsClass !== undefined);
   if (blockedBy !== undefined)
     return { waiting: blockedBy, isAdoption, asksAgain: asksAgain || blockedBy !== ifAdoption };
@@ -115,7 +126,7 @@ export const choose = async (
     ...(costs.length > 0 && { costs }),
   };
   if (!(await proposeToRegistry(context, { kind: 'target', after, release, isAdoption })))
-    return choose(parts, undefined, decision);
+    return attempt(parts, undefined, decision);
   context.telemetry.log('info', 'a release is the new target', { number, hash, label, isAdoption });
   return {};
 };
@@ -178,6 +189,14 @@ const waitForAdoption = ({ context }: ChoiceParts, nodeIds: readonly number[]): 
     (nodeId) => nodeId === context.nodeId || context.peers.liveness.isUp(nodeId),
   );
   return { waiting: { reason: 'adoption', message, nodeIds }, asksAgain };
+};
+
+/** Only nodes that share a group are connected. Any other node looks as if it were down. */
+const withUnreachable = ({ context }: ChoiceParts, wait: ReleaseWait): ReleaseWait => {
+  const nodeIds = wait.nodeIds.filter((nodeId) => nodeId !== context.nodeId && !context.peers.has(nodeId));
+  if (nodeIds.length === 0) return wait;
+  const why = `This node cannot reach ${nodesText(nodeIds)}, which must be in group 0, too`;
+  return { ...wait, message: `${wait.message}. ${why} (docs/membership.md)` };
 };
 
 // The registry

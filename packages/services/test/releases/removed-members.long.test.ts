@@ -1,0 +1,66 @@
+/** Releases in a cluster whose nodes have left some of their groups. */
+
+import { describe, expect, test } from '@jest/globals';
+import type { StateMachine } from '@gaios/sm-base';
+import { asClasses, counter, fleets, release, type Fleet } from './fleet.ts';
+
+const start = fleets();
+const NONE = { stateMachines: (): StateMachine[] => [] };
+const [FIRST, EDITED] = [release(counter(1)), release(counter(10))];
+
+const remove = ({ cluster }: Fleet, nodeId: number, groupIdx: number): Promise<unknown> =>
+  cluster.complete(cluster.node(1).removeMember(groupIdx, nodeId));
+
+// Without a directory of groups, a node keeps such a replica, and the leader sends it nothing more.
+describe('a replica that was removed from its group', () => {
+  test('holds back neither an adoption nor the next release', async () => {
+    const fleet = await start({ groupCount: 2, stateMachines: asClasses(FIRST) });
+    const { cluster } = fleet;
+    await fleet.call('add', 1, { groupIdx: 1 });
+    await cluster.deploy(FIRST, { ...NONE, holdUpgrades: true });
+    await cluster.advance(10_000);
+    await remove(fleet, 3, 1);
+    await fleet.upgrade();
+    await cluster.until('the adoption is done', () => fleet.releases?.adoption === 'done');
+    expect([2, 3].map((nodeId) => fleet.machine(nodeId, 1)?.version)).toEqual([2, 1]);
+    expect(fleet.machine(3, 1)).not.toHaveProperty('pendingSwitch');
+
+    await cluster.deploy(EDITED, NONE);
+    await cluster.waitForRelease();
+    expect(await fleet.call('add', 1, { nodeId: 3, groupIdx: 1 })).toBe(11);
+    expect(fleet.errors).toEqual([]);
+  });
+
+  test('must cut its log if it has adopted the release', async () => {
+    const fleet = await start({ groupCount: 2, stateMachines: asClasses(FIRST) });
+    const { cluster } = fleet;
+    await fleet.call('add', 1, { groupIdx: 1 });
+    await cluster.deploy(FIRST, NONE);
+    cluster.node(3).pauseLogCleaner();
+    await fleet.inForce(2);
+    await remove(fleet, 3, 1);
+    await cluster.until('only node 3 is awaited', () => fleet.releases?.waiting?.nodeIds.join() === '3');
+    cluster.node(3).continueLogCleaner();
+    await cluster.until('the adoption is done', () => fleet.releases?.adoption === 'done');
+    expect(fleet.errors).toEqual([]);
+  });
+});
+
+test('a release says why it cannot reach a voter that has left group 0', async () => {
+  const fleet = await start({ voters: 1, learners: 2, machines: FIRST });
+  const { cluster } = fleet;
+  await cluster.complete(cluster.node(1).createGroup({ groupIdx: 1, kind: '', members: [2, 3] }));
+  await fleet.call('add', 1, { groupIdx: 1 });
+  await remove(fleet, 3, 0);
+  await cluster.deploy(EDITED);
+  await cluster.advance(3_000);
+  expect(fleet.releases?.waiting).toEqual({
+    reason: 'deployment',
+    nodeIds: [3],
+    message:
+      'the release cannot take effect until it is running on node 3. ' +
+      'This node cannot reach node 3, which must be in group 0, too (docs/membership.md)',
+  });
+  expect(await fleet.upgrade({ without: [3] })).toBe(2);
+  await cluster.until('group 1 has switched', () => fleet.machine(3, 1)?.version === 2);
+});
