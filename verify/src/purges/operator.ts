@@ -49,6 +49,8 @@ export class Purger {
     const last = { name: 'a purge must succeed', lacks: () => this.#lack, goOn: () => this.#purgeLast() };
     // Without checkpoints, no purge can succeed.
     this.phases = parts.scenario.checkpoints === undefined ? [] : [last];
+    // Without a directory, a purge reaches every member, and the last one excuses those that have left a group.
+    parts.world.roster.keepsAllInGroup0 = parts.scenario.moves === true;
     this.#goOn();
   }
 

@@ -70,6 +70,23 @@ describe('an adoption', () => {
     await cluster.until('the adoption is done', () => fleet.releases?.adoption === 'done');
   });
 
+  test('is not needed if no class has run, so the release does not wait for a voter that is down', async () => {
+    const fleet = await start({ stateMachines: asClasses(FIRST) });
+    const { cluster } = fleet;
+    await cluster.stop(3);
+    await cluster.deploy(FIRST, { ...NONE, nodeIds: [1, 2] });
+    await fleet.inForce(1);
+    expect(await fleet.call('add', 1)).toBe(1);
+
+    await cluster.restart(3);
+    await cluster.advance(1_000);
+    expect(cluster.node(3).status().groups[0]?.reason).toContain(
+      'Name the module of the class as `machines`',
+    );
+    await cluster.deploy(FIRST, { ...NONE, nodeIds: [3] });
+    expect(await fleet.call('add', 1, { nodeId: 3 })).toBe(2);
+  });
+
   test('is held by holdUpgrades', async () => {
     const fleet = await start({ voters: 1, stateMachines: asClasses(FIRST), node: { holdUpgrades: true } });
     await fleet.call('add', 1);

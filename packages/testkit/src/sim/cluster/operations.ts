@@ -87,6 +87,12 @@ export const leavingIn = (members: Members, operation: MembershipOperation): num
   return members.map(({ nodeId }) => nodeId).filter((nodeId) => stay.every((each) => each.nodeId !== nodeId));
 };
 
+/** The nodes that the operation adds. */
+export const joiningIn = (members: Members, operation: MembershipOperation): number[] =>
+  (operation.kind === 'addLearner' ? [operation] : targetIn(members, operation))
+    .map(({ nodeId }) => nodeId)
+    .filter((nodeId) => members.every((each) => each.nodeId !== nodeId));
+
 /**
  * The members after the operation, as far as they matter for votes. Errors are ignored, because `Node` refuses those
  * operations.

@@ -7,7 +7,7 @@ import { GaiosError } from '@gaios/sm-base';
 import type { ChangedMembership, ChangeOptions, MembershipOperation, Node, NodeEvents } from 'gaios';
 import type { VirtualClock } from '../../ports/virtual-clock.ts';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
-import { callOf, leavingIn, targetIn } from './operations.ts';
+import { callOf, joiningIn, leavingIn, targetIn } from './operations.ts';
 import { votersIn, type Roster } from './roster.ts';
 import type { SimNode } from './sim-node.ts';
 import type { Watcher } from './watcher.ts';
@@ -136,7 +136,7 @@ export class Operator {
   }
 
   /** Whether the new voters would have a quorum without the nodes that have forgotten something. */
-  #isSensible({ operation, at }: ChangePlan, groupIdx: number): boolean {
+  #isSensible({ operation, at, way }: ChangePlan, groupIdx: number): boolean {
     const { roster } = this.#parts;
     // The node's disk has nothing of the group yet. The node has to learn about the group from its directory.
     if (at.status(groupIdx) === undefined) return false;
@@ -144,10 +144,13 @@ export class Operator {
     return views.every((members) => {
       const voters = votersIn(targetIn(members, operation));
       if (voters.length === 0) return true;
-      return (
-        roster.mayVote(groupIdx, voters) &&
-        roster.keepsDirectory(groupIdx, voters, leavingIn(members, operation))
-      );
+      const [joining, leaving] = [joiningIn(members, operation), leavingIn(members, operation)];
+      // With `changeAllGroups`, a node leaves group 0 only when it is in no other group.
+      const strands = roster.strandsMember(groupIdx, {
+        joining,
+        leaving: way === 'changeAllGroups' ? [] : leaving,
+      });
+      return !strands && roster.mayVote(groupIdx, voters) && roster.keepsDirectory(groupIdx, voters, leaving);
     });
   }
 
@@ -156,7 +159,10 @@ export class Operator {
     const { nodeId, life, disk, process } = at;
     const { members = [] } = at.membership(groupIdx) ?? {};
     const wanted = [members, roster.configuration(groupIdx).members].map((each) =>
-      roster.want(groupIdx, votersIn(targetIn(each, operation)), leavingIn(each, operation)),
+      roster.want(groupIdx, votersIn(targetIn(each, operation)), {
+        joining: joiningIn(each, operation),
+        leaving: leavingIn(each, operation),
+      }),
     );
     const id = ++this.#calls;
     // The node may plan the change from a newer configuration that other nodes told it about.

@@ -19,7 +19,8 @@ type Side = readonly number[];
 interface Wanted {
   readonly groupIdx: number;
   readonly voters: Side;
-  /** The members that it removes. */
+  /** The members that it adds and removes. */
+  readonly joining: readonly number[];
   readonly leaving: readonly number[];
   /** The version of the configuration when the call ended. */
   endedAt: number;
@@ -37,6 +38,8 @@ export interface RosterParts {
 }
 
 export class Roster {
+  /** Set by runs with releases or purges. Those wait for every member, and a node outside group 0 may be out of reach. */
+  keepsAllInGroup0 = false;
   readonly #parts: RosterParts;
   #wanted: Wanted[] = [];
   /** Nodes that lost their disk and are not bound again yet. */
@@ -145,6 +148,16 @@ export class Roster {
     );
   }
 
+  /** Whether this change may leave a member of some group outside group 0, in a run that cannot have that. */
+  strandsMember(groupIdx: number, { joining, leaving }: Pick<Wanted, 'joining' | 'leaving'>): boolean {
+    if (!this.keepsAllInGroup0) return false;
+    // Without a directory, a new node follows group 0 even if it is no member.
+    if (groupIdx !== 0) return this.#parts.moves && joining.some((nodeId) => !this.staysInGroup0(nodeId));
+    const isIn = (nodeId: number, other: number): boolean =>
+      this.isMember(nodeId, other) || this.#wantedOf(other).some((each) => each.joining.includes(nodeId));
+    return this.#parts.logs.some((_, other) => other !== 0 && leaving.some((nodeId) => isIn(nodeId, other)));
+  }
+
   #hasLeft({ disk }: SimNode, groupIdx: number): boolean {
     return this.configuration(groupIdx).formerDisks?.includes(disk.storageId) ?? false;
   }
@@ -153,8 +166,12 @@ export class Roster {
    * Announces that a change to these voters is about to be requested. Call the returned function when the request has
    * ended, with the latest version from which the change was proposed.
    */
-  want(groupIdx: number, voters: Side, leaving: readonly number[] = []): (fromVersion: number) => void {
-    const wanted: Wanted = { groupIdx, voters, leaving, endedAt: 0, isOver: false };
+  want(
+    groupIdx: number,
+    voters: Side,
+    { joining = [], leaving = [] }: Partial<Pick<Wanted, 'joining' | 'leaving'>> = {},
+  ): (fromVersion: number) => void {
+    const wanted: Wanted = { groupIdx, voters, joining, leaving, endedAt: 0, isOver: false };
     this.#wanted.push(wanted);
     return (fromVersion) => {
       wanted.isOver = true;

@@ -36,6 +36,7 @@ export class ReleaseDeployment implements Deployer {
   readonly #leavesMs = new Map<number, number>();
   /** The processes that have not answered the operator yet. */
   readonly #asked = new WeakSet<object>();
+  #beganWithRelease = false;
 
   constructor(parts: ReleaseDeploymentParts) {
     const { all, plan } = parts.releases;
@@ -50,7 +51,8 @@ export class ReleaseDeployment implements Deployer {
       mayReturnTo: (stage) => this.#stages[stage] !== undefined,
       attend: () => this.#attend(),
     });
-    parts.world.watcher.expectedStalls.push((nodeId, error) => this.#lacksMachine(nodeId, error));
+    parts.world.watcher.expectedStalls.push((nodeId, error) => this.#lacksCode(nodeId, error));
+    parts.world.roster.keepsAllInGroup0 = true;
   }
 
   releaseFor(node: SimNode): Uint8Array | undefined {
@@ -62,9 +64,10 @@ export class ReleaseDeployment implements Deployer {
     return this.#parts.releases.all[0]?.classes.get(smId) as SimulatedClass | undefined;
   }
 
-  /** The first release of a new cluster does not wait for a voter that is down. */
   tookEffect(_groupIdx: number, _machine: ClassVersions, { release, version }: Definition): void {
     if (release === undefined) return;
+    // With the number 1, it has found no class in force, and so has not waited for a node that is down.
+    if (version === 1) return void (this.#beganWithRelease = true);
     const voter = this.#restarts.voterWithout(0, (stage) => this.#stages[stage]?.hash === release.hash);
     if (voter !== undefined)
       violated('upgrade', `release ${version} is in force, and voter ${voter.nodeId} has never had it`);
@@ -83,11 +86,13 @@ export class ReleaseDeployment implements Deployer {
     return [{ name: 'the last release must take effect', check: 'upgrade', lacks }];
   }
 
-  /** A node makes a machine that its own release lacks only when group 0 has told it of the release that has it. */
-  #lacksMachine(nodeId: number, error: unknown): boolean {
-    if (!(error instanceof GaiosError) || error.code !== 'UNKNOWN_STATE_MACHINE') return false;
+  #lacksCode(nodeId: number, error: unknown): boolean {
+    if (!(error instanceof GaiosError)) return false;
     const node = this.#parts.world.nodes.find((each) => each.nodeId === nodeId) as SimNode;
-    return this.#stages[this.#restarts.stageOf(node)]?.classes.has(error.facts['smId'] as number) === false;
+    const own = this.#stages[this.#restarts.stageOf(node)];
+    if (own === undefined) return this.#beganWithRelease && error.code === 'MACHINE_VERSION_MISSING';
+    // A node makes a machine that its own release lacks only when group 0 has told it of the release that has it.
+    return error.code === 'UNKNOWN_STATE_MACHINE' && !own.classes.has(error.facts['smId'] as number);
   }
 
   /** The first release must be in force, or else no later one would find a state. */
