@@ -74,7 +74,8 @@ const resolve = async (flags: Flags, io: CliIo): Promise<void> => {
   if (plans.some(({ missed }) => missed.length > 0)) throw new CliError('', { exit: 'told' });
 };
 
-const planOf = (
+/** @throws CliError if the node cannot be kept */
+export const planOf = (
   groupIdx: number,
   kept: AnsweringNode,
   nodes: readonly AnsweringNode[],
@@ -105,7 +106,24 @@ const planOf = (
       `group ${groupIdx}: node ${keep} differs from the majority, nodes ${ranges(agreeing)}. ` +
         'Keep one of those, or add --overrule-majority to discard their state',
     );
+  if (wouldWaitForReloading(own, nodes, reloading))
+    throw new CliError(
+      `group ${groupIdx}: node ${keep} is too far behind, and can only catch up by loading the state of another node. ` +
+        'Keep another node',
+    );
   return { groupIdx, reloading, missed };
+};
+
+/** Whether the kept replica needs a checkpoint that only the reloading nodes have. They would wait for it in turn. */
+const wouldWaitForReloading = (
+  { groupIdx, chosenUpTo }: GroupStatus,
+  nodes: readonly AnsweringNode[],
+  reloading: readonly AnsweringNode[],
+): boolean => {
+  const ahead = nodes.filter(({ status }) => (groupOf(status, groupIdx)?.chosenUpTo ?? 0) > chosenUpTo);
+  const lacksLog = ({ status }: AnsweringNode): boolean =>
+    (groupOf(status, groupIdx)?.minChosen ?? 0) > chosenUpTo + 1;
+  return ahead.length > 0 && ahead.every((each) => reloading.includes(each) && lacksLog(each));
 };
 
 /** The others stop first, so that they cannot outvote the kept state any more. */
