@@ -124,6 +124,8 @@ class Workload extends Tally implements Outsiders {
     if (victims.length === 0) return void world.clock.setTimer(LOOK_MS, () => this.#flaw());
     const victim = this.#random.pick(victims);
     for (const { nodeId } of world.nodes) world.watcher.checkpoints.excuses.give('fork', nodeId, 0);
+    // A snapshot that is under way may notice the change, and fail.
+    world.watcher.checkpoints.excuses.give('machines', victim.nodeId, 0);
     world.watcher.tell(victim.nodeId, 'its state is changed');
     (this.#stateOf(victim) as State).flaw = 1;
     this.#isFlawed = true;
@@ -160,7 +162,8 @@ class Workload extends Tally implements Outsiders {
   #resolve(forks: readonly ForkStatus[]): void {
     const differs = ({ nodeId }: SimNode): boolean => forks.some((fork) => fork.nodeId === nodeId);
     const voters = this.#members.filter((node) => this.#world.roster.isBound(node, 0) && this.#votes(node));
-    const kept = voters.find((node) => !differs(node)) ?? voters[0];
+    const able = voters.filter((node) => !this.#needsCheckpoint(node));
+    const kept = able.find((node) => !differs(node)) ?? able[0];
     if (kept === undefined) return;
     this.count('resolved');
     this.#forkedSinceMs = this.#world.nowMs + 5 * PATIENCE_MS;
@@ -168,6 +171,14 @@ class Workload extends Tally implements Outsiders {
     for (const other of this.#members.filter((node) => node !== kept && (differs(kept) || differs(node))))
       this.#at(other, (node) => node.reloadState(0, kept.nodeId));
     this.#at(kept, (node) => node.keepState(0));
+  }
+
+  #needsCheckpoint(node: SimNode): boolean {
+    const upTo = node.status(0)?.chosenUpTo ?? 0;
+    const ahead = this.#members
+      .flatMap((each) => each.status(0) ?? [])
+      .filter(({ chosenUpTo }) => chosenUpTo > upTo);
+    return ahead.length > 0 && ahead.every(({ minChosen }) => minChosen > upTo + 1);
   }
 
   #votes(node: SimNode): boolean {

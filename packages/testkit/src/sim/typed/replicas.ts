@@ -63,7 +63,7 @@ export class Replicas {
     this.#latest.set(`${node.nodeId}/${groupIdx}/${smId}`, machine);
     const plain = replicaOf(machine)?.versions.plain;
     if (plain !== undefined) watcher.check(() => checkUnshared(plain.machine, versions.at(0).machine));
-    return this.#guarded(machine, versions, groupIdx);
+    return this.#guarded(machine, versions, node.nodeId, groupIdx);
   }
 
   of({ nodeId }: SimNode, groupIdx: number, { smId }: { readonly smId: number }): StateMachine | undefined {
@@ -82,7 +82,7 @@ export class Replicas {
     return folder.path;
   }
 
-  #guarded(machine: StateMachine, versions: ClassVersions, groupIdx: number): StateMachine {
+  #guarded(machine: StateMachine, versions: ClassVersions, nodeId: number, groupIdx: number): StateMachine {
     const { watcher, options, deployment } = this.#parts;
     const { name } = machine.constructor;
     let known = 0;
@@ -108,10 +108,13 @@ export class Replicas {
       watcher.check(() => checkState('invariant', options.invariant, machine, of));
       return result;
     };
+    // A workload that makes a fork changes the state behind the back of a snapshot.
+    const fail = (error: unknown): void =>
+      void (watcher.checkpoints.excuses.has('fork', [nodeId], groupIdx) || watcher.fail(error));
     const methods: Partial<SnapshotStateMachine> = {
       beginSnapshot: (_, slices) =>
         slices !== undefined && inForce(machine, groupIdx)?.isStrict === true
-          ? checkedSnapshot(own, groupIdx, slices, watcher)
+          ? checkedSnapshot(own, groupIdx, slices, { fail })
           : own.beginSnapshot(groupIdx, slices),
       execute: (value, context) => executing([value], () => own.execute(value, context)),
       executeBatch: (values, contexts) => executing(values, () => own.executeBatch(values, contexts)),
