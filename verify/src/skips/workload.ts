@@ -17,7 +17,7 @@ import {
 } from '@gaios/testkit/internal';
 import { drawScenario } from '@gaios/testkit/sim';
 import type { PlannedOperation, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
-import type { GivenUpHandler, MachineAdmin, Node, SkipChoices } from 'gaios';
+import type { GivenUpHandler, MachineAdmin, Node, SkipChoices, SkipResult } from 'gaios';
 import { Tally, type WorkloadReport } from '../harness/run.ts';
 import { Watchdogs, type Fate, type Run } from './hazard.ts';
 import { MEMBERS, Notes, notesOf, SqliteNotes } from './notes.ts';
@@ -80,6 +80,8 @@ class Workload extends Tally implements Outsiders {
   /** By node, group and instance. */
   readonly #stalledSinceMs = new Map<string, number>();
   #isHealed = false;
+  /** The operator restarts no node before then, since a command that accepts a loss must hear from all. */
+  #acceptsUntilMs = 0;
 
   constructor({ seed }: Scenario, world: World) {
     super();
@@ -237,27 +239,30 @@ class Workload extends Tally implements Outsiders {
     const key = `${node.nodeId}/${groupIdx}/${instanceId}`;
     const sinceMs = this.#stalledSinceMs.get(key) ?? world.nowMs;
     this.#stalledSinceMs.set(key, sinceMs);
-    const skip = (choices: SkipChoices): void =>
-      this.#admin(node, groupIdx, async (admin) => {
-        const { outcome, risks } = await admin.skip({ ...choices, timeoutMs: 2_000 });
-        world.watcher.tell(
-          node.nodeId,
-          `group ${groupIdx}: skip ${JSON.stringify(choices)}: ${outcome} ${risks.join('; ')}`,
-        );
-        this.count(outcome === 'skipped' && risks.length > 0 ? 'skipped with the flag' : outcome);
-      });
+    const run = async (admin: MachineAdmin, choices: SkipChoices): Promise<SkipResult> => {
+      const result = await admin.skip({ ...choices, timeoutMs: 2_000 });
+      const { outcome, risks } = result;
+      world.watcher.tell(
+        node.nodeId,
+        `group ${groupIdx}: skip ${JSON.stringify(choices)}: ${outcome} ${risks.join('; ')}`,
+      );
+      this.count(outcome === 'skipped' && risks.length > 0 ? 'skipped with the flag' : outcome);
+      return result;
+    };
+    const skip = (choices: SkipChoices): void => this.#admin(node, groupIdx, (admin) => run(admin, choices));
     const refuse = this.#random.chance(0.3);
     if (world.nowMs - sinceMs < PATIENCE_MS) return skip({ refuse });
     if (world.nowMs - sinceMs > 4 * PATIENCE_MS && this.#isHealed) {
+      if (world.nowMs < this.#acceptsUntilMs) return;
       this.#stalledSinceMs.delete(key);
       node.crash('kept');
       return node.boot();
     }
-    // The command takes the latest entry at which any member waits.
-    const history = world.watcher.operations.history(groupIdx);
-    const isFinished = ({ run }: Poison): boolean =>
-      history.some((each) => each.instanceId === run.instanceId && each.batchIndex === run.batchIndex);
-    const poisons = this.#poisons.filter(({ run }) => run.groupIdx === groupIdx);
+    const isFinished = ({ run: at }: Poison): boolean =>
+      world.watcher.operations
+        .history(groupIdx)
+        .some((each) => each.instanceId === at.instanceId && each.batchIndex === at.batchIndex);
+    const poisons = this.#poisons.filter((each) => each.run.groupIdx === groupIdx);
     const waitsAt = world.living.flatMap((each) => (each.isUp ? (each.status(groupIdx)?.givenUp ?? []) : []));
     const isHopeless = (each: GivenUpHandler): boolean => {
       const found = this.#poisonsAt({ groupIdx, instanceId: each.instanceId });
@@ -268,13 +273,19 @@ class Workload extends Tally implements Outsiders {
       this.#isHealed
     ) {
       for (const poison of poisons) if (!isFinished(poison)) poison.victims = 'all';
-      return skip({ refuse, acceptLoss: true });
+      this.#acceptsUntilMs = world.nowMs + LOOK_MS / 2;
+      // The command takes the latest entry of the members that answer. So the operator first reads which entry that is.
+      return this.#admin(node, groupIdx, async (admin) => {
+        const { outcome, handlers } = await run(admin, { refuse });
+        if (outcome === 'at-risk' && handlers.every(isHopeless))
+          await run(admin, { refuse, acceptLoss: true });
+      });
     }
     for (const poison of poisons.filter(isFinished)) poison.victims = 'none';
     skip(this.#random.chance(0.5) ? { retry: true } : { refuse });
   }
 
-  #admin(at: SimNode, groupIdx: number, call: (admin: MachineAdmin) => Promise<void>): void {
+  #admin(at: SimNode, groupIdx: number, call: (admin: MachineAdmin) => Promise<unknown>): void {
     this.#at(at, (node) => call(node.machineAdmin(Notes, { groupIdx })));
   }
 

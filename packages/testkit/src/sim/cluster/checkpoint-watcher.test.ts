@@ -84,7 +84,7 @@ test('a checkpoint may be removed as damaged only where a file was damaged', () 
   const removed = (nodeId: number, groupIdx: number): boolean => {
     const [watcher, wrong] = watcherOf('damage', 0);
     const facts = { groupIdx, id: 'c', error: new Error('it is damaged') };
-    watcher.removed(nodeOf(nodeId), facts);
+    watcher.loggerOf(nodeOf(nodeId)).log('warn', 'a checkpoint was removed', facts);
     return wrong.length === 0;
   };
   expect([removed(HIT, 0), removed(HIT, 1), removed(1, 0)]).toEqual([true, false, false]);

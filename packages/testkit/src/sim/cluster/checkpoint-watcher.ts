@@ -3,7 +3,7 @@
  * none differs from the checkpoint of another node. No log is cut off without a checkpoint that survives any crash.
  */
 
-import { GaiosError, type GroupWrite } from '@gaios/sm-base';
+import { GaiosError, type GroupWrite, type Logger } from '@gaios/sm-base';
 import type { Node, NodeEvents } from 'gaios';
 import type { LogChecker } from '../checkers/log.ts';
 import type { Shipping, Shipper } from '../checkers/shipping.ts';
@@ -87,11 +87,21 @@ export class CheckpointWatcher {
     });
   }
 
-  removed({ nodeId }: SeenNode, { groupIdx, id, error }: NodeEvents['checkpointRemoved'][0]): void {
-    const { message } = error as Error;
-    this.#parts.tell(nodeId, `group ${groupIdx}: removes checkpoint ${id}: ${message}`);
-    if ((['damage', 'fork'] as const).some((kind) => this.excuses.has(kind, [nodeId], groupIdx))) return;
-    this.#fail('checkpoint', `node ${nodeId} removes ${groupIdx}/${id}, and no file was damaged: ${message}`);
+  /** Logs what happens at start, before anybody can listen to events. */
+  loggerOf(node: SeenNode): Logger {
+    return {
+      log: (_level, message, facts) => {
+        if (message !== 'a checkpoint was removed') return;
+        const { groupIdx, id, error } = facts as { groupIdx: number; id: string; error: Error };
+        this.#parts.tell(node.nodeId, `group ${groupIdx}: removes checkpoint ${id}: ${error.message}`);
+        if ((['damage', 'fork'] as const).some((kind) => this.excuses.has(kind, [node.nodeId], groupIdx)))
+          return;
+        this.#fail(
+          'checkpoint',
+          `node ${node.nodeId} removes ${groupIdx}/${id}, and no file was damaged: ${error.message}`,
+        );
+      },
+    };
   }
 
   /** Called when a write that may delete log is about to reach the disk. */
