@@ -159,10 +159,12 @@ export class Operator {
     const { nodeId, life, disk, process } = at;
     const { members = [] } = at.membership(groupIdx) ?? {};
     const wanted = [members, roster.configuration(groupIdx).members].map((each) =>
-      roster.want(groupIdx, votersIn(targetIn(each, operation)), {
-        joining: joiningIn(each, operation),
-        leaving: leavingIn(each, operation),
-      }),
+      roster.want(
+        groupIdx,
+        votersIn(targetIn(each, operation)),
+        leavingIn(each, operation),
+        joiningIn(each, operation),
+      ),
     );
     const id = ++this.#calls;
     // The node may plan the change from a newer configuration that other nodes told it about.

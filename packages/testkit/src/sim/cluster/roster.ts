@@ -149,7 +149,10 @@ export class Roster {
   }
 
   /** Whether this change may leave a member of some group outside group 0, in a run that cannot have that. */
-  strandsMember(groupIdx: number, { joining, leaving }: Pick<Wanted, 'joining' | 'leaving'>): boolean {
+  strandsMember(
+    groupIdx: number,
+    { joining, leaving }: Readonly<Record<'joining' | 'leaving', readonly number[]>>,
+  ): boolean {
     if (!this.keepsAllInGroup0) return false;
     // Without a directory, a new node follows group 0 even if it is no member.
     if (groupIdx !== 0) return this.#parts.moves && joining.some((nodeId) => !this.staysInGroup0(nodeId));
@@ -169,7 +172,8 @@ export class Roster {
   want(
     groupIdx: number,
     voters: Side,
-    { joining = [], leaving = [] }: Partial<Pick<Wanted, 'joining' | 'leaving'>> = {},
+    leaving: readonly number[] = [],
+    joining: readonly number[] = [],
   ): (fromVersion: number) => void {
     const wanted: Wanted = { groupIdx, voters, joining, leaving, endedAt: 0, isOver: false };
     this.#wanted.push(wanted);

@@ -191,12 +191,12 @@ export class Watcher {
 
   /** Hears of the events that can happen during a start, before anybody can listen to the node. */
   loggerOf(node: WatchedNode): Logger {
+    const ofCheckpoints = this.checkpoints.loggerOf(node);
     return {
-      log: (_level, message, facts: unknown) => {
+      log: (level, message, facts) => {
         if (message === 'state machine cannot execute')
-          this.#stalled(node, facts as NodeEvents['stalled'][0]);
-        else if (message === 'a checkpoint was removed')
-          this.checkpoints.removed(node, facts as NodeEvents['checkpointRemoved'][0]);
+          this.#stalled(node, facts as unknown as NodeEvents['stalled'][0]);
+        else ofCheckpoints.log(level, message, facts);
       },
     };
   }
