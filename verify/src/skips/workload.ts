@@ -281,7 +281,8 @@ class Workload extends Tally implements Outsiders {
           await run(admin, { refuse, acceptLoss: true });
       });
     }
-    for (const poison of poisons.filter(isFinished)) poison.victims = 'none';
+    // One that no replica can finish was skipped. It stays, since a replica may still meet it without knowing of the skip.
+    for (const poison of poisons.filter(isFinished)) if (poison.victims !== 'all') poison.victims = 'none';
     skip(this.#random.chance(0.5) ? { retry: true } : { refuse });
   }
 
