@@ -160,7 +160,8 @@ export abstract class StateMachine<R = unknown> {
   /**
    * Deletes everything that this state machine stores for a group. Called only after the group was destroyed or has
    * left this node, so that a later group with the same index does not find the old state. A state machine that was
-   * removed from the group before is not called, so its state must be deleted by hand.
+   * removed from the group before is not called, so its state must be deleted by hand. If it throws a `GaiosError`
+   * with the code `STORAGE_IO` or `STORAGE_FULL`, it is called again each second.
    */
   removeGroup?(groupIdx: number): void | Promise<void>;
 

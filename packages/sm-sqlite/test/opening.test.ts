@@ -1,6 +1,16 @@
 /** Opening and refusing databases, migrations, full disks, and removing groups. */
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
 import Database from 'better-sqlite3';
@@ -201,6 +211,19 @@ test('removeGroup deletes the state, and a new group with the same index starts 
   expect(machine.getCheckpointInstanceId(0)).toBe(0);
   expect(machine.execute(bytes('add key-1 10'), at(1))).toBe(10);
   expect(machine.count(1)).toBe(1);
+});
+
+test('removeGroup reports a failure of the disk with a code for which the node calls it again', async () => {
+  const directory = bench.folder();
+  const machine = bench.open(directory);
+  rmSync(directory, { recursive: true });
+  symlinkSync(directory, directory);
+  await expect(machine.removeGroup(0)).rejects.toMatchObject({
+    code: 'STORAGE_IO',
+    facts: { cause: 'ELOOP' },
+  });
+  unlinkSync(directory);
+  await machine.removeGroup(0);
 });
 
 test('a group can be removed while its checkpoint is copied, without affecting the next group with the same index', async () => {

@@ -20,6 +20,7 @@ import { manifestCodec } from '@gaios/proto';
 import { systemClock } from '../adapters/system-ports.ts';
 import { type EngineOptions, engineRows } from '../api/engine-options.ts';
 import type { CallOptions } from '../api/types.ts';
+import { delay } from '../util/deadlines.ts';
 import { isByProgress, limited } from '../util/with-timeout.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { checkAdded, endOf, machinesAhead, setAsideAhead } from './ahead-of-log.ts';
@@ -35,6 +36,7 @@ import { AdaptiveBucket } from './send-rate.ts';
 
 /** How often groups that wait for their turn to ask check whether there is room. */
 const WAITING_CHECK_MS = 1_000;
+const DELETE_RETRY_MS = 1_000;
 /** How long the deletion of a group waits for what it is still writing, ms. */
 const LAST_WORK_MS = 2_000;
 /** How long the start of a node waits for a shortage to pass. Later work waits until the node stops. */
@@ -210,13 +212,22 @@ export class CheckpointManager {
     });
   }
 
-  /** A failure keeps nothing else from being deleted. A state that outlives its log would stop the group if it returned. */
+  /**
+   * Tries again for as long as the disk fails. The log stays meanwhile, and tells a purge and the next process that
+   * something is left. Any other failure may be permanent, and keeps nothing else from being deleted.
+   */
   async #deleting(groupIdx: number, remove: () => void | Promise<void>): Promise<void> {
-    try {
-      await remove();
-    } catch (error) {
-      const detail = 'the remaining files of a destroyed group could not be deleted';
-      this.#node.telemetry.log('error', detail, { groupIdx, error });
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await remove();
+      } catch (error) {
+        const triesAgain = error instanceof GaiosError && ['STORAGE_IO', 'STORAGE_FULL'].includes(error.code);
+        const detail = 'the remaining files of a destroyed group could not be deleted';
+        if (attempt === 1 || !triesAgain)
+          this.#node.telemetry.log('error', detail, { groupIdx, error, triesAgain });
+        if (!triesAgain) return;
+      }
+      await delay(this.#node, DELETE_RETRY_MS);
     }
   }
 

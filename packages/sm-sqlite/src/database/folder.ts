@@ -17,6 +17,7 @@ import {
 import { open, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 
+import { toGaiosError } from '../base/errors.ts';
 import type { Owner } from './connection-options.ts';
 
 /** The only file of a checkpoint. */
@@ -70,8 +71,15 @@ export class MachineFolder {
   }
 }
 
-export const removeGroupFolder = (directory: string, owner: Owner): Promise<void> =>
-  rm(new MachineFolder(directory, owner).path, { recursive: true, force: true });
+export const removeGroupFolder = async (directory: string, owner: Owner): Promise<void> => {
+  try {
+    await rm(new MachineFolder(directory, owner).path, { recursive: true, force: true });
+    // The group's log goes next, so nothing would tell of a folder that a power failure brings back.
+    if (existsSync(directory)) await syncPath(directory);
+  } catch (error) {
+    throw toGaiosError(error, 'STORAGE_IO', { ...owner });
+  }
+};
 
 /** Renames the folder to an unused name next to it, and returns the new path. The database must be closed. */
 export const setAsideGroupFolder = async (directory: string, owner: Owner): Promise<string> => {
