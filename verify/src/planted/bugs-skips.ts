@@ -1,7 +1,7 @@
 /** Planted bugs in giving up and skipping handlers (docs/internals/invariants.md, "Skips"). */
 
 import type { ProbeName } from '../probes.ts';
-import { machine, probe, services, type BySkips, type Detector, type PlantedBug } from './bug.ts';
+import { engine, machine, probe, services, type BySkips, type Detector, type PlantedBug } from './bug.ts';
 
 const simulated: BySkips = {
   by: 'skips',
@@ -41,6 +41,11 @@ export const skipBugs = {
     ],
     detectors: [simulated, probe('skipFinished')],
   },
+  'loading-replica-distrusts-disk': bug(
+    'a replica that waits for the state of a lost member waits for ever',
+    [engine('group/group'), 'this.audit.forks.trustsDisk = true;', ''],
+    'skipFinishedAndLost',
+  ),
   'earlier-process-ignored': bug(
     'a replay that cannot finish an acknowledged command skips it without the flag',
     [skips('ledger'), 'diedAt?.isFirstRun === true ? diedAt', 'diedAt !== undefined ? diedAt'],

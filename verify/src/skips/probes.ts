@@ -304,6 +304,22 @@ export const skipProbes = {
     await run.expectNotes(['write 1', 'write 2']);
   }),
 
+  // The only replica that has finished the handler is lost before the others have its state.
+  skipFinishedAndLost: supervised(async (run) => {
+    const { cluster } = run;
+    run.poisons([1, 2], { 'write 2': 'death' });
+    run.send({ id: 2 });
+    await run.givenUp([1, 2]);
+    await run.expectSkip('loaded');
+    cluster.crash(3);
+    await cluster.advance(1_000);
+    await run.restart(1, 2);
+    await cluster.advance(5_000);
+    await run.expectSkip('at-risk');
+    await run.expectSkip('skipped', { acceptLoss: true });
+    await run.expectNotes(['write 1']);
+  }),
+
   skipAcknowledged: supervised(async (run) => {
     await run.write(2);
     await run.write(3);

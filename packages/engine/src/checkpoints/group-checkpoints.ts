@@ -205,7 +205,8 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     const { view, executor } = this.#group;
     if (!this.isLost || executor.isRestoring) return view.chosenUpTo;
     const differsAt = this.#shared.store.differsAt(this.groupIdx);
-    return Math.max(executor.executedUpTo, view.minChosen - 2, differsAt - 1);
+    const haltedAt = executor.differs ? (executor.stall?.instanceId ?? 0) : 0;
+    return Math.max(executor.executedUpTo, view.minChosen - 2, differsAt - 1, haltedAt - 1);
   }
 
   get #replayHold(): readonly number[] {

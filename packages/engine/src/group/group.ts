@@ -340,6 +340,11 @@ export class Group implements Driven, GroupView, ExecutorHost, ServedGroup {
     this.audit.comparison.machines.changed();
   }
 
+  awaitCheckpoint(instanceId: number, error: GaiosError): void {
+    this.audit.forks.trustsDisk = true;
+    this.executor.halt(instanceId, error, 'checkpoint');
+  }
+
   // ---------------------------------------------------------------- inputs of the replica
 
   entering(): void {

@@ -55,6 +55,8 @@ export interface ServedGroup {
   /** Only for a machine that has executed nothing. */
   removeMachine(smId: number): void;
   readonly executor: Pick<Executor, Progress | Stalls | 'between' | 'beginWork'>;
+  /** Stops execution until a peer's checkpoint covers this instance. The disk stays trusted, so a restart ends the wait. */
+  awaitCheckpoint(instanceId: number, error: GaiosError): void;
   /** Whether the log that was on disk at the start is executed, or cannot be executed now. */
   readonly hasReplayed: boolean;
   /** Resolves when `hasReplayed` is true. */

@@ -111,11 +111,14 @@ export class Member {
     return next !== undefined;
   }
 
-  /** Only a node that has finished the entry has a checkpoint of its instance, or of a later one. */
+  /**
+   * Only a node that has finished the entry has a checkpoint of its instance, or of a later one. That node may yet be lost,
+   * so this replica must be able to go on from its own disk.
+   */
   #load({ groupIdx, instanceId }: Place): true {
     const detail = `another replica has finished instance ${instanceId}, and this one loads its state`;
     const error = new GaiosError('REPLICA_DIFFERS', detail, { facts: { groupIdx, instanceId } });
-    if (!this.#group.executor.differs) this.#group.executor.halt(instanceId, error, 'checkpoint');
+    if (!this.#group.executor.differs) this.#group.awaitCheckpoint(instanceId, error);
     return true;
   }
 }
