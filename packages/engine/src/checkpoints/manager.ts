@@ -204,6 +204,12 @@ export class CheckpointManager {
     this.#begun.delete(groupIdx);
   }
 
+  /** Whether the disk has any checkpoint of the group, or a part of one. Rejects with STORAGE_IO. */
+  async hasFiles(groupIdx: number): Promise<boolean> {
+    const store = this.#store;
+    return store !== undefined && (await store.files.list(store.groupFolder(groupIdx))).length > 0;
+  }
+
   /** Lets these machines delete what they keep of a group that is gone. */
   removeStates(groupIdx: number, machinesOf: () => readonly StateMachine[]): Promise<void> {
     return this.#deleting(groupIdx, async () => {

@@ -206,6 +206,14 @@ export class GroupReconciler {
     return entry.state === 'destroyed' || !isMember(entry, this.#parts.nodeId);
   }
 
+  /** Deletes the files of a group that has ended here, if no log is left to tell of them. */
+  dropRemains(groupIdx: number): void {
+    const { directory, table } = this.#parts;
+    const entry = directory.get(groupIdx);
+    if (entry === undefined || table.at(groupIdx) !== undefined || this.holds(groupIdx, Infinity)) return;
+    if (this.isOver(groupIdx, entry.life)) this.#drop(groupIdx);
+  }
+
   /** Why a group does not run here. */
   absence(groupIdx: number): GaiosError {
     const { table, directory } = this.#parts;

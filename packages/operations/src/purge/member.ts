@@ -163,6 +163,8 @@ export class PurgeMember {
       });
       try {
         await this.#repeating(left, () => this.#checkStored(starts));
+        // Otherwise they may be the last copy of their group.
+        if (hasNoProblems) await this.#repeating(left, () => this.#dropRemains());
         await this.#purgeFolders(hasNoProblems);
         return cut;
       } catch (error) {
@@ -179,6 +181,23 @@ export class PurgeMember {
     );
     if (behind.length > 0)
       throw new GaiosError('UNAVAILABLE', `the old log of ${groupsText(behind)} is not deleted yet`);
+  }
+
+  /**
+   * Rejects until no checkpoint is left of the groups that do not run here. One stays behind if the node crashes when it
+   * has received it and has no log yet, and is removed from the group meanwhile.
+   */
+  async #dropRemains(): Promise<void> {
+    const { checkpoints, directory, groups } = this.#runtime;
+    const left: number[] = [];
+    for (const { groupIdx } of directory.show()) {
+      if (groups.at(groupIdx) !== undefined) continue;
+      if (await checkpoints.hasFiles(groupIdx)) directory.reconciler.dropRemains(groupIdx);
+      else if (!directory.reconciler.holds(groupIdx, Infinity)) continue;
+      left.push(groupIdx);
+    }
+    if (left.length > 0)
+      throw new GaiosError('UNAVAILABLE', `the checkpoints of ${groupsText(left)} are not deleted yet`);
   }
 
   async #purgeFolders(hasNoProblems: boolean): Promise<void> {

@@ -43,3 +43,29 @@ test('a node that has left a group fails the purge at once, until it has deleted
   expect(await cluster.complete(node.purge(), 10_000)).toEqual({ nodeIds: [1, 2, 3] });
   await cluster.close();
 });
+
+test('a purge deletes the checkpoint of a group of which a node has no log, unless it may be the last copy', async () => {
+  const cluster = await TestCluster.start({ stateMachines: () => [new Counter()] });
+  const node = cluster.node(1);
+  await cluster.complete(node.createGroup({ groupIdx: 1, members: [2], kind: '' }));
+  // What a crash leaves of a transfer to a node that is then removed from the group.
+  await cluster.stop(3);
+  const files = cluster.volume(3).open();
+  await files.makeFolder('/checkpoints/1/.receiving');
+  await cluster.restart(3);
+  const remains = async () => {
+    await cluster.stop(3);
+    const names = await cluster.volume(3).open().list('/checkpoints/1');
+    await cluster.restart(3);
+    return names;
+  };
+
+  await cluster.stop(2);
+  await expect(cluster.complete(node.purge(), 120_000)).rejects.toMatchObject({ code: 'PURGE_INCOMPLETE' });
+  expect(await remains()).toEqual(['.receiving']);
+  await cluster.restart(2);
+  await cluster.advance(1_000);
+  expect(await cluster.complete(node.purge())).toEqual({ nodeIds: [1, 2, 3] });
+  expect(await remains()).toEqual([]);
+  await cluster.close();
+});
