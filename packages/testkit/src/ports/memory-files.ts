@@ -135,9 +135,10 @@ export class MemoryVolume {
     return pathsOf(this.#root, 'durable');
   }
 
-  /** Copies what is durable onto an empty volume. */
-  copyTo(copy: MemoryVolume): void {
+  /** Copies what is durable onto an empty volume, apart from the entry `without` of the root folder. */
+  copyTo(copy: MemoryVolume, without?: string): void {
     copyDurable(this.#root, copy.#root);
+    if (without !== undefined) copy.#root.durable.delete(without);
     copy.crash();
   }
 

@@ -69,9 +69,13 @@ export class SimDisk extends MemoryDisk {
     return copy;
   }
 
-  /** Loses the folder of the checkpoints. The state that machines keep in `kept` survives. */
+  /** Loses the folder of the checkpoints. The other files survive, and so does the state that machines keep in `kept`. */
   loseFiles(): void {
-    if (this.volume !== undefined) this.volume = new MemoryVolume({ seed: this.#random.below(2 ** 31) });
+    const before = this.volume;
+    if (before === undefined) return;
+    this.volume = new MemoryVolume({ seed: this.#random.below(2 ** 31) });
+    if (before.durablePaths().some((path) => !path.startsWith('/checkpoints/')))
+      before.copyTo(this.volume, 'checkpoints');
     this.#damagedFiles.clear();
   }
 
