@@ -42,6 +42,15 @@ describe('operations', () => {
     return operations;
   };
 
+  test('the first real result counts if the first replica has lost its own', () => {
+    const operations = proposed('a');
+    operations.executed('1.2', operation(1, 'a', { result: 'executed before', state: '' }));
+    operations.executed('2.1', operation(1, 'a'));
+    expect(() => operations.executed('3.1', operation(1, 'a', { result: 'other' }))).toThrow(
+      'other instead of result of a',
+    );
+  });
+
   test('a machine that already holds some operations receives only the rest', () => {
     const operations = proposed('a', 'b');
     operations.executed('1.1', operation(2, 'a'));

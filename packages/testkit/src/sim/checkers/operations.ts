@@ -134,8 +134,10 @@ export class Operations {
     const index = this.#position(life, groupIdx);
     this.#progress.set(life, index + 1);
     const canonical = history[index];
-    if (canonical === undefined) this.#extend(history, operation);
-    else this.#match(life, canonical, operation);
+    if (canonical === undefined) return this.#extend(history, operation);
+    this.#match(life, canonical, operation);
+    // The first replica may have committed a part of a batch, and died before it reported any result.
+    if (canonical.result === NO_RESULT) history[index] = operation;
   }
 
   /** Number of operations in the history of a group. */
@@ -249,7 +251,7 @@ export class Operations {
     }
     for (const what of ['result', 'nowMs', 'state'] as const) {
       if (canonical[what] === operation[what]) continue;
-      if (operation.result === NO_RESULT && what !== 'nowMs') continue;
+      if ([canonical.result, operation.result].includes(NO_RESULT) && what !== 'nowMs') continue;
       violated(
         'state',
         `after ${name(operation)}, replica ${life} has a different ${what}: ${operation[what]} instead of ${canonical[what]}`,

@@ -6,7 +6,7 @@
 import { decodeEntry, replicaOf, type MachineReplica } from '@gaios/machine';
 import { recordedSkips, type Skip } from '@gaios/machine/internal';
 import { isSnapshotMachine, type StateMachine } from '@gaios/sm-base';
-import type { ExecutedOperation, LoadedState } from '../checkers/operations.ts';
+import { NO_RESULT, type ExecutedOperation, type LoadedState } from '../checkers/operations.ts';
 import { violated } from '../checkers/violation.ts';
 import { textOfReply } from '../cluster/watcher.ts';
 import type { RealFiles } from '../machine/real-files.ts';
@@ -63,7 +63,7 @@ export const replay = async (parts: ReplayParts): Promise<void> => {
         failures.upgraded(replica, groupIdx);
       const isCompared = (index + 1) % every === every - 1 || index === history.length - 1;
       if (
-        results.every((each) => each === result) &&
+        results.every((each) => each === (result === NO_RESULT ? results[0] : result)) &&
         (!isCompared || stateOf(restarted, groupIdx) === states.at(-1))
       )
         continue;
