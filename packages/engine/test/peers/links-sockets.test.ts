@@ -14,10 +14,11 @@ import { Node, type NodeOptions } from '../../../node/src/index.ts';
 
 const day = 86_400_000;
 const authority = new Authority();
-const lasting = (from: number, to: number) => ({
-  fromMs: Date.now() + from * day,
-  toMs: Date.now() + to * day,
-});
+const lasting = (from: number, to: number) => {
+  // A certificate has whole seconds. From the middle of one, `toMs` is always just after its end.
+  const nowMs = Math.floor(Date.now() / 1_000) * 1_000 + 500;
+  return { fromMs: nowMs + from * day, toMs: nowMs + to * day };
+};
 const running: Node[] = [];
 let folder: string;
 
