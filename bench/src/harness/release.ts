@@ -8,8 +8,8 @@ import { promisify } from 'node:util';
 
 /** 0.1.0 */
 export const FIRST_RELEASE = 'd9f09a4';
-/** 0.4.0 */
-export const LAST_RELEASE = '5276a2d9';
+/** 0.5.0 */
+export const LAST_RELEASE = '0bc09a2a';
 
 const thisCheckout = fileURLToPath(new URL('../../..', import.meta.url));
 const run = promisify(execFile);
