@@ -95,7 +95,7 @@ export class EtcdClient {
 
   /** Resolves when the watch is in place. `prefix` consists of ASCII. */
   watch(prefix: string, changed: (key: string) => void): Promise<void> {
-    const end = prefix.slice(0, -1) + String.fromCodePoint(prefix.codePointAt(prefix.length - 1)! + 1);
+    const end = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
     return new Promise((resolve, reject) => {
       const stream = this.#open('/etcdserverpb.Watch/Watch').on('error', reject);
       onMessages(stream, (response) => {

@@ -18,6 +18,7 @@ class Shortage extends Error {
 }
 
 class PieceReader extends Reader {
+  override repairsText = true;
   /** The contents of the string that is being read again. They are no longer among the bytes. */
   gathered: Uint8Array | string | undefined;
   /** There is one, since a stack trace takes long to make. */

@@ -154,9 +154,14 @@ export class Decoder {
   }
 }
 
-const decode = (bytes: Uint8Array, shared?: unknown[], makesViews = false, budget?: KeyBudget): unknown => {
+const readerOf = (bytes: Uint8Array, repairsText = false): Reader => {
   if (!isBytes(bytes)) throw new GaiosError('INVALID_ARGUMENT', 'only a Uint8Array can be decoded');
   const reader = new Reader(bytes);
+  reader.repairsText = repairsText;
+  return reader;
+};
+
+const decode = (reader: Reader, shared?: unknown[], makesViews = false, budget?: KeyBudget): unknown => {
   const decoder = new Decoder(reader, shared);
   decoder.makesViews = makesViews;
   decoder.budget = budget;
@@ -176,7 +181,7 @@ export function decodeValue(bytes: Uint8Array, options: { views?: boolean } | un
  */
 export function decodeValue(bytes: Uint8Array): unknown;
 export function decodeValue(bytes: Uint8Array, options?: { views?: boolean }): unknown {
-  return decode(bytes, undefined, options?.views === true);
+  return decode(readerOf(bytes), undefined, options?.views === true);
 }
 
 /**
@@ -185,11 +190,14 @@ export function decodeValue(bytes: Uint8Array, options?: { views?: boolean }): u
  * @throws GaiosError `INVALID_ARGUMENT` if its keys would cost too much time or memory; as `decodeValue` does.
  */
 export const decodeArgument = (bytes: Uint8Array): unknown =>
-  decode(bytes, undefined, false, new KeyBudget());
+  decode(readerOf(bytes), undefined, false, new KeyBudget());
 
 /**
  * Decodes what `encodeState` wrote, at any depth and with its shared objects and cycles.
  *
  * @throws GaiosError `NOT_DECODABLE` with `facts.offset`.
  */
-export const decodeState = (bytes: Uint8Array): unknown => decode(bytes, []);
+export const decodeState = (bytes: Uint8Array): unknown => decode(readerOf(bytes, true), []);
+
+/** Like `decodeState`, for bytes from the log. It repairs no text, since an entry must replay as it ran. */
+export const decodeLoggedState = (bytes: Uint8Array): unknown => decode(readerOf(bytes), []);

@@ -2,7 +2,7 @@
 
 import { NO_BYTES } from '@gaios/sm-base';
 import * as cbor from './format.ts';
-import { byteLengthOf, hasLoneSurrogate, writeUtf8, writeWtf8 } from './text.ts';
+import { byteLengthOf, hasLoneSurrogate, pointAt, writeUtf8, writeWtf8 } from './text.ts';
 import type { Writer } from './writer.ts';
 
 /** A piece ends after the item that reaches this size. */
@@ -83,7 +83,8 @@ export function* longString(text: string, writer: Writer): Generator<Uint8Array>
 /** Never cuts a pair of surrogates. */
 function* partsOf(text: string): Generator<string> {
   for (let start = 0; start < text.length;) {
-    const cutsPair = (text.codePointAt(start + PIECE_BYTES - 1) ?? 0) > 0xffff;
-    yield text.slice(start, (start += PIECE_BYTES + (cutsPair ? 1 : 0)));
+    const end = start + PIECE_BYTES;
+    const cutsPair = end < text.length && pointAt(text, end - 1) > 0xffff;
+    yield text.slice(start, (start = cutsPair ? end + 1 : end));
   }
 }

@@ -2,7 +2,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import * as cbor from './format.ts';
-import { isContinuation, readUtf8, readWtf8 } from './text.ts';
+import { isContinuation, readCutWtf8, readUtf8, readWtf8 } from './text.ts';
 
 interface Runtime {
   readonly Buffer?: { from(memory: ArrayBufferLike): Uint8Array };
@@ -29,6 +29,8 @@ export class Reader {
   start = 0;
   /** Whether the bytes are the whole input, and the limits of the format apply. */
   readonly isBounded: boolean;
+  /** Whether to repair texts that earlier versions wrote wrongly. Never set for the log, which must replay as it ran. */
+  repairsText = false;
   protected bytes: Uint8Array;
   /** How many bytes of the input come before `bytes`. */
   protected base = 0;
@@ -171,7 +173,7 @@ export class Reader {
   wtf8(): string {
     const bytes = this.byteString(this.content(cbor.BYTES));
     this.checkTextLength(bytes.length);
-    return readWtf8(bytes) ?? this.refuse('the text is not WTF-8');
+    return (this.repairsText ? readCutWtf8 : readWtf8)(bytes) ?? this.refuse('the text is not WTF-8');
   }
 
   protected endsTooEarly(): never {

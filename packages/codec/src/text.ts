@@ -13,12 +13,23 @@ const READ_LOOP_MAX = 32;
 
 export const hasLoneSurrogate = (text: string): boolean => /\p{Cs}/u.test(text);
 
+/**
+ * The code point at an index within the text. In Node.js 24 and 26, once Maglev has compiled a call of `codePointAt`, it
+ * reads past the end of a slice that ends within a pair of surrogates.
+ */
+export const pointAt = (text: string, index: number): number => {
+  const unit = text.charCodeAt(index);
+  if ((unit & 0xfc00) !== 0xd800 || index + 1 === text.length) return unit;
+  const next = text.charCodeAt(index + 1);
+  return (next & 0xfc00) === 0xdc00 ? 0x10000 + ((unit & 0x3ff) << 10) + (next & 0x3ff) : unit;
+};
+
 /** The length in UTF-8 and in WTF-8 alike. */
 export const byteLengthOf = (text: string): number => {
   if (text.length > WRITE_LOOP_MAX && !/[\u0080-\uffff]/.test(text)) return text.length;
   let length = 0;
   for (let index = 0; index < text.length; index++) {
-    const point = text.codePointAt(index)!;
+    const point = pointAt(text, index);
     length += point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4;
     if (point > 0xffff) index++;
   }
@@ -33,7 +44,7 @@ export const writeUtf8 = (text: string, bytes: Uint8Array, offset: number): void
 export const writeWtf8 = (text: string, bytes: Uint8Array, offset: number): void => {
   let at = offset;
   for (let index = 0; index < text.length; index++) {
-    const point = text.codePointAt(index)!;
+    const point = pointAt(text, index);
     if (point < 0x80) {
       bytes[at++] = point;
       continue;
@@ -106,4 +117,25 @@ export const readWtf8 = (bytes: Uint8Array): string | undefined => {
   }
   const rest = readUtf8(bytes, start, bytes.length);
   return rest === undefined ? undefined : text + rest;
+};
+
+/**
+ * Like `readWtf8`, but repairs what Gaios wrote before 0.6.0 for a slice that ends within a pair (see `pointAt`). Measuring
+ * the text, writing it, or both took its last surrogate for the whole pair. If only measuring did, a stray byte follows
+ * the text. A stray byte below 0x80 cannot be told from a character, and stays.
+ */
+export const readCutWtf8 = (bytes: Uint8Array): string | undefined => {
+  const text = readWtf8(bytes);
+  if (text !== undefined) {
+    // Both: without a lone surrogate, the text would have been written as UTF-8.
+    const endsWithPair = (bytes.at(-4) ?? 0) >= 0xf0;
+    return endsWithPair && !hasLoneSurrogate(text) ? text.slice(0, -1) : text;
+  }
+  // Only measuring.
+  if (bytes.at(-4) === 0xed && (bytes.at(-3)! & 0xf0) === 0xa0) return readWtf8(bytes.subarray(0, -1));
+  // Only writing: three of the pair's four bytes had room, and they hold all of the first surrogate.
+  if ((bytes.at(-3) ?? 0) < 0xf0) return undefined;
+  const whole = new Uint8Array(bytes.length + 1).fill(0x80);
+  whole.set(bytes);
+  return readWtf8(whole)?.slice(0, -1);
 };

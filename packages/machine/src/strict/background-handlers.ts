@@ -1,6 +1,7 @@
 /** Runs the handlers for which no caller waits: timers and continuations. What fails becomes a dead letter. */
 
 import { decodeState } from '@gaios/codec';
+import { decodeLoggedState } from '@gaios/codec/internal';
 import type { DeadLettersEntry, EffectRef } from '../protocol/entry-kinds.ts';
 import type { StrictContext } from '../protocol/members.ts';
 import { codeOf } from '../protocol/rejection.ts';
@@ -105,7 +106,7 @@ export class BackgroundHandlers {
     const { continuation } = this.#definition.member(kind === 'message' ? kind : 'effect', name);
     if (continuation !== undefined) {
       const invoke = (at: StrictContext): unknown =>
-        continuation(decodeState(outcome), decodeState(payload), at);
+        continuation(decodeLoggedState(outcome), decodeState(payload), at);
       return this.#run(operation, 'continuation', name, invoke, true);
     }
     const { status } = decodeState(outcome) as { readonly status: string };

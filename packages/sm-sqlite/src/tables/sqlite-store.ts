@@ -240,7 +240,7 @@ export class SqliteStore implements Store {
           name,
           encodeState(key),
         );
-        return row === undefined ? undefined : (decodeValue(row as Uint8Array) as T);
+        return row === undefined ? undefined : (decodeState(row as Uint8Array) as T);
       },
       put: (key, row, rank = 0) => {
         const position =
@@ -259,7 +259,7 @@ export class SqliteStore implements Store {
             name,
             countMax === Infinity ? -1 : countMax,
           )
-          .map(({ row }) => decodeValue(row as Uint8Array) as T),
+          .map(({ row }) => decodeState(row as Uint8Array) as T),
     };
   }
 }

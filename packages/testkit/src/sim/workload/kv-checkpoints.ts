@@ -127,7 +127,7 @@ export class SnapshotKv extends SnapshotStateMachine<string> {
 /** The state is divided among this many files. There are also an empty file and one with the padding. */
 const SHARDS = 3;
 
-const shardOf = (key: string): number => (key.codePointAt(key.length - 1) ?? 0) % SHARDS;
+const shardOf = (key: string): number => (key.charCodeAt(key.length - 1) || 0) % SHARDS;
 
 /** A machine that keeps a state beyond the life of its process, and whose checkpoints are files. */
 abstract class DurableKv extends StateMachine<string> {
