@@ -4,7 +4,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
-import { quickCheck } from '../src/database/thread.ts';
+import { examineDatabase } from '../src/checkpoints/examine.ts';
 import { SqliteMachine } from '../src/index.ts';
 import { Bench } from './support/numbers.ts';
 import { ReleasedLog, withSteps } from './support/released-log.ts';
@@ -149,7 +149,7 @@ test('a CHECK on the time does not make a checkpoint look damaged', async () => 
   const file = readdirSync(log.directory, { recursive: true, encoding: 'utf8' }).find((name) =>
     /\.(sqlite|db)$/.test(name),
   );
-  expect(await quickCheck(join(log.directory, file))).toEqual({ verdict: 'ok' });
+  expect(await examineDatabase(join(log.directory, file))).toBeUndefined();
 });
 
 const INDEXED = 'CREATE TABLE t (a); CREATE INDEX i ON T ("DATE"(coalesce(a, 1)))';

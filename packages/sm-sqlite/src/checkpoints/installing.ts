@@ -11,8 +11,7 @@ import { toGaiosError, type Facts } from '../base/errors.ts';
 import { withProgress } from '../base/progress.ts';
 import { checkRoom } from '../base/room.ts';
 import { CHECKPOINT_FILE, removeDatabase, syncPath, type MachineFolder } from '../database/folder.ts';
-import { quickCheck } from '../database/thread.ts';
-import { verifyTwice } from '../database/damage.ts';
+import { examineAnyDatabase } from './examine.ts';
 
 /** A step that is slower than this no longer counts as progress, since its disk may hang. */
 const BYTES_PER_MS_MIN = 1_000;
@@ -97,15 +96,8 @@ const checkInstance = (
 };
 
 const verifyPages = async (path: string, facts: Facts): Promise<void> => {
-  const { verdict, code, message } = await verifyTwice(path, () => quickCheck(path));
-  if (verdict === 'ok') return;
-  if (verdict !== undefined) throw refused('damaged', verdict, facts);
-  // An I/O error or a full disk does not mean that the checkpoint is damaged.
-  const cause = Object.assign(new Error(message), { code });
-  const error = toGaiosError(cause, 'STORAGE_IO', facts);
-  const isDamaged =
-    code === 'SQLITE_CORRUPT' || (error instanceof GaiosError && error.code === 'STORAGE_DAMAGED');
-  throw isDamaged ? refused('damaged', error.message, facts) : error;
+  const damage = await examineAnyDatabase(path);
+  if (damage !== undefined) throw refused('damaged', damage, facts);
 };
 
 const refused = (reason: 'files' | 'damaged' | 'instance', detail: string, facts: Facts): GaiosError =>

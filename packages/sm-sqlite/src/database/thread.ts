@@ -9,20 +9,37 @@ import { checkAddonVersion } from '@gaios/storage-sqlite/internal';
 import type { Verdict } from './damage.ts';
 
 /** The thread's program is text, because a bundler would leave a file behind and rewrite a function. */
-const programOf = (body: string): string => `
+const programOf = (opening: string, body: string): string => `
 const { parentPort, workerData: { path, sqlite, argument } } = process.getBuiltinModule('node:worker_threads');
 const Database = process.getBuiltinModule('node:module').createRequire(sqlite)(sqlite);
-let database;
+const connections = [];
+const connect = (options) => connections[connections.push(new Database(path, { fileMustExist: true, ...options })) - 1];
+const open = () => { ${opening} };
 try {
-  database = new Database(path, { timeout: 0, fileMustExist: true });
-  database.pragma('locking_mode = exclusive');
-  database.pragma('temp_store = memory'); // avoids the shared-memory file
+  const database = open();
   parentPort.postMessage({ verdict: String((() => { ${body} })()) });
 } catch (error) {
-  parentPort.postMessage({ code: String(error.code), message: String(error.message) });
+  parentPort.postMessage({ code: String(error.code ?? 'unknown'), message: String(error.message) });
 } finally {
-  database?.close();
+  for (const connection of connections) connection.close();
 }`;
+
+/** The exclusive lock avoids the shared-memory file. */
+const OPEN_ALONE = `
+  return connect({ timeout: 0 }).exec('PRAGMA locking_mode = exclusive; PRAGMA temp_store = memory');`;
+
+/**
+ * SQLite creates an empty write-ahead log and its index even for a reader, and only a writer would remove them. An open
+ * connection does not need their names.
+ */
+const OPEN_TO_READ = `
+  const { rmSync, statSync } = process.getBuiltinModule('node:fs');
+  try {
+    return connect({ readonly: true }).exec('PRAGMA temp_store = memory; PRAGMA cell_size_check = on; BEGIN; SELECT 1 FROM sqlite_schema');
+  } finally {
+    if (!statSync(path + '-wal', { throwIfNoEntry: false })?.size)
+      for (const suffix of ['-wal', '-shm']) rmSync(path + suffix, { force: true });
+  }`;
 
 /** Returns the file from which the thread loads SQLite. @throws GaiosError `STORAGE_NOT_COMPILED` */
 export const findSqlite = (): string => {
@@ -38,18 +55,18 @@ export const findSqlite = (): string => {
   }
 };
 
-/** The verdict is `ok`, or the first fault that SQLite finds. A CHECK may have held only at the agreed time of its write. */
-export const quickCheck = (path: string): Promise<Verdict> =>
-  inThread(
-    path,
-    "return database.exec('PRAGMA ignore_check_constraints = on').pragma('quick_check(1)', { simple: true });",
-  );
-
 /** `body` is the text of a function that sees `database` and `argument`, and returns the verdict. */
 export const inThread = (path: string, body: string, argument?: string): Promise<Verdict> =>
+  run(programOf(OPEN_ALONE, body), path, argument);
+
+/** The same for a file that nobody writes, and that others may read meanwhile. `open()` gives a further connection. */
+export const readInThread = (path: string, body: string): Promise<Verdict> =>
+  run(programOf(OPEN_TO_READ, body), path);
+
+const run = (program: string, path: string, argument?: string): Promise<Verdict> =>
   new Promise((resolve, reject) => {
     // The arguments of the process, such as its loaders, are of no use to the thread.
-    const worker = new Worker(programOf(body), {
+    const worker = new Worker(program, {
       eval: true,
       workerData: { path, sqlite: findSqlite(), argument },
       execArgv: [],

@@ -20,7 +20,7 @@ const SKIPPED = /[ \t-\r\uFEFF]+|--[^\n]*|\/\*[^]*?(?:\*\/|$)/;
 const QUOTED = /(?:'[^']*'?)+|(?:"[^"]*"?)+|(?:`[^`]*`?)+|\[[^\]]*\]?/;
 /** A keyword, a name, a number or a parameter. */
 const WORD = /[:@#]?[\w$\u0080-\uFFFF]+/;
-const TOKEN = new RegExp(`(${SKIPPED.source})|(${QUOTED.source})|${WORD.source}|[^]`, 'g');
+export const TOKEN = new RegExp(`(${SKIPPED.source})|(${QUOTED.source})|${WORD.source}|[^]`, 'g');
 
 export const splitStatements = (text: string): readonly SqlStatement[] => {
   // SQLite reads up to the first NUL.

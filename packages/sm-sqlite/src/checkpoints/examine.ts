@@ -1,0 +1,61 @@
+/** Looks for damage in the pages and indexes of a database that nobody writes, such as that of a checkpoint. */
+
+import { open } from 'node:fs/promises';
+import { printable } from '@gaios/sm-base';
+
+import { toGaiosError } from '../base/errors.ts';
+import { PAGE_BYTES } from '../base/settings.ts';
+import { verifyTwice, type Verdict } from '../database/damage.ts';
+import { APPLICATION_ID } from '../database/schema.ts';
+import { readInThread } from '../database/thread.ts';
+import { EXAMINATION } from './examination.ts';
+
+/** With these errors, SQLite could not look. Any other one comes from what is in the file. */
+const COULD_NOT_LOOK =
+  /^(SQLITE_(IOERR|CANTOPEN|FULL|NOMEM|BUSY|LOCKED|PERM|PROTOCOL|READONLY)|E[A-Z_]+$|unknown$)/;
+
+const DESCRIPTION_LENGTH_MAX = 200;
+
+/**
+ * Resolves with a description of the damage, or undefined if there is none. Nothing that SQL can do to a database is
+ * damage. A changed value that no index covers cannot be noticed. The file stays as it is, and others may read it, too.
+ * Rejects with `STORAGE_IO` or `STORAGE_FULL` if the file could not be read.
+ */
+export const examineDatabase = (path: string): Promise<string | undefined> => examine(path, true);
+
+/** Accepts a database that Gaios did not create, for a caller that has a better error for that. */
+export const examineAnyDatabase = (path: string): Promise<string | undefined> => examine(path, false);
+
+const examine = async (path: string, mustBeOurs: boolean): Promise<string | undefined> => {
+  const look = async (): Promise<Verdict> => {
+    const verdict = await checkHeader(path, mustBeOurs);
+    return verdict === undefined ? readInThread(path, EXAMINATION) : { verdict };
+  };
+  try {
+    const { verdict, code = '', message = '' } = await verifyTwice(path, look);
+    if (verdict === 'ok') return undefined;
+    if (COULD_NOT_LOOK.test(code)) throw Object.assign(new Error(message), { code });
+    const lines = (verdict ?? message).replace('*** in database main ***\n', '').split('\n');
+    return printable(lines.slice(0, 2).join('; ').slice(0, DESCRIPTION_LENGTH_MAX));
+  } catch (error) {
+    const failure = toGaiosError(error, 'STORAGE_IO', { path });
+    const isLocked = Reflect.get(failure, 'code') === 'STORAGE_LOCKED';
+    throw isLocked ? toGaiosError(new Error(failure.message), 'STORAGE_IO', { path }) : failure;
+  }
+};
+
+/** Finds what SQLite would accept: an empty file, a cut within the last page, and a format that it only reads. */
+const checkHeader = async (path: string, mustBeOurs: boolean): Promise<string | undefined> => {
+  const file = await open(path, 'r');
+  try {
+    const { size } = await file.stat();
+    const { buffer: header } = await file.read(Buffer.alloc(100), 0, 100, 0);
+    const isOurs = header.readUInt32BE(68) === APPLICATION_ID;
+    if (!isOurs && !mustBeOurs) return undefined;
+    if (size === 0) return 'the file is empty';
+    if (size % PAGE_BYTES !== 0) return 'the file ends within a page';
+    return isOurs && header.readUInt8(18) <= 2 ? undefined : 'the header of the file is not valid';
+  } finally {
+    await file.close();
+  }
+};
