@@ -2,6 +2,7 @@
 export { DELAY_COMMITS, delayCommits, type CommitClock } from './protocol/commits.ts';
 export { kindOf, partsOf, rewriteEntry } from './protocol/entry.ts';
 export { invalid } from './protocol/errors.ts';
+export { API_LEVEL, featuresOf, type Features } from './protocol/features.ts';
 export { ALLOW_READERS, allowReaders, SHARED_FILE, sharedFileOf } from './protocol/readers.ts';
 export type { SharedFile, SqlQuery, SqlResult, SqlValue } from './protocol/readers.ts';
 export { REVISION, revisionOf, SQL_REVISION } from './protocol/revisions.ts';
@@ -11,7 +12,7 @@ export { NO_ENTRY, withContext } from './strict/transactions.ts';
 export { derivedKey, haveKeysJustChanged, haveOtherKeys, type KeyedCall } from './strict/key-functions.ts';
 export { fittedClassOf } from './strict/adapt.ts';
 export { changeInPlace } from './memory/strict-state.ts';
-export { revisionInForce } from './strict/revision-in-force.ts';
+export { featuresInForce } from './strict/features-in-force.ts';
 export type { SwitchEntry } from './protocol/entry-kinds.ts';
 export type {
   LoadRelease,

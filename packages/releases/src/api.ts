@@ -1,7 +1,6 @@
 /** What the code of a release may expect of the process that runs it. Logs keep releases for good, so this only grows. */
 
-/** Raise it whenever a release can use something that earlier versions of Gaios lack, such as a new method of a base class. */
-export const API_LEVEL = 2;
+export { API_LEVEL } from '@gaios/machine/internal';
 
 /** The exports of `gaios` that a release may use. The others, such as `Node`, belong to the process. */
 export const GAIOS_EXPORTS = [

@@ -3,7 +3,7 @@
 // Not by name, since the banner of a user's bundle may declare `createRequire`.
 import * as NodeModule from 'node:module';
 import { compileFunction, runInThisContext } from 'node:vm';
-import { NO_ENTRY, withContext } from '@gaios/machine/internal';
+import { featuresOf, NO_ENTRY, withContext } from '@gaios/machine/internal';
 import type { LoadRelease, Release, ReleasedClass } from '@gaios/machine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
 import { API_LEVEL, PROCESS, type ReleaseModules } from './api.ts';
@@ -122,7 +122,7 @@ const evaluate = (
   modules: ReleaseModules,
   warn: (text: string) => void,
 ): Evaluated => {
-  const { level } = unpacked;
+  const { level, sharesGlobal } = unpacked;
   // A hashbang is valid only on the first line.
   const code = unpacked.code.replace(/^#!/, '//') + inlineMapOf(unpacked);
   const env = {};
@@ -141,7 +141,8 @@ const evaluate = (
     });
   };
   const module = { exports: {} };
-  const scope = level < 2 ? undefined : ownScope({ process: ownProcess });
+  const scope =
+    featuresOf(1, level).ownGlobal && !sharesGlobal ? ownScope({ process: ownProcess }) : undefined;
   const body =
     scope === undefined
       ? compile(`\n${code}`, PARAMETERS, filename)

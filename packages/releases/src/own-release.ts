@@ -28,7 +28,7 @@ export const ownRelease = async (
     opened(ArrayBuffer.isView(machines) ? machines : await buildOwnRelease(machines, load, options), load),
   );
 
-/** As `buildRelease`, but at the API level that the module needs in this process. It also returns code that cannot be loaded. */
+/** As `buildRelease`, but with the global object that the module needs in this process. It also returns code that cannot be loaded. */
 export const buildOwnRelease = async (
   module: URL | string,
   load: LoadRelease,
@@ -58,12 +58,12 @@ const failureOf = (open: () => Release): string | undefined => {
   }
 };
 
-/** Gaios 0.4.0 accepted a module that needs the global object of its process, so such a module keeps that API level. */
+/** Gaios 0.4.0 accepted a module that needs the global object of its process, so such a module still gets that object. */
 const withSharedGlobal = (bytes: Uint8Array, failure: string): Uint8Array => {
   const { map = '{}', ...parts } = unpackRelease(bytes);
-  const warning = `the release needs global variables of the process, so it runs by the rules of Gaios 0.4.0, and other code can change what its old commands do. Import what it needs. Without those variables: ${failure}`;
+  const warning = `the release needs global variables of the process, so it shares them, and other code can change what its old commands do. Import what it needs. Without those variables: ${failure}`;
   const x_warnings = [...(notesOf(map).x_warnings ?? []), warning];
-  return packRelease({ ...parts, level: 1, map: withNotes(map, { x_warnings }) });
+  return packRelease({ ...parts, sharesGlobal: true, map: withNotes(map, { x_warnings }) });
 };
 
 /** Nothing calls a hook of a release, so it would let everybody in. */

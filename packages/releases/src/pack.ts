@@ -16,6 +16,8 @@ const LABEL_LENGTH_MAX = 100;
 
 const SIGNATURE = 'gaios release 1\n';
 const BODY_OFFSET = SIGNATURE.length + 32;
+/** Ends the stored code of a release with `sharesGlobal`. There the hash covers it, also as an earlier Gaios computes it. */
+const SHARES_GLOBAL = '\n//# gaios: shares the global object';
 
 export interface ReleaseParts {
   /** A CommonJS module. */
@@ -25,6 +27,8 @@ export interface ReleaseParts {
   readonly label?: string | undefined;
   /** The level of Gaios's API that the code needs. Default: that of this process. */
   readonly level?: number | undefined;
+  /** The code needs the global object of its process. Default false. */
+  readonly sharesGlobal?: boolean | undefined;
 }
 
 export interface ReleaseDescription {
@@ -40,7 +44,9 @@ export interface UnpackedRelease extends ReleaseParts {
 }
 
 /** @throws GaiosError INVALID_RELEASE if it is too large, or if the label is not one short line */
-export const packRelease = ({ code, map, label, level = API_LEVEL }: ReleaseParts): Uint8Array => {
+export const packRelease = (parts: ReleaseParts): Uint8Array => {
+  const { map, label, level = API_LEVEL } = parts;
+  const code = parts.sharesGlobal === true ? parts.code + SHARES_GLOBAL : parts.code;
   if (label !== undefined && !isLabel(label))
     throw new GaiosError(
       'INVALID_RELEASE',
@@ -69,7 +75,16 @@ export const unpackRelease = (bytes: Uint8Array, name = 'the release'): Unpacked
     );
     if (!isParts(parts)) throw new Error('a field is missing or has the wrong type');
     const { code, map, label, level } = parts;
-    return { code, map, label, level, hash: createHash('sha256').update(`${level}\n${code}`).digest('hex') };
+    const hash = createHash('sha256').update(`${level}\n${code}`).digest('hex');
+    const sharesGlobal = code.endsWith(SHARES_GLOBAL);
+    return {
+      code: sharesGlobal ? code.slice(0, -SHARES_GLOBAL.length) : code,
+      map,
+      label,
+      level,
+      sharesGlobal,
+      hash,
+    };
   } catch (error) {
     throw damaged('its contents are not those of a release', error);
   }

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { nodeLoader } from '../../node/src/release-loader.ts';
-import { describeRelease, ownRelease, packRelease, warningsOf } from '../src/internal.ts';
+import { API_LEVEL, describeRelease, ownRelease, packRelease, warningsOf } from '../src/internal.ts';
 import { unpackRelease } from '../src/pack.ts';
 import { build, load, machine, probe, project, type Files } from './project.ts';
 
@@ -91,7 +91,8 @@ describe('a warning', () => {
     expect(warningsOf(builtElsewhere)).toEqual([expect.stringContaining('global variable `config`')]);
     Reflect.set(globalThis, 'config', { fee: 2 });
     const release = await open(files);
-    expect([probe(release), release.level, builtElsewhere.level]).toEqual([2, 1, 2]);
+    expect([probe(release), release.level, builtElsewhere.level]).toEqual([2, API_LEVEL, API_LEVEL]);
+    expect(release.hash).not.toBe(builtElsewhere.hash);
     expect(warningsOf(release)).toEqual([expect.stringContaining('config would be undefined')]);
   });
 
@@ -105,13 +106,13 @@ describe('a warning', () => {
       'machines.ts': machine(head, value),
       'node_modules/settings/index.js': 'module.exports = () => globalThis.config ?? {};',
     });
-    expect([release.level, warningsOf(release)]).toEqual([2, []]);
+    expect([release.level, warningsOf(release)]).toEqual([API_LEVEL, []]);
   });
 
   test('is given if the module loads only with the globals of the process', async () => {
     Reflect.set(globalThis, 'config', { fee: 2 });
     const release = await open({ 'machines.ts': machine('const { fee } = config;', 'fee') });
-    expect([probe(release), describeRelease(release.bytes).level]).toEqual([2, 1]);
+    expect([probe(release), describeRelease(release.bytes).level]).toEqual([2, API_LEVEL]);
     expect(warningsOf(release)).toEqual([expect.stringMatching(/needs global variables.*machines\.ts:1/)]);
     const inConstructor = await open({ 'machines.ts': machine().replace('count: 0', 'count: config.fee') });
     expect(warningsOf(inConstructor)).toEqual([expect.stringContaining('needs global variables')]);

@@ -98,7 +98,7 @@ export abstract class StrictSqliteMachine<Types extends MachineTypes = MachineTy
       name: definition.name,
       migrations: this.migrations,
       checksOrder: checksOrder(definition),
-      level: definition.release?.level,
+      level: definition.level,
       shared,
       options: this.#options,
       construct: (otherClass, options) => {

@@ -50,9 +50,21 @@ export const releaseBugs = {
 
   'global-shared': bug('releases', 'all releases have the global object of the process', probe('ownGlobal'), {
     file: LOADER,
-    find: 'level < 2',
-    replace: 'level < Infinity',
+    find: '.ownGlobal && !sharesGlobal',
+    replace: '.ownGlobal && sharesGlobal',
   }),
+  'global-lowers-level': bug(
+    'releases',
+    'a release that needs a global variable of its process loses the features of its API level',
+    probe('sharedGlobal'),
+    { file: 'packages/releases/src/own-release.ts', find: 'sharesGlobal: true', replace: 'level: 1' },
+  ),
+  'older-release-loses-features': bug(
+    'releases',
+    'a release of a lower API level takes features of SQL away',
+    probe('lowerLevel'),
+    { file: SWITCH, find: 'header.revision = plan.takeover.revision;', replace: 'header.revision ??= 2;' },
+  ),
   'chance-shared': bug('releases', "a tracer draws a handler's random numbers", probe('ownChance'), {
     file: machine('determinism/agreed-globals'),
     find: '(agreed.ofProcess ?? agreed.random)().next()',

@@ -416,7 +416,11 @@ export const strictBugs = {
     'versions',
     'SQL that failed for reading the clock succeeds in a replay',
     { ...switchOfRules, name: 'sqlite-strict' },
-    { file: sqlite('tables/strict-tables'), find: 'revision >= SQL_REVISION', replace: 'revision >= 1' },
+    {
+      file: machine('protocol/features'),
+      find: 'agreedSql: { revision: 3,',
+      replace: 'agreedSql: { revision: 1,',
+    },
   ),
   'sql-reads-the-clock': bug('transactions', "SQL gets the node's own time", onSqlite, {
     file: sqlite('sql/determinism'),
@@ -469,8 +473,8 @@ export const strictBugs = {
     probe('oldRules'),
     {
       file: services('machines/commands/batches'),
-      find: 'revisionOf(replica.header(groupIdx)) >= 2',
-      replace: 'revisionOf(replica.header(groupIdx)) >= 1',
+      find: 'featuresOf(revisionOf(replica.header(groupIdx)))',
+      replace: 'featuresOf(revisionOf(replica.header(groupIdx)) + 1)',
     },
   ),
   'upgrade-names-own-revision': bug(

@@ -1,9 +1,12 @@
 /** Rules of releases that the workload does not reach, each checked by one fixed schedule of a machine or a cluster. */
 
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { decodeValue } from '@gaios/codec';
 import { encodeEntry, replicaOf, type Entry, type MachineReplica, type UpgradeEntry } from '@gaios/machine';
 import type { Reply } from '@gaios/machine/caller';
-import { describeRelease, packRelease } from '@gaios/releases/internal';
+import { buildOwnRelease, describeRelease, packRelease } from '@gaios/releases/internal';
 import type { StateMachine } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
 import type { TestCluster } from '@gaios/testkit/cluster';
@@ -28,8 +31,9 @@ const tillWith = (members = '', level?: number): Uint8Array =>
     };`,
   });
 
-const onSqlite = (members: string): Uint8Array =>
+const onSqlite = (members: string, level?: number): Uint8Array =>
   packRelease({
+    level,
     code: `exports.Till = class Till extends require('gaios/sqlite').StrictSqliteMachine {
       static smId = 1;
       migrations = [];
@@ -42,6 +46,8 @@ const pricesOf = (...years: number[]): Uint8Array =>
   onSqlite(
     `migrations = [${years.map((year) => `(db) => db.exec('CREATE TABLE IF NOT EXISTS prices_${year} (cents)')`).join()}];`,
   );
+
+const WITH_AGREED_SQL = `add = this.command(() => this.database.array('SELECT 100, random()')[0]);`;
 
 const WITH_FEE = 'add = this.command(() => (this.state.cents += 99));';
 
@@ -227,6 +233,37 @@ export const releaseProbes = {
       expectEqual('the sum after another release has set a global', await add(cluster), 200);
     });
   },
+
+  sharedGlobal: async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'gaios-probe-'));
+    const module = join(folder, 'machines.mjs');
+    writeFileSync(
+      module,
+      `import { StrictSqliteMachine } from 'gaios/sqlite';
+      export class Till extends StrictSqliteMachine {
+        static smId = 1;
+        migrations = [];
+        add = this.command(() => this.database.array('SELECT ?, random()', globalThis.gaiosProbeCents)[0]);
+      }`,
+    );
+    Reflect.set(globalThis, 'gaiosProbeCents', 7);
+    try {
+      await onCluster({ voters: 1, machines: await buildOwnRelease(module, nodeLoader()) }, async (cluster) =>
+        expectEqual('SQL beside a global variable of the process', await endOf(() => add(cluster)), 7),
+      );
+    } finally {
+      Reflect.deleteProperty(globalThis, 'gaiosProbeCents');
+      rmSync(folder, { recursive: true });
+    }
+  },
+
+  lowerLevel: () =>
+    onCluster({ voters: 1, machines: onSqlite(WITH_AGREED_SQL) }, async (cluster) => {
+      await add(cluster);
+      await cluster.deploy(onSqlite(WITH_AGREED_SQL, 1));
+      await cluster.waitForRelease();
+      expectEqual('SQL after a release of a lower level', await endOf(() => add(cluster)), 100);
+    }),
 
   /** The field of `process` stands for a function that a tracer has wrapped. */
   ownChance: async () => {

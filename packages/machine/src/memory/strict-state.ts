@@ -5,6 +5,7 @@ import { InvariantViolation } from '@gaios/sm-base';
 import { copyOfLegacyState } from '../legacy/migration.ts';
 import { STRICT } from '../protocol/classes.ts';
 import { invalid } from '../protocol/errors.ts';
+import { featuresOf } from '../protocol/features.ts';
 import type { Definition } from '../replica/definition.ts';
 import { synchronous } from '../replica/handlers.ts';
 import { REPLICA, replicaOf, type MachineReplica } from '../replica/replica.ts';
@@ -100,7 +101,7 @@ export class StrictState implements UserState {
     return {
       run: (handler) => {
         // A trial is undone, and an entry of revision 1 may have failed in a way that was mended later.
-        this.#plain = isTrial || revision === 1 ? undefined : before;
+        this.#plain = isTrial || !featuresOf(revision).changesInPlace ? undefined : before;
         return transaction.run(() => {
           holder.state = transaction.state;
           try {
@@ -207,7 +208,7 @@ export class StrictState implements UserState {
     const from = old as StrictState | undefined;
     const holder = from === undefined ? { state: undefined } : from.#holder;
     const migrations = new Map([...migrationsOf(this.#definition)].filter(([name]) => !ran.includes(name)));
-    const draftsMax = this.#definition.release?.level === 1 ? Infinity : DRAFTS_MAX;
+    const draftsMax = featuresOf(revision, this.#definition.level).plainMigrations ? DRAFTS_MAX : Infinity;
     const transaction = new MigrationTransaction(holder, {
       revision,
       draftsMax,
@@ -245,9 +246,9 @@ export class StrictState implements UserState {
   #build(transaction: StateTransaction, revision: number): void {
     const initial = decodeState(this.#initial);
     if (this.#migrate === undefined)
-      return revision === 1
-        ? addFieldsOfShape(transaction.state, initial, { old: this.#previousShape, next: this.#shape })
-        : addNewFields({ state: transaction.state, initial, old: this.#previousOutline });
+      return featuresOf(revision).deepNewFields
+        ? addNewFields({ state: transaction.state, initial, old: this.#previousOutline })
+        : addFieldsOfShape(transaction.state, initial, { old: this.#previousShape, next: this.#shape });
     const state = synchronous(this.#migrate(transaction.state));
     if (state === undefined) throw invalid('migrate must return the new state');
     const isMissing = (key: string): boolean => !isObject(state) || state[key] === undefined;

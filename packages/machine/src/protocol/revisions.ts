@@ -6,8 +6,8 @@
 /** The revision that every machine gets. Revision 1 is that of Gaios 0.3.0, and is never named. */
 export const REVISION = 2;
 
-/** The newest revision, which gives SQL the agreed time and random numbers. Only an `upgrade` on SQLite names it. */
-export const SQL_REVISION = 3;
+/** The newest revision. Those after `REVISION` change only SQL, so only a machine on SQLite gets them, with its next version. */
+export const SQL_REVISION = 4;
 
 /** Of a header, an entry, the record of a version, or the code of a node. */
 export const revisionOf = (holder: { readonly revision?: number | undefined }): number =>

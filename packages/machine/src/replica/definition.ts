@@ -5,6 +5,7 @@ import { GaiosError, printable } from '@gaios/sm-base';
 import { staticGroupsOf, STRICT } from '../protocol/classes.ts';
 import type { Entry, SwitchEntry } from '../protocol/entry-kinds.ts';
 import { invalid } from '../protocol/errors.ts';
+import { API_LEVEL } from '../protocol/features.ts';
 import type { MachineEffect, MachineMessage, StrictTimer } from '../protocol/members.ts';
 import { MESSAGE_BYTES_MAX } from '../protocol/messages.ts';
 import { revisionOf } from '../protocol/revisions.ts';
@@ -72,6 +73,11 @@ export class Definition {
     this.smId = smIdOf(parts.machine.constructor);
     this.version = versionOf(parts.machine.constructor);
     this.groups = staticGroupsOf(parts.machine.constructor);
+  }
+
+  /** The API level of its release. Undefined for a class of this process. */
+  get level(): number | undefined {
+    return this.release && (this.release.level ?? API_LEVEL);
   }
 
   get name(): string {

@@ -6,7 +6,8 @@
 import { types } from 'node:util';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { SwitchEntry } from '../protocol/entry-kinds.ts';
-import { revisionOf } from '../protocol/revisions.ts';
+import { revisionAtLevel } from '../protocol/features.ts';
+import { REVISION, revisionOf } from '../protocol/revisions.ts';
 import type { Definition } from '../replica/definition.ts';
 import { reasonOf } from '../replica/handlers.ts';
 import { versionOf } from '../replica/members.ts';
@@ -68,7 +69,7 @@ export const executeSwitch = (operation: Operation, entry: SwitchEntry, sides: S
           context: operation,
           observer,
           isTrial: false,
-          level: sides.next.definition.release?.level,
+          level: sides.next.definition.level,
         })
       : { message: problem };
   if (failure === undefined) recordSwitch(operation, entry, sides, plan);
@@ -94,7 +95,7 @@ export const trySwitch = (
       context,
       observer: NO_OBSERVER,
       isTrial: true,
-      level: definition.release?.level,
+      level: definition.level,
       ...options,
     }),
   );
@@ -104,8 +105,11 @@ export const trySwitch = (
 const planOf = (store: Store, header: Header, { old, next }: Switch): Plan => {
   const { version, release } = strictOf(header);
   const { migrations } = next.state;
-  // A trial has no entry that would have put the revision of releases in force.
-  const revision = Math.max(2, revisionOf(header));
+  const brought = Math.min(
+    revisionAtLevel(next.definition.level as number),
+    next.state.newestRevision ?? REVISION,
+  );
+  const revision = Math.max(brought, revisionOf(header));
   if (old === undefined) return { takeover: { old: undefined, ran: [], revision }, record: migrations };
   const recorded = versionRecords(store).get(`${version}`)?.fields ?? [];
   const isAdoption = release === undefined;
@@ -217,6 +221,7 @@ const recordSwitch = (operation: Operation, entry: SwitchEntry, { old, next }: S
   const { to, hash, bytes, label } = entry;
   const { version: from, release: before } = strictOf(header);
   Object.assign((header.strict ??= { ...EMPTY_STRICT_HEADER }), { version: to, release: hash });
+  header.revision = plan.takeover.revision;
   const rows = releaseRows(store);
   rows.put('code', bytes);
   rows.put('migrations', plan.record);
@@ -232,7 +237,7 @@ const recordSwitch = (operation: Operation, entry: SwitchEntry, { old, next }: S
     fields: groupsFields(definition),
     commands: definition.commands,
     instanceId,
-    revision: header.revision as number,
+    revision: header.revision,
     release: hash,
     atMs: header.nowMs,
     ...(label !== undefined && { label }),

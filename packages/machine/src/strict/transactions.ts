@@ -5,6 +5,7 @@ import { GaiosError } from '@gaios/sm-base';
 import { withAgreedGlobals } from '../determinism/agreed-globals.ts';
 import { SeededRandom } from '../determinism/seeded-random.ts';
 import { seedOf } from '../protocol/entry.ts';
+import { featuresOf } from '../protocol/features.ts';
 import type { StrictContext } from '../protocol/members.ts';
 import { MESSAGE_BYTES_MAX } from '../protocol/messages.ts';
 import { isRejection, type Rejection } from '../protocol/rejection.ts';
@@ -160,7 +161,7 @@ export class Transactions {
     this.#definition.changes = changes;
     try {
       result = followLateWork({ member, observer: operation.observer }, () =>
-        synchronous(withContext(operation, number, call.invoke, this.#definition.release?.level)),
+        synchronous(withContext(operation, number, call.invoke, this.#definition.level)),
       );
     } catch (thrown) {
       if (!isRejection(thrown)) return this.#failed(call, 'threw', thrown);
@@ -213,7 +214,7 @@ export const withContext = <T>(
   { value, header: { nowMs } }: { readonly value: Uint8Array; readonly header: { readonly nowMs: number } },
   number: number,
   body: (at: StrictContext) => T,
-  level = 1,
+  level?: number,
 ): T => {
   // Most handlers draw nothing.
   let own: SeededRandom | undefined;
@@ -222,8 +223,9 @@ export const withContext = <T>(
   const random = (): SeededRandom => (globals ??= new SeededRandom(seedOf(value), `globals ${number}`));
   const at = { nowMs, random: () => ownStream().next(), uuid: () => ownStream().uuid() };
   let others: SeededRandom | undefined;
-  const ofProcess =
-    level < 2 ? undefined : () => (others ??= new SeededRandom(seedOf(value), `process ${number}`));
+  const ofProcess = featuresOf(1, level).ownGlobal
+    ? () => (others ??= new SeededRandom(seedOf(value), `process ${number}`))
+    : undefined;
   let statements = 0;
   let seed: Uint8Array | undefined;
   let lastStep: number | undefined;

@@ -1,5 +1,6 @@
 /** What the strict rules need of the place where the user's state is: an object's `state`, or a database. */
 
+import { featuresOf } from '../protocol/features.ts';
 import type { Definition } from '../replica/definition.ts';
 
 export interface Transaction {
@@ -34,7 +35,8 @@ export interface Takeover extends Pick<Transaction, 'commit' | 'rollback'> {
 }
 
 /** A release of API level 1 switches as it did in Gaios 0.4.0, which let migrations run out of order. */
-export const checksOrder = ({ release }: Definition): boolean => release?.level !== 1;
+export const checksOrder = ({ level }: Definition): boolean =>
+  level === undefined || featuresOf(1, level).orderedMigrations;
 
 export interface MigrationsCompared {
   /** The record once the release has taken effect. */
@@ -48,7 +50,7 @@ export interface MigrationsCompared {
 }
 
 export interface UserState {
-  /** The highest revision that an `upgrade` names, if that is not `REVISION`. */
+  /** The highest revision that an `upgrade` or a switch puts in force, if that is not `REVISION`. */
   readonly newestRevision?: number;
   /** The shape of the initial state, or the steps of the schema, each as a short text for people. */
   readonly fields: readonly string[];

@@ -121,14 +121,14 @@ export class ArrayDraft extends Draft {
     const length = index >= 0 ? index + 1 : (visible as number) >>> 0;
     if (index < 0 && length !== Number(visible)) throw new RangeError('Invalid array length');
     // At once, since a scan of all those holes would take minutes.
-    if (scope.revision >= 2) checkCount(this, length);
+    if (scope.features.completeDrafts) checkCount(this, length);
     if (index >= 0) {
       this.#assignments++;
       return elements.set(index, scope.store(visible));
     }
     elements.resize(length);
     // A native `splice`, as lodash calls it, assigns each element that moves, and then the length.
-    if (scope.revision >= 2 && this.#assignments > 2 * length + MOVES_MAX)
+    if (scope.features.completeDrafts && this.#assignments > 2 * length + MOVES_MAX)
       scope.restart({ kind: 'slow', length: this.base.length });
   }
 

@@ -32,7 +32,7 @@ export class CollectionDraft extends KeyedDraft {
   }
 
   protected override createVisible(): object {
-    if (this.scope.revision < 2) return super.createVisible();
+    if (!this.scope.features.completeDrafts) return super.createVisible();
     return this.kind === 'map' ? mapStandIn(this) : setStandIn(this);
   }
 

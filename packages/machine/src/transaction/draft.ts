@@ -9,6 +9,7 @@
 import { inspect } from 'node:util';
 import type { Container } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';
+import type { Features } from '../protocol/features.ts';
 import { notEncodable, pathTo, reasons, type Place } from './place.ts';
 
 /** Checks a stored value, and returns what the state is to hold for it. */
@@ -36,8 +37,7 @@ export type Obstacle =
 /** What a draft needs of its transaction. */
 export interface Scope {
   readonly status: 'open' | 'read-only' | 'ended';
-  /** Of the rules in force. */
-  readonly revision: number;
+  readonly features: Features;
   readonly changes: Change[];
   writes: number;
   /** Fails the commit, even if the handler has caught it. */
@@ -310,7 +310,7 @@ export abstract class Draft implements ProxyHandler<object>, Change, Place {
   }
 
   preventExtensions(target: object): boolean {
-    if (this.scope.revision < 2)
+    if (!this.scope.features.completeDrafts)
       this.refuse('a snapshot does not keep it frozen or sealed; freeze a copy instead');
     this.checkOpen();
     if (this.isLocked) return true;

@@ -2,6 +2,7 @@
 
 import { kindOf } from '@gaios/codec';
 import type { GaiosError } from '@gaios/sm-base';
+import { featuresOf, type Features } from '../protocol/features.ts';
 import { ArrayCopy } from './array-copy.ts';
 import { ArrayDraft } from './array-draft.ts';
 import { CollectionDraft } from './collection-draft.ts';
@@ -30,6 +31,7 @@ export class Drafts implements Scope {
   writes = 0;
   refusal: GaiosError | undefined;
   readonly revision: number;
+  readonly features: Features;
   canRestart = false;
   countMax = Infinity;
   /** Why this run of the handler was abandoned. */
@@ -45,6 +47,7 @@ export class Drafts implements Scope {
 
   constructor(revision: number, copiedBelow = 0) {
     this.revision = revision;
+    this.features = featuresOf(revision);
     this.copiedBelow = copiedBelow;
   }
 
@@ -130,7 +133,7 @@ export class Drafts implements Scope {
     if (kind === 'object' || kind === 'dictionary') return new ObjectDraft(this, kind, base, parent, at);
     if (kind === 'map' || kind === 'set') {
       const draft = new CollectionDraft(this, kind, base, parent, at);
-      if (this.revision >= 2) this.#standIns.push(draft);
+      if (this.features.completeDrafts) this.#standIns.push(draft);
       return draft;
     }
     if (kind === 'array' && (base as unknown[]).length >= this.copiedBelow)

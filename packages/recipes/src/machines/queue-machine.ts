@@ -1,6 +1,6 @@
 /** Queues by name. A job is delayed, ready, taken or dead, and leaves only when it is finished or discarded. */
 
-import { revisionInForce } from '@gaios/machine/internal';
+import { featuresInForce } from '@gaios/machine/internal';
 import { isRejection, reject, type StrictContext } from '@gaios/machine/caller';
 import { backoffAfter, WORK_BACKOFF_MS } from '../shared/backoff.ts';
 import { QUEUE_SM_ID } from '../shared/ids.ts';
@@ -300,7 +300,7 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
 
   /** Old entries replay by the rules of Gaios 0.3.0 (docs/internals/machines.md, "Revisions"). */
   get #hasOldRules(): boolean {
-    return revisionInForce(this) === 1;
+    return !featuresInForce(this).revisedRecipes;
   }
 
   // The life of a job

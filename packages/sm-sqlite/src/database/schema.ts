@@ -4,7 +4,7 @@
  */
 
 import type Database from 'better-sqlite3';
-import { REVISION } from '@gaios/machine/internal';
+import { featuresOf, SQL_REVISION } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 
 import type { Owner } from './connection-options.ts';
@@ -97,13 +97,13 @@ export const migrate = (
   if (version === known) return;
   const transaction = raw.transaction(() => {
     const isNew = version === 0 && new PositionRow(raw).read().instanceId === 0;
-    const rules = { revision: isStrict ? REVISION : 1, isNew, isChosen: false };
+    const rules = { features: featuresOf(isStrict ? SQL_REVISION : 1), isNew, isChosen: false };
     const steps = new MigrationSteps(rules, options);
     for (const [index, migration] of migrations.entries()) {
       if (index < version) continue;
       try {
         writes.step(
-          (database) => steps.run(database, migration, { isStrict, agrees: isStrict }),
+          (database) => steps.run(database, migration, { isStrict, features: rules.features }),
           'migration',
         );
         if (isStrict && index === known - 1) steps.checkKeys(writes);

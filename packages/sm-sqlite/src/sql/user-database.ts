@@ -1,7 +1,7 @@
 /** The database as users' code gets it in operations and migrations: it checks their SQL, and tracks their savepoints. */
 
 import { types } from 'node:util';
-import { agreedValues } from '@gaios/machine/internal';
+import { agreedValues, featuresOf, type Features } from '@gaios/machine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
 
 import { withShortStack } from '../base/errors.ts';
@@ -56,7 +56,7 @@ export type SavepointListener = () => () => void;
 
 export interface PartRules {
   readonly isStrict: boolean;
-  readonly agrees: boolean;
+  readonly features: Features;
   /** The index in `migrations`, if the part is a step. */
   readonly step?: number;
 }
@@ -72,6 +72,9 @@ const CONTROL = /^\s*(?:BEGIN|COMMIT|END|ROLLBACK|SAVEPOINT|RELEASE|ATTACH|DETAC
 /** Only after a change of the schema does a rollback drop the statistics that ANALYZE has loaded. */
 export const CHANGE_OF_SCHEMA = 'CREATE TEMP TABLE gaios_change (id); DROP TABLE temp.gaios_change';
 
+/** Those of a class that is not strict. */
+const NO_FEATURES = featuresOf(1);
+
 export class UserDatabase implements MachineDatabase {
   readonly #own: OwnDatabase;
   readonly #rules: SqlRules;
@@ -80,8 +83,7 @@ export class UserDatabase implements MachineDatabase {
   #before: StatementListener | undefined;
   #isMigration = false;
   #isStrict = false;
-  /** Whether SQL gets the agreed time and random numbers. */
-  #agrees = false;
+  #features = NO_FEATURES;
   #step: number | undefined;
   #storedDates: StoredDates | undefined;
   /** Counts the statements that may have changed the schema or its statistics. */
@@ -113,7 +115,7 @@ export class UserDatabase implements MachineDatabase {
     database.#before = undefined;
     database.#isMigration = kind === 'migration';
     database.#isStrict = false;
-    database.#agrees = false;
+    database.#features = NO_FEATURES;
     database.#storedDates = undefined;
     database.#savepoints = [];
     database.#listeners = [];
@@ -123,13 +125,13 @@ export class UserDatabase implements MachineDatabase {
   static beginPart(
     database: MachineDatabase,
     kind: 'operation' | 'migration',
-    { isStrict, agrees, step }: PartRules,
+    { isStrict, features, step }: PartRules,
     before?: StatementListener,
   ): void {
     if (!(#own in database)) return;
     UserDatabase.begin(database, kind);
     database.#isStrict = isStrict;
-    database.#agrees = agrees;
+    database.#features = isStrict ? features : NO_FEATURES;
     database.#step = step;
     database.#before = before;
     database.#own.forget();
@@ -205,14 +207,14 @@ export class UserDatabase implements MachineDatabase {
 
   /** Gaios 0.4.0 lacks these methods. An entry that called one got a TypeError, and must get it again. */
   #requireNewMethods(): void {
-    if (!this.#agrees)
+    if (!this.#features.agreedSql)
       throw new TypeError(
         'transaction, array, arrays and Drizzle need a strict machine with the rules of Gaios 0.5.0. Upgrade all nodes, and then deploy a newly built release or a new version of the class',
       );
   }
 
   #agreeing<T>(summary: Summary | undefined, statement: () => T): T {
-    const source = this.#agrees && summary !== undefined ? this.#sourceOf(summary) : undefined;
+    const source = this.#features.agreedSql && summary !== undefined ? this.#sourceOf(summary) : undefined;
     try {
       return source === undefined ? statement() : this.#own.functions.during(source, statement);
     } catch (error) {

@@ -6,7 +6,7 @@
  */
 
 import type { Header, StoredSession } from '@gaios/machine';
-import { revisionOf } from '@gaios/machine/internal';
+import { featuresOf, revisionOf } from '@gaios/machine/internal';
 
 import { SqliteStore } from './sqlite-store.ts';
 
@@ -17,7 +17,7 @@ export class EntryStore extends SqliteStore {
 
   override readHeader(): Header {
     const header = super.readHeader();
-    this.#holdsBack = revisionOf(header) > 1;
+    this.#holdsBack = featuresOf(revisionOf(header)).batchedSessionRows;
     return header;
   }
 

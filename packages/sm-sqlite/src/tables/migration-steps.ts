@@ -1,7 +1,7 @@
 /** Runs the steps of a schema within one transaction, and gives effect to their PRAGMAs (README.md, "Schema migrations"). */
 
 import { inspect, types } from 'node:util';
-import { invalid } from '@gaios/machine/internal';
+import { invalid, type Features } from '@gaios/machine/internal';
 import { printable } from '@gaios/sm-base';
 
 import { brokenKey, dependentTable, tableWithBrokenKey } from '../sql/foreign-keys.ts';
@@ -11,8 +11,8 @@ import type { Summary } from '../sql/summary.ts';
 import { refused, UserDatabase, type OwnDatabase, type PartRules } from '../sql/user-database.ts';
 
 export interface StepRules {
-  /** That of a strict machine. The other classes keep the rules of revision 1. */
-  readonly revision: number;
+  /** Those of a strict machine. The other classes have none. */
+  readonly features: Features;
   /** No step has run on this database. It gets steps that others have run long ago, and that cannot change any more. */
   readonly isNew: boolean;
   /** The log has the entry already, so whatever revision 1 allows has to run. */
@@ -41,14 +41,15 @@ export class MigrationSteps {
   run(user: MachineDatabase, step: Migration, part: PartRules): void {
     const { isStrict } = part;
     const own = UserDatabase.unrestricted(user);
-    const { revision, isNew, isChosen } = this.#rules;
-    const isRevised = isStrict && revision > 1;
-    const guard = isNew || (isChosen && revision === 1) ? undefined : lossGuard(own, isStrict);
+    const { features, isNew, isChosen } = this.#rules;
+    const mustRun = isChosen && !features.revisedSteps;
+    const isRevised = isStrict && features.revisedSteps;
+    const guard = isNew || mustRun ? undefined : lossGuard(own, isStrict);
     const before = isRevised ? (summary: Summary): void => this.#obey(own, summary) : guard;
     UserDatabase.beginPart(user, 'migration', part, before);
     const result: unknown =
       typeof step === 'string' ? user.exec(step) : step(withOptions(user, this.#options));
-    if (isUnfinished(result) && !(isChosen && revision === 1))
+    if (isUnfinished(result) && !mustRun)
       throw invalid('a step must be synchronous, but it returned a promise; remove async and await');
     // The next step must do the same, whether it runs now or in a later upgrade.
     if (isRevised) own.exec('PRAGMA legacy_alter_table = 0');
@@ -57,7 +58,7 @@ export class MigrationSteps {
   /** For a strict class, after its last step. @throws GaiosError INVALID_ARGUMENT */
   checkKeys(own: OwnDatabase): void {
     const isDeferred = Number(own.value('SELECT defer_foreign_keys FROM pragma_defer_foreign_keys')) === 1;
-    const isRevised = this.#rules.revision > 1;
+    const isRevised = this.#rules.features.revisedSteps;
     const areAllInDoubt = isDeferred || (isRevised && (this.#mustCheckKeys || !own.enforcesKeys));
     const table = tableWithBrokenKey(own, areAllInDoubt ? 'all' : 'deferred');
     if (table !== undefined) throw invalid(brokenKey(table) + (own.enforcesKeys ? '' : KEYS_WERE_OFF));

@@ -8,6 +8,7 @@ import { decodeState, decodeValue, encodeState, encodeValue } from '@gaios/codec
 import { emptyHeader, type Header, type Store } from '@gaios/machine';
 import type { StoredEffect, StoredSession, StoredTimer, Table } from '@gaios/machine';
 import type { Reply, ReplyStatus } from '@gaios/machine/caller';
+import { SQL_REVISION } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 
 import type { MachineDatabase, Row } from '../base/machine-database.ts';
@@ -17,9 +18,9 @@ import { UserDatabase } from '../sql/user-database.ts';
 /**
  * The highest format. Format 2 has `gaios_rows`, and is written once a strict class is in force. Format 3 has a revision in
  * its header, which Gaios 0.3.0 would ignore.
- * Format 4 has revision 3. Gaios 0.4.0 would not notice that in the header.
+ * Each later revision has the next format, since an earlier Gaios would not notice it in the header.
  */
-const FORMAT = 4;
+const FORMAT = SQL_REVISION + 1;
 
 const TABLES = `
 CREATE TABLE gaios_header (id INTEGER PRIMARY KEY, format INTEGER NOT NULL, header BLOB NOT NULL) STRICT, WITHOUT ROWID;

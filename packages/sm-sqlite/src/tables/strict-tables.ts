@@ -2,8 +2,10 @@
 
 import { fingerprintOf, replicaOf, STRICT, type Transaction, type UserState } from '@gaios/machine';
 import {
+  featuresOf,
   invalid,
   SQL_REVISION,
+  type Features,
   type MigrationsCompared,
   type Takeover,
   type TakeoverPlan,
@@ -87,9 +89,9 @@ export class StrictTables implements UserState {
     const calls: unknown[] = [];
     own.run('SAVEPOINT gaios_handler');
     const watch = own.batches.watch(handler);
-    const rules = { isStrict: true, agrees: this.#agrees(revision) };
+    const features = this.#featuresAt(revision);
     let mayHaveAnalyzed = false;
-    UserDatabase.beginPart(user, 'operation', rules, ({ isAboutRows }, parameters) => {
+    UserDatabase.beginPart(user, 'operation', { isStrict: true, features }, ({ isAboutRows }, parameters) => {
       hint?.(parameters);
       mayHaveAnalyzed ||= !isAboutRows;
       watch.beforeStatement();
@@ -102,7 +104,7 @@ export class StrictTables implements UserState {
         watch.beforeCommit();
         const { mayDeferKeys = true, hasVirtualTables = true } = own.cache.schema ?? {};
         if (mayDeferKeys) {
-          if (revision === 1) scanDeferredKeys(own);
+          if (!features.countedDeferredKeys) scanDeferredKeys(own);
           checkDeferredKeys(own);
         }
         // A new savepoint makes a full-text index write its changes. If that fails, it has to fail this handler.
@@ -125,7 +127,7 @@ export class StrictTables implements UserState {
     const { database, legacySteps } = this.#parts.shared;
     this.#migrate(
       database as MachineDatabase,
-      { isNew: previous === undefined, revision, isChosen: true },
+      { isNew: previous === undefined, features: this.#featuresAt(revision), isChosen: true },
       legacySteps,
     );
   }
@@ -135,7 +137,7 @@ export class StrictTables implements UserState {
     const { migrations = [] } = (previous ?? {}) as { readonly migrations?: readonly Migration[] };
     const { error } = this.compareMigrations(recordOf(migrations));
     if (error !== undefined) throw invalid(error);
-    const rules = { isNew: previous === undefined, revision, isChosen: false };
+    const rules = { isNew: previous === undefined, features: this.#featuresAt(revision), isChosen: false };
     shared.rehearse(groupIdx, (user) => this.#migrate(user, rules, shared.legacySteps));
   }
 
@@ -164,7 +166,7 @@ export class StrictTables implements UserState {
     const watch = own.batches.watch(0);
     const rules = {
       isNew: old === undefined,
-      revision,
+      features: this.#featuresAt(revision),
       isChosen: true,
       beforeStatement: watch.beforeStatement,
     };
@@ -204,9 +206,8 @@ export class StrictTables implements UserState {
     return result as T;
   }
 
-  /** Whether SQL gets the agreed time and random numbers. In older entries it failed, and must fail again. */
-  #agrees(revision: number): boolean {
-    return revision >= SQL_REVISION || (this.#parts.level ?? 1) >= 2;
+  #featuresAt(revision: number): Features {
+    return featuresOf(revision, this.#parts.level);
   }
 
   #migrate(user: MachineDatabase, rules: StepRules, legacySteps: number, alwaysChecksKeys = true): void {
@@ -215,17 +216,12 @@ export class StrictTables implements UserState {
     const done = Number(own.value('SELECT user_version FROM pragma_user_version'));
     const steps = new MigrationSteps(rules, this.#parts.options);
     // Not by `done`: a node that still has a `SqliteMachine` as its oldest class has run that class's steps at its start.
-    const beginsWithIntegers = rules.isNew && rules.revision > 1;
+    const beginsWithIntegers = rules.isNew && rules.features.integerBinding;
     if (rules.isNew) own.bindsIntegers = beginsWithIntegers;
     for (const [index, migration] of migrations.entries()) {
       if (index < done) continue;
       try {
-        const isStrict = index >= legacySteps;
-        steps.run(user, migration, {
-          isStrict,
-          agrees: isStrict && this.#agrees(rules.revision),
-          step: index,
-        });
+        steps.run(user, migration, { isStrict: index >= legacySteps, features: rules.features, step: index });
         if (own.fault !== undefined) throw own.fault.error;
       } catch (error) {
         // Not by what the step throws, which may have any code.

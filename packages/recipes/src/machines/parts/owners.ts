@@ -1,6 +1,6 @@
 /** To whom leases, tickets and claims belong (docs/internals/recipes.md, "Owners"). */
 
-import { revisionInForce } from '@gaios/machine/internal';
+import { featuresInForce } from '@gaios/machine/internal';
 
 export interface Owned {
   /** A subject, or '' for all calls without a caller. What was made under revision 1 has no owner. */
@@ -17,7 +17,7 @@ export const subjectOf = ({ caller }: Called): string =>
 
 /** To be spread into what a command makes. */
 export const ownedBy = (machine: object, at: Called): Owned =>
-  revisionInForce(machine) === 1 ? {} : { owner: subjectOf(at) };
+  featuresInForce(machine).revisedRecipes ? { owner: subjectOf(at) } : {};
 
 export const mayUse = (owner: string | undefined, at: Called): boolean =>
   owner === undefined || owner === subjectOf(at);

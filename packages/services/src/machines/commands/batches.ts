@@ -6,7 +6,7 @@
 
 import type { CommandEntry, CommandsEntry, Entry } from '@gaios/machine';
 import type { AttemptOptions, Reply } from '@gaios/machine/caller';
-import { revisionOf } from '@gaios/machine/internal';
+import { featuresOf, revisionOf } from '@gaios/machine/internal';
 import { notExecuted } from '@gaios/engine/internal';
 import type { LocalMachine } from '../local-machine.ts';
 
@@ -145,7 +145,11 @@ export class CommandBatches {
 
   /** A member that lacks the kind `shared` has not got past the entry that put revision 2 in force. */
   #readsShared(): boolean {
-    return this.#machine.peek((replica, groupIdx) => revisionOf(replica.header(groupIdx)) >= 2) === true;
+    return (
+      this.#machine.peek(
+        (replica, groupIdx) => featuresOf(revisionOf(replica.header(groupIdx))).sharedAndPurgeEntries,
+      ) === true
+    );
   }
 
   #begin({ version }: Origin, { timeoutMs }: AttemptOptions): Batch {

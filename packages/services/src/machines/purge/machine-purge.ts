@@ -2,13 +2,10 @@
 
 import { allChannels, isNew } from '@gaios/machine';
 import { resultOf } from '@gaios/machine/caller';
-import { revisionOf } from '@gaios/machine/internal';
+import { featuresOf, revisionOf } from '@gaios/machine/internal';
 import { GaiosError, type Slices } from '@gaios/sm-base';
 import type { TimeLeft } from '@gaios/engine/internal';
 import type { LocalMachine } from '../local-machine.ts';
-
-/** Gaios 0.3.0 stalls at a `purge` entry, as it does in this revision. */
-const PURGE_REVISION = 2;
 
 export class MachinePurge {
   /** Counts the progress of `purgeFiles`. */
@@ -66,7 +63,10 @@ export class MachinePurge {
     const { replica, group, facts } = machine;
     const header = replica.header(group.groupIdx);
     if (isNew(header)) return;
-    if (revisionOf(header) < PURGE_REVISION && (header.strict !== undefined || !areAllUpgraded)) {
+    if (
+      !featuresOf(revisionOf(header)).sharedAndPurgeEntries &&
+      (header.strict !== undefined || !areAllUpgraded)
+    ) {
       const why =
         header.strict === undefined
           ? 'is not strict, so it is purged only while all nodes are up'
