@@ -24,6 +24,7 @@ export class Till extends StrictMachine {
     return this.state.total; // break
   });
   times = this.view(unchecked<number>(), (factor) => {
+    if (factor === 0) return 0;
     return this.state.total * factor; // break
   });
   spin = this.command(() => { for (;;); });
@@ -97,6 +98,8 @@ test('with --inspect, each call stops once, outlasts its timeout, and stops on t
     5,
   ]);
   expect(await stopOnce(editor, till.times(3), 'factor')).toEqual([3, 15]);
+  // This call ends on the line before the breakpoint.
+  expect(await till.times(0)).toBe(0);
   expect(await stopOnce(editor, notes.add('a'), 'text')).toEqual(['a', 1]);
   expect(await stopOnce(editor, notes.count('a'), 'text', 11_000)).toEqual(['a', 1]);
   // A view that was as slow would otherwise run in a reader.

@@ -74,17 +74,22 @@ export const bundle = async (entry: string, onSource?: (path: string) => void): 
   if (mistakes.length > 0) throw refusal(mistakes, root);
 
   // A second pass drops the comments and the layout, once the paths are gone.
-  const mapUrl = `data:application/json;base64,${Buffer.from(map).toString('base64')}`;
-  const pathless = `${code.replace(WRAPPER, '$1"module"')}//# sourceMappingURL=${mapUrl}`;
+  const pathless = withMap({ code: code.replace(WRAPPER, '$1"module"'), map });
   const [compact, x_globals] = await Promise.all([
     esbuild.transform(pathless, { ...SYNTAX, minifyWhitespace: true, define: UNMARKED }),
     usedGlobals(esbuild, code, parts),
   ]);
+  // A third gives each statement a line. V8 cannot tell the end of a `return` from a statement that begins right there, and
+  // would put a breakpoint on the wrong one.
+  const laidOut = await esbuild.transform(withMap(compact), SYNTAX);
   const x_warnings = linesOf(ownFilesIn(parts, metafile, root), (file) => file);
   const notes = { file: relative(root, entry), x_exports: exported, x_warnings, x_globals };
-  rememberRoot(compact.code, root);
-  return { code: compact.code, map: withNotes(compact.map, notes) };
+  rememberRoot(laidOut.code, root);
+  return { code: laidOut.code, map: withNotes(laidOut.map, notes) };
 };
+
+const withMap = ({ code, map }: { readonly code: string; readonly map: string }): string =>
+  `${code}//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
 
 const link = (esbuild: typeof Esbuild, entry: string, root: string, plugins: Esbuild.Plugin[]) =>
   esbuild
