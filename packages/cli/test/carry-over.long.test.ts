@@ -191,3 +191,66 @@ describe('a database', () => {
     ]);
   });
 });
+
+describe('a database with virtual tables', () => {
+  const NOTES = 'CREATE TABLE notes (id INTEGER PRIMARY KEY, text TEXT)';
+  const EDITED = NOTES.replace('TEXT', 'TEXT, author TEXT');
+  const INDEXES = {
+    external: "fts5(text, content = 'notes', content_rowid = 'id')",
+    external4: 'fts4(text, content="notes")',
+    bare: "fts5(text, content='')",
+    bare4: 'fts4(text, content="")',
+    own: 'fts5(text)',
+  };
+  const stepsOf = (indexes: Record<string, string>) => [
+    ...Object.entries(indexes).map(([name, module]) => `CREATE VIRTUAL TABLE ${name} USING ${module}`),
+    "CREATE VIRTUAL TABLE words USING fts5vocab(own, 'row'); CREATE VIRTUAL TABLE boxes USING rtree(id, low, high)",
+    'CREATE TABLE hits (name TEXT, id INTEGER)',
+  ];
+  const from = written(
+    onSqlite([NOTES, ...stepsOf(INDEXES)]),
+    `INSERT INTO notes VALUES (4, 'hello one'), (9, 'hello two'); INSERT INTO boxes VALUES (1, 2, 3);
+    ${Object.keys(INDEXES)
+      .map((name) => `INSERT INTO ${name} (rowid, text) SELECT id, text FROM notes;`)
+      .join('')}`,
+  );
+
+  /** A second edit appends a step, which writes down what each index finds. */
+  const searched = async (notes, indexes) => {
+    const steps = [notes, ...stepsOf(indexes)];
+    const to = newFolder();
+    const changes = await withFolderOrBackup(from, signal, (folder) =>
+      carryOver([folder], moduleOf(onSqlite(steps)), to),
+    );
+    const searches = Object.keys(indexes).map(
+      (name) => `INSERT INTO hits SELECT '${name}', rowid FROM ${name} WHERE ${name} MATCH 'hello';`,
+    );
+    // The state is read table by table, which FTS4 refuses without content.
+    const { state } = await carried(to, onSqlite([...steps, `${searches.join('')} DROP TABLE bare4`]));
+    const idsIn = (index) => state.hits.filter(({ name }) => name === index).map(({ id }) => id);
+    return {
+      hits: Object.fromEntries(Object.keys(indexes).map((name) => [name, idsIn(name).join()])),
+      boxes: state.boxes,
+      losses: changes.filter(({ isLoss }) => isLoss).map(({ text }) => text),
+    };
+  };
+
+  test('finds each row once in every kind of index, also in a new one', async () => {
+    expect(await searched(EDITED, { ...INDEXES, added: INDEXES.external })).toEqual({
+      hits: { external: '4,9', external4: '4,9', bare: '4,9', bare4: '4,9', own: '4,9', added: '4,9' },
+      boxes: [{ id: 1, low: 2, high: 3 }],
+      losses: [],
+    });
+  });
+
+  test('says what is lost with an index that has no content, and only with that', async () => {
+    const { bare4, own } = INDEXES;
+    const bare = "fts5(text, content='', tokenize='porter')";
+    expect(await searched(NOTES, { bare, bare4, own })).toMatchObject({
+      hits: { bare: '', bare4: '4,9', own: '4,9' },
+      losses: [
+        'Edited: the index bare was changed, and does not keep its texts, so its entries were dropped',
+      ],
+    });
+  });
+});

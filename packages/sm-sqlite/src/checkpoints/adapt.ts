@@ -129,16 +129,77 @@ const copyRows = (raw: Database.Database, oldPath: string, adapted: Adapted): vo
     raw.exec(`REPLACE INTO main.${name} SELECT * FROM old.${name}`);
   const tables = tablesIn('main');
   for (const table of tablesIn('old')) {
+    const [before, after] = [kindOf(raw, 'old', table), kindOf(raw, 'main', table)];
+    if (after === 'external' || after === 'computed' || before === 'computed') continue;
+    if (before === 'external' && !among(tables, table)) continue;
+    if (before === 'contentless' || after === 'contentless') {
+      copyIndex(raw, table, adapted);
+      continue;
+    }
     const count = countOf(raw, `old.${quoted(table)}`);
     if (among(tables, table)) copyTable(raw, table, count, adapted);
     else if (count > 0)
       adapted(`the table ${printable(table)} was removed, so its rows were dropped: ${count}`, true);
   }
+  for (const table of tables)
+    if (kindOf(raw, 'main', table) === 'external') rebuildIndex(raw, table, adapted);
   if (texts(raw, "SELECT schema FROM pragma_table_list WHERE name = 'sqlite_sequence'").length === 2)
     raw.exec(`DELETE FROM main.sqlite_sequence WHERE name IN (SELECT name FROM old.sqlite_sequence);
       INSERT INTO main.sqlite_sequence SELECT * FROM old.sqlite_sequence`);
   raw.exec('DETACH old');
   for (const [, sql = ''] of triggers) raw.exec(sql);
+};
+
+const definitionOf = (raw: Database.Database, schema: string, table: string): string =>
+  texts(
+    raw,
+    `SELECT sql FROM ${schema}.sqlite_schema WHERE type = 'table' AND name = ? COLLATE NOCASE`,
+    table,
+  )[0] ?? '';
+
+/** The tables in which a virtual table keeps its data. */
+const shadowsOf = (raw: Database.Database, schema: string, table: string): string[] =>
+  texts(raw, "SELECT name FROM pragma_table_list WHERE schema = ? AND type = 'shadow'", schema).filter(
+    (name) => among([table], name.replace(/_[a-z]+$/, '')),
+  );
+
+/**
+ * Where the rows of a table are. A full-text index may take its texts from an `external` table, or be `contentless`. A
+ * `computed` table, such as the vocabulary of an index, stores nothing.
+ */
+const kindOf = (
+  raw: Database.Database,
+  schema: string,
+  table: string,
+): 'own' | 'external' | 'contentless' | 'computed' => {
+  const definition = definitionOf(raw, schema, table);
+  if (!definition.startsWith('CREATE VIRTUAL')) return 'own';
+  if (shadowsOf(raw, schema, table).length === 0) return 'computed';
+  const content = /\bcontent\s*=\s*([^\s,)]*)/i.exec(definition)?.[1];
+  if (content === undefined) return 'own';
+  return /^(|''|""|``|\[\])$/.test(content) ? 'contentless' : 'external';
+};
+
+/** A contentless index cannot give its rows back, so its data is copied as it is. */
+const copyIndex = (raw: Database.Database, table: string, adapted: Adapted): void => {
+  if (definitionOf(raw, 'old', table) !== definitionOf(raw, 'main', table))
+    return adapted(
+      `the index ${printable(table)} was changed, and does not keep its texts, so its entries were dropped`,
+      true,
+    );
+  // Otherwise SQLite lets only the index itself write these tables.
+  raw.unsafeMode(true);
+  for (const name of shadowsOf(raw, 'main', table).map(quoted))
+    raw.exec(`DELETE FROM main.${name}; INSERT INTO main.${name} SELECT * FROM old.${name}`);
+  raw.unsafeMode(false);
+};
+
+const rebuildIndex = (raw: Database.Database, table: string, adapted: Adapted): void => {
+  try {
+    raw.exec(`INSERT INTO main.${quoted(table)} (${quoted(table)}) VALUES ('rebuild')`);
+  } catch (error) {
+    adapted(printable(`the index ${table} cannot be rebuilt, so it is empty: ${messageOf(error)}`), true);
+  }
 };
 
 const countOf = (raw: Database.Database, table: string): number =>
@@ -178,8 +239,8 @@ const copyTable = (raw: Database.Database, table: string, count: number, adapted
   const all = hasRowIds ? [['_rowid_', '_rowid_'], ...values] : values;
   const name = quoted(table);
   let why = 'they violate its constraints';
-  raw.exec(`DELETE FROM main.${name}`);
   try {
+    raw.exec(`DELETE FROM main.${name}`);
     raw.exec(`INSERT OR IGNORE INTO main.${name} (${all.map(([column]) => column).join()})
       SELECT ${all.map(([, value]) => value).join()} FROM old.${name}`);
   } catch (error) {
