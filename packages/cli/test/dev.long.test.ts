@@ -4,7 +4,7 @@ import { readFileSync, rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { connect, type Client } from '../../client/src/index.ts';
 import { DevProject } from './dev-project.ts';
-import { ServerProcess } from './server-process.ts';
+import { GAIOS, ServerProcess } from './server-process.ts';
 
 jest.setTimeout(180_000);
 
@@ -259,4 +259,21 @@ test('the data pass from classes to releases, through a kill, and back', async (
   await project.edit(asClasses, 'server.ts');
   expect(await money.pay(1)).toBe(162);
   expect(await rows.rows('SELECT * FROM notes')).toEqual([{ text: 'a' }]);
+});
+
+test('with authenticate, gaios call gets in by the variables that the command prints, or as a user', async () => {
+  const hook = `export const authenticate = ({ token }) => token === 'of ann' && { subject: 'ann' };`;
+  project.write('machines.ts', hook + wallet({ more: 'who = this.view((at) => at.caller?.subject ?? 0);' }));
+  await project.start();
+  const printed = Object.fromEntries(
+    Array.from(project.process.out.matchAll(/export (\w+)='?([^'\n]*)/g), ([, name, value]) => [name, value]),
+  );
+  const call = async (env) => {
+    const command = new ServerProcess([...GAIOS, 'call', '1', 'who'], env);
+    await command.ended;
+    return (command.out + command.err).trim();
+  };
+  expect(await call(printed)).toBe('0');
+  expect(await call({ ...printed, GAIOS_TOKEN: 'of ann' })).toBe('"ann"');
+  expect(await call({ GAIOS_CLIENTS: printed.GAIOS_CLIENTS })).toContain('refused this client');
 });

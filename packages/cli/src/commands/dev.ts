@@ -53,13 +53,13 @@ export const registerDev: Register = (parent, io) => {
     try {
       const isRestored = fromBackup !== undefined;
       if (isRestored) await restoreCopy(fromBackup, { folder, nodes }, flags, io);
-      const secretFile = devSecret(folder);
+      const secrets = { secretFile: devSecret(folder), tokenFile: devSecret(folder, 'token') };
       const settings = { path, folder, nodes, args, json: flags.json === true, inspector, isRestored };
       const welcome = (): void =>
         io.out(
           flags.json
-            ? jsonLine({ nodes, dataDir: folder, secretFile })
-            : welcomeText(nodes, folder, secretFile, isKept),
+            ? jsonLine({ nodes, dataDir: folder, ...secrets })
+            : welcomeText(nodes, folder, secrets, isKept),
         );
       await new Supervisor({ settings, isKept, welcome }, io).run();
     } finally {
@@ -74,10 +74,12 @@ export const registerDev: Register = (parent, io) => {
   );
 };
 
+const quoted = (path: string): string => `'${printable(path).replaceAll("'", "'\\''")}'`;
+
 const welcomeText = (
   nodes: readonly DevNode[],
   folder: string,
-  secretFile: string,
+  { secretFile, tokenFile }: Readonly<Record<'secretFile' | 'tokenFile', string>>,
   isKept: boolean,
 ): string =>
   [
@@ -93,6 +95,7 @@ const welcomeText = (
     '',
     `  export GAIOS_ADMIN=${nodes.map(({ admin }) => admin).join(',')}`,
     `  export GAIOS_CLIENTS=${nodes.map(({ clients }) => clients).join(',')}`,
-    `  export GAIOS_SECRET_FILE='${printable(secretFile).replaceAll("'", "'\\''")}'`,
+    `  export GAIOS_CLIENTS_TOKEN_FILE=${quoted(tokenFile)}`,
+    `  export GAIOS_SECRET_FILE=${quoted(secretFile)}`,
     '',
   ].join('\n');

@@ -45,9 +45,12 @@ export const devNodes = async (port: number, count = NODE_IDS.length): Promise<D
   }
 };
 
-/** The commands that change a cluster need a secret, also on loopback. Returns its file. */
-export const devSecret = (folder: string): string => {
-  const file = join(folder, 'secret');
+/**
+ * Makes a secret, unless the folder has it, and returns its file. The commands that change a cluster need the `secret`,
+ * also on loopback. The `token` lets `gaios call` past the module's `authenticate`.
+ */
+export const devSecret = (folder: string, name: 'secret' | 'token' = 'secret'): string => {
+  const file = join(folder, name);
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     if (!existsSync(file)) writeFileSync(file, `${randomBytes(32).toString('hex')}\n`, { mode: 0o600 });

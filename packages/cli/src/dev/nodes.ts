@@ -13,7 +13,7 @@ import { enableTypeScript } from '../module/typescript.ts';
 import { checkMachines } from '../server/check.ts';
 import { runService, whenAborted } from '../server/service.ts';
 import { optionsOf } from '../server/setting-flags.ts';
-import { devSettings } from './cluster.ts';
+import { devSecret, devSettings } from './cluster.ts';
 import { DevData } from './data.ts';
 import { initialize, resolve as resolveHook } from './import-hooks.ts';
 import { openInspector } from './inspector.ts';
@@ -155,6 +155,8 @@ const main = async (settings: DevSettings): Promise<void> => {
       env: {},
       defaults: {
         ...devSettings(own, nodes, folder),
+        // Without `authenticate`, a token would lock out the clients that have none.
+        ...(module.clients.authenticate && { 'clients.tokenFile': devSecret(folder, 'token') }),
         groupCount: module.groupCount,
         performEffects: !isCopy(folder),
       },
