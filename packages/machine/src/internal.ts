@@ -44,3 +44,4 @@ export type { PurgedFiles } from './replica/purge.ts';
 export { readSnapshot } from './memory/snapshot.ts';
 export { processHeap } from './memory/heap-room.ts';
 export { labelLateWork, lateWorkLabel } from './strict/late-work.ts';
+export { setTestClock, withTestClock } from './determinism/test-clock.ts';

@@ -11,7 +11,8 @@ import type { SeededRandom } from './seeded-random.ts';
 
 interface Agreed {
   readonly nowMs: number;
-  readonly random: () => SeededRandom;
+  /** Without it, only the clock is replaced. */
+  readonly random?: () => SeededRandom;
   /** If the code draws through `agreedRandom`: the stream for the rest of the process, such as a tracer that wraps `console`. */
   readonly ofProcess?: (() => SeededRandom) | undefined;
   /** Reserves a stream for one SQL statement. The result starts that stream, also after the body has ended. */
@@ -27,7 +28,7 @@ let clone: typeof structuredClone | undefined;
 let areCalendarsRedirected = false;
 
 /** For the `Math` and `crypto` of a release. Undefined while no body runs. */
-export const agreedRandom = (): SeededRandom | undefined => agreed?.random();
+export const agreedRandom = (): SeededRandom | undefined => agreed?.random?.();
 
 /** For SQL. Undefined while no body runs. */
 export const agreedValues = (): Agreed | undefined => agreed;
@@ -65,13 +66,13 @@ const dateFor = replacer<DateConstructor>((real) => {
 const nowFor = replacer<() => number>((real) => () => (agreed === undefined ? real() : agreed.nowMs));
 
 const randomFor = replacer<() => number>(
-  (real) => () => (agreed === undefined ? real() : (agreed.ofProcess ?? agreed.random)().next()),
+  (real) => () => (agreed?.random === undefined ? real() : (agreed.ofProcess ?? agreed.random)().next()),
 );
 
 const uuidFor = replacer<Uuid>(
   (real) =>
     (...given) =>
-      agreed === undefined
+      agreed?.random === undefined
         ? real.apply(crypto, given)
         : ((agreed.ofProcess ?? agreed.random)().uuid() as ReturnType<Uuid>),
 );
@@ -100,7 +101,7 @@ const uuidOwner = (): Crypto | undefined => {
  */
 export const withAgreedGlobals = <T>(
   values: Agreed,
-  cloneValue: typeof structuredClone,
+  cloneValue: typeof structuredClone | undefined,
   body: () => T,
 ): T => {
   if (!areCalendarsRedirected) redirectCalendars(() => agreed?.nowMs);

@@ -5,6 +5,7 @@
 
 import { decodeValue } from '@gaios/codec';
 import { GaiosError } from '@gaios/sm-base';
+import { withTestClock } from '../determinism/test-clock.ts';
 import { LegacyDefinition } from '../legacy/definition.ts';
 import { STRICT } from '../protocol/classes.ts';
 import { formatCursor } from '../protocol/cursor.ts';
@@ -397,7 +398,9 @@ export class MachineReplica {
       try {
         const value = decodeValue(argument);
         observer.viewHint?.(value);
-        reply = definition.rules.view(name, value, at, observer, caller, around, onCaller);
+        reply = withTestClock(this, () =>
+          definition.rules.view(name, value, at, observer, caller, around, onCaller),
+        );
         return isPublic ? { isPublic: true, ...reply } : reply;
       } finally {
         observer.handlerEnded?.(reply);

@@ -2,7 +2,7 @@
 
 import { replicaOf, smIdOf, type MachineReplica, type MachineStatus } from '@gaios/machine';
 import { Handles, type AttemptOptions, type MachineService, type MachineTarget } from '@gaios/machine/caller';
-import { allowReaders, delayCommits, invalid } from '@gaios/machine/internal';
+import { allowReaders, delayCommits, setTestClock, invalid } from '@gaios/machine/internal';
 import type { ForwardMessage } from '@gaios/proto';
 import { GaiosError, printable, type SMCtx, type StateMachine } from '@gaios/sm-base';
 import { type ServedGroup, noMachine, type Services, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
@@ -314,6 +314,8 @@ export class MachineServices implements Services {
     for (const replica of replicas) this.addName(replica);
     for (const replica of replicas) replica.take(groupIdx);
     for (const replica of replicas) this.#noteGroups(replica);
+    if (this.#context.isRealTime !== true)
+      for (const replica of replicas) setTestClock(replica, () => this.#context.clock.wallMs());
     const withFiles = replicas.filter(({ hasFiles }) => hasFiles);
     for (const { definition, smId } of withFiles) {
       if (!definition.isStrict) continue;

@@ -4,7 +4,7 @@ import { decodeState } from '@gaios/codec';
 import { Feed, fingerprintOfCall } from '@gaios/machine';
 import { formatCursor, groupOfKey, parseCursor } from '@gaios/machine/caller';
 import type { EventPage, MachineAnswer, MachineRequest, MachineService } from '@gaios/machine/caller';
-import { derivedKey, invalid } from '@gaios/machine/internal';
+import { derivedKey, invalid, withTestClock } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { Replicas } from './replicas.ts';
 import type { SingleReplica } from './single-replica.ts';
@@ -45,7 +45,7 @@ const answer = async (replicas: Replicas, request: MachineRequest): Promise<Mach
 
   const { name } = request;
   const member = kind === 'route' ? request.of : kind === 'live' ? 'view' : kind;
-  const argument = await definition.check(member, name, request.argument);
+  const argument = await withTestClock(replica, () => definition.check(member, name, request.argument));
   // The test may have closed the machines meanwhile.
   replicas.at(request);
   const call = { name, argument, caller };

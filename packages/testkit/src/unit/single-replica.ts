@@ -3,7 +3,7 @@
 import { encodeEntry, firstDuration, replicaOf } from '@gaios/machine';
 import type { Definition, Entry, Failure, MachineReplica, Store } from '@gaios/machine';
 import { resultOf, type MachineTarget, type Reply } from '@gaios/machine/caller';
-import { NO_OBSERVER, REVISION, type Release } from '@gaios/machine/internal';
+import { NO_OBSERVER, REVISION, setTestClock, withTestClock, type Release } from '@gaios/machine/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import type { SeededRandom } from '../ports/seeded-random.ts';
 
@@ -32,6 +32,7 @@ export class SingleReplica {
     this.target = { groupIdx, smId: machine.smId };
     this.replica = replicaOf(machine) as MachineReplica;
     this.replica.loadRelease = () => shared.release;
+    setTestClock(this.replica, () => shared.nowMs);
     const { hash, bytes } = shared.release;
     try {
       if (this.resultOf({ kind: 'switch', version: 0, revision: REVISION, to: 1, hash, bytes }) !== true) {
@@ -74,7 +75,7 @@ export class SingleReplica {
   }
 
   read<T>(body: (store: Store) => T): T {
-    return this.replica.read(this.target.groupIdx, body);
+    return withTestClock(this.replica, () => this.replica.read(this.target.groupIdx, body));
   }
 
   /** The time until a timer is due, or a duration has to start. */
