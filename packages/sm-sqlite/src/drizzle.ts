@@ -30,6 +30,7 @@ export const drizzle = <Schema extends Record<string, unknown> = Record<string, 
   type Tables = ExtractTablesWithRelations<Schema>;
   const dialect = new SQLiteSyncDialect(config.casing && { casing: config.casing });
   refuseFrozenDefaults(dialect, database);
+  dialect.escapeParam = placeholderOf;
   const schema = config.schema && relationsOf(config.schema);
   const logger = config.logger === true ? new DefaultLogger() : config.logger;
   const client = clientOf(database) as never;
@@ -40,6 +41,17 @@ export const drizzle = <Schema extends Record<string, unknown> = Record<string, 
   session.transaction = (body) =>
     database().transaction(() => body(new Transaction('sync', dialect, session, schema)));
   return new BaseSQLiteDatabase('sync', dialect, session, schema);
+};
+
+/** SQLite's limit. */
+const PARAMETERS_MAX = 32_766;
+
+/** Drizzle spreads the parameters of a query onto the stack. An overflow would stall the group, so this fails before it. */
+const placeholderOf = (index: number): string => {
+  if (index < PARAMETERS_MAX) return '?';
+  throw new RangeError(
+    `a statement can have at most ${PARAMETERS_MAX} parameters. Split the list or the rows among several statements`,
+  );
 };
 
 /** Drizzle calls `$defaultFn` and `$onUpdate` when it builds a statement. In a field, all rows would get that one result. */
@@ -95,12 +107,12 @@ const relationsOf = <Schema extends Record<string, unknown>>(
 /** What Drizzle uses of better-sqlite3. A statement keeps only its text, so it can be prepared in a field. */
 const clientOf = (database: () => StrictDatabase): object => ({
   prepare: (sql: string) => ({
-    run: (...values: SqlValue[]) => database().run(sql, ...values),
-    get: (...values: SqlValue[]) => database().get(sql, ...values),
-    all: (...values: SqlValue[]) => database().all(sql, ...values),
+    run: (...values: SqlValue[]) => database().run(sql, values),
+    get: (...values: SqlValue[]) => database().get(sql, values),
+    all: (...values: SqlValue[]) => database().all(sql, values),
     raw: () => ({
-      get: (...values: SqlValue[]) => database().array(sql, ...values),
-      all: (...values: SqlValue[]) => database().arrays(sql, ...values),
+      get: (...values: SqlValue[]) => database().array(sql, values),
+      all: (...values: SqlValue[]) => database().arrays(sql, values),
     }),
   }),
 });

@@ -15,6 +15,7 @@ import { adaptCheckpoint } from './checkpoints/adapt.ts';
 import { CHECKPOINT_FILE, setAsideFolders } from './database/folder.ts';
 import {
   asArrays,
+  packed,
   type MachineDatabase,
   type ReadDatabase,
   type StrictDatabase,
@@ -202,9 +203,9 @@ const withoutWrites = (
   database: ReadDatabase,
   hint?: (value: unknown) => void,
 ): MachineDatabase & Omit<StrictDatabase, keyof MachineDatabase> => ({
-  get: (sql, ...parameters) => (hint?.(parameters), database.get(sql, ...parameters)),
-  all: (sql, ...parameters) => (hint?.(parameters), database.all(sql, ...parameters)),
-  value: (sql, ...parameters) => (hint?.(parameters), database.value(sql, ...parameters)),
+  get: (sql, ...parameters) => (hint?.(parameters), database.get(sql, ...packed(parameters))),
+  all: (sql, ...parameters) => (hint?.(parameters), database.all(sql, ...packed(parameters))),
+  value: (sql, ...parameters) => (hint?.(parameters), database.value(sql, ...packed(parameters))),
   array: (sql, ...parameters) => (hint?.(parameters), database.get(sql, ...asArrays(parameters)) as never),
   arrays: (sql, ...parameters) => (hint?.(parameters), database.all(sql, ...asArrays(parameters)) as never),
   transaction: (body) => body(),

@@ -77,4 +77,64 @@ export const sqliteBugs = {
     change: [{ file: sqlite('tables/migration-steps'), find: ' || !own.enforcesKeys', replace: '' }],
     detectors: [probe('rebuiltTable')],
   },
+  'parameters-spread': {
+    rule: 'transactions',
+    does: 'each layer puts all parameters of a statement on the stack',
+    change: [
+      {
+        file: sqlite('base/machine-database'),
+        find: 'const SPREAD_MAX = 64;',
+        replace: 'const SPREAD_MAX = Infinity;',
+      },
+    ],
+    detectors: [probe('longList')],
+  },
+  'binding-by-addon': {
+    rule: 'transactions',
+    does: 'the version of better-sqlite3 decides which bytes a value has',
+    change: [
+      {
+        file: sqlite('sql/binding'),
+        find: 'if (!this.bindsPortably) return value;',
+        replace: 'if (this.bindsPortably) return value;',
+      },
+    ],
+    detectors: [probe('portableBinding')],
+  },
+  'drawn-names-returned': {
+    rule: 'transactions',
+    does: 'a row has the names that SQLite has drawn',
+    change: [
+      {
+        file: sqlite('sql/drawn-names'),
+        find: 'if (replacements.size === 0) return rows;',
+        replace: 'if (replacements.size > 0) return rows;',
+      },
+    ],
+    detectors: [probe('countedNames')],
+  },
+  'drawn-names-stored': {
+    rule: 'versions',
+    does: 'a new table has the names that SQLite has drawn',
+    change: [
+      {
+        file: sqlite('sql/drawn-names'),
+        find: 'if (!before.includes(from))',
+        replace: 'if (before.includes(from))',
+      },
+    ],
+    detectors: [probe('countedNames')],
+  },
+  'optimize-by-layout': {
+    rule: 'versions',
+    does: 'the layout of the pages decides what PRAGMA optimize does',
+    change: [
+      {
+        file: sqlite('sql/user-database'),
+        find: 'isOptimize && this.#features.exactOptimize',
+        replace: 'isOptimize && !this.#features.exactOptimize',
+      },
+    ],
+    detectors: [probe('exactOptimize')],
+  },
 } as const satisfies Record<string, PlantedBug>;

@@ -1,5 +1,6 @@
 /** Rules of strict machines on SQLite, checked on one replica. */
 
+import { unchecked } from '@gaios/machine';
 import { allowReaders, delayCommits, sharedFileOf } from '@gaios/machine/internal';
 import { StrictSqliteMachine, type MachineDatabase } from '@gaios/sm-sqlite';
 import { querySnapshot } from '@gaios/sm-sqlite/internal';
@@ -23,6 +24,17 @@ class Family extends StrictSqliteMachine {
   addTree = this.command(() => void this.database.run(TREE));
   addStray = this.command(() => this.database.run('INSERT INTO tree VALUES (1, 2)'));
   addChild = this.command(() => this.database.run('INSERT INTO children VALUES (1)').changes);
+  among = this.command(unchecked<number>(), (length) => {
+    const ids = Array.from({ length }, (_, id) => id);
+    return this.database.array(`SELECT 1 IN (${ids.map(() => '?').join()})`, ...ids)?.[0];
+  });
+  odd = this.command(() =>
+    this.database.value('SELECT hex(?) || hex(?)', '\uD83D', new DataView(new ArrayBuffer(1)) as never),
+  );
+  lastColumn = this.command(unchecked<string>(), (table) =>
+    Object.keys(this.database.get(`SELECT * FROM ${table}`) ?? {}).at(-1),
+  );
+  statistics = this.view(() => this.database.value("SELECT stat FROM sqlite_stat1 WHERE tbl = 'children'"));
   nowMs = this.view((at) => at.nowMs);
   children = this.view(() => this.database.value('SELECT count(*) FROM children'));
 }
@@ -96,6 +108,39 @@ export const sqliteProbes = {
       return querySnapshot(file?.source, query).rows[0]?.[0];
     });
     expectEqual('the children that a reader sees after a command', seen, 2);
+  },
+
+  longList: async (): Promise<void> => {
+    const found = await withFamily('', (log) => [log.call('among', 32_766), log.call('among', 40_000)]);
+    expectEqual("a statement at SQLite's limit of parameters, and one beyond it", found, [1, 'failed']);
+  },
+
+  portableBinding: async (): Promise<void> => {
+    // better-sqlite3 12 fails for the text, and 13 for the blob.
+    expectEqual(
+      'half of an emoji, and a DataView',
+      await withFamily('', (log) => log.call('odd')),
+      'EFBFBD00',
+    );
+  },
+
+  countedNames: async (): Promise<void> => {
+    const joined = `SELECT * FROM ${Array.from('abcdef', (alias) => `children ${alias}`).join()}`;
+    const names = await withFamily(
+      `CREATE VIEW joined AS ${joined}; CREATE TABLE copy AS ${joined}`,
+      (log) => {
+        log.upgrade(1);
+        return ['joined', 'copy'].map((name) => log.call('lastColumn', name));
+      },
+    );
+    expectEqual('the sixth column of one name in a view and in a table', names, ['parent:5', 'parent:5']);
+  },
+
+  exactOptimize: async (): Promise<void> => {
+    // SQLite's own estimate would find that the table has not grown enough.
+    const step = 'ANALYZE; INSERT INTO children VALUES (1); PRAGMA optimize(0x10002)';
+    const counted = await withFamily(step, (log) => (log.upgrade(1), log.view('statistics')));
+    expectEqual('the rows that PRAGMA optimize has counted', counted, '2');
   },
 
   keptDatabase: async (): Promise<void> => {

@@ -41,6 +41,13 @@ const STARTS = {
   plainMigrations: { level: 2 },
   /** SQL gets the agreed time and random numbers, and the database has the methods that Drizzle needs. */
   agreedSql: { revision: 3, level: 2 },
+
+  /** Text and blobs are bound alike by all versions of better-sqlite3. */
+  portableBinding: { revision: 4 },
+  /** `PRAGMA optimize` does not depend on the layout of the pages. */
+  exactOptimize: { revision: 4 },
+  /** A table that is created from a query has no column whose name SQLite has drawn at random. */
+  countedColumnNames: { revision: 4 },
 } as const satisfies Readonly<Record<string, Start>>;
 
 export type Features = { readonly [Name in keyof typeof STARTS]: boolean };

@@ -6,14 +6,44 @@
 /** The values that SQLite stores. It has no booleans and dates. */
 export type SqlValue = null | number | bigint | string | Uint8Array;
 
-/** The values for `?`, or an object with the values for `:name`. */
-export type SqlParameters = readonly SqlValue[] | readonly [Readonly<Record<string, SqlValue>>];
+/** The values for `?`, one by one or in one array, or an object with the values for `:name`. */
+export type SqlParameters =
+  readonly SqlValue[] | readonly [readonly SqlValue[]] | readonly [Readonly<Record<string, SqlValue>>];
+
+/** More parameters than this travel in one array. */
+const SPREAD_MAX = 64;
+/** Two markers, and the two objects that better-sqlite3 needs to see that there is one too many. */
+const UNPACKED_MAX = 4;
+
+/**
+ * The same parameters as a short list. Call this before you spread them: the arguments of a call lie on the stack, so each
+ * layer would take as much of it again, and an overflow stalls the group.
+ */
+export const packed = (parameters: SqlParameters): SqlParameters => {
+  if (parameters.length <= SPREAD_MAX) return parameters;
+  const staysOutside = (each: unknown): boolean => typeof each === 'symbol' || isPlainObject(each);
+  const all = parameters as readonly unknown[];
+  const values = all
+    .filter((each) => !staysOutside(each))
+    .flatMap((each) => (Array.isArray(each) ? Array.from(each) : [each]));
+  return [...all.filter(staysOutside).slice(0, UNPACKED_MAX), values] as SqlValue[];
+};
+
+/** Of any realm. better-sqlite3 refuses other objects, such as a Date. */
+export const isPlainObject = (value: unknown): value is object => {
+  if (typeof value !== 'object' || value === null) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+};
+
+/** A name as SQL takes it. */
+export const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 /** Precedes the parameters of a query whose rows come back as arrays. */
 export const AS_ARRAYS = Symbol('as arrays');
 
 export const asArrays = (parameters: SqlParameters): SqlParameters =>
-  [AS_ARRAYS, ...parameters] as SqlValue[];
+  [AS_ARRAYS, ...packed(parameters)] as SqlValue[];
 
 /** The columns of a row by name. */
 export type Row = Readonly<Record<string, SqlValue>>;
@@ -37,7 +67,7 @@ export interface ReadDatabase {
 
 /** For operations and migrations. SQL that touches the transaction or the tables of Gaios is refused. */
 export interface MachineDatabase extends ReadDatabase {
-  /** Executes one statement. Pass a value for each `?`, or one object with a value for each `:name`. */
+  /** Executes one statement. Pass a value for each `?`, an array of those values, or one object with a value for each `:name`. */
   run(sql: string, ...parameters: SqlParameters): RunResult;
   /** Executes one or more statements without parameters. */
   exec(sql: string): void;

@@ -12,13 +12,14 @@ import type {
   SqlValue,
   StrictDatabase,
 } from './machine-database.ts';
-import { asArrays } from './machine-database.ts';
+import { asArrays, packed } from './machine-database.ts';
 import type { SqliteMachineOptions } from './settings.ts';
 
 /** Precedes the parameters of a statement whose INTEGERs come back as bigints. */
 export const AS_BIGINTS: unique symbol = Symbol('as bigints');
 
-const marked = (parameters: SqlParameters): SqlParameters => [AS_BIGINTS, ...parameters] as SqlValue[];
+const marked = (parameters: SqlParameters): SqlParameters =>
+  [AS_BIGINTS, ...packed(parameters)] as SqlValue[];
 
 class BigIntDatabase implements MachineDatabase {
   readonly #plain: StrictDatabase;

@@ -7,9 +7,11 @@ import { randomBytes } from 'node:crypto';
 import type Database from 'better-sqlite3';
 import { GaiosError } from '@gaios/sm-base';
 
+import { Binding } from '../sql/binding.ts';
 import { Cache } from '../sql/cache.ts';
 import { violationDetector } from '../sql/deferred-keys.ts';
 import { forgetter, SqlFunctions, type Source } from '../sql/determinism.ts';
+import { withCountedNames } from '../sql/drawn-names.ts';
 import { codeOf, isOfStorage, messageOf, toNativeError, withShortStack } from '../base/errors.ts';
 import type {
   MachineDatabase,
@@ -21,7 +23,7 @@ import type {
 } from '../base/machine-database.ts';
 import { AS_ARRAYS } from '../base/machine-database.ts';
 import { AS_BIGINTS } from '../base/safe-integers.ts';
-import { hasIntegerBinding, withIntegers } from '../tables/parameters.ts';
+import { loadBinding } from '../tables/parameters.ts';
 import { ROLLS_BACK, type SqlRules } from '../sql/rules.ts';
 import { summarize, type Summary } from '../sql/summary.ts';
 import { refused, UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
@@ -89,7 +91,7 @@ export class OpenDatabase implements OwnDatabase {
   readonly functions: SqlFunctions;
   readonly transactions: Transactions;
   readonly temporary: TemporaryStorage;
-  bindsIntegers = false;
+  readonly binding: Binding = new Binding();
   readonly #user: UserDatabase;
   readonly #ownsPrefix: boolean;
   #fault: { readonly error: unknown } | undefined;
@@ -115,11 +117,8 @@ export class OpenDatabase implements OwnDatabase {
     // In a machine on bytes, the name of the detector's table may be the user's.
     const detect = rules.ownsPrefix ? violationDetector(database) : (): boolean => false;
     this.hasDeferredViolations = () => this.#do(detect);
-    const reads = new ReadOnlyDatabase(
-      this.transactions,
-      statements,
-      (parameters) => this.bound(parameters),
-      (sql, read) => this.#locally(sql, read),
+    const reads = new ReadOnlyDatabase(this.transactions, statements, this.binding, (sql, read) =>
+      this.#locally(sql, read),
     );
     this.reads = reads;
     this.cache = reads.cache;
@@ -220,10 +219,6 @@ export class OpenDatabase implements OwnDatabase {
     return this.value("SELECT 1 FROM sqlite_schema WHERE name = 'sqlite_sequence'") !== undefined;
   }
 
-  bound(parameters: SqlParameters): SqlParameters {
-    return this.bindsIntegers ? withIntegers(parameters) : parameters;
-  }
-
   get(sql: string, ...parameters: SqlParameters): Row | undefined {
     return this.#execute(firstRow, sql, parameters);
   }
@@ -243,7 +238,7 @@ export class OpenDatabase implements OwnDatabase {
   exec(sql: string): void {
     this.cache.forgetSchema();
     this.transactions.requireCommit();
-    this.#do(() => this.#statements.exec(sql));
+    this.#do(() => this.#statements.exec(this.binding.sql(sql)));
   }
 
   summarize(sql: string): readonly Summary[] {
@@ -255,7 +250,8 @@ export class OpenDatabase implements OwnDatabase {
     throw error;
   }
 
-  #execute<T>(method: Method<T>, sql: string, parameters: SqlParameters): T {
+  #execute<T>(method: Method<T>, given: string, parameters: SqlParameters): T {
+    const sql = this.binding.sql(given);
     return this.#do(() =>
       this.#planning(sql, () => {
         const statement = this.#statements.of(sql);
@@ -292,7 +288,7 @@ export class OpenDatabase implements OwnDatabase {
   }
 
   #readBinding(): void {
-    this.bindsIntegers = this.#ownsPrefix && hasIntegerBinding(this);
+    if (this.#ownsPrefix) loadBinding(this, this.binding);
   }
 
   #restoring<T>(pragmas: readonly string[], body: () => T): T {
@@ -353,38 +349,34 @@ class ReadOnlyDatabase implements ReadDatabase {
   readonly cache: Cache;
   readonly #statements: Statements;
   readonly #transactions: Transactions;
-  readonly #bound: OwnDatabase['bound'];
+  readonly #binding: Binding;
   readonly #around: AroundRead;
 
-  constructor(
-    transactions: Transactions,
-    statements: Statements,
-    bound: OwnDatabase['bound'],
-    around: AroundRead,
-  ) {
+  constructor(transactions: Transactions, statements: Statements, binding: Binding, around: AroundRead) {
     this.cache = new Cache(transactions, this);
     this.#transactions = transactions;
     this.#statements = statements;
-    this.#bound = bound;
+    this.#binding = binding;
     this.#around = around;
   }
 
   get(sql: string, ...parameters: SqlParameters): Row | undefined {
-    return this.#do(sql, () => firstRow(this.#reading(sql), this.#bound(parameters)));
+    return this.#do(firstRow, sql, parameters);
   }
 
   all(sql: string, ...parameters: SqlParameters): Row[] {
-    return this.#do(sql, () => allRows(this.#reading(sql), this.#bound(parameters)));
+    return this.#do(allRows, sql, parameters);
   }
 
   value(sql: string, ...parameters: SqlParameters): SqlValue | undefined {
-    return this.#do(sql, () => firstColumn(this.#reading(sql), this.#bound(parameters)));
+    return this.#do(firstColumn, sql, parameters);
   }
 
-  #do<T>(sql: string, statement: () => T): T {
+  #do<T>(method: Method<T>, given: string, parameters: SqlParameters): T {
+    const sql = this.#binding.sql(given);
     try {
       this.#transactions.restore();
-      return this.#around(sql, statement);
+      return this.#around(sql, () => method(this.#reading(sql), this.#binding.parameters(parameters)));
     } catch (error) {
       throw withShortStack(toNativeError(error));
     }
@@ -413,9 +405,10 @@ const methodOf =
     }
   };
 
-const queryOf = <T>(execute: Method<T>): Method<T> =>
+/** `named` gives the result with the same names of columns on every replica. */
+const queryOf = <T>(execute: Method<T>, named: (statement: Database.Statement, result: T) => T): Method<T> =>
   methodOf((statement, parameters) => {
-    if (parameters[0] !== AS_ARRAYS) return execute(statement, parameters);
+    if (parameters[0] !== AS_ARRAYS) return named(statement, execute(statement, parameters));
     statement.raw();
     try {
       return execute(statement, parameters.slice(1));
@@ -425,8 +418,11 @@ const queryOf = <T>(execute: Method<T>): Method<T> =>
   });
 
 const runOnly = methodOf((statement, parameters): RunResult => statement.run(...parameters));
-const allRows = queryOf((statement, parameters) => statement.all(...parameters) as Row[]);
-const firstRow = queryOf((statement, parameters) => statement.get(...parameters) as Row | undefined);
+const allRows = queryOf((statement, parameters) => statement.all(...parameters) as Row[], withCountedNames);
+const firstRow = queryOf(
+  (statement, parameters) => statement.get(...parameters) as Row | undefined,
+  (statement, row) => row && withCountedNames(statement, [row])[0],
+);
 
 /** Does not use a `Row`, because objects list a column called `1` first and merge columns with the same name. */
 const firstColumn = methodOf((statement, parameters) => {

@@ -12,6 +12,16 @@ export type Control =
   | { readonly kind: 'savepoint' | 'release' | 'rollbackTo'; readonly name: string }
   | { readonly kind: 'pragma'; readonly name: string; readonly value: string | undefined };
 
+/** The head of a CREATE, DROP or ALTER. */
+export interface Definition {
+  readonly verb: 'create' | 'drop' | 'alter';
+  readonly kind: 'table' | 'view' | 'index' | 'trigger';
+  /** In lower case. */
+  readonly name: string;
+  /** The name is followed by AS and a query. */
+  readonly isOfQuery: boolean;
+}
+
 export interface Summary {
   readonly sql: string;
   /** Undefined for a statement about rows or the schema. */
@@ -22,6 +32,7 @@ export interface Summary {
   readonly named: readonly string[];
   /** The tables with `OWN_PREFIX` that it selects from. */
   readonly read: readonly string[];
+  readonly definition: Definition | undefined;
   /** The table of a DROP TABLE or a DELETE. */
   readonly deletesFrom: string | undefined;
   /** It has `OR ROLLBACK`, `ON CONFLICT ROLLBACK` or `RAISE(ROLLBACK, …)`. */
@@ -38,7 +49,7 @@ const summaryOf = ({ sql, tokens: all }: SqlStatement): Summary => {
   const tokens = all.slice(explain);
   const control = controlOf(tokens);
   const sources = sourcesOf(tokens);
-  const { tables, others } = definedBy(tokens);
+  const { definition, tables, others } = definedBy(tokens);
   return {
     sql,
     // EXPLAIN executes nothing, but most PRAGMAs take effect when they are compiled.
@@ -46,6 +57,7 @@ const summaryOf = ({ sql, tokens: all }: SqlStatement): Summary => {
     changed: [...tables, ...targetsOf(tokens)].filter(isOwn),
     named: others.filter(isOwn),
     read: sources.filter(isOwn),
+    definition: explain > 0 ? undefined : definition,
     deletesFrom: headOf(tokens).startsWith('drop table ') ? tables[0] : deletedFrom(tokens),
     mayRollBack: tokens.some((_, index) => isRollbackClause(tokens, index)),
     isAboutRows: /^(select|values|with|insert|replace|update|delete)$/.test(keywordAt(tokens, 0)),
@@ -86,20 +98,23 @@ const optimizing = (sources: readonly string[]): Control | undefined =>
   sources.includes('pragma_optimize') ? { kind: 'pragma', name: 'optimize', value: undefined } : undefined;
 
 const DEFINITION =
-  /^(?:create|drop|alter) (?:temp |temporary |unique |virtual )?(table|view|index|trigger) (?:if (?:not )?exists )?/;
+  /^(create|drop|alter) (?:temp |temporary |unique |virtual )?(table|view|index|trigger) (?:if (?:not )?exists )?/;
 
 /** What a CREATE, DROP or ALTER is about. */
-const definedBy = (tokens: readonly Token[]): { tables: string[]; others: string[] } => {
-  const [head, kind] = DEFINITION.exec(headOf(tokens)) ?? [];
+const definedBy = (
+  tokens: readonly Token[],
+): { definition?: Definition; tables: string[]; others: string[] } => {
+  const [head, verb, kind] = DEFINITION.exec(headOf(tokens)) ?? [];
   if (head === undefined) return { tables: [], others: [] };
   const at = afterSchema(tokens, head.split(' ').length - 1);
   const name = nameAt(tokens, at);
+  const definition = { verb, kind, name, isOfQuery: keywordAt(tokens, at + 1) === 'as' } as Definition;
   if (kind === 'index' || kind === 'trigger') {
     const on = indexOf(tokens, 'on');
-    return { tables: on < 0 ? [] : [nameAt(tokens, on + 1)], others: [name] };
+    return { definition, tables: on < 0 ? [] : [nameAt(tokens, on + 1)], others: [name] };
   }
   const isRenamed = keywordAt(tokens, at + 1) === 'rename' && keywordAt(tokens, at + 2) === 'to';
-  return { tables: isRenamed ? [name, nameAt(tokens, at + 3)] : [name], others: [] };
+  return { definition, tables: isRenamed ? [name, nameAt(tokens, at + 3)] : [name], others: [] };
 };
 
 /** The tables that are written, also in the body of a trigger, or referenced. No name can be one of these keywords. */

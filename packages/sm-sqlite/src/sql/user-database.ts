@@ -13,10 +13,13 @@ import type {
   SqlParameters,
   SqlValue,
 } from '../base/machine-database.ts';
-import { AS_ARRAYS, asArrays } from '../base/machine-database.ts';
+import { AS_ARRAYS, asArrays, packed } from '../base/machine-database.ts';
 import { legacyObjectionTo } from '../legacy/sql-rules.ts';
+import type { Binding } from './binding.ts';
 import type { Cache } from './cache.ts';
 import type { Source, SqlFunctions } from './determinism.ts';
+import { creatingWithCountedNames } from './drawn-names.ts';
+import { optimize } from './optimize.ts';
 import { DEFINITIONS, StoredDates } from './stored-dates.ts';
 import type { BatchDatabase, StrictBatches } from './strict-batches.ts';
 import { objectionTo, type SqlRules } from './rules.ts';
@@ -33,10 +36,7 @@ export interface OwnDatabase extends MachineDatabase, BatchDatabase {
   readonly reads: ReadDatabase;
   readonly cache: Cache;
   readonly functions: SqlFunctions;
-  /** Whether users' whole numbers are bound as INTEGER (parameters.ts). */
-  bindsIntegers: boolean;
-  /** Users' parameters as they are to be bound. */
-  bound(parameters: SqlParameters): SqlParameters;
+  readonly binding: Binding;
   /** Whether a deferred foreign key would fail the commit. It reads none of the user's tables. */
   hasDeferredViolations(): boolean;
   readonly batches: StrictBatches;
@@ -143,23 +143,23 @@ export class UserDatabase implements MachineDatabase {
   }
 
   get(sql: string, ...parameters: SqlParameters): Row | undefined {
-    if (!this.#isInTransaction) return this.#own.reads.get(sql, ...parameters);
+    if (!this.#isInTransaction) return this.#own.reads.get(sql, ...packed(parameters));
     return this.#agreeing(this.#checkFirst(sql, parameters), () =>
-      this.#own.get(sql, ...this.#own.bound(parameters)),
+      this.#own.get(sql, ...this.#own.binding.parameters(parameters)),
     );
   }
 
   all(sql: string, ...parameters: SqlParameters): Row[] {
-    if (!this.#isInTransaction) return this.#own.reads.all(sql, ...parameters);
+    if (!this.#isInTransaction) return this.#own.reads.all(sql, ...packed(parameters));
     return this.#agreeing(this.#checkFirst(sql, parameters), () =>
-      this.#own.all(sql, ...this.#own.bound(parameters)),
+      this.#own.all(sql, ...this.#own.binding.parameters(parameters)),
     );
   }
 
   value(sql: string, ...parameters: SqlParameters): SqlValue | undefined {
-    if (!this.#isInTransaction) return this.#own.reads.value(sql, ...parameters);
+    if (!this.#isInTransaction) return this.#own.reads.value(sql, ...packed(parameters));
     return this.#agreeing(this.#checkFirst(sql, parameters), () =>
-      this.#own.value(sql, ...this.#own.bound(parameters)),
+      this.#own.value(sql, ...this.#own.binding.parameters(parameters)),
     );
   }
 
@@ -191,7 +191,7 @@ export class UserDatabase implements MachineDatabase {
   run(sql: string, ...parameters: SqlParameters): RunResult {
     if (!this.#isInTransaction) throw ended();
     return this.#agreeing(this.#checkFirst(sql, parameters), () =>
-      this.#own.run(sql, ...this.#own.bound(parameters)),
+      this.#own.run(sql, ...this.#own.binding.parameters(parameters)),
     );
   }
 
@@ -213,7 +213,12 @@ export class UserDatabase implements MachineDatabase {
       );
   }
 
-  #agreeing<T>(summary: Summary | undefined, statement: () => T): T {
+  #agreeing<T>(summary: Summary | undefined, given: () => T): T {
+    const { sql = '', definition } = summary ?? {};
+    const statement =
+      definition?.kind === 'table' && definition.isOfQuery && this.#features.countedColumnNames
+        ? (): T => creatingWithCountedNames(this.#own, sql, definition.name, given)
+        : given;
     const source = this.#features.agreedSql && summary !== undefined ? this.#sourceOf(summary) : undefined;
     try {
       return source === undefined ? statement() : this.#own.functions.during(source, statement);
@@ -234,9 +239,11 @@ export class UserDatabase implements MachineDatabase {
     return { nowMs, random: nextStream(this.#step), mayStore };
   }
 
-  #execute({ sql, control }: Summary): void {
+  #execute({ sql, control, definition }: Summary): void {
     // A migration may be using temporary files, and SQLite would refuse to change that.
     if (control?.kind === 'pragma' && control.name === 'temp_store') return;
+    const isOptimize = control?.kind === 'pragma' && control.name === 'optimize' && definition === undefined;
+    if (isOptimize && this.#features.exactOptimize) return optimize(this.#own, control.value);
     if (control?.kind === 'release' || control?.kind === 'rollbackTo') {
       const index = this.#savepoints.findLastIndex(({ name }) => name === control.name);
       if (index < 0) throw refused(sql, 'this operation has set no savepoint with that name');

@@ -14,10 +14,15 @@ import { GaiosError } from '@gaios/sm-base';
 
 import { isOfStorage, messageOf, toGaiosError } from '../base/errors.ts';
 import { brokenKey, tableWithBrokenKey } from '../sql/foreign-keys.ts';
-import type { MachineDatabase, Migration } from '../base/machine-database.ts';
+import {
+  packed,
+  type MachineDatabase,
+  type Migration,
+  type SqlParameters,
+} from '../base/machine-database.ts';
 import type { SqliteMachineOptions } from '../base/settings.ts';
 import { MigrationSteps, type StepRules } from './migration-steps.ts';
-import { recordIntegerBinding } from './parameters.ts';
+import { recordBinding } from './parameters.ts';
 import { CHANGE_OF_SCHEMA, UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
 import {
   compareShortRecords,
@@ -217,7 +222,10 @@ export class StrictTables implements UserState {
     const steps = new MigrationSteps(rules, this.#parts.options);
     // Not by `done`: a node that still has a `SqliteMachine` as its oldest class has run that class's steps at its start.
     const beginsWithIntegers = rules.isNew && rules.features.integerBinding;
-    if (rules.isNew) own.bindsIntegers = beginsWithIntegers;
+    const { binding } = own;
+    const becomesPortable = rules.features.portableBinding && !binding.bindsPortably;
+    if (rules.isNew) binding.bindsIntegers = beginsWithIntegers;
+    if (becomesPortable) binding.bindsPortably = true;
     for (const [index, migration] of migrations.entries()) {
       if (index < done) continue;
       try {
@@ -238,7 +246,8 @@ export class StrictTables implements UserState {
     if (done < migrations.length || alwaysChecksKeys) steps.checkKeys(own);
     own.exec(`PRAGMA user_version = ${Math.max(done, migrations.length)}`);
     createStrictTables(own);
-    if (beginsWithIntegers) recordIntegerBinding(own);
+    if (beginsWithIntegers) recordBinding(own, 'bindsIntegers');
+    if (becomesPortable) recordBinding(own, 'bindsPortably');
   }
 }
 
@@ -256,10 +265,12 @@ const recording = (database: MachineDatabase, calls: unknown[]): MachineDatabase
   new Proxy(database, {
     get:
       (_, name: keyof MachineDatabase) =>
-      (...parameters: [string]): unknown => {
+      (first: string, ...parameters: SqlParameters): unknown => {
         calls.push(
-          parameters.filter((each: unknown) => typeof each !== 'symbol' && typeof each !== 'function'),
+          [first, ...parameters].filter(
+            (each: unknown) => typeof each !== 'symbol' && typeof each !== 'function',
+          ),
         );
-        return database[name](...parameters);
+        return database[name](first, ...packed(parameters));
       },
   });
