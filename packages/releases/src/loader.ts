@@ -15,8 +15,13 @@ import { unpackRelease, type UnpackedRelease } from './pack.ts';
 import { inlineMapOf, locator, type Locate } from './positions.ts';
 import { registerScript } from './stacks.ts';
 
-/** A node needs its own release, the one in force, and a few more while it catches up. */
-const CACHED_MAX = 4;
+/** A node needs its own release and those in force, so this many always stay loaded. */
+const KEPT = 4;
+/**
+ * Each group that replays its log passes through the same releases, at its own pace. So more of them stay for a while, as long
+ * as their code has at most this many characters in total.
+ */
+const REPLAYED = { keptMs: 60_000, codeLengthMax: 32 * 1024 * 1024 };
 
 /** Keeps the source map of a release as long as one of its classes is in use. */
 const locators = new WeakMap<ReleasedClass, Locate>();
@@ -39,24 +44,34 @@ export const findingsOf = ({ classes }: Release): Findings => findings.get(class
 /** The loader throws GaiosError RELEASE_DAMAGED, MACHINE_VERSION_NEWER or INVALID_RELEASE. */
 export const releaseLoader = (modules: ReleaseModules): LoadRelease => {
   /** By hash, the least recently used first. */
-  const cache = new Map<string, Release>();
+  const cache = new Map<string, { readonly release: Release; readonly codeLength: number }>();
+  let timer: NodeJS.Timeout | undefined;
+  const shrinkTo = (codeLengthMax: number): void => {
+    let total = [...cache.values()].reduce((sum, each) => sum + each.codeLength, 0);
+    for (const [hash, { codeLength }] of cache) {
+      if (cache.size <= KEPT || total <= codeLengthMax) return;
+      cache.delete(hash);
+      total -= codeLength;
+    }
+  };
   return (given, hash) => {
-    let release = cache.get(hash);
-    if (release === undefined || Buffer.compare(release.bytes, given) !== 0) {
+    let cached = cache.get(hash);
+    const isNew = cached === undefined;
+    if (cached === undefined || Buffer.compare(cached.release.bytes, given) !== 0) {
       // The given bytes may be a part of a larger buffer, or change later.
       const bytes = new Uint8Array(given);
       const unpacked = checked(bytes, hash);
-      release = {
-        hash,
-        bytes,
-        level: unpacked.level,
-        classes: release?.classes ?? load(unpacked, locatorOf(bytes), modules),
-      };
+      const classes = cached?.release.classes ?? load(unpacked, locatorOf(bytes), modules);
+      cached = { release: { hash, bytes, level: unpacked.level, classes }, codeLength: unpacked.code.length };
     }
     cache.delete(hash);
-    cache.set(hash, release);
-    if (cache.size > CACHED_MAX) cache.delete(cache.keys().next().value!);
-    return release;
+    cache.set(hash, cached);
+    if (isNew && cache.size > KEPT) {
+      shrinkTo(REPLAYED.codeLengthMax);
+      clearTimeout(timer);
+      timer = setTimeout(() => shrinkTo(0), REPLAYED.keptMs).unref();
+    }
+    return cached.release;
   };
 };
 

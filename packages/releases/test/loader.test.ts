@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
 import { releaseModules } from '../../node/src/release-modules.ts';
 import { API_LEVEL } from '../src/api.ts';
 import { describeRelease, packRelease, releaseLoader } from '../src/internal.ts';
@@ -18,6 +18,8 @@ const counting = () => {
     packRelease({ code: codeOf(`[require('gaios/sqlite').runs++, ${value}]`), ...more });
   return { counter, loader, pack, use: (bytes: Uint8Array) => loader(bytes, describeRelease(bytes).hash) };
 };
+
+afterEach(() => void jest.useRealTimers());
 
 const codeOfFailure = (body: () => unknown): unknown => {
   try {
@@ -49,6 +51,7 @@ test('code for a higher level of the API never runs', () => {
 });
 
 test('a hash is loaded once while it is in use, and each caller gets its own bytes back', () => {
+  jest.useFakeTimers();
   const { counter, pack, use } = counting();
   const first = use(pack(0));
   const labelled = pack(0, { label: 'other' });
@@ -58,8 +61,25 @@ test('a hash is loaded once while it is in use, and each caller gets its own byt
     expect(use(pack(0)).classes).toBe(first.classes);
   }
   expect(counter.runs).toBe(11);
+  jest.runAllTimers();
+  use(pack(0));
   use(pack(1));
   expect(counter.runs).toBe(12);
+});
+
+test('groups that replay the same releases one after another load each of them once', () => {
+  const { counter, pack, use } = counting();
+  for (let group = 0; group < 3; group++) for (let value = 0; value < 12; value++) use(pack(value));
+  expect(counter.runs).toBe(12);
+});
+
+test('large releases do not pile up during a replay', () => {
+  const { use } = counting();
+  const large = [0, 1, 2, 3, 4].map((value) =>
+    packRelease({ code: codeOf(`${value}`) + ' '.repeat(7 << 20) }),
+  );
+  const [first, second] = large.map((bytes) => use(bytes).classes);
+  expect([use(large[1]).classes === second, use(large[0]).classes === first]).toEqual([true, false]);
 });
 
 test('the top level sees the same time and chance in every process', () => {
@@ -74,12 +94,15 @@ test('in a plain process, a stack names the source, and releases that are no lon
   const script = `
     import { buildRelease, describeRelease, packRelease } from ${from('../dist/internal.js')};
     import { nodeLoader } from ${from('../../node/dist/release-loader.js')};
+    let afterAWhile;
+    globalThis.setTimeout = (callback) => ((afterAWhile = callback), { unref() {} });
     const loader = nodeLoader();
     const load = (bytes) => loader(bytes, describeRelease(bytes).hash).classes.get(1);
     const stack = load(await buildRelease(process.argv[1])).probe();
     const heapAfter = async (count) => {
       for (let each = 0; each < count; each++)
         load(packRelease({ code: ${JSON.stringify(codeOf('0'))} + '//' + Math.random() + ' '.repeat(2 ** 20) }));
+      afterAWhile();
       await new Promise(setImmediate);
       gc();
       // Since Node.js 22, V8 caches the source, and gives it up when it is old or when memory is short.
