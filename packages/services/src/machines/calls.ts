@@ -15,6 +15,7 @@ import type { CommandOrder } from './commands/order.ts';
 import { checkGroup } from './derived-keys.ts';
 import { firstAnswer, idempotencyOf } from './idempotency.ts';
 import { keyRefusal, proposeLegacy } from './legacy/commands.ts';
+import { checkBesideOwn } from './new-arguments.ts';
 import type { CallRequest, Guard, NodeAnswer, NodeRequest, RequestOptions } from './requests.ts';
 import type { MachineEndpoint } from './endpoint.ts';
 
@@ -156,10 +157,12 @@ const check = (machine: MachineEndpoint, request: Unchecked, left: TimeLeft): Ch
   const { kind, name, argument, checkedBy } = request;
   if (checkedBy !== undefined) return { definition: checkerOf(machine, request), argument };
   const by = (definition: Definition): Checked | Promise<Checked> =>
-    andThen(machine.checkArgument(definition, kind, name, argument), (output) => ({
-      definition,
-      argument: output,
-    }));
+    andThen(
+      isOwnCodeWaiting(machine, definition, request)
+        ? checkBesideOwn(machine, definition, request)
+        : machine.checkArgument(definition, kind, name, argument),
+      (output) => ({ definition, argument: output }),
+    );
   const afterBarrier = (): Promise<Checked> => machine.rollout.prepare(kind, name, left()).then(by);
   const definition = machine.rollout.readyFor(kind, name);
   if (definition === undefined) return afterBarrier();
@@ -172,6 +175,15 @@ const check = (machine: MachineEndpoint, request: Unchecked, left: TimeLeft): Ch
     return afterBarrier();
   }
 };
+
+const isOwnCodeWaiting = (
+  { replica, rollout }: MachineEndpoint,
+  inForce: Definition,
+  { kind, name }: Unchecked,
+): boolean =>
+  inForce !== replica.definition &&
+  replica.definition.find(kind, name) !== undefined &&
+  rollout.mayCome(kind, name);
 
 /** The process may have restarted with other code since it checked the argument, and an unknown name stalls a replica. */
 const checkerOf = (machine: MachineEndpoint, { kind, name, checkedBy }: Unchecked): Definition => {

@@ -25,7 +25,7 @@ export const isRefusalOfClass = (error: unknown): error is GaiosError =>
   error instanceof GaiosError &&
   (error.code === 'UNKNOWN_NAME' ||
     isRefusalOfKey(error) ||
-    (error.code === 'INVALID_ARGUMENT' && 'name' in error.facts));
+    ((error.code === 'INVALID_ARGUMENT' || error.code === 'NOT_DEPLOYED') && 'name' in error.facts));
 
 /**
  * A class may refuse what it took the first time: a date has passed since, or a release has renamed the command. The caller

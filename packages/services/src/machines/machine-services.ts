@@ -23,6 +23,7 @@ import { Targets } from './releases/targets.ts';
 import { TrialMarkers } from './trials/markers.ts';
 import { UpgradeTrials } from './previous/upgrade-trials.ts';
 import { ForwardedRequests } from './forwarded.ts';
+import { guardingFields } from './new-arguments.ts';
 import { Router } from './router.ts';
 import type { SharedServices } from './local-machine.ts';
 import { withForwardSpans } from './load/followed-calls.ts';
@@ -113,7 +114,14 @@ export class MachineServices implements Services {
     this.#context = context;
     const local = new LocalService(this.catalog, (target) => this.#machineAt(target));
     this.#locator = new Locator(context);
-    this.#router = new Router(context, local, this.#locator);
+    this.#router = new Router(context, local, this.#locator, (request, guard) => {
+      // Every node runs group 0, which has all machines of its release.
+      const own = released?.isTarget === false ? this.#running.get(0) : undefined;
+      const machine = own?.find((each) => each.machine.replica.smId === request.smId)?.machine;
+      return machine && released?.own.classes.has(request.smId)
+        ? guardingFields(machine, request, guard)
+        : guard;
+    });
     this.#forwarded = new ForwardedRequests(context, local, this.#locator);
     this.#receivers = new Receivers(context, this.#router, this.#locator);
     this.userCode = new UserCode(context, { isReleased: released !== undefined });

@@ -15,6 +15,7 @@ import type { Locator } from './locator.ts';
 import {
   requestRows,
   type CallRequest,
+  type Guard,
   type NodeAnswer,
   type NodeKind,
   type NodeRequest,
@@ -54,6 +55,9 @@ interface Waiting extends Due {
   readonly reject: (error: unknown) => void;
 }
 
+/** The guard of a request that goes to a peer: its caller's, and whatever this node adds. */
+type GuardOf = (request: NodeRequest, given: Guard | undefined) => Guard | undefined;
+
 export class Router implements NodeService {
   readonly #context: MachinesContext;
   readonly #local: NodeService;
@@ -62,11 +66,13 @@ export class Router implements NodeService {
   /** By group: ends the calls that wait at a learner on this node. */
   readonly #atLearners = new Map<number, Set<(error: GaiosError) => void>>();
   readonly #guarded: GuardedCalls;
+  readonly #guardOf: GuardOf;
   #bytes = 0;
   #lastId: number | undefined;
   #isClosed = false;
 
-  constructor(context: MachinesContext, local: NodeService, locator: Locator) {
+  constructor(context: MachinesContext, local: NodeService, locator: Locator, guardOf: GuardOf) {
+    this.#guardOf = guardOf;
     this.#context = context;
     this.#local = local;
     this.#locator = locator;
@@ -85,11 +91,10 @@ export class Router implements NodeService {
         ? this.#atLearner(request, answer)
         : answer;
     }
-    if (options.guard === undefined) return this.ask(to, request, options);
+    const guard = this.#guardOf(request, options.guard);
+    if (guard === undefined) return this.ask(to, request, options);
     const peer: NodeService = { request: (each, attempt) => this.ask(to, each, attempt) };
-    return this.#guarded.forward(peer, request as CallRequest, options.guard, options) as Promise<
-      NodeAnswer<K>
-    >;
+    return this.#guarded.forward(peer, request as CallRequest, guard, options) as Promise<NodeAnswer<K>>;
   }
 
   /** Asks this one peer. */
