@@ -59,7 +59,8 @@ import { openWatchdog } from './open-watchdog.ts';
 import { version as gaiosVersion } from './version.ts';
 
 const EFFECTS_OFF =
-  'effects are off: no performer or whileMaster task runs. To run them, start with --perform-effects';
+  'effects are off: no performer or whileMaster task runs, and queues hand out no jobs. To change that, start with ' +
+  '--perform-effects. Your other code still runs, also if it wins a lock or an election, or watches events';
 
 /** The public object, which emits the events, and which the admin port and the backups call. */
 type AssembledNode = GuardedEmitter & AdminSource;

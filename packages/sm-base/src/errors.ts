@@ -376,6 +376,12 @@ export const errorCodes = {
    */
   BACKLOG_FULL: 'the outbox of the machine is full: its effects are not being performed',
   /**
+   * A worker has asked a queue for a job, on a node that runs with `performEffects: false`. `work` and `take` keep waiting.
+   *
+   * What to do: On a copy of production, purge production's jobs first. Then start the nodes with `--perform-effects`.
+   */
+  EFFECTS_OFF: 'effects are off on this node, so its queues hand out no jobs',
+  /**
    * The machine forgot this caller while a command was under way, so the command may or may not have run.
    *
    * What to do: Read the state, or repeat the command with the same `idempotencyKey`. The handle itself goes on

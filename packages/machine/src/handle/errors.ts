@@ -17,6 +17,7 @@ const TRANSIENT: ReadonlySet<ErrorCode> = new Set([
 /** These pass, too, but the caller should know at once. */
 const PASSING: ReadonlySet<ErrorCode> = new Set([
   'BACKLOG_FULL',
+  'EFFECTS_OFF',
   'GROUP_STALLED',
   'IDEMPOTENCY_KEYS_FULL',
   'NOT_DEPLOYED',

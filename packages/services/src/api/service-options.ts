@@ -48,10 +48,10 @@ class ServiceRows {
     shape: must.satisfy(areArrays, "must be an array, such as [performer(Orders, 'mail', sendMail)]"),
   };
   /**
-   * With false, this node runs no performer and no `whileMaster` task, and effects stay pending. Set it on every node of a
-   * copy of production (docs/backups.md). Default true.
+   * With false, this node runs no performer and no `whileMaster` task, and its queues hand out no jobs. Effects and jobs stay
+   * pending. Set it on every node of a copy of production (docs/backups.md). Default true.
    */
-  performEffects = booleanRow(true, 'whether to run performers and whileMaster tasks');
+  performEffects = booleanRow(true, 'whether to run performers, whileMaster tasks and the jobs of queues');
   /**
    * The port for clients outside the cluster (docs/clients.md): `address` or your own `server` and `path`, and
    * `advertise`, `token`, `tls`, `origins` and `authorize`. Default: no client port.

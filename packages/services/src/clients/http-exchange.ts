@@ -35,6 +35,7 @@ const STATUSES: Partial<Record<ErrorCode, number>> = {
   GROUP_STALLED: 503,
   NOT_EXECUTED: 503,
   NOT_DEPLOYED: 503,
+  EFFECTS_OFF: 503,
   TIMEOUT: 504,
 };
 

@@ -16,6 +16,7 @@ import { checkGroup } from './derived-keys.ts';
 import { firstAnswer, idempotencyOf } from './idempotency.ts';
 import { keyRefusal, proposeLegacy } from './legacy/commands.ts';
 import { checkBesideOwn } from './new-arguments.ts';
+import { refuseJobsOnCopy } from './effects-off.ts';
 import type { CallRequest, Guard, NodeAnswer, NodeRequest, RequestOptions } from './requests.ts';
 import type { MachineEndpoint } from './endpoint.ts';
 
@@ -212,6 +213,7 @@ const admit = (
   idempotency: Idempotency | undefined,
 ): Admitted | Promise<Admitted> => {
   const { definition, argument } = checked;
+  refuseJobsOnCopy(machine, request.name);
   // A performer that books its result with a command must get past a full outbox, or that would never drain.
   const isOfPerformer = request.isOfPerformer === true;
   if (definition.isStrict) return { definition, argument, ignoresBacklog: isOfPerformer, idempotency };
