@@ -32,18 +32,31 @@ const CHANGED = 'the file, the options or the code have changed since the last b
 const FORGOTTEN =
   'the machine does not remember this import: its idempotency keys have expired, this is another cluster, group or user, or the command refuses empty arrays';
 
+interface Refusal {
+  readonly reason: string;
+  /** A handler, or a rule for the whole array, may take a row only together with a later one. */
+  readonly mayNeedOthers: boolean;
+}
+
 export class CannotContinue extends CliError {}
 
 export class Batches {
   /** The rows that this run has imported. */
   imported = 0;
   progress: Progress;
+  readonly unit: 'line' | 'row';
   readonly #file: ProgressFile;
   readonly #call: Call;
   readonly #hash = createHash('sha256');
   #rows = 0;
 
-  constructor(file: ProgressFile, call: Call, progress: Progress = { rows: 0, hash: '' }) {
+  constructor(
+    file: ProgressFile,
+    call: Call,
+    unit: Batches['unit'],
+    progress: Progress = { rows: 0, hash: '' },
+  ) {
+    this.unit = unit;
     this.#file = file;
     this.#call = call;
     this.progress = progress;
@@ -73,9 +86,39 @@ export class Batches {
 
   /** A refused batch is halved until the bad row is found. Rejects with BadLine once the rows before it are imported. */
   async send(batch: readonly ReadyRow[]): Promise<void> {
+    for (let [rest, size] = [batch, batch.length]; rest.length > 0;) {
+      const part = rest.slice(0, size);
+      const refusal = await this.#try(part);
+      if (refusal === undefined) rest = rest.slice(size);
+      else if (part.length > 1) size = Math.ceil(part.length / 2);
+      else rest = rest.slice(await this.#sendWithLater(rest, refusal));
+    }
+  }
+
+  /**
+   * The first row was refused alone. Halving may have parted it from a row that it refers to, so this tries it with more and
+   * more of the others. Resolves with the number of rows that it has imported.
+   */
+  async #sendWithLater(rows: readonly ReadyRow[], { reason, mayNeedOthers }: Refusal): Promise<number> {
+    const [{ row }, { row: last }] = [rows[0]!, rows.at(-1)!];
+    if (!mayNeedOthers) throw new BadLine(row, reason);
+    let together = reason;
+    for (let size = 2; size < 2 * rows.length; size *= 2) {
+      const refusal = await this.#try(rows.slice(0, size));
+      if (refusal === undefined) return size;
+      together = refusal.reason;
+    }
+    const doubt = `If this row needs a later row, as with a foreign key, it may be good`;
+    const all = `${this.unit}s ${row.line} to ${last.line} were also refused together${together === reason ? '' : ` (${together})`}`;
+    const later = `${doubt}, and a later row may be bad or missing: ${all}`;
+    throw new BadLine(row, `${reason}. ${row === last ? doubt : later}`);
+  }
+
+  /** Imports all of the rows, or none. */
+  async #try(batch: readonly ReadyRow[]): Promise<Refusal | undefined> {
     const filled = batch.filter(({ json }) => json !== undefined);
     const [first, last] = [filled[0]?.row.line, filled.at(-1)?.row.line];
-    if (first === undefined || last === undefined) return batch.forEach(({ row }) => this.pass(row));
+    if (first === undefined || last === undefined) return void batch.forEach(({ row }) => this.pass(row));
     const { pending } = this.progress;
     const key = pending?.key ?? `import-${randomUUID()}`;
     if (!pending) this.#save({ pending: { key, rows: batch.length, lines: [first, last] } });
@@ -83,16 +126,20 @@ export class Batches {
     if (refusal === undefined) {
       for (const { row } of batch) this.pass(row);
       this.imported += filled.length;
-      return this.#save({ last: { key, line: last } });
     }
-    this.#save({});
-    if (filled.length === 1) throw new BadLine(first, refusal);
-    await this.send(batch.slice(0, batch.length >> 1));
-    await this.send(batch.slice(batch.length >> 1));
+    this.#save(refusal ? {} : { last: { key, line: last } });
+    return refusal && { ...refusal, reason: this.#withPlaces(refusal.reason, filled) };
   }
 
-  /** Resolves with the reason if the batch is refused. `sent` copies of it may have run. */
-  async #settle(body: string, key: string, sent: number): Promise<string | undefined> {
+  /** The node counts the elements of the argument. */
+  #withPlaces(reason: string, rows: readonly ReadyRow[]): string {
+    return reason.replace(/argument\.(\d+)\./g, (path, at: number) =>
+      rows.length === 1 ? '' : rows[at] ? `${this.unit} ${rows[at].row.line}, ` : path,
+    );
+  }
+
+  /** `sent` copies of the batch may have run. */
+  async #settle(body: string, key: string, sent: number): Promise<Refusal | undefined> {
     const { last } = this.progress;
     if (sent > 0 && !(await this.#knows(last?.key ?? key)))
       throw this.#cannotContinue(last ? FORGOTTEN : 'the machine has no answer to the first batch');
@@ -102,13 +149,15 @@ export class Batches {
         throw this.#cannotContinue(
           'the keys expired just as the last batch was repeated, so it may have run twice',
         );
-      return rejection && `the command rejected the row: ${JSON.stringify(rejection)}`;
+      return (
+        rejection && { reason: `the command rejected it: ${JSON.stringify(rejection)}`, mayNeedOthers: true }
+      );
     } catch (error) {
       if (!(error instanceof CliError)) throw error;
       const { code = '', facts, outcome, message } = error;
       // A purge erases a result, but keeps whether it was a rejection.
       if (code === 'RESULT_LOST' && facts['reason'] === 'PURGED')
-        return 'rejection' in facts ? message : undefined;
+        return 'rejection' in facts ? { reason: message, mayNeedOthers: true } : undefined;
       if (code === 'IDEMPOTENCY_KEY_REUSED') throw this.#cannotContinue(CHANGED);
       if (outcome === 'unknown' || outcome === 'executed') {
         if (sent < ATTEMPTS_MAX) return this.#settle(body, key, sent + 1);
@@ -118,7 +167,9 @@ export class Batches {
         // Only a failed handler is the answer to the key. Any other refusal may follow a copy that has run.
         if (sent > 0 && code !== 'COMMAND_FAILED' && (await this.#knows(key)))
           throw this.#cannotContinue(`${CHANGED} (${message})`);
-        return message.replaceAll('argument.0.', '');
+        const issues = (facts['issues'] ?? []) as readonly { readonly path: string }[];
+        const isOfArray = issues.length > 0 && issues.every(({ path }) => path === 'argument');
+        return { reason: message, mayNeedOthers: code === 'COMMAND_FAILED' || isOfArray };
       }
       if (sent === 0) this.#save({});
       throw error;
@@ -153,8 +204,8 @@ export class Batches {
     const { last, pending } = this.progress;
     const lines = [
       `cannot continue, because ${printable(why)}.`,
-      last && `The rows up to line ${last.line} were imported.`,
-      pending && `Either all or none of the rows in lines ${pending.lines.join(' to ')} were imported.`,
+      last && `The rows up to ${this.unit} ${last.line} were imported.`,
+      pending && `Either all or none of ${this.unit}s ${pending.lines.join(' to ')} were imported.`,
       'Check which rows the machine has, and name the first missing one with --from-line.',
       `To import the same rows again, delete ${printable(this.#file.path)}.`,
     ];

@@ -6,6 +6,8 @@ export interface CellOptions {
   /** Undefined: a point, but `1.234` is ambiguous. */
   readonly decimal?: string | undefined;
   readonly utc?: true;
+  /** Whether the field takes this text as a time. */
+  readonly takesTime?: (text: string) => boolean;
   readonly warn: (text: string) => void;
 }
 
@@ -15,7 +17,7 @@ type Convert = (text: string, options: CellOptions) => Converted;
 
 const digitsOf = (number: string): string => number.replace(/e.*|\D/gi, '').replace(/^0+/, '');
 
-const number: Convert = (given, { decimal }) => {
+export const number: Convert = (given, { decimal }) => {
   if (/^(NaN|-?Infinity)$/.test(given)) return `{"$number":"${given}"}`;
   if (decimal === undefined && /^[+-]?[1-9]\d{0,2}\.\d{3}$/.test(given))
     return { problem: 'is ambiguous: add --decimal . or remove the thousands separators' };
@@ -25,14 +27,13 @@ const number: Convert = (given, { decimal }) => {
       problem: "is not a number. Remove units and thousands separators; a decimal comma needs --decimal ','",
     };
   const value = Number(text);
-  if (text.length <= 15 && !/e/i.test(text)) return String(value);
+  const json = Object.is(value, -0) ? '-0' : String(value);
+  if (text.length <= 15 && !/e/i.test(text)) return json;
   const digits = digitsOf(text).replace(/(?<!0)0+$/, '');
   const isKept = [value.toExponential(), value.toPrecision(Math.min(100, digits.length || 1))].some(
     (each) => digitsOf(each) === digits,
   );
-  return isKept
-    ? String(value)
-    : { problem: `would be rounded to ${value}: use a bigint or a string in the schema` };
+  return isKept ? json : { problem: `would be rounded to ${value}: use a bigint or a string in the schema` };
 };
 
 /** A spreadsheet that writes 1.23457E+11 has already dropped digits. */
@@ -42,7 +43,9 @@ const integer: Convert = (text, options) =>
 const TIMESTAMP =
   /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(?:(:\d\d)(\.\d+)?)? ?(Z|UTC|([+-])([01]\d)(?::?([0-5]\d))?(?::([0-5]\d))?)?)?$/i;
 
-const timestamp: Convert = (text, { utc }) => {
+/** The time in UTC, unless the field takes the text, or its offset. */
+const timestamp: Convert = (text, { utc, takesTime }) => {
+  if (takesTime?.(text) === true) return JSON.stringify(text);
   const [, day, time, seconds = ':00', fraction = '', zone, sign, ...offset] = TIMESTAMP.exec(text) ?? [];
   const local = `${day}T${time ?? '00:00'}${seconds}`;
   const ms = Date.parse(`${local}Z`);
@@ -52,10 +55,12 @@ const timestamp: Convert = (text, { utc }) => {
     return { problem: 'has no time zone. If it is in UTC, add --utc' };
   const offsetMs =
     offset.reduce((sum, part) => sum * 60 + Number(part ?? 0), 0) * (sign === '-' ? -1e3 : 1e3);
+  const withOffset = `${local}${fraction}${sign}${offset[0]}:${offset[1] ?? '00'}`;
+  if (offsetMs !== 0 && offsetMs % 60_000 === 0 && takesTime?.(withOffset) === true) return `"${withOffset}"`;
   return `"${offsetMs === 0 ? local : new Date(ms - offsetMs).toISOString().slice(0, -5)}${fraction}Z"`;
 };
 
-const date: Convert = (text, options) => {
+const date: Convert = (text, { takesTime: _, ...options }) => {
   const json = timestamp(text, options);
   if (typeof json !== 'string') return json;
   if (/\.\d{3}0*[1-9]/.test(json)) options.warn('has microseconds, but a Date keeps only milliseconds');

@@ -9,10 +9,16 @@ import type { ImportFlags } from './run.ts';
 export const registerImport: Register = (parent, io) => {
   const command = parent
     .command('import')
-    .description('feed a CSV or JSON Lines file to a command, in batches; run it again to continue')
+    .description(
+      'feed CSV, JSON Lines or a table of SQLite to a command, in batches; run it again to continue',
+    )
     .argument('<machine>', "the machine's smName, its smId, or the name of its class")
     .argument('<command>', 'a command that takes an array of objects')
-    .argument('<file>', 'CSV with a header, or one JSON object on each line')
+    .argument('<file>', 'CSV with a header, one JSON object on each line, or a SQLite database')
+    .option('--table <name>', 'the table or view of a SQLite database')
+    .addOption(
+      new Option('--query <select>', 'the rows of a SQLite database, in place of --table').conflicts('table'),
+    )
     .option('--ignore <column>', 'leave this column out; repeat the flag for several', ignored)
     .option(
       '--delimiter <character>',
@@ -24,8 +30,8 @@ export const registerImport: Register = (parent, io) => {
     .option('--utc', 'read times without a time zone as UTC')
     .option('--encoding <name>', 'such as windows-1252 (default: UTF-8, or by the byte order mark)', encoding)
     .option('--batch <rows>', 'the most rows in one call', integer(1, 100_000), 1000)
-    .option('--progress <file>', 'where to keep the progress (default: <file>.<command>.progress)')
-    .option('--from-line <number>', 'begin a new import at this line', integer(1, 1e15))
+    .option('--progress <file>', 'where to keep the progress (default: <file>[.<table>].<command>.progress)')
+    .option('--from-line <number>', 'begin a new import at this line, or row of a table', integer(1, 1e15))
     .action(async (machine: string, name: string, path: string, flags: ImportFlags) => {
       const { importFile } = await import('./run.ts');
       await importFile({ machine, name, path }, flags, io);
@@ -34,6 +40,7 @@ export const registerImport: Register = (parent, io) => {
     withCallOptions(command, 'how long to keep trying each batch'),
     'gaios import shop addProducts products.csv --clients localhost:7300',
     'gaios import shop addProducts sheet.csv --encoding windows-1252 --decimal ,',
+    'gaios import shop addProducts shop.db --table products',
   );
 };
 

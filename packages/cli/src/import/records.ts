@@ -1,15 +1,17 @@
 /** Splits CSV and JSON Lines into rows of cells. A cell stays text, so that no number is rounded on the way. */
 
 import { Parser, type CsvError } from 'csv-parse';
+import { CliError } from '../failure.ts';
 import { BadLine, countLines } from './text.ts';
 
 export interface Row {
-  /** Where it begins. */
+  readonly format: 'csv' | 'json' | 'sqlite';
+  /** Where it begins. The rows of a database count from 1. */
   readonly line: number;
   readonly names: readonly string[];
-  /** JSON texts in JSON Lines. In CSV, undefined is an empty cell without quotes, and null is the text of `--null`. */
+  /** JSON texts, except in CSV. There, undefined is an empty cell without quotes, and null is the text of `--null`. */
   readonly cells: readonly (string | null | undefined)[];
-  /** Absent in JSON Lines. */
+  /** Only CSV has one. */
   readonly delimiter?: string;
 }
 
@@ -19,8 +21,15 @@ export interface CsvOptions {
 }
 
 /** More than any argument may have. It bounds the memory if a quote or a line never ends. */
-const ROW_LENGTH_MAX = 4 * 1024 * 1024;
+export const ROW_LENGTH_MAX = 4 * 1024 * 1024;
 export const JSON_TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]/g;
+
+/** So that `created_at` and `Created At` find `createdAt`. */
+export const folded = (name: string): string =>
+  name
+    .normalize()
+    .replace(/[\s_-]/g, '')
+    .toLowerCase();
 
 /** Reads the next piece of text, or the end. */
 type Reader = (text: string | undefined) => Iterable<Row> | Promise<Iterable<Row>>;
@@ -33,16 +42,27 @@ export async function* rowsOf(
 ): AsyncGenerator<Iterable<Row>> {
   let read: Reader | undefined;
   for await (const text of pieces) {
-    read ??= /^\s*(\{|\[\s*[{[\]])/.test(text) ? jsonReader(warn) : csvReader(text, options);
+    if (read === undefined && SQL.test(text.replace(SQL_COMMENTS, ''))) throw new CliError(IS_DUMP);
+    read ??= /^\s*(\{|\[\s*[{[\]])/.test(text) ? jsonReader(warn) : csvReader(text, options, warn);
     yield await read(text);
   }
   if (read !== undefined) yield await read(undefined);
 }
 
+const SQL_COMMENTS = /^(\s|--.*|\/\*[^]*?\*\/;?)+/;
+/** How the dumps of SQLite, PostgreSQL and MySQL begin. */
+const SQL =
+  /^(PRAGMA \w+ ?=|BEGIN( TRANSACTION)?;\s|START TRANSACTION;|SET (NAMES \w+;|\w+ ?=)|\\(un)?restrict |(CREATE|DROP) (TABLE|DATABASE|SCHEMA) [^,]*[(;]|INSERT INTO [^,]*\()/;
+const IS_DUMP =
+  'the file is a SQL dump, which only its own database can read. Load a dump of SQLite with `sqlite3 new.db < dump.sql`, ' +
+  'and import from new.db with --table. For other databases, write each table as CSV (docs/postgres.md)';
+
 const jsonReader = (warn: (text: string) => void): Reader => {
   let [rest, line, hadBackslash] = ['', 0, false];
-  return function* (text = '\n') {
-    const lines = (rest + text).split(/\r?\n|\r(?=\{)/);
+  /** `sqlite3 -json` writes an array with one object on each line. */
+  let isInArray = false;
+  return function* (text) {
+    const lines = (rest + (text ?? '\n')).split(/\r?\n|\r(?=\{)/);
     rest = lines.pop() as string;
     for (const each of lines) {
       line++;
@@ -50,8 +70,13 @@ const jsonReader = (warn: (text: string) => void): Reader => {
         hadBackslash = true;
         if (mayBeDoubled(each)) warn(`line ${line}: ${DOUBLED}`);
       }
-      if (each.trim() !== '') yield jsonRow(each.trim(), line);
+      let json = each.trim();
+      if (!isInArray && json.startsWith('[')) [isInArray, json] = [true, json.slice(1)];
+      if (isInArray && /[,\]]$/.test(json)) [isInArray, json] = [json.endsWith(','), json.slice(0, -1)];
+      if (json !== '') yield jsonRow(json.trim(), line);
     }
+    if (text === undefined && isInArray)
+      throw new CliError('the array is not closed, so the file was cut off');
     if (rest.length > ROW_LENGTH_MAX) throw new BadLine(line + 1, `the line is too long. ${ONE_OBJECT}`);
   };
 };
@@ -84,7 +109,7 @@ const jsonRow = (text: string, line: number): Row => {
     if (token === '{' || token === '[') depth++;
     else if (token === '}' || token === ']') depth--;
   }
-  return { line, names, cells };
+  return { format: 'json', line, names, cells };
 };
 
 interface CsvRecord {
@@ -104,7 +129,18 @@ class CollectingParser extends Parser {
 
 const NOT_TEXT = "If the file has PostgreSQL's text format, export it again with `csv header`";
 
-const csvReader = (start: string, options: CsvOptions): Reader => {
+const BYTE_ORDER_MARK = '\uFEFF';
+const JOINED =
+  'the line begins with a byte order mark, so another file was appended here. Delete the line if it is a header, or import the files one by one';
+
+/** The header of an appended file may spell the names in another way, or have them in another order. */
+const sameNamesAs = (header: readonly string[]): ((record: readonly string[]) => boolean) => {
+  const names = new Set(header.map(folded));
+  return (record) =>
+    record.every((cell) => names.has(folded(cell))) && new Set(record.map(folded)).size === names.size;
+};
+
+const csvReader = (start: string, options: CsvOptions, warn: (text: string) => void): Reader => {
   // Excel's hint.
   const [, hint] = /^"?sep=(.)"?[\r\n]/i.exec(start) ?? [];
   const delimiter = options.delimiter ?? hint ?? delimiterOf(start);
@@ -116,7 +152,8 @@ const csvReader = (start: string, options: CsvOptions): Reader => {
     max_record_size: ROW_LENGTH_MAX,
   }).on('error', () => {});
   let names: readonly string[] | undefined;
-  let next = 1;
+  let [next, headerLine, hasRows] = [1, 0, false];
+  let isHeader: (record: readonly string[]) => boolean;
   function* rows(error: CsvError | null | undefined): Generator<Row> {
     for (const each of parser.records.splice(0)) {
       const { record, raw } = each;
@@ -124,16 +161,27 @@ const csvReader = (start: string, options: CsvOptions): Reader => {
       next += 1 + (raw.includes('"') ? countLines(record.join()) : 0);
       const isBlank = record.every((cell) => cell.trim() === '');
       if (names === undefined && (isBlank || (line === 1 && hint !== undefined))) continue;
-      if (names === undefined) yield { line, names: (names = record), cells: [], delimiter };
-      else if (record.length !== names.length) {
+      if (raw.startsWith(BYTE_ORDER_MARK)) throw new BadLine(line, JOINED);
+      if (names === undefined) {
+        [names, headerLine, isHeader] = [record, line, sameNamesAs(record)];
+        yield { format: 'csv', line, names, cells: [], delimiter };
+      } else if (record.length !== names.length) {
         if (isBlank) continue;
-        const advice = `Put a cell in quotes if it contains ${JSON.stringify(delimiter)} or a line break`;
+        const title =
+          hasRows || record.length < names.length ? '' : `If line ${headerLine} is a title, delete it. `;
+        const advice = `${title}Put a cell in quotes if it contains ${JSON.stringify(delimiter)} or a line break`;
         throw new BadLine(line, `expected ${names.length} cells, but found ${record.length}. ${advice}`);
-      } else if (names.length > 1 && names.every((name, at) => name === record[at]))
-        throw new BadLine(line, 'the header is repeated here: delete this line');
-      else yield { line, names, cells: cellsOf(each, line, delimiter, options), delimiter };
+      } else {
+        if (!isBlank && isHeader(record)) {
+          if (names.length > 1) throw new BadLine(line, 'the header is repeated here: delete this line');
+          warn('a row is the same as the header, and was taken as data');
+        }
+        hasRows ||= !isBlank;
+        yield { format: 'csv', line, names, cells: cellsOf(each, line, delimiter, options), delimiter };
+      }
     }
     if (!error) return;
+    if (/^\n?\uFEFF/.test(String(error['raw']))) throw new BadLine(next, JOINED);
     const problem = error.code === 'CSV_MAX_RECORD_SIZE' ? 'the row is too long, or a quote' : 'a quote';
     const advice = 'If a cell contains a quote, put the whole cell in quotes, and write that quote as ""';
     throw new BadLine(

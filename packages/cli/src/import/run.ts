@@ -1,6 +1,6 @@
-/** Takes a file through its stages: text, rows, JSON, batches. */
+/** Takes a file through its stages: text or a table, rows, JSON, batches. */
 
-import { accessSync, constants, realpathSync, statSync } from 'node:fs';
+import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
 import { printable } from '@gaios/sm-base';
 import { findMachine, listedMachine } from '../calls/machines.ts';
 import { portsOf, usage, type CallFlags } from '../calls/options.ts';
@@ -9,12 +9,16 @@ import { jsonLine } from '../command.ts';
 import { CliError, unreadable } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { Batches, CannotContinue, type Call, type ReadyRow } from './batches.ts';
-import { Columns, type ColumnOptions, type Schema } from './columns.ts';
+import { Columns, type ColumnOptions } from './columns.ts';
+import { isDatabase } from './database-file.ts';
+import type { Schema } from './fields.ts';
 import { ProgressFile } from './progress.ts';
 import { rowsOf, type CsvOptions, type Row } from './records.ts';
+import { rowsOfDatabase, type TableOptions } from './tables.ts';
 import { BadLine, textOf } from './text.ts';
 
-export interface ImportFlags extends CallFlags, CsvOptions, Omit<ColumnOptions, 'warn'> {
+export interface ImportFlags
+  extends CallFlags, CsvOptions, TableOptions, Omit<ColumnOptions, 'warn' | 'takesTime'> {
   readonly encoding?: string;
   readonly batch: number;
   readonly progress?: string;
@@ -29,7 +33,10 @@ export const importFile = async (
   flags: ImportFlags,
   io: CliIo,
 ): Promise<void> => {
-  const bar = new ProgressBar(io, 'importing', sizeOf(path));
+  const [size, isText] = [sizeOf(path), !isDatabase(path)];
+  checkFlags(flags, isText);
+  const unit = isText ? 'line' : 'row';
+  const bar = new ProgressBar(io, 'importing', isText ? size : undefined);
   const { schema, call } = await findCommand(machine, name, flags, io);
   const warnings = new Set<string>();
   const warn = (text: string): void => {
@@ -37,30 +44,32 @@ export const importFile = async (
     warnings.add(text);
   };
   const columns = new Columns(schema, { ...flags, warn });
-  const file = new ProgressFile(
-    flags.progress ?? `${realpathSync(path)}.${encodeURIComponent(name)}.progress`,
-  );
+  const file = new ProgressFile(progressPathOf(path, name, flags));
   let batches: Batches | undefined;
   try {
     const earlier = file.read();
     const { fromLine } = flags;
     // Whoever repeats an interrupted command with its --from-line does not mean to import those rows again.
     const isNew = fromLine !== undefined && fromLine !== earlier?.fromLine;
-    batches = new Batches(file, call, isNew ? { rows: 0, hash: '', fromLine } : earlier);
+    batches = new Batches(file, call, unit, isNew ? { rows: 0, hash: '', fromLine } : earlier);
     const afterLine = batches.progress.last?.line;
     await batches.begin();
-    const rows = rowsOf(textOf(path, flags.encoding, flags.json ? () => {} : bar.add), flags, warn);
+    const onBytes = flags.json ? () => {} : bar.add;
+    const rows = isText
+      ? rowsOf(textOf(path, flags.encoding, onBytes), flags, warn)
+      : rowsOfDatabase(path, flags, { copy: `${file.path}-database`, warn, onBytes });
     const rowsMax = Math.min(flags.batch, schema.maxItems ?? Infinity);
     const empty = await feed(rows, columns, batches, rowsMax, io.signal).finally(() => bar.end());
     if (empty > 0) warn(`skipped ${rowsText(empty)} without any value`);
     const { imported } = batches;
-    const before = afterLine === undefined ? '' : ` The rows up to line ${afterLine} were imported before.`;
+    const before =
+      afterLine === undefined ? '' : ` The rows up to ${unit} ${afterLine} were imported before.`;
     io.out(flags.json ? jsonLine({ imported, afterLine }) : `Imported ${rowsText(imported)}.${before}\n`);
   } catch (error) {
     const { last, pending } = batches?.progress ?? {};
     const isExplained = error instanceof CannotContinue || flags.json === true;
     if (!isExplained && (last ?? pending)) {
-      const done = last ? `The rows up to line ${last.line} are imported. ` : '';
+      const done = last ? `The rows up to ${unit} ${last.line} are imported. ` : '';
       io.err(`${done}To continue after the error below, run the command again.\n`);
     }
     throw error;
@@ -81,6 +90,23 @@ const sizeOf = (path: string): number => {
   if (!stats.isFile()) throw usage(`${path} is not a regular file`);
   if (stats.size === 0) throw new CliError(`${printable(path)} is empty`);
   return stats.size;
+};
+
+const checkFlags = (flags: ImportFlags, isText: boolean): void => {
+  const others = isText ? (['table', 'query'] as const) : (['delimiter', 'null', 'encoding'] as const);
+  const flag = others.find((each) => flags[each] !== undefined);
+  if (flag !== undefined)
+    throw usage(`--${flag} does not apply, because the file is ${isText ? 'not ' : ''}a SQLite database`);
+};
+
+const progressPathOf = (path: string, command: string, { progress, table }: ImportFlags): string => {
+  const source = realpathSync(path);
+  if (progress !== undefined && existsSync(progress) && realpathSync(progress) === source)
+    throw usage('--progress must name another file than the one to import');
+  // SQLite ignores the case of ASCII letters in a name.
+  const names =
+    table === undefined ? [command] : [table.replace(/[A-Z]/g, (each) => each.toLowerCase()), command];
+  return progress ?? `${source}.${names.map(encodeURIComponent).join('.')}.progress`;
 };
 
 const findCommand = async (
@@ -131,8 +157,7 @@ const feed = async (
       signal.throwIfAborted();
       for (const row of rows) {
         const { pending, fromLine = 1 } = batches.progress;
-        const isHeader = row.delimiter !== undefined && row.cells.length === 0;
-        if (isHeader) columns.jsonOf(row);
+        if (row.format === 'csv' && row.cells.length === 0) columns.checkHeader(row);
         else if (batches.isBehind || (batches.progress.rows === 0 && row.line < fromLine)) batches.pass(row);
         else {
           const json = columns.jsonOf(row);

@@ -5,17 +5,33 @@ import { createReadStream } from 'node:fs';
 import { printable } from '@gaios/sm-base';
 import { CliError } from '../failure.ts';
 
+/** A line of a text, or a row of a database. */
+export interface Place {
+  readonly line: number;
+  readonly format?: 'csv' | 'json' | 'sqlite';
+  readonly names?: readonly string[];
+  readonly cells?: readonly unknown[];
+}
+
 /** Something in the file that the user has to correct. */
 export class BadLine extends CliError {
-  constructor(line: number, problem: string) {
-    super(`line ${line}: ${printable(problem)}`);
+  constructor(place: number | Place, problem: string) {
+    super(printable(`${textOfPlace(typeof place === 'number' ? { line: place } : place)}: ${problem}`));
   }
 }
 
+/** A number does not help to find a row in a database. Its first column is usually the key. */
+const textOfPlace = ({ line, format, names, cells }: Place): string => {
+  if (format !== 'sqlite') return `line ${line}`;
+  return names && cells ? `row ${line} (${names[0]} = ${String(cells[0]).slice(0, 60)})` : `row ${line}`;
+};
+
 /** By byte order mark. */
 const ENCODINGS: Readonly<Record<string, string>> = { efbb: 'utf-8', fffe: 'utf-16le', feff: 'utf-16be' };
-/** The first bytes of gzip, zip (as in .xlsx and .ods), .xls and PostgreSQL's binary formats. */
-const PACKED = /^(1f8b|504b0304|d0cf11e0|5047444d50|5047434f50)/;
+/** The first bytes of gzip, zstd, xz, zip (as in .xlsx and .ods), .xls, Parquet and PostgreSQL's binary formats. */
+const PACKED = /^(1f8b|28b52ffd|fd377a585a|504b0304|d0cf11e0|5041523115|5047444d50|5047434f50)/;
+/** The first bytes of SQLite's write-ahead log, its index, and the rollback journal. */
+const BESIDE_DATABASE = /^(377f068[23]|18e22d00|d9d505f9)/;
 /** These accept any bytes, so they would garble UTF-8 without an error. */
 const SINGLE_BYTE = /^(windows-|iso-8859-|macintosh)/;
 
@@ -66,9 +82,18 @@ const encodingOf = (first: Buffer, given: string | undefined): string => {
   const start = first.toString('hex', 0, 5);
   if (PACKED.test(start))
     throw new CliError('the file is a workbook, an archive or a binary dump: save it as CSV, or unpack it');
+  if (BESIDE_DATABASE.test(start))
+    throw new CliError(
+      'the file belongs to a SQLite database: name the database, without -wal, -shm or -journal',
+    );
   if (/^(fffe0000|0000feff)/.test(start)) throw new CliError('the file is UTF-32: save it as UTF-8');
   const encoding = ENCODINGS[start.slice(0, 4)] ?? given;
-  if (encoding === undefined && first.subarray(0, 16).includes(0))
-    throw new CliError('the file is not UTF-8 text. If it is UTF-16, add --encoding utf-16le or utf-16be');
+  const zeros = [...first.subarray(0, 16).entries()].filter(([, byte]) => byte === 0);
+  if (encoding === undefined && zeros.length > 0)
+    throw new CliError(
+      zeros.length > 1 && new Set(zeros.map(([at]) => at % 2)).size === 1
+        ? 'the file is not UTF-8 text. If it is UTF-16, add --encoding utf-16le or utf-16be'
+        : 'the file is binary. An import reads CSV, JSON Lines and SQLite databases that are not encrypted',
+    );
   return encoding ?? 'utf-8';
 };

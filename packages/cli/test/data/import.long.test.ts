@@ -29,6 +29,7 @@ const Payment = z.object({
 });
 const Item = z
   .object({ name: z.string(), price: z.number(), at: z.date(), iso: z.iso.datetime(), tags: z.array(z.int()) })
+  .extend({ departs: z.iso.datetime({ offset: true }) })
   .partial()
   .extend({ id: z.int().positive() });
 
@@ -46,6 +47,12 @@ class Rows extends StrictMachine {
   payments = this.command(z.array(Payment), (rows) => this.#add(rows));
   items = this.command(z.array(Item), (rows) => this.#add(rows));
   pairs = this.command(z.array(Item).min(1).max(2), (rows) => this.#add(rows));
+  /** As with a deferred foreign key and a unique id. */
+  staff = this.command(z.array(z.object({ id: z.int(), boss: z.int().nullable() })), (rows) => {
+    this.#add(rows);
+    const all = new Set(this.state.rows.map(({ id }) => id));
+    if (all.size < this.state.rows.length || rows.some(({ boss }) => boss !== null && !all.has(boss))) throw new Error('no');
+  });
   anything = this.command(unchecked(), (rows) => this.#add(rows));
   reset = this.command(z.int(), (idempotencyTtlMs) => {
     this.state.rows = [];
@@ -188,12 +195,47 @@ describe('reading', () => {
     [Buffer.from('id,name\n1,\xE9a', 'latin1'), /line 2: .*--encoding/],
     ['PGCOPY\n\0', /binary dump/],
     ['PK\x03\x04', /save it as CSV/],
-    ['[{"id":1}]', /line 1: .*jq/],
+    ['[{"id":1},{"id":2}]', /line 1: .*jq/],
+    ['[\n  {\n    "id": 1\n  }\n]', /line 2: .*jq/],
+    ['[{"id":1},\n', /cut off/],
     ['\n{"id":1', /line 2: .*not valid JSON/],
-    ['{"id":1,"price":0.12345678901234567891}', /would be rounded/],
+    ['id,price\n1,0.12345678901234567891', /would be rounded/],
+    ['{"id":1,"price":12345678901234567890.10}', /would be rounded/],
+    ['Prices of 2030\n\nid;name\n1;a', /^(?!.*--ignore).*line 1: .*delete any title/],
+    ['Prices of 2030,,\nid,name,price\n1,a,2', /^(?!.*--ignore).*line 1: .*delete any title/],
+    ['Price\nid,name\n1,a', /line 2: .*If line 1 is a title/],
+    ['PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\n', /is a SQL dump/],
+    ['--\n-- PostgreSQL database dump\n--\n\nSET statement_timeout = 0;\n', /is a SQL dump/],
+    ['/*!40101 SET NAMES utf8 */;\nDROP TABLE IF EXISTS `items`;\n', /is a SQL dump/],
+    ['INSERT INTO items VALUES(1,2);\n', /is a SQL dump/],
+    [Buffer.from('377f0682002de21800001000', 'hex'), /belongs to a SQLite database/],
+    ['\x7fELF\x02\x01\x01\0\0\0\0\0', /the file is binary/],
+    [Buffer.from('id,name\n1,a', 'utf16le'), /If it is UTF-16/],
   ])('%j is refused', async (content, message) => {
     expect(await load('items', content)).toEqual(failure(message));
     expect(await ids()).toEqual([]);
+  });
+
+  test.each([
+    ['name,id\r\na,1\r\n\uFEFFname,id\r\nb,2', /line 3: .*another file/],
+    ['name,id\r\na,1\r\n\uFEFF"name","id"\r\nb,2', /line 3: .*another file/],
+    ['name\na\n\uFEFFname\nb', /line 3: .*another file/],
+    ['name,id\na,1\nID,Name\n2,b', /line 3: the header is repeated/],
+  ])('the second header in %j is no row', async (content, message) => {
+    expect(await load('anything', content)).toEqual(failure(message));
+    expect(await machine().all()).toMatchObject([{ name: 'a' }]);
+  });
+
+  test('the reals of `sqlite3 -json` are read as a call reads them', async () => {
+    const prices = ['0.98999999999999999111', '3.9599999999999999644', '1.0000000000000000159e+100'];
+    const ran = await load('items', `[${prices.map((price) => `{"id":1,"price":${price}}`).join(',\n')}]\n`, '--decimal', ',');
+    expect(ran).toMatchObject({ code: 0, err: expect.stringMatching(/column price .*nearest number/) });
+    expect((await machine().all()).map(({ price }) => price)).toEqual([0.99, 3.96, 1e100]);
+  });
+
+  test('a time keeps its offset if the schema takes one', async () => {
+    await load('items', 'id,departs\n1,2030-03-01T00:30:00+09:00\n2,2030-03-01 00:30:00+09');
+    expect((await machine().all()).map(({ departs }) => departs)).toEqual(Array(2).fill('2030-03-01T00:30:00+09:00'));
   });
 
   test('the command must take an array', async () => {
@@ -211,6 +253,15 @@ describe('continuing', () => {
     expect((await load('items', FILE)).out).toMatch(/^Imported 2 rows/);
     expect((await load('items', FILE)).out).toMatch(/^Imported 0 rows/);
     expect(await ids()).toEqual(ALL);
+  });
+
+  test.each(['5,4', 'x,4', '6,9'])('rows that need a later one are not blamed for the row %s', async (bad) => {
+    expect(await load('staff', `id,boss\n1,4\n2,4\n3,4\n4,\n5,4\n${bad}`)).toEqual(failure(/error: line 7: /));
+    expect(await ids()).toEqual(ALL);
+  });
+
+  test('a row that cannot be told from a later bad one is named with a doubt', async () => {
+    expect(await load('staff', 'id,boss\n1,3\n1,3\n3,')).toEqual(failure(/line 2: .*may be good.*lines 2 to 4/));
   });
 
   test('a changed file needs --from-line, which is safe to repeat', async () => {
