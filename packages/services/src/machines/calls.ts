@@ -15,8 +15,8 @@ import type { CommandOrder } from './commands/order.ts';
 import { checkGroup } from './derived-keys.ts';
 import { firstAnswer, idempotencyOf } from './idempotency.ts';
 import { keyRefusal, proposeLegacy } from './legacy/commands.ts';
-import { checkBesideOwn } from './new-arguments.ts';
-import { refuseJobsOnCopy } from './effects-off.ts';
+import { checkBesideOwn } from './releases/new-arguments.ts';
+import { refuseJobsOnCopy } from './commands/effects-off.ts';
 import type { CallRequest, Guard, NodeAnswer, NodeRequest, RequestOptions } from './requests.ts';
 import type { MachineEndpoint } from './endpoint.ts';
 

@@ -23,7 +23,7 @@ import { Targets } from './releases/targets.ts';
 import { TrialMarkers } from './trials/markers.ts';
 import { UpgradeTrials } from './previous/upgrade-trials.ts';
 import { ForwardedRequests } from './forwarded.ts';
-import { guardingFields } from './new-arguments.ts';
+import { guardingFields } from './releases/new-arguments.ts';
 import { Router } from './router.ts';
 import type { SharedServices } from './local-machine.ts';
 import { withForwardSpans } from './load/followed-calls.ts';

@@ -7,8 +7,8 @@ import { decodeValue } from '@gaios/codec';
 import type { Definition } from '@gaios/machine';
 import { GaiosError, printable } from '@gaios/sm-base';
 import { andThen, isThenable } from '@gaios/engine/internal';
-import type { LocalMachine } from './local-machine.ts';
-import type { CallRequest, Guard, NodeRequest } from './requests.ts';
+import type { LocalMachine } from '../local-machine.ts';
+import type { CallRequest, Guard, NodeRequest } from '../requests.ts';
 
 interface SchemaCall {
   readonly kind: Parameters<Definition['check']>[0];

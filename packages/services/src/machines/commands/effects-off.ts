@@ -4,7 +4,7 @@
  */
 
 import { GaiosError } from '@gaios/sm-base';
-import type { LocalMachine } from './local-machine.ts';
+import type { LocalMachine } from '../local-machine.ts';
 
 /** The only command by which a worker gets a job, or gets in line for one. Subclasses of the recipe keep its smId. */
 const TAKE = { smId: 99_000_002, name: 'take' };
