@@ -23,10 +23,12 @@ test.each([
     const queues = [cluster.node(1), client].map((caller) => new Queue(caller, 'mails'));
     const working = queues.map((queue) => queue.work((job) => done.push([job.body, job.attempt])));
     expect(await failureOf(queues[1].take({ timeoutMs: 5_000 }))).toMatchObject({ code: 'TIMEOUT' });
-    if (holdUpgrades)
-      expect(
-        await failureOf(client.machine(99_000_002).take({ queue: 'mails', visibilityMs: 1_000 })),
-      ).toMatchObject({ code: 'EFFECTS_OFF' });
+    const byHand = {
+      queue: 'mails',
+      visibilityMs: 1_000,
+      ...(!holdUpgrades && { ticket: 'lease/1', seen: 0 }),
+    };
+    expect(await failureOf(client.machine(99_000_002).take(byHand))).toMatchObject({ code: 'EFFECTS_OFF' });
     expect([done, await run(queues[0].counts())]).toMatchObject([[], { ready: 1, taken: 0 }]);
 
     await restart(true);

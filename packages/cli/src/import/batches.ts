@@ -118,7 +118,10 @@ export class Batches {
   async #try(batch: readonly ReadyRow[]): Promise<Refusal | undefined> {
     const filled = batch.filter(({ json }) => json !== undefined);
     const [first, last] = [filled[0]?.row.line, filled.at(-1)?.row.line];
-    if (first === undefined || last === undefined) return void batch.forEach(({ row }) => this.pass(row));
+    if (first === undefined || last === undefined) {
+      for (const { row } of batch) this.pass(row);
+      return undefined;
+    }
     const { pending } = this.progress;
     const key = pending?.key ?? `import-${randomUUID()}`;
     if (!pending) this.#save({ pending: { key, rows: batch.length, lines: [first, last] } });

@@ -60,8 +60,8 @@ const timestamp: Convert = (text, { utc, takesTime }) => {
   return `"${offsetMs === 0 ? local : new Date(ms - offsetMs).toISOString().slice(0, -5)}${fraction}Z"`;
 };
 
-const date: Convert = (text, { takesTime: _, ...options }) => {
-  const json = timestamp(text, options);
+const date: Convert = (text, options) => {
+  const json = timestamp(text, { ...options, takesTime: () => false });
   if (typeof json !== 'string') return json;
   if (/\.\d{3}0*[1-9]/.test(json)) options.warn('has microseconds, but a Date keeps only milliseconds');
   return `{"$date":${json.replace(/(\.\d{3})\d+/, '$1')}}`;

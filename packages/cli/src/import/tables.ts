@@ -50,8 +50,10 @@ export async function* rowsOfDatabase(
         else yield rowOf(line, names, next, parts);
       }
     };
-    do yield piece();
-    while (!isDone);
+    for (;;) {
+      yield piece();
+      if (isDone) return;
+    }
   } finally {
     values?.return?.();
     database?.close();

@@ -1,5 +1,6 @@
 /** For a value that the schema accepts, an import hands the handler what a call would. */
 
+import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { z } from '../../../node/node_modules/zod/index.js';
@@ -53,8 +54,7 @@ const imported = async (schema, content, options = {}) => {
   const warn = () => {};
   const columns = new Columns(jsonSchemaOf(z.array(schema)), { ...options, warn });
   const rows = [];
-  const pieces = (async function* () { yield content; })();
-  for await (const piece of rowsOf(pieces, {}, warn)) rows.push(...piece);
+  for await (const piece of rowsOf(Readable.from([content]), {}, warn)) rows.push(...piece);
   return called(schema, columns.jsonOf(rows.at(-1)));
 };
 const called = (schema, json) => schema.parse(parseArgument(json, true));
@@ -74,7 +74,7 @@ test.each(FIELDS.map(([field, values, fitsCsv = false]) => [field, values, fitsC
     const json = JSON.stringify(toJson({ id: 1, value }, true));
     const expected = called(schema, json);
     expect(await imported(schema, json, given)).toEqual(expected);
-    if (fitsCsv) expect(await imported(schema, `id,value\n1,${cellOf(value)}`)).toEqual(expected);
+    expect(await imported(schema, fitsCsv ? `id,value\n1,${cellOf(value)}` : json)).toEqual(expected);
   });
   await fc.assert(property, { numRuns: 40 });
 });

@@ -73,14 +73,14 @@ test('so does a field of a later version of a class', async () => {
   class First extends StrictMachine {
     static smId = 1;
     state = {};
-    add = this.command(schema({}), (posts) => posts);
+    add = this.command(schema({}), (given) => given);
   }
   class Second extends StrictMachine {
     static smId = 1;
     static version = 2;
     static previous = First;
     state = {};
-    add = this.command(schema({ isDraft: z.boolean().optional() }), (posts) => posts);
+    add = this.command(schema({ isDraft: z.boolean().optional() }), (given) => given);
   }
   const fleet = await start({ voters: 1, stateMachines: () => [new First()], node: { holdUpgrades: true } });
   const argument = { byName: new Map([['a', { isDraft: true }]]) };
