@@ -210,6 +210,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'sim/machine': ['ports', 'sim/checkers', 'sim/workload'],
     'sim/cluster': ['ports', 'sim/checkers', 'sim/workload', 'sim/machine'],
     'sim/faults': ['ports', 'sim/machine', 'sim/cluster'],
+    'sim/majority': ['ports', 'sim/checkers', 'sim/cluster', 'sim/faults'],
     unit: ['ports', 'sim/typed'],
     'sim/typed': ['ports', 'conformance', 'sim/checkers', 'sim/machine', 'sim/cluster'],
     sim: [
@@ -220,6 +221,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'sim/machine',
       'sim/cluster',
       'sim/faults',
+      'sim/majority',
       'sim/typed',
     ],
     '.': [

@@ -17,6 +17,8 @@ pnpm sim --runs R        runs so many seeds
   --mix membership       small clusters whose members change all the time
   --mix checkpoints      logs are cut off behind checkpoints all the time, and checkpoints shipped
   --moves                replicas leave nodes and return to them; goes with every mix and workload
+  --majority             after the faults, a bare majority must serve while the other nodes stay faulty; goes with all
+  --workload any         the seed draws one of the workloads, and whether replicas move
   --workload machine     commands, views, timers, events and effects of a Machine; also sqlite-machine
   --workload strict      handlers fail, and a Machine is upgraded through two strict versions; also sqlite-strict
   --workload messages    groups pay each other, leases run out, and backups are restored; also sqlite-messages
@@ -84,6 +86,7 @@ export const parseArguments = (args: readonly string[]): Arguments => {
       ms: { type: 'string' },
       rate: { type: 'string' },
       moves: { type: 'boolean', default: false },
+      majority: { type: 'boolean', default: false },
       once: { type: 'boolean', default: false },
       quiet: { type: 'boolean', default: false },
       'no-shrink': { type: 'boolean', default: false },
@@ -130,6 +133,7 @@ export const parseArguments = (args: readonly string[]): Arguments => {
       ...(ms === undefined ? {} : { simulatedMs: ms }),
       ...(rate === undefined ? {} : { operationsPerSecond: rate }),
       ...(values.moves ? { moves: true } : {}),
+      ...(values.majority ? { majority: true } : {}),
       ...(values['no-faults'] ? { faults: false as const } : {}),
     },
     fixedText: [
@@ -137,6 +141,7 @@ export const parseArguments = (args: readonly string[]): Arguments => {
         values[name] === undefined ? [] : [` --${name} ${values[name]}`],
       ),
       values.moves ? ' --moves' : '',
+      values.majority ? ' --majority' : '',
       values['no-faults'] ? ' --no-faults' : '',
     ].join(''),
   };

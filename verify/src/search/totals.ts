@@ -14,6 +14,10 @@ export class Totals {
   checkpointsMade = 0;
   checkpointsInstalled = 0;
   readonly faults: Partial<Record<FaultKind, number>> = {};
+  /** How the phases of a bare majority have ended. */
+  readonly majorities: Record<string, number> = {};
+  /** The longest that a majority has taken to serve, in election timeouts. */
+  slowest = 0;
   readonly failed: number[] = [];
 
   add({
@@ -27,6 +31,7 @@ export class Totals {
     checkpoints,
     configurations,
     readmissions,
+    majority,
   }: SimulationReport): void {
     this.runs++;
     this.simulatedMs += simulatedMs;
@@ -41,16 +46,22 @@ export class Totals {
     for (const [kind, count] of Object.entries(faults) as [FaultKind, number][]) {
       this.faults[kind] = (this.faults[kind] ?? 0) + count;
     }
+    if (majority !== undefined) {
+      this.majorities[majority.outcome] = (this.majorities[majority.outcome] ?? 0) + 1;
+      this.slowest = Math.max(this.slowest, majority.slowest);
+    }
     if (failure !== undefined) this.failed.push(seed);
   }
 
   summary(): string {
     const faults = Object.entries(this.faults).toSorted(([a], [b]) => (a < b ? -1 : 1));
+    const majorities = Object.entries(this.majorities).map(([outcome, count]) => `${outcome} ${count}`);
     return (
       `${this.runs} runs, ${this.failed.length} failed, ${(this.simulatedMs / 3_600_000).toFixed(2)} simulated hours, ` +
       `${this.proposals} proposals, ${this.reads} reads, ${this.changes} changes asked for, ${this.configurations} configurations, ${this.readmissions} readmissions, ` +
       `${this.checkpointsMade} checkpoints made and ${this.checkpointsInstalled} installed, faults: ` +
-      (faults.map(([kind, count]) => `${kind} ${count}`).join(', ') || 'none')
+      (faults.map(([kind, count]) => `${kind} ${count}`).join(', ') || 'none') +
+      (majorities.length === 0 ? '' : `\nbare majorities: ${majorities.join(', ')}; the slowest took ${this.slowest.toFixed(1)} election timeouts`)
     );
   }
 

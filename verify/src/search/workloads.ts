@@ -1,5 +1,6 @@
 /** What the clients of `pnpm sim` can do. */
 
+import { SeededRandom } from '@gaios/testkit';
 import { drawScenario, runScenario } from '@gaios/testkit/sim';
 import type { RunOptions, Scenario, ScenarioOptions, SimulationReport } from '@gaios/testkit/sim';
 import { drawCallersScenario, runCallers } from '../callers/workload.ts';
@@ -32,7 +33,7 @@ const twins = <Name extends string>(
     [`sqlite-${name}`]: { draw, run: run.bind(undefined, `sqlite-${name}`) },
   }) as Record<Name | `sqlite-${Name}`, Workload>;
 
-export const workloads = {
+const single = {
   kv: { draw: drawScenario, run: runScenario } as Workload,
   recipes: { draw: drawRecipesScenario, run: runRecipes },
   ...twins('callers', drawCallersScenario, runCallers),
@@ -57,5 +58,30 @@ export const workloads = {
     runReleases(name, scenario, { ...options, restore: checkRestore }),
   ),
 } satisfies Record<string, Workload>;
+
+/** The simulator's own machine gets half of the runs, since it is the fastest. Those on SQLite are the slowest. */
+const drawWorkload = (seed: number): { workload: Workload; given: Omit<ScenarioOptions, 'seed'> } => {
+  const random = new SeededRandom(seed + 4).fork();
+  const moves = random.chance(0.2) ? { moves: true } : {};
+  if (random.chance(0.5)) {
+    const mix = random.pick(['default', 'membership', 'membership', 'checkpoints'] as const);
+    return { workload: single.kv, given: { mix, ...moves } };
+  }
+  const onSqlite = random.chance(0.15);
+  const [, workload] = random.pick(
+    Object.entries<Workload>(single).filter(([name]) => name !== 'kv' && name.startsWith('sqlite-') === onSqlite),
+  );
+  return { workload, given: moves };
+};
+
+const any: Workload = {
+  draw: (options) => {
+    const { workload, given } = drawWorkload(options.seed);
+    return workload.draw({ ...given, ...options });
+  },
+  run: (scenario, options) => drawWorkload(scenario.seed).workload.run(scenario, options),
+};
+
+export const workloads = { ...single, any };
 
 export type WorkloadName = keyof typeof workloads;

@@ -12,6 +12,7 @@ import type { Clients } from './cluster/clients.ts';
 import type { Phase } from './cluster/phase.ts';
 import type { CheckpointPlan } from './workload/kv-checkpoints.ts';
 import type { SimNode } from './cluster/sim-node.ts';
+import { statusLines } from './cluster/status-lines.ts';
 import type { World } from './world.ts';
 
 interface LastProposal {
@@ -86,35 +87,12 @@ export class FinalChecks {
 
   /** Explains why the step is not complete. */
   complaint(): string {
-    const { living, watcher, operator, mover, roster } = this.#world;
-    const nodes = living.map(({ nodeId, node, isUp }) => {
-      if (!isUp || node === undefined) return `node ${nodeId} does not run`;
-      const groups = node
-        .status()
-        .groups.map(
-          ({
-            groupIdx,
-            state,
-            reason,
-            leader,
-            ballot,
-            chosenUpTo,
-            executedUpTo,
-            checksum,
-            pendingProposals,
-          }) =>
-            `  ${groupIdx}: ${state} ${reason ?? ''} leader ${leader} at ${ballot}, chosen ${chosenUpTo}, executed ${executedUpTo} ${checksum}, pending ${pendingProposals}`,
-        );
-      return `node ${nodeId}\n${groups.join('\n')}`;
-    });
+    const { watcher, operator, mover } = this.#world;
     const { size } = this.#wanted;
-    const changes = this.#groups.map(
-      (groupIdx) => `group ${groupIdx}: ${JSON.stringify(roster.configuration(groupIdx))}`,
-    );
-    changes.push(...(mover?.open ?? []).map((move) => `the move of ${move} is not done`));
+    const moves = (mover?.open ?? []).map((move) => `the move of ${move} is not done`);
     const open = `${watcher.calls.open} proposals, ${this.#clients.openReads} reads and ${operator.open} changes are open, ${size} last proposals wanted`;
     const checkpoints = this.#checkpoints === undefined ? '' : `\n${this.#checkpoints.complaint()}`;
-    return `after ${FinalChecks.limitMs} ms without faults: ${open}\n${changes.join('\n')}\n${nodes.join('\n')}${checkpoints}`;
+    return `after ${FinalChecks.limitMs} ms without faults: ${[open, ...moves, ...statusLines(this.#world)].join('\n')}${checkpoints}`;
   }
 
   /** Checks that every live replica of a member has executed the whole history, or what is due, in its present life. */

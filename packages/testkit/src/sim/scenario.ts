@@ -16,6 +16,7 @@ import {
   checkpointKinds,
   EVERY_MS,
   drawFaults,
+  faultRow,
   lostDiskKinds,
   machineKinds,
   moveKinds,
@@ -34,6 +35,8 @@ export interface Scenario extends Shape {
   readonly durable?: number;
   /** Set if machines offer checkpoints and nodes have a volume for them. */
   readonly checkpoints?: CheckpointPlan;
+  /** After the faults, only a bare majority is healed at first, and has to serve. */
+  readonly majority?: boolean;
   readonly faults: readonly Fault[];
   readonly operations: readonly PlannedOperation[];
 }
@@ -52,6 +55,8 @@ export interface ScenarioOptions extends Partial<Shape> {
    * one in six has checkpoints.
    */
   readonly mix?: Mix;
+  /** After the faults, only a bare majority is healed at first, and has to serve. Default false. */
+  readonly majority?: boolean;
 }
 
 export const mixes = ['default', 'membership', 'checkpoints'] as const;
@@ -123,7 +128,34 @@ export const drawScenario = (options: ScenarioOptions): Scenario => {
     ),
   };
   const isAllDrawn = options.faults === undefined && options.operationsPerSecond === undefined;
-  return isAllDrawn ? withQuietPeriods(random.fork(), scenario) : scenario;
+  const whole = isAllDrawn ? withQuietPeriods(random.fork(), scenario) : scenario;
+  return options.majority === true ? withMajority(random.fork(), whole, options) : whole;
+};
+
+/** The share of runs with `majority` in which a voter misses everything from some moment on, mostly also new members. */
+const ABSENT = 0.7;
+
+const withMajority = (random: SeededRandom, scenario: Scenario, options: ScenarioOptions): Scenario => {
+  const { voters, spares = 0, simulatedMs } = scenario;
+  const absence: Fault = {
+    kind: random.pick(['stop', 'partition', 'pause'] as const),
+    atMs: random.between(0, simulatedMs / 2),
+    durationMs: simulatedMs,
+    nodes: [1 + random.below(voters)],
+    amount: random.below(2),
+  };
+  const changes = Array.from({ length: random.below(4) }, (): Fault => {
+    const kind = random.pick(['changeMember', 'changeMember', 'addMember'] as const);
+    return { kind, atMs: random.between(absence.atMs, simulatedMs), ...faultRow(kind).draw(random, scenario) };
+  });
+  const isAbsent = options.faults === undefined && voters > 2 && random.chance(ABSENT);
+  return {
+    ...scenario,
+    majority: true,
+    // The operator needs machines to replace nodes with.
+    spares: options.spares ?? Math.max(2, spares),
+    faults: isAbsent ? [...scenario.faults, absence, ...changes] : scenario.faults,
+  };
 };
 
 const definedOf = ({ voters, learners, spares, groups, simulatedMs }: Partial<Shape>): Partial<Shape> => ({

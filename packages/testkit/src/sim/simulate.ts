@@ -1,6 +1,7 @@
 /**
  * Runs a cluster of real nodes in one thread, from one seed. The first phase has faults, and no check may fail. The
- * second phase has no faults, and the cluster must recover completely.
+ * second phase has no faults, and the cluster must recover completely. With `majority`, a phase between the two heals
+ * only a bare majority, which has to serve.
  */
 
 import { buildOwnRelease } from '@gaios/releases/internal';
@@ -20,6 +21,7 @@ import type { Phase } from './cluster/phase.ts';
 import { FinalChecks } from './final-checks.ts';
 import { trueClock } from './machine/clock.ts';
 import { RealFiles } from './machine/real-files.ts';
+import { MajorityPhase, type MajorityReport } from './majority/majority-phase.ts';
 import type { Outsiders } from './outsiders.ts';
 import { adviseStrict, groupsOf } from './typed/objects.ts';
 import type { MachineOptions, SimulatedClass } from './typed/options.ts';
@@ -75,6 +77,8 @@ export interface SimulateOptions<Class extends SimulatedClass = SimulatedClass> 
   readonly tuning?: Scenario['tuning'];
   /** Default: `checkpoints` with `machines`. */
   readonly mix?: Mix;
+  /** After the faults, only a bare majority is healed at first, and has to serve. Default false. */
+  readonly majority?: boolean;
   /** With false, a failed run of `machines` is not repeated to find a smaller one. */
   readonly shrink?: boolean;
 }
@@ -106,6 +110,8 @@ export interface SimulationReport {
   readonly answers: Readonly<Record<ReadLevel, number>>;
   /** Faults that took effect, by kind. */
   readonly faults: Readonly<Partial<Record<FaultKind, number>>>;
+  /** Set if a phase in which only a bare majority was healed has come to its end. */
+  readonly majority?: MajorityReport;
 }
 
 const OPERATIONS_MIN = 20;
@@ -128,7 +134,7 @@ const OPERATIONS_MIN = 20;
 export const simulate = async <Class extends SimulatedClass>(
   options: SimulateOptions<Class>,
 ): Promise<SimulationReport> => {
-  const { seed, nodes, learners, spares, simulatedMs, faults, operationsPerSecond, tuning } = options;
+  const { seed, nodes, learners, spares, simulatedMs, faults, operationsPerSecond, tuning, majority } = options;
   const series = await seriesOf(options);
   const run = (each: Scenario, given: RunOptions<Class>): Promise<SimulationReport> =>
     runSeries(each, given, series);
@@ -146,6 +152,7 @@ export const simulate = async <Class extends SimulatedClass>(
     operationsPerSecond,
     tuning,
     mix,
+    majority,
   };
   const scenario = drawScenario({ seed, ...withoutUndefined(given) });
   const isOwn = machines !== undefined || options.stateMachine !== undefined;
@@ -238,6 +245,7 @@ class Simulation {
   readonly #ends = new Set<() => void>();
   #steps = 0;
   #faulty = true;
+  #majority: MajorityReport | undefined;
 
   constructor(scenario: Scenario, options: RunOptions, { releases, outsidersOf }: SimulationParts) {
     const { seed, voters, learners, spares = 0, groups, simulatedMs, tuning } = scenario;
@@ -302,6 +310,8 @@ class Simulation {
     const startMs = this.#world.nowMs;
     try {
       await this.#underFaults();
+      if (this.#scenario.majority === true) await this.#withMajority();
+      this.#outsiders?.heal?.();
       await this.#withoutFaults();
     } catch (error) {
       watcher.fail(error);
@@ -323,6 +333,7 @@ class Simulation {
       leaderlessMs: this.#leadership.longestMs,
       answers: watcher.reads.answers,
       faults: this.#faults,
+      ...(this.#majority && { majority: this.#majority }),
     };
   }
 
@@ -364,7 +375,17 @@ class Simulation {
     this.#faulty = false;
     watcher.tell(0, 'no more faults');
     for (const end of this.#ends) end();
-    this.#outsiders?.heal?.();
+  }
+
+  async #withMajority(): Promise<void> {
+    const world = this.#world;
+    if (world.watcher.failure !== undefined) return;
+    const phase = new MajorityPhase(world, this.#scenario.seed, (planned, at) => this.#call(planned, at));
+    for (phase.goOn(); phase.report === undefined; phase.goOn()) {
+      await this.#advance(world.nowMs + world.supportMs / 4, () => false);
+      if (world.watcher.failure !== undefined) return;
+    }
+    this.#majority = phase.report;
   }
 
   async #withoutFaults(): Promise<void> {

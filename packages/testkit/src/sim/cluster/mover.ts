@@ -52,6 +52,11 @@ export class Mover {
     this.#attempt(move);
   }
 
+  /** Ends all moves. */
+  giveUp(): void {
+    for (const move of this.#moves.values()) this.#end(move, 'is given up');
+  }
+
   /** Call this repeatedly when the faults have ended. Only a move binds a learner that has left its group before. */
   finish(): void {
     const { roster, nodes, groupCount } = this.#parts;

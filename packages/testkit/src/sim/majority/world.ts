@@ -1,0 +1,13 @@
+/** The parts of the simulated world that the phase of the majority uses. */
+
+import type { Pace } from '../checkers/leadership.ts';
+import type { SimNode } from '../cluster/sim-node.ts';
+import type { Watcher } from '../cluster/watcher.ts';
+import type { FaultyWorld } from '../faults/fault.ts';
+
+export interface World extends FaultyWorld {
+  readonly nodes: readonly SimNode[];
+  readonly living: readonly SimNode[];
+  readonly watcher: Watcher;
+  readonly pace: Pace;
+}
