@@ -47,7 +47,8 @@ export class Leader {
 
   phase1(from: Speaker, chosenUpTo: number, outcome: Phase1Outcome): void {
     if (outcome === 'behind') {
-      this.stepDown('behind: must learn first');
+      // Nothing can be learned from a node that is down, such as one whose disk hangs. The other voters may be a quorum.
+      if (this.#state.alive.has(from.nodeId)) this.stepDown('behind: must learn first');
       this.#parts.learner.hear(from.nodeId, chosenUpTo);
     } else if (outcome === 'outbid') {
       this.stepDown('refused');
