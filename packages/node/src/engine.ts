@@ -53,6 +53,7 @@ export {
   type GroupWrite,
   type HostPort,
   type Identity,
+  type Introduction,
   type LinkState,
   type Logger,
   type LogLevel,

@@ -19,6 +19,7 @@ export type {
   GroupMeta,
   GroupWrite,
   Identity,
+  Introduction,
   LinkState,
   Logger,
   LogLevel,

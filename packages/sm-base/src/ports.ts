@@ -155,6 +155,14 @@ export interface PeerAddress {
   readonly address: string;
 }
 
+/** What a node tells a peer when they connect, since the peer may have missed that this node has become a member. */
+export interface Introduction {
+  /** The address that the groups have on record for the sender. */
+  readonly address: string;
+  /** Up to four groups of which both nodes are members, each with the receiver's disk there; '' if none is bound. */
+  readonly groups: readonly { readonly groupIdx: number; readonly storageId: string }[];
+}
+
 export interface TransportHandlers {
   /** Receives a payload from an authenticated peer. The receiver owns the bytes and may keep views of them. */
   onMessage(from: Identity, payload: Uint8Array, channel: Channel): void;
@@ -173,6 +181,15 @@ export interface TransportHandlers {
   refuses?(peer: Identity, commits: number): string | undefined;
   /** Whether the groups know this peer by another disk. Asked if it answers where only the options say that it is. */
   hasOtherDisk?(peer: Identity): boolean;
+  /** Returns what to send to that node with the identity, when a connection is opened. */
+  introduce?(nodeId: number): Introduction | undefined;
+  /**
+   * Whether a node may connect, in place of the list of peers. Like `refuses`, it may be called before the node is
+   * authenticated, and records nothing.
+   */
+  admits?(peer: Identity, introduction: Introduction | undefined): boolean;
+  /** A node that `admits` has accepted is authenticated. It connects only if it is among the peers after this call. */
+  onAuthenticated?(peer: Identity, introduction: Introduction | undefined): void;
 }
 
 /** Why a peer refuses a node, for programs. */

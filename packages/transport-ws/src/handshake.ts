@@ -28,6 +28,8 @@ export interface HandshakeOptions {
   readonly own: Omit<Hello, 'channel' | 'to'>;
   /** What the dialler wants. The acceptor learns it from the dialler's hello. */
   readonly target?: Pick<Hello, 'channel' | 'to'>;
+  /** Gives the `introduction` of the own hello. */
+  readonly introduce?: (to: number) => Hello['introduction'];
   readonly secret?: KeyObject | undefined;
   /** Further secrets that the acceptor takes. */
   readonly otherSecrets?: readonly KeyObject[];
@@ -69,7 +71,7 @@ export class Handshake {
     this.#options = options;
     this.role = options.own.role;
     this.#secret = options.secret ?? '';
-    if (options.target) this.#ownHello = encodeHello({ ...options.own, ...options.target });
+    if (options.target) this.#ownHello = this.#helloTo(options.target);
   }
 
   /** The dialler's hello, whose nonce both sides use as the id of the connection. Known once the hellos are. */
@@ -91,6 +93,11 @@ export class Handshake {
     return malformed('unexpected handshake message');
   }
 
+  #helloTo(target: Pick<Hello, 'channel' | 'to'>): Buffer {
+    const { own, introduce } = this.#options;
+    return encodeHello({ ...own, ...target, introduction: introduce?.(target.to) });
+  }
+
   #hello(body: Buffer): HandshakeStep {
     const peer = decodeHello(body);
     if (!peer || peer.role === this.role) return malformed('not a valid hello');
@@ -104,7 +111,7 @@ export class Handshake {
       return refuse('auth', `this side uses auth ${own.auth}, the other side uses ${peer.auth}`);
     const refusal = this.#misdirected(peer) ?? this.#options.judge(peer);
     if (refusal) return { kind: 'refuse', refusal };
-    this.#ownHello ??= encodeHello({ ...own, channel: peer.channel, to: peer.nodeId });
+    this.#ownHello ??= this.#helloTo({ channel: peer.channel, to: peer.nodeId });
     const [dialler, acceptor] = this.role === 'dialler' ? [this.#ownHello, body] : [body, this.#ownHello];
     this.#transcript = createHash('sha256')
       .update(lengthOf(dialler))

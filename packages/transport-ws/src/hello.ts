@@ -5,7 +5,7 @@
  */
 
 import { nodeIdMax } from './options.ts';
-import { parseJson, type Channel } from '@gaios/sm-base';
+import { parseJson, type Channel, type Introduction } from '@gaios/sm-base';
 
 export interface Hello {
   /** Lowest and highest supported protocol version. The highest common one is used. */
@@ -28,6 +28,8 @@ export interface Hello {
   readonly nonce: string;
   /** The dialler hears nothing on the connection with this id, and asks to replace it. Older releases ignore this. */
   readonly replaces?: string;
+  /** For a peer that may not know the sender yet. Older releases ignore this. */
+  readonly introduction?: Introduction | undefined;
 }
 
 export type Role = 'dialler' | 'acceptor';
@@ -66,6 +68,7 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
     return undefined;
   if (!integer(commits, 0, Number.MAX_SAFE_INTEGER)) return undefined;
   if (!text(session) || !idText.test(session) || !text(nonce) || !nonceText.test(nonce)) return undefined;
+  const introduction = introductionOf(fields.introduction);
   return {
     versions,
     cluster,
@@ -81,6 +84,7 @@ export function decodeHello(bytes: Uint8Array): Hello | undefined {
     auth: auth as Auth,
     nonce,
     ...(text(fields.replaces) && nonceText.test(fields.replaces) && { replaces: fields.replaces }),
+    ...(introduction && { introduction }),
   };
 }
 
@@ -94,6 +98,18 @@ function versionsOf(value: unknown): [number, number] | undefined {
   if (!Array.isArray(value) || value.length !== 2) return undefined;
   const [min, max] = value as unknown[];
   return integer(min, 1, versionMax) && integer(max, min, versionMax) ? [min, max] : undefined;
+}
+
+function introductionOf(value: unknown): Introduction | undefined {
+  const { address, groups } = (value ?? {}) as Partial<Record<keyof Introduction, unknown>>;
+  if (!text(address) || !Array.isArray(groups)) return undefined;
+  return {
+    address,
+    groups: groups.flatMap((group: unknown) => {
+      const { groupIdx, storageId } = (group ?? {}) as Record<string, unknown>;
+      return integer(groupIdx, 0, Number.MAX_SAFE_INTEGER) && text(storageId) ? { groupIdx, storageId } : [];
+    }),
+  };
 }
 
 function isChannel(value: unknown): value is Channel {

@@ -24,6 +24,8 @@ export class Peer {
   readonly nodeId: number;
   readonly consensus: Link;
   readonly bulk: Link;
+  /** Whether the last hello to this peer had an introduction. */
+  isIntroduced = false;
   readonly #parts: PeerParts;
   /** For each storageId the highest boot seen, and the process that had it. Least recently seen first. */
   readonly #boots = new Map<string, { readonly boot: number; readonly runId: string }>();

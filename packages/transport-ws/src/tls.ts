@@ -41,6 +41,12 @@ export function namesNode(certificate: X509Certificate, { nodeId, addresses }: N
   });
 }
 
+/** Whether the peer's certificate has only host names, so that it names no node without an address on record. */
+export function namesOnlyHosts(socket: Socket): boolean {
+  const raw = socket instanceof TLSSocket ? socket.getPeerCertificate()?.raw : undefined;
+  return raw !== undefined && !hasOwnUri(new X509Certificate(raw));
+}
+
 /** Why the peer's certificate is not that of `node`; undefined if it is, or if the connection does not use TLS. */
 export function whyNotNode(socket: Socket, node: NodeOnRecord): string | undefined {
   if (!(socket instanceof TLSSocket)) return undefined;

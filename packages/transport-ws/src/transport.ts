@@ -40,7 +40,7 @@ import {
 import { Peer } from './peer.ts';
 import { Renewals } from './renewals.ts';
 import { Resolver } from './resolver.ts';
-import { whyNotNode, type NodeOnRecord } from './tls.ts';
+import { namesOnlyHosts, whyNotNode, type NodeOnRecord } from './tls.ts';
 
 export interface TransportPorts {
   readonly clock: Clock;
@@ -363,13 +363,19 @@ export class WebSocketTransport implements Transport {
     return new Handshake({
       own,
       ...(dialled && { target: { to: dialled.link.peerId, channel: dialled.link.channel } }),
+      introduce: (to) => this.#introduce(to),
       ...secrets,
       authenticateFrames: secrets.secret !== undefined && !tls,
       messageBytesMax: this.#tuning.handshakeBytesMax,
       judge: (peer) => this.#judge(peer, socket) ?? (dialled && this.#judgeDialled(peer, dialled)),
       admit: (peer) => {
         const { replaces } = dialled ? own : peer;
-        return this.#peers.get(peer.nodeId)?.admit(peer, role === 'dialler', replaces) ?? this.#unknown(peer);
+        // The peers may have changed since the hello.
+        const refusal = this.#whyNotAdmitted(peer, socket);
+        if (refusal) return refusal;
+        this.#tell((handlers) => handlers.onAuthenticated?.(peer, peer.introduction));
+        const known = this.#peers.get(peer.nodeId);
+        return known ? known.admit(peer, role === 'dialler', replaces) : this.#unknown(peer);
       },
     });
   }
@@ -393,11 +399,32 @@ export class WebSocketTransport implements Transport {
       };
     }
     const reason = whyNotNode(socket, this.#onRecord(peer.nodeId));
-    return reason === undefined ? this.#unknown(peer) : { code: 'auth', reason };
+    return reason === undefined ? this.#whyNotAdmitted(peer, socket) : { code: 'auth', reason };
   }
 
-  #unknown(peer: Hello): Refusal | undefined {
-    if (this.#peers.has(peer.nodeId)) return undefined;
+  #whyNotAdmitted(peer: Hello, socket: Socket): Refusal | undefined {
+    const isPeer = this.#peers.has(peer.nodeId);
+    if (!(this.#handlers?.admits?.(peer, peer.introduction) ?? isPeer)) return this.#unknown(peer);
+    if (isPeer || !namesOnlyHosts(socket)) return undefined;
+    // The address that a node claims for itself proves nothing: the authority may have certified any host.
+    const reason = `node ${peer.nodeId} is unknown to node ${this.#self!.nodeId}, and its certificate has only hosts: add it to that node's \`nodes\``;
+    return { code: 'unknownNode', reason };
+  }
+
+  #introduce(nodeId: number): Hello['introduction'] {
+    const introduction = this.#handlers?.introduce?.(nodeId);
+    const peer = this.#peers.get(nodeId);
+    if (peer) peer.isIntroduced = introduction !== undefined;
+    return introduction;
+  }
+
+  /** A peer that has refused this node as unknown need not be waited for, once this node can say that it is a member. */
+  #redialIfIntroduced(peer: Peer): void {
+    if (peer.isIntroduced || peer.consensus.state !== 'refused' || !this.#introduce(peer.nodeId)) return;
+    for (const link of peer.links) link.dialSoon();
+  }
+
+  #unknown(peer: Hello): Refusal {
     const reason =
       this.#options.whyUnknown?.(peer) ??
       `node ${peer.nodeId} is not among the peers of node ${this.#self!.nodeId}`;
@@ -429,6 +456,7 @@ export class WebSocketTransport implements Transport {
         else if (pings) active.ping();
       }
       peer.redialIfSilent(nowMs);
+      if (pings) this.#redialIfIntroduced(peer);
       if (tls) for (const link of peer.links) this.#renewals.sweep(link, tls, nowMs);
     }
     this.#sweepLater();

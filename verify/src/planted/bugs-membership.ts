@@ -304,6 +304,27 @@ export const membershipBugs = {
       ),
     ],
   },
+  'new-members-refused': {
+    rule: 'progress',
+    does: 'a voter refuses the members that were added while it was down',
+    change: [
+      {
+        file: engine('peers/admission'),
+        find: 'return isFellow && ',
+        replace: 'return sought !== undefined && isFellow && ',
+      },
+    ],
+    // Node 5 replaces node 2 while node 3 is down.
+    detectors: [
+      scheduled(
+        [
+          { kind: 'stop', atMs: 300, durationMs: 1_200, nodes: [3], amount: 0 },
+          { kind: 'changeMember', atMs: 600, durationMs: 1_000, nodes: [1], amount: 8 },
+        ],
+        { majority: true, spares: 2, simulatedMs: 1_200, operationsPerSecond: 5 },
+      ),
+    ],
+  },
   'late-reports-ignored': {
     rule: '4',
     does: 'a leader that gathers promises again after a change ignores the reports of the new members',

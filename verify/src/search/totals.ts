@@ -61,7 +61,9 @@ export class Totals {
       `${this.proposals} proposals, ${this.reads} reads, ${this.changes} changes asked for, ${this.configurations} configurations, ${this.readmissions} readmissions, ` +
       `${this.checkpointsMade} checkpoints made and ${this.checkpointsInstalled} installed, faults: ` +
       (faults.map(([kind, count]) => `${kind} ${count}`).join(', ') || 'none') +
-      (majorities.length === 0 ? '' : `\nbare majorities: ${majorities.join(', ')}; the slowest took ${this.slowest.toFixed(1)} election timeouts`)
+      (majorities.length === 0
+        ? ''
+        : `\nbare majorities: ${majorities.join(', ')}; the slowest took ${this.slowest.toFixed(1)} election timeouts`)
     );
   }
 

@@ -69,7 +69,9 @@ const drawWorkload = (seed: number): { workload: Workload; given: Omit<ScenarioO
   }
   const onSqlite = random.chance(0.15);
   const [, workload] = random.pick(
-    Object.entries<Workload>(single).filter(([name]) => name !== 'kv' && name.startsWith('sqlite-') === onSqlite),
+    Object.entries<Workload>(single).filter(
+      ([name]) => name !== 'kv' && name.startsWith('sqlite-') === onSqlite,
+    ),
   );
   return { workload, given: moves };
 };

@@ -1,7 +1,7 @@
 /**
  * The nodes that this node communicates with: the members of all its groups according to the logs, or according to the
  * options until a log has this node as a member (docs/membership.md). A removed member is let in for a while longer, so
- * that it can learn that it was removed.
+ * that it can learn that it was removed. So is a guest, which says that it is a member (admission.ts).
  */
 
 import type { PeerAddress } from '@gaios/sm-base';
@@ -10,6 +10,9 @@ import type { NodeContext } from '../context/node-context.ts';
 
 /** Long enough to learn a log of the usual length over a link that has just come up, ms. */
 const LINGER_MS = 60_000;
+
+/** No guest is let in while this many nodes are in the book without being members. */
+const NON_MEMBERS_MAX = 32;
 
 interface Entry {
   readonly nodeId: number;
@@ -53,6 +56,17 @@ export class AddressBook implements Due {
     for (const { nodeId, address } of others) changed = this.#enter(nodeId, address) || changed;
     for (const { nodeId } of before) this.#leave(nodeId);
     if (changed) this.#changed(this.peers);
+  }
+
+  get hasRoomForGuest(): boolean {
+    return [...this.#entries.values()].filter(({ groups }) => groups === 0).length < NON_MEMBERS_MAX;
+  }
+
+  /** Adds a node for a while. It stays if a log turns out to have it as a member. */
+  addGuest({ nodeId, address }: PeerAddress): void {
+    this.#enter(nodeId, address);
+    this.#leave(nodeId);
+    this.#changed(this.peers);
   }
 
   delete(groupIdx: number): void {

@@ -5,6 +5,7 @@ import type { NodeRecord } from '@gaios/master';
 import type { Channel, Identity, PeerAddress } from '@gaios/sm-base';
 import type { NodeContext } from '../context/node-context.ts';
 import { AddressBook } from './address-book.ts';
+import { Admission, type AdmissionHost } from './admission.ts';
 import { ClientUrls } from './client-urls.ts';
 import { LeaseClock, type Moment } from './lease-clock.ts';
 import { PeerLiveness } from './liveness.ts';
@@ -14,7 +15,7 @@ import { PeerSender } from './peer-sender.ts';
 import { RollbackDetector } from './rollback-detector.ts';
 
 /** The rest of the node. */
-export interface PeersHost {
+export interface PeersHost extends AdmissionHost {
   /** Those of all groups that run here. */
   readonly configurations: readonly Configuration[];
   receive(from: Identity, payload: Uint8Array, channel: Channel): void;
@@ -42,6 +43,7 @@ export class Peers {
   readonly #node: NodeContext;
   readonly #host: PeersHost;
   readonly #addressBook: AddressBook;
+  readonly #admission: Admission;
   readonly #refusals: Refusals;
   /** The voters of all groups. Undefined: they may have changed. */
   #voters: Side | undefined;
@@ -83,7 +85,8 @@ export class Peers {
       () => this.liveness.leaseReading(),
       () => this.#moment(),
     );
-    this.#addressBook = new AddressBook(node, (peers) => this.#changed(peers));
+    this.#addressBook = new AddressBook(node, () => this.#changed());
+    this.#admission = new Admission(node, this.#addressBook, host, () => this.#changed());
     this.clientUrls = new ClientUrls(node, this.liveness, this.sender);
   }
 
@@ -121,6 +124,9 @@ export class Peers {
       commits: () => storage.commits,
       refuses: (peer, commits) => this.rollbackDetector.refuses(peer, commits),
       hasOtherDisk: (peer) => this.#hasOtherDisk(peer),
+      introduce: (nodeId) => this.#admission.introduce(nodeId),
+      admits: (peer, introduction) => this.#admission.admits(peer, introduction),
+      onAuthenticated: (peer, introduction) => this.#admission.authenticated(peer, introduction),
       onPeerDown: (nodeId, reason) => this.liveness.disconnected(nodeId, reason),
     });
   }
@@ -128,19 +134,22 @@ export class Peers {
   /** Connects to the peers, and begins the heartbeats. */
   start(): void {
     this.#started = true;
-    this.#changed(this.#addressBook.peers);
+    this.#changed();
     this.liveness.start();
   }
 
-  #changed(peers: readonly PeerAddress[]): void {
+  #changed(): void {
     if (!this.#started) return;
+    this.#admission.watch();
+    const { peers } = this.#addressBook;
+    const dialled = [...peers, ...this.#admission.sought];
     const nodeIds = peers.map(({ nodeId }) => nodeId);
     this.liveness.setPeers(nodeIds);
-    this.#refusals.setPeers(nodeIds);
+    this.#refusals.setPeers(dialled.map(({ nodeId }) => nodeId));
     this.clientUrls.setPeers(nodeIds);
     this.rollbackDetector.setPeers(nodeIds);
     try {
-      this.#node.transport.setPeers(peers);
+      this.#node.transport.setPeers(dialled);
     } catch (error) {
       // Usually the caller who proposes such an address gets an error before it is in a log. A node of an older version
       // may still have let it in.

@@ -31,6 +31,8 @@ const linkDefault: LinkBehaviour = { delayMs: [0.1, 0.5], dropRate: 0, duplicate
 
 /** How long a connection takes to come up, ms. */
 const connectMs = 1;
+/** How long a node waits before it dials a peer that does not know it again, ms. */
+const redialMs = 1_000;
 
 interface Attached {
   readonly self: Identity;
@@ -73,6 +75,8 @@ export class MemoryNetwork {
   readonly #disconnected = new Set<string>();
   /** Directions that lose everything although the connection seems up, as `from>to`. */
   readonly #blocked = new Set<string>();
+  /** Pairs that wait for `redialMs`, as `low-high`. */
+  readonly #redialling = new Set<string>();
   readonly #links = new Map<string, Partial<LinkBehaviour>>();
   #behaviour: LinkBehaviour;
   /** Number of payloads so far. */
@@ -169,8 +173,8 @@ export class MemoryNetwork {
     const nodeId = transport.self?.nodeId;
     if (nodeId === undefined || this.#attached.get(nodeId)?.transport !== transport) return;
     for (const other of this.others(nodeId)) {
-      if (this.#areAcquainted(nodeId, other)) this.#dial(nodeId, other);
-      else this.#breakConnection(nodeId, other, 'no longer a peer');
+      if (!this.#areAcquainted(nodeId, other)) this.#breakConnection(nodeId, other, 'no longer a peer');
+      this.#dial(nodeId, other);
     }
   }
 
@@ -264,6 +268,10 @@ export class MemoryNetwork {
     this.#clock.setTimer(connectMs, () => {
       const [left, right] = [this.#attached.get(Math.min(a, b)), this.#attached.get(Math.max(a, b))];
       if (!left || !right || this.#disconnected.has(pair(a, b)) || this.isUp(a, b)) return;
+      if (!left.transport.isPeer(right.self.nodeId) && !right.transport.isPeer(left.self.nodeId)) return;
+      if (!admits(left, right) || !admits(right, left)) return this.#dialLater(left, right);
+      authenticated(left, right);
+      authenticated(right, left);
       if (!this.#areAcquainted(a, b)) return;
       // Each side may refuse the other, as in a handshake. A refused node does not dial again by itself.
       const refusals = [tellRefusal(left, right), tellRefusal(right, left)];
@@ -272,6 +280,17 @@ export class MemoryNetwork {
       left.handlers.onPeerUp(right.self);
       // The first handler may have closed its transport.
       if (this.isUp(a, b)) right.handlers.onPeerUp(left.self);
+    });
+  }
+
+  /** What nodes say in a handshake may change without a call of `setPeers`. */
+  #dialLater(left: Attached, right: Attached): void {
+    const [a, b] = [left.self.nodeId, right.self.nodeId];
+    if (left.handlers.admits === undefined || this.#redialling.has(pair(a, b))) return;
+    this.#redialling.add(pair(a, b));
+    this.#clock.setTimer(redialMs, () => {
+      this.#redialling.delete(pair(a, b));
+      this.#dial(a, b);
     });
   }
 
@@ -379,6 +398,15 @@ export class MemoryTransport implements Transport {
     const progress = (bytes: number): void => void (counts.inFlightBytes += bytes);
     if (!this.#network.carry(this, to, { channel, payload, lane, progress })) counts.dropped++;
   }
+}
+
+function admits({ self, handlers, transport }: Attached, other: Attached): boolean {
+  const introduction = other.handlers.introduce?.(self.nodeId);
+  return handlers.admits?.(other.self, introduction) ?? transport.isPeer(other.self.nodeId);
+}
+
+function authenticated({ self, handlers }: Attached, other: Attached): void {
+  handlers.onAuthenticated?.(other.self, other.handlers.introduce?.(self.nodeId));
 }
 
 /** Whether a node refuses the other one. If so, the other one is told why. */

@@ -146,7 +146,11 @@ const withMajority = (random: SeededRandom, scenario: Scenario, options: Scenari
   };
   const changes = Array.from({ length: random.below(4) }, (): Fault => {
     const kind = random.pick(['changeMember', 'changeMember', 'addMember'] as const);
-    return { kind, atMs: random.between(absence.atMs, simulatedMs), ...faultRow(kind).draw(random, scenario) };
+    return {
+      kind,
+      atMs: random.between(absence.atMs, simulatedMs),
+      ...faultRow(kind).draw(random, scenario),
+    };
   });
   const isAbsent = options.faults === undefined && voters > 2 && random.chance(ABSENT);
   return {

@@ -134,7 +134,8 @@ const OPERATIONS_MIN = 20;
 export const simulate = async <Class extends SimulatedClass>(
   options: SimulateOptions<Class>,
 ): Promise<SimulationReport> => {
-  const { seed, nodes, learners, spares, simulatedMs, faults, operationsPerSecond, tuning, majority } = options;
+  const { seed, nodes, learners, spares, simulatedMs, faults, operationsPerSecond, tuning, majority } =
+    options;
   const series = await seriesOf(options);
   const run = (each: Scenario, given: RunOptions<Class>): Promise<SimulationReport> =>
     runSeries(each, given, series);

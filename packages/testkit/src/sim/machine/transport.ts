@@ -53,6 +53,11 @@ export class SimTransport implements Transport {
         process.enter(() => handlers.onPeerRefused?.(nodeId, reason, kind)),
       // Handshakes are answered at once, even if the process is paused.
       commits: () => handlers.commits?.() ?? 0,
+      introduce: (nodeId) => handlers.introduce?.(nodeId),
+      admits: (peer, introduction) => handlers.admits?.(peer, introduction) ?? true,
+      onAuthenticated: (peer, introduction) => {
+        if (!process.isDead) handlers.onAuthenticated?.(peer, introduction);
+      },
       refuses: (peer, commits) =>
         process.isDead ? undefined : (handlers.refuses?.(peer, commits) ?? warned(peer)),
     });

@@ -129,7 +129,10 @@ export class MajorityPhase {
     if (++this.#rounds > CLIENTS.countMax) return;
     const at = this.#random.pick(this.#majority);
     const [index, groupIdx] = [CLIENTS.firstIndex + this.#rounds, this.#random.below(groupCount)];
-    this.#call({ atMs: nowMs, nodeId: at.nodeId, groupIdx, index, timeoutMs: CLIENTS.timeoutMs, abortMs: 0 }, at);
+    this.#call(
+      { atMs: nowMs, nodeId: at.nodeId, groupIdx, index, timeoutMs: CLIENTS.timeoutMs, abortMs: 0 },
+      at,
+    );
   }
 
   #replace(): void {

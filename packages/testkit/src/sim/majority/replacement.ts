@@ -40,7 +40,9 @@ export class Replacement {
     roster.forgot(nodeId);
     operator.setUp(spare);
     const operation = { kind: 'addMember', nodeId, address: spare.members.at(-1)?.address ?? '' } as const;
-    this.#steps.unshift(...[...new Set([0, ...groupsOf(rest[0])])].map((groupIdx) => ({ groupIdx, operation })));
+    this.#steps.unshift(
+      ...[...new Set([0, ...groupsOf(rest[0])])].map((groupIdx) => ({ groupIdx, operation })),
+    );
   }
 
   /** What is to be done next; undefined if nothing is left. */
