@@ -112,6 +112,7 @@ test(
     const moved = { nodeId: 3, address: at(6).address };
     const three = await boot(3, { nodes: [at(1), moved, at(4), at(5)] });
     await write(three);
+    expect(peerOf(three, 4)?.state).toBe('up');
     await until('node 5 is no peer', () => peerOf(three, 5) === undefined);
   },
   LONG_MS,

@@ -34,7 +34,8 @@ const inTurns = (world: FaultyWorld, random: SeededRandom, begin: () => Undo): U
   const meanMs = world.supportMs * random.pick([0.1, 0.5, 1, 2]);
   let undo: Undo | undefined;
   const turn = (): void => {
-    undo = undo === undefined ? begin() : void undo();
+    undo?.();
+    undo = undo === undefined ? begin() : undefined;
     steps.after(meanMs * random.between(0.5, 1.5), turn);
   };
   turn();
