@@ -111,8 +111,8 @@ test.each([
 ])('if a source fails in the middle of a file, %s', async (_what, hasOther, verified) => {
   const found = await folderSource(at('data'), {});
   const [sound] = found.sources;
-  const open = async (groupIdx, id) => {
-    const opened = await sound.open(groupIdx, id);
+  const open = async (groupIdx, id, asked) => {
+    const opened = await sound.open(groupIdx, id, asked);
     const read = async function* (file) {
       for await (const piece of opened.read(file)) {
         yield piece;

@@ -204,7 +204,13 @@ describe('export', () => {
   test.each([
     ['cut off', (text) => text.slice(0, 40), 'CHECKPOINT_DAMAGED'],
     ['with a path as an id', (text) => text.replace(/"id": ".*"/, '"id": "../x"'), 'CHECKPOINT_DAMAGED'],
-    ['of a later format', (text) => text.replace('"format": 1', '"format": 2'), 'STORAGE_NEWER_FORMAT'],
+    ['of a later format', () => '{ "format": 2 }', 'STORAGE_NEWER_FORMAT'],
+    [
+      'with another time',
+      (text) => text.replace('"made": "2', '"made": "3'),
+      'backup.json of the backup is damaged',
+    ],
+    ['without a hash, as up to 0.5.0', (text) => text.replace(/,\s*"sha256": "\w+"/, ''), 'intact'],
     ['with a BOM and CRLF', (text) => `\uFEFF${text.replaceAll('\n', '\r\n')}`, 'intact'],
   ])('a list of groups %s', async (_what, change, said) => {
     await writeCheckpoint(data, { instanceId: 7, bytes: bytes('seven') });

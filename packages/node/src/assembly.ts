@@ -51,6 +51,7 @@ import {
   type ProcessWatchdog,
 } from '@gaios/services/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import { examineCheckpoint } from './examine-checkpoint.ts';
 import type { GuardedEmitter } from './guarded-emitter.ts';
 import { closePorts, openPorts } from './open-ports.ts';
 import { findReader } from './readers.ts';
@@ -227,7 +228,8 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
           released,
         ),
     });
-    this.backups = backupsOf(this.runtime, this.#node, options.backups);
+    const examine = isRealTime && options.ports?.files === undefined ? examineCheckpoint : undefined;
+    this.backups = backupsOf(this.runtime, this.#node, options.backups, examine);
     this.purges = new NodePurges(this.runtime, options.purges, async () => this.backups.schedule?.oldest());
     const adminOptions = { ...options, adminShowsValues: checked.adminShowsValues };
     this.admin = await openAdmin(this.#node, adminOptions, this.#certificate?.tls, {
@@ -235,6 +237,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       ...ports,
       checkpoints,
       checkSound: (groupIdx, instanceId) => this.runtime.checkpoints.checkSound(groupIdx, instanceId),
+      examine,
       pauseMessages: (...call) => this.runtime.services.pauseMessages(...call),
       logOf: (groupIdx) => ({
         ...readableLog(this.runtime.calls.group(groupIdx), checkpoints),

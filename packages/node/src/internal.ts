@@ -1,2 +1,4 @@
 /** `gaios/internal`: for the `gaios` command and the testkit. The package that users install does not export it. */
 export { nodeLoader } from './release-loader.ts';
+export { examineCheckpoint } from './examine-checkpoint.ts';
+export { rebuildIndexes } from '@gaios/sm-sqlite/internal';

@@ -32,12 +32,20 @@ export {
   type ListedGroup,
 } from './backups/contents.ts';
 export { backUpTo, s3Address, type Sources } from './backups/destination.ts';
+export {
+  damagedFile,
+  type Examine,
+  examinationMs,
+  type Examined,
+  TOO_OLD_TO_EXAMINE,
+} from './backups/examination.ts';
+export { examinerWith } from './backups/examiner.ts';
 export { folderWriter } from './backups/folder-writer.ts';
 export { NodeBackups } from './backups/node-backups.ts';
 export { backupsOf } from './backups/of-node.ts';
 export { ahead, directoryOf, groupsNamedBy, isLevel, oldGroup, type OldGroup } from './backups/old-group.ts';
 export { PAUSE_ANSWER_MS } from './backups/pause.ts';
-export { type BackupSource, type OpenCheckpoint, sourceGroups } from './backups/ports.ts';
+export { type BackupSource, type OpenCheckpoint, type OpenOptions, sourceGroups } from './backups/ports.ts';
 export { openSeries } from './backups/series.ts';
 export { readTar } from './backups/tar.ts';
 export { fillTarget, followed, targetPath } from './backups/target.ts';

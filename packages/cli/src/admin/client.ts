@@ -104,11 +104,18 @@ export class AdminClient {
     return (await this.#endOf(await this.#posted(path, fields, options), options)) as AnswerOf<P>;
   }
 
-  /** Like `post`, for an answer that consists of bytes. The caller reads or destroys it. */
-  async download(path: ActionPath, fields: unknown, options: PostOptions): Promise<IncomingMessage> {
-    const { signal, timeoutMs } = options;
-    const response = await this.#posted(path, fields, { signal, timeoutMs });
-    if (response.statusCode === 200) return response;
+  /**
+   * Like `post`, for an answer that consists of bytes. The caller reads or destroys it.
+   * @param options `extraMs`: how much longer the node may be silent before it begins to answer
+   */
+  async download(
+    path: ActionPath,
+    fields: unknown,
+    options: PostOptions & { readonly extraMs?: number },
+  ): Promise<IncomingMessage> {
+    const { signal, timeoutMs, extraMs = 0 } = options;
+    const response = await this.#posted(path, fields, { signal, timeoutMs: timeoutMs + extraMs });
+    if (response.statusCode === 200) return response.setTimeout(timeoutMs + GRACE_MS);
     this.#answerOf(response, await text(response));
     throw new CliError(`${this.address} answered with status ${response.statusCode}`);
   }

@@ -5,10 +5,14 @@ import { errorCodes, GaiosError, type ErrorCode } from '@gaios/sm-base';
 import { MANIFEST_BYTES_MAX } from '@gaios/checkpoint';
 import type { NodeStatus } from 'gaios';
 import {
+  examinationMs,
   PAUSE_ANSWER_MS,
   sourceGroups,
+  TOO_OLD_TO_EXAMINE,
   type BackupSource,
+  type Examined,
   type OpenCheckpoint,
+  type OpenOptions,
   type Sources,
 } from '@gaios/operations/internal';
 import { answersOf, askAll, errorsOf } from '../admin/ask.ts';
@@ -53,7 +57,15 @@ const sourceOf = (client: AdminClient, status: NodeStatus, options: AdminSourceO
     const fields = { group, ...pause, timeoutMs };
     return (await ofNode(client.post('/checkpoint/pause', fields, { signal, timeoutMs })))?.mark;
   },
-  open: (group, id) => fetchCheckpoint(client, group, id, options),
+  open: (group, id, asked) =>
+    fetchCheckpoint(client, group, id, options, asked).catch(async (error: unknown) => {
+      // Gaios 0.5.0 refuses the field.
+      if (!asked.examine || !(error instanceof GaiosError) || error.code !== 'INVALID_ARGUMENT') throw error;
+      return {
+        ...(await fetchCheckpoint(client, group, id, options)),
+        examined: { skipped: TOO_OLD_TO_EXAMINE },
+      };
+    }),
 });
 
 /** @throws GaiosError, or CliError for a mistake in the command line */
@@ -61,9 +73,14 @@ export const fetchCheckpoint = async (
   client: AdminClient,
   group: number,
   id: string,
-  options: PostOptions,
-): Promise<OpenCheckpoint> =>
-  openAnswer(await ofNode(client.download('/checkpoint/fetch', { group, id }, options)), client.address);
+  { signal, timeoutMs }: PostOptions,
+  { examine, bytes }: OpenOptions = { examine: false, bytes: 0 },
+): Promise<OpenCheckpoint> => {
+  const fields = { group, id, ...(examine && { examine }) };
+  // The node may examine the files even if it is not asked to.
+  const options = { signal, timeoutMs, extraMs: examinationMs(bytes) };
+  return openAnswer(await ofNode(client.download('/checkpoint/fetch', fields, options)), client.address);
+};
 
 /** A mistake in the command line would be the same with another node, so it stays a CliError. */
 const ofNode = <T>(call: Promise<T>): Promise<T> =>
@@ -81,8 +98,13 @@ const openAnswer = async (response: IncomingMessage, address: string): Promise<O
     const body = new Body(response, address);
     const pieces: Uint8Array[] = [];
     for await (const piece of body.take(manifestBytes(response, address))) pieces.push(piece);
+    const examined = response.headers['gaios-examined'];
     return {
       sealed: Buffer.concat(pieces),
+      examined:
+        typeof examined === 'string'
+          ? (JSON.parse(Buffer.from(examined, 'base64').toString()) as Examined)
+          : undefined,
       read: ({ size }) => body.take(size),
       close: () => void response.destroy(),
     };

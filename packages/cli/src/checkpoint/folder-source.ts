@@ -8,6 +8,7 @@ import { checkIsFile, join, machineFolder, nodeFiles as files, piecesOf } from '
 import type { ManifestFile } from '@gaios/checkpoint';
 import type { CheckpointInfo } from 'gaios';
 import type { BackupSource, OpenCheckpoint, Sources } from '@gaios/operations/internal';
+import { examine, type Workplace } from './examine.ts';
 import { findCheckpoints, findGroup, pathOf, type FoundCheckpoint } from './find.ts';
 import { meant, newest, type Selection } from './select.ts';
 
@@ -17,7 +18,11 @@ export interface FolderSource extends Sources {
 }
 
 /** @throws GaiosError CHECKPOINT_NOT_FOUND; STORAGE_IO */
-export const folderSource = async (folder: string, selection: Selection): Promise<FolderSource> => {
+export const folderSource = async (
+  folder: string,
+  selection: Selection,
+  place: Workplace,
+): Promise<FolderSource> => {
   const found = await findCheckpoints(folder);
   const selected = meant(found, selection).map(({ groupIdx }) => groupIdx);
   const given = new Map<number, FoundCheckpoint>();
@@ -41,7 +46,14 @@ export const folderSource = async (folder: string, selection: Selection): Promis
       given.set(groupIdx, checkpoint!);
       return infoOf(checkpoint!);
     },
-    open: (groupIdx) => Promise.resolve(openFound(given.get(groupIdx)!)),
+    open: async (groupIdx, _id, asked) => {
+      const checkpoint = given.get(groupIdx)!;
+      const examined =
+        asked.examine && checkpoint.problems.length === 0
+          ? await examine(checkpoint, place).catch(orDeleted(checkpoint))
+          : undefined;
+      return { ...openFound(checkpoint), examined };
+    },
   };
   const isAll = selection.groups === undefined && selection.id === undefined;
   return { sources: [source], absent, only: isAll ? undefined : selected, given };
@@ -71,7 +83,13 @@ async function* read({ folder, id }: FoundCheckpoint, file: ManifestFile): Async
       await open.close().catch(() => {});
     }
   } catch (error) {
-    if ((await files.stat(folder)) !== undefined) throw error;
-    throw new GaiosError('CHECKPOINT_NOT_FOUND', `the node deleted checkpoint ${id} in the meantime`);
+    await orDeleted({ folder, id })(error);
   }
 }
+
+const orDeleted =
+  ({ folder, id }: Pick<FoundCheckpoint, 'folder' | 'id'>) =>
+  async (error: unknown): Promise<never> => {
+    if ((await files.stat(folder)) !== undefined) throw error;
+    throw new GaiosError('CHECKPOINT_NOT_FOUND', `the node deleted checkpoint ${id} in the meantime`);
+  };

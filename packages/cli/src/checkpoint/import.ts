@@ -5,6 +5,7 @@
  */
 
 import { randomInt } from 'node:crypto';
+import { mkdtempSync } from 'node:fs';
 import { GaiosError, isSameAddress, type GroupWrite } from '@gaios/sm-base';
 import { encodeConcluded, type Member } from '@gaios/core';
 import type { TargetMember } from '@gaios/config-sm';
@@ -20,6 +21,7 @@ import {
 import { manifestCodec } from '@gaios/proto';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
 import { fillTarget, type ListedGroup, type OnBytes } from '@gaios/operations/internal';
+import { loadable, type LoadableOptions } from './examine.ts';
 import { findCheckpoints, type Found, type FoundCheckpoint } from './find.ts';
 import { incomplete, lacksOf } from './lacks.ts';
 import { newIncarnations, type NewGroup } from './new-incarnation.ts';
@@ -27,7 +29,7 @@ import { readGroup, verifiedPieces, type Progress } from './read.ts';
 import { drawing, seededDisk, seededGids } from './seed.ts';
 import { newest } from './select.ts';
 
-export interface ImportOptions {
+export interface ImportOptions extends Pick<LoadableOptions, 'onRebuilt'> {
   /** Returns the folder of the backup. `scratch` is a place for folders that are removed afterwards. */
   readonly fetch: (scratch: string) => Promise<string>;
   /** The new folder, with a data folder for each node. */
@@ -39,6 +41,8 @@ export interface ImportOptions {
   readonly partial: boolean;
   /** As in `newIncarnations`. */
   readonly keepsGids?: boolean;
+  /** The checkpoints were just made by machines in this process, and need no examination. */
+  readonly isOwn?: boolean;
   readonly signal: AbortSignal;
   readonly onBegin: (bytesTotal: number) => OnBytes;
 }
@@ -69,22 +73,30 @@ export const importCheckpoints = async (options: ImportOptions): Promise<Importe
     const scratch = join(part, '.scratch');
     await files.makeFolder(part);
     await privateFiles.makeFolder(scratch);
-    const imported = await build(await options.fetch(scratch), part, options);
+    const imported = await build(await options.fetch(scratch), part, scratch, options);
     await files.remove(scratch);
     return imported;
   });
 };
 
-const build = async (from: string, part: string, options: ImportOptions): Promise<Imported> => {
+const build = async (
+  from: string,
+  part: string,
+  scratch: string,
+  options: ImportOptions,
+): Promise<Imported> => {
   const { out, nodes, only } = options;
   const backup = await findCheckpoints(from);
-  const found = newest(backup, {});
+  const found = [...newest(backup, {})];
   const old = await Promise.all(found.map(readGroup));
   const lacks = lacksOf(
     backup,
     old.find(({ manifest }) => manifest.groupIdx === 0),
   );
   checkLacks(backup, lacks, options.partial);
+  const place = { ...options, scratch: () => mkdtempSync(join(scratch, 'copy-')) };
+  if (options.isOwn !== true)
+    for (const [at, each] of found.entries()) found[at] = await loadable(each, place);
   const lacking = lacks.filter(({ id }) => id === undefined).map(({ groupIdx }) => groupIdx);
   const listed = backup.contents?.groups ?? [];
   const drawGid = only === undefined ? () => randomInt(1, GIDS) : seededGids(only.seed, nodes, old);

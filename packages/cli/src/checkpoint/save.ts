@@ -4,6 +4,7 @@ import type { Writable } from 'node:stream';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { Command } from 'commander';
 import type { BackupResult } from 'gaios';
+import { examineCheckpoint } from 'gaios/internal';
 import { backUpTo, type Sources } from '@gaios/operations/internal';
 import { usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
@@ -15,6 +16,16 @@ export interface SaveFlags extends S3Flags {
   readonly json?: true;
   readonly to: string;
   readonly partial?: true;
+}
+
+export interface Saved extends BackupResult {
+  /** The groups whose files were only compared with their hashes. Absent if there is none. */
+  readonly unexamined?: readonly Unexamined[];
+}
+
+interface Unexamined {
+  readonly groupIdx: number;
+  readonly why: string;
 }
 
 export const withTarget = (command: Command): Command =>
@@ -33,7 +44,7 @@ export const save = async (
   doing: string,
   findSources: () => Promise<Sources>,
   adviceOnLacks = '. To back up the other groups, add --partial',
-): Promise<BackupResult> => {
+): Promise<Saved> => {
   const destination =
     flags.to === '-' ? { to: outputOf(flags, io) } : { to: flags.to, s3: s3Of(flags.to, flags, io) };
   let bar: ProgressBar | undefined;
@@ -41,8 +52,11 @@ export const save = async (
     bar?.end();
     if (!flags.json) io.err(`${printable(problem)}; trying again\n`);
   };
+  const unexamined = new Map<number, Unexamined>();
   try {
-    return await backUpTo(destination, findSources, {
+    const saved = await backUpTo(destination, findSources, {
+      examine: examineCheckpoint,
+      onUnexamined: (groupIdx, why) => unexamined.set(groupIdx, { groupIdx, why }),
       partial: flags.partial,
       signal: io.signal,
       nowMs: Date.now(),
@@ -50,6 +64,7 @@ export const save = async (
       onRetry: (groupIdx, { message }) => tellRetry(`group ${groupIdx}: ${message}`),
       onS3Retry: ({ message }) => tellRetry(message),
     });
+    return unexamined.size === 0 ? saved : { ...saved, unexamined: [...unexamined.values()] };
   } catch (error) {
     if (!(error instanceof GaiosError) || !('groups' in error.facts) || flags.partial) throw error;
     const detail = error.message + adviceOnLacks;
@@ -67,8 +82,12 @@ const outputOf = ({ json }: SaveFlags, io: CliIo): Writable => {
 };
 
 /** If the backup is on standard output, the report goes to standard error. */
-export const tellSaved = ({ to, lacks }: BackupResult, head: string, io: CliIo): void => {
-  const text = `${head}\nCopied to ${printable(to ?? 'standard output')} and verified.\n${lacksText(lacks)}`;
+export const tellSaved = ({ to, lacks, unexamined = [] }: Saved, head: string, io: CliIo): void => {
+  const checked = unexamined.length === 0 ? 'verified' : 'compared with the hashes';
+  const notes = unexamined.map(
+    ({ groupIdx, why }) => `Group ${groupIdx} was not examined: ${printable(why)}\n`,
+  );
+  const text = `${head}\nCopied to ${printable(to ?? 'standard output')} and ${checked}.\n${notes.join('')}${lacksText(lacks)}`;
   if (to === undefined) io.err(text);
   else io.out(text);
 };

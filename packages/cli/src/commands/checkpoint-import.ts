@@ -24,6 +24,7 @@ interface Flags extends FetchFlags, PointFlags {
   readonly node: readonly TargetMember[];
   readonly out: string;
   readonly partial?: true;
+  readonly rebuildIndexes?: true;
   readonly only?: string;
   readonly seed?: string;
 }
@@ -42,6 +43,10 @@ export const registerCheckpointImport: Register = (parent, io) => {
       'new or empty folder, in which a folder node-<id> is created for each node',
     )
     .option('--partial', 'accept a backup in which groups are missing; those groups start empty')
+    .option(
+      '--rebuild-indexes',
+      'if an index of a database does not match its table, build it anew from the table',
+    )
     .option(
       '--only <node>',
       'build only the folder of the node with this id or address, directly in --out; needs --seed',
@@ -76,6 +81,8 @@ const isImported = (folder: string, { nodeId, seed }: NonNullable<ImportOptions[
 
 const runImport = async (backup: string, flags: Flags, io: CliIo): Promise<void> => {
   checkPoint(flags);
+  if (flags.rebuildIndexes && flags.log !== undefined)
+    throw usageError('--rebuild-indexes cannot be combined with --log');
   const { node: nodes, json } = flags;
   const { signal } = io;
   const [out, only] = [targetPath(flags.out), onlyOf(flags)];
@@ -95,6 +102,12 @@ const runImport = async (backup: string, flags: Flags, io: CliIo): Promise<void>
     only,
     nodes,
     partial: flags.partial === true,
+    onRebuilt:
+      flags.rebuildIndexes &&
+      ((path, why) =>
+        io.err(
+          `warning: the indexes of ${path} were rebuilt (${why}). The damage may have been in the table, so check your data\n`,
+        )),
     signal,
     onBegin: (bytesTotal) => (json ? () => {} : (bar = new ProgressBar(io, 'writing', bytesTotal)).add),
   }).finally(() => bar?.end());

@@ -7,8 +7,16 @@ import { resolve } from 'node:path';
 import { Option } from 'commander';
 import type { ListedGroup } from '@gaios/operations/internal';
 import { bytesText, ProgressBar } from '../checkpoint/bar.ts';
+import { examine, type Workplace } from '../checkpoint/examine.ts';
 import { BACKUP, fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
-import { findCheckpoints, type Found, type FoundCheckpoint, type Problem } from '../checkpoint/find.ts';
+import {
+  findCheckpoints,
+  type Found,
+  type FoundCheckpoint,
+  type Problem,
+  pathOf,
+  problemOf,
+} from '../checkpoint/find.ts';
 import { folderSource, type FolderSource } from '../checkpoint/folder-source.ts';
 import { lacksOf, lacksText } from '../checkpoint/lacks.ts';
 import { readGroup, verify } from '../checkpoint/read.ts';
@@ -56,7 +64,7 @@ export const registerCheckpoint: Register = (parent, io) => {
   const check = checkpoint
     .command('verify')
     .description(
-      'compare all files with their hashes; exit code 1 if any is damaged, or if a group is missing from a backup',
+      'compare all files with their hashes, and check that they can be loaded; exit code 1 if any is damaged, or if a group is missing from a backup',
     )
     .option('--partial', 'accept a backup in which groups are missing')
     .addOption(groupOption('only this group'))
@@ -106,10 +114,10 @@ const withFound = (
   given: string,
   flags: Flags,
   io: CliIo,
-  show: (found: Found, flags: Flags, io: CliIo) => Promise<void>,
+  show: (found: Found, flags: Flags, io: CliIo, scratch: () => string) => Promise<void>,
 ): Promise<void> =>
   withScratch(async (scratch) =>
-    show(await findCheckpoints(await fetchBackup(given, flags, io, scratch)), flags, io),
+    show(await findCheckpoints(await fetchBackup(given, flags, io, scratch)), flags, io, scratch),
   );
 
 const showList = async (found: Found, flags: Flags, io: CliIo): Promise<void> => {
@@ -158,7 +166,18 @@ const stateText = ({ problems: [problem], differs }: FoundCheckpoint): string =>
 
 const problemText = ({ path, why }: Problem): string => `${path}: ${why}`;
 
-const showVerified = async (found: Found, flags: Flags, io: CliIo): Promise<void> => {
+/** For a checkpoint whose files match their hashes. */
+const loadProblems = async (checkpoint: FoundCheckpoint, place: Workplace, io: CliIo): Promise<Problem[]> => {
+  const { damage, skipped } = await examine(checkpoint, place);
+  if (skipped !== undefined) io.err(`warning: group ${checkpoint.groupIdx} was not examined: ${skipped}\n`);
+  if (damage !== undefined) return [{ code: 'CHECKPOINT_DAMAGED', ...damage }];
+  return readGroup(checkpoint).then(
+    () => [],
+    (error: unknown) => [problemOf(pathOf(checkpoint.manifest.files[0]!), error)],
+  );
+};
+
+const showVerified = async (found: Found, flags: Flags, io: CliIo, scratch: () => string): Promise<void> => {
   const broken = found.unusable.filter(inGroups(flags)).filter(({ state }) => state === 'damaged');
   const chosen = chosenOf(found, flags, broken.length > 0);
   const bytesTotal = chosen.reduce((sum, { manifest }) => sum + manifest.bytesTotal, 0);
@@ -167,7 +186,9 @@ const showVerified = async (found: Found, flags: Flags, io: CliIo): Promise<void
   const verified: { readonly checkpoint: FoundCheckpoint; readonly problems: readonly Problem[] }[] = [];
   try {
     for (const checkpoint of chosen) {
-      const problems = await verify(checkpoint, { onBytes, signal: io.signal });
+      const { signal } = io;
+      const changed = await verify(checkpoint, { onBytes, signal });
+      const problems = changed.length > 0 ? changed : await loadProblems(checkpoint, { scratch, signal }, io);
       verified.push({ checkpoint, problems });
     }
   } finally {
@@ -201,9 +222,11 @@ const chosenOf = (found: Found, flags: Flags, isBroken: boolean): readonly Found
 
 const runExport = async (folder: string, flags: ExportFlags, io: CliIo): Promise<void> => {
   let source: FolderSource | undefined;
-  const find = async (): Promise<FolderSource> =>
-    (source = await folderSource(resolve(folder), selectionOf(flags)));
-  const saved = await save(flags, io, 'copying', find);
+  const saved = await withScratch((scratch) => {
+    const find = async (): Promise<FolderSource> =>
+      (source = await folderSource(resolve(folder), selectionOf(flags), { scratch, signal: io.signal }));
+    return save(flags, io, 'copying', find);
+  });
   const exported = saved.checkpoints.map((each) => source!.given.get(each.groupIdx)!);
   if (flags.json) return io.out(jsonLine({ ...saved, checkpoints: exported.map(rowOf) }));
   // Show the times, because a node that lags or was down has older checkpoints than the others.

@@ -56,6 +56,7 @@ export class DevData {
       nodes: nodes.map(({ nodeId, peer }) => ({ nodeId, address: peer, role: 'voter' })),
       partial: true,
       keepsGids: true,
+      isOwn: true,
       signal: NEVER,
       onBegin: () => () => {},
     });

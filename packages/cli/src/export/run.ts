@@ -8,6 +8,7 @@ import { askFirst } from '../admin/ask.ts';
 import { longCall, type LongFlags } from '../admin/long-call.ts';
 import { clientsOf } from '../admin/options.ts';
 import { adminSources } from '../checkpoint/admin-source.ts';
+import { loadable } from '../checkpoint/examine.ts';
 import { fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
 import { findCheckpoints, type FoundCheckpoint } from '../checkpoint/find.ts';
 import { save } from '../checkpoint/save.ts';
@@ -50,6 +51,7 @@ export const exportMachine = async (
     const [folder, files] = [scratch(), []] as [string, { groupIdx: number; format: string; path: string }[]];
     for (const checkpoint of await checkpointsOf(backup, smId, flags)) {
       const { groupIdx } = checkpoint;
+      if (from !== undefined) await loadable(only(checkpoint, smId), { scratch, signal: io.signal });
       const format = await writePlain(checkpoint, smId, folder, {
         isOurs: from === undefined,
         signal: io.signal,
@@ -75,6 +77,12 @@ export const exportMachine = async (
   } finally {
     if (root !== undefined) rmSync(root, { recursive: true, force: true });
   }
+};
+
+/** Damage to another machine's file does not concern this export. */
+const only = (checkpoint: FoundCheckpoint, smId: number): FoundCheckpoint => {
+  const files = checkpoint.manifest.files.filter((each) => each.smId === smId);
+  return { ...checkpoint, problems: [], manifest: { ...checkpoint.manifest, files } };
 };
 
 /** SQLite would apply the journal of an earlier database to the new one. */

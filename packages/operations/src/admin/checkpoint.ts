@@ -37,27 +37,35 @@ export const checkpointRoutes = {
 
   /**
    * Sends the sealed manifest, and then the files in its order. It is one answer, so that the checkpoint is pinned for
-   * exactly as long as the connection lasts, and the client never names a file.
+   * exactly as long as the connection lasts, and the client never names a file. With `examine`, a header has
+   * what the node has found in the files.
    */
   '/checkpoint/fetch': post(
     'a download',
-    ['group', 'id'],
-    async ({ checkpoints: store, checkSound, fields }) => {
+    ['group', 'id', 'examine'],
+    async ({ checkpoints: store, checkSound, examine, fields, signal }) => {
       const groupIdx = requiredGroup(fields);
       const { id } = fields;
       if (typeof id !== 'string' || !isCheckpointId(id)) throw invalid('id is not a valid checkpoint id');
+      const { examine: examines = false } = fields;
+      if (typeof examines !== 'boolean') throw invalid('examine must be true or false');
       const facts = { groupIdx, id };
       if (store === undefined)
         throw new GaiosError('CHECKPOINT_NOT_OFFERED', 'this node keeps no checkpoints', { facts });
       const pin = store.pin(groupIdx, id);
-      const { sealed, manifest } = pin.checkpoint;
-      await checkSound(groupIdx, manifest.instanceId).catch((error: unknown) => {
-        pin.release();
-        throw error;
-      });
+      const { folder, sealed, manifest } = pin.checkpoint;
+      const examined = await checkSound(groupIdx, manifest.instanceId)
+        .then(() => (examines ? examine?.(folder, manifest, signal) : undefined))
+        .catch((error: unknown) => {
+          pin.release();
+          throw error;
+        });
       return new Download({
         bytes: sealed.length + manifest.bytesTotal,
-        headers: { 'gaios-manifest-bytes': sealed.length },
+        headers: {
+          'gaios-manifest-bytes': sealed.length,
+          ...(examined && { 'gaios-examined': Buffer.from(JSON.stringify(examined)).toString('base64') }),
+        },
         pieces: contentOf(store, pin.checkpoint),
         release: () => pin.release(),
       });

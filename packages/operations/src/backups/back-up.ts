@@ -1,5 +1,5 @@
 /**
- * Makes a backup: copies the checkpoints of a cut, compares each file with its hash, and lists the groups.
+ * Makes a backup: copies the checkpoints of a cut, compares each file with its hash, examines it, and lists the groups.
  *
  * The manifests follow all files, and that of group 0 ends the backup. So no release takes the remains of an interrupted
  * backup for a whole one, and a checkpoint that was copied in vain has no manifest.
@@ -25,6 +25,7 @@ import { formatDate } from '@gaios/engine/internal';
 import type { BackupResult } from '../api/backup-types.ts';
 import { CONTENTS_NAME, encodeContents } from './contents.ts';
 import { Cut, type Chosen, type CutGroup, type CutOptions } from './cut.ts';
+import type { Examine } from './examination.ts';
 import { ahead, directoryOf, groupsNamedBy, isLevel, oldGroup, type OldGroup } from './old-group.ts';
 import type { BackupWriter, OpenCheckpoint } from './ports.ts';
 
@@ -35,13 +36,16 @@ export interface BackUpOptions extends CutOptions {
   /** The time on the wall clock, ms since 1970. */
   readonly nowMs: number;
   readonly onBegin?: (bytesTotal: number) => OnBytes;
+  /** Undefined: the files are only compared with their hashes. */
+  readonly examine?: Examine | undefined;
+  readonly onUnexamined?: (groupIdx: number, why: string) => void;
 }
 
 /** @throws GaiosError CHECKPOINT_INCOMPLETE, the last error of a group's sources, and what `writer` throws */
 export const backUp = async (options: BackUpOptions, writer: BackupWriter): Promise<BackupResult> => {
   const cut = await Cut.make(options);
   const bytesTotal = cut.groups.reduce((sum, { chosen }) => sum + (chosen?.bytes ?? 0), 0);
-  const copier = new Copier(cut, writer, options.signal, options.onBegin?.(bytesTotal));
+  const copier = new Copier(cut, writer, options, options.onBegin?.(bytesTotal));
   const manifests = await copier.copyAll();
   for (const [groupIdx, identified] of manifests) if (groupIdx !== 0) await putManifest(writer, identified);
   const groups = cut.groups.map(({ groupIdx, kind, chosen, problem }) => ({
@@ -93,15 +97,17 @@ const fromSource = async <T>(act: () => T | Promise<T>): Promise<T> => {
 class Copier {
   readonly #cut: Cut;
   readonly #writer: BackupWriter;
+  readonly #options: BackUpOptions;
   readonly #signal: AbortSignal;
   readonly #onBytes: OnBytes | undefined;
   /** Of all copies that count. */
   #bytes = 0;
 
-  constructor(cut: Cut, writer: BackupWriter, signal: AbortSignal, onBytes: OnBytes | undefined) {
+  constructor(cut: Cut, writer: BackupWriter, options: BackUpOptions, onBytes: OnBytes | undefined) {
     this.#cut = cut;
     this.#writer = writer;
-    this.#signal = signal;
+    this.#options = options;
+    this.#signal = options.signal;
     this.#onBytes = onBytes;
   }
 
@@ -157,7 +163,9 @@ class Copier {
     directory: DirectoryState['entries'] | undefined,
   ): Promise<Copied | undefined> {
     const { groupIdx } = cutGroup;
-    const open = await fromSource(() => chosen.source.open(groupIdx, chosen.id));
+    const [{ examine, onUnexamined }, { root }] = [this.#options, this.#writer];
+    const asked = { bytes: chosen.bytes, examine: examine !== undefined && root === undefined };
+    const open = await fromSource(() => chosen.source.open(groupIdx, chosen.id, asked));
     try {
       const identified = await fromSource(() => identify(groupIdx, chosen, open.sealed));
       const { manifest } = identified;
@@ -168,7 +176,12 @@ class Copier {
         const kept = file.smId === FRAMEWORK_SM_ID ? framework : undefined;
         await this.#writer.put(path, file.size, this.#verified(open, chosen, file, kept));
       }
+      const copy = root && join(root, String(groupIdx), chosen.id);
+      const { damage, skipped } =
+        (copy ? await examine?.(copy, manifest, this.#signal) : open.examined) ?? {};
+      if (skipped !== undefined) onUnexamined?.(groupIdx, skipped);
       return await fromSource(() => {
+        if (damage !== undefined) throw damaged(chosen, `${damage.path} cannot be loaded: ${damage.why}`);
         const group = oldGroup(manifest, Buffer.concat(framework));
         return { identified, group, directory: directoryOf(group) };
       });

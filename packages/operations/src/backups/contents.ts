@@ -1,11 +1,13 @@
 /**
  * `backup.json`, in which a backup lists its groups (docs/backups.md). The backups of 0.1.0 and 0.2.0 have no such file,
- * and these releases ignore it.
+ * and these releases ignore it. Its `sha256` is that of the other fields as compact JSON. Releases before 0.6.0 ignore
+ * that field, and write none.
  */
 
+import { createHash } from 'node:crypto';
 import { isCheckpointId } from '@gaios/checkpoint';
 import { GaiosError } from '@gaios/sm-base';
-import { GROUP_MAX } from '@gaios/engine/internal';
+import { GROUP_MAX, parseDate } from '@gaios/engine/internal';
 
 export const CONTENTS_NAME = 'backup.json';
 /** Room for a problem of each group. */
@@ -28,12 +30,18 @@ export interface Contents {
   readonly groups: readonly ListedGroup[];
 }
 
-export const encodeContents = ({ made, groups }: Contents): Uint8Array =>
-  new TextEncoder().encode(`${JSON.stringify({ format: FORMAT, made, groups }, undefined, 2)}\n`);
+export const encodeContents = ({ made, groups }: Contents): Uint8Array => {
+  const fields = { format: FORMAT, made, groups };
+  return new TextEncoder().encode(`${JSON.stringify({ ...fields, sha256: hashOf(fields) }, undefined, 2)}\n`);
+};
+
+const hashOf = (fields: object): string => createHash('sha256').update(JSON.stringify(fields)).digest('hex');
 
 /** @throws GaiosError CHECKPOINT_DAMAGED, STORAGE_NEWER_FORMAT */
 export const decodeContents = (bytes: Uint8Array): Contents => {
-  const { format, made, groups } = parse(bytes) ?? {};
+  const { sha256, ...fields } = parse(bytes) ?? {};
+  const { format, made, groups, ...others } = fields;
+  if (sha256 !== undefined && sha256 !== hashOf(fields)) throw damaged('it does not match its hash');
   if (typeof format === 'number' && format > FORMAT) {
     const detail = 'the backup was made by a newer version of Gaios: use that version to restore it';
     throw new GaiosError('STORAGE_NEWER_FORMAT', detail, { facts: { format, formatKnown: FORMAT } });
@@ -42,12 +50,27 @@ export const decodeContents = (bytes: Uint8Array): Contents => {
     throw damaged('it is not a list of groups');
   const bad = groups.findIndex((group) => !isListedGroup(group));
   if (bad >= 0) throw damaged(`entry ${bad + 1} of its groups is invalid`);
-  return { made, groups: groups as ListedGroup[] };
+  const contents = { made, groups: groups as ListedGroup[] };
+  // The name of the hash may itself be what is damaged.
+  if (sha256 === undefined && (Object.keys(others).length > 0 || !isAsWritten(contents)))
+    throw damaged('it has a field that is unknown or invalid');
+  return contents;
 };
+
+const isAsWritten = ({ made, groups }: Contents): boolean =>
+  !Number.isNaN(parseDate(made)) &&
+  groups.every(
+    (group, at) =>
+      group.groupIdx > (groups[at - 1]?.groupIdx ?? -1) &&
+      Object.keys(group).every((key) => ['groupIdx', 'kind', 'id', 'problem'].includes(key)),
+  );
 
 const parse = (bytes: Uint8Array): Readonly<Record<string, unknown>> | null => {
   try {
-    return JSON.parse(new TextDecoder().decode(bytes)) as Record<string, unknown> | null;
+    return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes)) as Record<
+      string,
+      unknown
+    > | null;
   } catch {
     throw damaged('it is not valid JSON in UTF-8');
   }
@@ -62,4 +85,7 @@ const isListedGroup = (value: unknown): boolean => {
 };
 
 const damaged = (why: string): GaiosError =>
-  new GaiosError('CHECKPOINT_DAMAGED', `${CONTENTS_NAME} of the backup is damaged: ${why}. Copy it again`);
+  new GaiosError(
+    'CHECKPOINT_DAMAGED',
+    `${CONTENTS_NAME} of the backup is damaged: ${why}. Copy it again. If there is no other copy, move the file away: a backup that has all groups can be restored without it`,
+  );

@@ -5,6 +5,7 @@ import type { BackupWriter } from './ports.ts';
 import { fillTarget } from './target.ts';
 
 export const folderWriter = (root: string): BackupWriter => ({
+  root,
   put: async (name, _size, pieces) => {
     const path = join(root, name);
     await makeDurableFolder(privateFiles, parentOf(path));

@@ -16,6 +16,7 @@ import { BACKUP_DEFAULTS, backupViolations } from '../api/backup-options.ts';
 import type { BackupAnswer, BackupRequest } from './requests.ts';
 import type { BackupEvents, BackupOptions, BackupResult, BackupSchedule } from '../api/backup-types.ts';
 import { backUpTo, type Sources } from './destination.ts';
+import { examinationMs, TOO_OLD_TO_EXAMINE } from './examination.ts';
 import { BackupResponder, type BackupResponderParts } from './responder.ts';
 import { PAUSE_ANSWER_MS } from './pause.ts';
 import type { BackupSource } from './ports.ts';
@@ -132,6 +133,12 @@ export class NodeBackups {
           total = bytesTotal;
           return (bytes) => void (done += bytes);
         },
+        examine: this.#parts.examine,
+        onUnexamined: (groupIdx, reason) =>
+          this.#parts.telemetry.log('warn', 'the backup has a checkpoint that was not examined', {
+            groupIdx,
+            reason,
+          }),
         clock: this.#parts.clock,
         onS3Retry: this.#onS3Retry,
       });
@@ -202,8 +209,7 @@ export class NodeBackups {
         if (!making.includes(groupIdx)) return within(PEER_MS);
       }
     };
-    const bytesOf = async (request: BackupRequest): Promise<Uint8Array> => {
-      const { bytes } = await ask(request);
+    const bytesOf = ({ bytes }: BackupAnswer): Uint8Array => {
       if (bytes !== undefined && bytes.length > 0) return bytes;
       throw new GaiosError('CHECKPOINT_FAILED', `node ${nodeId} did not answer with a checkpoint`);
     };
@@ -213,15 +219,16 @@ export class NodeBackups {
       checkpoint: async (groupIdx) => (await make(groupIdx)).made!,
       pause: async (groupIdx, pause) =>
         (await ask({ step: 'pause', groupIdx, ...pause }, PAUSE_ANSWER_MS)).mark,
-      open: async (groupIdx, id) => {
-        const sealed = await bytesOf({ step: 'open', groupIdx, id });
+      open: async (groupIdx, id, { examine, bytes: total }) => {
+        const opened = await ask({ step: 'open', groupIdx, id, examine }, ANSWER_MS + examinationMs(total));
         let file = -1;
         return {
-          sealed,
+          sealed: bytesOf(opened),
+          examined: examine ? (opened.examined ?? { skipped: TOO_OLD_TO_EXAMINE }) : undefined,
           async *read({ size }) {
             file++;
             for (let offset = 0; offset < size;) {
-              const bytes = (await bytesOf({ step: 'read', groupIdx, id, file, offset })).subarray(
+              const bytes = bytesOf(await ask({ step: 'read', groupIdx, id, file, offset })).subarray(
                 0,
                 size - offset,
               );

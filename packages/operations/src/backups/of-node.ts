@@ -10,6 +10,7 @@ export const backupsOf = (
   { node, calls, checkpoints, liveness, services }: Runtime<MachineServices>,
   source: Pick<NodeBackupsParts, 'status' | 'checkpoint'>,
   schedule: BackupSchedule | undefined,
+  examine: NodeBackupsParts['examine'],
 ): NodeBackups => {
   const parts: NodeBackupsParts = {
     nodeId: node.nodeId,
@@ -17,6 +18,7 @@ export const backupsOf = (
     telemetry: node.telemetry,
     longOperations: node.longOperations,
     checkpoints,
+    examine,
     status: () => source.status(),
     checkpoint: (groupIdx, options) => source.checkpoint(groupIdx, options),
     pauseMessages: (...call) => services.pauseMessages(...call),

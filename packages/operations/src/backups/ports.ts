@@ -3,6 +3,7 @@
 import type { ManifestFile } from '@gaios/checkpoint';
 import type { MessagePause } from '@gaios/services/internal';
 import type { CheckpointInfo } from '@gaios/engine/internal';
+import type { Examined } from './examination.ts';
 import type { SourceGroup } from './requests.ts';
 import type { NodeStatus } from '../api/node-types.ts';
 
@@ -26,12 +27,20 @@ export interface BackupSource {
   checkpoint(groupIdx: number): Promise<CheckpointInfo>;
   /** Only a node has it. Resolves with a mark, which stays the same for as long as the group takes no message. */
   pause?(groupIdx: number, pause: MessagePause): Promise<string | undefined>;
-  open(groupIdx: number, id: string): Promise<OpenCheckpoint>;
+  open(groupIdx: number, id: string, options: OpenOptions): Promise<OpenCheckpoint>;
 }
 
-/** Nothing in it has been verified. */
+export interface OpenOptions {
+  readonly bytes: number;
+  /** The copy cannot be examined, so the source is to examine the original. */
+  readonly examine: boolean;
+}
+
+/** Its files have not been compared with their hashes. */
 export interface OpenCheckpoint {
   readonly sealed: Uint8Array;
+  /** If that was asked for. */
+  readonly examined?: Examined | undefined;
   /** Call once for each file, in the order of the manifest. A piece is valid until the next one is requested. */
   read(file: ManifestFile): AsyncIterable<Uint8Array>;
   close(): void;
@@ -39,6 +48,8 @@ export interface OpenCheckpoint {
 
 /** Paths are relative to the backup. */
 export interface BackupWriter {
+  /** Where the files can be read once they are put. A stream has no such place. */
+  readonly root?: string;
   /** Passes on what `pieces` throws, and can go on with another file afterwards. */
   put(path: string, size: number, pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<void>;
   /** The files that were put into this folder are of no use. */

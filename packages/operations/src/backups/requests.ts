@@ -2,6 +2,7 @@
 
 import type { CheckpointInfo } from '@gaios/engine/internal';
 import type { GroupStatus, MachineServices } from '@gaios/services/internal';
+import type { Examined } from './examination.ts';
 
 /** Names these requests between nodes. */
 export const BACKUP_TOPIC = 'backup';
@@ -14,6 +15,8 @@ export interface BackupRequest {
   readonly forMs?: number;
   /** For `make`: the limit on the time without progress, in place of the request's own. Ignored before 0.5.0. */
   readonly idleMs?: number;
+  /** For `open`. Ignored before 0.6.0. */
+  readonly examine?: boolean;
   /** For `read`: the index of a file in the manifest, and the position in it. */
   readonly file?: number;
   readonly offset?: number;
@@ -42,6 +45,8 @@ export interface BackupAnswer {
   /** For `groups`: those with a `make` that is still within its limit. Absent before 0.5.0. */
   readonly making?: readonly number[];
   readonly made?: CheckpointInfo;
+  /** For `open` with `examine`. Absent before 0.6.0. */
+  readonly examined?: Examined;
   /** For `open`, the sealed manifest. For `read`, at least one byte. */
   readonly bytes?: Uint8Array;
 }

@@ -5,6 +5,7 @@ import { GaiosError, type Clock, type Timer } from '@gaios/sm-base';
 import { BY_PROGRESS, type CheckpointInfo, type CheckpointOptions } from '@gaios/engine/internal';
 import type { BackupAnswer, BackupRequest, PauseMessages } from './requests.ts';
 import type { NodeStatus } from '../api/node-types.ts';
+import type { Examine } from './examination.ts';
 import { sourceGroups } from './ports.ts';
 
 export interface BackupResponderParts {
@@ -12,6 +13,8 @@ export interface BackupResponderParts {
   readonly status: () => NodeStatus;
   readonly checkpoint: (groupIdx: number, options: CheckpointOptions) => Promise<CheckpointInfo>;
   readonly pauseMessages: PauseMessages;
+  /** Undefined if the checkpoints are not in real files. */
+  readonly examine: Examine | undefined;
   /** `store` throws if this node keeps no checkpoints; `checkSound` rejects if its state differs. */
   readonly checkpoints: {
     readonly store: CheckpointStore;
@@ -46,11 +49,8 @@ export class BackupResponder {
       this.#release(`${groupIdx}/${id}`);
       return {};
     }
+    if (step === 'open') return this.#open(groupIdx, id, request.examine === true, signal);
     const stored = this.#pin(groupIdx, id).checkpoint;
-    if (step === 'open') {
-      await checkpoints.checkSound(groupIdx, stored.manifest.instanceId);
-      return { bytes: stored.sealed };
-    }
     const wanted = stored.manifest.files[file];
     if (step !== 'read' || wanted === undefined || !(offset >= 0 && offset < wanted.size))
       throw new GaiosError('INVALID_ARGUMENT', 'the node does not understand the request for a backup');
@@ -61,6 +61,21 @@ export class BackupResponder {
 
   close(): void {
     for (const key of this.#pins.keys()) this.#release(key);
+  }
+
+  async #open(groupIdx: number, id: string, examines: boolean, signal?: AbortSignal): Promise<BackupAnswer> {
+    const { checkpoints, examine } = this.#parts;
+    // This pin has no time limit, since the checks may take long.
+    const pin = checkpoints.store.pin(groupIdx, id);
+    try {
+      const { folder, manifest, sealed } = pin.checkpoint;
+      await checkpoints.checkSound(groupIdx, manifest.instanceId);
+      const examined = examines ? await examine?.(folder, manifest, signal) : undefined;
+      this.#pin(groupIdx, id);
+      return { bytes: sealed, examined: examined ?? {} };
+    } finally {
+      pin.release();
+    }
   }
 
   #make(request: BackupRequest, timeoutMs: number, signal?: AbortSignal): Promise<CheckpointInfo> {

@@ -10,6 +10,9 @@
 
 import { TOKEN } from '../sql/tokens.ts';
 
+/** The one function that a node adds to SQLite's (deferred-keys.ts). Those that it replaces give the same results. */
+export const OWN_FUNCTIONS = "database.function('gaios_parent', { deterministic: true }, (_id) => null);";
+
 const HELPERS = String.raw`
   const quote = (name) => '"' + name.replaceAll('"', '""') + '"';
   const all = (sql, ...parameters) => database.prepare(sql).all(...parameters);
@@ -99,12 +102,15 @@ const CHECK_VIRTUAL_TABLES = String.raw`
     return false;
   };`;
 
-/** Returns `ok` or the damage. An error means damage, too, unless it is one of the disk. */
+/**
+ * Returns `ok` or the damage. An error means damage, too, unless it is one of the disk. `argument`, if there is one,
+ * lists what the row of `gaios_machine` must contain.
+ */
 export const EXAMINATION = String.raw`${HELPERS}${COMPARE_INDEXES}${CHECK_VIRTUAL_TABLES}
   const withModules = open();
   // Empty modules take the place of SQLite's, so that the check of the whole file passes over virtual tables.
   for (const name of MODULES) database.table(name, () => ({ columns: ['unused'], *rows() {} }));
-  database.function('gaios_parent', { deterministic: true }, (_id) => null);
+  ${OWN_FUNCTIONS}
   database.pragma('ignore_check_constraints = on');
   const checkEachTable = () => {
     for (const table of database.pragma('main.table_list').filter(({ type }) => type === 'table' || type === 'shadow')) {
@@ -114,4 +120,8 @@ export const EXAMINATION = String.raw`${HELPERS}${COMPARE_INDEXES}${CHECK_VIRTUA
     }
     return false;
   };
-  return (check(2 ** 31 - 1, Infinity) ?? checkEachTable()) || checkVirtualTables() || 'ok';`;
+  const checkOwnRow = () => {
+    const found = argument && database.prepare('SELECT format, group_idx, sm_id, complete_up_to FROM gaios_machine').raw().all().join();
+    return found !== argument && 'its format, group, machine and instance are ' + found + ' instead of ' + argument;
+  };
+  return (check(2 ** 31 - 1, Infinity) ?? checkEachTable()) || checkVirtualTables() || checkOwnRow() || 'ok';`;

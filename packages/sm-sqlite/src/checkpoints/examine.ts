@@ -1,14 +1,14 @@
 /** Looks for damage in the pages and indexes of a database that nobody writes, such as that of a checkpoint. */
 
 import { open } from 'node:fs/promises';
-import { printable } from '@gaios/sm-base';
+import { GaiosError, printable } from '@gaios/sm-base';
 
 import { toGaiosError } from '../base/errors.ts';
 import { PAGE_BYTES } from '../base/settings.ts';
 import { verifyTwice, type Verdict } from '../database/damage.ts';
-import { APPLICATION_ID } from '../database/schema.ts';
-import { readInThread } from '../database/thread.ts';
-import { EXAMINATION } from './examination.ts';
+import { APPLICATION_ID, FORMAT } from '../database/schema.ts';
+import { inThread, readInThread } from '../database/thread.ts';
+import { EXAMINATION, OWN_FUNCTIONS } from './examination.ts';
 
 /** With these errors, SQLite could not look. Any other one comes from what is in the file. */
 const COULD_NOT_LOOK =
@@ -16,20 +16,52 @@ const COULD_NOT_LOOK =
 
 const DESCRIPTION_LENGTH_MAX = 200;
 
+export interface ExamineOptions {
+  /** What a load will demand of the database. */
+  readonly expected?: { readonly groupIdx: number; readonly smId: number; readonly instanceId: number };
+  /** Its reason rejects the examination. */
+  readonly signal?: AbortSignal | undefined;
+}
+
 /**
  * Resolves with a description of the damage, or undefined if there is none. Nothing that SQL can do to a database is
  * damage. A changed value that no index covers cannot be noticed. The file stays as it is, and others may read it, too.
  * Rejects with `STORAGE_IO` or `STORAGE_FULL` if the file could not be read.
  */
-export const examineDatabase = (path: string): Promise<string | undefined> => examine(path, true);
+export const examineDatabase = (path: string, options?: ExamineOptions): Promise<string | undefined> =>
+  examine(path, true, options);
 
 /** Accepts a database that Gaios did not create, for a caller that has a better error for that. */
 export const examineAnyDatabase = (path: string): Promise<string | undefined> => examine(path, false);
 
-const examine = async (path: string, mustBeOurs: boolean): Promise<string | undefined> => {
+/**
+ * Whether a file with this first page is the database of a `SqliteStateMachine`, even a damaged one, and not a file that
+ * a user's own machine has given the same name. A checkpoint sets some fields even in a page of zeros (pin.ts).
+ */
+export const isMachineDatabase = (page: Buffer): boolean =>
+  page.length === PAGE_BYTES &&
+  (page.readUInt32BE(68) === APPLICATION_ID ||
+    page.includes('CREATE TABLE gaios_machine') ||
+    (page[27] === 1 && page[99] === 1 && page.every((byte, at) => byte === 0 || at < 100)));
+
+/** Builds all indexes anew from their tables. Rejects with `CHECKPOINT_DAMAGED` or `STORAGE_…`. */
+export const rebuildIndexes = async (path: string): Promise<void> => {
+  const { code, message } = await inThread(path, `${OWN_FUNCTIONS} database.exec('REINDEX');`);
+  if (code === undefined) return;
+  if (COULD_NOT_LOOK.test(code))
+    throw toGaiosError(Object.assign(new Error(message), { code }), 'STORAGE_IO', {});
+  throw new GaiosError('CHECKPOINT_DAMAGED', `its indexes cannot be rebuilt: ${message}. Use another backup`);
+};
+
+const examine = async (
+  path: string,
+  mustBeOurs: boolean,
+  { expected, signal }: ExamineOptions = {},
+): Promise<string | undefined> => {
+  const row = expected && [FORMAT, expected.groupIdx, expected.smId, expected.instanceId].join();
   const look = async (): Promise<Verdict> => {
     const verdict = await checkHeader(path, mustBeOurs);
-    return verdict === undefined ? readInThread(path, EXAMINATION) : { verdict };
+    return verdict === undefined ? readInThread(path, EXAMINATION, row, signal) : { verdict };
   };
   try {
     const { verdict, code = '', message = '' } = await verifyTwice(path, look);
@@ -38,6 +70,7 @@ const examine = async (path: string, mustBeOurs: boolean): Promise<string | unde
     const lines = (verdict ?? message).replace('*** in database main ***\n', '').split('\n');
     return printable(lines.slice(0, 2).join('; ').slice(0, DESCRIPTION_LENGTH_MAX));
   } catch (error) {
+    signal?.throwIfAborted();
     const failure = toGaiosError(error, 'STORAGE_IO', { path });
     const isLocked = Reflect.get(failure, 'code') === 'STORAGE_LOCKED';
     throw isLocked ? toGaiosError(new Error(failure.message), 'STORAGE_IO', { path }) : failure;

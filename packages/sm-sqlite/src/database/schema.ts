@@ -19,7 +19,7 @@ import type { OpenDatabase } from './statements.ts';
 export const APPLICATION_ID = 0x4761534d;
 
 /** The format of the table `gaios_machine`. */
-const FORMAT = 1;
+export const FORMAT = 1;
 
 const TABLE = `CREATE TABLE gaios_machine (
   id INTEGER PRIMARY KEY CHECK (id = 0),

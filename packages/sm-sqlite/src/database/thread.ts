@@ -60,11 +60,16 @@ export const inThread = (path: string, body: string, argument?: string): Promise
   run(programOf(OPEN_ALONE, body), path, argument);
 
 /** The same for a file that nobody writes, and that others may read meanwhile. `open()` gives a further connection. */
-export const readInThread = (path: string, body: string): Promise<Verdict> =>
-  run(programOf(OPEN_TO_READ, body), path);
+export const readInThread = (
+  path: string,
+  body: string,
+  argument?: string,
+  signal?: AbortSignal,
+): Promise<Verdict> => run(programOf(OPEN_TO_READ, body), path, argument, signal);
 
-const run = (program: string, path: string, argument?: string): Promise<Verdict> =>
+const run = (program: string, path: string, argument?: string, signal?: AbortSignal): Promise<Verdict> =>
   new Promise((resolve, reject) => {
+    signal?.throwIfAborted();
     // The arguments of the process, such as its loaders, are of no use to the thread.
     const worker = new Worker(program, {
       eval: true,
@@ -79,6 +84,15 @@ const run = (program: string, path: string, argument?: string): Promise<Verdict>
       answer = verdict;
     });
     worker.once('error', reject);
+    // SQLite ends its statement first, which may take long.
+    const abort = (): void => {
+      void worker.terminate();
+      reject(signal?.reason as Error);
+    };
+    signal?.addEventListener('abort', abort);
     // The worker has closed the file only when it exits.
-    worker.once('exit', () => resolve(answer));
+    worker.once('exit', () => {
+      signal?.removeEventListener('abort', abort);
+      resolve(answer);
+    });
   });

@@ -1,0 +1,103 @@
+/**
+ * Makes the checks on a checkpoint's files that loading them will make, as far as that needs no class of the user. A
+ * checkpoint does not say what kind each machine is, so a file counts as Gaios's own by its name and its contents.
+ */
+
+import { createReadStream } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { join, machineFolder, SNAPSHOT_PATH } from '@gaios/checkpoint';
+import { processHeap, readSnapshot } from '@gaios/machine/internal';
+import { GaiosError } from '@gaios/sm-base';
+import type { Examine, Examined } from './examination.ts';
+
+export interface Databases {
+  /** `head` is the first 4 KiB of the file. */
+  readonly isDatabase: (name: string, head: Buffer) => boolean;
+  /** Resolves with the damage. */
+  readonly examineDatabase: (
+    path: string,
+    options: {
+      expected: { groupIdx: number; smId: number; instanceId: number };
+      signal: AbortSignal | undefined;
+    },
+  ) => Promise<string | undefined>;
+}
+
+/** Decoding this much takes a few milliseconds. */
+const PIECE_BYTES = 32 * 1024;
+
+export const examinerWith =
+  ({ isDatabase, examineDatabase }: Databases): Examine =>
+  async (folder, manifest, signal) => {
+    const { groupIdx, machines, files } = manifest;
+    let result: Examined = {};
+    for (const { smId, instanceId } of machines) {
+      const [file, other] = files.filter((each) => each.smId === smId);
+      if (file === undefined || other !== undefined) continue;
+      const name = join(machineFolder(smId), file.path);
+      const path = join(folder, name);
+      try {
+        let why: string | undefined;
+        const head = await headOf(path);
+        if (file.path === SNAPSHOT_PATH && SNAPSHOT_HEAD.test(head.toString('hex', 0, 8)))
+          why = await examineSnapshot(path, signal);
+        else if (isDatabase(file.path, head))
+          why = await examineDatabase(path, { expected: { groupIdx, smId, instanceId }, signal });
+        if (why !== undefined) return { damage: { path: name, why } };
+      } catch (error) {
+        signal?.throwIfAborted();
+        if (!(error instanceof GaiosError))
+          throw new GaiosError('STORAGE_IO', `cannot read ${path}: ${String(error)}`, { cause: error });
+        if (error.code !== 'CHECKPOINT_TOO_LARGE') throw error;
+        const why = `the state of machine ${smId} does not fit into the free heap; raise --max-old-space-size in NODE_OPTIONS`;
+        result = { skipped: why };
+      }
+    }
+    return result;
+  };
+
+const headOf = async (path: string): Promise<Buffer> => {
+  const file = await open(path, 'r');
+  try {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(4096), 0, 4096, 0);
+    return buffer.subarray(0, bytesRead);
+  } finally {
+    await file.close();
+  }
+};
+
+/** An array of four or five elements, a format, a version, and the head of a byte string (memory/snapshot.ts). */
+const SNAPSHOT_HEAD = /^8[45]0[1-3](0.|1[0-7]|18..|19.{4}|1a.{8})[45]/;
+/** The rows of the store follow the state, and begin with this key and an object. */
+const STORE_HEAD = /[\xa5-\xb7]fheader[\xa1-\xb8]/;
+
+const examineSnapshot = async (
+  path: string,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> => {
+  try {
+    await readSnapshot('a machine', piecesOf(path, signal));
+    return undefined;
+  } catch (error) {
+    const isOfFile = !(error instanceof GaiosError) && error instanceof Error && 'code' in error;
+    if (isOfFile || (error instanceof GaiosError && error.code === 'CHECKPOINT_TOO_LARGE')) throw error;
+    return (await hasStore(path, signal)) ? (error as Error).message : undefined;
+  }
+};
+
+/** Tells a snapshot of Gaios from a user's own bytes that begin like one. */
+const hasStore = async (path: string, signal: AbortSignal | undefined): Promise<boolean> => {
+  let text = '';
+  for await (const piece of piecesOf(path, signal)) {
+    text = text.slice(-8) + piece.toString('latin1');
+    if (STORE_HEAD.test(text)) return true;
+  }
+  return false;
+};
+
+async function* piecesOf(path: string, signal: AbortSignal | undefined): AsyncGenerator<Buffer> {
+  for await (const piece of createReadStream(path, { highWaterMark: PIECE_BYTES, signal })) {
+    processHeap.reserve(0);
+    yield piece as Buffer;
+  }
+}
