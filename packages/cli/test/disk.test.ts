@@ -1,6 +1,6 @@
 /** `gaios disk` on real folders. */
 
-import { cpSync, rmSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import { SqliteLogStorage } from '@gaios/storage-sqlite';
@@ -62,4 +62,24 @@ test('a moved folder must be adopted before a repair', async () => {
   expect((await gaios(apply)).err).toContain('STORAGE_MOVED');
   await gaios(['disk', 'adopt', '--yes', moved]);
   expect(await gaios(apply)).toMatchObject({ code: 0 });
+});
+
+test.each([
+  ['missing', (path) => rmSync(path)],
+  ['damaged', (path) => writeFileSync(path, Buffer.alloc(1536))],
+  [
+    'damaged',
+    (path) => writeFileSync(path, readFileSync(path, 'latin1').replace(/format=\d/, 'format=9'), 'latin1'),
+  ],
+])('a marker that is %s is named, and can be written anew', async (how, damage) => {
+  const path = join(folder, 'gaios.marker');
+  const shown = await gaios(['disk', 'show', folder]);
+  expect((await gaios(['disk', 'mend-marker', '--yes', folder])).out).toBe('The marker is intact.\n');
+  damage(path);
+  const open = () => SqliteLogStorage.open({ dataDir: folder, nodeId: 1 });
+  await expect(open()).rejects.toThrow(new RegExp(`${path} is ${how}.*gaios disk mend-marker`));
+  expect(await gaios(['disk', 'mend-marker', folder])).toMatchObject({ code: 2 });
+  expect(await gaios(['disk', 'mend-marker', '--yes', folder])).toMatchObject({ code: 0 });
+  expect(await gaios(['disk', 'show', folder])).toEqual(shown);
+  await (await open()).close();
 });

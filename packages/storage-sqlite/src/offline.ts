@@ -11,7 +11,7 @@ import { checkPlatform, damaged, toStorageError } from './base/errors.ts';
 import { bringBackLog, closeRefused, exists, folderPaths } from './folder/files.ts';
 import type { FolderPaths } from './folder/files.ts';
 import { FolderLock } from './folder/lock.ts';
-import { readMarker } from './folder/marker.ts';
+import { lostMarker, readMarker } from './folder/marker.ts';
 import { wasQuarantined } from './folder/quarantine.ts';
 import { openDatabase } from './tables/open-database.ts';
 import { examine, readAll } from './engine/recovery.ts';
@@ -22,7 +22,7 @@ import { Segments } from './journal/segments.ts';
 import type { Tables } from './tables/tables.ts';
 
 /** The page size matters only when a file is created, which never happens here. */
-const settings = { synchronous: 'full', pageBytes: 4096, fileBytesMax: undefined } as const;
+export const offlineSettings = { synchronous: 'full', pageBytes: 4096, fileBytesMax: undefined } as const;
 
 export class OfflineFolder {
   readonly folder: string;
@@ -94,10 +94,9 @@ export class OfflineFolder {
     let database: Database.Database | undefined;
     try {
       const nodeId = readMarker(paths.marker)?.nodeId;
-      if (nodeId === undefined)
-        throw damaged('the marker file is missing, but there is a database', { folder });
+      if (nodeId === undefined) throw lostMarker(paths.marker, 'missing');
       const marker = examine(paths, nodeId);
-      database = openDatabase(paths.database, settings);
+      database = openDatabase(paths.database, offlineSettings);
       const read = readAll(database, { nodeId }, marker, paths, segments);
       return new OfflineFolder(folder, lock, database, { ...read, segments });
     } catch (error) {

@@ -12,7 +12,7 @@ import type { Memtable } from './engine/memtable.ts';
 import { examine, readAll } from './engine/recovery.ts';
 import { exists, folderPaths, hiddenName, type FolderPaths } from './folder/files.ts';
 import { checkUnlocked } from './folder/lock.ts';
-import { readMarker } from './folder/marker.ts';
+import { lostMarker, readMarker } from './folder/marker.ts';
 import { Segments } from './journal/segments.ts';
 import { openDatabase } from './tables/open-database.ts';
 
@@ -62,8 +62,7 @@ export class ReadOnlyFolder {
       throw new GaiosError('STORAGE_MISSING', `${folder} is not a data folder`, { facts: { folder } });
     checkUnlocked(paths);
     const nodeId = readMarker(paths.marker)?.nodeId;
-    if (nodeId === undefined)
-      throw damaged('the marker file is missing, but there is a database', { folder });
+    if (nodeId === undefined) throw lostMarker(paths.marker, 'missing');
     const marker = examine(paths, nodeId);
     copy(paths.database, copies.database);
     const wal = [hiddenName(paths.wal), paths.wal].find(exists);

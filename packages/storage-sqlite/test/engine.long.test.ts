@@ -174,7 +174,10 @@ describe('refused openings', () => {
     tamper(`PRAGMA user_version = ${format}`);
     await expect(open()).rejects.toMatchObject({ code, facts: { format } });
     tamper('PRAGMA user_version = 5');
-    const marker = readFileSync(file('gaios.marker'), 'latin1').replace(/format=\d/, `format=${format}`);
+    const flipped = readFileSync(file('gaios.marker'), 'latin1').replace(/format=\d/, `format=${format}`);
+    writeFileSync(file('gaios.marker'), flipped, 'latin1');
+    await expect(open()).rejects.toMatchObject({ code: 'STORAGE_DAMAGED' });
+    const marker = flipped.replace(/\w{8}\n/, '00000000\n');
     writeFileSync(file('gaios.marker'), marker, 'latin1');
     await expect(open()).rejects.toMatchObject({ code, facts: { format } });
   });

@@ -1,6 +1,6 @@
 /** The data folder on real hosts: other platforms, containers, other users, links and mount points. */
 
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import * as fs from 'node:fs';
 import { createRequire } from 'node:module';
@@ -151,3 +151,23 @@ needs('root')(
   },
   30_000,
 );
+
+test.each([
+  ['zeros', () => Buffer.alloc(4096)],
+  ['one byte', () => Buffer.from('x')],
+  ['the first page of a database', (database) => database.subarray(0, 4096)],
+  ['a whole database', (database) => database],
+  ['a database that SQLite only reads', (database) => database.fill(3, 18, 19).fill(1, 19, 20)],
+])('lock files that contain %s let exactly one process in', async (_what, garbageOf) => {
+  await use();
+  const garbage = garbageOf(fs.readFileSync(join(folder, 'gaios.db')));
+  for (const name of ['gaios.lock', 'gaios.lock-journal', 'gaios.pid'])
+    fs.writeFileSync(join(folder, name), garbage);
+  const storage = await open();
+  await expect(open()).rejects.toMatchObject({ code: 'STORAGE_LOCKED' });
+  const program = `new (require(process.argv[1]))(process.argv[2], { timeout: 0 }).pragma('schema_version')`;
+  const sqlite = createRequire(import.meta.url).resolve('better-sqlite3');
+  const other = spawnSync(process.execPath, ['-e', program, sqlite, join(folder, 'gaios.lock')]);
+  expect(String(other.stderr)).toContain('SQLITE_BUSY');
+  await storage.close();
+});

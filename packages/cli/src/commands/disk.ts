@@ -1,9 +1,10 @@
-/** `gaios disk show|adopt`: inspects and adopts the data folder of a stopped node. */
+/** `gaios disk show|adopt|mend-marker`: inspects, adopts and mends the data folder of a stopped node. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { printable } from '@gaios/sm-base';
 import { adoptDisk, describeDisk, type DiskReport } from '@gaios/storage-sqlite';
+import { mendMarker } from '@gaios/storage-sqlite/internal';
 import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
 import { usageError } from '../failure.ts';
 import { planAdoption, type Adoption } from './disk-adoption.ts';
@@ -51,6 +52,27 @@ export const registerDisk: Register = (parent, io) => {
       io.out(json ? jsonLine(after) : `${text}\nAdopted.\n`);
     });
   withExamples(withJson(adopt), 'gaios disk adopt --yes /srv/gaios');
+  const mend = disk
+    .command('mend-marker')
+    .description(
+      'write a damaged or missing gaios.marker anew, in a data folder that the cluster cannot do without',
+    )
+    .option(
+      '--yes',
+      'confirm that no other file of the folder was lost, cut or replaced by an older copy',
+      false,
+    )
+    .argument('<folder>', 'data folder of a stopped node')
+    .action((folder: string, { yes }: AdoptFlags) => {
+      if (!yes)
+        throw usageError(
+          'Without the old marker, a loss at the end of the log can go unnoticed, and acknowledged commands would be gone. If the other nodes can do without this folder (`gaios disk check`), start the node with an empty one instead. Otherwise, run the command with --yes.',
+        );
+      io.out(
+        mendMarker(folder) ? 'The marker was written anew. Start the node.\n' : 'The marker is intact.\n',
+      );
+    });
+  withExamples(mend, 'gaios disk mend-marker --yes /srv/gaios');
   registerDiskCheck(disk, io);
 };
 

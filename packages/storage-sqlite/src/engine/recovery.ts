@@ -14,7 +14,7 @@ import type { Frames, BufferSlice } from '../journal/buffer.ts';
 import { createJournalFiles, readJournal, secureJournal } from '../journal/journal.ts';
 import type { JournalBytes } from '../journal/file.ts';
 import type { SyncCalls } from '../journal/sync.ts';
-import { readMarker } from '../folder/marker.ts';
+import { lostMarker, readMarker } from '../folder/marker.ts';
 import type { MarkerContent } from '../folder/marker.ts';
 import { checkTables, createTables } from '../tables/open-database.ts';
 import { Memtable } from './memtable.ts';
@@ -131,7 +131,7 @@ export function readAll(
   if (store.nodeId !== nodeId) throw wrongNode(store.nodeId, nodeId);
   // The first opening was cut off before it created the marker, and thus before it acknowledged anything.
   const created = !marker && store.boot <= 1 && store.groupCount === 0;
-  if (!marker && !created) throw damaged('the marker file is missing, but there is a database', { ...paths });
+  if (!marker && !created) throw lostMarker(paths.marker, 'missing');
   return { created, tables, ...readFrames(tables, paths, segments, marker?.commit ?? 0) };
 }
 

@@ -1,8 +1,7 @@
 /**
- * Ensures that only one process at a time uses a folder. Node has no file locks, so the lock is held through SQLite: an
- * exclusive transaction on an empty database that never ends. The operating system releases it when the process dies,
- * also after `kill -9`. The lock has its own file because the write-ahead log must be examined before SQLite opens the
- * database, and closing any other descriptor of a file drops the POSIX locks on it.
+ * Ensures that only one process at a time uses a folder. The operating system releases the lock (lock-file.ts) when the
+ * process dies, also after `kill -9`. The lock has its own file because the write-ahead log must be examined before
+ * SQLite opens the database, and closing any other descriptor of a file drops the POSIX locks on it.
  *
  * The holder may drop its own lock in that way, by copying the whole folder. So there is also a pid file that names the
  * holder, for people and for the next process that gets the lock. Where the system can tell which files a process has
@@ -23,13 +22,14 @@ import { GaiosError } from '@gaios/sm-base';
 import Database from 'better-sqlite3';
 import { codeOf, toStorageError } from '../base/errors.ts';
 import type { FolderPaths } from './files.ts';
+import { lockFile, type LockFile } from './lock-file.ts';
 import { checkWritable, keepOwner } from './permissions.ts';
 
 export class FolderLock {
-  readonly #database: Database.Database;
+  readonly #database: LockFile;
   readonly #paths: FolderPaths;
 
-  private constructor(database: Database.Database, paths: FolderPaths) {
+  private constructor(database: LockFile, paths: FolderPaths) {
     this.#database = database;
     this.#paths = paths;
   }
@@ -37,18 +37,17 @@ export class FolderLock {
   /** Throws STORAGE_LOCKED with `facts: { folder, pid? }`. */
   static acquire(paths: FolderPaths): FolderLock {
     checkWritable(paths.folder);
-    let database: Database.Database | undefined;
+    let database: LockFile | undefined;
     try {
-      database = new Database(paths.lock, { timeout: 0 });
-      database.exec('BEGIN EXCLUSIVE');
+      database = lockFile(paths.lock);
       const pid = readPid(paths.pid);
       if (pid !== undefined && pid !== process.pid && hasOpen(pid, paths.lock)) throw lockedBy(paths);
       writeFileSync(paths.pid, `${process.pid}\n`);
     } catch (error) {
       database?.close();
       if (codeOf(error).startsWith('SQLITE_BUSY')) throw lockedBy(paths);
-      // SQLite does not say which file it could not create, or why.
-      if (codeOf(error).startsWith('SQLITE_')) accessSync(paths.folder, constants.W_OK);
+      // SQLite does not say which file it could not create, or why. And no pid file can be created in such a folder.
+      if (/^(SQLITE_|EACCES$)/.test(codeOf(error))) accessSync(paths.folder, constants.W_OK);
       const { code, message, facts } = toStorageError(error);
       if (code !== 'STORAGE_DAMAGED') throw error;
       // The lock file holds no data, so this says nothing about the store.

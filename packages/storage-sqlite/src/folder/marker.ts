@@ -14,7 +14,9 @@
  */
 
 import { closeSync, fsyncSync, openSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
+import type { GaiosError } from '@gaios/sm-base';
 import { checkFormat, damaged } from '../base/errors.ts';
 import { formatVersion } from '../base/format.ts';
 import { exists, replaceFile, writeFully } from './files.ts';
@@ -39,7 +41,9 @@ export function readMarker(path: string): MarkerContent | undefined {
   const bytes = readFileSync(path);
   const line = bytes.subarray(0, sectorBytes).toString('latin1').split('\n')[0] ?? '';
   const format = Number(/^gaios-storage format=(\d+) /.exec(line)?.[1]);
-  checkFormat(format);
+  // With a flipped bit in the number, the checksum is still that of the line with the present format.
+  const [, own = '', sum] = /^gaios-storage format=\d+( .* )(\w{8})$/.exec(line) ?? [];
+  if (sumOf(`gaios-storage format=${formatVersion}${own}`) !== sum) checkFormat(format);
   const [, nodeId, storageId] =
     /^gaios-storage format=\d+ node=(\d+) storage=([0-9a-f]{32}) /.exec(line) ?? [];
   if (
@@ -47,13 +51,19 @@ export function readMarker(path: string): MarkerContent | undefined {
     storageId === undefined ||
     line !== lineOf({ nodeId: Number(nodeId), storageId })
   ) {
-    throw damaged('the marker file is damaged', { path });
+    throw lostMarker(path, 'damaged');
   }
   const commits = [1, 2]
     .map((slot) => readSlot(bytes, slot, storageId))
     .filter((commit) => commit !== undefined);
-  if (commits.length === 0) throw damaged('the marker file is damaged', { path });
+  if (commits.length === 0) throw lostMarker(path, 'damaged');
   return { nodeId: Number(nodeId), storageId, commit: Math.max(...commits) };
+}
+
+export function lostMarker(path: string, how: 'damaged' | 'missing'): GaiosError {
+  const remedy =
+    'If `gaios disk check` says that the other nodes can do without this folder, start the node with an empty one. Otherwise run `gaios disk mend-marker`';
+  return damaged(`the marker file ${path} is ${how}. ${remedy}`, { path, folder: dirname(path) });
 }
 
 /** Creates the marker durably, including its name. The database must be durable already. */
@@ -121,7 +131,11 @@ export class Witness {
 
 function lineOf({ nodeId, storageId }: MarkerFacts): string {
   const text = `gaios-storage format=${formatVersion} node=${nodeId} storage=${storageId} `;
-  return text + crc32(text).toString(16).padStart(8, '0');
+  return text + sumOf(text);
+}
+
+function sumOf(text: string): string {
+  return crc32(text).toString(16).padStart(8, '0');
 }
 
 function writeSlot(bytes: Buffer, at: number, commit: number, storageId: string): void {
