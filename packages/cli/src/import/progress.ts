@@ -1,5 +1,6 @@
 /** How far an import has got. The file is a SQLite database, for its durable writes and for a lock that ends with the process. */
 
+import { crc32 } from 'node:zlib';
 import Database from 'better-sqlite3';
 import { printable } from '@gaios/sm-base';
 import { CliError } from '../failure.ts';
@@ -17,6 +18,21 @@ export interface Progress {
     { readonly key: string; readonly rows: number; readonly lines: readonly [number, number] } | undefined;
 }
 
+const REMEDY = 'Find the last row that the machine has, delete the file, and continue with --from-line';
+
+const encode = (progress: Progress): string =>
+  JSON.stringify({ ...progress, crc32: crc32(JSON.stringify(progress)) });
+
+/** Releases before 0.6.0 wrote no checksum. */
+const decode = (json: string): Progress | undefined => {
+  try {
+    const { crc32: sum, ...progress } = JSON.parse(json) as Progress & { crc32?: number };
+    return sum === undefined || sum === crc32(JSON.stringify(progress)) ? progress : undefined;
+  } catch {
+    return undefined;
+  }
+};
+
 export class ProgressFile {
   readonly path: string;
   #database: Database.Database | undefined;
@@ -27,11 +43,14 @@ export class ProgressFile {
 
   read(): Progress | undefined {
     const json = this.#use((database) => database.prepare('SELECT json FROM progress').pluck().get());
-    return json === undefined ? undefined : (JSON.parse(json as string) as Progress);
+    if (json === undefined) return undefined;
+    const progress = decode(json as string);
+    if (progress !== undefined) return progress;
+    throw new CliError(printable(`${this.path} is damaged. ${REMEDY}`));
   }
 
   write(progress: Progress): void {
-    this.#use((each) => each.prepare('REPLACE INTO progress VALUES (0, ?)').run(JSON.stringify(progress)));
+    this.#use((each) => each.prepare('REPLACE INTO progress VALUES (0, ?)').run(encode(progress)));
   }
 
   close(): void {
@@ -49,6 +68,13 @@ export class ProgressFile {
       return act(this.#database);
     } catch (cause) {
       const { code, message } = cause as NodeJS.ErrnoException;
+      if (code === 'SQLITE_CORRUPT' || code === 'SQLITE_NOTADB')
+        throw new CliError(
+          printable(
+            `${this.path} is damaged, or is no progress file. If it is the one of this import: ${REMEDY}. Otherwise name another with --progress`,
+          ),
+          { cause },
+        );
       const why =
         code === 'SQLITE_BUSY' ? 'another import is using it' : `${message}; --progress names another file`;
       throw new CliError(printable(`cannot keep the progress in ${this.path}: ${why}`), { cause });

@@ -6,6 +6,7 @@
 import { closeSync, constants, fsyncSync, ftruncateSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isMainThread, Worker } from 'node:worker_threads';
+import { crc32 } from 'node:zlib';
 import { labelLateWork, lateWorkLabel } from '@gaios/machine/internal';
 import type { Logger } from '@gaios/sm-base';
 import type { HandlerRun, Hang, OtherRun, UnfinishedHandler, Watchdog } from '../api/watchdog.ts';
@@ -231,11 +232,12 @@ export class ProcessWatchdog implements Watchdog {
 
 const isOfHandler = (kind: string): kind is HandlerRun['kind'] => HANDLER_KINDS.some((each) => each === kind);
 
-/** An empty or torn file says nothing. */
+/** An empty, torn or damaged file says nothing. Releases before 0.6.0 wrote no checksum. */
 const readNote = (path: string): Note | undefined => {
   try {
-    const note = JSON.parse(readFileSync(path, 'utf8')) as Note;
-    return KINDS.includes(note.kind) ? note : undefined;
+    const { crc32: sum, ...note } = JSON.parse(readFileSync(path, 'utf8')) as Note & { crc32?: number };
+    const isIntact = sum === undefined || sum === crc32(JSON.stringify(note));
+    return isIntact && KINDS.includes(note.kind) ? note : undefined;
   } catch {
     return undefined;
   }

@@ -74,6 +74,7 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
   const BLOCKED_LIMITS = 30;
 
   const fs = process.getBuiltinModule('node:fs');
+  const { crc32 } = process.getBuiltinModule('node:zlib');
   const { workerData } = process.getBuiltinModule('node:worker_threads');
   const { words, numbers, nonce, name, fd, origin, limits, whoseKey } = workerData as ThreadData;
   let blocked = { at: '', by: '', polls: 0, stacks: 0 };
@@ -99,7 +100,9 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
     },
 
     note(facts: object): void {
-      thread.tried(() => fs.writeSync(fd, JSON.stringify({ ...facts, ...origin }).padEnd(2048), 0));
+      const note = { ...facts, ...origin };
+      const checked = JSON.stringify({ ...note, crc32: crc32(JSON.stringify(note)) });
+      thread.tried(() => fs.writeSync(fd, checked.padEnd(2048), 0));
     },
 
     log(level: 'info' | 'error', msg: string, facts: object): void {

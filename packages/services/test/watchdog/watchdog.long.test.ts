@@ -34,7 +34,10 @@ const opened = (storageId = 'disk') =>
 const next = (storageId?: string) => opened(storageId).unfinished;
 const restartComputer = () => {
   const path = join(dataDir, 'watchdog.json');
-  writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), kernelBoot: 'another' }));
+  writeFileSync(
+    path,
+    JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), kernelBoot: 'another', crc32: undefined }),
+  );
 };
 
 test('it ends a process whose handler exceeds the limit, and that is certain even after a power failure', () => {
@@ -75,6 +78,13 @@ test('without a limit it only notes the handler, and after a power failure the n
 test('a handler that ends the process at once is noted', () => {
   expect(run('exit').status).toBe(3);
   expect(next()).toMatchObject({ name: 'läuten', isCertain: process.platform === 'linux' });
+});
+
+test('a note with a flipped bit blames no handler', () => {
+  run('exit');
+  const path = join(dataDir, 'watchdog.json');
+  writeFileSync(path, readFileSync(path, 'utf8').replace('"instanceId":3', '"instanceId":2'));
+  expect(next()).toBeUndefined();
 });
 
 test('a slow handler that has finished leaves no note', () => {
