@@ -1,8 +1,9 @@
-/** `bench checkpoint`: the cost of shipping a state, of shipping its changes, and of starting from one. */
+/** `bench checkpoint`: the cost of shipping a state, of shipping its changes, of starting from one, and of examining one. */
 
 import { join } from 'node:path';
 import { Child, profiled } from '../harness/child.ts';
 import type { SideOptions } from './child.ts';
+import { examination, EXAMINATION_ROWS } from './examination.ts';
 import { persistently, undisturbed } from '../harness/disturbance.ts';
 import type { Plan } from '../harness/plan.ts';
 import { noFigures, type Samples } from '../harness/samples.ts';
@@ -25,6 +26,7 @@ const MiB = 2 ** 20;
 const STATE = { keys: 1_000_000, bytes: 1024 * MiB };
 const OPERATIONS = 1_000_000;
 const SQLITE_ROWS = 50_000;
+const EXAMINED_ROWS = 1_000_000;
 const CHANGED = 0.01;
 /** Smoke runs only show that everything works, so they are smaller by this factor. */
 const QUICK_SHARE = 50;
@@ -186,6 +188,10 @@ const blocks: readonly Block[] = [
   { rows: ['checkpoint/load/shipped', 'checkpoint/load/others'], run: load },
   { rows: ['checkpoint/difference'], run: difference },
   { rows: ['checkpoint/restart'], run: restart },
+  {
+    rows: EXAMINATION_ROWS,
+    run: (plan) => withFolder(plan, (folder) => examination(folder, sized(plan, EXAMINED_ROWS))),
+  },
 ];
 
 export const runCheckpoint = async (plan: Plan, samples: Samples): Promise<void> => {
