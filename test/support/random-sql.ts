@@ -6,6 +6,7 @@
 import fc from 'fast-check';
 
 const one = fc.constantFrom;
+const oneOfLists = (...lists: string[][]): fc.Arbitrary<string> => one(...lists.flat());
 const sql = (parts: TemplateStringsArray, ...holes: fc.Arbitrary<unknown>[]): fc.Arbitrary<string> =>
   fc.tuple(...holes).map((values) => String.raw({ raw: parts }, ...values));
 
@@ -15,11 +16,11 @@ const column = one('a', 'b', 'c', 'g', 'h');
 const type = one('', 'TEXT', 'INT', 'REAL', 'BLOB', 'NUMERIC', 'TEXT COLLATE nocase', 'TEXT COLLATE rtrim');
 const id = fc.integer({ min: 1, max: 12 });
 
-const value = one(
-  ...['NULL', '0', '1', '1.0', '0.1', '1e999', '9007199254740993', '-9223372036854775808'],
-  ...["''", "'1'", "'now'", "'2024-02-29'", "'Red fox'", "'red fox '", "'größe 😀'", "'a' || char(0) || 'b'"],
-  ...[`'{"k":1.5}'`, `'{"k":"x"}'`, `'{"k":[1]}'`, "'{'", "x''", "x'ff00'", "CAST(x'c328' AS TEXT)"],
-  "printf('%.*c', 5000, 'x')",
+const value = oneOfLists(
+  ['NULL', '0', '1', '1.0', '0.1', '1e999', '9007199254740993', '-9223372036854775808'],
+  ["''", "'1'", "'now'", "'2024-02-29'", "'Red fox'", "'red fox '", "'größe 😀'", "'a' || char(0) || 'b'"],
+  [`'{"k":1.5}'`, `'{"k":"x"}'`, `'{"k":[1]}'`, "'{'", "x''", "x'ff00'", "CAST(x'c328' AS TEXT)"],
+  ["printf('%.*c', 5000, 'x')"],
 );
 
 const expression = fc.oneof(
@@ -47,12 +48,12 @@ const createTable = (name: string): fc.Arbitrary<string> =>
     sql`CREATE TABLE ${one(name)} (id INT, a ANY, b TEXT, c ANY, PRIMARY KEY (id DESC)) STRICT ${one('', ', WITHOUT ROWID')}`,
   );
 
-const virtualTable = one(
-  ...['fts3(a, b)', 'fts4(a, b, prefix=2)', 'fts4(a, b, notindexed=b, order=desc, tokenize=unicode61)'],
-  ...['fts4(a, b, content=t)', 'fts4(content=t)', 'fts4(a, b, content="")', 'fts4(a, b, tokenize=porter)'],
-  ...['fts5(a, b)', 'fts5(a, b UNINDEXED, prefix=2, detail=none)', 'fts5(a, b, tokenize=trigram)'],
-  ...['fts5(a, b, content=t, content_rowid=id)', "fts5(a, b, content='')", 'fts5(a, b, columnsize=0)'],
-  ...["fts5(a, b, content='', contentless_delete=1)", 'rtree(id, a, b)', 'rtree_i32(id, a, b, +c)'],
+const virtualTable = oneOfLists(
+  ['fts3(a, b)', 'fts4(a, b, prefix=2)', 'fts4(a, b, notindexed=b, order=desc, tokenize=unicode61)'],
+  ['fts4(a, b, content=t)', 'fts4(content=t)', 'fts4(a, b, content="")', 'fts4(a, b, tokenize=porter)'],
+  ['fts5(a, b)', 'fts5(a, b UNINDEXED, prefix=2, detail=none)', 'fts5(a, b, tokenize=trigram)'],
+  ['fts5(a, b, content=t, content_rowid=id)', "fts5(a, b, content='')", 'fts5(a, b, columnsize=0)'],
+  ["fts5(a, b, content='', contentless_delete=1)", 'rtree(id, a, b)', 'rtree_i32(id, a, b, +c)'],
 );
 const virtual = one('v', 'w');
 

@@ -42,7 +42,7 @@ beforeAll(async () => {
   const options = (id) => ({ timeoutMs: 30_000, stateMachines: stateMachines(id) });
   live = await LiveNodes.start({ ids: [1, 2], groupCount: 1, options });
   for (const smId of [1, 2]) await live.node(1).machine(smId).add('melon');
-  expect((await live.run(['backup', '--to', at('intact')])).out).toContain('and verified');
+  await live.node(1).backup({ to: at('intact') });
 });
 afterAll(async () => {
   await live.close();

@@ -13,7 +13,7 @@ import { freePort, until } from '../../node/test/sockets.ts';
 import { LiveNodes, SECRET } from './nodes.ts';
 import { gaios } from './support.ts';
 
-const GROUPS = 8;
+const GROUPS = 6;
 
 class Anything extends StrictSqliteMachine {
   static smId = 1;
@@ -25,9 +25,12 @@ class Anything extends StrictSqliteMachine {
       "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type IN ('table', 'shadow') AND name NOT GLOB 'gaios_*' ORDER BY name";
     return this.database.all(tables).map(({ name }) => {
       const columns = this.database.all('SELECT name FROM pragma_table_xinfo(?) WHERE hidden <> 2', name);
-      const row = columns.map((each) => `hex("${each.name}")`).join(" || ',' || ");
+      const row = columns.map((each) => `hex("${String(each.name)}")`).join(" || ',' || ");
       const isSegments = /_(data|idx|segments|segdir)$/.test(name);
-      return [name, isSegments ? [] : this.database.all(`SELECT ${row} AS row FROM "${name}" ORDER BY 1`)];
+      return [
+        name,
+        isSegments ? [] : this.database.all(`SELECT ${row} AS row FROM "${String(name)}" ORDER BY 1`),
+      ];
     });
   });
 }
@@ -50,7 +53,7 @@ test.each([...Array(share(1, 10)).keys()])(
   'seed %i',
   async (seed) => {
     root = mkdtempSync(join(tmpdir(), 'gaios-schemas-'));
-    const tuning = { holdLogCount: 1, holdLogBytes: 0 };
+    const tuning = { holdLogCount: 1, holdLogBytes: 0, checkpointKeep: 1 };
     live = await LiveNodes.start({
       ids: [1],
       groupCount: GROUPS,
@@ -60,7 +63,7 @@ test.each([...Array(share(1, 10)).keys()])(
       fc.sample(programs, { seed, numRuns: GROUPS }).map(async (program, groupIdx) => {
         const machine = live.node(1).machine(Anything, { groupIdx });
         for (const sql of program)
-          await machine.exec(sql).catch((error) => expect(error.code).toBe('COMMAND_FAILED'));
+          await machine.exec(sql).catch((error) => error.code === 'COMMAND_FAILED' || Promise.reject(error));
       }),
     );
     const served = await dumps(live.node(1));

@@ -7,7 +7,7 @@
 import { GaiosError } from '@gaios/sm-base';
 import type { Identity, LogRecord, ReadRange, StoredGroup } from '@gaios/sm-base';
 import type Database from 'better-sqlite3';
-import { checkPlatform, damaged, toStorageError } from './base/errors.ts';
+import { checkPlatform, toStorageError } from './base/errors.ts';
 import { bringBackLog, closeRefused, exists, folderPaths } from './folder/files.ts';
 import type { FolderPaths } from './folder/files.ts';
 import { FolderLock } from './folder/lock.ts';

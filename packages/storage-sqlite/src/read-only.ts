@@ -7,7 +7,7 @@
 import { chmodSync, copyFileSync } from 'node:fs';
 import { GaiosError, type LogRecord, type ReadRange, type StoredGroup } from '@gaios/sm-base';
 import type Database from 'better-sqlite3';
-import { checkPlatform, damaged, toStorageError } from './base/errors.ts';
+import { checkPlatform, toStorageError } from './base/errors.ts';
 import type { Memtable } from './engine/memtable.ts';
 import { examine, readAll } from './engine/recovery.ts';
 import { exists, folderPaths, hiddenName, type FolderPaths } from './folder/files.ts';
