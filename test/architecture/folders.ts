@@ -28,6 +28,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'requests',
       'audits',
     ],
+    healing: ['util', 'context', 'execution', 'checkpoints'],
     group: [
       'util',
       'api',
@@ -53,6 +54,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'leadership',
       'requests',
       'checkpoints',
+      'healing',
       'group',
       'directory',
     ],
@@ -69,6 +71,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'audits',
       'membership',
       'checkpoints',
+      'healing',
       'group',
       'directory',
       'runtime',

@@ -338,7 +338,7 @@ describe('the store', () => {
     expect([opened.list(GROUP), damaged]).toEqual([[], [made.id]]);
   });
 
-  test('removes a damaged checkpoint, but not because the disk fails', async () => {
+  test('sets a damaged checkpoint aside, but not because the disk fails', async () => {
     const made = await make();
     expect(await store.removeIfDamaged(made)).toBeUndefined();
     volume.damage(`${made.folder}/sm-1/snapshot`, 5000);
@@ -348,6 +348,8 @@ describe('the store', () => {
     expect(await store.removeIfDamaged(made)).toMatchObject({ code: 'CHECKPOINT_DAMAGED' });
     expect(store.list(GROUP)).toEqual([]);
     expect(await store.removeIfDamaged(made)).toBeUndefined();
+    const [aside = ''] = store.damaged(GROUP);
+    expect(await store.files.list(`${aside}/sm-1`)).toEqual(['snapshot']);
   });
 
   test('keeps the newest checkpoints and pinned ones', async () => {

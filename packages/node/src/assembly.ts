@@ -133,6 +133,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
   addStateMachine(groupIdx: number, machine: StateMachine): void {
     const group = this.runtime.calls.group(groupIdx);
     const replica = replicaOf(machine);
+    this.runtime.healing.open(groupIdx, machine);
     // A value that is no machine at all is refused by `add`.
     if (typeof machine?.getCheckpointInstanceId === 'function') checkpointInstanceOf(machine, groupIdx);
     this.runtime.checkpoints.checkAdded(group, machine);
@@ -148,6 +149,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     group.executor.machineAdded(machine);
     this.runtime.services.added(group, machine);
     this.runtime.checkpoints.at(groupIdx)?.machineAdded();
+    this.runtime.healing.machineAdded(groupIdx, machine);
   }
 
   status(): NodeStatus {

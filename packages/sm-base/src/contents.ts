@@ -17,6 +17,8 @@ export interface Contents {
   readonly inBackground?: (slices: Slices) => string | Promise<string>;
   /** Hashes the state in the machine's folder of a checkpoint. Absent if that would take a second copy in memory. */
   readonly inCheckpoint?: (directory: string) => Hashing;
+  /** Hashes what `inCheckpoint` leaves out, so that damage to it is noticed. */
+  readonly restInCheckpoint?: (directory: string) => Hashing;
 }
 
 /** The key of a machine's method `(groupIdx) => Contents`. Registered, for machines of another copy of Gaios. */

@@ -19,10 +19,11 @@ import type { PinnedFile } from '@gaios/sm-base/internal';
 
 import { openConnection, unlock, type Connection } from './database/connection.ts';
 import type { ConnectionOptions } from './database/connection-options.ts';
-import { hashContents, hashContentsOfFile } from './hashes/contents.ts';
+import { hashContents, hashContentsOfFile, hashRestOfFile } from './hashes/contents.ts';
 import { cloneDatabase, copyDatabase } from './checkpoints/copying.ts';
 import { digestTables } from './hashes/digest.ts';
-import { toGaiosError } from './base/errors.ts';
+import { examineOpenDatabase } from './checkpoints/examine-open.ts';
+import { isSignOfDamage, toGaiosError } from './base/errors.ts';
 import { COMMIT_DELAY_MS } from './base/settings.ts';
 import {
   CHECKPOINT_FILE,
@@ -45,10 +46,14 @@ import type { StrictBatches } from './sql/strict-batches.ts';
 
 const COMMIT_RETRY_MS = 1_000;
 
+export const damageText = (path: string, fault: string): string =>
+  `the database ${path} is damaged: ${fault}`;
+
 export class GroupState {
   readonly #options: ConnectionOptions;
   readonly #folder: MachineFolder;
   readonly #clock: () => CommitClock | undefined;
+  readonly #onSign: () => void;
   /** Commits the batches that wait. */
   #timer: Timer | undefined;
   #generation: number;
@@ -68,8 +73,13 @@ export class GroupState {
   /** The last removal of a copy. The next copy waits for it. */
   #removing: Promise<void> = Promise.resolve();
 
-  /** Without a clock, no batch waits for its commit. @throws GaiosError */
-  constructor(options: ConnectionOptions, clock: () => CommitClock | undefined) {
+  /** Without a clock, no batch waits for its commit. `onSign`: as for `Examiner.watch`. @throws GaiosError */
+  constructor(
+    options: ConnectionOptions,
+    clock: () => CommitClock | undefined,
+    onSign: () => void = () => {},
+  ) {
+    this.#onSign = onSign;
     this.#clock = clock;
     this.#options = options;
     this.#folder = new MachineFolder(options.settings.directory, options.owner);
@@ -122,6 +132,7 @@ export class GroupState {
     try {
       writes.cache.learnFrom(() => writes.transactions.run(positionAfter(at, last), body, this.#mayWait));
     } catch (error) {
+      this.#noteError(error);
       // Deferred foreign keys are checked at the end of the transaction, so the operations may have caused this.
       throw toGaiosError(error, 'MACHINE_APPLY_FAILED', {
         ...this.#options.owner,
@@ -336,6 +347,7 @@ export class GroupState {
         // A power failure must not bring back an earlier database, or that of a group that has left.
         for (const path of [this.#folder.path, dirname(this.#folder.path)]) syncFolderNow(path);
       } catch (error) {
+        this.#noteError(error);
         throw toGaiosError(error, 'STORAGE_IO', { ...this.#options.owner });
       }
     });
@@ -360,6 +372,9 @@ export class GroupState {
       const result = yield* steps;
       if (this.#scans.has(steps)) return result;
       throw new GaiosError('STORAGE_CLOSED', 'the database was closed while it was hashed');
+    } catch (error) {
+      this.#noteError(error);
+      throw error;
     } finally {
       this.#scans.delete(steps);
       if (this.#scans.size === 0) this.#file.hashed();
@@ -378,8 +393,24 @@ export class GroupState {
       schemaVersion: Number(raw.prepare('SELECT * FROM pragma_user_version').pluck().get()),
       present: () => this.#scan(hashContents(raw)),
       inCheckpoint: (directory) => hashContentsOfFile(join(directory, CHECKPOINT_FILE)),
+      restInCheckpoint: (directory) => hashRestOfFile(join(directory, CHECKPOINT_FILE)),
     };
   }
+
+  /** As `Examiner.examine`. */
+  async examine(): Promise<string | undefined> {
+    const file = this.#file;
+    try {
+      const damage = await examineOpenDatabase(file, () => this.#newPin(), this.#folder.examined);
+      return damage && damageText(file.path, damage);
+    } catch (error) {
+      throw toGaiosError(error, 'STORAGE_IO', { ...this.#options.owner, path: file.path });
+    }
+  }
+
+  readonly #noteError = (error: unknown): void => {
+    if (isSignOfDamage(error)) this.#onSign();
+  };
 
   close(): void {
     this.#endScans();
@@ -411,6 +442,7 @@ export class GroupState {
 
   #open(path: string, options: ConnectionOptions): Connection {
     const connection = openConnection(path, options, options.isShared);
+    connection.statements.onError = this.#noteError;
     connection.writes.transactions.aroundCommit = (commit) => {
       this.#file.committing(this.#gate?.hasReaders === true);
       commit();
@@ -467,6 +499,7 @@ export class GroupState {
     try {
       return body(writes.transactions);
     } catch (error) {
+      this.#noteError(error);
       throw toGaiosError(error, 'STORAGE_IO', { ...this.#options.owner });
     }
   }

@@ -1,5 +1,6 @@
 /** `SqliteStateMachine`, the base class for state machines whose state is a SQLite database. */
 
+import { join } from 'node:path';
 import { REPLICA, type MachineReplica } from '@gaios/machine';
 import {
   ALLOW_READERS,
@@ -19,12 +20,19 @@ import {
   type ExecutedBefore,
   type Slices,
 } from '@gaios/sm-base';
-import { PINNED_FILE, type PinnedFile } from '@gaios/sm-base/internal';
+import {
+  EXAMINER,
+  PINNED_FILE,
+  type Examiner,
+  type PinnedFile,
+  type SetAside,
+} from '@gaios/sm-base/internal';
 
 import type { ConnectionOptions } from './database/connection-options.ts';
 import { toGaiosError } from './base/errors.ts';
-import { removeGroupFolder, setAsideGroupFolder } from './database/folder.ts';
-import { GroupState } from './group-state.ts';
+import { examineDatabase } from './checkpoints/examine.ts';
+import { CHECKPOINT_FILE, MachineFolder, removeGroupFolder, setAsideGroupFolder } from './database/folder.ts';
+import { damageText, GroupState } from './group-state.ts';
 import type { MachineDatabase, Migration, ReadDatabase } from './base/machine-database.ts';
 import { findSqlite } from './database/thread.ts';
 import { withOptions } from './base/safe-integers.ts';
@@ -44,8 +52,8 @@ export const PURGE: unique symbol = Symbol('purge');
  * A checkpoint is a copy of the database that is made while operations go on.
  *
  * `Node.run` and `addStateMachine` open the database, create it if necessary, and migrate its schema. They reject with
- * `STORAGE_LOCKED` (another process has the database open), `STORAGE_DAMAGED`, `STORAGE_FULL`, `STORAGE_IO`,
- * `MACHINE_DATABASE_FOREIGN`, `MACHINE_DATABASE_NEWER` or `MACHINE_SCHEMA_FAILED`.
+ * `STORAGE_LOCKED` (another process has the database open), `STORAGE_FULL`, `STORAGE_IO`, `MACHINE_DATABASE_FOREIGN`,
+ * `MACHINE_DATABASE_NEWER` or `MACHINE_SCHEMA_FAILED`. A node sets a damaged database aside, and rebuilds it.
  */
 export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
   /** The steps that create the schema, in order. See `Migration`. */
@@ -53,6 +61,8 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
 
   #settings: Settings;
   readonly #groups = new Map<number, GroupState>();
+  /** By group: as for `Examiner.watch`. */
+  readonly #onSigns = new Map<number, () => void>();
   #allowsReaders = false;
   #clock: CommitClock | undefined;
   #closed = false;
@@ -154,14 +164,13 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
   override async removeGroup(groupIdx: number): Promise<void> {
     this.#groups.get(groupIdx)?.close();
     this.#groups.delete(groupIdx);
+    this.#onSigns.delete(groupIdx);
     await removeGroupFolder(this.#settings.directory, { groupIdx, smId: this.smId });
   }
 
   /** Renames the folder of a group without deleting anything, and returns the new path. */
-  override async setAsideGroup(groupIdx: number): Promise<string> {
-    this.#groups.get(groupIdx)?.close();
-    this.#groups.delete(groupIdx);
-    return setAsideGroupFolder(this.#settings.directory, { groupIdx, smId: this.smId });
+  override setAsideGroup(groupIdx: number): Promise<string> {
+    return new Promise((resolve) => resolve(this.#setAside(groupIdx)));
   }
 
   /** Closes all databases. Call this when no node uses the state machine any more. */
@@ -173,6 +182,15 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
 
   [CONTENTS](groupIdx: number): Contents {
     return this.#group(groupIdx).contents;
+  }
+
+  private [EXAMINER](groupIdx: number): Examiner {
+    return {
+      open: () => this.#open(groupIdx),
+      watch: (onSign) => void this.#onSigns.set(groupIdx, onSign),
+      examine: () => this.#group(groupIdx).examine(),
+      examineCheckpoint: (directory) => examineDatabase(join(directory, CHECKPOINT_FILE)),
+    };
   }
 
   /** For `gaios log replay`, which must not touch the databases of a node. Call it before the first one is opened. */
@@ -245,12 +263,38 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
     }
   }
 
+  #open(groupIdx: number): SetAside | undefined {
+    try {
+      return void this.getCheckpointInstanceId(groupIdx);
+    } catch (error) {
+      if (!(error instanceof GaiosError) || error.code !== 'STORAGE_DAMAGED') throw error;
+      const folder = new MachineFolder(this.#settings.directory, { groupIdx, smId: this.smId });
+      const damage = damageText(folder.state(folder.prepare()), error.message);
+      return { damage, keptIn: this.#setAside(groupIdx) };
+    }
+  }
+
+  #setAside(groupIdx: number): string {
+    const owner = { groupIdx, smId: this.smId };
+    try {
+      this.#groups.get(groupIdx)?.close();
+      this.#groups.delete(groupIdx);
+      return setAsideGroupFolder(this.#settings.directory, owner);
+    } catch (error) {
+      throw toGaiosError(error, 'STORAGE_IO', owner);
+    }
+  }
+
   #group(groupIdx: number): GroupState {
     const known = this.#groups.get(groupIdx);
     if (known !== undefined) return known;
     const owner = { groupIdx, smId: this.smId };
     if (this.#closed) throw new GaiosError('STORAGE_CLOSED', 'the state machine is closed', { facts: owner });
-    const made = new GroupState(this[CONNECTION_OPTIONS](groupIdx), () => this.#clock);
+    const made = new GroupState(
+      this[CONNECTION_OPTIONS](groupIdx),
+      () => this.#clock,
+      () => this.#onSigns.get(groupIdx)?.(),
+    );
     this.#groups.set(groupIdx, made);
     return made;
   }

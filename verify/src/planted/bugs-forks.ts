@@ -53,7 +53,11 @@ export const forkBugs = {
   ),
   'odd-replica-sends': bug(
     'a replica that differs gives its checkpoint to another node',
-    [engine('checkpoints/group-checkpoints'), ' && !group.audit.forks.isSuspect', ''],
+    [
+      engine('execution/condition'),
+      "isOutvoted || disk === 'suspect'",
+      "(isOutvoted && false) || disk === 'suspect'",
+    ],
     'oddState',
   ),
   'strict-replica-serves-on': bug(
@@ -84,7 +88,7 @@ export const forkBugs = {
   ),
   'replay-distrusts-disk': bug(
     'a replica whose replay differs under a release gives up its disk, although no other state may come',
-    [engine('audits/forks'), 'this.trustsDisk = reloadsReplay && !hasWritten;', ''],
+    [engine('audits/forks'), "(reloadsReplay || fork.reaction === 'waits')", "fork.reaction === 'waits'"],
     'otherNodeEverywhere',
   ),
   'release-not-compared': bug(
@@ -99,7 +103,7 @@ export const forkBugs = {
   ),
   'reload-from-any-node': bug(
     'a replica takes another state than the one that the operator has chosen',
-    [engine('checkpoints/transfer'), 'if (source !== undefined) return [source];', 'void source;'],
+    [engine('checkpoints/transfer'), 'if (source !== 0) return [source];', 'void source;'],
     'noMajority',
   ),
   'no-round-at-stop': bug(

@@ -1,7 +1,7 @@
 /** Planted bugs in giving up and skipping handlers (docs/internals/invariants.md, "Skips"). */
 
 import type { ProbeName } from '../probes.ts';
-import { engine, machine, probe, services, type BySkips, type Detector, type PlantedBug } from './bug.ts';
+import { machine, probe, services, type BySkips, type Detector, type PlantedBug } from './bug.ts';
 
 const simulated: BySkips = {
   by: 'skips',
@@ -43,7 +43,7 @@ export const skipBugs = {
   },
   'loading-replica-distrusts-disk': bug(
     'a replica that waits for the state of a lost member waits for ever',
-    [engine('group/group'), 'this.audit.forks.trustsDisk = true;', ''],
+    [skips('member'), "error, 'sound')", "error, 'suspect')"],
     'skipFinishedAndLost',
   ),
   'earlier-process-ignored': bug(

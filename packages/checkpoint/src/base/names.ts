@@ -75,5 +75,7 @@ export const RECEIVING = '.receiving';
 export const PROGRESS = 'progress';
 /** Prefix of a name that ends with the instance at which this replica was found to differ from the others. */
 export const DIFFERS = 'differs-';
+/** Prefix of a checkpoint that is damaged. It may be the only copy of some data, and stays until a later one is sound. */
+export const DAMAGED = 'damaged-';
 /** Prefix of a checkpoint that is being removed, so that an incomplete folder never has the name of a complete one. */
 export const GONE = '.gone-';

@@ -7,6 +7,7 @@
  *   <root>/<groupIdx>/.making/…                a checkpoint that is being made (writer.ts)
  *   <root>/<groupIdx>/.receiving/…             a checkpoint that is being received, with its position (transfer/staging.ts)
  *   <root>/<groupIdx>/.gone-<id>/…             a checkpoint that is being removed
+ *   <root>/<groupIdx>/damaged-<id>/…           a damaged checkpoint, which is not used any more
  *   <root>/<groupIdx>/differs-<instanceId>     an empty folder: this replica's state differs up to this instance
  *   <root>/<groupIdx>/forks.json               how this replica differs from others (fork-note.ts)
  *
@@ -24,6 +25,7 @@ import {
   type ManifestFile,
 } from './manifest.ts';
 import {
+  DAMAGED,
   DIFFERS,
   FRAMEWORK_SM_ID,
   GONE,
@@ -47,7 +49,7 @@ export interface StoredCheckpoint extends IdentifiedManifest {
 export interface StorePorts {
   readonly files: FileSystem;
   readonly codec: ManifestCodec;
-  /** A folder did not match its manifest and is removed. */
+  /** A folder did not match its manifest and is set aside. */
   readonly onDamaged?: (groupIdx: number, id: string, error: unknown) => void;
 }
 
@@ -70,6 +72,8 @@ export interface Pin {
 interface Group {
   /** Oldest first. */
   checkpoints: StoredCheckpoint[];
+  /** The ids of those that are set aside. */
+  readonly damaged: Set<string>;
   /** The instance at which this replica was found to differ from the others, or 0. */
   differsAt: number;
   forkNote?: ForkNote | undefined;
@@ -84,7 +88,8 @@ export class CheckpointStore {
   readonly codec: ManifestCodec;
   readonly #ports: StorePorts;
   readonly #root: string;
-  readonly #keep: number;
+  /** How many checkpoints of each group stay. */
+  readonly keep: number;
   readonly #groups = new Map<number, Group>();
   /** Removals and changes of `differsAt` run one after another, since two of them could affect the same folder. */
   #removing: Promise<void> = Promise.resolve();
@@ -96,9 +101,9 @@ export class CheckpointStore {
     this.files = ports.files;
     this.codec = ports.codec;
     this.#root = options.root;
-    this.#keep = options.keep ?? KEEP_DEFAULT;
-    if (!Number.isSafeInteger(this.#keep) || this.#keep < 1) {
-      throw new GaiosError('INVALID_OPTIONS', `keep must be a positive integer, not ${this.#keep}`);
+    this.keep = options.keep ?? KEEP_DEFAULT;
+    if (!Number.isSafeInteger(this.keep) || this.keep < 1) {
+      throw new GaiosError('INVALID_OPTIONS', `keep must be a positive integer, not ${this.keep}`);
     }
   }
 
@@ -169,7 +174,7 @@ export class CheckpointStore {
   }
 
   /**
-   * Verifies a checkpoint. If it is damaged, removes it and resolves with the error. Rejects with STORAGE_IO if the
+   * Verifies a checkpoint. If it is damaged, takes it out of use (`setAside`) and resolves with the error. Rejects with STORAGE_IO if the
    * disk fails, because this does not mean that the checkpoint is damaged.
    */
   async removeIfDamaged(checkpoint: StoredCheckpoint): Promise<GaiosError | undefined> {
@@ -181,9 +186,47 @@ export class CheckpointStore {
       // It may have been removed while it was read.
       if (this.get(groupIdx, id) === undefined) return undefined;
       if (!(error instanceof GaiosError) || isOfDisk(error)) throw error;
-      await this.remove(groupIdx, id).catch(() => {});
+      await this.setAside(groupIdx, id).catch(() => {});
       return error;
     }
+  }
+
+  /** Takes a damaged checkpoint out of use, even if it is pinned. Its files stay until `removeDamaged`. */
+  setAside(groupIdx: number, id: string): Promise<void> {
+    if (this.get(groupIdx, id) === undefined) return this.#removing;
+    const group = this.#group(groupIdx);
+    group.checkpoints = group.checkpoints.filter((each) => each.id !== id);
+    group.damaged.add(id);
+    return this.#afterRemovals(() => this.#moveAside(groupIdx, id));
+  }
+
+  /** The folders of the checkpoints that are set aside. */
+  damaged(groupIdx: number): string[] {
+    return [...(this.#groups.get(groupIdx)?.damaged ?? [])].map((id) => this.#asideFolder(groupIdx, id));
+  }
+
+  /** Removes the damaged checkpoints that this sound one makes needless. */
+  async removeDamaged({ groupIdx, manifest }: StoredCheckpoint): Promise<void> {
+    const damaged = this.#groups.get(groupIdx)?.damaged ?? new Set();
+    for (const id of [...damaged].filter((each) => Number.parseInt(each) <= manifest.instanceId)) {
+      await this.#afterRemovals(async () => {
+        await this.files.remove(this.#asideFolder(groupIdx, id));
+        await this.files.syncFolder(this.groupFolder(groupIdx));
+        damaged.delete(id);
+      });
+    }
+  }
+
+  #asideFolder(groupIdx: number, id: string): string {
+    return join(this.groupFolder(groupIdx), `${DAMAGED}${id}`);
+  }
+
+  /** An earlier copy with this id has been received again since, so some node has a sound one. */
+  async #moveAside(groupIdx: number, id: string): Promise<void> {
+    const [folder, aside] = [this.groupFolder(groupIdx), this.#asideFolder(groupIdx, id)];
+    await this.files.remove(aside);
+    await this.files.rename(join(folder, id), aside);
+    await this.files.syncFolder(folder);
   }
 
   /** How much of it was verified or loaded so far, over all passes. */
@@ -266,7 +309,7 @@ export class CheckpointStore {
   /** Removes the oldest checkpoints beyond `keep`, except pinned ones. */
   retain(groupIdx: number): Promise<void> {
     const { checkpoints, pins } = this.#group(groupIdx);
-    const tooMany = checkpoints.slice(0, Math.max(0, checkpoints.length - this.#keep));
+    const tooMany = checkpoints.slice(0, Math.max(0, checkpoints.length - this.keep));
     const free = tooMany.filter(({ id }) => !pins.has(id));
     return this.#removeAll(groupIdx, free);
   }
@@ -275,7 +318,8 @@ export class CheckpointStore {
    * Removes the other checkpoints up to the instance of this one, the one that was being received, and what a failed removal
    * has left. Resolves with false if a pinned checkpoint has to stay.
    */
-  async removeBefore({ groupIdx, id, manifest }: StoredCheckpoint): Promise<boolean> {
+  async removeBefore(checkpoint: StoredCheckpoint): Promise<boolean> {
+    const { groupIdx, id, manifest } = checkpoint;
     const { checkpoints, pins } = this.#group(groupIdx);
     const older = checkpoints.filter(
       (each) => each.id !== id && each.manifest.instanceId <= manifest.instanceId,
@@ -285,6 +329,7 @@ export class CheckpointStore {
       throw new GaiosError('CHECKPOINT_NOT_FOUND', undefined, { facts: { groupIdx, id } });
     const free = older.filter((each) => !pins.has(each.id));
     await this.#removeAll(groupIdx, free);
+    await this.removeDamaged(checkpoint);
     await this.#afterRemovals(async () => {
       const folder = this.groupFolder(groupIdx);
       for (const name of await this.files.list(folder)) {
@@ -362,7 +407,7 @@ export class CheckpointStore {
   #group(groupIdx: number): Group {
     let group = this.#groups.get(groupIdx);
     if (group === undefined) {
-      group = { checkpoints: [], differsAt: 0, pins: new Pins() };
+      group = { checkpoints: [], damaged: new Set(), differsAt: 0, pins: new Pins() };
       this.#groups.set(groupIdx, group);
     }
     return group;
@@ -397,11 +442,16 @@ export class CheckpointStore {
     const folder = this.groupFolder(groupIdx);
     for (const name of await this.files.list(folder)) {
       if (isCheckpointId(name)) await this.#load(groupIdx, name);
+      else if (name.startsWith(DAMAGED)) this.#noteDamaged(groupIdx, name.slice(DAMAGED.length));
       else if (name.startsWith(DIFFERS)) this.#noteDiffers(groupIdx, Number(name.slice(DIFFERS.length)));
       else if (name === FORK_NOTE) this.#group(groupIdx).forkNote = await readForkNote(this.files, folder);
       else if (name === MAKING || name.startsWith(GONE)) await this.files.remove(join(folder, name));
       // `ReceivingFolder.resume` handles `.receiving`. Other names are not ours.
     }
+  }
+
+  #noteDamaged(groupIdx: number, id: string): void {
+    if (isCheckpointId(id)) this.#group(groupIdx).damaged.add(id);
   }
 
   /** A crash in `setDiffersAt` may leave both folders. */
@@ -422,13 +472,19 @@ export class CheckpointStore {
           facts: { id, found: identified.id },
         });
       }
-      for (const file of identified.manifest.files) await this.#checkSize(stored, file);
+      await this.checkSizes(stored);
       this.#insert(stored);
     } catch (error) {
       if (isOfDisk(error)) throw error;
       this.#ports.onDamaged?.(groupIdx, id, error);
-      await this.#removeFolder(folder);
+      this.#noteDamaged(groupIdx, id);
+      await this.#moveAside(groupIdx, id);
     }
+  }
+
+  /** The quick part of `verify`: each file is there, and has its size. */
+  async checkSizes(checkpoint: StoredCheckpoint): Promise<void> {
+    for (const file of checkpoint.manifest.files) await this.#checkSize(checkpoint, file);
   }
 
   async #checkSize({ id, folder }: StoredCheckpoint, { smId, path, size }: ManifestFile): Promise<void> {

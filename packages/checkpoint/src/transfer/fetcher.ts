@@ -325,7 +325,10 @@ export class Fetcher {
       if (this.#stopped || (error instanceof GaiosError && error.code === 'CLOSED')) return;
       this.#tellFailed({ from, id }, 'install', error);
       // The checkpoint itself is bad or gone. Fetch it again, or another one.
-      if (error instanceof GaiosError && error.code.startsWith('CHECKPOINT_')) this.#letGo();
+      if (error instanceof GaiosError && error.code.startsWith('CHECKPOINT_')) {
+        this.#letGo();
+        this.#failed.set(from, this.#ports.time.nowMs() + this.#options.retryMaxMs);
+      }
       return this.#retry();
     }
     this.#letGo();

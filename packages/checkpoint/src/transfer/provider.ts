@@ -24,7 +24,11 @@ export interface ProviderPorts extends SenderPorts {
   isLeader(): boolean;
   /** Whether this node may send its checkpoints to others. If absent, it may. */
   isSound?(): boolean;
-  /** The checkpoint was damaged and is removed. The group needs a new one. */
+  /** Whether this checkpoint was found sound, so that it may be sent. If absent, all were. */
+  isChecked?(checkpoint: StoredCheckpoint): boolean;
+  /** Begins to check a checkpoint that a receiver wants. The receiver asks again. */
+  check?(checkpoint: StoredCheckpoint): void;
+  /** The checkpoint was damaged and is set aside. The group needs a new one. */
   lost(checkpoint: StoredCheckpoint): void;
   /** A receiver needs a checkpoint above this instance, and this node has none. */
   wanted?(above: number): void;
@@ -74,21 +78,25 @@ export class Provider {
     const { groupIdx, store, load } = this.#ports;
     if (this.#stopped || !this.#isOurs(asked)) return;
     const gid = this.#ports.gid();
-    const newest = this.#isSound ? store.newest(groupIdx) : undefined;
-    const manifest = newest?.manifest;
+    const stored = this.#isSound ? store.list(groupIdx) : [];
+    const offered = stored.findLast((each) => this.#isChecked(each));
+    const manifest = offered?.manifest;
     this.#ports.send(from, {
       kind: 'CheckpointOffer',
       groupIdx,
       gid,
       round,
-      id: newest?.id ?? '',
+      id: offered?.id ?? '',
       instanceId: manifest?.instanceId ?? 0,
       minChosen: this.#ports.minChosen(),
       bytes: manifest?.bytesTotal ?? 0,
       load: load.transfers,
       isLeader: this.#ports.isLeader(),
     });
-    if (this.#isSound && (manifest?.instanceId ?? 0) <= chosenUpTo) this.#ports.wanted?.(chosenUpTo);
+    if (!this.#isSound) return;
+    const newest = stored.at(-1);
+    if (newest === undefined || newest.manifest.instanceId <= chosenUpTo) this.#ports.wanted?.(chosenUpTo);
+    else if (newest !== offered) this.#ports.check?.(newest);
   }
 
   take(from: number, message: CheckpointMessageOf<'TakeCheckpoint'>): void {
@@ -150,6 +158,10 @@ export class Provider {
     return this.#ports.isSound?.() !== false;
   }
 
+  #isChecked(checkpoint: StoredCheckpoint): boolean {
+    return this.#ports.isChecked?.(checkpoint) !== false;
+  }
+
   /** 0 is accepted, too, since an empty node does not know the gid yet. */
   #isOurs(gid: number): boolean {
     return gid === 0 || gid === this.#ports.gid();
@@ -158,7 +170,7 @@ export class Provider {
   #whyNot(message: CheckpointMessageOf<'TakeCheckpoint'>): FailReason | undefined {
     const { groupIdx, store, load } = this.#ports;
     const checkpoint = store.get(groupIdx, message.id);
-    if (checkpoint === undefined || !this.#isSound) return 'gone';
+    if (checkpoint === undefined || !this.#isSound || !this.#isChecked(checkpoint)) return 'gone';
     // The log after the checkpoint was deleted since the offer, so the receiver would need a second checkpoint.
     if (this.#ports.minChosen() > checkpoint.manifest.instanceId + 1) return 'gone';
     if (load.transfers >= this.#options.transfersMax) return 'busy';
@@ -192,7 +204,7 @@ export class Provider {
     this.#ports.send(to, { kind: 'RefuseCheckpoint', groupIdx: this.#ports.groupIdx, transfer, reason });
   }
 
-  /** A file did not match its hash, here or at the receiver. Removes the checkpoint if it is damaged here. */
+  /** A file did not match its hash, here or at the receiver. Sets the checkpoint aside if it is damaged here. */
   async #suspect(checkpoint: StoredCheckpoint): Promise<void> {
     const damage = await this.#ports.store.removeIfDamaged(checkpoint).catch(() => undefined);
     if (damage !== undefined) this.#ports.lost(checkpoint);

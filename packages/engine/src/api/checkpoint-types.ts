@@ -88,7 +88,10 @@ export interface CheckpointEvents {
   checkpointInstalled: [event: { groupIdx: number; from: number; id: string; instanceId: number }];
   /** This node has caught up. The sender need not keep log for it any more. */
   checkpointCaughtUp: [event: { groupIdx: number; from: number; id: string }];
-  /** The checkpoint was damaged, or is of no use to this group, for example from another incarnation of it. */
+  /**
+   * The checkpoint is not used any more. A damaged one stays on disk until a later one is sound. One that is of no use to
+   * this group, for example from another incarnation of it, is deleted.
+   */
   checkpointRemoved: [event: { groupIdx: number; id: string; error: unknown }];
   /** Two nodes made different checkpoints of the same instance (`node.checkpoint`). SQLite databases differ only if their rows do. */
   checkpointDivergence: [
@@ -101,6 +104,11 @@ export interface CheckpointEvents {
    * state.
    */
   machineSetAside: [event: { groupIdx: number; smId: number; instanceId: number; keptIn: string }];
+  /**
+   * The database of a machine was damaged. The node gives the machine its state back from a checkpoint and the log.
+   * `damage` names the file and the fault. `keptIn`: where the damaged files are now; empty if none were left.
+   */
+  machineDamaged: [event: { groupIdx: number; smId: number; damage: string; keptIn: string }];
   /** The log below `minChosen` was deleted. */
   logCleaned: [event: { groupIdx: number; minChosen: number }];
 }

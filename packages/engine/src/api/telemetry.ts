@@ -90,6 +90,7 @@ const eventRows: EventRows<EngineEvents> = {
     level: 'info',
   },
   machineSetAside: { message: 'a state that was ahead of its log was set aside', level: 'error' },
+  machineDamaged: { message: "a machine's files are damaged, and were set aside", level: 'error' },
   logCleaned: { message: 'log cleaned', level: 'debug' },
   logRepaired: { message: 'damaged log values were restored from a peer', level: 'warn' },
   logDamaged: { message: 'a value of the log is damaged', level: 'error' },

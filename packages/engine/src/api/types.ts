@@ -236,6 +236,16 @@ export interface EngineGroupStatus {
   readonly checksum: string;
   /** Absent if this node keeps no checkpoints (`checkpoints: false`, or no folder). */
   readonly checkpoints?: CheckpointStatus;
+  /**
+   * Why the state of this replica is in doubt. Absent if it is trusted. It serves in the first two conditions.
+   *
+   * - `unchecked`: an error suggests damage, and the node is examining the files of a machine.
+   * - `differing`: a majority has another state.
+   * - `damaged`: damage has cost the replica its state. It gets that back from its own checkpoint and log, or from another node.
+   * - `loading`: it has given up its state, and loads that of another node.
+   * - `waiting`: it has stopped until an operator acts; `forks` says why.
+   */
+  readonly condition?: 'unchecked' | 'differing' | 'damaged' | 'loading' | 'waiting';
   /** The replicas that are known to differ, on this node and on others. Absent if there are none. */
   readonly forks?: readonly ForkStatus[];
   /** The replicas that are known to be stalled, on this node and on others. Absent if there are none. */

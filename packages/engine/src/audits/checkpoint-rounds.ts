@@ -8,7 +8,7 @@ import { keepLatest } from '../util/lists.ts';
 import { waitUntil } from '../util/sleep.ts';
 import type { ComparedMachine, ComparedMachines } from './compared-machine.ts';
 import type { Compare, HashRow } from './comparison-values.ts';
-import type { DivergenceDetector } from './divergence-detector.ts';
+import { CONTESTED_MS, type DivergenceDetector } from './divergence-detector.ts';
 import { FILES, PATIENCE_MS, ROUNDS_KEPT, STATE, type Round, type RowVerdict } from './round.ts';
 import { report, proposeAuditValue } from './propose.ts';
 import type { AuditedCheckpoints, AuditParts } from './types.ts';
@@ -94,8 +94,7 @@ export class CheckpointRounds {
     const different = round.voters.filter((nodeId) =>
       used.some((machine) => isEqual(nodeId, machine) === false),
     );
-    // The others get as long again as this node has needed.
-    const mayCome = this.#hashing > 0 || this.#nowMs < toldMs + Math.max(PATIENCE_MS, toldMs - begunMs);
+    const mayCome = this.#mayCome(begunMs, toldMs);
     const isUp = (nodeId: number): boolean => nodeId === self.nodeId || speaker(nodeId) !== undefined;
     return { instanceId, isPending: mayCome && notCompared.some(isUp), notCompared, different };
   }
@@ -200,6 +199,38 @@ export class CheckpointRounds {
     await waitUntil(this.#parts.clock, isDone, PATIENCE_MAX_MS);
   }
 
+  /** Whether another voter has made the same files of this machine at that marker. */
+  hasEqualFiles(instanceId: number, smId: number): boolean {
+    const round = this.#at(instanceId)?.round;
+    const { nodeId: self } = this.#parts.self;
+    return round?.voters.some((id) => id !== self && round.agreesWith(id, smId, FILES) === true) === true;
+  }
+
+  /**
+   * Whether no other voter has made the same files yet, and one is still expected to report its `files`, or the hashes
+   * of the `state` in them. Asking for the latter has all voters take those hashes.
+   */
+  awaits(what: 'files' | 'state', instanceId: number, smId: number): boolean {
+    const found = this.#at(instanceId);
+    if (found === undefined || this.hasEqualFiles(instanceId, smId)) return false;
+    const { round, begunMs, toldMs } = found;
+    const { self, speaker } = this.#parts;
+    if (what === 'state') this.#askForStates(found);
+    const aspect = (what === 'state' && this.#machines.get(smId)?.aspectsInCheckpoint.at(-1)) || FILES;
+    // A voter that executes reports its outcomes at once. One that has stopped, or lags, reports nothing.
+    const isExpected = (nodeId: number): boolean =>
+      nodeId !== self.nodeId &&
+      speaker(nodeId) !== undefined &&
+      (round.hasHeard(nodeId) || this.#nowMs < begunMs + CONTESTED_MS) &&
+      round.agreesWith(nodeId, smId, aspect) === undefined;
+    return this.#mayCome(begunMs, toldMs) && round.voters.some(isExpected);
+  }
+
+  /** The others get as long again as this node has needed. */
+  #mayCome(begunMs: number, toldMs: number): boolean {
+    return this.#hashing > 0 || this.#nowMs < toldMs + Math.max(PATIENCE_MS, toldMs - begunMs);
+  }
+
   /**
    * The value that asks for the hashes is being executed. Returns those of the states that are not hashed in their
    * checkpoints; execution waits for them. Those that are hashed in the background go to `pending` instead.
@@ -236,9 +267,12 @@ export class CheckpointRounds {
       aspect === FILES &&
       this.#machines.get(smId)?.hashesCheckpoints === true &&
       round.voters.some((nodeId) => round.agreesWith(nodeId, smId, FILES) === false);
+    const lacksHash = ({ smId, aspect }: RowVerdict): boolean =>
+      aspect === FILES &&
+      this.#machines.get(smId)?.aspectsInCheckpoint.some((each) => !round.has(smId, each)) === true;
     const hints = round
       .verdicts()
-      .filter((each) => (this.#detector.isHint(each) || isUnequal(each)) && !round.has(each.smId, STATE));
+      .filter((each) => (this.#detector.isHint(each) || isUnequal(each)) && lacksHash(each));
     if (hints.length === 0 || found.states !== 'not needed') return;
     found.states = 'asked for';
     const differing = { checkpoint: round.instanceId, smIds: hints.map(({ smId }) => smId) };

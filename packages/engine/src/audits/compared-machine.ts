@@ -13,7 +13,7 @@ import {
 } from '@gaios/sm-base';
 import { checkStateHash } from '../api/machine-results.ts';
 import type { HashRow } from './comparison-values.ts';
-import { RELEASE, STATE, type Round } from './round.ts';
+import { DATABASE, RELEASE, STATE, type Round } from './round.ts';
 import type { AuditedCheckpoints, AuditParts, TypedMachine } from './types.ts';
 
 /** Raise this when equal outcomes or states get other hashes than in the last release. */
@@ -23,7 +23,7 @@ const SLICE_WORK = 50_000;
 /** Stands for the code of a machine under a release. That comes from the log, so it is the same on all replicas. */
 export const RELEASED = 'released';
 
-/** A machine that cannot be read stalls its group when it executes. Here it is only left out, so nothing throws. */
+/** A machine that cannot be read is left out, so nothing throws. Its `Examiner` finds out whether it is damaged. */
 export class ComparedMachine {
   readonly smId: number;
   /** Undefined for a machine on bytes, of which only checkpoints are compared. */
@@ -129,19 +129,31 @@ export class ComparedMachine {
       const bytes = await this.#machine.stateHash?.(groupIdx, slices);
       return short(checkStateHash(bytes, { groupIdx, smId: this.smId }));
     };
-    return this.#stateRow(`${this.scheme}/whole`, () => executor.inSlices(hash));
+    return this.#row(STATE, `${this.scheme}/whole`, () => executor.inSlices(hash));
   }
 
-  /** Execution goes on meanwhile. `scheme`: as of the checkpoint. */
-  stateInCheckpoint(checkpoints: AuditedCheckpoints, round: Round, scheme: string): Promise<HashRow[]> {
-    const hash = (directory: string): Promise<string> =>
-      inBackground(this.#contents?.inCheckpoint?.(directory) as Hashing, this.#parts.clock, round);
-    return this.#stateRow(scheme, () => checkpoints.withFolder(round.instanceId, this.smId, hash));
+  /** What is hashed in a checkpoint whose files differ. Only a strict machine has its migrations at fixed places. */
+  get aspectsInCheckpoint(): readonly string[] {
+    return this.isStrict && this.#contents?.restInCheckpoint !== undefined ? [STATE, DATABASE] : [STATE];
   }
 
-  async #stateRow(scheme: string, hash: () => string | Promise<string>): Promise<HashRow[]> {
+  /** The hashes that the round still lacks. Execution goes on meanwhile. `scheme`: as of the checkpoint. */
+  async stateInCheckpoint(checkpoints: AuditedCheckpoints, round: Round, scheme: string): Promise<HashRow[]> {
+    const rows: HashRow[] = [];
+    for (const aspect of this.aspectsInCheckpoint.filter((each) => !round.has(this.smId, each))) {
+      const hashing = aspect === STATE ? this.#contents?.inCheckpoint : this.#contents?.restInCheckpoint;
+      const hash = (directory: string): Promise<string> =>
+        inBackground(hashing?.(directory) as Hashing, this.#parts.clock, round);
+      rows.push(
+        ...(await this.#row(aspect, scheme, () => checkpoints.withFolder(round.instanceId, this.smId, hash))),
+      );
+    }
+    return rows;
+  }
+
+  async #row(aspect: string, scheme: string, hash: () => string | Promise<string>): Promise<HashRow[]> {
     try {
-      return [[this.smId, STATE, scheme, await hash()]];
+      return [[this.smId, aspect, scheme, await hash()]];
     } catch (error) {
       this.#failed(error);
       return [];

@@ -3,7 +3,7 @@
 import { sleep } from '../util/sleep.ts';
 import type { ComparedMachines } from './compared-machine.ts';
 import type { Forks } from './forks.ts';
-import { FILES, STATE, type Round, type RowVerdict } from './round.ts';
+import { DATABASE, FILES, STATE, type Round, type RowVerdict } from './round.ts';
 import type { AuditParts } from './types.ts';
 import { isMajority } from './verdict.ts';
 
@@ -49,8 +49,12 @@ export class DivergenceDetector {
       void this.#checkLater(round);
   }
 
-  /** Files that differ prove nothing if the state can be hashed instead. */
+  /**
+   * Whether a difference proves nothing. That holds for files if the state can be hashed instead. The rest of a database
+   * may rightly differ after an upgrade, so it counts only against a majority, whose state can be loaded without a loss.
+   */
   isHint({ smId, aspect, kind }: RowVerdict): boolean {
+    if (aspect === DATABASE) return kind !== 'outvoted';
     const differs = kind !== 'agreed' && kind !== 'unknown';
     return aspect === FILES && differs && this.#machines.get(smId)?.hashesState === true;
   }

@@ -45,10 +45,6 @@ const isReleased = ({ smId, machine, verdicts }: Finding): boolean =>
 export class Forks implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  /** The only node whose checkpoints this replica takes, after `reload`. */
-  source: number | undefined;
-  /** The replica wants another node's state, but its disk is sound. So a restart without the cause mends it, too. */
-  trustsDisk = false;
   readonly #parts: AuditParts;
   readonly #own = new Map<number, OwnFork>();
   /** Machines whose fork an earlier process has found, and this one has not. */
@@ -56,6 +52,8 @@ export class Forks implements Due {
   readonly #ofPeers = new Map<number, OwnForks>();
   #checkpoints: AuditedCheckpoints | undefined;
   #reloadedMs = -Infinity;
+  /** An operator had chosen the source of the last checkpoint that was loaded. */
+  #wasChosen = false;
   /** The forks as the disk and the others were last told, without the rounds, which change all the time. */
   #told = '[]';
   #isStopped = false;
@@ -73,6 +71,7 @@ export class Forks implements Due {
       this.#own.set(fork.smId, { ...fork, reaction: 'serves', isUnanswered: false });
       this.#inherited.add(fork.smId);
     }
+    this.#tellCondition();
     if (checkpoints.note === undefined) return;
     this.#told = '';
     this.#parts.deadlines.set(this, this.#parts.clock.monotonicMs());
@@ -102,8 +101,17 @@ export class Forks implements Due {
   }
 
   /** Whether its state must not go into backups or to other nodes. */
-  get isSuspect(): boolean {
+  get #isOutvoted(): boolean {
     return [...this.#own.values()].some(isOutvoted);
+  }
+
+  #tellCondition(): void {
+    this.#parts.group.condition.handle({ kind: 'compared', isOutvoted: this.#isOutvoted });
+  }
+
+  /** Whether an operator has told this replica whose state to load. */
+  get #hasSource(): boolean {
+    return this.#parts.group.condition.now.source !== 0;
   }
 
   /** Whether a fork may have been mended by the restart, for example with other code. */
@@ -243,17 +251,15 @@ export class Forks implements Due {
   /** A replay goes on to its end first, so that the replica stops before it has made a checkpoint or served a call. */
   #stop(smId: number, hasFiles: boolean): void {
     const { group, replayTo } = this.#parts;
-    const { executor } = group;
+    const { executor, condition } = group;
     const stop = (): void => {
       const fork = this.#own.get(smId);
-      if (fork === undefined || fork.reaction === 'serves' || executor.waitsForOperator) return;
-      const instanceId = executor.executedUpTo + 1;
+      if (fork === undefined || fork.reaction === 'serves' || condition.now.kind === 'waiting') return;
       // Otherwise the disk has nothing of this code's making, and a start with the previous code mends all.
       const hasWritten = hasFiles || this.#checkpoints?.hasMade === true;
       const reloadsReplay = fork.cause === 'replay' && fork.reaction === 'reloads';
-      this.trustsDisk = reloadsReplay && !hasWritten;
-      this.#halt(fork, instanceId);
-      if (hasWritten) this.#checkpoints?.distrust(instanceId);
+      const isSound = !hasWritten && (reloadsReplay || fork.reaction === 'waits');
+      this.#halt(fork, executor.executedUpTo + 1, isSound ? 'sound' : 'suspect');
       if (reloadsReplay) void this.#awaitOffer(smId);
     };
     executor.between(stop, Math.max(1, replayTo, executor.executedUpTo)).catch(() => {});
@@ -264,12 +270,12 @@ export class Forks implements Due {
     do await sleep(this.#parts.clock, PATIENCE_MS);
     while (this.#checkpoints?.isReceiving === true && !this.#isStopped);
     const fork = this.#own.get(smId);
-    if (fork?.cause !== 'replay' || this.source !== undefined) return;
+    if (fork?.cause !== 'replay' || this.#hasSource) return;
     this.#own.set(smId, { ...fork, isUnanswered: true });
     this.#changed();
   }
 
-  #halt(fork: Fork, instanceId: number): void {
+  #halt(fork: Fork, instanceId: number, disk: 'sound' | 'suspect' | 'unloaded'): void {
     const { group, self } = this.#parts;
     const { groupIdx } = group;
     const waits = fork.reaction === 'waits';
@@ -278,7 +284,7 @@ export class Forks implements Due {
       : `at instance ${fork.instanceId} this replica differs from a majority in ${subjectOf(fork)}`;
     const facts = { groupIdx, smId: fork.smId, instanceId: fork.instanceId, differences: [subjectOf(fork)] };
     const error = new GaiosError('REPLICA_DIFFERS', detail, { facts });
-    group.executor.halt(instanceId, error, waits ? 'operator' : 'checkpoint');
+    group.condition.stop({ kind: 'stop', next: waits ? 'waiting' : 'loading', disk }, instanceId, error);
   }
 
   /**
@@ -286,32 +292,36 @@ export class Forks implements Due {
    * of a machine's class.
    */
   beginStopped(instanceId: number, codeOf: (smId: number) => string | undefined): void {
-    const { groupIdx, executor } = this.#parts.group;
+    const { groupIdx, condition } = this.#parts.group;
     const forks = [...this.#own.values()];
     const unchanged = forks.find(({ smId, cause, code }) => cause === 'code' && code === codeOf(smId));
     for (const fork of forks)
       this.#own.set(fork.smId, { ...fork, reaction: unchanged ? 'waits' : 'reloads' });
     const detail = `this replica differed from a majority at instance ${instanceId}`;
     const error = new GaiosError('REPLICA_DIFFERS', detail, { facts: { groupIdx, instanceId } });
-    if (unchanged === undefined) executor.halt(instanceId, error, 'checkpoint');
-    else this.#halt({ ...unchanged, reaction: 'waits' }, instanceId);
+    if (unchanged === undefined)
+      condition.stop({ kind: 'stop', next: 'loading', disk: 'unloaded' }, instanceId, error);
+    else this.#halt({ ...unchanged, reaction: 'waits' }, instanceId, 'unloaded');
     this.#changed();
   }
 
   /** A checkpoint has replaced the state, and entries that were not executed. */
   restored(): void {
+    const { condition, executor } = this.#parts.group;
     this.#ofPeers.clear();
+    this.#wasChosen = this.#hasSource;
+    condition.restored();
     // It was too far behind to vote, and took a checkpoint for that. Its code is still the same.
     const waiting = [...this.#own.values()].find(({ reaction }) => reaction === 'waits');
-    if (waiting !== undefined) this.#halt(waiting, this.#parts.group.executor.executedUpTo + 1);
+    if (waiting !== undefined) this.#halt(waiting, executor.executedUpTo + 1, 'sound');
   }
 
   /** The machines have the state of another node. */
   replaced(): void {
     const { group, clock, telemetry } = this.#parts;
-    if (group.executor.waitsForOperator) return;
+    if (group.condition.now.kind === 'waiting') return;
     const hasReloaded = [...this.#own.values()].some(({ reaction }) => reaction === 'reloads');
-    if (hasReloaded && this.source === undefined) {
+    if (hasReloaded && !this.#wasChosen) {
       this.#reloadedMs = clock.monotonicMs();
       telemetry.count('gaios_fork_reloads_total');
     }
@@ -322,20 +332,18 @@ export class Forks implements Due {
   async keep(): Promise<void> {
     this.#clear();
     const trusted = this.#checkpoints?.trust();
-    this.#parts.group.executor.resume();
+    this.#parts.group.condition.handle({ kind: 'keep' });
     await trusted;
   }
 
   /** The operator says that the state of another node is right. @throws GaiosError CHECKPOINT_NOT_OFFERED */
   async reload(source: number): Promise<void> {
-    const { groupIdx, executor } = this.#parts.group;
+    const { groupIdx, executor, condition } = this.#parts.group;
     if (this.#checkpoints?.areOffered !== true) {
       const detail = `group ${groupIdx} has no checkpoints, so this node cannot load the state of another`;
       throw new GaiosError('CHECKPOINT_NOT_OFFERED', detail, { facts: { groupIdx } });
     }
     const stop = (): void => {
-      this.source = source;
-      this.trustsDisk = false;
       this.#reloadedMs = -Infinity;
       for (const fork of this.#own.values())
         this.#own.set(fork.smId, { ...fork, reaction: 'reloads', isUnanswered: false });
@@ -343,15 +351,13 @@ export class Forks implements Due {
       const detail = `an operator has told this replica to take the state of node ${source}`;
       const error = new GaiosError('REPLICA_DIFFERS', detail, { facts: { groupIdx } });
       // An earlier checkpoint would be followed by the rounds that the operator has overruled.
-      executor.halt(this.#parts.group.view.chosenUpTo + 1, error, 'checkpoint');
+      condition.stop({ kind: 'reload', source }, this.#parts.group.view.chosenUpTo + 1, error);
     };
     if (executor.isStalled && executor.idle) stop();
     else await executor.between(stop);
   }
 
   #clear(): void {
-    this.source = undefined;
-    this.trustsDisk = false;
     this.#own.clear();
     this.#changed();
   }
@@ -385,9 +391,10 @@ export class Forks implements Due {
     const { group, telemetry, deadlines, clock } = this.#parts;
     const forks = [...this.#own.values()];
     const told = JSON.stringify(forks.map((fork) => ({ ...fork, aspects: Object.keys(fork.aspects) })));
+    this.#tellCondition();
     if (this.#isStopped) return;
     // The rounds are written, too: a replay of an earlier one must not count as the mending.
-    const note = forks.length === 0 ? undefined : { isSuspect: this.isSuspect, forks };
+    const note = forks.length === 0 ? undefined : { isSuspect: this.#isOutvoted, forks };
     this.#checkpoints?.writeNote(note);
     if (told === this.#told) return;
     if (forks.length === 0)

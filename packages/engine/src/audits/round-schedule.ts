@@ -1,5 +1,6 @@
 /** Decides when this node asks for a round of the default comparison, or for a checkpoint of all replicas. */
 
+import { votersOf } from '@gaios/core';
 import type { Due } from '../util/deadlines.ts';
 import { sleep } from '../util/sleep.ts';
 import type { ComparedMachines } from './compared-machine.ts';
@@ -176,14 +177,19 @@ export class RoundSchedule implements Due {
 
   /**
    * Called when an automatic checkpoint is due. A replay must be checked first. A large state is compared by
-   * checkpoints, and equal ones end a fork, so then the replicas try to make them at the same instance.
+   * checkpoints, equal ones end a fork, and equal databases need no examination. So in these cases the replicas try to
+   * make them at the same instance. `isUrgent`: somebody waits for it, which outweighs an examination.
    */
-  postponesCheckpoint(): boolean {
+  postponesCheckpoint(isUrgent: boolean): boolean {
     const { group, replayTo } = this.#parts;
     const { typed } = this.#machines;
     if (typed.length === 0) return false;
     if (group.executor.executedUpTo < replayTo) return true;
-    if (!this.#forks.isForked && !typed.some(({ isLarge }) => isLarge)) return false;
+    const sparesExamination =
+      !isUrgent &&
+      typed.some(({ replays }) => !replays) &&
+      votersOf(group.membership.machine.configuration).length > 1;
+    if (!this.#forks.isForked && !typed.some(({ isLarge }) => isLarge) && !sparesExamination) return false;
     // The reports that follow a marker would otherwise make the next checkpoint due, for ever.
     if (!this.#machines.haveOutcomes && !this.#hadOutcomes) return false;
     const dueForMs = this.#nowMs - (this.#checkpointDueMs ??= this.#nowMs);

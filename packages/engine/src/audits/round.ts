@@ -6,6 +6,8 @@ import { isMajority } from './verdict.ts';
 export const STATE = 'state';
 /** The files of a machine in a checkpoint. */
 export const FILES = 'files';
+/** What the hash of a database's state leaves out: its schema, its full-text indexes, and the tables of Gaios. */
+export const DATABASE = 'database';
 /** The number of the release in force. */
 export const RELEASE = 'release';
 
@@ -52,6 +54,10 @@ export class Round {
 
   get hasHeardMajority(): boolean {
     return isMajority(new Set(this.#heard.map(({ nodeId }) => nodeId)).size, this.voters);
+  }
+
+  hasHeard(nodeId: number): boolean {
+    return this.#heard.some((each) => each.nodeId === nodeId);
   }
 
   has(smId: number, aspect: string): boolean {

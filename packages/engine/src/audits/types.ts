@@ -3,6 +3,7 @@
 import type { Clock, GaiosError, Identity, SMFac, StateMachine } from '@gaios/sm-base';
 import type { Telemetry } from '../api/telemetry.ts';
 import type { Executor } from '../execution/executor.ts';
+import type { ReplicaCondition } from '../execution/replica-condition.ts';
 import type { Reads } from '../requests/reads.ts';
 import type { Deadlines } from '../util/deadlines.ts';
 import type { ConfirmingGroup } from './confirmations.ts';
@@ -18,13 +19,11 @@ export interface AuditedGroup extends ConfirmingGroup {
     | 'holds'
     | 'isStalled'
     | 'isRestoring'
-    | 'waitsForOperator'
     | 'between'
     | 'inSlices'
     | 'idle'
-    | 'halt'
-    | 'resume'
   >;
+  readonly condition: ReplicaCondition;
   readonly reads: Pick<Reads, 'start'>;
   readonly leads: boolean;
   readonly leadership: { readonly isKnown: boolean };
@@ -84,9 +83,7 @@ export interface AuditedCheckpoints {
   readonly note: unknown;
   /** `isSuspect`: tools that read the folder must not take its checkpoints. Undefined removes the note. */
   writeNote(note: { readonly isSuspect: boolean } | undefined): void;
-  /** No later start may use a checkpoint below this instance. */
-  distrust(instanceId: number): void;
-  /** Undoes `distrust`. Resolves when the machines have the state of this node. */
+  /** Lets this node use its own checkpoints again. Resolves when the machines have the state of this node. */
   trust(): Promise<void>;
   /** Has all replicas make a checkpoint at the same instance. */
   request(): void;

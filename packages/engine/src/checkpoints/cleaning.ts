@@ -1,12 +1,14 @@
 /**
- * Deletes a group's log up to its newest checkpoint, at a limited rate, as far as no node needs it. Idle groups have no
+ * Deletes a group's log up to its newest checked checkpoint, at a limited rate, as far as no node needs it. The only voter
+ * of a group keeps the log back to its older checkpoint, since no peer could replace a damaged one. Idle groups have no
  * timer.
  */
 
 import type { Identity } from '@gaios/sm-base';
 import type { FactMessageOf } from '@gaios/config-sm';
 import { isStateOf, votersOf } from '@gaios/core';
-import { Alarm, Cleaner, sleep, type CleanerFacts, type Manifest } from '@gaios/checkpoint';
+import { Alarm, Cleaner, sleep, type CleanerFacts, type StoredCheckpoint } from '@gaios/checkpoint';
+import type { CheckpointChecks } from './checks.ts';
 import { LogSizes } from './log-sizes.ts';
 import { optionRows } from '../api/tuning.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
@@ -36,6 +38,7 @@ export class GroupCleaning {
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;
   readonly #holders: Holders;
+  readonly #checks: CheckpointChecks;
   readonly #cleaner: Cleaner;
   readonly #alarm: Alarm;
   /**
@@ -54,7 +57,13 @@ export class GroupCleaning {
   #releasedUpTo = 0;
   #stopped = false;
 
-  constructor(shared: CheckpointShared, group: CheckpointedGroup, holders: Holders) {
+  constructor(
+    shared: CheckpointShared,
+    group: CheckpointedGroup,
+    holders: Holders,
+    checks: CheckpointChecks,
+  ) {
+    this.#checks = checks;
     this.#shared = shared;
     this.#group = group;
     this.#holders = holders;
@@ -133,7 +142,7 @@ export class GroupCleaning {
     if (this.#stopped || this.#group.isStopped || this.isPaused) return;
     this.#releaseReceivers();
     const below = this.#cleaner.next(this.#facts(), this.#shared.time.nowMs());
-    if (below !== undefined) this.#truncate(below);
+    if (below !== undefined) this.#truncateChecked(Math.min(below, this.#keptFrom));
     this.#arm();
     if (this.#measuring === 'due') void this.#measure();
   }
@@ -141,9 +150,9 @@ export class GroupCleaning {
   /** Deletes the log below this instance at once, also if peers lag. False if no checkpoint covers it, or it is held. */
   cut(below: number): boolean {
     if (this.#holders.holds().some((from) => from < below)) this.#releaseIfAllHave(below);
-    const { minChosen, checkpointInstanceId, holds } = this.#facts();
+    const { minChosen, holds } = this.#facts();
     if (below <= minChosen) return true;
-    return below <= Math.min(checkpointInstanceId + 1, ...holds) && this.#truncate(below);
+    return below <= Math.min(this.#checkedUpTo + 1, ...holds) && this.#truncate(below);
   }
 
   /**
@@ -159,6 +168,14 @@ export class GroupCleaning {
     else this.#ask(facts, below);
   }
 
+  /** An unchecked checkpoint may turn out damaged. Then the log is needed to rebuild the machine from an older one. */
+  #truncateChecked(wanted: number): void {
+    const below = Math.min(wanted, this.#checkedUpTo + 1);
+    if (below < wanted && wanted > this.#group.view.minChosen)
+      this.#checks.begin(this.#loaded.at(-1) as StoredCheckpoint);
+    if (below > this.#group.view.minChosen) this.#truncate(below);
+  }
+
   #truncate(below: number): boolean {
     const { telemetry } = this.#shared;
     const { groupIdx, view, replica } = this.#group;
@@ -172,7 +189,7 @@ export class GroupCleaning {
 
   /** The log that is written during a transfer grows with the checkpoint, so the bound does, too. */
   #releaseReceivers(): void {
-    const newest = this.#newest;
+    const newest = this.#loaded.at(-1)?.manifest;
     if (newest === undefined) return;
     const { logBytes, telemetry } = this.#shared;
     const bytesMax = logBytes.transfer + newest.bytesTotal;
@@ -221,8 +238,9 @@ export class GroupCleaning {
 
   #arm(): void {
     const facts = this.#facts();
-    const limit = this.#cleaner.limit(facts);
-    const wanted = Math.max(limit, facts.holdFrom, facts.checkpointInstanceId + 1 - this.holdLogCount);
+    const limit = Math.min(this.#keptFrom, this.#cleaner.limit(facts));
+    const unheld = Math.max(limit, facts.holdFrom, facts.checkpointInstanceId + 1 - this.holdLogCount);
+    const wanted = Math.min(this.#keptFrom, unheld);
     if (facts.checkpointInstanceId === 0 || wanted <= facts.minChosen) return this.#alarm.cancel();
     const { time, cleaner } = this.#shared;
     const restMs = limit > facts.minChosen ? cleaner.intervalMs : BLOCKED_CHECK_MS;
@@ -243,20 +261,32 @@ export class GroupCleaning {
     }
   }
 
-  /** A received checkpoint counts only when its state is loaded. */
-  get #newest(): Manifest | undefined {
+  /** The checkpoints that count, oldest first. A received one counts only when its state is loaded. */
+  get #loaded(): readonly StoredCheckpoint[] {
     const { groupIdx, view, executor } = this.#group;
     return this.#shared.store
       .list(groupIdx)
-      .findLast(
+      .filter(
         ({ manifest }) =>
           isStateOf(view.configuration, manifest) && manifest.instanceId <= executor.executedUpTo,
-      )?.manifest;
+      );
+  }
+
+  /** The first instance that the only voter keeps for its older checkpoint. Log that was released is of no use to it. */
+  get #keptFrom(): number {
+    if (!this.#isOnlyVoter || this.#shared.store.keep === 1) return Infinity;
+    const instances = this.#loaded.map(({ manifest }) => manifest.instanceId);
+    const released = this.#releasedUpTo <= (instances.at(-1) ?? 0) ? this.#releasedUpTo : 0;
+    return Math.max(released, instances.at(-2) ?? 0) + 1;
+  }
+
+  get #checkedUpTo(): number {
+    return this.#loaded.findLast((each) => this.#checks.isChecked(each))?.manifest.instanceId ?? 0;
   }
 
   #facts(): GroupFacts {
     const { view } = this.#group;
-    const checkpointInstanceId = this.#newest?.instanceId ?? 0;
+    const checkpointInstanceId = this.#loaded.at(-1)?.manifest.instanceId ?? 0;
     const holds = this.#holders.holds();
     const released = this.#releasedUpTo <= checkpointInstanceId ? this.#releasedUpTo : 0;
     return {
@@ -293,8 +323,11 @@ export class GroupCleaning {
    * the others would no longer recognise it (peers/rollback-detector.ts).
    */
   get #isAlone(): boolean {
-    const { members, view } = this.#group;
-    const isEnough = votersOf(view.configuration).every((nodeId) => nodeId === this.#shared.self.nodeId);
-    return members.length > 1 && !isEnough && this.#group.replica.peersAt().size === 0;
+    const { members, replica } = this.#group;
+    return members.length > 1 && !this.#isOnlyVoter && replica.peersAt().size === 0;
+  }
+
+  get #isOnlyVoter(): boolean {
+    return votersOf(this.#group.view.configuration).every((nodeId) => nodeId === this.#shared.self.nodeId);
   }
 }

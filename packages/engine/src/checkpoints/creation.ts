@@ -43,7 +43,7 @@ export class CheckpointCreation {
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;
   readonly #replay: GroupReplay;
-  readonly #made: () => void;
+  readonly #made: (checkpoint: StoredCheckpoint) => void;
   readonly #alarm: Alarm;
   #policy: CheckpointPolicy | undefined;
   #bytes = 0;
@@ -60,7 +60,12 @@ export class CheckpointCreation {
   #stopped = false;
   readonly #markers = new Map<number, Promise<StoredCheckpoint>>();
 
-  constructor(shared: CheckpointShared, group: CheckpointedGroup, replay: GroupReplay, made: () => void) {
+  constructor(
+    shared: CheckpointShared,
+    group: CheckpointedGroup,
+    replay: GroupReplay,
+    made: (checkpoint: StoredCheckpoint) => void,
+  ) {
     this.#shared = shared;
     this.#group = group;
     this.#replay = replay;
@@ -114,6 +119,13 @@ export class CheckpointCreation {
     // An alarm that was set before may come too late.
     this.#alarm.in(RETRY_CHECK_MS);
     this.#check();
+  }
+
+  /** Like `owe`, after the pause that follows a failed checkpoint. */
+  oweLater(): void {
+    if (this.#stopped) return;
+    this.#policy?.failed(this.#shared.time.nowMs());
+    this.owe();
   }
 
   /** Call when more was executed. */
@@ -188,7 +200,7 @@ export class CheckpointCreation {
     const mayBegin = !isPaused && !isDecidedAnew(this.#group.view.configuration, executedUpTo);
     if (
       !mayBegin ||
-      (this.without.length === 0 && this.#group.audit.comparison.schedule.postponesCheckpoint())
+      (this.without.length === 0 && this.#group.audit.comparison.schedule.postponesCheckpoint(this.#isOwed))
     ) {
       if (!this.#alarm.isSet) this.#alarm.in(RETRY_CHECK_MS);
       return;
@@ -235,7 +247,7 @@ export class CheckpointCreation {
       this.#policy?.made(made.manifest.instanceId, time.nowMs());
       this.#policy?.sized(made.manifest.bytesTotal);
       telemetry.emit('checkpointMade', { groupIdx, durationMs: time.nowMs() - sinceMs, ...infoOf(made) });
-      this.#made();
+      this.#made(made);
       if (made.manifest.instanceId < this.#owedAt) this.owe();
       // An automatic checkpoint may have become due meanwhile.
       if (at > 0) this.#check();

@@ -1,9 +1,9 @@
 /**
  * The checkpoints of one group on this node. Puts together the parts that start the group from a checkpoint, make
- * checkpoints, get them from other nodes, and delete log.
+ * and check checkpoints, get them from other nodes, and delete log.
  */
 
-import { CHECKPOINT_SM_ID, GaiosError, type StateMachine } from '@gaios/sm-base';
+import { CHECKPOINT_SM_ID, GaiosError } from '@gaios/sm-base';
 import type { StoredReplica } from '@gaios/core';
 import {
   Alarm,
@@ -12,76 +12,93 @@ import {
   needsReplay,
   type CheckpointMessage,
   type ForkNote,
-  type Pin,
   type StoredCheckpoint,
 } from '@gaios/checkpoint';
 import type { AuditedCheckpoints } from '../audits/types.ts';
+import { isSuspect } from '../execution/condition.ts';
 import type { LocalCheckpoint } from '../execution/installation.ts';
-import { machinesAhead, setAsideAhead } from './ahead-of-log.ts';
+import { isDamagedCheckpoint } from '../execution/restore.ts';
 import type { CheckpointStatus } from '../api/checkpoint-types.ts';
-import { candidates, isUnusable, localCheckpoint, verifiedForStart } from './startup.ts';
+import { candidates, localCheckpoint, setAsideCheckpoint } from './startup.ts';
+import { CheckpointChecks } from './checks.ts';
 import { GroupCleaning } from './cleaning.ts';
 import { CheckpointCreation } from './creation.ts';
+import { GroupDistrust } from './distrust.ts';
+import { GroupInstallation } from './group-installation.ts';
+import { GroupStart } from './group-start.ts';
 import type { CheckpointMarker } from './marker.ts';
 import { GroupPurge } from './purge.ts';
 import { GroupReplay } from './replay.ts';
 import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
 import { CheckpointTransfer } from './transfer.ts';
-import { followLoads, followReading, followReplay } from './load-progress.ts';
+import { followLoads, followReplay } from './load-progress.ts';
 
 /** Time until the replay tries again to read a checkpoint. */
 const REPLAY_RETRY_MS = 10_000;
 
 export class GroupCheckpoints implements AuditedCheckpoints {
+  /** Called when the files of a machine in one of its checkpoints are found damaged. */
+  onDamaged: (smId: number) => void = () => {};
   readonly creation: CheckpointCreation;
+  readonly checks: CheckpointChecks;
   readonly cleaning: GroupCleaning;
   readonly replay: GroupReplay;
   readonly transfer: CheckpointTransfer;
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;
+  readonly #distrust: GroupDistrust;
+  readonly #start: GroupStart;
   readonly #replayTo: number;
   #hasBegun = false;
   /** The instance of an upgrade that still has to be dealt with, or 0. */
   #upgradedAt = 0;
-  /**
-   * The checkpoint of the start. It stays pinned, since a machine may take long to load it, and newer ones may be made
-   * meanwhile.
-   */
-  #starting: Pin | undefined;
   #members: readonly number[] = [];
   readonly #replayAgain: Alarm;
-  /** The checkpoints made here may hold the state in which this replica differs. */
-  #isSuspect = false;
-  /** The start has loaded no checkpoint, since none could be trusted. */
-  #isUnloaded = false;
   #hasMade = false;
   #ended: Promise<void> | undefined;
-  #noting: Promise<void> | undefined;
 
   constructor(shared: CheckpointShared, group: CheckpointedGroup, stored: StoredReplica) {
     this.#shared = shared;
     this.#group = group;
     this.#replayTo = stored.stored?.meta.chosenUpTo ?? 0;
-    this.replay = new GroupReplay(shared, group);
+    const replay = (this.replay = new GroupReplay(shared, group));
+    const distrust = (this.#distrust = new GroupDistrust(shared, group));
     this.#replayAgain = new Alarm(shared.time, () => this.#beginReplay());
+    const checks = (this.checks = new CheckpointChecks(shared, group, {
+      checked: (checkpoint) => this.#removeDamaged(checkpoint),
+      damaged: async (checkpoint, smId, error) => {
+        this.onDamaged(smId);
+        await this.#setAside(checkpoint, error);
+      },
+    }));
+    const installation = new GroupInstallation(shared, group, {
+      replay,
+      isLost: () => this.isLost,
+      installed: (checkpoint, from) => this.#installed(checkpoint, from),
+    });
+    this.#start = new GroupStart(shared, group, { replay, distrust, installation });
     this.transfer = new CheckpointTransfer({
       shared,
       group,
+      checks,
       has: () => this.#has,
       // The log on disk may contain the report that this replica differs. So it must be executed first.
-      isSound: () => !this.#isSuspect && !group.audit.forks.isSuspect && group.hasReplayed,
-      install: (checkpoint, from) => this.#install(checkpoint, from),
+      isSound: () => !isSuspect(group.condition.now) && group.hasReplayed,
+      install: (checkpoint, from) => installation.install(checkpoint, from),
       lost: () => this.creation.owe(),
       wanted: (above) => this.creation.wanted(above),
     });
-    this.creation = new CheckpointCreation(shared, group, this.replay, () => {
+    this.creation = new CheckpointCreation(shared, group, replay, (made) => {
       this.#hasMade = true;
+      checks.begin(made);
       this.cleaning.made();
     });
-    this.cleaning = new GroupCleaning(shared, group, {
-      holds: () => [...this.transfer.holds(), ...this.#replayHold],
-      releaseBelow: (instanceId) => this.transfer.releaseBelow(instanceId),
-    });
+    const holders = {
+      holds: () => [...this.transfer.holds(), ...this.#ownHolds],
+      releaseBelow: (instanceId: number) => this.transfer.releaseBelow(instanceId),
+    };
+    this.cleaning = new GroupCleaning(shared, group, holders, checks);
+    group.condition.onStop = (instanceId, distrusts) => this.#replicaStopped(instanceId, distrusts);
     const marker = group.machines.get(CHECKPOINT_SM_ID) as CheckpointMarker;
     marker.onTake = (instanceId) => {
       group.audit.comparison.marked(instanceId);
@@ -91,7 +108,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
       if (instanceId > this.#replayTo) group.audit.comparison.checkpointRounds.heard(report);
     };
     group.audit.attach(this);
-    this.#begin(stored);
+    this.#start.begin(stored, () => this.#begun());
   }
 
   get groupIdx(): number {
@@ -100,6 +117,10 @@ export class GroupCheckpoints implements AuditedCheckpoints {
 
   get audit(): CheckpointedGroup['audit'] {
     return this.#group.audit;
+  }
+
+  get isOutvoted(): boolean {
+    return this.#group.condition.now.isOutvoted;
   }
 
   get purge(): GroupPurge {
@@ -112,11 +133,13 @@ export class GroupCheckpoints implements AuditedCheckpoints {
 
   /**
    * Whether the group needs a checkpoint of another node to continue: its log does not reach back to what it has
-   * executed, its next value is damaged everywhere, or its machines differ from those of the others.
+   * executed, its next value is damaged everywhere, or its state cannot be trusted.
    */
   get isLost(): boolean {
-    const { isStopped, executor, lacksRow } = this.#group;
-    return this.#hasBegun && !isStopped && (executor.lacksLog || lacksRow || executor.differs);
+    const { isStopped, executor, lacksRow, condition } = this.#group;
+    return (
+      this.#hasBegun && !isStopped && (executor.lacksLog || lacksRow || condition.now.kind === 'loading')
+    );
   }
 
   get status(): CheckpointStatus {
@@ -178,7 +201,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     this.transfer.forget((nodeId) => now.includes(nodeId), this.#members);
     this.#members = now;
     this.cleaning.membersChanged();
-    void this.#removeForeign();
+    void this.#start.removeForeign();
   }
 
   /** Resolves when nothing is being written any more. */
@@ -189,13 +212,13 @@ export class GroupCheckpoints implements AuditedCheckpoints {
   async #end(): Promise<void> {
     this.#replayAgain.cancel();
     this.creation.stop();
+    this.checks.stop();
     this.cleaning.stop();
     const replayed = this.replay.stop();
     await this.transfer.stop();
     await this.creation.idle();
     await replayed;
-    // The next start would otherwise find the note while it is being removed.
-    if (this.#noting !== undefined) await this.#noting;
+    if (this.#distrust.noting !== undefined) await this.#distrust.noting;
   }
 
   /**
@@ -204,40 +227,94 @@ export class GroupCheckpoints implements AuditedCheckpoints {
   get #has(): number {
     const { view, executor } = this.#group;
     if (!this.isLost || executor.isRestoring) return view.chosenUpTo;
-    const differsAt = this.#shared.store.differsAt(this.groupIdx);
-    const haltedAt = executor.differs ? (executor.stall?.instanceId ?? 0) : 0;
+    const { differsAt } = this.#distrust;
+    const haltedAt = executor.awaitsCheckpoint ? (executor.stall?.instanceId ?? 0) : 0;
     return Math.max(executor.executedUpTo, view.minChosen - 2, differsAt - 1, haltedAt - 1);
   }
 
-  get #replayHold(): readonly number[] {
+  /** The first instances that the replay for checkpoints, and the rebuild of a damaged machine, still need. */
+  get #ownHolds(): readonly number[] {
     const { replayer } = this.replay;
-    return replayer === undefined ? [] : [replayer.instanceId + 1];
+    const { condition, view } = this.#group;
+    const ofRebuild = condition.now.kind === 'damaged' ? [view.minChosen] : [];
+    return replayer === undefined ? ofRebuild : [...ofRebuild, replayer.instanceId + 1];
+  }
+
+  // ---------------------------------------------------------------- damage
+
+  /** For the status: the damaged checkpoints that no later one has replaced yet. */
+  get notices(): readonly string[] {
+    const { groupIdx, members } = this.#group;
+    const remedy = !this.isLost
+      ? 'The node deletes it after the next checkpoint. Check the disk'
+      : `It may be the only copy of some data, so keep it. ${members.length > 1 ? 'If no other node has the state, restore' : 'Restore'} a backup (docs/backups.md)`;
+    return this.#shared.store
+      .damaged(groupIdx)
+      .map((folder) => `group ${groupIdx}: a damaged checkpoint was set aside in ${folder}. ${remedy}`);
+  }
+
+  /** Calls `use` with the newest checkpoint that is sound, and from which the log continues. False: there is none. */
+  async withUsable(use: (checkpoint: LocalCheckpoint) => Promise<void>): Promise<boolean> {
+    const { store } = this.#shared;
+    const { view, executor } = this.#group;
+    for (const checkpoint of candidates(store.list(this.groupIdx), view).usable) {
+      const { id, manifest } = checkpoint;
+      if (manifest.instanceId > executor.executedUpTo || store.get(this.groupIdx, id) === undefined) continue;
+      const pin = store.pin(this.groupIdx, id);
+      try {
+        // It may be a copy of the damaged files.
+        await this.checks.check(checkpoint);
+        await use(
+          followLoads(this.#shared, checkpoint, await localCheckpoint(this.#shared, this.#group, checkpoint)),
+        );
+        return true;
+      } catch (error) {
+        if (!isDamagedCheckpoint(error)) throw error;
+        await this.#setAside(checkpoint, error);
+      } finally {
+        pin.release();
+      }
+    }
+    return false;
+  }
+
+  async #setAside(checkpoint: StoredCheckpoint, error: unknown): Promise<void> {
+    if (this.#shared.store.get(this.groupIdx, checkpoint.id) === undefined) return;
+    await setAsideCheckpoint(this.#shared, checkpoint, error);
+    // Not at once: the machine may still be damaged.
+    this.creation.oweLater();
+  }
+
+  /** A failure is ignored, since the next checkpoint leads to another attempt. */
+  #removeDamaged(sound: StoredCheckpoint): void {
+    if (!this.#stopped) this.#shared.store.removeDamaged(sound).catch(() => {});
   }
 
   // ---------------------------------------------------------------- when this replica differs
 
-  /** This replica differs from the others, and needs a checkpoint of theirs. */
-  differs(): void {
-    const { audit, executor } = this.#group;
-    if (!audit.forks.trustsDisk) this.distrust(executor.stall?.instanceId ?? 0);
-    if (this.areOffered) this.#shared.needs(this.groupIdx);
-  }
-
-  distrust(instanceId: number): void {
-    this.#isSuspect = true;
-    this.transfer.withdraw();
-    this.creation.abort();
+  #replicaStopped(instanceId: number, distrusts: boolean): void {
+    const { kind } = this.#group.condition.now;
+    if (distrusts) this.transfer.withdraw();
+    if (distrusts || kind === 'damaged') this.creation.abort();
     // Without checkpoints, only executing the log from its beginning can help.
-    if (this.areOffered) this.#note(instanceId);
+    if (!this.areOffered) return;
+    if (distrusts) this.#distrust.record(instanceId);
+    if (kind === 'loading') this.#shared.needs(this.groupIdx);
   }
 
   async trust(): Promise<void> {
-    this.#isSuspect = false;
-    this.#note(0);
-    if (!this.#isUnloaded) return;
-    this.#isUnloaded = false;
-    await this.#group.installations.begin(this.#prepare([]));
-    this.#starting?.release();
+    this.#distrust.record(0);
+    if (this.#group.condition.now.disk === 'unloaded') await this.#start.load();
+  }
+
+  /** Whether this replica can follow the log without another node's checkpoint. */
+  get hasState(): boolean {
+    const { condition, executor, view, lacksRow } = this.#group;
+    const { disk } = condition.now;
+    if (lacksRow || view.needsFrom > 0) return false;
+    return (
+      executor.executedUpTo + 1 >= view.minChosen || (disk === 'unloaded' && this.#newestUsable !== undefined)
+    );
   }
 
   get areOffered(): boolean {
@@ -259,9 +336,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
   writeNote(note: ForkNote | undefined): void {
     if (this.#stopped) return;
     if (note?.isSuspect === true) this.transfer.withdraw();
-    this.#noting = this.#shared.store
-      .setForkNote(this.groupIdx, note)
-      .catch((error: unknown) => this.#notRecorded(error));
+    this.#distrust.writeNote(note);
   }
 
   request(): void {
@@ -282,54 +357,37 @@ export class GroupCheckpoints implements AuditedCheckpoints {
 
   // ---------------------------------------------------------------- the start
 
-  /** Does whatever takes time before anything is executed. Most groups have nothing to do, and begin at once. */
-  #begin(stored: StoredReplica): void {
-    const { store } = this.#shared;
-    const { installations, view } = this.#group;
-    const checkpoints = store.list(this.groupIdx);
-    const { above, usable } = candidates(checkpoints, view);
-    const loaded = above === undefined ? usable : [...usable, above];
-    const ahead = machinesAhead(this.#group, stored, loaded);
-    const minChosen = stored.stored?.meta.minChosen ?? 1;
-    const hasNothing = checkpoints.length === 0 && store.differsAt(this.groupIdx) === 0;
-    if (hasNothing && minChosen <= 1 && ahead.length === 0) return this.#begun();
-    const found = this.#prepare(ahead);
-    void installations.begin(found.catch(() => undefined)).then(
-      () => this.#begun(),
-      () => {},
-    );
-    found.catch((error: unknown) => this.#group.stop(error));
-  }
-
-  /** Records for the next start where this replica differs; 0: it does not differ. */
-  #note(differsAt: number): void {
-    this.#shared.store
-      .setDiffersAt(this.groupIdx, differsAt)
-      .catch((error: unknown) => this.#notRecorded(error));
-  }
-
-  #notRecorded(error: unknown): void {
-    const facts = { groupIdx: this.groupIdx, error };
-    this.#shared.telemetry.log(
-      'warn',
-      'could not record for the next start whether this replica differs',
-      facts,
-    );
-  }
-
   #begun(): void {
     if (this.#stopped || this.#hasBegun) return;
     this.#hasBegun = true;
-    this.#starting?.release();
     this.#beginReplay();
     followReplay(this.#shared, this.#group, this.#replayTo);
     this.creation.begin(this.#newest);
     this.cleaning.begin();
+    const loaded = this.#newestUsable;
+    if (loaded !== undefined) this.checks.relyOn(loaded);
+    const damaged = this.#shared.store.damaged(this.groupIdx);
+    if (damaged.length > 0) this.creation.oweLater();
+    if (this.#group.executor.lacksLog && this.#group.members.length === 1) this.#stopAlone(damaged);
     if (this.isLost) {
       this.#group.waitsForCheckpoint();
       this.#shared.needs(this.groupIdx);
     }
     this.executed();
+  }
+
+  /** No other node can send what this one lacks. Callers are told so, instead of waiting for a leader. */
+  #stopAlone(damaged: readonly string[]): void {
+    const { groupIdx, condition, view } = this.#group;
+    const folder = this.#shared.store.groupFolder(groupIdx);
+    const why =
+      damaged.length > 0
+        ? `is damaged, and was set aside in ${damaged.join(', ')}`
+        : `is missing in ${folder}`;
+    const detail = `the log begins at instance ${view.minChosen}, and the checkpoint of what came before ${why}`;
+    const error = new GaiosError('STORAGE_DAMAGED', detail, { facts: { groupIdx } });
+    if (condition.now.disk === 'sound')
+      condition.stop({ kind: 'stop', next: 'loading', disk: 'lost' }, 1, error);
   }
 
   /** Begins the replay if a machine needs it and it has not begun yet. */
@@ -373,136 +431,17 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     return made.at(-1)?.manifest.instanceId ?? 0;
   }
 
-  async #prepare(ahead: readonly StateMachine[]): Promise<LocalCheckpoint | undefined> {
-    const { view } = this.#group;
-    await setAsideAhead(this.#group, ahead, this.#shared.telemetry);
-    await this.#removeForeign();
-    const { store } = this.#shared;
-    const differsAt = store.differsAt(this.groupIdx);
-    const sound = store.list(this.groupIdx).filter(({ manifest }) => manifest.instanceId >= differsAt);
-    const { above, usable } = candidates(sound, view);
-    if (above !== undefined && (await this.#finish(above))) return undefined;
-    for (const checkpoint of usable) {
-      const local = await this.#verified(checkpoint);
-      if (local === undefined) continue;
-      this.#repaired(checkpoint);
-      this.replay.begin(local);
-      return local;
-    }
-    this.#isUnloaded = differsAt > 0;
-    if (this.#isUnloaded) this.#group.audit.beginStopped(differsAt);
-    return undefined;
-  }
-
-  /**
-   * Installs a checkpoint above the log. Its installation was interrupted, or it holds more than this log knows to be
-   * chosen. Returns false if another checkpoint is needed.
-   */
-  async #finish(checkpoint: StoredCheckpoint): Promise<boolean> {
-    const local = await this.#verified(checkpoint);
-    if (local === undefined) return false;
-    const { verdict, finished } = this.#group.installations.start(local);
-    if (verdict === 'unfit') await this.#remove(checkpoint, new Error('it does not fit this log'));
-    if (verdict !== 'installed') return verdict === 'stopped';
-    this.replay.begin(local);
-    const pin = this.#starting;
-    this.#starting = undefined;
-    void finished.then(() => pin?.release());
-    void finished.then(() => this.#installed(checkpoint, 0));
-    return true;
-  }
-
-  /**
-   * Returns the checkpoint if it is intact, as far as this start needs it, and removes it otherwise. This is checked
-   * first because an installation deletes the log that the checkpoint replaces.
-   */
-  async #verified(checkpoint: StoredCheckpoint): Promise<LocalCheckpoint | undefined> {
-    const { store } = this.#shared;
-    // It may have been removed in favour of a newer one.
-    if (store.get(this.groupIdx, checkpoint.id) === undefined) return undefined;
-    const pin = store.pin(this.groupIdx, checkpoint.id);
-    try {
-      const local = await followReading(this.#shared, 'verify', checkpoint, () =>
-        verifiedForStart(this.#shared, this.#group, checkpoint),
-      );
-      this.#starting = pin;
-      return followLoads(this.#shared, checkpoint, local);
-    } catch (error) {
-      pin.release();
-      if (!isUnusable(error)) throw error;
-      await this.#remove(checkpoint, error);
-      return undefined;
-    }
-  }
-
-  async #removeForeign(): Promise<void> {
-    const { view } = this.#group;
-    const { foreign } = candidates(this.#shared.store.list(this.groupIdx), view);
-    for (const checkpoint of foreign) {
-      await this.#remove(checkpoint, new Error('it belongs to another incarnation of the group'));
-    }
-  }
-
-  /**
-   * The machines have the state of this checkpoint now. Removes checkpoints that were made here while this replica may
-   * have differed.
-   */
-  #repaired({ manifest }: StoredCheckpoint, from = 0): void {
-    const { store } = this.#shared;
-    const differsAt = store.differsAt(this.groupIdx);
-    if (manifest.instanceId < differsAt) return;
-    this.#isSuspect = this.#isUnloaded = false;
-    const made = store.list(this.groupIdx).filter((each) => each.manifest.instanceId < differsAt);
-    for (const each of made) void this.#remove(each, new Error('this replica differed from the others'));
-    this.#note(0);
-    if (differsAt > 0 || from > 0) this.#group.audit.replaced();
-  }
-
-  async #remove({ id }: StoredCheckpoint, error: unknown): Promise<void> {
-    this.#shared.telemetry.emit('checkpointRemoved', { groupIdx: this.groupIdx, id, error });
-    await this.#shared.store.remove(this.groupIdx, id).catch(() => {});
-  }
-
-  // ---------------------------------------------------------------- of another node
-
-  async #install(checkpoint: StoredCheckpoint, from: number): Promise<void> {
-    const { installations, view, executor } = this.#group;
-    const { instanceId } = checkpoint.manifest;
-    // Otherwise an operation of the replay could get into the loaded state.
-    const ready = (): Promise<void> => this.replay.stop();
-    const local = followLoads(
-      this.#shared,
-      checkpoint,
-      await localCheckpoint(this.#shared, this.#group, checkpoint, ready),
-    );
-    if (instanceId <= view.chosenUpTo) {
-      if (!this.isLost) return;
-      // The log has everything above the checkpoint. Only the executed state is missing.
-      await installations.begin(local);
-    } else {
-      const verdict = await installations.install(local);
-      if (verdict === 'stopped') throw new GaiosError('CLOSED');
-      if (verdict === 'unfit') {
-        await this.#remove(checkpoint, new Error('it does not fit this log'));
-        throw new GaiosError('CHECKPOINT_DAMAGED', 'it does not fit this log', {
-          facts: { id: checkpoint.id },
-        });
-      }
-      if (verdict === 'known') return;
-    }
-    if (executor.executedUpTo < instanceId) throw new GaiosError('CLOSED');
-    this.replay.begin(local);
-    this.#installed(checkpoint, from);
-  }
-
   #installed(checkpoint: StoredCheckpoint, from: number): void {
+    if (this.#stopped) return;
     const { id, manifest } = checkpoint;
     const { instanceId } = manifest;
-    // The node may have closed before the state was loaded.
-    if (this.#stopped || this.#group.executor.executedUpTo < instanceId) return;
-    this.#repaired(checkpoint, from);
+    this.#distrust.replacedBy(checkpoint, from);
+    this.checks.relyOn(checkpoint);
+    this.#removeDamaged(checkpoint);
     this.creation.begin(instanceId);
     this.#shared.telemetry.emit('checkpointInstalled', { groupIdx: this.groupIdx, from, id, instanceId });
     this.cleaning.begin();
+    // It was too old. The next request has to wait until this installation has ended.
+    if (this.isLost) this.#shared.clock.defer(() => this.#shared.needs(this.groupIdx));
   }
 }

@@ -281,12 +281,14 @@ export class CheckpointManager {
 
   /**
    * Resolves when a checkpoint may go into a backup. One that was just made is first compared with those of the others.
-   * Rejects with REPLICA_DIFFERS.
+   * Rejects with REPLICA_DIFFERS, CHECKPOINT_DAMAGED, or why it could not be checked.
    */
   async checkSound(groupIdx: number, instanceId: number): Promise<void> {
-    const audit = this.#groups.get(groupIdx)?.audit;
-    await audit?.comparison.checkpointRounds.decided(instanceId);
-    if (instanceId >= this.store.differsAt(groupIdx) && audit?.forks.isSuspect !== true) return;
+    const group = this.#groups.get(groupIdx);
+    const stored = this.store.list(groupIdx).filter(({ manifest }) => manifest.instanceId === instanceId);
+    for (const checkpoint of stored) await group?.checks.settled(checkpoint);
+    await group?.audit.comparison.checkpointRounds.decided(instanceId);
+    if (instanceId >= this.store.differsAt(groupIdx) && group?.isOutvoted !== true) return;
     const detail = `node ${this.#node.self.nodeId} differs from the majority in group ${groupIdx}: name the other nodes, too`;
     throw new GaiosError('REPLICA_DIFFERS', detail, { facts: { groupIdx, instanceId } });
   }
@@ -393,7 +395,7 @@ export class CheckpointManager {
   }
 
   #share(given: Pick<CheckpointShared, 'store' | 'time' | 'version' | 'compression'>): CheckpointShared {
-    const { self, random, telemetry, options, longOperations } = this.#node;
+    const { self, clock, random, telemetry, options, longOperations } = this.#node;
     const { liveness, sender } = this.#peers;
     const { tuning, tuned } = options;
     const { store, time, version, compression } = given;
@@ -402,6 +404,7 @@ export class CheckpointManager {
       version,
       store,
       time,
+      clock,
       random,
       telemetry,
       compression,
@@ -414,6 +417,7 @@ export class CheckpointManager {
       writing: bucketOf(time, tuning.checkpointWriteBytes),
       load: { transfers: 0 },
       writers: new Semaphore(tuning.checkpointMakingsMax),
+      examiners: new Semaphore(1),
       transfer: transferOptions({
         rateBytesPerSecond: tuning.checkpointSendBytes,
         transfersMax: tuning.checkpointSendsMax,

@@ -2,6 +2,8 @@
 
 import type { StoredCheckpoint } from '@gaios/checkpoint';
 import { decodeBatch, GaiosError } from '@gaios/sm-base';
+import { isSuspect } from '../execution/condition.ts';
+import type { CheckpointChecks } from './checks.ts';
 import type { GroupCleaning } from './cleaning.ts';
 import type { CheckpointCreation } from './creation.ts';
 import type { CheckpointTransfer } from './transfer.ts';
@@ -9,6 +11,7 @@ import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 interface PurgeParts {
   readonly creation: CheckpointCreation;
+  readonly checks: CheckpointChecks;
   readonly cleaning: GroupCleaning;
   readonly transfer: CheckpointTransfer;
 }
@@ -25,19 +28,21 @@ export class GroupPurge {
     this.#parts = parts;
   }
 
-  /** Makes a checkpoint of the present state. Also rejects as the making of any checkpoint does. */
+  /** Makes a checkpoint of the present state. Also rejects as making and checking any checkpoint do. */
   async checkpoint(): Promise<StoredCheckpoint> {
-    const { creation } = this.#parts;
-    const { groupIdx, audit } = this.#group;
+    const { creation, checks } = this.#parts;
+    const { groupIdx, condition } = this.#group;
     const smIds = creation.without;
     if (smIds.length > 0) {
       const detail = `machine ${smIds.join(', ')} offers no checkpoints, so the log cannot be deleted`;
       throw new GaiosError('CHECKPOINT_NOT_OFFERED', detail, { facts: { groupIdx, smIds } });
     }
     // The log and the older checkpoints may be all that can mend it.
-    if (audit.forks.isSuspect || this.#shared.store.differsAt(groupIdx) > 0)
+    if (isSuspect(condition.now) || this.#shared.store.differsAt(groupIdx) > 0)
       throw new GaiosError('REPLICA_DIFFERS', undefined, { facts: { groupIdx } });
-    return creation.now();
+    const made = await creation.now();
+    await checks.check(made);
+    return made;
   }
 
   /** Removes what is older than this checkpoint, also if it was only received in part. */

@@ -98,3 +98,23 @@ export const verifiedForStart = async (
 export const isUnusable = (error: unknown): boolean =>
   error instanceof GaiosError &&
   ['CHECKPOINT_DAMAGED', 'CHECKPOINT_NOT_A_FILE', 'STORAGE_DAMAGED'].includes(error.code);
+
+/** Deletes a checkpoint that is of no use to its group. */
+export const removeCheckpoint = async (
+  { store, telemetry }: CheckpointShared,
+  { groupIdx, id }: StoredCheckpoint,
+  error: unknown,
+): Promise<void> => {
+  telemetry.emit('checkpointRemoved', { groupIdx, id, error });
+  await store.remove(groupIdx, id).catch(() => {});
+};
+
+/** Takes a damaged checkpoint out of use. Its files stay, since they may be the only copy of some data. */
+export const setAsideCheckpoint = async (
+  { store, telemetry }: CheckpointShared,
+  { groupIdx, id }: StoredCheckpoint,
+  error: unknown,
+): Promise<void> => {
+  telemetry.emit('checkpointRemoved', { groupIdx, id, error });
+  await store.setAside(groupIdx, id).catch(() => {});
+};

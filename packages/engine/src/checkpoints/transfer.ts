@@ -11,6 +11,7 @@ import {
 import type { FactMessageOf } from '@gaios/config-sm';
 import { isStateOf } from '@gaios/core';
 import { CatchingUp } from './catch-up.ts';
+import type { CheckpointChecks } from './checks.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 import type { Progress } from '../api/progress.ts';
 
@@ -30,8 +31,9 @@ export interface CheckpointTransferParts {
   readonly has: () => number;
   /** Whether the checkpoints of this node may be given to others. */
   readonly isSound: () => boolean;
+  readonly checks: Pick<CheckpointChecks, 'mayPassOn' | 'begin'>;
   readonly install: (checkpoint: StoredCheckpoint, from: number) => Promise<void>;
-  /** The newest checkpoint of this node was damaged, and is removed. */
+  /** The newest checkpoint of this node was damaged, and is set aside. */
   readonly lost: () => void;
   /** Another node needs a checkpoint above this instance. */
   readonly wanted: (above: number) => void;
@@ -140,7 +142,7 @@ export class CheckpointTransfer {
   }
 
   #make(): CheckpointExchange {
-    const { shared, group, has, isSound, install, lost, wanted } = this.#parts;
+    const { shared, group, has, isSound, checks, install, lost, wanted } = this.#parts;
     const { self, sending: bucket, transfer, isUp } = shared;
     const { groupIdx } = group;
     const ports = {
@@ -155,8 +157,8 @@ export class CheckpointTransfer {
       // A node with an empty disk knows the members only from its options, and all of these may have left. The leader
       // is a member.
       peers: () => {
-        const { source } = group.audit.forks;
-        if (source !== undefined) return [source];
+        const { source } = group.condition.now;
+        if (source !== 0) return [source];
         const known = new Set([...group.peers.map(({ nodeId }) => nodeId), group.view.leader]);
         return [...known].filter((nodeId) => nodeId !== 0 && nodeId !== self.nodeId);
       },
@@ -165,8 +167,11 @@ export class CheckpointTransfer {
       minChosen: () => group.view.minChosen,
       isLeader: () => group.leads,
       isSound: () => isSound(),
+      isChecked: (checkpoint: StoredCheckpoint) => checks.mayPassOn(checkpoint),
+      check: (checkpoint: StoredCheckpoint) => checks.begin(checkpoint),
       // No checkpoint is needed if the log reaches back to what was executed, and nobody has more.
-      isNeeded: () => group.executor.differs || has() < group.view.chosenUpTo || group.view.isBehind,
+      isNeeded: () =>
+        group.condition.now.kind === 'loading' || has() < group.view.chosenUpTo || group.view.isBehind,
       isCaughtUp: () => this.#isCaughtUp(),
       install: (checkpoint: StoredCheckpoint) => install(checkpoint, this.#from),
       lost: ({ id }: StoredCheckpoint) => {

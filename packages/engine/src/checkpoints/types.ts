@@ -1,6 +1,6 @@
 /** What the checkpoints of all groups of a node share, and the part of a group that its checkpoints use. */
 
-import type { Identity, Random, SMFac } from '@gaios/sm-base';
+import type { Clock, Identity, Random, SMFac } from '@gaios/sm-base';
 import type { FactMessage } from '@gaios/config-sm';
 import type { Member, ReplicaView } from '@gaios/core';
 import type {
@@ -17,6 +17,7 @@ import type {
 } from '@gaios/checkpoint';
 import type { GroupAudit } from '../audits/group-audit.ts';
 import type { Executor } from '../execution/executor.ts';
+import type { ReplicaCondition } from '../execution/replica-condition.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { LogRepair } from '../recovery/log-repair.ts';
 import type { Installations } from '../execution/installation.ts';
@@ -32,6 +33,7 @@ export interface CheckpointShared {
   readonly version: string;
   readonly store: CheckpointStore;
   readonly time: Time;
+  readonly clock: Clock;
   readonly random: Random;
   readonly telemetry: Telemetry;
   readonly longOperations: LongOperations;
@@ -42,6 +44,8 @@ export interface CheckpointShared {
   readonly load: SharedLoad;
   /** Limits how many groups write a checkpoint at the same time. */
   readonly writers: Semaphore;
+  /** Lets one group at a time examine a checkpoint, since that keeps a thread busy. */
+  readonly examiners: Semaphore;
   readonly transfer: TransferOptions;
   readonly policy: PolicyOptions;
   readonly cleaner: CleanerOptions;
@@ -73,6 +77,7 @@ export interface CheckpointedGroup {
   readonly peers: readonly Member[];
   readonly machines: SMFac;
   readonly executor: Executor;
+  readonly condition: ReplicaCondition;
   readonly audit: GroupAudit;
   readonly installations: Installations;
   readonly proposals: Pick<Proposals, 'propose'>;

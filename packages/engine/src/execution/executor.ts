@@ -166,14 +166,16 @@ export class Executor {
     return this.#stalls.longLoad;
   }
 
-  /** Whether the machines of this replica are known to differ from those of the others. */
-  get differs(): boolean {
+  /** Whether execution is halted until the state is replaced. `ReplicaCondition` knows why. */
+  get awaitsCheckpoint(): boolean {
     return this.#stalls.current?.waitsFor === 'checkpoint';
   }
 
-  /** Whether they differ because of the code, so that nothing is executed until an operator acts. */
-  get waitsForOperator(): boolean {
-    return this.#stalls.current?.waitsFor === 'operator';
+  /** The position of the first operation that is not executed. */
+  get nextOperation(): Pick<Operation, 'instanceId' | 'batchIndex'> {
+    const [open] = this.#open;
+    const after = open?.instanceId ?? this.#executedUpTo;
+    return open?.operations[this.#next] ?? { instanceId: after + 1, batchIndex: 0 };
   }
 
   /** Whether a machine's own state contains that instance, even if this executor has not reached it yet. */
@@ -271,8 +273,8 @@ export class Executor {
   }
 
   /**
-   * The state of this replica is known to differ from the others. Nothing is executed or answered until a checkpoint of
-   * theirs has replaced it, or until `resume`.
+   * For `ReplicaCondition`: the state cannot be trusted. Nothing is executed or answered until a checkpoint has
+   * replaced it, or until `resume`.
    */
   halt(instanceId: number, error: GaiosError, waitsFor: 'checkpoint' | 'operator'): void {
     this.#fail({ instanceId, smId: AUDIT_SM_ID }, error, waitsFor);

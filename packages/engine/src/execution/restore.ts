@@ -33,7 +33,18 @@ export interface Restore {
    * stopped.
    */
   readonly ready?: Promise<void>;
+  /**
+   * Called if a machine finds its files damaged, which no retry would change. The restore is given up then. Before this
+   * returns, it must halt execution or begin another restore.
+   */
+  readonly onDamaged?: (error: GaiosError) => void;
 }
+
+/** Whether a load has failed because the checkpoint is damaged. */
+export const isDamagedCheckpoint = (error: unknown): error is GaiosError =>
+  error instanceof GaiosError &&
+  (error.code === 'CHECKPOINT_DAMAGED' ||
+    (error.code === 'MACHINE_CHECKPOINT_REFUSED' && error.facts['reason'] === 'damaged'));
 
 /** What became of an own proposal that waits, as far as the checkpoint tells. */
 export type Fate =
@@ -159,8 +170,9 @@ export class RestoreQueue {
       await executor.whenIdle();
       if (restore !== undefined && restore.base.instanceId > executor.executedUpTo) {
         previewFramework(restore.state, this.#parts.builtIn);
-        for (const load of restore.loads) await this.#load(restore, load);
-        if (!this.#stopped) this.#finish(restore, there);
+        let isLoaded = true;
+        for (const load of restore.loads) isLoaded &&= await this.#load(restore, load);
+        if (isLoaded && !this.#stopped) this.#finish(restore, there);
       }
     } catch (error) {
       if (!this.#stopped) host.stop(error);
@@ -169,8 +181,8 @@ export class RestoreQueue {
     if (!this.#stopped) host.wake();
   }
 
-  /** Tries until it succeeds. */
-  async #load({ base }: Restore, machineLoad: MachineLoad): Promise<void> {
+  /** Tries until it succeeds. Resolves with false if the restore is given up. */
+  async #load({ base, onDamaged }: Restore, machineLoad: MachineLoad): Promise<boolean> {
     const { machines, records, stalls, fail, host } = this.#parts;
     const { smId, instanceId } = machineLoad;
     const at = { instanceId: base.instanceId, smId };
@@ -185,12 +197,17 @@ export class RestoreQueue {
       } catch (error) {
         this.#endLoad();
         // The group's index may belong to another group by now.
-        if (this.#stopped) return;
+        if (this.#stopped) return false;
+        if (onDamaged !== undefined && isDamagedCheckpoint(error)) {
+          onDamaged(error);
+          return false;
+        }
         fail(at, error, isMissing ? 'machine' : undefined);
         await stalls.passed();
       }
     }
     this.#endLoad();
+    return true;
   }
 
   #endLoad(): void {

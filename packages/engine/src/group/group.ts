@@ -22,6 +22,7 @@ import { DiskBinding } from '../membership/disk-binding.ts';
 import type { Driven } from '../driver/driver.ts';
 import type { ExecutorHost } from '../execution/types.ts';
 import { Executor } from '../execution/executor.ts';
+import { ReplicaCondition } from '../execution/replica-condition.ts';
 import { GuardedReplica } from '../driver/guarded-replica.ts';
 import { reasonOf } from '../util/errors.ts';
 import type { EndCode, GroupParts, GroupShared } from './types.ts';
@@ -67,6 +68,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ServedGroup {
   readonly machines: SMFac;
   readonly replica: GuardedReplica;
   readonly executor: Executor;
+  readonly condition: ReplicaCondition = new ReplicaCondition(this);
   readonly proposals: Proposals;
   readonly reads: Reads;
   readonly waiters: Waiters;
@@ -306,6 +308,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ServedGroup {
       view: this.view,
       self,
       executor,
+      condition: this.condition.now,
       draining,
       stopReason,
       replayTo,
@@ -340,9 +343,8 @@ export class Group implements Driven, GroupView, ExecutorHost, ServedGroup {
     this.audit.comparison.machines.changed();
   }
 
-  awaitCheckpoint(instanceId: number, error: GaiosError): void {
-    this.audit.forks.trustsDisk = true;
-    this.executor.halt(instanceId, error, 'checkpoint');
+  awaitCheckpoint(instanceId: number, error: GaiosError, disk: 'sound' | 'suspect'): void {
+    this.condition.stop({ kind: 'stop', next: 'loading', disk }, instanceId, error);
   }
 
   // ---------------------------------------------------------------- inputs of the replica

@@ -13,7 +13,7 @@ import type { Proposals } from '../requests/proposals.ts';
 import type { GroupLeadership } from './leadership.ts';
 
 type Progress = 'executedUpTo' | 'holds' | 'idle' | 'isRestoring';
-type Stalls = 'isStalled' | 'stall' | 'differs' | 'halt' | 'retry' | 'lacksMachine' | 'committed';
+type Stalls = 'isStalled' | 'stall' | 'awaitsCheckpoint' | 'retry' | 'lacksMachine' | 'committed';
 
 export interface ServedGroup {
   readonly groupIdx: number;
@@ -55,8 +55,8 @@ export interface ServedGroup {
   /** Only for a machine that has executed nothing. */
   removeMachine(smId: number): void;
   readonly executor: Pick<Executor, Progress | Stalls | 'between' | 'beginWork'>;
-  /** Stops execution until a peer's checkpoint covers this instance. The disk stays trusted, so a restart ends the wait. */
-  awaitCheckpoint(instanceId: number, error: GaiosError): void;
+  /** Stops execution until a peer's checkpoint covers this instance. If the disk stays `sound`, a restart ends the wait. */
+  awaitCheckpoint(instanceId: number, error: GaiosError, disk: 'sound' | 'suspect'): void;
   /** Whether the log that was on disk at the start is executed, or cannot be executed now. */
   readonly hasReplayed: boolean;
   /** Resolves when `hasReplayed` is true. */

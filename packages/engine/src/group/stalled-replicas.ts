@@ -75,7 +75,8 @@ export class StalledReplicas implements Due {
     const extent = isEverywhere ? 'all' : alone.length === 0 ? 'remaining' : 'some';
     // The services know better what to do about a handler that they have given up.
     const { error } = group.executor.stall ?? {};
-    const advice = error instanceof GaiosError ? error.facts['advice'] : undefined;
+    const advice =
+      group.condition.advice ?? (error instanceof GaiosError ? error.facts['advice'] : undefined);
     return { nodeIds, extent, advice: typeof advice === 'string' ? advice : ADVICE[extent] };
   }
 

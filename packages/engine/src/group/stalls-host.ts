@@ -1,13 +1,16 @@
 /** What a group does when its execution stalls, takes long to load a checkpoint, or resumes. */
 
+import { serves } from '../execution/condition.ts';
 import type { Executor } from '../execution/executor.ts';
+import type { ReplicaCondition } from '../execution/replica-condition.ts';
 import type { StallsHost } from '../execution/stalls.ts';
 import type { GroupLeadership } from './leadership.ts';
 import type { GroupShared } from './types.ts';
 
 interface StallingGroup {
   readonly groupIdx: number;
-  readonly executor: Pick<Executor, 'isStalled' | 'differs'>;
+  readonly executor: Pick<Executor, 'isStalled'>;
+  readonly condition: Pick<ReplicaCondition, 'now' | 'stop'>;
   readonly leadership: Pick<GroupLeadership, 'resign' | 'changed'>;
   wake(): void;
 }
@@ -29,7 +32,9 @@ export const stallsHost = (
       if (!group.executor.isStalled) return;
       listener.stallChanged(groupIdx, true);
       group.leadership.resign('a state machine cannot execute');
-      if (group.executor.differs) listener.differs(groupIdx);
+      // An audit stops the replica from within an operation.
+      if (stall.waitsFor === 'checkpoint' && serves(group.condition.now))
+        group.condition.stop({ kind: 'stop', next: 'loading', disk: 'suspect' }, stall.instanceId);
       replayEnded();
     },
     resumed: () => {

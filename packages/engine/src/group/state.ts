@@ -3,6 +3,7 @@
 import type { Identity } from '@gaios/sm-base';
 import type { ReplicaView } from '@gaios/core';
 import type { GroupState } from '../api/types.ts';
+import type { Condition } from '../execution/condition.ts';
 import type { LongLoad, Stall } from '../execution/stalls.ts';
 import { LEARNS_ONLY, silentLine } from '../requests/no-leader.ts';
 import { unboundReason } from '../membership/disk-binding.ts';
@@ -24,6 +25,7 @@ export interface StateFacts {
     readonly lacksLog: boolean;
     readonly isRestoring: boolean;
   };
+  readonly condition: Condition;
   readonly draining: boolean;
   readonly stopReason: string | undefined;
   /** Up to this instance, the log on disk was known to be chosen at the start. */
@@ -45,12 +47,13 @@ export const describeState = (facts: StateFacts): StateAndReason => {
   const { stall, longLoad, executedUpTo } = executor;
   if (stall !== undefined) {
     const { smId, instanceId, attempt, error, waitsFor } = stall;
-    if (waitsFor === 'checkpoint')
+    if (waitsFor === 'checkpoint' && facts.condition.kind !== 'damaged')
       return {
         state: 'stalled',
         reason: `${reasonOf(error)}: it is waiting for a checkpoint from another node`,
       };
-    if (waitsFor === 'operator') return { state: 'stalled', reason: reasonOf(error) };
+    if (waitsFor === 'checkpoint' || waitsFor === 'operator')
+      return { state: 'stalled', reason: reasonOf(error) };
     const reason = `state machine ${smId} cannot execute instance ${instanceId} (attempt ${attempt}): ${reasonOf(error)}`;
     return { state: 'stalled', reason };
   }

@@ -38,8 +38,6 @@ export interface GroupListener {
   needsCheckpoint(groupIdx: number, from: number): void;
   /** A state machine of the group cannot execute, or executes again. */
   stallChanged(groupIdx: number, isStalled: boolean): void;
-  /** The machines of the group differ from those of a majority, and need their state. */
-  differs(groupIdx: number): void;
   /** A peer sent a message of another cluster's group. */
   strangerMet(nodeId: number, groupIdx: number): void;
   /** Damaged values in the log of the group cannot be repaired any more. */

@@ -7,6 +7,7 @@ import type { Coalescing } from '../driver/coalescing.ts';
 import type { Driver } from '../driver/driver.ts';
 import type { StalledReplicas } from '../group/stalled-replicas.ts';
 import type { GroupTable } from '../group/table.ts';
+import type { HealingManager } from '../healing/manager.ts';
 import type { Balancer } from '../leadership/balancer.ts';
 import type { Elections } from '../leadership/elections.ts';
 import type { Peers } from '../peers/peers.ts';
@@ -29,6 +30,7 @@ export interface Components {
   readonly stalls: StalledReplicas;
   readonly directory: DirectoryManager;
   readonly checkpoints: CheckpointManager;
+  readonly healing: HealingManager;
   readonly services: Services;
   /** A write or read of the log has failed. */
   storageFailed(error: unknown): void;

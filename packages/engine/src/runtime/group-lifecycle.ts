@@ -107,18 +107,20 @@ export class GroupLifecycle implements GroupHost, GroupListener {
   // ---------------------------------------------------------------- what the directory decides
 
   make(groupIdx: number, bootstrap: GroupBootstrap, stored: StoredReplica): Group {
-    const { node, checkpoints, services } = this.#components;
+    const { node, checkpoints, healing, services } = this.#components;
     const earlier = this.#unstarted.get(groupIdx);
     const machines =
       earlier?.life === bootstrap.life
         ? earlier.machines
         : services.take(groupIdx, this.#machinesOf(groupIdx, bootstrap));
     this.#unstarted.set(groupIdx, { life: bootstrap.life, machines });
+    for (const machine of machines) healing.open(groupIdx, machine);
     const tuning = { ...node.options.tuning };
     const group = new Group({ groupIdx, shared: this.#shared, bootstrap, tuning, machines, stored });
     const complete = services.hasAllMachines(groupIdx);
     if (complete !== undefined) void group.executor.restore(complete);
     checkpoints.add(group, stored);
+    healing.add(group);
     // An older checkpoint of group 0 does not name this group. A failing disk shows at the next checkpoint.
     if (bootstrap.life > 0 || groupIdx >= this.#founded) this.#store?.addGroup(groupIdx).catch(() => {});
     this.#unstarted.delete(groupIdx);
@@ -137,7 +139,8 @@ export class GroupLifecycle implements GroupHost, GroupListener {
   }
 
   ended({ groupIdx, leadership }: Group): void {
-    const { checkpoints, services, elections, balancer, peers } = this.#components;
+    const { checkpoints, healing, services, elections, balancer, peers } = this.#components;
+    healing.remove(groupIdx);
     checkpoints.remove(groupIdx);
     services.ended(groupIdx);
     elections.consider(leadership);
@@ -205,10 +208,6 @@ export class GroupLifecycle implements GroupHost, GroupListener {
   stallChanged(groupIdx: number, isStalled: boolean): void {
     this.#components.stalls.changed(groupIdx, isStalled);
     if (isStalled) this.#components.services.stalled(groupIdx);
-  }
-
-  differs(groupIdx: number): void {
-    this.#components.checkpoints.at(groupIdx)?.differs();
   }
 
   strangerMet(nodeId: number, groupIdx: number): void {

@@ -18,6 +18,7 @@ import { Balancer } from '../leadership/balancer.ts';
 import { Elections } from '../leadership/elections.ts';
 import { skewLines } from '../peers/clock-warnings.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
+import { HealingManager } from '../healing/manager.ts';
 import { movedLines, replacedLine, whyRemoved } from '../peers/notices.ts';
 import { Peers, type PeersHost } from '../peers/peers.ts';
 import { initialMembers } from '../recovery/bootstrap.ts';
@@ -67,6 +68,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   readonly stalls: StalledReplicas;
   readonly directory: DirectoryManager;
   readonly checkpoints: CheckpointManager;
+  readonly healing: HealingManager;
   readonly services: S;
   readonly calls: Calls;
   readonly changes: Changes;
@@ -127,6 +129,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     this.checkpoints = new CheckpointManager(node, peers, parts, (groupIdx) =>
       lifecycle.machinesFor(groupIdx),
     );
+    this.healing = new HealingManager(node, this.checkpoints);
     const upgraded = (groupIdx: number, instanceId: number): void =>
       this.checkpoints.at(groupIdx)?.upgraded(instanceId);
     const wantsCheckpoint = (groupIdx: number, instanceId: number): void =>
@@ -158,6 +161,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     return [
       ...(replaced === undefined ? [] : [replacedLine(this.options.nodeId, replaced)]),
       ...damage,
+      ...this.healing.notices,
       ...this.peers.lines,
       ...this.#clockLines,
       ...(self === undefined ? [] : movedLines(self, this.configurations)),

@@ -51,6 +51,7 @@ export class Shutdown {
       node.clock.defer(() => node.clock.defer(resolve));
     });
     await this.limited(driver.commits.idle(), LAST_WORK_MS);
+    this.#components.healing.stop();
     for (const { executor, logRepair } of groups.all) {
       logRepair.stop();
       executor.stop();
@@ -61,7 +62,8 @@ export class Shutdown {
 
   /** Stops everything at once, without waiting for calls and without handing over. */
   async abandon(): Promise<void> {
-    const { balancer, elections, groups, checkpoints, driver, peers, node } = this.#components;
+    const { balancer, elections, groups, checkpoints, healing, driver, peers, node } = this.#components;
+    healing.stop();
     balancer.close();
     elections.close();
     peers.liveness.stop();

@@ -23,6 +23,8 @@ export const groupStatus = <Machines>(
   const stall = stalls.status(group);
   const master = group.master.status;
   const forks = group.audit.forks.status;
+  const { kind, disk } = group.condition.now;
+  const condition = disk === 'lost' ? 'damaged' : kind;
   return {
     groupIdx: group.groupIdx,
     kind: group.bootstrap.kind,
@@ -43,6 +45,7 @@ export const groupStatus = <Machines>(
     pendingProposals: proposals.pending,
     ...checkpoints.status(group.groupIdx),
     ...machines,
+    ...(condition === 'trusted' ? {} : { condition }),
     ...(forks.length === 0 ? {} : { forks }),
     ...(stall === undefined ? {} : { stall }),
     ...(quorumWaitsFor === undefined ? {} : { quorumWaitsFor }),

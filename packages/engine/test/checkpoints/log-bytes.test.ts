@@ -15,7 +15,9 @@ class Lengths extends LogMachine {
 }
 
 const start = async (voters: number, tuning: object): Promise<void> => {
-  const node = { tuning: { checkpointEveryInstances: 0, holdLogCount: 10_000, ...tuning } };
+  const node = {
+    tuning: { checkpointEveryInstances: 0, checkpointKeep: 1, holdLogCount: 10_000, ...tuning },
+  };
   world = await CheckpointCluster.start({ voters, node }, () => new Lengths());
 };
 

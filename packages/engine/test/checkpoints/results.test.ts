@@ -8,12 +8,12 @@ test.each([undefined, -1, '0'])(
   async (none) => {
     const make = () => Object.assign(new LogMachine(), { getCheckpointInstanceId: () => none });
     const world = await CheckpointCluster.start({ voters: 1 }, make);
-    await world.propose(1, 30);
+    await world.propose(1, 50);
     await world.cleaned([1], 10);
     await world.cluster.stop(1);
     await world.boot(1);
     await world.propose(1, 1);
-    expect(world.machine(1).log).toHaveLength(31);
+    expect(world.machine(1).log).toHaveLength(51);
     await world.close();
   },
 );

@@ -40,12 +40,12 @@ test('a checkpoint is made when descriptors are back', async () => {
 
 test('a group starts from its checkpoint when descriptors are back', async () => {
   world = await CheckpointCluster.start({ voters: 1 });
-  await world.propose(1, 30);
+  await world.propose(1, 50);
   await world.cleaned([1], 10);
   await world.cluster.stop(1);
   world.cluster.clock.setTimer(20_000, refuse(/snapshot$/));
   await world.boot(1);
-  await world.cluster.until('the state to be back', () => world.machine(1).log.length === 30);
+  await world.cluster.until('the state to be back', () => world.machine(1).log.length === 50);
   expect(troubles()).toEqual([]);
 });
 

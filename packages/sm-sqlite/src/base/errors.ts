@@ -32,6 +32,11 @@ export const isOfStorage = (error: unknown): boolean => {
   return code.startsWith('SQLITE_') && storageCodeOf(code) !== undefined;
 };
 
+/** Whether damage to a database may have caused this error, or one of its causes. Only an examination can tell. */
+export const isSignOfDamage = (error: unknown): boolean =>
+  /^(SQLITE_(CORRUPT|NOTADB|FORMAT|IOERR_(SHORT_)?READ)|STORAGE_DAMAGED|ENOENT)/.test(codeOf(error)) ||
+  (error instanceof GaiosError && isSignOfDamage(error.cause));
+
 /**
  * For what better-sqlite3 throws. Its `SqliteError` only imitates an `Error`, so Node.js and Gaios would not show its
  * stack. The copy has the same class. And if it lacks the memory to bind a value, it gives no code but this message.

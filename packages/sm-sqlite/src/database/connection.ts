@@ -21,6 +21,7 @@ import { OpenDatabase, Statements } from './statements.ts';
 
 export interface Connection {
   readonly raw: Database.Database;
+  readonly statements: Statements;
   readonly writes: OpenDatabase;
   readonly reads: ReadDatabase;
 }
@@ -148,7 +149,7 @@ const setUp = (
       writes.temporary.closeFiles = () => {};
     migrate(raw, writes, { migrations, options: settings }, facts);
   }
-  return { raw, writes, reads: writes.reads };
+  return { raw, statements, writes, reads: writes.reads };
 };
 
 const setUpReads = (raw: Database.Database, settings: Settings): void => {

@@ -33,6 +33,8 @@ export class MachineFolder {
   readonly incoming: string;
   /** The file in which a purge rebuilds the database. */
   readonly rebuilt: string;
+  /** The folder into which the database is copied for an examination. */
+  readonly examined: string;
   /** The lock file, if readers share the database. */
   readonly lock: string;
 
@@ -41,6 +43,7 @@ export class MachineFolder {
     this.copy = join(this.path, 'copy');
     this.incoming = join(this.path, 'incoming.db');
     this.rebuilt = join(this.path, 'copy-rebuilt.db');
+    this.examined = join(this.path, 'copy-examined');
     this.lock = join(this.path, 'lock');
   }
 
@@ -81,15 +84,16 @@ export const removeGroupFolder = async (directory: string, owner: Owner): Promis
   }
 };
 
-/** Renames the folder to an unused name next to it, and returns the new path. The database must be closed. */
-export const setAsideGroupFolder = async (directory: string, owner: Owner): Promise<string> => {
+/** Renames the folder to an unused name next to it, and returns the new path; '' if it is gone. The database must be closed. */
+export const setAsideGroupFolder = (directory: string, owner: Owner): string => {
   const { path } = new MachineFolder(directory, owner);
+  if (!existsSync(path)) return '';
   let number = 1;
   while (existsSync(`${path}-set-aside-${number}`)) number++;
   const kept = `${path}-set-aside-${number}`;
   // At once, since the next read of the machine opens whatever has the old name.
   renameSync(path, kept);
-  await syncPath(dirname(path));
+  syncFolderNow(dirname(path));
   return kept;
 };
 

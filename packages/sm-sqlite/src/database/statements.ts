@@ -41,6 +41,8 @@ const SET_BY_MIGRATIONS = ['foreign_keys', 'legacy_alter_table', 'cache_size', '
 const PAGES_MAX = 2 ** 32 - 2;
 
 export class Statements {
+  /** Called with the error of each statement that fails, even if the user's code catches it. */
+  onError: (error: unknown) => void = () => {};
   readonly #database: Database.Database;
   readonly #max: number;
   readonly #kept = new Map<string, Database.Statement>();
@@ -313,6 +315,7 @@ export class OpenDatabase implements OwnDatabase {
     } catch (thrown) {
       // It may have written a part, so it can neither be redone nor left out.
       this.transactions.requireCommit();
+      this.#statements.onError(thrown);
       const error = toNativeError(thrown);
       if (!this.#isInStep) throw error;
       if (isOfStorage(error)) this.abort(error);
@@ -378,6 +381,7 @@ class ReadOnlyDatabase implements ReadDatabase {
       this.#transactions.restore();
       return this.#around(sql, () => method(this.#reading(sql), this.#binding.parameters(parameters)));
     } catch (error) {
+      this.#statements.onError(error);
       throw withShortStack(toNativeError(error));
     }
   }

@@ -1,48 +1,95 @@
 /**
- * Hashes the rows of the user's tables, by which a node compares replicas. It leaves out what rightly differs between
- * replicas that ran a migration at different places of the log: the text of the schema, SQLite's statistics, and the
- * replies and events in the tables of Gaios.
+ * Hashes a database, by which a node compares replicas. The hash of the contents has the rows of the user's tables. It
+ * leaves out what rightly differs between replicas that ran a migration at different places of the log: the text of the
+ * schema, SQLite's statistics, and the replies and events in the tables of Gaios. The hash of the rest has those, except
+ * the statistics, and what the full-text indexes contain.
  */
 
+import { rmSync, statSync } from 'node:fs';
 import Database from 'better-sqlite3';
 import type { Hashing } from '@gaios/sm-base';
 
-import { rowsOf, tablesWithRows, ValueHash } from './digest.ts';
+import { codeOf, isOfStorage } from '../base/errors.ts';
+import type { SqlValue } from '../base/machine-database.ts';
+import { quote, rowsOf, tablesWithRows, ValueHash } from './digest.ts';
 
-const NOT_COMPARED = /^(?:gaios_|sqlite_stat)/;
+const OWN = /^gaios_/;
+const STATISTICS = /^sqlite_stat/;
 const STEP_WORK = 500;
 const VALUE_WORK = 10;
 const BYTES_PER_WORK = 32;
 
-export function* hashContents(database: Database.Database): Hashing {
+type Rows = Iterable<readonly SqlValue[]>;
+
+export const hashContents = (database: Database.Database): Hashing => hashRows(userRows(database));
+
+/** For the database of a checkpoint. Others may read it at the same time. */
+export const hashContentsOfFile = (path: string): Hashing => inFile(path, userRows);
+
+export const hashRestOfFile = (path: string): Hashing => inFile(path, otherRows);
+
+function* userRows(database: Database.Database): Rows {
+  for (const table of tablesWithRows(database)) {
+    if (OWN.test(table) || STATISTICS.test(table)) continue;
+    yield [table];
+    yield* rowsOf(database, table);
+  }
+}
+
+function* otherRows(database: Database.Database): Rows {
+  const select = (sql: string): Rows => database.prepare(sql).raw().safeIntegers().iterate() as Rows;
+  yield* select("SELECT name, sql FROM sqlite_schema WHERE name NOT GLOB 'sqlite_stat*' ORDER BY type, name");
+  for (const table of tablesWithRows(database)) if (OWN.test(table)) yield* rowsOf(database, table);
+  // The segments of a full-text index depend on where transactions ended, but its terms do not.
+  const shadows = (database.pragma('main.table_list') as readonly { name: string; type: string }[])
+    .filter(({ type }) => type === 'shadow')
+    .map(({ name }) => name);
+  for (const shadow of shadows.toSorted()) {
+    const [, table, suffix] = /^(.*)_(idx|segdir)$/s.exec(shadow) ?? [];
+    if (table === undefined) continue;
+    const terms =
+      suffix === 'idx' ? `fts5vocab(main, ${quote(table)}, instance)` : `fts4aux(main, ${quote(table)})`;
+    try {
+      database.exec(
+        `DROP TABLE IF EXISTS temp.gaios_terms; CREATE VIRTUAL TABLE temp.gaios_terms USING ${terms}`,
+      );
+      yield* select('SELECT * FROM temp.gaios_terms');
+    } catch (error) {
+      // If the user's SQL has spoilt the index, it has done so on all replicas.
+      if (isOfStorage(error) || !codeOf(error).startsWith('SQLITE_')) throw error;
+      yield [codeOf(error)];
+    }
+  }
+}
+
+function* hashRows(rows: Rows): Hashing {
   const hash = new ValueHash();
   let work = 0;
-  for (const table of tablesWithRows(database)) {
-    if (NOT_COMPARED.test(table)) continue;
-    hash.add(table);
-    for (const row of rowsOf(database, table)) {
-      for (const value of row) {
-        hash.add(value);
-        const isLong = typeof value === 'string' || value instanceof Uint8Array;
-        work += VALUE_WORK + (isLong ? Math.floor(value.length / BYTES_PER_WORK) : 0);
-      }
-      if (work < STEP_WORK) continue;
-      hash.flush();
-      yield work;
-      work = 0;
+  for (const row of rows) {
+    for (const value of row) {
+      hash.add(value);
+      const isLong = typeof value === 'string' || value instanceof Uint8Array;
+      work += VALUE_WORK + (isLong ? Math.floor(value.length / BYTES_PER_WORK) : 0);
     }
+    if (work < STEP_WORK) continue;
+    hash.flush();
+    yield work;
+    work = 0;
   }
   return hash.digest().toString('base64url').slice(0, 12);
 }
 
-/** For the database of a checkpoint, which nobody else has open. */
-export function* hashContentsOfFile(path: string): Hashing {
-  const database = new Database(path, { timeout: 0, fileMustExist: true });
+function* inFile(path: string, rows: (database: Database.Database) => Rows): Hashing {
+  const database = new Database(path, { readonly: true, fileMustExist: true });
   try {
-    // Avoids the shared-memory file.
-    database.pragma('locking_mode = exclusive');
-    database.pragma('query_only = 1');
-    return yield* hashContents(database);
+    try {
+      database.exec('PRAGMA temp_store = memory; BEGIN; SELECT 1 FROM sqlite_schema');
+    } finally {
+      // A reader creates these two, and would leave them behind. An open connection does not need their names.
+      if (statSync(`${path}-wal`, { throwIfNoEntry: false })?.size === 0)
+        for (const suffix of ['-wal', '-shm']) rmSync(path + suffix, { force: true });
+    }
+    return yield* hashRows(rows(database));
   } finally {
     database.close();
   }

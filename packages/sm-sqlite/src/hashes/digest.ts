@@ -3,6 +3,7 @@
 import { createHash, type Hash } from 'node:crypto';
 import type Database from 'better-sqlite3';
 
+import { codeOf } from '../base/errors.ts';
 import type { SqlValue } from '../base/machine-database.ts';
 
 /**
@@ -54,11 +55,27 @@ const objectsOf = (database: Database.Database): SchemaObject[] => {
 /** The rows of a virtual table are in its shadow tables. */
 const hasRows = ({ type, sql }: SchemaObject): boolean => type === 'table' && !/^CREATE VIRTUAL/i.test(sql);
 
-export const rowsOf = (database: Database.Database, table: string): Iterable<readonly SqlValue[]> => {
-  const sql = `SELECT * FROM ${quote(table)} ORDER BY ${orderOf(database, table)}`;
-  // With bigints, 1 and 1.0 differ, and no digits are lost.
-  return database.prepare(sql).raw().safeIntegers().iterate() as IterableIterator<readonly SqlValue[]>;
-};
+/**
+ * A virtual column may throw for a row that is older than the column. It does so on all replicas, and then the table is
+ * read again without its virtual columns.
+ */
+export function* rowsOf(database: Database.Database, table: string): Iterable<readonly SqlValue[]> {
+  const select = (columns: string): Iterable<readonly SqlValue[]> => {
+    const sql = `SELECT ${columns} FROM ${quote(table)} ORDER BY ${orderOf(database, table)}`;
+    // With bigints, 1 and 1.0 differ, and no digits are lost.
+    return database.prepare(sql).raw().safeIntegers().iterate() as IterableIterator<readonly SqlValue[]>;
+  };
+  try {
+    yield* select('*');
+  } catch (error) {
+    if (!['SQLITE_ERROR', 'SQLITE_TOOBIG'].includes(codeOf(error))) throw error;
+    const stored = database
+      .prepare('SELECT name FROM pragma_table_xinfo(?) WHERE hidden <> 2')
+      .pluck()
+      .all(table);
+    yield* select((stored as readonly string[]).map(quote).join(', '));
+  }
+}
 
 const orderOf = (database: Database.Database, table: string): string => {
   const withoutRowid = database.prepare('SELECT wr FROM pragma_table_list WHERE name = ?').pluck().get(table);
@@ -70,7 +87,7 @@ const orderOf = (database: Database.Database, table: string): string => {
   return columns.map(quote).join(', ');
 };
 
-const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+export const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 export class ValueHash {
   readonly #hash = createHash('sha256');

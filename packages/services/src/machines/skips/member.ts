@@ -118,7 +118,7 @@ export class Member {
   #load({ groupIdx, instanceId }: Place): true {
     const detail = `another replica has finished instance ${instanceId}, and this one loads its state`;
     const error = new GaiosError('REPLICA_DIFFERS', detail, { facts: { groupIdx, instanceId } });
-    if (!this.#group.executor.differs) this.#group.awaitCheckpoint(instanceId, error);
+    if (!this.#group.executor.awaitsCheckpoint) this.#group.awaitCheckpoint(instanceId, error, 'sound');
     return true;
   }
 }

@@ -166,7 +166,7 @@ export class SkipCoordinator implements Due {
   onDue(): void {
     const { clock, deadlines } = this.#context;
     for (const group of this.#reloading) {
-      if (group.isStopped || !group.executor.differs) this.#reloading.delete(group);
+      if (group.isStopped || !group.executor.awaitsCheckpoint) this.#reloading.delete(group);
       else if (group.view.chosenUpTo <= group.executor.executedUpTo) nudge(group).catch(() => {});
     }
     if (this.#reloading.size > 0) deadlines.set(this, clock.monotonicMs() + NUDGE_MS);
@@ -200,7 +200,7 @@ export class SkipCoordinator implements Due {
       facts: { groupIdx, smId, instanceId: skip.instanceId },
     });
     const halt = (): void => {
-      group.executor.halt(group.executor.executedUpTo + 1, error, 'checkpoint');
+      group.awaitCheckpoint(group.executor.executedUpTo + 1, error, 'suspect');
       this.#reloading.add(group);
       this.onDue();
     };

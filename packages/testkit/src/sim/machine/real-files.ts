@@ -3,11 +3,12 @@
  * they work, so that a run does not depend on how long that takes. Their files are copied to and from the node's volume.
  */
 
+import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, posix } from 'node:path';
 import type { Clock, FileSystem, StateMachine } from '@gaios/sm-base';
-import { PINNED_FILE } from '@gaios/sm-base/internal';
+import { EXAMINER, examinerOf, PINNED_FILE, type Examiner } from '@gaios/sm-base/internal';
 import type { VirtualClock } from '../../ports/virtual-clock.ts';
 import { overriding } from './overriding.ts';
 
@@ -25,6 +26,8 @@ const WORK_MS = 1;
 export class RealFiles {
   #root: string | undefined;
   #folders = 0;
+  /** By the hash of their contents: what the examination of files has found. Replicas often have the same. */
+  readonly #examined = new Map<string, Promise<string | undefined>>();
   readonly #work: Promise<unknown>[] = [];
 
   /** The path of a temporary folder that does not exist yet. */
@@ -67,7 +70,11 @@ export class RealFiles {
   adapt(machine: StateMachine, { files, clock }: FilesHost): StateMachine {
     if (machine.getCheckpointState === undefined) return machine;
     const own = machine as Required<StateMachine>;
+    const examiner = {
+      [EXAMINER]: (groupIdx: number) => this.#examiner(examinerOf(machine, groupIdx), { files, clock }),
+    };
     const removal: Partial<StateMachine> = {
+      ...examiner,
       removeGroup: (groupIdx) => this.#wait(clock, () => own.removeGroup(groupIdx)),
       setAsideGroup: (groupIdx) => this.#wait(clock, () => own.setAsideGroup(groupIdx)),
     };
@@ -100,6 +107,29 @@ export class RealFiles {
         await this.#wait(clock, () => own.loadCheckpointState(groupIdx, folder, paths, instanceId));
       },
     });
+  }
+
+  #examiner(own: Examiner | undefined, { files, clock }: FilesHost): Examiner | undefined {
+    if (own === undefined) return undefined;
+    const examine: Examiner['examine'] = () => this.#wait(clock, () => own.examine());
+    if (files === undefined) return { ...own, examine };
+    const examineCheckpoint: Examiner['examineCheckpoint'] = async (directory) => {
+      const contents = new Map<string, Uint8Array>();
+      for (const name of await files.list(directory))
+        contents.set(name, await readAll(files, `${directory}/${name}`));
+      const key = [...contents.values()]
+        .reduce((hash, bytes) => hash.update(bytes), createHash('sha256'))
+        .digest('hex');
+      const examineCopy = async (): Promise<string | undefined> => {
+        const folder = this.newFolder();
+        mkdirSync(folder);
+        for (const [name, bytes] of contents) writeFileSync(join(folder, name), bytes);
+        return own.examineCheckpoint(folder).finally(() => rmSync(folder, { recursive: true }));
+      };
+      if (!this.#examined.has(key)) this.#examined.set(key, examineCopy());
+      return this.#wait(clock, () => this.#examined.get(key));
+    };
+    return { ...own, examine, examineCheckpoint };
   }
 
   /** The outcome reaches the process through a timer that is set now, and so always at the same point of the run. */

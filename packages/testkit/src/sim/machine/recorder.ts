@@ -9,6 +9,7 @@ import {
   type ExecuteContext,
   type Slices,
 } from '@gaios/sm-base';
+import { EXAMINER, examinerOf } from '@gaios/sm-base/internal';
 import { hashOf } from '../checkers/trace.ts';
 
 export interface RecordedExecution {
@@ -77,6 +78,7 @@ export class Recorder extends StateMachine {
     const replica = replicaOf(inner);
     if (replica !== undefined) Object.defineProperty(this, REPLICA, { value: () => replica });
     Object.defineProperty(this, CONTENTS, { value: (groupIdx: number) => contentsOf(inner, groupIdx) });
+    Object.defineProperty(this, EXAMINER, { value: (groupIdx: number) => examinerOf(inner, groupIdx) });
     if (inner.executeBatch !== undefined) {
       this.executeBatch = (values, contexts) => this.#executeBatch(values, contexts);
     }

@@ -1,0 +1,145 @@
+/**
+ * Checks a group's checkpoints before anything relies on them. The hashes in a manifest only show that the files are as
+ * they were copied, and the machine's own files may have been damaged before that. A checkpoint is checked if another
+ * replica has made the same files, which costs nothing. Otherwise its machines examine it. Machines without an
+ * `Examiner` have nothing to check.
+ */
+
+import { join, machineFolder, type Pin, type StoredCheckpoint } from '@gaios/checkpoint';
+import { GaiosError } from '@gaios/sm-base';
+import { examinerOf, type Examiner } from '@gaios/sm-base/internal';
+import { reasonOf } from '../util/errors.ts';
+import { sleep, waitUntil } from '../util/sleep.ts';
+import type { CheckpointedGroup, CheckpointShared } from './types.ts';
+
+/** The time after which a check that could not be made is tried again. */
+const RETRY_MS = 5_000;
+
+export interface ChecksListener {
+  checked(checkpoint: StoredCheckpoint): void;
+  damaged(checkpoint: StoredCheckpoint, smId: number, error: GaiosError): Promise<void>;
+}
+
+export class CheckpointChecks {
+  readonly #shared: CheckpointShared;
+  readonly #group: CheckpointedGroup;
+  readonly #listener: ChecksListener;
+  readonly #begun = new WeakMap<StoredCheckpoint, Promise<void>>();
+  readonly #checked = new WeakSet<StoredCheckpoint>();
+  /** The checkpoint from which a damaged machine would be rebuilt. Unchecked ones must not displace it. */
+  #fallback: Pin | undefined;
+  #stopped = false;
+
+  constructor(shared: CheckpointShared, group: CheckpointedGroup, listener: ChecksListener) {
+    this.#shared = shared;
+    this.#group = group;
+    this.#listener = listener;
+  }
+
+  /** A process knows only of its own checks. So after a restart, a checkpoint is checked when it is first needed. */
+  isChecked(checkpoint: StoredCheckpoint): boolean {
+    return this.#checked.has(checkpoint) || this.#examiners(checkpoint).length === 0;
+  }
+
+  /** Whether it is checked, and no comparison is under way that may yet refute it. */
+  mayPassOn(checkpoint: StoredCheckpoint): boolean {
+    const isOfSuspectState =
+      checkpoint.manifest.instanceId < this.#shared.store.differsAt(checkpoint.groupIdx);
+    return !isOfSuspectState && this.isChecked(checkpoint) && !this.#awaits('state', checkpoint);
+  }
+
+  /** Resolves when `mayPassOn` no longer waits for a check or a comparison. Rejects as `check` does. */
+  async settled(checkpoint: StoredCheckpoint): Promise<void> {
+    await this.check(checkpoint);
+    await this.#waitFor('state', checkpoint);
+  }
+
+  /** Like `check`, for those who do not wait. */
+  begin(checkpoint: StoredCheckpoint): void {
+    this.check(checkpoint).catch(() => {});
+  }
+
+  /** Rejects with CHECKPOINT_DAMAGED, CHECKPOINT_NOT_FOUND, CLOSED, or why the files could not be read. */
+  check(checkpoint: StoredCheckpoint): Promise<void> {
+    const begun = this.#begun.get(checkpoint) ?? this.#check(checkpoint);
+    this.#begun.set(checkpoint, begun);
+    return begun;
+  }
+
+  /** Keeps this checkpoint until a later one is checked. */
+  relyOn(checkpoint: StoredCheckpoint): void {
+    const { store } = this.#shared;
+    const { groupIdx, id } = checkpoint;
+    const before = this.#fallback;
+    if (this.#examiners(checkpoint).length === 0 || store.get(groupIdx, id) === undefined) return;
+    if (before !== undefined && before.checkpoint.manifest.instanceId > checkpoint.manifest.instanceId)
+      return;
+    this.#fallback = store.pin(groupIdx, id);
+    before?.release();
+  }
+
+  stop(): void {
+    this.#stopped = true;
+  }
+
+  async #check(checkpoint: StoredCheckpoint): Promise<void> {
+    const { checkpointRounds } = this.#group.audit.comparison;
+    for (const [smId, examiner] of this.#examiners(checkpoint)) {
+      await this.#waitFor('files', checkpoint);
+      if (checkpointRounds.hasEqualFiles(checkpoint.manifest.instanceId, smId)) continue;
+      const damage = await this.#shared.examiners.take(() => this.#examine(checkpoint, smId, examiner));
+      if (this.#stopped) throw new GaiosError('CLOSED');
+      if (damage === undefined) continue;
+      const { groupIdx, id } = checkpoint;
+      const detail = `the files of machine ${smId} in checkpoint ${id} are damaged: ${damage}`;
+      const error = new GaiosError('CHECKPOINT_DAMAGED', detail, { facts: { groupIdx, smId, id } });
+      await this.#listener.damaged(checkpoint, smId, error);
+      throw error;
+    }
+    this.#checked.add(checkpoint);
+    this.relyOn(checkpoint);
+    this.#listener.checked(checkpoint);
+  }
+
+  async #examine(
+    checkpoint: StoredCheckpoint,
+    smId: number,
+    examiner: Examiner,
+  ): Promise<string | undefined> {
+    const { store, telemetry, clock } = this.#shared;
+    const { groupIdx, id, folder } = checkpoint;
+    if (this.#stopped) throw new GaiosError('CLOSED');
+    const pin = store.pin(groupIdx, id);
+    try {
+      // A missing file is damage, and no reason to try again.
+      await store.checkSizes(checkpoint);
+      return await examiner.examineCheckpoint(join(folder, machineFolder(smId)));
+    } catch (error) {
+      if (error instanceof GaiosError && error.code.startsWith('CHECKPOINT_')) return reasonOf(error);
+      if (!this.#stopped)
+        telemetry.log('warn', 'a checkpoint could not be examined', { groupIdx, id, error });
+      void sleep(clock, RETRY_MS).then(() => this.#begun.delete(checkpoint));
+      throw error;
+    } finally {
+      pin.release();
+    }
+  }
+
+  #waitFor(what: 'files' | 'state', checkpoint: StoredCheckpoint): Promise<void> {
+    return waitUntil(this.#shared.clock, () => this.#stopped || !this.#awaits(what, checkpoint), Infinity);
+  }
+
+  #awaits(what: 'files' | 'state', checkpoint: StoredCheckpoint): boolean {
+    const { checkpointRounds } = this.#group.audit.comparison;
+    const { instanceId } = checkpoint.manifest;
+    return this.#examiners(checkpoint).some(([smId]) => checkpointRounds.awaits(what, instanceId, smId));
+  }
+
+  #examiners({ groupIdx, manifest }: StoredCheckpoint): (readonly [smId: number, Examiner])[] {
+    return manifest.machines.flatMap(({ smId }) => {
+      const machine = this.#group.machines.get(smId);
+      const examiner = machine && examinerOf(machine, groupIdx);
+      return examiner === undefined ? [] : [[smId, examiner] as const];
+    });
+  }
+}

@@ -1,0 +1,78 @@
+/** Replaces the state of a running group by a checkpoint that it has received from another node. */
+
+import type { StoredCheckpoint } from '@gaios/checkpoint';
+import { GaiosError } from '@gaios/sm-base';
+import { followLoads } from './load-progress.ts';
+import type { GroupReplay } from './replay.ts';
+import { localCheckpoint, removeCheckpoint, setAsideCheckpoint } from './startup.ts';
+import type { CheckpointedGroup, CheckpointShared } from './types.ts';
+
+interface InstallationParts {
+  readonly replay: GroupReplay;
+  /** Whether the group needs a checkpoint although it has the log. */
+  readonly isLost: () => boolean;
+  /** Execution continues behind the checkpoint. `from`: its sender, or 0 if it was on this disk. */
+  readonly installed: (checkpoint: StoredCheckpoint, from: number) => void;
+}
+
+export class GroupInstallation {
+  readonly #shared: CheckpointShared;
+  readonly #group: CheckpointedGroup;
+  readonly #parts: InstallationParts;
+
+  constructor(shared: CheckpointShared, group: CheckpointedGroup, parts: InstallationParts) {
+    this.#shared = shared;
+    this.#group = group;
+    this.#parts = parts;
+  }
+
+  /** Rejects with CHECKPOINT_DAMAGED if another checkpoint is needed, and with CLOSED if the group has stopped. */
+  async install(checkpoint: StoredCheckpoint, from: number): Promise<void> {
+    const { installations, view, executor } = this.#group;
+    const { replay, isLost } = this.#parts;
+    const { instanceId } = checkpoint.manifest;
+    const facts = { id: checkpoint.id };
+    let damage: GaiosError | undefined;
+    // Otherwise an operation of the replay could get into the loaded state.
+    const ready = (): Promise<void> => replay.stop();
+    const local = {
+      ...followLoads(
+        this.#shared,
+        checkpoint,
+        await localCheckpoint(this.#shared, this.#group, checkpoint, ready),
+      ),
+      onDamaged: (error: GaiosError): void => this.giveUp(checkpoint, (damage = error)),
+    };
+    if (instanceId <= view.chosenUpTo) {
+      if (!isLost()) return;
+      // The log has everything above the checkpoint. Only the executed state is missing.
+      await installations.begin(local);
+    } else {
+      const verdict = await installations.install(local);
+      if (verdict === 'stopped') throw new GaiosError('CLOSED');
+      if (verdict === 'unfit') {
+        await removeCheckpoint(this.#shared, checkpoint, new Error('it does not fit this log'));
+        throw new GaiosError('CHECKPOINT_DAMAGED', 'it does not fit this log', { facts });
+      }
+      if (verdict === 'known') return;
+    }
+    if (damage !== undefined)
+      throw new GaiosError('CHECKPOINT_DAMAGED', damage.message, { facts, cause: damage });
+    if (executor.executedUpTo < instanceId) throw new GaiosError('CLOSED');
+    replay.begin(local);
+    this.ended(checkpoint, from);
+  }
+
+  /** A machine has found the checkpoint damaged. It may have replaced the log already, so only another one helps. */
+  giveUp(checkpoint: StoredCheckpoint, error: GaiosError): void {
+    const { condition, executor } = this.#group;
+    void setAsideCheckpoint(this.#shared, checkpoint, error);
+    condition.stop({ kind: 'stop', next: 'loading', disk: 'sound' }, executor.executedUpTo + 1, error);
+  }
+
+  /** Call when an installation is over. The node may have closed before the state was loaded. */
+  ended(checkpoint: StoredCheckpoint, from: number): void {
+    if (this.#group.executor.executedUpTo >= checkpoint.manifest.instanceId)
+      this.#parts.installed(checkpoint, from);
+  }
+}

@@ -1,0 +1,144 @@
+/** Gives a group the state with which it begins: that of its newest sound checkpoint from which the log continues. */
+
+import type { Pin, StoredCheckpoint } from '@gaios/checkpoint';
+import type { StoredReplica } from '@gaios/core';
+import type { GaiosError, StateMachine } from '@gaios/sm-base';
+import type { LocalCheckpoint } from '../execution/installation.ts';
+import { machinesAhead, setAsideAhead } from './ahead-of-log.ts';
+import type { GroupDistrust } from './distrust.ts';
+import type { GroupInstallation } from './group-installation.ts';
+import { followLoads, followReading } from './load-progress.ts';
+import type { GroupReplay } from './replay.ts';
+import { candidates, isUnusable, removeCheckpoint, setAsideCheckpoint, verifiedForStart } from './startup.ts';
+import type { CheckpointedGroup, CheckpointShared } from './types.ts';
+
+interface StartParts {
+  readonly replay: GroupReplay;
+  readonly distrust: GroupDistrust;
+  readonly installation: GroupInstallation;
+}
+
+export class GroupStart {
+  readonly #shared: CheckpointShared;
+  readonly #group: CheckpointedGroup;
+  readonly #parts: StartParts;
+  /** The checkpoint that is being loaded. A machine may take long for that, and newer ones may be made meanwhile. */
+  #pin: Pin | undefined;
+
+  constructor(shared: CheckpointShared, group: CheckpointedGroup, parts: StartParts) {
+    this.#shared = shared;
+    this.#group = group;
+    this.#parts = parts;
+  }
+
+  /** Does whatever takes time before anything is executed. Most groups have nothing to do, and begin at once. */
+  begin(stored: StoredReplica, begun: () => void): void {
+    const { groupIdx, view } = this.#group;
+    const checkpoints = this.#shared.store.list(groupIdx);
+    const { above, usable } = candidates(checkpoints, view);
+    const ahead = machinesAhead(this.#group, stored, above === undefined ? usable : [...usable, above]);
+    const minChosen = stored.stored?.meta.minChosen ?? 1;
+    const hasNothing = checkpoints.length === 0 && this.#parts.distrust.differsAt === 0;
+    if (hasNothing && minChosen <= 1 && ahead.length === 0) begun();
+    else void this.load(ahead).then(begun);
+  }
+
+  /** Resolves when execution continues, or the group has stopped. `ahead`: machines to set aside first. */
+  async load(ahead: readonly StateMachine[] = []): Promise<void> {
+    let again: Promise<void> | undefined;
+    const found = this.#find(ahead, () => void (again = this.load()));
+    found.catch((error: unknown) => this.#group.stop(error));
+    await this.#group.installations.begin(found.catch(() => undefined));
+    if (again !== undefined) return again;
+    this.#release();
+  }
+
+  /** Removes the checkpoints of other incarnations of the group. */
+  async removeForeign(): Promise<void> {
+    const { groupIdx, view } = this.#group;
+    for (const checkpoint of candidates(this.#shared.store.list(groupIdx), view).foreign)
+      await removeCheckpoint(
+        this.#shared,
+        checkpoint,
+        new Error('it belongs to another incarnation of the group'),
+      );
+  }
+
+  /** `tryAnother` is called if the machines then find the checkpoint damaged. */
+  async #find(ahead: readonly StateMachine[], tryAnother: () => void): Promise<LocalCheckpoint | undefined> {
+    const { groupIdx, view, audit } = this.#group;
+    const { distrust, replay } = this.#parts;
+    await setAsideAhead(this.#group, ahead, this.#shared.telemetry);
+    await this.removeForeign();
+    const { differsAt } = distrust;
+    const sound = this.#shared.store
+      .list(groupIdx)
+      .filter(({ manifest }) => manifest.instanceId >= differsAt);
+    const { above, usable } = candidates(sound, view);
+    if (above !== undefined && (await this.#finish(above))) return undefined;
+    for (const checkpoint of usable) {
+      const local = await this.#verified(checkpoint);
+      if (local === undefined) continue;
+      distrust.replacedBy(checkpoint);
+      replay.begin(local);
+      const onDamaged = (error: GaiosError): void => {
+        void setAsideCheckpoint(this.#shared, checkpoint, error);
+        tryAnother();
+      };
+      return { ...local, onDamaged };
+    }
+    if (differsAt > 0) audit.beginStopped(differsAt);
+    return undefined;
+  }
+
+  /**
+   * Installs a checkpoint above the log. Its installation was interrupted, or it holds more than this log knows to be
+   * chosen. Returns false if another checkpoint is needed.
+   */
+  async #finish(checkpoint: StoredCheckpoint): Promise<boolean> {
+    const { installation, replay } = this.#parts;
+    const local = await this.#verified(checkpoint);
+    if (local === undefined) return false;
+    const onDamaged = (error: GaiosError): void => installation.giveUp(checkpoint, error);
+    const { verdict, finished } = this.#group.installations.start({ ...local, onDamaged });
+    if (verdict === 'unfit')
+      await removeCheckpoint(this.#shared, checkpoint, new Error('it does not fit this log'));
+    if (verdict !== 'installed') return verdict === 'stopped';
+    replay.begin(local);
+    const pin = this.#pin;
+    this.#pin = undefined;
+    void finished.then(() => pin?.release());
+    void finished.then(() => installation.ended(checkpoint, 0));
+    return true;
+  }
+
+  /**
+   * Returns the checkpoint if it is intact, as far as this start needs it, and sets it aside otherwise. This is checked
+   * first because an installation deletes the log that the checkpoint replaces.
+   */
+  async #verified(checkpoint: StoredCheckpoint): Promise<LocalCheckpoint | undefined> {
+    const { store } = this.#shared;
+    const { groupIdx, id } = checkpoint;
+    // It may have been removed in favour of a newer one.
+    if (store.get(groupIdx, id) === undefined) return undefined;
+    const pin = store.pin(groupIdx, id);
+    try {
+      const local = await followReading(this.#shared, 'verify', checkpoint, () =>
+        verifiedForStart(this.#shared, this.#group, checkpoint),
+      );
+      this.#release();
+      this.#pin = pin;
+      return followLoads(this.#shared, checkpoint, local);
+    } catch (error) {
+      pin.release();
+      if (!isUnusable(error)) throw error;
+      await setAsideCheckpoint(this.#shared, checkpoint, error);
+      return undefined;
+    }
+  }
+
+  #release(): void {
+    this.#pin?.release();
+    this.#pin = undefined;
+  }
+}

@@ -1,0 +1,74 @@
+/** The healing of damaged machines on a node: one `GroupHealing` for each running group, and what the status says of it. */
+
+import type { StateMachine } from '@gaios/sm-base';
+import { examinerOf, type SetAside } from '@gaios/sm-base/internal';
+import type { CheckpointManager } from '../checkpoints/manager.ts';
+import type { CheckpointedGroup } from '../checkpoints/types.ts';
+import type { NodeContext } from '../context/node-context.ts';
+import { GroupHealing } from './group-healing.ts';
+
+export class HealingManager {
+  readonly #node: NodeContext;
+  readonly #checkpoints: CheckpointManager;
+  readonly #groups = new Map<number, GroupHealing>();
+  /** By group and machine: the last damage that this process has found. */
+  readonly #found = new Map<string, string>();
+
+  constructor(node: NodeContext, checkpoints: CheckpointManager) {
+    this.#node = node;
+    this.#checkpoints = checkpoints;
+  }
+
+  /** Messages for people. */
+  get notices(): readonly string[] {
+    return [
+      ...this.#found.values(),
+      ...[...this.#groups.values()].flatMap(({ notice }) => notice ?? []),
+      ...this.#checkpoints.all.flatMap(({ notices }) => notices),
+    ];
+  }
+
+  /**
+   * Call before a group gets this machine. Files that are too damaged to be opened are set aside. The machine then gets
+   * its state from a checkpoint or the log, as if they were missing.
+   */
+  open(groupIdx: number, machine: StateMachine): void {
+    // Whether this is a valid machine is checked afterwards.
+    const setAside = examinerOf(Object(machine) as object, groupIdx)?.open();
+    if (setAside !== undefined) this.#report(groupIdx, machine.smId, setAside);
+  }
+
+  /** Call when a group begins to run, after its checkpoints were added. */
+  add(group: CheckpointedGroup): void {
+    const { groupIdx } = group;
+    const healing = new GroupHealing({
+      node: this.#node,
+      group,
+      checkpoints: this.#checkpoints.at(groupIdx),
+      setAside: (smId, setAside) => this.#report(groupIdx, smId, setAside),
+    });
+    this.#groups.set(groupIdx, healing);
+  }
+
+  machineAdded(groupIdx: number, machine: StateMachine): void {
+    this.#groups.get(groupIdx)?.watch(machine);
+  }
+
+  remove(groupIdx: number): void {
+    this.#groups.get(groupIdx)?.stop();
+    this.#groups.delete(groupIdx);
+  }
+
+  stop(): void {
+    for (const groupIdx of this.#groups.keys()) this.remove(groupIdx);
+  }
+
+  #report(groupIdx: number, smId: number, { damage, keptIn }: SetAside): void {
+    this.#node.telemetry.emit('machineDamaged', { groupIdx, smId, damage, keptIn });
+    const advice =
+      keptIn === ''
+        ? 'Check the disk'
+        : `Its folder was set aside as ${keptIn}. Check the disk, and keep that folder until the group runs on this node again`;
+    this.#found.set(`${groupIdx}/${smId}`, `group ${groupIdx}: ${damage}. ${advice}`);
+  }
+}

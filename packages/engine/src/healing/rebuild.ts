@@ -1,0 +1,71 @@
+/**
+ * Rebuilds one machine from a checkpoint of this node and the log, up to the operation at which its group has stopped. The
+ * framework's state and the other machines stay as they are, so the group goes on afterwards as if nothing had happened.
+ */
+
+import type { ReplayOperation } from '@gaios/checkpoint';
+import { GaiosError, type Identity, type Slices, type StateMachine } from '@gaios/sm-base';
+import type { LocalCheckpoint } from '../execution/installation.ts';
+import { ReplayState } from '../execution/replay-state.ts';
+import { SecondState } from '../checkpoints/replay.ts';
+import type { CheckpointedGroup } from '../checkpoints/types.ts';
+
+/** How much log is read at a time. */
+const PAGE_BYTES = 1024 * 1024;
+/** How many operations the machine gets at a time. The event loop waits for them. */
+const BATCH_MAX = 64;
+
+export interface Rebuild {
+  readonly self: Identity;
+  readonly group: CheckpointedGroup;
+  readonly machine: StateMachine;
+  readonly slices: Slices;
+  /** Called before each instance. It throws if the rebuild is no longer wanted. */
+  readonly reached: (instanceId: number) => void;
+}
+
+/**
+ * `from` undefined: from the beginning of the log. The machine records its own position, so a second attempt may repeat
+ * operations. Rejects with what the machine throws, and with STORAGE_DAMAGED if the log lacks a value.
+ */
+export const rebuild = async (task: Rebuild, from: LocalCheckpoint | undefined): Promise<void> => {
+  const { self, group, machine, slices, reached } = task;
+  const { groupIdx, bootstrap, executor, logRepair } = group;
+  const { smId } = machine;
+  const second = new SecondState(new ReplayState(self, bootstrap), groupIdx);
+  if (from !== undefined) {
+    second.restore(from.state, from.base);
+    await from.loads.find((each) => each.smId === smId)?.load?.(slices);
+  }
+  const end = executor.nextOperation;
+  const to = end.batchIndex === 0 ? end.instanceId - 1 : end.instanceId;
+  const isDue = (operation: ReplayOperation): boolean =>
+    operation.smId === smId &&
+    (operation.instanceId < end.instanceId || operation.batchIndex < end.batchIndex);
+  const due: ReplayOperation[] = [];
+  for (let next = (from?.base.instanceId ?? 0) + 1; next <= to;) {
+    const page = await logRepair.read({ from: next, to, bytesMax: PAGE_BYTES });
+    if (page[0]?.instanceId !== next)
+      throw new GaiosError('STORAGE_DAMAGED', `the log lacks instance ${next}`);
+    for (const { instanceId, value } of page) {
+      reached(instanceId);
+      for (const operation of second.open(instanceId, value))
+        if (isDue(operation) && due.push(operation) === BATCH_MAX) await execute(task, due.splice(0));
+      await slices.pause();
+      next = instanceId + 1;
+    }
+  }
+  await execute(task, due);
+};
+
+const execute = async (
+  { group, machine, slices }: Rebuild,
+  operations: readonly ReplayOperation[],
+): Promise<void> => {
+  const { groupIdx } = group;
+  await machine.executeBatch?.(
+    operations.map(({ value }) => value),
+    operations.map(({ instanceId, batchIndex, nowMs }) => ({ groupIdx, instanceId, batchIndex, nowMs })),
+  );
+  await slices.pause();
+};
