@@ -30,3 +30,32 @@ test('a node that lacks nothing, or can still learn the log, is kept', () => {
 test('a node that gets its checkpoint from one that goes on serving is kept', () => {
   expect(keepFirst([BEHIND, CUT, CUT], [3])).toEqual([3]);
 });
+
+/** Node 1 does not answer, and node 2 is to be kept. */
+const keepSecond = (second, third) => {
+  const members = [1, 2, 3].map((nodeId) => ({ nodeId, role: 'voter' }));
+  const nodes = [second, third].map((group, at) => ({
+    status: {
+      nodeId: at + 2,
+      groups: [{ groupIdx: 0, gid: 7, members, minChosen: 1, chosenUpTo: 9, ...group }],
+    },
+  }));
+  return planOf(0, nodes[0], nodes, { keep: 2 }).reloading.map(({ status }) => status.nodeId);
+};
+
+test('a dead node and one that needs a checkpoint are no majority against the last state', () => {
+  const loading = { state: 'stalled', condition: 'loading' };
+  expect(keepSecond({ ...loading, forks: [{ nodeId: 2, cause: 'split' }] }, { state: 'joining' })).toEqual([
+    3,
+  ]);
+  expect(keepSecond(loading, loading)).toEqual([3]);
+});
+
+test('a node that was outvoted is not kept just because one of the majority is down', () => {
+  const outvoted = { state: 'stalled', forks: [{ nodeId: 2, cause: 'code' }] };
+  expect(() => keepSecond(outvoted, { state: 'running' })).toThrow('--overrule-majority');
+});
+
+test('a damaged node is not kept', () => {
+  expect(() => keepSecond({ condition: 'damaged' }, { state: 'running' })).toThrow('is damaged');
+});

@@ -612,7 +612,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   /**
    * Chooses the state of this node when replicas differ, as `gaios fork resolve` does. First call `reloadState` on the
    * other nodes. If this replica had stopped, it goes on. Resolves when it has made a checkpoint, which the other nodes
-   * then load. Rejects as `checkpoint` does.
+   * then load. Rejects with UNAVAILABLE if this node needs another's state itself, and as `checkpoint` does.
    */
   keepState(groupIdx: number, options: CallOptions = {}): Promise<void> {
     return this.#changes.keepState(groupIdx, options);
@@ -620,8 +620,8 @@ export class Node extends GuardedEmitter implements NodeApi {
 
   /**
    * Gives up the state of this node. Its replica stops serving until it has loaded a new checkpoint of the other node;
-   * call `keepState` there. Resolves when it has stopped. Rejects with UNKNOWN_GROUP, UNKNOWN_MEMBER, INVALID_ARGUMENT
-   * or CHECKPOINT_NOT_OFFERED.
+   * call `keepState` there. Resolves when it has stopped. Rejects with UNKNOWN_GROUP, UNKNOWN_MEMBER, INVALID_ARGUMENT,
+   * CHECKPOINT_NOT_OFFERED, or UNAVAILABLE if the other node is so far behind that it needs a checkpoint.
    */
   reloadState(groupIdx: number, fromNodeId: number): Promise<void> {
     return this.#changes.reloadState(groupIdx, fromNodeId);

@@ -59,6 +59,8 @@ const LOOK_MS = 503;
 const PATIENCE_MS = 3_000;
 const COMMAND_EVERY_MS = 1_000;
 
+const isLoading = (node: SimNode): boolean => node.status(0)?.condition === 'loading';
+
 export const drawForkScenario = (options: ScenarioOptions): Scenario =>
   drawScenario({ mix: 'checkpoints', groups: 1, ...options });
 
@@ -84,6 +86,8 @@ class Workload extends Tally implements Outsiders {
   #isFlawed = false;
   #isHealed = false;
   #forkedSinceMs = Infinity;
+  /** The node whose state the operator was last not allowed to keep. */
+  #refused: SimNode | undefined;
   #commandMs = -Infinity;
 
   readonly phases = [
@@ -125,7 +129,8 @@ class Workload extends Tally implements Outsiders {
     const victim = this.#random.pick(victims);
     for (const { nodeId } of world.nodes) world.watcher.checkpoints.excuses.give('fork', nodeId, 0);
     // A snapshot that is under way may notice the change, and fail.
-    world.watcher.checkpoints.excuses.give('machines', victim.nodeId, 0);
+    for (const cause of ['machines', 'victim'] as const)
+      world.watcher.checkpoints.excuses.give(cause, victim.nodeId, 0);
     world.watcher.tell(victim.nodeId, 'its state is changed');
     (this.#stateOf(victim) as State).flaw = 1;
     this.#isFlawed = true;
@@ -153,32 +158,37 @@ class Workload extends Tally implements Outsiders {
         reaction === 'waits' ||
         (reaction === 'serves' && (this.#class as unknown) === Released),
     );
-    if (!this.#isHealed || !mustAct) this.#forkedSinceMs = Infinity;
+    if (!this.#isHealed || (!mustAct && !(this.#refused && this.#members.some(isLoading))))
+      this.#forkedSinceMs = Infinity;
     else if (world.nowMs - (this.#forkedSinceMs = Math.min(this.#forkedSinceMs, world.nowMs)) > PATIENCE_MS)
       this.#resolve(forks);
   }
 
-  /** As `gaios fork resolve` does. */
+  /** As a program does that follows the manual. It does not look whether the kept node lags; the nodes must refuse that. */
   #resolve(forks: readonly ForkStatus[]): void {
-    const differs = ({ nodeId }: SimNode): boolean => forks.some((fork) => fork.nodeId === nodeId);
+    const differs = (node: SimNode): boolean =>
+      forks.some(({ nodeId }) => nodeId === node.nodeId) || isLoading(node);
     const voters = this.#members.filter((node) => this.#world.roster.isBound(node, 0) && this.#votes(node));
-    const able = voters.filter((node) => !this.#needsCheckpoint(node));
-    const kept = able.find((node) => !differs(node)) ?? able[0];
+    const untried = voters.filter((node) => node !== this.#refused);
+    const kept = untried.find((node) => !differs(node)) ?? untried[0] ?? voters[0];
     if (kept === undefined) return;
     this.count('resolved');
     this.#forkedSinceMs = this.#world.nowMs + 5 * PATIENCE_MS;
     this.#world.watcher.tell(kept.nodeId, 'the operator keeps its state');
-    for (const other of this.#members.filter((node) => node !== kept && (differs(kept) || differs(node))))
-      this.#at(other, (node) => node.reloadState(0, kept.nodeId));
-    this.#at(kept, (node) => node.keepState(0));
-  }
-
-  #needsCheckpoint(node: SimNode): boolean {
-    const upTo = node.status(0)?.chosenUpTo ?? 0;
-    const ahead = this.#members
-      .flatMap((each) => each.status(0) ?? [])
-      .filter(({ chosenUpTo }) => chosenUpTo > upTo);
-    return ahead.length > 0 && ahead.every(({ minChosen }) => minChosen > upTo + 1);
+    const refused = (error: unknown): never => {
+      if (error instanceof GaiosError && error.code === 'UNAVAILABLE') {
+        this.count('refused');
+        [this.#refused, this.#forkedSinceMs] = [kept, Infinity];
+      }
+      throw error;
+    };
+    const others = this.#members.filter((node) => node !== kept && (differs(kept) || differs(node)));
+    const goOn = (): void => {
+      const other = others.shift();
+      if (other === undefined) this.#at(kept, (node) => node.keepState(0).catch(refused));
+      else this.#at(other, (node) => node.reloadState(0, kept.nodeId).then(goOn, refused));
+    };
+    goOn();
   }
 
   #votes(node: SimNode): boolean {

@@ -55,7 +55,7 @@ const resolve = async (flags: Flags, io: CliIo): Promise<void> => {
   if (flags.group !== undefined && groupOf(kept.status, flags.group) === undefined)
     throw notRun(flags.keep, flags.group);
   const forked = nodes.flatMap(({ status }) =>
-    status.groups.flatMap((group) => (group.forks ? group.groupIdx : [])),
+    status.groups.flatMap((group) => (group.forks || needsState(group) ? group.groupIdx : [])),
   );
   const groups = distinct(forked).filter((each) => (flags.group ?? each) === each);
   // All are checked before the first is changed.
@@ -88,8 +88,14 @@ export const planOf = (
     throw new CliError(
       `the nodes belong to different clusters: they have different gids for group ${groupIdx}`,
     );
+  if (own.condition === 'damaged')
+    throw new CliError(`group ${groupIdx}: the state of node ${keep} is damaged. Keep another node`);
   const forks = nodes.flatMap(({ status }) => groupOf(status, groupIdx)?.forks ?? []);
-  const differs = (nodeId: number): boolean => forks.some((fork) => fork.nodeId === nodeId);
+  const replicaOf = (nodeId: number): GroupStatus | undefined =>
+    nodes.flatMap(({ status }) => (status.nodeId === nodeId && groupOf(status, groupIdx)) || [])[0];
+  // An earlier command may have told a node to reload that had no fork itself.
+  const differs = (nodeId: number): boolean =>
+    forks.some((fork) => fork.nodeId === nodeId) || needsState(replicaOf(nodeId));
   const voters = own.members.filter(({ role }) => role !== 'learner').map(({ nodeId }) => nodeId);
   const isMajority = (some: readonly number[]): boolean =>
     2 * voters.filter((id) => some.includes(id)).length > voters.length;
@@ -100,7 +106,11 @@ export const planOf = (
   const missed = others.filter((id) => !idsOf(reloading).includes(id));
   if (!isMajority(voters.filter((id) => !missed.includes(id))))
     throw new CliError(`group ${groupIdx}: node ${ranges(missed)} must take part: name it with --admin`);
-  const agreeing = voters.filter((id) => !differs(id));
+  // A node that needs a checkpoint has no state to agree with. One that has not answered counts if it may have outvoted.
+  const isOutvoted = forks.some((fork) => fork.nodeId === keep && fork.cause !== 'split');
+  const hasState = (replica?: GroupStatus): boolean =>
+    replica === undefined ? isOutvoted : replica.state !== 'joining';
+  const agreeing = voters.filter((id) => !differs(id) && hasState(replicaOf(id)));
   if (differs(keep) && isMajority(agreeing) && flags.overruleMajority === undefined)
     throw new CliError(
       `group ${groupIdx}: node ${keep} differs from the majority, nodes ${ranges(agreeing)}. ` +
@@ -113,6 +123,9 @@ export const planOf = (
     );
   return { groupIdx, reloading, missed };
 };
+
+const needsState = (replica?: GroupStatus): boolean =>
+  replica?.condition === 'loading' || replica?.condition === 'damaged';
 
 /** Whether the kept replica needs a checkpoint that only the reloading nodes have. They would wait for it in turn. */
 const wouldWaitForReloading = (

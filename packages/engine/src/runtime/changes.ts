@@ -18,7 +18,18 @@ import { checkLeaving } from '../directory/leaving.ts';
 import type { GroupMaster } from '../leadership/master.ts';
 import { notExecuted } from '../util/errors.ts';
 import type { Calls } from './calls.ts';
+import { waitUntil } from '../util/sleep.ts';
 import type { Components } from './components.ts';
+
+/** How long `reloadState` waits for the other node to say how far it is. */
+const ANSWER_MS = 1_000;
+
+const lacksState = (nodeId: number, groupIdx: number): GaiosError =>
+  new GaiosError(
+    'UNAVAILABLE',
+    `node ${nodeId} needs the state of another node itself, so its state of group ${groupIdx} cannot be kept: choose another node`,
+    { facts: { groupIdx, nodeId } },
+  );
 
 export class Changes {
   readonly #components: Components;
@@ -101,6 +112,8 @@ export class Changes {
     const checked = this.#calls.checkLong(options);
     const group = this.#calls.group(groupIdx);
     const { checkpoints } = this.#components;
+    if (group.condition.now.disk === 'lost' || checkpoints.at(groupIdx)?.hasState === false)
+      throw lacksState(this.#components.node.nodeId, groupIdx);
     await group.audit.keep();
     if (checkpoints.at(groupIdx)?.areOffered !== true) return;
     checkpoints.checkCanTake(group);
@@ -115,6 +128,14 @@ export class Changes {
       throw new GaiosError('INVALID_ARGUMENT', 'a node cannot reload its state from itself', { facts });
     if (!group.members.some(({ nodeId }) => nodeId === fromNodeId))
       throw new GaiosError('UNKNOWN_MEMBER', undefined, { facts });
+    // A node that needs this one's checkpoint cannot be the source of its next one. One that does not answer may return.
+    const { clock } = this.#components.node;
+    const { membership } = group;
+    const askedMs = clock.monotonicMs();
+    if (membership.askHowFar().includes(fromNodeId))
+      await waitUntil(clock, () => membership.answerOf(fromNodeId, askedMs) !== undefined, ANSWER_MS);
+    const chosenUpTo = membership.answerOf(fromNodeId, askedMs)?.chosenUpTo ?? Infinity;
+    if (chosenUpTo + 1 < group.view.minChosen) throw lacksState(fromNodeId, groupIdx);
     await group.audit.forks.reload(fromNodeId);
   }
 

@@ -17,7 +17,9 @@ export type FailureCause =
   /** A purge may stop keeping log for a receiver that has it already, or is not a member. */
   | 'purge'
   /** The state of a replica was changed. Others may take it over. */
-  | 'fork';
+  | 'fork'
+  /** The state of this very replica was changed, perhaps while a snapshot was reading it. */
+  | 'victim';
 
 export class ExpectedFailures {
   readonly #expected = new Set<string>();

@@ -110,7 +110,7 @@ export class Replicas {
     };
     // A workload that makes a fork changes the state behind the back of a snapshot.
     const fail = (error: unknown): void =>
-      void (watcher.checkpoints.excuses.has('fork', [nodeId], groupIdx) || watcher.fail(error));
+      void (watcher.checkpoints.excuses.has('victim', [nodeId], groupIdx) || watcher.fail(error));
     const methods: Partial<SnapshotStateMachine> = {
       beginSnapshot: (_, slices) =>
         slices !== undefined && inForce(machine, groupIdx)?.isStrict === true
