@@ -163,6 +163,18 @@ describe('a database', () => {
       });
   });
 
+  test('says if a step loses a trigger, whether it was appended or edited', async () => {
+    const rebuild =
+      'CREATE TABLE copy AS SELECT * FROM users; DROP TABLE users; ALTER TABLE copy RENAME TO users';
+    for (const steps of [
+      [USERS, LOG, rebuild],
+      [USERS, `${LOG}; ${rebuild}`],
+    ])
+      expect((await carried(strict, onSqlite(steps))).said).toContainEqual(
+        expect.stringContaining('rebuilds users, and loses its trigger'),
+      );
+  });
+
   test('keeps its rows when a step is edited, and fires no trigger for them', async () => {
     const edited = USERS.replace('name TEXT', 'NAME TEXT, email TEXT NOT NULL');
     expect(

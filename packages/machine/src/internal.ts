@@ -25,7 +25,7 @@ export type {
 export { costText, highestCost, measureCost } from './strict/migration-cost.ts';
 export type { MigrationsCompared, Takeover, TakeoverPlan } from './strict/user-state.ts';
 export { checksOrder } from './strict/user-state.ts';
-export { NO_OBSERVER, type HandlerKind, type Operation } from './replica/rules.ts';
+export { NO_OBSERVER, type HandlerKind, type Operation, type Warning } from './replica/rules.ts';
 export { entryVersionOf } from './replica/versions.ts';
 export { errorTypeOf, type Span, Tracer } from './handle/tracer.ts';
 export { shortKey } from './protocol/keys.ts';
@@ -43,5 +43,6 @@ export { pausedReceipt } from './protocol/messages.ts';
 export type { PurgedFiles } from './replica/purge.ts';
 export { readSnapshot } from './memory/snapshot.ts';
 export { processHeap } from './memory/heap-room.ts';
+export { noteQuery, watchingQueries } from './strict/unrun-queries.ts';
 export { labelLateWork, lateWorkLabel } from './strict/late-work.ts';
 export { setTestClock, withTestClock } from './determinism/test-clock.ts';

@@ -2,7 +2,7 @@
  * `gaios/drizzle`: Drizzle ORM on the database of a machine (docs/drizzle.md).
  *
  * The build copies this source file into each release that imports it, and logs keep releases for good. So it may use only
- * Drizzle and the public methods of `StrictDatabase`.
+ * Drizzle, the public methods of `StrictDatabase`, and `NOTE_QUERY`.
  */
 
 import { createTableRelationsHelpers, DefaultLogger, extractTablesRelationalConfig } from 'drizzle-orm';
@@ -38,10 +38,101 @@ export const drizzle = <Schema extends Record<string, unknown> = Record<string, 
 
   // Drizzle's own class would send SAVEPOINT, which a handler may not.
   class Transaction extends SQLiteTransaction<'sync', RunResult, Schema, Tables> {}
+  const { watchDatabase, watchPrepared } = watcherOf(database);
+  after(session, 'prepareQuery', watchPrepared);
   session.transaction = (body) =>
-    database().transaction(() => body(new Transaction('sync', dialect, session, schema)));
-  return new BaseSQLiteDatabase('sync', dialect, session, schema);
+    database().transaction(() => body(watchDatabase(new Transaction('sync', dialect, session, schema))));
+  return watchDatabase(new BaseSQLiteDatabase('sync', dialect, session, schema));
 };
+
+// Queries that are built, and never run
+
+/** As in base/machine-database.ts. Gaios fails the handler unless it calls the function that this one returns. */
+const NOTE_QUERY = Symbol.for('gaios.noteQuery');
+type NoteQuery = (query: { readonly kind: string; explain(): string }) => () => void;
+
+/** `users` are the members of which Drizzle reads one whenever it runs the query, or makes it a part of another. */
+const QUERIES = {
+  write: { kind: 'write', users: ['getSQL'], advice: 'End it with .run(), .all() or .get()' },
+  select: {
+    kind: 'subquery',
+    users: ['getSQL'],
+    advice: 'Unless it is a subquery, end it with .all() or .get()',
+  },
+  relational: { kind: 'read', users: ['getSQL', '_toSQL'], advice: 'End it with .sync()' },
+  execute: {
+    kind: 'write',
+    users: ['resultCb'],
+    advice: 'Write .run(), .all() or .get() in place of .execute()',
+  },
+  count: {
+    kind: 'read',
+    users: ['queryChunks'],
+    advice:
+      '$count gives a number only after an await. Write db.select({ n: count() }).from(table).get() instead',
+  },
+} as const;
+
+/** Calls `then` with each result of a method. */
+const after = (object: object, name: string, then: (result: object) => void): void => {
+  const method = Reflect.get(object, name) as (...given: unknown[]) => object;
+  Reflect.set(object, name, (...given: unknown[]): object => {
+    const result = method.apply(object, given);
+    then(result);
+    return result;
+  });
+};
+
+const watcherOf = (database: () => StrictDatabase) => {
+  const watch =
+    (name: keyof typeof QUERIES) =>
+    (query: object): void => {
+      const noteQuery =
+        isInHandler(database) && (Reflect.get(database(), NOTE_QUERY) as NoteQuery | undefined);
+      if (!noteQuery) return;
+      const { kind, users, advice } = QUERIES[name];
+      // Its stack is formatted only on demand.
+      const origin = new Error();
+      const used = noteQuery({
+        kind,
+        explain: () => `the query of Drizzle${lineOf(origin)} was never run. ${advice}`,
+      });
+      for (const user of users) {
+        const value: unknown = Reflect.get(query, user);
+        Object.defineProperty(query, user, { get: () => (used(), value), configurable: true });
+      }
+    };
+  const watchBuilders = (db: object): void => {
+    after(db, 'insert', (builder) =>
+      ['values', 'select'].forEach((name) => after(builder, name, watch('write'))),
+    );
+    after(db, 'update', (builder) => after(builder, 'set', watch('write')));
+    after(db, 'delete', watch('write'));
+    for (const name of ['select', 'selectDistinct'])
+      after(db, name, (builder) => after(builder, 'from', watch('select')));
+  };
+  const watchDatabase = <Db extends { readonly query: unknown }>(db: Db): Db => {
+    watchBuilders(db);
+    after(db, 'with', watchBuilders);
+    after(db, '$count', watch('count'));
+    for (const table of Object.values(db.query as Record<string, object>))
+      for (const name of ['findFirst', 'findMany']) after(table, name, watch('relational'));
+    return db;
+  };
+  return { watchDatabase, watchPrepared: (prepared: object) => after(prepared, 'execute', watch('execute')) };
+};
+
+/** The place of the user's call. The message and two frames of this file come first. */
+const lineOf = ({ stack = '' }: Error): string => {
+  const frame = stack
+    .split('\n')
+    .slice(3)
+    .find((each) => !each.includes('drizzle-orm'));
+  const place = /([^ (]+:\d+):\d+\)?$/.exec(frame ?? '')?.[1];
+  return place === undefined ? '' : ` at ${place}`;
+};
+
+// Other mistakes
 
 /** SQLite's limit. */
 const PARAMETERS_MAX = 32_766;
@@ -96,6 +187,8 @@ const checkDefaults = (
       );
   }
 };
+
+// The adapter
 
 const relationsOf = <Schema extends Record<string, unknown>>(
   fullSchema: Schema,

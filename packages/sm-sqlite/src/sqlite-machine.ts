@@ -9,12 +9,14 @@ import type {
   ViewContext,
 } from '@gaios/machine/caller';
 import type { MachineEffect, MachineTimer, TimerHandler } from '@gaios/machine/caller';
+import { noteQuery } from '@gaios/machine/internal';
 import { GaiosError, type ExecuteContext, type QueryContext, type Slices } from '@gaios/sm-base';
 
 import { adaptCheckpoint } from './checkpoints/adapt.ts';
 import { CHECKPOINT_FILE, setAsideFolders } from './database/folder.ts';
 import {
   asArrays,
+  NOTE_QUERY,
   packed,
   type MachineDatabase,
   type ReadDatabase,
@@ -202,7 +204,8 @@ export abstract class SqliteMachine<Event = never> extends SqliteStateMachine im
 const withoutWrites = (
   database: ReadDatabase,
   hint?: (value: unknown) => void,
-): MachineDatabase & Omit<StrictDatabase, keyof MachineDatabase> => ({
+): MachineDatabase & Omit<StrictDatabase, keyof MachineDatabase> & { [NOTE_QUERY]: unknown } => ({
+  [NOTE_QUERY]: noteQuery,
   get: (sql, ...parameters) => (hint?.(parameters), database.get(sql, ...packed(parameters))),
   all: (sql, ...parameters) => (hint?.(parameters), database.all(sql, ...packed(parameters))),
   value: (sql, ...parameters) => (hint?.(parameters), database.value(sql, ...packed(parameters))),

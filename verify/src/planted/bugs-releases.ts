@@ -53,11 +53,11 @@ export const releaseBugs = {
     find: '.ownGlobal && !sharesGlobal',
     replace: '.ownGlobal && sharesGlobal',
   }),
-  'global-lowers-level': bug(
+  'shared-global-withheld': bug(
     'releases',
-    'a release that needs a global variable of its process loses the features of its API level',
+    'a release that needs the global object of its process does not get it',
     probe('sharedGlobal'),
-    { file: 'packages/releases/src/own-release.ts', find: 'sharesGlobal: true', replace: 'level: 1' },
+    { file: LOADER, find: ' && !sharesGlobal', replace: '' },
   ),
   'older-release-loses-features': bug(
     'releases',
@@ -206,6 +206,36 @@ export const releaseBugs = {
       file: 'packages/sm-sqlite/src/tables/step-record.ts',
       find: 'if (moved !== undefined)',
       replace: "if (moved === '')",
+    },
+  ),
+  'lost-trigger-accepted': bug(
+    'releases',
+    'a release that loses a trigger does not wait',
+    probe('lostTrigger'),
+    {
+      file: SWITCH,
+      find: 'warnings.length === 0 || sides.old === undefined',
+      replace: 'warnings.length === 0 || sides.old !== undefined',
+    },
+  ),
+  'unrun-query-accepted': bug(
+    'releases',
+    'a command succeeds without the write that it has built',
+    probe('unrunQuery'),
+    {
+      file: machine('protocol/features'),
+      find: 'unrunQueriesFail: { revision: 4 }',
+      replace: 'unrunQueriesFail: { revision: 5 }',
+    },
+  ),
+  'unrun-query-fails-in-replay': bug(
+    'releases',
+    'an old entry with a query that never ran fails in a replay',
+    probe('unrunQuery'),
+    {
+      file: machine('protocol/features'),
+      find: 'unrunQueriesFail: { revision: 4 }',
+      replace: 'unrunQueriesFail: { revision: 2 }',
     },
   ),
   'schema-version-shrinks': bug(

@@ -1,12 +1,9 @@
 /** Rules of releases that the workload does not reach, each checked by one fixed schedule of a machine or a cluster. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { decodeValue } from '@gaios/codec';
 import { encodeEntry, replicaOf, type Entry, type MachineReplica, type UpgradeEntry } from '@gaios/machine';
 import type { Reply } from '@gaios/machine/caller';
-import { buildOwnRelease, describeRelease, packRelease } from '@gaios/releases/internal';
+import { describeRelease, packRelease } from '@gaios/releases/internal';
 import type { StateMachine } from '@gaios/sm-base';
 import { SeededRandom } from '@gaios/testkit';
 import type { TestCluster } from '@gaios/testkit/cluster';
@@ -31,9 +28,9 @@ const tillWith = (members = '', level?: number): Uint8Array =>
     };`,
   });
 
-const onSqlite = (members: string, level?: number): Uint8Array =>
+const onSqlite = (members: string, parts?: { level?: number; sharesGlobal?: boolean }): Uint8Array =>
   packRelease({
-    level,
+    ...parts,
     code: `exports.Till = class Till extends require('gaios/sqlite').StrictSqliteMachine {
       static smId = 1;
       migrations = [];
@@ -148,6 +145,38 @@ export const releaseProbes = {
       expectEqual('a release with an inserted step', await progressOf(cluster, 2_000), [1, 'migration']);
     }),
 
+  lostTrigger: async () => {
+    const first =
+      'CREATE TABLE prices (cents); CREATE TRIGGER audit AFTER INSERT ON prices BEGIN SELECT 1; END';
+    const rebuilt = onSqlite(
+      `migrations = ['${first}', 'DROP TABLE prices; CREATE TABLE prices (cents NOT NULL)'];`,
+    );
+    await onCluster({ voters: 1, machines: onSqlite(`migrations = ['${first}'];`) }, async (cluster) => {
+      await add(cluster);
+      await cluster.deploy(rebuilt);
+      expectEqual('a release that loses a trigger', await progressOf(cluster, 2_000), [1, 'confirmation']);
+      await cluster.complete(cluster.node(1).machineAdmin(1).upgrade({ confirm: true }));
+      expectEqual("that release after the operator's word", await progressOf(cluster, 0), [2, undefined]);
+    });
+    await onCluster({ voters: 1, machines: rebuilt }, async (cluster) =>
+      expectEqual('that release on a new cluster', await endOf(() => add(cluster)), 100),
+    );
+  },
+
+  /** The handler does what `gaios/drizzle` does for a query that is built and never run. */
+  unrunQuery: async () => {
+    const forgets = `add = this.command(() => {
+      this.database[Symbol.for('gaios.noteQuery')]({ kind: 'write', explain: () => 'it never ran' });
+      return 100;
+    });`;
+    await onCluster({ voters: 1, machines: onSqlite(forgets, { level: 2 }) }, async (cluster) => {
+      expectEqual('a query that never ran, under the old rules', await endOf(() => add(cluster)), 100);
+      await cluster.deploy(onSqlite(forgets));
+      await cluster.waitForRelease();
+      expectEqual('a query that never ran', await endOf(() => add(cluster)), 'COMMAND_FAILED');
+    });
+  },
+
   otherOptions: () =>
     onCluster({ voters: 1, machines: pricesOf() }, async (cluster) => {
       await add(cluster);
@@ -235,32 +264,17 @@ export const releaseProbes = {
   },
 
   sharedGlobal: async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'gaios-probe-'));
-    const module = join(folder, 'machines.mjs');
-    writeFileSync(
-      module,
-      `import { StrictSqliteMachine } from 'gaios/sqlite';
-      export class Till extends StrictSqliteMachine {
-        static smId = 1;
-        migrations = [];
-        add = this.command(() => this.database.array('SELECT ?, random()', globalThis.gaiosProbeCents)[0]);
-      }`,
-    );
+    const reads = `add = this.command(() => this.database.array('SELECT ?, random()', globalThis.gaiosProbeCents)[0]);`;
     Reflect.set(globalThis, 'gaiosProbeCents', 7);
-    try {
-      await onCluster({ voters: 1, machines: await buildOwnRelease(module, nodeLoader()) }, async (cluster) =>
-        expectEqual('SQL beside a global variable of the process', await endOf(() => add(cluster)), 7),
-      );
-    } finally {
-      Reflect.deleteProperty(globalThis, 'gaiosProbeCents');
-      rmSync(folder, { recursive: true });
-    }
+    await onCluster({ voters: 1, machines: onSqlite(reads, { sharesGlobal: true }) }, async (cluster) =>
+      expectEqual('SQL beside a global variable of the process', await endOf(() => add(cluster)), 7),
+    ).finally(() => Reflect.deleteProperty(globalThis, 'gaiosProbeCents'));
   },
 
   lowerLevel: () =>
     onCluster({ voters: 1, machines: onSqlite(WITH_AGREED_SQL) }, async (cluster) => {
       await add(cluster);
-      await cluster.deploy(onSqlite(WITH_AGREED_SQL, 1));
+      await cluster.deploy(onSqlite(WITH_AGREED_SQL, { level: 1 }));
       await cluster.waitForRelease();
       expectEqual('SQL after a release of a lower level', await endOf(() => add(cluster)), 100);
     }),

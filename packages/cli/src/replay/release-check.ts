@@ -95,11 +95,16 @@ class LatestStateCheck {
     const old = replica.inForce(groupIdx);
     const before = old && { views: this.#failingViews(replica), probed: await this.#probe(machine) };
     const measure = trial.needsTrial && measureCost();
-    const reason = await switchTo(machine, step);
+    const warnings: string[] = [];
+    const reason = await switchTo(machine, { ...step, warned: ({ message }) => void warnings.push(message) });
     const cost = measure?.();
     this.migratedMs += cost?.durationMs ?? 0;
     if (reason !== undefined) return { message: `${what} fails: ${reason}` };
-    if (old === undefined || before === undefined) return undefined;
+    if (old === undefined || before === undefined) {
+      const message = `${what} would succeed, but ${warnings.join('. Also, ')}.`;
+      if (warnings.length > 0) this.wait ??= { kind: 'upgrade', smId, message };
+      return undefined;
+    }
 
     this.deployed.set(smId, { version, release: old.release });
     const added = (replica.header(groupIdx).strict?.deadLetters ?? 0) - deadLetters;
@@ -113,8 +118,9 @@ class LatestStateCheck {
     });
     if (hash === undefined && !hasDeployed)
       coverage.omit(`Whether ${covered.name} is unchanged, as its first release must be. ${GIVE_DEPLOYED}`);
-    if (trial.needsConfirmation !== undefined) {
-      const message = `${what} would wait for \`gaios machine upgrade\`: ${trial.needsConfirmation}.`;
+    const reasons = [trial.needsConfirmation ?? [], warnings].flat();
+    if (reasons.length > 0) {
+      const message = `${what} would wait for \`gaios machine upgrade\`: ${reasons.join('. Also, ')}.`;
       this.wait ??= { kind: 'upgrade', smId, message };
     }
     for (const [name, thrown] of this.#failingViews(replica))

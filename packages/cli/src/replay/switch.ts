@@ -1,7 +1,7 @@
 /** Does to a replayed machine what the leader of its group does when a release becomes the target. */
 
 import { encodeEntry, type MachineReplica } from '@gaios/machine';
-import type { Release, SwitchTrial } from '@gaios/machine/internal';
+import type { Release, SwitchTrial, Warning } from '@gaios/machine/internal';
 import type { StateMachine } from '@gaios/sm-base';
 import { executeOne } from '@gaios/engine/internal';
 import { currentReplica } from '../log/typed-machines.ts';
@@ -14,6 +14,8 @@ export interface SwitchOptions {
   /** That of the entry. It must be above all that the machine has executed. */
   readonly instanceId: number;
   readonly nowMs: number;
+  /** Hears what the migrations have most likely done by mistake. */
+  readonly warned?: (warning: Warning) => void;
 }
 
 /** Finds what stands in the way of a switch, apart from its migrations. */
@@ -28,14 +30,14 @@ export const switchTo = async (
   machine: StateMachine,
   options: SwitchOptions,
 ): Promise<string | undefined> => {
-  const { release, to, groupIdx, instanceId, nowMs } = options;
+  const { release, to, groupIdx, instanceId, nowMs, warned = () => {} } = options;
   const replica = currentReplica(machine) as MachineReplica;
   const { hash, bytes } = release;
   const version = replica.header(groupIdx).strict?.version ?? 0;
   const value = encodeEntry({ kind: 'switch', version, to, hash, bytes, isConfirmed: true }, RANDOM);
   const { observer } = replica;
   let reason: string | undefined;
-  replica.observer = { ...observer, switchFailed: ({ message }) => void (reason = message) };
+  replica.observer = { ...observer, warned, switchFailed: ({ message }) => void (reason = message) };
   try {
     await executeOne(machine, value, { groupIdx, instanceId, batchIndex: 0, nowMs });
   } finally {

@@ -255,6 +255,14 @@ describe('the check before a deployment', () => {
       ['visitor TEXT', 'visitor BLOB'],
       /would wait for `gaios machine upgrade.*step 2/,
     ],
+    [
+      'a step that loses a trigger',
+      [
+        'CREATE UNIQUE INDEX ids ON sales (id)',
+        'CREATE TRIGGER audit AFTER INSERT ON sales BEGIN SELECT 1; END; CREATE TABLE copy AS SELECT * FROM sales; DROP TABLE sales; ALTER TABLE copy RENAME TO sales',
+      ],
+      /would wait for `gaios machine upgrade.*step 3 .* loses its trigger audit/,
+    ],
   ])('finds %s', async (_, [find, replace], expected) => {
     const { code, out } = await check(edited(find, replace));
     expect([code, out]).toEqual([1, expect.stringMatching(expected)]);

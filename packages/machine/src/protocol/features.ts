@@ -48,6 +48,8 @@ const STARTS = {
   exactOptimize: { revision: 4 },
   /** A table that is created from a query has no column whose name SQLite has drawn at random. */
   countedColumnNames: { revision: 4 },
+  /** A handler fails if it has built a query of Drizzle, and has not run it. */
+  unrunQueriesFail: { revision: 4 },
 } as const satisfies Readonly<Record<string, Start>>;
 
 export type Features = { readonly [Name in keyof typeof STARTS]: boolean };

@@ -52,6 +52,13 @@ export interface Failure {
   readonly cause?: unknown;
 }
 
+/** Something that has succeeded, but is most likely a mistake. */
+export interface Warning {
+  readonly message: string;
+  /** The database lacks tables that the class was meant to have, so it can hardly work. */
+  readonly lacksTables?: true;
+}
+
 /** What kind of user's code runs. A continuation has the name of its effect or message. */
 export type HandlerKind = 'command' | 'internal command' | 'timer' | 'continuation' | 'view';
 
@@ -65,6 +72,8 @@ export interface Observer {
   mistaken(mistake: Failure, reply?: Reply): void;
   /** Runs `body`, which has the migrations of a switch or of its trial. A `check` migrates no existing data. */
   migrating?<T>(body: () => T, name?: 'migrations' | 'check' | 'trial'): T;
+  /** May be called again with the same warning. */
+  readonly warned?: (warning: Warning) => void;
   /** A switch is void. */
   switchFailed?(failure: Failure): void;
   /** The last entry of a purge is being executed. It is not committed yet. */

@@ -36,6 +36,7 @@ import { NO_ENTRY, report, Transactions, withContext, type Verdict } from './tra
 import { BackgroundHandlers } from './background-handlers.ts';
 import { migrating, previousClassOf, recordCommands, recordUpgrade } from '../previous/upgrade.ts';
 import { retireNames } from './switch.ts';
+import { failOrWarn, watchingQueries } from './unrun-queries.ts';
 import type { UserState } from './user-state.ts';
 
 /** Calls the handler of a view. */
@@ -169,7 +170,12 @@ export class StrictRules implements Rules {
     let result: unknown;
     try {
       result = followLateWork({ member: ['view', className, name], observer, leftWork }, () =>
-        synchronous(invoke(argument)),
+        synchronous(
+          watchingQueries(
+            () => invoke(argument),
+            (query) => failOrWarn(query, true, observer),
+          ),
+        ),
       );
     } catch (cause) {
       if (isRejection(cause)) return viewReply(cause, true);
@@ -276,7 +282,9 @@ export class StrictRules implements Rules {
     checkFields(this.#definition, this.#entryFields, entry.fields);
     const previous = entry.from === 0 ? undefined : this.previous;
     const migrate = (): 'again' | void =>
-      this.#migration(operation.observer, () => this.#state.migrate(previous, revisionOf(operation.header)));
+      this.#migration(operation.observer, () =>
+        this.#state.migrate(previous, revisionOf(operation.header), operation.observer.warned),
+      );
     migrating(this.#definition, () => {
       if (withContext(operation, 0, migrate) === 'again') withContext(operation, 0, migrate);
     });

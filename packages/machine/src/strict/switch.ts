@@ -90,16 +90,21 @@ export const trySwitch = (
   if (options.skipsMigrations === true && migratesData) return { ...trial, needsTrial: true };
   const { definition, state } = sides.next;
   const begin = (): Takeover => state.takeOver(takeover);
+  const warnings: string[] = [];
   const failure = state.rehearsing(groupIdx, () =>
     migrate(definition, begin, {
       context,
-      observer: NO_OBSERVER,
+      observer: { ...NO_OBSERVER, warned: ({ message }) => void warnings.push(message) },
       isTrial: true,
       level: definition.level,
       ...options,
     }),
   );
-  return failure === undefined ? trial : { ...trial, error: failure.message };
+  if (failure !== undefined) return { ...trial, error: failure.message };
+  // A new machine runs steps that others may have run long ago, so nothing may hold it up.
+  if (warnings.length === 0 || sides.old === undefined) return trial;
+  const needsConfirmation = [problems.needsConfirmation ?? [], warnings].flat().join('. Also, ');
+  return { migrations: trial.migrations, needsConfirmation };
 };
 
 const planOf = (store: Store, header: Header, { old, next }: Switch): Plan => {
@@ -212,6 +217,7 @@ const attempt = (
     return failure;
   }
   migrated?.();
+  for (const warning of takeover.warnings ?? []) observer.warned?.(warning);
   if (isTrial) takeover.rollback();
   return undefined;
 };

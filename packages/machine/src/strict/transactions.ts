@@ -27,6 +27,7 @@ import { HandlerChecks } from './checks.ts';
 import { followLateWork } from './late-work.ts';
 import { isOutOfResources } from './out-of-resources.ts';
 import { PendingChanges } from './pending-changes.ts';
+import { failOrWarn, watchingQueries } from './unrun-queries.ts';
 import type { Transaction, UserState } from './user-state.ts';
 
 /** A trial has no entry, and so no seed. */
@@ -161,7 +162,17 @@ export class Transactions {
     this.#definition.changes = changes;
     try {
       result = followLateWork({ member, observer: operation.observer }, () =>
-        synchronous(withContext(operation, number, call.invoke, this.#definition.level)),
+        synchronous(
+          watchingQueries(
+            () => withContext(operation, number, call.invoke, this.#definition.level),
+            (query) =>
+              failOrWarn(
+                query,
+                featuresOf(revisionOf(operation.header)).unrunQueriesFail,
+                operation.observer,
+              ),
+          ),
+        ),
       );
     } catch (thrown) {
       if (!isRejection(thrown)) return this.#failed(call, 'threw', thrown);

@@ -2,6 +2,7 @@
 
 import { featuresOf } from '../protocol/features.ts';
 import type { Definition } from '../replica/definition.ts';
+import type { Observer, Warning } from '../replica/rules.ts';
 
 export interface Transaction {
   /** Calls the handler. It may undo that call and make another, whose result counts. Absent if one call is always enough. */
@@ -32,6 +33,8 @@ export interface Takeover extends Pick<Transaction, 'commit' | 'rollback'> {
   check?(): void;
   /** A migration has left late work, which must not reach the state. */
   readonly leftWork?: () => void;
+  /** After `run`: what the migrations have most likely done by mistake. */
+  readonly warnings?: readonly Warning[];
 }
 
 /** A release of API level 1 switches as it did in Gaios 0.4.0, which let migrations run out of order. */
@@ -76,7 +79,7 @@ export interface UserState {
    * Builds this version's state from that of the object `previous`; without one, from nothing. After `'again'` it has built
    * nothing, and needs one more call with the same time and random numbers.
    */
-  migrate(previous: object | undefined, revision: number): 'again' | void;
+  migrate(previous: object | undefined, revision: number, warn?: Observer['warned']): 'again' | void;
   /** Throws what `migrate` would, and changes nothing. */
   rehearse(groupIdx: number, previous: object | undefined, revision: number): void;
 

@@ -70,6 +70,7 @@ export class MachineEndpoint extends LocalMachine {
         failures.failed(failure, reply);
       },
       mistaken: (mistake, reply) => failures.mistaken(mistake, reply),
+      warned: (warning) => failures.warned(warning),
       switchFailed: (failure) => switches?.failed(failure),
       migrating: (body, name = 'migrations') =>
         watchdog.run(

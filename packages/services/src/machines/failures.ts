@@ -2,6 +2,7 @@
 
 import type { Failure, HandlerFailures } from '@gaios/machine';
 import type { Reply } from '@gaios/machine/caller';
+import type { Warning } from '@gaios/machine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { EventRows } from '@gaios/engine/internal';
 import type { ServiceMetricName } from '../api/service-metrics.ts';
@@ -24,6 +25,7 @@ export class Failures {
     string,
     { readonly failure: Failure; readonly count: number; readonly wallMs: number }
   >();
+  readonly #warnings = new Set<string>();
 
   constructor(machine: LocalMachine) {
     this.#machine = machine;
@@ -36,6 +38,13 @@ export class Failures {
 
   mistaken(mistake: Failure, reply?: Reply): void {
     this.#note(mistake, reply, true);
+  }
+
+  warned({ message }: Warning): void {
+    const { group, shared, facts, replica } = this.#machine;
+    if (!group.hasReplayed || this.#warnings.has(message)) return;
+    this.#warnings.add(message);
+    shared.telemetry.log('warn', `${replica.name}: ${message}`, { ...facts });
   }
 
   /**

@@ -45,6 +45,9 @@ export const AS_ARRAYS = Symbol('as arrays');
 export const asArrays = (parameters: SqlParameters): SqlParameters =>
   [AS_ARRAYS, ...packed(parameters)] as SqlValue[];
 
+/** The key under which a database offers `noteQuery` to `gaios/drizzle`. Registered, since each release has its own adapter. */
+export const NOTE_QUERY: unique symbol = Symbol.for('gaios.noteQuery');
+
 /** The columns of a row by name. */
 export type Row = Readonly<Record<string, SqlValue>>;
 

@@ -3,6 +3,8 @@
  * the connection. A class that has it marks each of its statements.
  */
 
+import { noteQuery } from '@gaios/machine/internal';
+
 import type {
   MachineDatabase,
   ReadDatabase,
@@ -12,7 +14,7 @@ import type {
   SqlValue,
   StrictDatabase,
 } from './machine-database.ts';
-import { asArrays, packed } from './machine-database.ts';
+import { asArrays, NOTE_QUERY, packed } from './machine-database.ts';
 import type { SqliteMachineOptions } from './settings.ts';
 
 /** Precedes the parameters of a statement whose INTEGERs come back as bigints. */
@@ -22,6 +24,7 @@ const marked = (parameters: SqlParameters): SqlParameters =>
   [AS_BIGINTS, ...packed(parameters)] as SqlValue[];
 
 class BigIntDatabase implements MachineDatabase {
+  readonly [NOTE_QUERY] = noteQuery;
   readonly #plain: StrictDatabase;
 
   constructor(plain: ReadDatabase) {

@@ -7,7 +7,7 @@ import { copyFileSync, mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import type Database from 'better-sqlite3';
 import { adaptStore, isNew, type Adapted, type MachineReplica } from '@gaios/machine';
-import { fittedClassOf, NO_ENTRY, SeededRandom } from '@gaios/machine/internal';
+import { fittedClassOf, NO_ENTRY, SeededRandom, type Warning } from '@gaios/machine/internal';
 import { printable } from '@gaios/sm-base';
 
 import { openConnection, type Connection } from '../database/connection.ts';
@@ -51,7 +51,7 @@ export const adaptCheckpoint = (
   const { migrations } = target.machine as { readonly migrations: readonly Migration[] };
   // A machine that has executed nothing gets its schema as every new one does.
   const steps = isNew(old.header) ? [] : migrations;
-  const run = ({ raw, writes }: Connection, count = steps.length): void =>
+  const run = ({ raw, writes }: Connection, count = steps.length): readonly Warning[] =>
     migrate(
       raw,
       writes,
@@ -59,10 +59,13 @@ export const adaptCheckpoint = (
       { ...given.owner },
       target.isStrict,
     );
+  const tellOf = (warnings: readonly Warning[]): void => {
+    for (const { message } of warnings) adapted(message, false);
+  };
   const isRebuilt = using(rebuiltPath, (rebuilt) => {
-    run(rebuilt, old.done);
+    const ofEditedSteps = run(rebuilt, old.done);
     if (old.done <= steps.length && schemaOf(rebuilt.raw) === old.schema) return false;
-    run(rebuilt);
+    tellOf([...ofEditedSteps, ...run(rebuilt)]);
     const tell: Adapted = isNew(old.header) ? () => {} : adapted;
     tell('its migrations were edited, so the rows were copied into the new tables', false);
     copyRows(rebuilt.raw, path, tell);
@@ -71,7 +74,7 @@ export const adaptCheckpoint = (
   if (isRebuilt) renameSync(rebuiltPath, path);
   if (isNew(old.header)) return folder;
   using(path, (connection) => {
-    run(connection);
+    tellOf(run(connection));
     inTransaction(connection, (database) => {
       const own = UserDatabase.unrestricted(database);
       if (target.isStrict) createStrictTables(own);

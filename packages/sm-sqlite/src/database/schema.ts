@@ -4,7 +4,7 @@
  */
 
 import type Database from 'better-sqlite3';
-import { featuresOf, SQL_REVISION } from '@gaios/machine/internal';
+import { featuresOf, SQL_REVISION, type Warning } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 
 import type { Owner } from './connection-options.ts';
@@ -86,7 +86,7 @@ export const migrate = (
   { migrations, options }: { readonly migrations: readonly Migration[]; readonly options: ResultOptions },
   facts: Facts,
   isStrict = false,
-): void => {
+): readonly Warning[] => {
   const version = Number(raw.pragma('user_version', { simple: true }));
   const known = migrations.length;
   if (version > known) {
@@ -94,7 +94,7 @@ export const migrate = (
     const newer = { ...facts, version, versionKnown: known };
     throw new GaiosError('MACHINE_DATABASE_NEWER', detail, { facts: newer });
   }
-  if (version === known) return;
+  if (version === known) return [];
   const transaction = raw.transaction(() => {
     const isNew = version === 0 && new PositionRow(raw).read().instanceId === 0;
     const rules = { features: featuresOf(isStrict ? SQL_REVISION : 1), isNew, isChosen: false };
@@ -103,7 +103,7 @@ export const migrate = (
       if (index < version) continue;
       try {
         writes.step(
-          (database) => steps.run(database, migration, { isStrict, features: rules.features }),
+          (database) => steps.run(database, migration, index, { isStrict, features: rules.features }),
           'migration',
         );
         if (isStrict && index === known - 1) steps.checkKeys(writes);
@@ -112,6 +112,7 @@ export const migrate = (
       }
     }
     raw.pragma(`user_version = ${known}`);
+    return steps.checks.warnings(writes);
   });
-  writes.migrating(transaction);
+  return writes.migrating(transaction);
 };

@@ -1,7 +1,7 @@
 /** The database as users' code gets it in operations and migrations: it checks their SQL, and tracks their savepoints. */
 
 import { types } from 'node:util';
-import { agreedValues, featuresOf, type Features } from '@gaios/machine/internal';
+import { agreedValues, featuresOf, noteQuery, type Features } from '@gaios/machine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
 
 import { withShortStack } from '../base/errors.ts';
@@ -13,7 +13,7 @@ import type {
   SqlParameters,
   SqlValue,
 } from '../base/machine-database.ts';
-import { AS_ARRAYS, asArrays, packed } from '../base/machine-database.ts';
+import { AS_ARRAYS, asArrays, NOTE_QUERY, packed } from '../base/machine-database.ts';
 import { legacyObjectionTo } from '../legacy/sql-rules.ts';
 import type { Binding } from './binding.ts';
 import type { Cache } from './cache.ts';
@@ -76,6 +76,7 @@ export const CHANGE_OF_SCHEMA = 'CREATE TEMP TABLE gaios_change (id); DROP TABLE
 const NO_FEATURES = featuresOf(1);
 
 export class UserDatabase implements MachineDatabase {
+  readonly [NOTE_QUERY]: typeof noteQuery = noteQuery;
   readonly #own: OwnDatabase;
   readonly #rules: SqlRules;
   /** Code may keep this object, for example across an `await`. It can write only while this is set. */

@@ -1,7 +1,7 @@
 /** Runs the steps of a schema within one transaction, and gives effect to their PRAGMAs (README.md, "Schema migrations"). */
 
 import { inspect, types } from 'node:util';
-import { invalid, type Features } from '@gaios/machine/internal';
+import { invalid, watchingQueries, type Features } from '@gaios/machine/internal';
 import { printable } from '@gaios/sm-base';
 
 import { brokenKey, dependentTable, tableWithBrokenKey } from '../sql/foreign-keys.ts';
@@ -9,6 +9,7 @@ import type { MachineDatabase, Migration } from '../base/machine-database.ts';
 import { withOptions, type ResultOptions } from '../base/safe-integers.ts';
 import type { Summary } from '../sql/summary.ts';
 import { refused, UserDatabase, type OwnDatabase, type PartRules } from '../sql/user-database.ts';
+import { StepChecks } from './step-checks.ts';
 
 export interface StepRules {
   /** Those of a strict machine. The other classes have none. */
@@ -28,6 +29,8 @@ const WITHOUT_EFFECT =
   /^(foreign_key_list|table_(x?info|list)|index_(x?info|list)|page_size|encoding|user_version)$/;
 
 export class MigrationSteps {
+  /** Only the steps of a strict class are checked. */
+  readonly checks: StepChecks;
   readonly #rules: StepRules;
   readonly #options: ResultOptions;
   /** SQLite may have let a broken key pass, and does not count it. */
@@ -36,9 +39,11 @@ export class MigrationSteps {
   constructor(rules: StepRules, options: ResultOptions) {
     this.#options = options;
     this.#rules = rules;
+    this.checks = new StepChecks(rules.isNew);
   }
 
-  run(user: MachineDatabase, step: Migration, part: PartRules): void {
+  /** `index` is that of the step in `migrations`. */
+  run(user: MachineDatabase, step: Migration, index: number, part: PartRules): void {
     const { isStrict } = part;
     const own = UserDatabase.unrestricted(user);
     const { features, isNew, isChosen } = this.#rules;
@@ -46,13 +51,23 @@ export class MigrationSteps {
     const isRevised = isStrict && features.revisedSteps;
     const guard = isNew || mustRun ? undefined : lossGuard(own, isStrict);
     const before = isRevised ? (summary: Summary): void => this.#obey(own, summary) : guard;
+    if (isRevised) this.checks.beforeStep(own, step, index + 1);
     UserDatabase.beginPart(user, 'migration', part, before);
     const result: unknown =
-      typeof step === 'string' ? user.exec(step) : step(withOptions(user, this.#options));
+      typeof step === 'string'
+        ? user.exec(step)
+        : watchingQueries(
+            () => step(withOptions(user, this.#options)),
+            (query) => {
+              if (query.kind !== 'subquery') this.checks.warn(query.explain());
+            },
+          );
     if (isUnfinished(result) && !mustRun)
       throw invalid('a step must be synchronous, but it returned a promise; remove async and await');
+    if (!isRevised) return;
     // The next step must do the same, whether it runs now or in a later upgrade.
-    if (isRevised) own.exec('PRAGMA legacy_alter_table = 0');
+    own.exec('PRAGMA legacy_alter_table = 0');
+    this.checks.afterStep(own);
   }
 
   /** For a strict class, after its last step. @throws GaiosError INVALID_ARGUMENT */
@@ -68,6 +83,7 @@ export class MigrationSteps {
   #obey(own: OwnDatabase, summary: Summary): void {
     const { sql, control } = summary;
     this.#rules.beforeStatement?.();
+    this.checks.beforeStatement(own, summary);
     if (control?.kind !== 'pragma') return;
     const { name } = control;
     if (turnsKeysOff(summary)) own.requireKeysOff();

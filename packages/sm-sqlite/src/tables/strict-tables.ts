@@ -4,17 +4,20 @@ import { fingerprintOf, replicaOf, STRICT, type Transaction, type UserState } fr
 import {
   featuresOf,
   invalid,
+  noteQuery,
   SQL_REVISION,
   type Features,
   type MigrationsCompared,
   type Takeover,
   type TakeoverPlan,
+  type Warning,
 } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 
 import { isOfStorage, messageOf, toGaiosError } from '../base/errors.ts';
 import { brokenKey, tableWithBrokenKey } from '../sql/foreign-keys.ts';
 import {
+  NOTE_QUERY,
   packed,
   type MachineDatabase,
   type Migration,
@@ -128,13 +131,14 @@ export class StrictTables implements UserState {
     };
   }
 
-  migrate(previous: object | undefined, revision: number): void {
+  migrate(previous: object | undefined, revision: number, warn?: (warning: Warning) => void): void {
     const { database, legacySteps } = this.#parts.shared;
-    this.#migrate(
+    const warnings = this.#migrate(
       database as MachineDatabase,
       { isNew: previous === undefined, features: this.#featuresAt(revision), isChosen: true },
       legacySteps,
     );
+    for (const warning of warnings) warn?.(warning);
   }
 
   rehearse(groupIdx: number, previous: object | undefined, revision: number): void {
@@ -143,7 +147,7 @@ export class StrictTables implements UserState {
     const { error } = this.compareMigrations(recordOf(migrations));
     if (error !== undefined) throw invalid(error);
     const rules = { isNew: previous === undefined, features: this.#featuresAt(revision), isChosen: false };
-    shared.rehearse(groupIdx, (user) => this.#migrate(user, rules, shared.legacySteps));
+    shared.rehearse(groupIdx, (user) => void this.#migrate(user, rules, shared.legacySteps));
   }
 
   get migrations(): readonly string[] {
@@ -175,9 +179,13 @@ export class StrictTables implements UserState {
       isChosen: true,
       beforeStatement: watch.beforeStatement,
     };
+    let warnings: readonly Warning[] = [];
     return {
+      get warnings() {
+        return warnings;
+      },
       run: (agreed) => {
-        agreed(() => this.#migrate(user, rules, 0, !this.#parts.checksOrder));
+        agreed(() => void (warnings = this.#migrate(user, rules, 0, !this.#parts.checksOrder)));
         watch.beforeCommit();
         // A new savepoint makes a full-text index write its changes.
         own.run('SAVEPOINT gaios_flush');
@@ -215,7 +223,7 @@ export class StrictTables implements UserState {
     return featuresOf(revision, this.#parts.level);
   }
 
-  #migrate(user: MachineDatabase, rules: StepRules, legacySteps: number, alwaysChecksKeys = true): void {
+  #migrate(user: MachineDatabase, rules: StepRules, legacySteps: number, alwaysChecksKeys = true): Warning[] {
     const { migrations } = this.#parts;
     const own = UserDatabase.unrestricted(user);
     const done = Number(own.value('SELECT user_version FROM pragma_user_version'));
@@ -229,7 +237,11 @@ export class StrictTables implements UserState {
     for (const [index, migration] of migrations.entries()) {
       if (index < done) continue;
       try {
-        steps.run(user, migration, { isStrict: index >= legacySteps, features: rules.features, step: index });
+        steps.run(user, migration, index, {
+          isStrict: index >= legacySteps,
+          features: rules.features,
+          step: index,
+        });
         if (own.fault !== undefined) throw own.fault.error;
       } catch (error) {
         // Not by what the step throws, which may have any code.
@@ -248,6 +260,7 @@ export class StrictTables implements UserState {
     createStrictTables(own);
     if (beginsWithIntegers) recordBinding(own, 'bindsIntegers');
     if (becomesPortable) recordBinding(own, 'bindsPortably');
+    return steps.checks.warnings(own);
   }
 }
 
@@ -263,14 +276,15 @@ const scanDeferredKeys = (own: OwnDatabase): void => {
 
 const recording = (database: MachineDatabase, calls: unknown[]): MachineDatabase =>
   new Proxy(database, {
-    get:
-      (_, name: keyof MachineDatabase) =>
-      (first: string, ...parameters: SqlParameters): unknown => {
-        calls.push(
-          [first, ...parameters].filter(
-            (each: unknown) => typeof each !== 'symbol' && typeof each !== 'function',
-          ),
-        );
-        return database[name](first, ...packed(parameters));
-      },
+    get: (_, name: keyof MachineDatabase | typeof NOTE_QUERY) =>
+      name === NOTE_QUERY
+        ? noteQuery
+        : (first: string, ...parameters: SqlParameters): unknown => {
+            calls.push(
+              [first, ...parameters].filter(
+                (each: unknown) => typeof each !== 'symbol' && typeof each !== 'function',
+              ),
+            );
+            return database[name](first, ...packed(parameters));
+          },
   });

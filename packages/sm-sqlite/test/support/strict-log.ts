@@ -30,6 +30,7 @@ const classOf = (versions, bodies, Plain) =>
 export class StrictLog {
   /** What the node is told of failed handlers. */
   failures = [];
+  warnings = [];
   machine;
   directory;
   /** The nonces of the next entries are made of this number. */
@@ -48,7 +49,8 @@ export class StrictLog {
       this.machine = bench.keep(new Class({ directory, ...Bench.options, ...options, ...more }));
       delayCommits(this.machine, CLOCK);
       const failed = (failure) => this.failures.push(failure);
-      this.replica.observer = { ...this.replica.observer, isChecking, failed };
+      const warned = ({ message }) => this.warnings.push(message);
+      this.replica.observer = { ...this.replica.observer, isChecking, failed, warned };
     };
     this.#create();
     this.#position = Plain === undefined ? 0 : 1;

@@ -17,6 +17,9 @@ export interface Shared {
   readonly events: (MachineTarget & { readonly event: Uint8Array })[];
 }
 
+/** Each test has machines of its own, so without this a suite would print a warning once for each test. */
+const printed = new Set<string>();
+
 export class SingleReplica {
   readonly target: MachineTarget;
   readonly replica: MachineReplica;
@@ -35,7 +38,16 @@ export class SingleReplica {
     setTestClock(this.replica, () => shared.nowMs);
     const { hash, bytes } = shared.release;
     try {
-      if (this.resultOf({ kind: 'switch', version: 0, revision: REVISION, to: 1, hash, bytes }) !== true) {
+      const { length } = shared.failures;
+      const hasSwitched = this.resultOf({
+        kind: 'switch',
+        version: 0,
+        revision: REVISION,
+        to: 1,
+        hash,
+        bytes,
+      });
+      if (hasSwitched !== true || shared.failures.length > length) {
         const failure = shared.failures.pop();
         throw new GaiosError('MACHINE_MIGRATION_FAILED', failure?.message, { cause: failure?.cause });
       }
@@ -54,6 +66,12 @@ export class SingleReplica {
     this.replica.observer = {
       ...NO_OBSERVER,
       emitted: (number, event) => void emitted.set(number, event),
+      warned: ({ message, lacksTables }) => {
+        const text = `${this.replica.name}: ${message}`;
+        if (lacksTables === true) failures.push({ name: 'migrations', message: text });
+        else if (!printed.has(text)) console.warn(text);
+        printed.add(text);
+      },
       switchFailed: (failure) => void failures.push(failure),
       failed: (failure, reply) => {
         if (reply === undefined) failures.push(failure);

@@ -39,7 +39,9 @@ export const tryEverywhere = async (
       try {
         const request = { kind: 'trySwitch', ...at, hash, to, skipsClass: ifAdoption !== undefined } as const;
         trial = { ...at, ...(await groups.ask({ ...request, skipsMigrations: true })) };
-        if (trial.needsTrial === true) trial = { ...trial, ...(await trials.verdict(request, asking)) };
+        // The verdict may have further reasons for a confirmation, and then names no `changedStep`.
+        const { changedStep: _, ...checked } = trial;
+        if (trial.needsTrial === true) trial = { ...checked, ...(await trials.verdict(request, asking)) };
       } catch (error) {
         const why = error instanceof GaiosError ? error.code : 'an error';
         const message = `the release cannot be tried in group ${groupIdx}, which answers with ${why}`;

@@ -1,0 +1,60 @@
+/**
+ * Finds the queries that a handler has built with `gaios/drizzle`, and has then forgotten to run. Such a write does nothing,
+ * and such a read is an object that counts as true.
+ */
+
+import { types } from 'node:util';
+import { invalid } from '../protocol/errors.ts';
+import { isRejection } from '../protocol/rejection.ts';
+import type { Observer } from '../replica/rules.ts';
+
+/** What the adapter reports. Releases contain the adapter, so this form must never change. */
+export interface BuiltQuery {
+  /** A `subquery` may be meant as a part of another query, which the handler need not build in every call. */
+  readonly kind: 'write' | 'read' | 'subquery';
+  /** Names the line, and says what to write there. */
+  explain(): string;
+}
+
+/** The queries of the running handler that it has not used yet. Undefined while no handler runs. */
+let current: { unused?: Set<BuiltQuery> } | undefined;
+
+/** Returns the function to call when the query runs, or becomes a part of another. */
+export const noteQuery = (query: BuiltQuery): (() => void) => {
+  const unused = current && (current.unused ??= new Set());
+  unused?.add(query);
+  return () => void unused?.delete(query);
+};
+
+/** Runs a handler, and then gives `found` each of its queries that should have run. `found` may throw. */
+export const watchingQueries = <T>(handler: () => T, found: (query: BuiltQuery) => void): T => {
+  const outer = current;
+  const own: NonNullable<typeof current> = (current = {});
+  const report = (outcome: unknown): void => {
+    for (const query of own.unused ?? [])
+      // A rejection would have undone the write. But it may rest on a read that only looked true.
+      if (query.kind !== 'write' || !isRejection(outcome)) found(query);
+  };
+  let result: T;
+  try {
+    result = handler();
+  } catch (thrown) {
+    if (own.unused !== undefined && isRejection(thrown)) report(thrown);
+    throw thrown;
+  } finally {
+    current = outer;
+  }
+  // An async handler fails with better advice.
+  if (own.unused !== undefined && !types.isPromise(result)) report(result);
+  return result;
+};
+
+/** For `watchingQueries`: fails the call if it may, and otherwise warns. @throws GaiosError INVALID_ARGUMENT */
+export const failOrWarn = (
+  query: BuiltQuery,
+  mayFail: boolean,
+  { warned }: Pick<Observer, 'warned'>,
+): void => {
+  if (mayFail && query.kind !== 'subquery') throw invalid(query.explain());
+  warned?.({ message: query.explain() });
+};
