@@ -1,6 +1,6 @@
 /** Who leads a group, as this node sees it, and what this node does to lead the group or to hand it over. */
 
-import { votersOf, type Configuration, type LeaseOptions, type ReplicaView } from '@gaios/core';
+import { quorumSystem, votersOf, type Configuration, type LeaseOptions, type ReplicaView } from '@gaios/core';
 import type { Balanced } from '../leadership/balancer.ts';
 import type { Candidate } from '../leadership/elections.ts';
 import type { GroupShared } from './types.ts';
@@ -14,6 +14,9 @@ import { inRank } from '../leadership/ranking.ts';
  * For how many election timeouts a node that dropped its mastership does not stand, so that the others can take over.
  */
 const NOT_STANDING = 2;
+
+/** A leader that loses its quorum twice within this many election timeouts has unsteady links. */
+const FLAPPING = 5;
 
 interface LedGroup {
   readonly groupIdx: number;
@@ -48,6 +51,9 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
   readonly #shared: GroupShared;
   /** `#isBlocked` when leadership was last considered. */
   #wasBlocked = true;
+  /** `leads` when leadership was last considered. */
+  #led = false;
+  #lostQuorumMs = -Infinity;
 
   constructor(group: LedGroup, shared: GroupShared) {
     this.groupIdx = group.groupIdx;
@@ -106,9 +112,24 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
   /** The group may have lost or found its leader. */
   changed(): void {
     this.#wasBlocked = this.#isBlocked;
+    const hasStopped = this.#led && !this.leads;
+    this.#led = this.leads;
+    if (hasStopped) this.#yieldIfFlapping();
     // A leader may have handed over to this node without knowing that it cannot execute. Reads would wait for it.
     if (this.leads && this.#wasBlocked) this.resign('it cannot execute anything');
     this.#shared.listener.leadershipChanged(this);
+  }
+
+  /** The last leader stands first in an election. If its links come and go, it would win and lose the lead for ever. */
+  #yieldIfFlapping(): void {
+    const { configuration } = this.view;
+    const live = votersOf(configuration).filter((id) => id === this.#shared.self.nodeId || this.isUp(id));
+    if (this.#group.isStopped || quorumSystem(configuration).isQuorum(new Set(live))) return;
+    const { electionTimeoutMs } = this.#group.tuning;
+    const nowMs = this.nowMs();
+    if (nowMs < this.#lostQuorumMs + FLAPPING * electionTimeoutMs)
+      this.#group.replica.drop(nowMs + NOT_STANDING * electionTimeoutMs);
+    this.#lostQuorumMs = nowMs;
   }
 
   /** Execution may have come to a halt, or go on again. */
