@@ -155,11 +155,13 @@ export class CheckpointTransfer {
       isOurs: (state: Parameters<typeof isStateOf>[1]) =>
         group.view.gid === 0 || isStateOf(group.view.configuration, state),
       // A node with an empty disk knows the members only from its options, and all of these may have left. The leader
-      // is a member.
+      // is a member, and so may be a node that has more of the log.
       peers: () => {
         const { source } = group.condition.now;
         if (source !== 0) return [source];
+        const ahead = [...group.replica.peersAt()].filter(([, upTo]) => upTo > group.view.chosenUpTo);
         const known = new Set([...group.peers.map(({ nodeId }) => nodeId), group.view.leader]);
+        for (const [nodeId] of ahead) known.add(nodeId);
         return [...known].filter((nodeId) => nodeId !== 0 && nodeId !== self.nodeId);
       },
       isUp,

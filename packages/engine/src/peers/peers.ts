@@ -117,6 +117,8 @@ export class Peers {
     return transport.start(self, {
       onMessage: (from, payload, channel) => this.#host.receive(from, payload, channel),
       onPeerUp: (peer) => {
+        // A user's transport may know nothing of introductions.
+        this.#admission.authenticated(peer, undefined);
         this.#refusals.connected(peer.nodeId);
         this.liveness.connected(peer);
       },

@@ -1,6 +1,7 @@
 /** A voter returns, and the other nodes of the majority have joined while it was down. */
 
 import { afterEach, expect, test } from '@jest/globals';
+import { decodePayload } from '@gaios/proto';
 import { CheckpointCluster } from '../../../node/test/checkpoint-cluster.ts';
 
 /** Five election timeouts. */
@@ -48,6 +49,29 @@ test('it lets in the nodes by which three have grown to five', async () => {
   for (const nodeId of [1, 2]) cluster.crash(nodeId);
   await world.boot(3);
   await expectServing([5, 4, 3]);
+});
+
+test('it gets a checkpoint from a new member that cannot lead without it', async () => {
+  await start(20);
+  const { cluster } = world;
+  // Its new disk is bound, but it does not learn that, and so it gives nobody its vote.
+  const versionAt = (nodeId: number): number => cluster.node(nodeId).showMembership(0).version;
+  const before = versionAt(1);
+  cluster.loseDisk(3);
+  cluster.network.filter = ({ to, payload }) =>
+    to !== 3 || !decodePayload(payload).messages?.some(({ message }) => message.chosenUpTo > 2);
+  await world.boot(3);
+  await cluster.until('the disk is bound', () => versionAt(1) > before);
+  expect(versionAt(3)).toBeLessThanOrEqual(before);
+  cluster.crash(3);
+  cluster.network.filter = undefined;
+  await replaceTwoByFour();
+  await world.propose(4, 50);
+  await world.cleaned([4], 10);
+  world.cluster.crash(1);
+  await world.boot(3);
+  await expectServing([4]);
+  expect(world.said(3, 'checkpointInstalled')).toHaveLength(1);
 });
 
 test('a node that was removed while it was down is not let in, although the options of a node without a quorum name it', async () => {
