@@ -57,10 +57,11 @@ const lastingFaults = {
     begin: (world, node) => onLinks(world, node, (other) => world.links.block(other, node.nodeId)),
   },
   mute: lasting('oneWay'),
-  lossy: {
+  // TCP turns lost packets into delays.
+  'behind lossy links': {
     weight: 1,
     begin: (world, node, random) => {
-      const loss = { dropRate: random.between(0.05, 0.6) };
+      const loss = { delayMs: [0.1, world.supportMs * random.pick([0.2, 0.5, 1])] } as const;
       const { links } = world;
       return onLinks(world, node, (other) =>
         undoAll([links.behave(node.nodeId, other, loss), links.behave(other, node.nodeId, loss)]),
