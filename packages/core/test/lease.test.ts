@@ -118,6 +118,13 @@ describe('a voter', () => {
     expect(fortified(2)).toBeLessThan(view(lab, 2).promised);
   });
 
+  test('stays bound if another disk of the leader releases the ballot', () => {
+    const { ballot, gid } = view(lab, 2);
+    const other = { nodeId: 1, storageId: 'f'.repeat(32) };
+    lab.input(2, (replica) => replica.receive(other, { kind: 'Release', ballot }, gid));
+    expect([fortified(2), lab.node(2).replica.state.lease.released]).toEqual([ballot, 0]);
+  });
+
   test('is free when the leader has released its ballot', () => {
     const { ballot } = view(lab, 2);
     say(lab, 1, 2, { kind: 'Release', ballot: makeBallot(0.5, 1) });

@@ -1,7 +1,8 @@
 /** Shows each checker histories that are wrong in one way, which it has to report. */
 
 import { describe, expect, test } from '@jest/globals';
-import { encodeChange, type Member, type Message } from '@gaios/core';
+import { encodeChange, encodeConcluded, type Member, type Message } from '@gaios/core';
+import { LabWatch } from '../src/lab/checker.ts';
 import { encodeBatch, SYSTEM_SM_ID, type GroupMeta, type LogRecord, type Proposal } from '@gaios/sm-base';
 import {
   Calls,
@@ -482,6 +483,23 @@ describe('log', () => {
       true,
       false,
     ]);
+  });
+
+  test('only a disk that may be returning releases a ballot above its promise', () => {
+    const release = (bound: string, formerDisks: string[]) => () => {
+      const all = members.map((each) => ({
+        ...each,
+        storageId: each.nodeId === 1 ? bound : disk(each.nodeId),
+      }));
+      const configuration = { gid: 7, version: 1, members: all, formerDisks };
+      const row = { ...meta(BALLOT, 0), configuration: encodeConcluded({ configuration, ballot: BALLOT }) };
+      const node = { nodeId: 1, storageId: disk(1), disk: { meta: row, records: new Map() } };
+      new LabWatch().sent(node, { kind: 'Release', ballot: BALLOT + 65_536 });
+    };
+    expect(release('', [disk(1)])).not.toThrow();
+    expect(release('', [disk(9)])).toThrow(/its disk has promised/);
+    expect(release(disk(1), [disk(9)])).toThrow(/its disk has promised/);
+    expect(release(disk(9), [disk(1)])).toThrow(/its disk has promised/);
   });
 
   test('remembers what a disk held before it was rolled back', () => {

@@ -9,6 +9,7 @@ import {
   configurationAfter,
   decodeConcluded,
   isInitial,
+  memberOf,
   type Configuration,
   type LearnedValue,
   type Member,
@@ -143,8 +144,9 @@ export class LabWatch {
   #checkOwnPromise(node: Watched, message: Message & { readonly ballot: number }): void {
     const promised = node.disk.meta?.promised ?? 0;
     const { kind, ballot } = message;
-    // A replica that is joining also releases the ballots of one that its disk may have deleted.
-    if (kind === 'Release' && mayBeJoining(node.disk)) return;
+    // A returning replica also releases the ballots of one that its disk may have deleted. It cannot tell those from the
+    // ballots of another disk, but a `Release` ends only the bonds to the disk that sends it.
+    if (kind === 'Release' && mayBeReturning(node)) return;
     const isOwner = ballot % 65_536 === node.nodeId && !kind.endsWith('Reply');
     const isVote = 'verdict' in message && (message.verdict === 'promised' || message.verdict === 'accepted');
     if ((isOwner || isVote) && promised < ballot) {
@@ -218,8 +220,14 @@ export class LabWatch {
   }
 }
 
-const mayBeJoining = ({ meta }: LabDisk): boolean =>
-  meta === undefined || decodeConcluded(meta.configuration)?.joinsAt !== undefined;
+/** Whether the disk is still joining, or has lost its binding to a node that is a member again. Such a disk cannot propose. */
+const mayBeReturning = ({ nodeId, storageId, disk: { meta } }: Watched): boolean => {
+  if (meta === undefined) return true;
+  const { configuration, joinsAt } = decodeConcluded(meta.configuration) ?? {};
+  if (joinsAt !== undefined) return true;
+  const isFormer = configuration?.formerDisks?.includes(storageId) === true;
+  return isFormer && memberOf(configuration, nodeId)?.storageId === '';
+};
 
 const hasMajority = (members: readonly Member[], voted: (member: Member) => boolean): boolean => {
   const voters = members.filter(({ role }) => role === 'voter');
