@@ -341,6 +341,12 @@ export const releaseBugs = {
     probe('removedReplica'),
     { file: services('machines/releases/switches'), find: 'return !isRemoved;', replace: 'return true;' },
   ),
+  'adoption-waits-for-receiver': bug(
+    'releases',
+    'an adoption waits for a receiver of a checkpoint that will never report',
+    probe('silentReceiver'),
+    { file: engine('checkpoints/cleaning'), find: '    this.#releaseUpgraded();\n', replace: '' },
+  ),
 
   // W11
 

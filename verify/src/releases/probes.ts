@@ -344,6 +344,32 @@ export const releaseProbes = {
       },
     ),
 
+  /** Node 2 restarts after it has loaded a checkpoint, so it never tells the sender that it has caught up. */
+  silentReceiver: () =>
+    onCluster(
+      { voters: 1, learners: 1, groupCount: 2, stateMachines: () => [asClass()] },
+      async (cluster) => {
+        await add(cluster, 1);
+        await cluster.deploy(tillWith(), { stateMachines: () => [], holdUpgrades: true });
+        await cluster.advance(1_000);
+        const node = cluster.node(1);
+        cluster.partition([[1], [2]]);
+        await add(cluster, 1);
+        await cluster.complete(node.checkpoint(1));
+        await add(cluster, 1);
+        node.setHoldLogCount(1, 0);
+        await cluster.until('the log is cut', () => (node.status().groups[1]?.minChosen ?? 1) > 1);
+        cluster.node(2).once('checkpointInstalled', () => cluster.crash(2, 'kept'));
+        cluster.heal();
+        await cluster.until('node 2 has crashed', () => !cluster.isRunning(2));
+        await cluster.complete(cluster.boot(2));
+        await cluster.advance(1_000);
+        await cluster.complete(node.machineAdmin(1).upgrade());
+        const progress = await progressOf(cluster, 60_000);
+        expectEqual('an adoption after the receiver of a checkpoint fell silent', progress, [2, undefined]);
+      },
+    ),
+
   /** The field of `process` stands for what differs between two versions of Node. */
   otherRuntime: () => {
     const machines = tillWith(

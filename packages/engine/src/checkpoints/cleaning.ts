@@ -140,6 +140,7 @@ export class GroupCleaning {
   /** Call when more log may have become useless, or when it is time. */
   check(): void {
     if (this.#stopped || this.#group.isStopped || this.isPaused) return;
+    this.#releaseUpgraded();
     this.#releaseReceivers();
     const below = this.#cleaner.next(this.#facts(), this.#shared.time.nowMs());
     if (below !== undefined) this.#truncateChecked(Math.min(below, this.#keptFrom));
@@ -200,6 +201,13 @@ export class GroupCleaning {
         'a node that is receiving a checkpoint has fallen behind by more than checkpointHoldBytes of log, and will need another checkpoint';
       telemetry.log('warn', message, { groupIdx: this.#group.groupIdx, peer });
     }
+  }
+
+  /** The next release waits until the log from before an upgrade is deleted, so a receiver that is silent must not hold it. */
+  #releaseUpgraded(): void {
+    const below = this.#releasedUpTo + 1;
+    const isHeld = below > this.#group.view.minChosen && this.#holders.holds().some((from) => from < below);
+    if (isHeld) this.#releaseIfAllHave(below);
   }
 
   /** Reads log from before the start, at the pace of deletion, for as long as it is kept only for lack of its size. */

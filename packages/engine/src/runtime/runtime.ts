@@ -134,7 +134,9 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       this.checkpoints.at(groupIdx)?.upgraded(instanceId);
     const wantsCheckpoint = (groupIdx: number, instanceId: number): void =>
       this.checkpoints.at(groupIdx)?.creation.owe(instanceId);
-    this.services = parts.services({ peers, groups, directory, upgraded, wantsCheckpoint, ...node });
+    const checkpointsOf: ServicesContext['checkpointsOf'] = (idx) => this.checkpoints.at(idx)?.status;
+    const ofCheckpoints = { upgraded, wantsCheckpoint, checkpointsOf };
+    this.services = parts.services({ peers, groups, directory, ...ofCheckpoints, ...node });
     try {
       directory.reconciler.begin();
     } catch (error) {

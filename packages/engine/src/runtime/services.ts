@@ -2,6 +2,7 @@
 
 import type { ForwardMessage } from '@gaios/proto';
 import type { StateMachine } from '@gaios/sm-base';
+import type { CheckpointStatus } from '../api/checkpoint-types.ts';
 import type { GroupInfo } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { DirectoryManager } from '../directory/manager.ts';
@@ -19,6 +20,7 @@ export interface ServicesContext extends NodeContext {
   readonly upgraded: (groupIdx: number, instanceId: number) => void;
   /** The log up to this instance is slow to replay. */
   readonly wantsCheckpoint: (groupIdx: number, instanceId: number) => void;
+  readonly checkpointsOf: (groupIdx: number) => CheckpointStatus | undefined;
 }
 
 export interface Services {

@@ -63,7 +63,10 @@ describe('an adoption', () => {
     await fleet.inForce(2);
     await cluster.until('only node 2 is awaited', () => fleet.releases?.waiting?.nodeIds.join() === '2');
     await cluster.deploy(EDITED, { ...NONE, nodeIds: [1] });
-    expect(await fleet.waiting()).toMatchObject({ reason: 'adoption', nodeIds: [2] });
+    const message = expect.stringContaining(
+      'Node 2 cannot delete its old log while the log cleaner of group 0 is',
+    );
+    expect(await fleet.waiting()).toMatchObject({ reason: 'adoption', nodeIds: [2], message });
     expect([fleet.releases?.adoption, await fleet.call('add', 1)]).toEqual(['underWay', 2]);
     cluster.node(2).continueLogCleaner();
     await fleet.inForce(3);

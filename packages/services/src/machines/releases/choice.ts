@@ -100,7 +100,7 @@ const attempt = async (
     // A group that has not adopted the last target needs this one.
     const needsThis = new Set(made.filter(({ runsClass }) => runsClass !== undefined).map(keyOf));
     const behind = notAdopted(parts, survey, needsThis).filter((nodeId) => !isExcused(nodeId));
-    if (behind.length > 0) return waitForAdoption(parts, behind);
+    if (behind.length > 0) return waitForAdoption(parts, survey, behind);
   }
   const toConfirm = unconfirmed(made);
   if (toConfirm.length > 0 && decision?.confirm !== true)
@@ -135,7 +135,7 @@ const endAdoption = async (parts: ChoiceParts, survey: ReleaseSurvey, after: num
   const { context, released } = parts;
   if (released.registry.adoption !== 'underWay') return {};
   const behind = notAdopted(parts, survey, new Set());
-  if (behind.length > 0) return waitForAdoption(parts, behind);
+  if (behind.length > 0) return waitForAdoption(parts, survey, behind);
   if (await proposeToRegistry(context, { kind: 'adopted', after }))
     context.telemetry.log('info', 'the cluster has adopted releases, and no longer needs `previous`', {});
   return {};
@@ -183,8 +183,16 @@ const confirmation = ({ released }: ChoiceParts, toConfirm: readonly Trial[]): R
   return { reason: 'confirmation', message, nodeIds: [], groupIdx, smId };
 };
 
-const waitForAdoption = ({ context }: ChoiceParts, nodeIds: readonly number[]): Outcome => {
-  const message = `the adoption of releases waits for a checkpoint on ${nodesText(nodeIds)}; keep the classes unchanged until then`;
+const waitForAdoption = (
+  { context }: ChoiceParts,
+  survey: ReleaseSurvey,
+  nodeIds: readonly number[],
+): Outcome => {
+  const obstacles = nodeIds.flatMap((nodeId) => {
+    const obstacle = survey.get(nodeId)?.obstacle;
+    return obstacle === undefined ? [] : `. Node ${nodeId} cannot delete its old log while ${obstacle}`;
+  });
+  const message = `the adoption of releases waits for a checkpoint on ${nodesText(nodeIds)}; keep the classes unchanged until then${obstacles.join('')}`;
   const asksAgain = nodeIds.some(
     (nodeId) => nodeId === context.nodeId || context.peers.liveness.isUp(nodeId),
   );

@@ -14,6 +14,8 @@ export interface PeerRelease {
   readonly holdsUpgrades: boolean;
   /** Its replicas that have not adopted releases, or still have the log from before. */
   readonly needClasses: readonly MachineTarget[];
+  /** What keeps one of them from deleting that log until the user acts. Gaios 0.5.0 does not say. */
+  readonly obstacle?: string;
 }
 
 /** By node. Undefined: it is down, or has not answered. */

@@ -49,12 +49,17 @@ export class Targets implements Due {
   constructor({ context, released, groups, router, replicas }: TargetsParts) {
     this.released = released;
     this.#replicas = replicas;
-    this.peers = new PeerReleases(context, router, () => ({
-      hash: released.own.hash,
-      level: released.own.level ?? 1,
-      holdsUpgrades: context.options.holdUpgrades || [...released.own.classes.values()].some(holdsUpgrade),
-      needClasses: replicas().flatMap((each) => (each.needsClasses ? each.machine.facts : [])),
-    }));
+    this.peers = new PeerReleases(context, router, () => {
+      const needClasses = replicas().flatMap((each) => (each.needsClasses ? each.machine.facts : []));
+      const [obstacle] = needClasses.flatMap(({ groupIdx }) => whyKeepsLog(context, groupIdx) ?? []);
+      return {
+        hash: released.own.hash,
+        level: released.own.level ?? 1,
+        holdsUpgrades: context.options.holdUpgrades || [...released.own.classes.values()].some(holdsUpgrade),
+        needClasses,
+        ...(obstacle !== undefined && { obstacle }),
+      };
+    });
     this.trials = new TrialRequests(groups, context.clock);
     this.#parts = { context, released, groups, trials: this.trials, peers: this.peers };
   }
@@ -187,4 +192,13 @@ const errorOf = (waiting: ReleaseWait | undefined, mayQuote: boolean): GaiosErro
   if (reason === 'group') return new GaiosError('UNAVAILABLE', message, { facts });
   if (reason !== 'migration') return new GaiosError('NOT_DEPLOYED', message, { facts: { ...facts, reason } });
   return new GaiosError('MACHINE_MIGRATION_FAILED', mayQuote ? `${message}: ${error}` : message, { facts });
+};
+
+/** What only the user can change about a group that keeps its old log. */
+const whyKeepsLog = (context: TargetsParts['context'], groupIdx: number): string | undefined => {
+  const { notOfferedBy = [], cleanerPaused, replayer } = context.checkpointsOf(groupIdx) ?? {};
+  const group = `group ${groupIdx}`;
+  if (notOfferedBy.length > 0) return `machine ${notOfferedBy[0]} of ${group} offers no checkpoints`;
+  if (cleanerPaused === true) return `the log cleaner of ${group} is paused`;
+  return replayer?.paused === true ? `the checkpoint replayer of ${group} is paused` : undefined;
 };

@@ -72,6 +72,9 @@ export class TypedRun {
         : new ReleaseDeployment({ seed, releases, goesBack: hasFaults, world });
     const hasSwitches = releases !== undefined && releases.all.length > 1;
     this.hasUpgrades = hasSwitches || machines.some(({ hasPrevious }) => hasPrevious);
+    // An upgrade cuts the log by the same rule as a purge.
+    if (this.hasUpgrades)
+      for (const { nodeId } of world.nodes) world.watcher.checkpoints.excuses.give('purge', nodeId);
     this.deployment = deployment;
     this.#failures = new Failures(world.watcher, machines, options.mayFail);
     this.replicas = new Replicas({ ...parts, machines, deployment, watcher: world.watcher });
