@@ -107,6 +107,12 @@ export namespace gaios {
             /** Payload stalls. */
             stalls: gaios.v1.Stalls;
 
+            /** Payload lagging. */
+            lagging: gaios.v1.Lagging;
+
+            /** Payload current. */
+            current: gaios.v1.Current;
+
             /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @param message Payload message or plain object to encode
@@ -211,6 +217,12 @@ export namespace gaios {
 
                 /** Payload stalls */
                 stalls?: gaios.v1.Stalls.$Properties;
+
+                /** Payload lagging */
+                lagging?: gaios.v1.Lagging.$Properties;
+
+                /** Payload current */
+                current?: gaios.v1.Current.$Properties;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -356,6 +368,183 @@ export namespace gaios {
 
             /** Shape of a StallReport. */
             type $Shape = gaios.v1.StallReport.$Properties;
+        }
+
+        /**
+         * Properties of a Lagging.
+         * @deprecated Use gaios.v1.Lagging.$Properties instead.
+         */
+        interface ILagging extends gaios.v1.Lagging.$Properties {
+        }
+
+        /** Represents a Lagging. */
+        class Lagging {
+
+            /**
+             * Constructs a new Lagging.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.Lagging.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Lagging groups. */
+            groups: gaios.v1.LaggingGroup[];
+
+            /**
+             * Encodes the specified Lagging message. Does not implicitly {@link gaios.v1.Lagging.verify|verify} messages.
+             * @param message Lagging message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.Lagging.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Lagging message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.Lagging & gaios.v1.Lagging.$Shape} Lagging
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.Lagging & gaios.v1.Lagging.$Shape;
+        }
+
+        namespace Lagging {
+
+            /** Properties of a Lagging. */
+            interface $Properties {
+
+                /** Lagging groups */
+                groups?: gaios.v1.LaggingGroup.$Properties[];
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Lagging. */
+            type $Shape = gaios.v1.Lagging.$Properties;
+        }
+
+        /**
+         * Properties of a LaggingGroup.
+         * @deprecated Use gaios.v1.LaggingGroup.$Properties instead.
+         */
+        interface ILaggingGroup extends gaios.v1.LaggingGroup.$Properties {
+        }
+
+        /** Represents a LaggingGroup. */
+        class LaggingGroup {
+
+            /**
+             * Constructs a new LaggingGroup.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.LaggingGroup.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LaggingGroup groupIdx. */
+            groupIdx: number;
+
+            /** LaggingGroup instanceId. */
+            instanceId: number;
+
+            /**
+             * Encodes the specified LaggingGroup message. Does not implicitly {@link gaios.v1.LaggingGroup.verify|verify} messages.
+             * @param message LaggingGroup message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.LaggingGroup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LaggingGroup message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.LaggingGroup & gaios.v1.LaggingGroup.$Shape} LaggingGroup
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.LaggingGroup & gaios.v1.LaggingGroup.$Shape;
+        }
+
+        namespace LaggingGroup {
+
+            /** Properties of a LaggingGroup. */
+            interface $Properties {
+
+                /** LaggingGroup groupIdx */
+                groupIdx?: number;
+
+                /** LaggingGroup instanceId */
+                instanceId?: number;
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LaggingGroup. */
+            type $Shape = gaios.v1.LaggingGroup.$Properties;
+        }
+
+        /**
+         * Properties of a Current.
+         * @deprecated Use gaios.v1.Current.$Properties instead.
+         */
+        interface ICurrent extends gaios.v1.Current.$Properties {
+        }
+
+        /** Represents a Current. */
+        class Current {
+
+            /**
+             * Constructs a new Current.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.Current.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Current groupIdxs. */
+            groupIdxs: number[];
+
+            /**
+             * Encodes the specified Current message. Does not implicitly {@link gaios.v1.Current.verify|verify} messages.
+             * @param message Current message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.Current.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Current message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.Current & gaios.v1.Current.$Shape} Current
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.Current & gaios.v1.Current.$Shape;
+        }
+
+        namespace Current {
+
+            /** Properties of a Current. */
+            interface $Properties {
+
+                /** Current groupIdxs */
+                groupIdxs?: number[];
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Current. */
+            type $Shape = gaios.v1.Current.$Properties;
         }
 
         /**

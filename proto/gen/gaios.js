@@ -58,6 +58,8 @@ export const gaios = $root.gaios = (() => {
              * @property {gaios.v1.ForwardedAnswer.$Properties} [forwardedAnswer] Payload forwardedAnswer
              * @property {gaios.v1.ClientUrl.$Properties} [clientUrl] Payload clientUrl
              * @property {gaios.v1.Stalls.$Properties} [stalls] Payload stalls
+             * @property {gaios.v1.Lagging.$Properties} [lagging] Payload lagging
+             * @property {gaios.v1.Current.$Properties} [current] Payload current
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -307,6 +309,22 @@ export const gaios = $root.gaios = (() => {
             Payload.prototype.stalls = null;
 
             /**
+             * Payload lagging.
+             * @member {gaios.v1.Lagging} lagging
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.lagging = null;
+
+            /**
+             * Payload current.
+             * @member {gaios.v1.Current} current
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.current = null;
+
+            /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Payload
@@ -377,6 +395,10 @@ export const gaios = $root.gaios = (() => {
                     $root.gaios.v1.ClientUrl.encode(message.clientUrl, writer.uint32(/* id 26, wireType 2 =*/210).fork(), _depth + 1).ldelim();
                 if (message.stalls != null && $Object.hasOwnProperty.call(message, "stalls"))
                     $root.gaios.v1.Stalls.encode(message.stalls, writer.uint32(/* id 27, wireType 2 =*/218).fork(), _depth + 1).ldelim();
+                if (message.lagging != null && $Object.hasOwnProperty.call(message, "lagging"))
+                    $root.gaios.v1.Lagging.encode(message.lagging, writer.uint32(/* id 28, wireType 2 =*/226).fork(), _depth + 1).ldelim();
+                if (message.current != null && $Object.hasOwnProperty.call(message, "current"))
+                    $root.gaios.v1.Current.encode(message.current, writer.uint32(/* id 29, wireType 2 =*/234).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -583,6 +605,18 @@ export const gaios = $root.gaios = (() => {
                             if (wireType !== 2)
                                 break;
                             message.stalls = $root.gaios.v1.Stalls.decode(reader, reader.size(), $undefined, _depth + 1, message.stalls);
+                            continue;
+                        }
+                    case 28: {
+                            if (wireType !== 2)
+                                break;
+                            message.lagging = $root.gaios.v1.Lagging.decode(reader, reader.size(), $undefined, _depth + 1, message.lagging);
+                            continue;
+                        }
+                    case 29: {
+                            if (wireType !== 2)
+                                break;
+                            message.current = $root.gaios.v1.Current.decode(reader, reader.size(), $undefined, _depth + 1, message.current);
                             continue;
                         }
                     }
@@ -956,6 +990,441 @@ export const gaios = $root.gaios = (() => {
             };
 
             return StallReport;
+        })();
+
+        v1.Lagging = (function() {
+
+            /**
+             * Properties of a Lagging.
+             * @typedef {Object} gaios.v1.Lagging.$Properties
+             * @property {Array.<gaios.v1.LaggingGroup.$Properties>} [groups] Lagging groups
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Lagging.
+             * @memberof gaios.v1
+             * @interface ILagging
+             * @augments gaios.v1.Lagging.$Properties
+             * @deprecated Use gaios.v1.Lagging.$Properties instead.
+             */
+
+            /**
+             * Shape of a Lagging.
+             * @typedef {gaios.v1.Lagging.$Properties} gaios.v1.Lagging.$Shape
+             */
+
+            /**
+             * Constructs a new Lagging.
+             * @memberof gaios.v1
+             * @classdesc Represents a Lagging.
+             * @constructor
+             * @param {gaios.v1.Lagging.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Lagging = function (properties) {
+                this.groups = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Lagging groups.
+             * @member {Array.<gaios.v1.LaggingGroup>} groups
+             * @memberof gaios.v1.Lagging
+             * @instance
+             */
+            Lagging.prototype.groups = $util.emptyArray;
+
+            /**
+             * Encodes the specified Lagging message. Does not implicitly {@link gaios.v1.Lagging.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.Lagging
+             * @static
+             * @param {gaios.v1.Lagging.$Properties} message Lagging message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Lagging.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.groups != null && message.groups.length)
+                    for (let i = 0; i < message.groups.length; ++i)
+                        $root.gaios.v1.LaggingGroup.encode(message.groups[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Lagging message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.Lagging
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.Lagging & gaios.v1.Lagging.$Shape} Lagging
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Lagging.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.Lagging();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.groups && message.groups.length))
+                                message.groups = [];
+                            message.groups.push($root.gaios.v1.LaggingGroup.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Lagging;
+        })();
+
+        v1.LaggingGroup = (function() {
+
+            /**
+             * Properties of a LaggingGroup.
+             * @typedef {Object} gaios.v1.LaggingGroup.$Properties
+             * @property {number} [groupIdx] LaggingGroup groupIdx
+             * @property {number} [instanceId] LaggingGroup instanceId
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a LaggingGroup.
+             * @memberof gaios.v1
+             * @interface ILaggingGroup
+             * @augments gaios.v1.LaggingGroup.$Properties
+             * @deprecated Use gaios.v1.LaggingGroup.$Properties instead.
+             */
+
+            /**
+             * Shape of a LaggingGroup.
+             * @typedef {gaios.v1.LaggingGroup.$Properties} gaios.v1.LaggingGroup.$Shape
+             */
+
+            /**
+             * Constructs a new LaggingGroup.
+             * @memberof gaios.v1
+             * @classdesc Represents a LaggingGroup.
+             * @constructor
+             * @param {gaios.v1.LaggingGroup.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const LaggingGroup = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * LaggingGroup groupIdx.
+             * @member {number} groupIdx
+             * @memberof gaios.v1.LaggingGroup
+             * @instance
+             */
+            LaggingGroup.prototype.groupIdx = 0;
+
+            /**
+             * LaggingGroup instanceId.
+             * @member {number} instanceId
+             * @memberof gaios.v1.LaggingGroup
+             * @instance
+             */
+            LaggingGroup.prototype.instanceId = 0;
+
+            /**
+             * Encodes the specified LaggingGroup message. Does not implicitly {@link gaios.v1.LaggingGroup.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.LaggingGroup
+             * @static
+             * @param {gaios.v1.LaggingGroup.$Properties} message LaggingGroup message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            LaggingGroup.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.groupIdx != null && $Object.hasOwnProperty.call(message, "groupIdx") && message.groupIdx !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.groupIdx);
+                if (message.instanceId != null && $Object.hasOwnProperty.call(message, "instanceId") && !$Object.is(message.instanceId, 0))
+                    writer.uint32(/* id 2, wireType 1 =*/17).double(message.instanceId);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a LaggingGroup message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.LaggingGroup
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.LaggingGroup & gaios.v1.LaggingGroup.$Shape} LaggingGroup
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            LaggingGroup.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.LaggingGroup();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.groupIdx = value;
+                            else
+                                delete message.groupIdx;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.instanceId = value;
+                            else
+                                delete message.instanceId;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return LaggingGroup;
+        })();
+
+        v1.Current = (function() {
+
+            /**
+             * Properties of a Current.
+             * @typedef {Object} gaios.v1.Current.$Properties
+             * @property {Array.<number>} [groupIdxs] Current groupIdxs
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Current.
+             * @memberof gaios.v1
+             * @interface ICurrent
+             * @augments gaios.v1.Current.$Properties
+             * @deprecated Use gaios.v1.Current.$Properties instead.
+             */
+
+            /**
+             * Shape of a Current.
+             * @typedef {gaios.v1.Current.$Properties} gaios.v1.Current.$Shape
+             */
+
+            /**
+             * Constructs a new Current.
+             * @memberof gaios.v1
+             * @classdesc Represents a Current.
+             * @constructor
+             * @param {gaios.v1.Current.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Current = function (properties) {
+                this.groupIdxs = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Current groupIdxs.
+             * @member {Array.<number>} groupIdxs
+             * @memberof gaios.v1.Current
+             * @instance
+             */
+            Current.prototype.groupIdxs = $util.emptyArray;
+
+            /**
+             * Encodes the specified Current message. Does not implicitly {@link gaios.v1.Current.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.Current
+             * @static
+             * @param {gaios.v1.Current.$Properties} message Current message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Current.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.groupIdxs != null && message.groupIdxs.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).uint32s(message.groupIdxs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Current message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.Current
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.Current & gaios.v1.Current.$Shape} Current
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Current.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.Current();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType === 2) {
+                                if (!(message.groupIdxs && message.groupIdxs.length))
+                                    message.groupIdxs = [];
+                                reader.uint32s(message.groupIdxs);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.groupIdxs && message.groupIdxs.length))
+                                message.groupIdxs = [];
+                            message.groupIdxs.push(reader.uint32());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Current;
         })();
 
         v1.ClientUrl = (function() {

@@ -44,6 +44,7 @@ import {
   HASH_PAGE_BYTES,
   MANIFEST_BYTES_MAX,
 } from './limits.ts';
+import type { LagMessage, LagMessageMap } from './lag.ts';
 import { instanceValue } from './rows.ts';
 import type { StallsMessage } from './stalls.ts';
 
@@ -57,7 +58,8 @@ export type NodeMessage =
   | CoalescedMessage
   | ForwardMessage
   | ClientUrlMessage
-  | StallsMessage;
+  | StallsMessage
+  | LagMessage;
 export type NodeMessageKind = NodeMessage['kind'];
 type Specs<M extends object> = {
   readonly [K in keyof M]: Spec<
@@ -229,10 +231,24 @@ const stallSpecs: Specs<{ readonly Stalls: Omit<StallsMessage, 'kind'> }> = {
   },
 };
 
+const lagSpecs: Specs<LagMessageMap> = {
+  Lagging: { groups: list(struct({ groupIdx: group, instanceId: instanceOrNone }), 0) },
+  Current: { groupIdxs: list(group, 0) },
+};
+
 export interface NodeRow extends Body<NodeMessageKind> {
   /** The `kind` of the `PeerPayload`. */
   readonly kind:
-    'pair' | 'lead' | 'facts' | 'checkpoint' | 'rows' | 'coalesced' | 'forward' | 'clients' | 'stalls';
+    | 'pair'
+    | 'lead'
+    | 'facts'
+    | 'checkpoint'
+    | 'rows'
+    | 'coalesced'
+    | 'forward'
+    | 'clients'
+    | 'stalls'
+    | 'lag';
   readonly codec: Field<NodeMessage, object>;
 }
 
@@ -255,6 +271,7 @@ export const nodeRows = Object.fromEntries([
   ...rowsOf('forward', forwardSpecs),
   ...rowsOf('clients', { ClientUrl: { url: formed(/^wss?:\/\/\S+$/, 2_048) } }),
   ...rowsOf('stalls', stallSpecs),
+  ...rowsOf('lag', lagSpecs),
   ...Object.entries(coalescedCodecs).map(([name, codec]) => rowOf('coalesced', name, codec)),
 ]) as Readonly<Record<NodeMessageKind, NodeRow>>;
 

@@ -173,6 +173,20 @@ describe('round trip', () => {
     );
   });
 
+  test('Lagging and Current', () => {
+    const groups = fc.array(fc.record({ groupIdx: fc.nat(9_999), instanceId: fc.nat() }));
+    const anyMessage = fc.oneof(
+      fc.record({ kind: fc.constant('Lagging' as const), groups }),
+      fc.record({ kind: fc.constant('Current' as const), groupIdxs: fc.array(fc.nat(9_999)) }),
+    );
+    fc.assert(
+      fc.property(anyMessage, (message) => {
+        const payload = { kind: 'lag', message } as const;
+        expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
+      }),
+    );
+  });
+
   test('every kind has a generator here', () => {
     expect(anyKind.toSorted()).toEqual(messageKinds.toSorted());
     const ofNodes = [
@@ -184,6 +198,8 @@ describe('round trip', () => {
       ...anyForwardKind,
       'ClientUrl',
       'Stalls',
+      'Lagging',
+      'Current',
       ...anyCoalescedKind,
     ];
     expect(ofNodes.toSorted()).toEqual(nodeMessageKinds.toSorted());

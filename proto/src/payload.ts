@@ -22,6 +22,7 @@ import { PAYLOAD_BYTES_MAX } from './limits.ts';
 import { type NodeMessageKind, nodeMessageKinds, nodeRows } from './node-rows.ts';
 import { parse } from './reader.ts';
 import { type Row, rows } from './rows.ts';
+import type { LagMessage } from './lag.ts';
 import type { StallsMessage } from './stalls.ts';
 import { WireError } from './wire-error.ts';
 import { write } from './writer.ts';
@@ -40,6 +41,7 @@ export type PeerPayload =
   | { readonly kind: 'forward'; readonly message: ForwardMessage }
   | { readonly kind: 'clients'; readonly message: ClientUrlMessage }
   | { readonly kind: 'stalls'; readonly message: StallsMessage }
+  | { readonly kind: 'lag'; readonly message: LagMessage }
   /** The steady-state step of many groups. */
   | { readonly kind: 'coalesced'; readonly message: CoalescedMessage }
   | { readonly kind: 'messages'; readonly messages: readonly GroupMessage[] };

@@ -4,9 +4,21 @@
  * (leases/nemeses.ts).
  */
 
-import { engine, core, leases, master, type PlantedBug } from './bug.ts';
+import { engine, core, leases, master, scheduled, type PlantedBug } from './bug.ts';
 
 export const leaseBugs = {
+  'lagging-leader-stays': {
+    rule: 'master',
+    does: 'a leader whose machines lag keeps the lead, although another voter is current',
+    change: [{ file: engine('leadership/machine-lag'), find: 'group.outrunBy(from);', replace: 'continue;' }],
+    detectors: [
+      scheduled([{ kind: 'laggingMachine', atMs: 500, durationMs: 6_000, nodes: [1], amount: 100 }], {
+        simulatedMs: 6_500,
+        operationsPerSecond: 50,
+        tuning: { executeLagMs: 500 },
+      }),
+    ],
+  },
   'own-ballot-while-bound': {
     rule: 'lease',
     does: 'a node that is bound to a leader campaigns itself',

@@ -14,6 +14,7 @@ export interface Reason {
     | 'NODE_NOT_RUNNING'
     | 'GROUP_NOT_RUNNING'
     | 'NO_LEADER'
+    | 'MACHINE_LAGS'
     | 'PEER_DOWN'
     | 'PEER_BEHIND'
     | 'PEER_DIFFERS'
@@ -54,6 +55,15 @@ export interface StallFacts {
   readonly isSharedHere: boolean;
 }
 
+export interface LagFacts {
+  /** The machines of this node lag behind the log. */
+  readonly isHere: boolean;
+  /** They lag, while those of another voter are current. */
+  readonly isOnlyHere: boolean;
+  /** The other nodes whose machines lag. */
+  readonly peers: readonly number[];
+}
+
 export interface GroupFacts {
   readonly groupIdx: number;
   readonly state: GroupState;
@@ -73,6 +83,7 @@ export interface GroupFacts {
   /** After a start or a reload: a strict machine has yet to agree with the other replicas. */
   readonly isOnTrial?: boolean;
   readonly stall?: StallFacts | undefined;
+  readonly lag?: LagFacts | undefined;
   /** This node is a learner that lacks the version in force. It passes calls on, and needs the restart. */
   readonly isOutdated?: boolean;
 }
@@ -109,7 +120,11 @@ class Reasons {
 export const whyNotServing = ({ state, groups }: NodeFacts): Reason[] => {
   const reasons = new Reasons();
   addNodeState(reasons, state);
-  for (const group of groups) if (addGroupState(reasons, group)) addNotServing(reasons, group);
+  for (const group of groups) {
+    if (!addGroupState(reasons, group)) continue;
+    addNotServing(reasons, group);
+    if (group.lag?.isHere === true) addLag(reasons, group);
+  }
   return reasons.all;
 };
 
@@ -122,6 +137,7 @@ export const whyNoTraffic = ({ state, groups }: NodeFacts): Reason[] => {
   for (const group of groups) {
     if (group.isOutdated === true || sharesStall(group) || !addGroupState(reasons, group)) continue;
     const { groupIdx, hasQuorum } = group;
+    if (group.lag?.isOnlyHere === true) addLag(reasons, group);
     if (hasQuorum) addNotServing(reasons, group);
     else if (!isConnected)
       reasons.add({ code: 'NO_QUORUM', groupIdx, groups: 1, text: `group ${groupIdx} has no quorum` });
@@ -171,6 +187,11 @@ const addNotServing = (reasons: Reasons, { groupIdx, hasLeader, isOnTrial }: Gro
   }
 };
 
+const addLag = (reasons: Reasons, { groupIdx }: GroupFacts): void => {
+  const text = `the machines of group ${groupIdx} lag behind its log on this node`;
+  reasons.add({ code: 'MACHINE_LAGS', groupIdx, groups: 1, text });
+};
+
 /** Returns whether the group runs. */
 const addGroupState = (reasons: Reasons, { groupIdx, state, reason }: GroupFacts): boolean => {
   if (state === 'running' || state === 'draining') return true;
@@ -201,6 +222,9 @@ const addMissed = (reasons: Reasons, nodeId: number, group: GroupFacts): void =>
   }
   if (leads && able.length === 0) {
     const text = `no other voter can take over group ${groupIdx} from this node`;
+    reasons.add({ code: 'NO_SUCCESSOR', ...at, text });
+  } else if (leads && group.lag?.isHere === false && able.every((id) => group.lag?.peers.includes(id))) {
+    const text = `the machines of group ${groupIdx} lag on every voter that could take over from this node`;
     reasons.add({ code: 'NO_SUCCESSOR', ...at, text });
   }
 };

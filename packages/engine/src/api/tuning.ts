@@ -460,6 +460,15 @@ export const optionRows = {
     reason:
       'If a promise from `execute`, `executeBatch` or `query` is pending for this long, the group is reported as stalled. The group keeps waiting for the promise.',
   },
+  executeLagMs: {
+    unit: 'ms',
+    default: 2_000,
+    large: 10_000,
+    min: 100,
+    max: 24 * hour,
+    reason:
+      'A replica lags if its machines need longer than this to get through the entries that are already chosen. It is then not ready, and leaves the lead to a replica that is current.',
+  },
   auditInterval: {
     unit: 'count',
     default: 0,

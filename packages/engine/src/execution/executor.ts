@@ -107,6 +107,11 @@ export class Executor {
     return this.#executedUpTo;
   }
 
+  /** How many operations of the instance after `executedUpTo` are executed. */
+  get executedOfNext(): number {
+    return this.#next;
+  }
+
   /** The time that all groups of the node share. */
   get slice(): TimeSlice {
     return this.#parts.slice;

@@ -424,6 +424,7 @@ export class Group implements Driven, GroupView, ExecutorHost, ServedGroup {
     if (isWoken || this.#mayExecute) {
       this.#mayExecute = false;
       this.executor.run();
+      this.leadership.executed();
     }
     if (isWoken) this.leadership.review();
     if (this.#hasEntered && this.#shared.coalescing.propose(this.steadyState)) this.#hasEntered = false;

@@ -3,6 +3,8 @@
 import { quorumSystem, votersOf, type Configuration, type LeaseOptions, type ReplicaView } from '@gaios/core';
 import type { Balanced } from '../leadership/balancer.ts';
 import type { Candidate } from '../leadership/elections.ts';
+import type { ExecutionProgress } from '../leadership/backlog.ts';
+import type { Executing } from '../leadership/machine-lag.ts';
 import type { GroupShared } from './types.ts';
 import type { StateAndReason } from './state.ts';
 import type { GuardedReplica } from '../driver/guarded-replica.ts';
@@ -17,6 +19,12 @@ const NOT_STANDING = 2;
 
 /** A leader that loses its quorum twice within this many election timeouts has unsteady links. */
 const FLAPPING = 5;
+
+/**
+ * For how many times `executeLagMs` a node that has yielded because it lagged takes no group back. Leading may be what made it
+ * lag, and the lead must not go round.
+ */
+const RESTING = 15;
 
 interface LedGroup {
   readonly groupIdx: number;
@@ -33,17 +41,17 @@ interface LedGroup {
     | 'fortifiersCover'
   >;
   readonly view: ReplicaView;
-  readonly tuning: Pick<Tuning, 'masterLeaseMs' | 'electionTimeoutMs' | 'campaignTimeoutMs'>;
+  readonly tuning: Pick<Tuning, 'masterLeaseMs' | 'electionTimeoutMs' | 'campaignTimeoutMs' | 'executeLagMs'>;
   readonly master: Pick<GroupMaster, 'isUsed' | 'transfer' | 'endAll'>;
   readonly leads: boolean;
   readonly isStopped: boolean;
   readonly state: StateAndReason;
-  readonly executor: Readonly<Record<'isStalled' | 'isRestoring' | 'lacksLog', boolean>>;
+  readonly executor: ExecutionProgress & Readonly<Record<'isStalled' | 'isRestoring' | 'lacksLog', boolean>>;
   readonly lacksRow: boolean;
   readonly lacksState: boolean;
 }
 
-export class GroupLeadership implements Candidate, Balanced, MasterHost {
+export class GroupLeadership implements Candidate, Balanced, Executing, MasterHost {
   readonly groupIdx: number;
   /** The options of this node's lease as leader. `setLeaseMs` changes them. */
   readonly lease: LeaseOptions;
@@ -54,6 +62,7 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
   /** `leads` when leadership was last considered. */
   #led = false;
   #lostQuorumMs = -Infinity;
+  #restsUntilMs = -Infinity;
 
   constructor(group: LedGroup, shared: GroupShared) {
     this.groupIdx = group.groupIdx;
@@ -96,8 +105,9 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
     return !isStopped && !this.#isBlocked && view.role === 'follower' && !this.isKnown;
   }
 
-  /** Whether this node could lead the group. */
+  /** Whether this node could lead the group, and would lead it well. */
   get mayLead(): boolean {
+    if (this.#shared.lag.lags(this) || this.nowMs() < this.#restsUntilMs) return false;
     const { state, view } = this.#group;
     const { votes, bound, isBehind } = view;
     return state.state === 'running' && votes && bound && !isBehind && !this.#isBlocked;
@@ -127,8 +137,7 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
     if (this.#group.isStopped || quorumSystem(configuration).isQuorum(new Set(live))) return;
     const { electionTimeoutMs } = this.#group.tuning;
     const nowMs = this.nowMs();
-    if (nowMs < this.#lostQuorumMs + FLAPPING * electionTimeoutMs)
-      this.#group.replica.drop(nowMs + NOT_STANDING * electionTimeoutMs);
+    if (nowMs < this.#lostQuorumMs + FLAPPING * electionTimeoutMs) this.#standAside();
     this.#lostQuorumMs = nowMs;
   }
 
@@ -139,6 +148,36 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
 
   masterChanged(node: number, version: number): void {
     this.#shared.listener.masterChanged({ groupIdx: this.groupIdx, node, version });
+  }
+
+  // ---------------------------------------------------------------- machines that lag
+
+  get progress(): ExecutionProgress | undefined {
+    return this.#group.isStopped ? undefined : this.#group.executor;
+  }
+
+  /** The group has executed all that it can in this turn. */
+  executed(): void {
+    const { executor } = this.#group;
+    if (executor.executedUpTo < executor.availableUpTo) this.#shared.lag.watch(this, executor);
+  }
+
+  get lagsAlone(): boolean {
+    return this.#shared.lag.lagsAlone(this);
+  }
+
+  peerLags(nodeId: number): boolean {
+    return this.#shared.lag.peerLags(nodeId, this.groupIdx);
+  }
+
+  /** A leader that lags becomes master late, and runs timers and effects late. So it yields. */
+  outrunBy(nodeId: number): void {
+    if (!this.leads || this.view.transferTo !== 0 || this.laggards().includes(nodeId)) return;
+    this.#restsUntilMs = this.nowMs() + RESTING * this.#group.tuning.executeLagMs;
+    const facts = { groupIdx: this.groupIdx, to: nodeId };
+    this.#shared.telemetry.log('info', 'handing a group over, because its machines lag on this node', facts);
+    // A leader cannot hand over until it has executed the first instance of its reign.
+    if (!this.transfer(nodeId)) this.#standAside();
   }
 
   // ---------------------------------------------------------------- the lease
@@ -182,6 +221,10 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
   /** Gives up leadership and does not stand for a while, so that the others can take over. */
   drop(): void {
     this.#shared.listener.gaveUp(this);
+    this.#standAside();
+  }
+
+  #standAside(): void {
     this.#group.replica.drop(this.nowMs() + NOT_STANDING * this.#group.tuning.electionTimeoutMs);
   }
 
@@ -202,11 +245,11 @@ export class GroupLeadership implements Candidate, Balanced, MasterHost {
     // Ends a transfer that the user asked for, because its target may not be able to take over.
     this.#group.master.endAll(why);
     const laggards = this.laggards();
-    const ready = inRank(this.groupIdx, votersOf(this.view.configuration)).filter(
-      (id) => !laggards.includes(id),
-    );
-    // Nothing is proposed until the successor knows the whole log, so voters that are behind come last.
-    return [...ready, ...laggards]
+    // Nothing is proposed until the successor knows the whole log, and it is not master until it has executed that log.
+    // Learning is the quicker of the two.
+    const drawbacks = (id: number): number => (this.peerLags(id) ? 2 : 0) + (laggards.includes(id) ? 1 : 0);
+    return inRank(this.groupIdx, votersOf(this.view.configuration))
+      .toSorted((a, b) => drawbacks(a) - drawbacks(b))
       .filter((nodeId) => this.isUp(nodeId))
       .some((nodeId) => this.transfer(nodeId));
   }

@@ -10,6 +10,7 @@ import type { ClockWarnings } from '../peers/clock-warnings.ts';
 import type { Coalescing } from '../driver/coalescing.ts';
 import type { Driver } from '../driver/driver.ts';
 import type { Candidate } from '../leadership/elections.ts';
+import type { MachineLag } from '../leadership/machine-lag.ts';
 import type { FrameworkMachine } from '../execution/framework-state.ts';
 import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
@@ -62,6 +63,7 @@ export interface GroupShared extends NodeContext {
     'isUp' | 'speaker' | 'leaseReading' | 'hasSlept' | 'support' | 'clocks' | 'clusterClock'
   >;
   readonly sender: Pick<PeerSender, 'facts' | 'rows'>;
+  readonly lag: Pick<MachineLag, 'watch' | 'lags' | 'lagsAlone' | 'peerLags'>;
   readonly listener: GroupListener;
   readonly typedMachines: TypedMachines;
   /** @throws GaiosError LAST_VOTER if none of the members could tell group 0 about later members */

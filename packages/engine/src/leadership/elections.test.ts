@@ -35,6 +35,7 @@ class Group implements Candidate {
     isBehind: false,
   };
   needsLeader = true;
+  lagsAlone = false;
   readonly #clock: VirtualClock;
 
   constructor(groupIdx: number, clock: VirtualClock) {

@@ -4,7 +4,8 @@
  * campaigns at once is limited. A campaign begins with a dry run, so an unnecessary one disturbs nobody.
  *
  * The rank needs no messages. It follows from the node's own priority for the group, from whether it is behind in the
- * log, and from its place in an order that all nodes compute alike. A node with a lower priority simply waits longer.
+ * log, and from its place in an order that all nodes compute alike. A node with a lower priority simply waits longer. A node
+ * whose machines lag gives way to a voter that is current, whatever its priority.
  */
 
 import { ballotNode, membersOf, quorumSystem, votersOf, type Ballot, type Configuration } from '@gaios/core';
@@ -19,6 +20,8 @@ export interface Candidate {
   readonly groupIdx: number;
   /** No live leader is known, and this node may stand for election. */
   readonly needsLeader: boolean;
+  /** The machines of this node lag behind the log, and those of a live voter do not. */
+  readonly lagsAlone: boolean;
   readonly view: {
     readonly role: string;
     readonly configuration: Configuration;
@@ -34,8 +37,8 @@ export interface Candidate {
 }
 
 /**
- * How many election timeouts to give way at most: to a last leader whose node may be alive, or to nodes of a better
- * rank.
+ * How many election timeouts to give way at most: to a last leader whose node may be alive, to nodes of a better
+ * rank, or to nodes whose machines are current.
  */
 const PATIENCE = 2;
 /** With fewer groups than this without a leader, the delays by rank are long enough. */
@@ -151,6 +154,7 @@ export class Elections {
     const { group } = candidacy;
     if (nowMs < this.#liveness.holdUntilMs) return this.#liveness.holdUntilMs + this.#delayMs(group);
     if (!this.#hasLivePeer(group)) return nowMs + this.#node.options.tuning.electionRetryMs;
+    if (group.lagsAlone && this.#isPatient(candidacy, nowMs)) return nowMs + this.#retryMs();
     const yieldedMs = this.#yieldsUntil(candidacy, nowMs);
     if (yieldedMs > nowMs) return yieldedMs;
     return this.#waitsForRival(candidacy) ? nowMs + this.#retryMs() : nowMs;
@@ -166,8 +170,11 @@ export class Elections {
     if (!candidacy.running) this.#running++;
     candidacy.running = true;
     this.#node.deadlines.set(candidacy, nowMs + this.#retryMs());
-    const isPatient = nowMs - candidacy.sinceMs < PATIENCE * this.#node.options.tuning.electionTimeoutMs;
-    candidacy.group.campaign(!isPatient || this.#mayStand(candidacy.group));
+    candidacy.group.campaign(!this.#isPatient(candidacy, nowMs) || this.#mayStand(candidacy.group));
+  }
+
+  #isPatient({ sinceMs }: Candidacy, nowMs: number): boolean {
+    return nowMs - sinceMs < PATIENCE * this.#node.options.tuning.electionTimeoutMs;
   }
 
   /**

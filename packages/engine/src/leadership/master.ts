@@ -20,6 +20,7 @@ export interface MasterHost extends TransferHost {
   /** Reads the clock at each call. */
   holdsLease(): boolean;
   isUp(nodeId: number): boolean;
+  peerLags(nodeId: number): boolean;
   masterChanged(node: number, version: number): void;
 }
 
@@ -107,6 +108,12 @@ export class GroupMaster {
     if (host.view.role !== 'leader') throw this.#failure('NOT_MASTER', to);
     if (this.#transfer !== undefined)
       throw this.#failure('TRANSFER_FAILED', to, 'another transfer is under way');
+    if (host.peerLags(to))
+      throw this.#failure(
+        'TRANSFER_FAILED',
+        to,
+        `the machines of node ${to} lag behind the log; try again when they have caught up`,
+      );
     if (!host.transfer(to)) {
       throw this.#failure(
         'TRANSFER_FAILED',

@@ -5,7 +5,7 @@ import type { CoalescedMessage, RowMessage } from '@gaios/core';
 import type { CheckpointMessage } from '@gaios/checkpoint';
 import type { FactMessage } from '@gaios/config-sm';
 import type { LeadMessage } from '@gaios/master';
-import { encodePayload, type ForwardMessage, type StallReport } from '@gaios/proto';
+import { encodePayload, type ForwardMessage, type LagMessage, type StallReport } from '@gaios/proto';
 
 export class PeerSender {
   readonly #transport: Pick<Transport, 'send'>;
@@ -21,6 +21,10 @@ export class PeerSender {
 
   lead(to: number, message: LeadMessage): void {
     this.#transport.send(to, 'consensus', encodePayload({ kind: 'lead', message }));
+  }
+
+  lag(to: number, message: LagMessage): void {
+    this.#transport.send(to, 'consensus', encodePayload({ kind: 'lag', message }));
   }
 
   facts(to: number, message: FactMessage): void {

@@ -10,6 +10,7 @@ import type { GroupTable } from '../group/table.ts';
 import type { HealingManager } from '../healing/manager.ts';
 import type { Balancer } from '../leadership/balancer.ts';
 import type { Elections } from '../leadership/elections.ts';
+import type { MachineLag } from '../leadership/machine-lag.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { ProposalGate } from '../requests/proposal-gate.ts';
 import type { SlowProposals } from '../requests/slow-proposals.ts';
@@ -27,6 +28,7 @@ export interface Components {
   readonly peers: Peers;
   readonly elections: Elections;
   readonly balancer: Balancer;
+  readonly lag: MachineLag;
   readonly stalls: StalledReplicas;
   readonly directory: DirectoryManager;
   readonly checkpoints: CheckpointManager;

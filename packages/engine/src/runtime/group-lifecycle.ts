@@ -79,6 +79,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
       slowProposals,
       liveness: peers.liveness,
       sender: peers.sender,
+      lag: components.lag,
       leaseClock: peers.leaseClock,
       clockWarnings: new ClockWarnings(node.telemetry, node.clock),
       listener: this,

@@ -36,6 +36,7 @@ export class Inbound {
     if (decoded.kind === 'pair') return liveness.received(from, decoded.message);
     if (decoded.kind === 'coalesced') return coalescing.receive(from, decoded.message);
     if (decoded.kind === 'lead') return balancer.received(from.nodeId, decoded.message);
+    if (decoded.kind === 'lag') return this.#components.lag.received(from.nodeId, decoded.message);
     if (decoded.kind === 'checkpoint') return checkpoints.receive(from.nodeId, decoded.message);
     if (decoded.kind === 'forward') return this.#components.services.received(from.nodeId, decoded.message);
     if (decoded.kind === 'clients')

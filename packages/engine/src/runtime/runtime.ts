@@ -16,6 +16,7 @@ import { StalledReplicas } from '../group/stalled-replicas.ts';
 import { GroupTable } from '../group/table.ts';
 import { Balancer } from '../leadership/balancer.ts';
 import { Elections } from '../leadership/elections.ts';
+import { MachineLag } from '../leadership/machine-lag.ts';
 import { skewLines } from '../peers/clock-warnings.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
 import { HealingManager } from '../healing/manager.ts';
@@ -65,6 +66,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   readonly peers: Peers;
   readonly elections: Elections;
   readonly balancer: Balancer;
+  readonly lag: MachineLag;
   readonly stalls: StalledReplicas;
   readonly directory: DirectoryManager;
   readonly checkpoints: CheckpointManager;
@@ -120,6 +122,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     this.peers = peers;
     this.elections = new Elections(node, peers.liveness);
     this.balancer = new Balancer(node, peers.sender, (groupIdx) => groups.at(groupIdx)?.leadership);
+    this.lag = new MachineLag(node, peers, (groupIdx) => groups.at(groupIdx)?.leadership);
     this.stalls = new StalledReplicas(node, peers, groups);
 
     const lifecycle = new GroupLifecycle(this, this.#shutdown, parts, parts);

@@ -33,8 +33,9 @@ export class Shutdown {
 
   /** Lets calls finish, ends those that take too long, and closes everything. `Node` already refuses new calls. */
   async close(): Promise<void> {
-    const { balancer, elections, directory, groups, driver, peers, node } = this.#components;
+    const { balancer, lag, elections, directory, groups, driver, peers, node } = this.#components;
     balancer.close();
+    lag.close();
     elections.close();
     await this.limited(this.#quiet(), node.options.tuning.closeDrainMs);
     await Promise.all(groups.all.map(({ audit }) => audit.comparison.finish()));

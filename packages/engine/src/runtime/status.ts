@@ -55,7 +55,7 @@ export const groupStatus = <Machines>(
 
 /** `certificateExpiresMs`: of this node; undefined without TLS. */
 export const readinessOf = (
-  { node, groups, stalls, directory }: Components,
+  { node, groups, stalls, lag, directory }: Components,
   state: EngineStatus['state'],
   certificateExpiresMs: number | undefined,
   { forRestart, forTraffic }: ReadinessOptions,
@@ -66,7 +66,11 @@ export const readinessOf = (
     state,
     groups: groups.all
       .filter((group) => !directory.isIncoming(group))
-      .map((group) => ({ stall: stalls.facts(group), ...groupFacts(group) })),
+      .map((group) => ({
+        stall: stalls.facts(group),
+        lag: lag.facts(group.leadership),
+        ...groupFacts(group),
+      })),
     certificates: [own, ...node.transport.peers()].flatMap(({ nodeId, certificateExpiresMs: endMs }) =>
       endMs === undefined ? [] : { nodeId, leftMs: endMs - node.clock.wallMs() },
     ),

@@ -1,5 +1,6 @@
 /** A view of the whole cluster for the checkers of leaders and leases. No node knows as much. */
 
+import type { LagSeen, ReplicaSeen } from './checkers/lag.ts';
 import type { GroupSeen, WorldSeen } from './checkers/leadership.ts';
 import { votersIn } from './cluster/roster.ts';
 import type { SimNode } from './cluster/sim-node.ts';
@@ -28,6 +29,25 @@ export const clusterView = (world: World): WorldSeen => {
     groups: groups.map((groupIdx) => groupOf(world, groupIdx)),
   };
 };
+
+export const lagView = (world: World): LagSeen[] =>
+  Array.from({ length: world.groupCount }, (_, groupIdx) => {
+    const seen = (node: SimNode): ReplicaSeen[] => {
+      const status = node.status(groupIdx);
+      return node.isSound && status?.state === 'running' ? [{ ...status, nodeId: node.nodeId }] : [];
+    };
+    const leading = world.nodes.filter((node) => node.isUp && node.status(groupIdx)?.leader === node.nodeId);
+    const leaders = leading.map(({ nodeId }) => nodeId);
+    const [node] = leading;
+    if (node === undefined || leading.length > 1 || node.process?.machineWaitMs === 0)
+      return { groupIdx, leaders, leader: undefined, others: [] };
+    const voters = votersIn(world.roster.configuration(groupIdx).members);
+    const around = clearTo(world, node, world.nodes).filter(
+      (each) => each.isSound && voters.includes(each.nodeId),
+    );
+    const others = isMajority(world, groupIdx, around) ? around.filter((each) => each !== node) : [];
+    return { groupIdx, leaders, leader: seen(node)[0], others: others.flatMap(seen) };
+  });
 
 /** Includes the number of clock jumps. A jump is over at once, but may cost the node everything that it leads. */
 const conditionOf = ({ isUp, isSound, life, machineClock }: SimNode): string =>

@@ -8,6 +8,7 @@ import { buildOwnRelease } from '@gaios/releases/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
 import { nodeLoader } from 'gaios/internal';
 import { withTraps } from '../conformance/determinism-traps.ts';
+import { Lag } from './checkers/lag.ts';
 import { Leadership, leaderlessLimitMs } from './checkers/leadership.ts';
 import { Leases } from './checkers/leases.ts';
 import type { ReadLevel } from './checkers/reads.ts';
@@ -30,7 +31,7 @@ import { TypedRun } from './typed/typed-run.ts';
 import { faultRow, type Fault, type FaultKind, type FaultOptions } from './faults/faults.ts';
 import { checkpointMachines, type CheckpointPlan } from './workload/kv-checkpoints.ts';
 import { KvFile, KvMachine } from './workload/kv-machine.ts';
-import { holdersOf, clusterView } from './cluster-view.ts';
+import { clusterView, holdersOf, lagView } from './cluster-view.ts';
 import type { ChangeCounts } from './cluster/operator.ts';
 import { drawScenario, kindsOf, type Mix, type Scenario } from './scenario.ts';
 import type { SimNode } from './cluster/sim-node.ts';
@@ -240,6 +241,7 @@ class Simulation {
   readonly #files = new RealFiles();
   readonly #minimum: Minimum;
   readonly #leadership = new Leadership();
+  readonly #lag = new Lag();
   readonly #leases = new Leases();
   readonly #faults: Partial<Record<FaultKind, number>> = {};
   /** Functions that end the faults in progress. */
@@ -482,7 +484,9 @@ class Simulation {
   #lookNow(): void {
     const { watcher, nowMs } = this.#world;
     const limitMs = leaderlessLimitMs(this.#world.pace);
-    watcher.check(() => this.#leadership.look(nowMs, limitMs, clusterView(this.#world)));
+    const view = clusterView(this.#world);
+    watcher.check(() => this.#leadership.look(nowMs, limitMs, view));
+    watcher.check(() => this.#lag.look(nowMs, this.#world.executeLagMs, view.state, lagView(this.#world)));
     for (const node of this.#world.nodes) {
       if (node.isUp && node.node !== undefined) this.#world.watcher.status(node, node.node.status());
     }

@@ -150,6 +150,10 @@ export class World implements FaultyWorld {
     };
   }
 
+  get executeLagMs(): number {
+    return this.#optionOf('executeLagMs');
+  }
+
   get checkpoints(): Watcher['checkpoints'] {
     return this.watcher.checkpoints;
   }

@@ -295,7 +295,10 @@ export class SimNode {
       machines: release(this),
       stateMachines: (groupIdx) => {
         const made = stateMachines(this, groupIdx);
-        for (const recorder of made) recorder.works = () => this.#work(process);
+        for (const recorder of made) {
+          recorder.works = () => this.#work(process);
+          recorder.waits = () => this.#wait(process);
+        }
         this.checkpoints.witnesses.set(groupIdx, made);
         return made;
       },
@@ -349,6 +352,12 @@ export class SimNode {
     // A clock that stands still would never catch up.
     if (process.machineMs > 0 && this.machineClock.isSound)
       process.pause(this.machineClock.work(process.machineMs));
+  }
+
+  #wait(process: Process): Promise<void> | undefined {
+    if (process.machineWaitMs === 0) return undefined;
+    const clock = trueClock(this.#parts.clock, process);
+    return new Promise((resolve) => void clock.setTimer(process.machineWaitMs, resolve));
   }
 
   #misroute(payload: Uint8Array): Uint8Array | undefined {

@@ -15,4 +15,16 @@ export const machineFaults = {
       };
     },
   },
+  laggingMachine: {
+    does: 'each operation of a state machine waits amount ms for a store of its own, so that the machine falls behind its log',
+    weight: 1,
+    draw: drawing(someNodes, [2_000, 15_000], (random) => random.between(20, 200)),
+    begin: (world, { nodes, amount }) => {
+      const processes = nodes.flatMap((nodeId) => world.node(nodeId).process ?? []);
+      for (const process of processes) process.machineWaitMs = amount;
+      return () => {
+        for (const process of processes) process.machineWaitMs = 0;
+      };
+    },
+  },
 } satisfies Record<string, FaultRow>;

@@ -20,6 +20,8 @@ export class Process {
   costMs = 0;
   /** Time that each operation and query of a state machine takes, ms. */
   machineMs = 0;
+  /** Time that each operation of a state machine waits for a store of its own, ms. The thread is free meanwhile. */
+  machineWaitMs = 0;
 
   /** `died` is called when the process dies because of `dieAfter`. */
   constructor(clock: VirtualClock, died: () => void) {

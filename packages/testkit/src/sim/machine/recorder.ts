@@ -58,6 +58,8 @@ export class Recorder extends StateMachine {
   readonly inner: StateMachine;
   /** Called for each operation and query, so that they can take time. */
   works = (): void => {};
+  /** Called after each operation or batch. Its result is held back until the promise resolves. */
+  waits = (): Promise<void> | undefined => undefined;
   readonly #listener: RecorderListener;
   declare executeBatch?: NonNullable<StateMachine['executeBatch']>;
   declare query?: NonNullable<StateMachine['query']>;
@@ -80,7 +82,7 @@ export class Recorder extends StateMachine {
     Object.defineProperty(this, CONTENTS, { value: (groupIdx: number) => contentsOf(inner, groupIdx) });
     Object.defineProperty(this, EXAMINER, { value: (groupIdx: number) => examinerOf(inner, groupIdx) });
     if (inner.executeBatch !== undefined) {
-      this.executeBatch = (values, contexts) => this.#executeBatch(values, contexts);
+      this.executeBatch = (values, contexts) => this.#late(this.#executeBatch(values, contexts));
     }
     for (const name of forwarded) {
       if (inner[name] === undefined) continue;
@@ -121,7 +123,13 @@ export class Recorder extends StateMachine {
       this.#record(value, context, done, true);
       return done;
     };
-    return isPromise(result) ? result.then(record) : record(result);
+    return this.#late(isPromise(result) ? result.then(record) : record(result));
+  }
+
+  /** Typed machines answer at once, since their services read the state between turns. */
+  #late<T>(result: T | Promise<T>): T | Promise<T> {
+    if (isPromise(result) || replicaOf(this.inner) !== undefined) return result;
+    return this.waits()?.then(() => result) ?? result;
   }
 
   /** Hash of the present state. Empty if there is none, or if it is computed asynchronously. */

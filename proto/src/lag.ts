@@ -1,0 +1,18 @@
+/** Messages about replicas whose machines lag behind their log (packages/engine, leadership/machine-lag.ts). */
+
+export interface LaggingGroup {
+  readonly groupIdx: number;
+  /** An instance that was chosen a moment ago. A replica that has executed it is current. */
+  readonly instanceId: number;
+}
+
+export interface LagMessageMap {
+  /** The groups in which the sender lags. Replaces the sender's last such message. */
+  Lagging: { readonly groups: readonly LaggingGroup[] };
+  /** Answers `Lagging`: those of its groups in which the sender is current, and could lead. */
+  Current: { readonly groupIdxs: readonly number[] };
+}
+
+export type LagMessage = {
+  [K in keyof LagMessageMap]: { readonly kind: K } & LagMessageMap[K];
+}[keyof LagMessageMap];
