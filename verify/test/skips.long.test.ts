@@ -16,6 +16,7 @@ test.each([
       'at-risk',
       'loaded',
       'allowed',
+      'lost file',
       'timer',
       'continuation',
       'internal command',

@@ -47,12 +47,20 @@ test(
   'a skip waits for a member that is down, and then ends the stall',
   async () => {
     await live.stop(3);
-    expect(await live.run(['machine', 'skip'])).toMatchObject({
+    const { instanceId } = live.node(1).status().groups[1].givenUp[0];
+    const atRisk = await live.run(['machine', 'skip']);
+    expect(atRisk).toMatchObject({
       code: 1,
-      out: expect.stringMatching(
-        /^Group 1: nothing was changed[^]*\n {2}node 3 cannot be asked[^]*--accept-loss/,
-      ),
+      out: expect.stringMatching(/^Group 1: nothing was changed[^]*\n {2}node 3 cannot be asked/),
     });
+    expect(atRisk.out).toContain(`--group 1 --accept-loss --instance ${instanceId}\n`);
+    expect(
+      await live.run(['machine', 'skip', '--accept-loss', '--instance', `${instanceId}.1`]),
+    ).toMatchObject({
+      code: 1,
+      err: expect.stringContaining(`group 1 is stalled at instance ${instanceId}, not at ${instanceId}.1`),
+    });
+    expect(await live.run(['machine', 'skip', '--instance', instanceId])).toMatchObject({ code: 2 });
     await live.join(3);
     await until(
       'the links',
@@ -76,6 +84,33 @@ test(
     expect((await live.run(['machine', 'skip'])).out).toMatch(
       /^No node that answered has given up a handler/,
     );
+  },
+  SLOW_MS,
+);
+
+test.each([
+  ['names its entry', (instanceId) => ['--instance', instanceId]],
+  ['has only one entry to mean', () => []],
+])(
+  'a skip that %s accepts a loss',
+  async (_, flagsFor) => {
+    const own = await LiveNodes.start({ options: () => ({ stateMachines: () => [new Tree()] }) });
+    try {
+      own
+        .node(1)
+        .machine(Tree, { groupIdx: 1 })
+        .nest(1_000_000)
+        .catch(() => {});
+      await until('the stall', () => own.all.every((node) => stateOf(node) === 'stalled'), SLOW_MS);
+      await own.stop(3);
+      const { instanceId } = own.node(1).status().groups[1].givenUp[0];
+      expect(await own.run(['machine', 'skip', '--accept-loss', ...flagsFor(instanceId)])).toMatchObject({
+        code: 0,
+        out: expect.stringMatching(/^Group 1: skipped[^]*node 3 cannot be asked/),
+      });
+    } finally {
+      await own.close();
+    }
   },
   SLOW_MS,
 );

@@ -27,6 +27,11 @@ export const skipBugs = {
     [skips('ledger'), 'deaths: deaths + 1,', 'deaths,'],
     'skipLoop',
   ),
+  'loss-of-another-entry': bug(
+    'a skip loses another entry than the one that the operator has named',
+    [skips('command'), 'comparePositions(named, found) === 0', 'comparePositions(named, found) >= 0'],
+    'skipOfAnotherEntry',
+  ),
   'groups-wait-for-group-0': bug(
     'created groups do not start while group 0 waits at a handler',
     [services('machines/machine-services'), 'this.#context.directory.startGroups();', '{}'],

@@ -1,8 +1,9 @@
 /** Rules of giving up and skipping handlers, each checked by one fixed schedule of a cluster. */
 
 import { encodeValue } from '@gaios/codec';
+import { SKIPS_FILE } from '@gaios/testkit/internal';
 import { TestCluster, type TestClusterOptions } from '@gaios/testkit/cluster';
-import type { GroupStatus, SkipChoices, SkipResult, Handle } from 'gaios';
+import type { GivenUpHandler, GroupStatus, SkipChoices, SkipResult, Handle } from 'gaios';
 import { endOf, expectEqual } from '../harness/probe.ts';
 import { Watchdogs, type Fate } from './hazard.ts';
 import { Notes, type Task } from './notes.ts';
@@ -53,6 +54,14 @@ class Supervised {
     await this.cluster.until('the nodes run', () =>
       nodeIds.every((nodeId) => this.cluster.isRunning(nodeId)),
     );
+  }
+
+  async loseSkips(...nodeIds: number[]): Promise<void> {
+    const { cluster } = this;
+    for (const nodeId of nodeIds) cluster.crash(nodeId, 'kept');
+    for (const files of nodeIds.map((nodeId) => cluster.volume(nodeId).open()))
+      await cluster.complete(files.remove(`/${SKIPS_FILE}`).then(() => files.syncFolder('/')));
+    await this.restart(...nodeIds);
   }
 
   poisons(nodeIds: readonly number[], fates: Readonly<Record<string, Fate>>): void {
@@ -270,6 +279,66 @@ export const skipProbes = {
     expectEqual('node 3 has run the skipped handler', run.runs.has('write 3 on 3'), false);
     run.cluster.network.filter = undefined;
     await run.expectNotes(['write 1', 'write 2']);
+  }),
+
+  // The operator has seen where node 3 waits. The others cannot reach it, and wait at an entry that it has finished.
+  skipOfAnotherEntry: supervised(async (run) => {
+    const { cluster } = run;
+    run.poisons([1, 2], { 'write 2': 'overflow' });
+    run.poisons([3], { 'write 3': 'overflow' });
+    cluster.crash(1);
+    run.poisons([2], {});
+    await cluster.waitForLeaders();
+    await cluster.complete(run.notes(2).write({ id: 2 }));
+    cluster.crash(2);
+    run.poisons([2], { 'write 2': 'overflow' });
+    for (const nodeId of [1, 2]) void run.start(nodeId);
+    await run.givenUp([1, 2]);
+    run.send({ id: 3 });
+    await run.givenUp();
+    const seen = run.group(3)?.givenUp?.[0] as GivenUpHandler;
+    cluster.partition([[1, 2], [3]]);
+    await cluster.advance(2_000);
+    expectEqual(
+      'the loss of another entry',
+      await endOf(() => run.skip({ acceptLoss: seen })),
+      'INVALID_ARGUMENT',
+    );
+    cluster.heal();
+    await cluster.advance(3_000);
+    cluster.crash(2);
+    await cluster.advance(2_000);
+    await run.expectSkip('at-risk', { acceptLoss: true });
+    await run.expectSkip('skipped', { acceptLoss: seen });
+    await run.restart(2);
+    await run.givenUp([1, 2]);
+    await run.expectSkip('loaded');
+    await run.expectNotes(['write 1', 'write 2']);
+  }),
+
+  // First all nodes lose the file. Then node 3 loses it, and finishes the handler at its replay.
+  skipFileLost: supervised(async (run) => {
+    run.poisons(ALL, { 'write 2': 'overflow' });
+    run.send({ id: 2 });
+    await run.givenUp();
+    await run.expectSkip('skipped');
+    await run.expectNotes(['write 1']);
+    await run.loseSkips(...ALL);
+    await run.givenUp();
+    await run.expectSkip('skipped', { acceptLoss: run.group(1)?.givenUp?.[0] });
+    await run.expectNotes(['write 1']);
+    run.poisons([3], {});
+    run.dropsRecords(3);
+    await run.loseSkips(3);
+    run.cluster.network.filter = undefined;
+    await run.cluster.advance(10_000);
+    expectEqual('the state of the replica that differs', run.group(3)?.state, 'stalled');
+    await run.restart(3);
+    await run.cluster.advance(10_000);
+    for (const nodeId of ALL)
+      expectEqual(`the notes of node ${nodeId}`, await run.cluster.complete(run.notes(nodeId).all()), [
+        'write 1',
+      ]);
   }),
 
   skipRetriesHeld: supervised(async (run) => {

@@ -17,7 +17,7 @@ import {
 } from '@gaios/testkit/internal';
 import { drawScenario } from '@gaios/testkit/sim';
 import type { PlannedOperation, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
-import type { GivenUpHandler, MachineAdmin, Node, SkipChoices, SkipResult } from 'gaios';
+import type { GivenUpHandler, MachineAdmin, Node, SkipChoices } from 'gaios';
 import { Tally, type WorkloadReport } from '../harness/run.ts';
 import { Watchdogs, type Fate, type Run } from './hazard.ts';
 import { MEMBERS, Notes, notesOf, SqliteNotes } from './notes.ts';
@@ -35,6 +35,8 @@ interface Poison {
 
 const POISONS_MAX = 3;
 const LOOK_MS = 211;
+/** For each look of the operator, once there are skips to lose. */
+const LOSS_CHANCE = 0.15;
 /** The operator waits this long for a risk to pass. */
 const PATIENCE_MS = 1_500;
 
@@ -80,8 +82,7 @@ class Workload extends Tally implements Outsiders {
   /** By node, group and instance. */
   readonly #stalledSinceMs = new Map<string, number>();
   #isHealed = false;
-  /** The operator restarts no node before then, since a command that accepts a loss must hear from all. */
-  #acceptsUntilMs = 0;
+  #hasLostSkips = false;
 
   constructor({ seed }: Scenario, world: World) {
     super();
@@ -203,6 +204,33 @@ class Workload extends Tally implements Outsiders {
     return poison;
   }
 
+  #isFinished({ run }: Poison): boolean {
+    const history = this.#world.watcher.operations.history(run.groupIdx);
+    return history.some((each) => each.instanceId === run.instanceId && each.batchIndex === run.batchIndex);
+  }
+
+  /**
+   * A fault: one node loses `skips.json`, and may replay a skipped handler before its peers have told it of the skip. Here that
+   * handler fails again, since the checkers accept only one outcome. The probe `skipFileLost` lets it finish.
+   */
+  #loseSkips(): void {
+    const { living, watcher } = this.#world;
+    const having = living.filter(
+      ({ disk }) => disk.volume?.durablePaths().includes(`/${SKIPS_FILE}`) === true,
+    );
+    if (this.#isHealed || this.#hasLostSkips || having.length < 2 || !this.#random.chance(LOSS_CHANCE))
+      return;
+    const node = this.#random.pick(having);
+    if (!node.isUp) return;
+    this.#hasLostSkips = true;
+    for (const poison of this.#poisons) if (!this.#isFinished(poison)) poison.victims = 'all';
+    watcher.tell(node.nodeId, `loses ${SKIPS_FILE}`);
+    this.count('lost file');
+    node.crash('kept');
+    node.disk.loseFile(SKIPS_FILE);
+    node.boot();
+  }
+
   #poisonsAt({ groupIdx, instanceId }: Pick<Run, 'groupIdx' | 'instanceId'>): Poison[] {
     return this.#poisons.filter(({ run }) => run.groupIdx === groupIdx && run.instanceId === instanceId);
   }
@@ -221,6 +249,7 @@ class Workload extends Tally implements Outsiders {
   #look(): void {
     const world = this.#world;
     world.clock.setTimer(LOOK_MS, () => this.#look());
+    this.#loseSkips();
     for (const node of world.living)
       for (const { groupIdx, givenUp, machines } of node.isUp ? (node.node?.status().groups ?? []) : []) {
         const handler = givenUp?.at(-1);
@@ -239,47 +268,31 @@ class Workload extends Tally implements Outsiders {
     const key = `${node.nodeId}/${groupIdx}/${instanceId}`;
     const sinceMs = this.#stalledSinceMs.get(key) ?? world.nowMs;
     this.#stalledSinceMs.set(key, sinceMs);
-    const run = async (admin: MachineAdmin, choices: SkipChoices): Promise<SkipResult> => {
-      const result = await admin.skip({ ...choices, timeoutMs: 2_000 });
-      const { outcome, risks } = result;
-      world.watcher.tell(
-        node.nodeId,
-        `group ${groupIdx}: skip ${JSON.stringify(choices)}: ${outcome} ${risks.join('; ')}`,
-      );
-      this.count(outcome === 'skipped' && risks.length > 0 ? 'skipped with the flag' : outcome);
-      return result;
-    };
-    const skip = (choices: SkipChoices): void => this.#admin(node, groupIdx, (admin) => run(admin, choices));
+    const skip = (choices: SkipChoices): void =>
+      this.#admin(node, groupIdx, async (admin) => {
+        const { outcome, risks } = await admin.skip({ ...choices, timeoutMs: 2_000 });
+        world.watcher.tell(
+          node.nodeId,
+          `group ${groupIdx}: skip ${JSON.stringify(choices)}: ${outcome} ${risks.join('; ')}`,
+        );
+        this.count(outcome === 'skipped' && risks.length > 0 ? 'skipped with the flag' : outcome);
+      });
     const refuse = this.#random.chance(0.3);
     if (world.nowMs - sinceMs < PATIENCE_MS) return skip({ refuse });
     if (world.nowMs - sinceMs > 4 * PATIENCE_MS && this.#isHealed) {
-      if (world.nowMs < this.#acceptsUntilMs) return;
       this.#stalledSinceMs.delete(key);
       node.crash('kept');
       return node.boot();
     }
-    const isFinished = ({ run: at }: Poison): boolean =>
-      world.watcher.operations
-        .history(groupIdx)
-        .some((each) => each.instanceId === at.instanceId && each.batchIndex === at.batchIndex);
+    const isFinished = (poison: Poison): boolean => this.#isFinished(poison);
     const poisons = this.#poisons.filter((each) => each.run.groupIdx === groupIdx);
+    // The operator looks at the status of all nodes, and then asks any of them, whichever members that one reaches.
     const waitsAt = world.living.flatMap((each) => (each.isUp ? (each.status(groupIdx)?.givenUp ?? []) : []));
-    const isHopeless = (each: GivenUpHandler): boolean => {
-      const found = this.#poisonsAt({ groupIdx, instanceId: each.instanceId });
-      return found.length > 0 && !found.some(isFinished);
-    };
-    if (
-      isHopeless(waitsAt.toSorted((a, b) => a.instanceId - b.instanceId).at(-1) as GivenUpHandler) &&
-      this.#isHealed
-    ) {
+    const latest = waitsAt.toSorted((a, b) => a.instanceId - b.instanceId).at(-1) as GivenUpHandler;
+    const found = this.#poisonsAt({ groupIdx, instanceId: latest.instanceId });
+    if (this.#isHealed && found.length > 0 && !found.some(isFinished)) {
       for (const poison of poisons) if (!isFinished(poison)) poison.victims = 'all';
-      this.#acceptsUntilMs = world.nowMs + LOOK_MS / 2;
-      // The command takes the latest entry of the members that answer. So the operator first reads which entry that is.
-      return this.#admin(node, groupIdx, async (admin) => {
-        const { outcome, handlers } = await run(admin, { refuse });
-        if (outcome === 'at-risk' && handlers.every(isHopeless))
-          await run(admin, { refuse, acceptLoss: true });
-      });
+      return skip({ refuse, acceptLoss: latest });
     }
     // One that no replica can finish was skipped. It stays, since a replica may still meet it without knowing of the skip.
     for (const poison of poisons.filter(isFinished)) if (poison.victims !== 'all') poison.victims = 'none';

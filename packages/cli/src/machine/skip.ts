@@ -1,6 +1,6 @@
 /** `gaios machine skip` and `gaios machine allow`: handlers that cannot finish (docs/failures.md). */
 
-import { Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import { printable } from '@gaios/sm-base';
 import type { GivenUpHandler, NodeStatus, SkipResult } from 'gaios';
 import { grouped } from '@gaios/operations/internal';
@@ -8,7 +8,7 @@ import { answersOf, askEach, askFirst, type Heard } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
 import { finishAdmin, type TimedFlags } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';
-import { CliError } from '../failure.ts';
+import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { groupIdx as parseGroup, timeoutOption } from '../parse.ts';
 import { groupsText } from '../table.ts';
@@ -17,14 +17,34 @@ import { checkAllKnown, choose, clientsFor, gapsText, type Chosen, type MachineF
 interface Flags extends MachineFlags, TimedFlags {
   readonly refuse?: true;
   readonly acceptLoss?: true;
+  readonly instance?: Entry;
   readonly retry?: true;
 }
 
+type Entry = Pick<GivenUpHandler, 'instanceId' | 'batchIndex'>;
 type InGroup = { readonly groupIdx: number };
 type Done = InGroup &
   (SkipResult | { readonly error: { readonly code: string | undefined; readonly message: string } });
 
+/** The latest entry at which a node has stopped in a group, and the nodes that have stopped there. */
+interface Stall extends InGroup {
+  readonly smId: number;
+  readonly entry: Entry;
+  readonly nodes: readonly (Entry & { readonly client: AdminClient })[];
+  /** No node has stopped at another entry of the group. */
+  readonly isOnlyEntry: boolean;
+}
+
 const SKIP_MS = 30_000;
+
+const entryText = ({ instanceId, batchIndex = 0 }: Entry): string =>
+  batchIndex === 0 ? `${instanceId}` : `${instanceId}.${batchIndex}`;
+
+const parseEntry = (text: string): Entry => {
+  const [, instanceId, batchIndex = 0] = /^(\d{1,15})(?:\.(\d{1,9}))?$/.exec(text) ?? [];
+  if (instanceId !== undefined) return { instanceId: Number(instanceId), batchIndex: Number(batchIndex) };
+  throw new InvalidArgumentError('It must be an instance as this command prints it, such as 8121 or 8121.2.');
+};
 
 export const registerSkip: Register = (family, io) => {
   const add = (name: string, description: string): ReturnType<typeof family.command> =>
@@ -43,6 +63,7 @@ export const registerSkip: Register = (family, io) => {
       '--accept-loss',
       'skip even if a member may have finished the handler, and may have told its caller so',
     )
+    .option('--instance <instance>', 'with --accept-loss: the entry whose loss you accept', parseEntry)
     .addOption(
       new Option('--retry', 'skip nothing, and run the handler once more').conflicts([
         'refuse',
@@ -54,6 +75,7 @@ export const registerSkip: Register = (family, io) => {
     skipCommand,
     'gaios machine skip --secret-file secret',
     'gaios machine skip --group 2 --refuse --secret-file secret',
+    'gaios machine skip --group 2 --accept-loss --instance 8121 --secret-file secret',
   );
   const allowCommand = add('allow', 'let the handlers run again that `skip --refuse` has refused').action(
     (wanted: string | undefined, flags: Flags) => allow(wanted, flags, io),
@@ -62,15 +84,17 @@ export const registerSkip: Register = (family, io) => {
 };
 
 const skip = async (wanted: string | undefined, flags: Flags, io: CliIo): Promise<void> => {
+  if (flags.instance !== undefined && flags.acceptLoss !== true)
+    throw usageError('--instance names the entry whose loss you accept, so it needs --accept-loss');
   const chosen = await choose(wanted, flags, io);
+  const stalls = named(stallsIn(chosen, flags), flags);
+  // Without --instance, a loss is accepted only if there is no doubt which entry is meant.
+  const isClear = flags.instance !== undefined || (stalls.length === 1 && stalls[0]?.isOnlyEntry === true);
   const results: Done[] = [];
-  for (const { groupIdx, smId, clients } of stallsIn(chosen, flags)) {
-    const { refuse = false, acceptLoss = false, retry = false, timeout: timeoutMs } = flags;
-    const fields = { machine: smId, group: groupIdx, refuse, acceptLoss, retry, timeoutMs };
+  for (const stall of stalls) {
+    const { groupIdx } = stall;
     try {
-      const result = await askFirst(clients, (client) =>
-        client.post('/machine/skip', fields, { signal: io.signal, timeoutMs }),
-      );
+      const result = await skipAt(stall, flags.acceptLoss === true && isClear, flags, io);
       if (result.outcome !== 'none') results.push({ groupIdx, ...result });
     } catch (error) {
       if (!(error instanceof CliError) || error.exit === 'usage' || io.signal.aborted) throw error;
@@ -84,23 +108,55 @@ const skip = async (wanted: string | undefined, flags: Flags, io: CliIo): Promis
     throw new CliError('', { exit: 'told' });
 };
 
-/** For each group, the latest entry at which a node has stopped, and the nodes that have stopped there. */
-const stallsIn = (
-  { cluster, machines }: Chosen,
-  { group }: Flags,
-): (InGroup & { smId: number; clients: AdminClient[] })[] => {
+const skipAt = (stall: Stall, acceptsLoss: boolean, flags: Flags, io: CliIo): Promise<SkipResult> => {
+  const { groupIdx, smId, entry, nodes } = stall;
+  const { refuse = false, retry = false, timeout: timeoutMs } = flags;
+  // A node of Gaios 0.5.0 reports no batch index, and cannot be told which entry is meant.
+  const newer = nodes.filter(({ batchIndex }) => batchIndex !== undefined);
+  const acceptLoss = acceptsLoss && (newer.length === 0 || entry);
+  const fields = { machine: smId, group: groupIdx, refuse, acceptLoss, retry, timeoutMs };
+  const clients = (acceptLoss === entry ? newer : nodes).map(({ client }) => client);
+  return askFirst(clients, (client) =>
+    client.post('/machine/skip', fields, { signal: io.signal, timeoutMs }),
+  );
+};
+
+/** With --instance, the one stall at that entry. @throws CliError */
+const named = (stalls: readonly Stall[], { instance }: Flags): readonly Stall[] => {
+  if (instance === undefined || stalls.length === 0) return stalls;
+  const wanted = entryText(instance);
+  const found = stalls.filter(({ entry }) => entryText(entry) === wanted);
+  if (found.length === 1) return found;
+  if (found.length > 1) throw usageError(`several groups are stalled at instance ${wanted}: add --group`);
+  const now = stalls.map(
+    ({ groupIdx, entry }) => `group ${groupIdx} is stalled at instance ${entryText(entry)}`,
+  );
+  throw new CliError(
+    `${now.join(', and ')}, not at ${wanted}. Nothing was changed. To see what is at risk now, run the command without --accept-loss and --instance`,
+  );
+};
+
+const stallsIn = ({ cluster, machines }: Chosen, { group }: Flags): Stall[] => {
   const all = cluster.nodes
     .flatMap(({ client, status }) => givenUpIn(status).map((handler) => ({ client, ...handler })))
     .filter(
       ({ groupIdx, smId }) => (group ?? groupIdx) === groupIdx && machines.some((each) => each.smId === smId),
     )
-    .toSorted((a, b) => a.groupIdx - b.groupIdx || b.instanceId - a.instanceId);
+    .toSorted(
+      (a, b) =>
+        a.groupIdx - b.groupIdx || b.instanceId - a.instanceId || (b.batchIndex ?? -1) - (a.batchIndex ?? -1),
+    );
   return grouped(all, ({ groupIdx }) => `${groupIdx}`).map((some) => {
-    const [{ groupIdx, smId, instanceId }] = some;
+    const [{ groupIdx, smId, instanceId, batchIndex = 0 }] = some;
+    const nodes = some.filter(
+      (each) => each.instanceId === instanceId && (each.batchIndex ?? batchIndex) === batchIndex,
+    );
     return {
       groupIdx,
       smId,
-      clients: some.filter((each) => each.instanceId === instanceId).map(({ client }) => client),
+      entry: { instanceId, batchIndex },
+      nodes,
+      isOnlyEntry: nodes.length === some.length,
     };
   });
 };
@@ -108,8 +164,8 @@ const stallsIn = (
 const givenUpIn = ({ groups }: NodeStatus): (InGroup & GivenUpHandler)[] =>
   groups.flatMap(({ groupIdx, givenUp = [] }) => givenUp.map((each) => ({ groupIdx, ...each })));
 
-const handlerText = ({ kind, machine, name, instanceId, subject }: GivenUpHandler): string =>
-  `the ${kind === 'continuation' ? 'continuation of' : kind} ${machine}.${name} at instance ${instanceId}` +
+const handlerText = ({ kind, machine, name, subject, ...entry }: GivenUpHandler): string =>
+  `the ${kind === 'continuation' ? 'continuation of' : kind} ${machine}.${name} at instance ${entryText(entry)}` +
   (subject === undefined ? '' : ` (called by ${JSON.stringify(subject)})`);
 
 const linesOf = (done: Done, { refuse }: Flags): string[] => {
@@ -131,7 +187,7 @@ const linesOf = (done: Done, { refuse }: Flags): string[] => {
       `${group}: nothing was changed. A caller may have been told that ${what} has succeeded:`,
       ...risks,
       'If a member is down or busy, repeat the command when it is back. Other risks remain however long you wait.',
-      'To skip the handler all the same, and lose what it may have done, add --accept-loss.',
+      `To skip this handler all the same, and lose what it may have done, use --group ${done.groupIdx} --accept-loss --instance ${entryText(handlers[0] as Entry)}`,
     ];
   const isBackground = handlers.some(({ kind }) => kind === 'timer' || kind === 'continuation');
   return [

@@ -1,9 +1,9 @@
 /** `/machine/skip` and its neighbours: handlers that replicas have given up (docs/failures.md). */
 
-import type { GivenUpHandler } from '@gaios/services/internal';
+import type { GivenUpHandler, SkipChoices } from '@gaios/services/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import { failure } from './answer.ts';
-import { booleanField } from './body.ts';
+import { booleanField, fieldsOf, integerField, onlyFields, requiredInteger, type Fields } from './body.ts';
 import { adminOf } from './machine.ts';
 import { getValues, optionsOf, post } from './source.ts';
 
@@ -14,6 +14,18 @@ export const withoutCallers = (status: NodeStatus): NodeStatus => {
     group.givenUp ? { ...group, givenUp: group.givenUp.map(hide) } : group,
   );
   return { ...status, groups };
+};
+
+/** @throws GaiosError INVALID_ARGUMENT */
+const acceptedLoss = (fields: Fields): SkipChoices['acceptLoss'] => {
+  const given = fields['acceptLoss'] ?? false;
+  if (typeof given !== 'object') return booleanField(fields, 'acceptLoss');
+  const entry = fieldsOf(given, 'acceptLoss');
+  onlyFields(entry, ['instanceId', 'batchIndex'], 'acceptLoss');
+  return {
+    instanceId: requiredInteger(entry, 'instanceId', 1, Number.MAX_SAFE_INTEGER),
+    batchIndex: integerField(entry, 'batchIndex', 0, Number.MAX_SAFE_INTEGER) ?? 0,
+  };
 };
 
 export const skipRoutes = {
@@ -32,9 +44,8 @@ export const skipRoutes = {
     'a skip',
     ['machine', 'group', 'refuse', 'acceptLoss', 'retry', 'timeoutMs'],
     (call) => {
-      const [refuse, acceptLoss, retry] = ['refuse', 'acceptLoss', 'retry'].map((name) =>
-        booleanField(call.fields, name),
-      );
+      const [refuse, retry] = ['refuse', 'retry'].map((name) => booleanField(call.fields, name));
+      const acceptLoss = acceptedLoss(call.fields);
       return adminOf(call).skip({ refuse, acceptLoss, retry, ...optionsOf(call) });
     },
   ),

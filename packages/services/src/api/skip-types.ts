@@ -9,6 +9,8 @@ export interface GivenUpHandler {
   /** The name of the member. */
   readonly name: string;
   readonly instanceId: number;
+  /** The place of its entry within the instance. Nodes of Gaios 0.5.0 do not report it. */
+  readonly batchIndex?: number;
   /** Who has called the command. The admin port shows it only to those who may see values. */
   readonly subject?: string;
   /** What has happened, and what to do. */
@@ -19,8 +21,12 @@ export interface GivenUpHandler {
 export interface SkipChoices {
   /** Further calls of the same member fail without running, until the next release or version, or until `allow`. */
   readonly refuse?: boolean | undefined;
-  /** Skips the handler even if a member may have finished it, and may have told its caller so. */
-  readonly acceptLoss?: boolean | undefined;
+  /**
+   * Skips the handler even if a member may have finished it, and may have told its caller so. Pass the handler whose loss you
+   * accept, from the status or from an earlier result. If the members wait at another entry, the call rejects with
+   * INVALID_ARGUMENT. `true` accepts the loss of whichever entry they wait at, unless they wait at several.
+   */
+  readonly acceptLoss?: boolean | Pick<GivenUpHandler, 'instanceId' | 'batchIndex'> | undefined;
   /** Skips nothing, and lets the replicas run the handler once more. */
   readonly retry?: boolean | undefined;
 }

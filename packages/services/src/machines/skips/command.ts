@@ -5,11 +5,11 @@
 
 import { mayVote, quorumSystem } from '@gaios/core';
 import { reasonOf, type ServedGroup } from '@gaios/engine/internal';
-import { comparePositions } from '@gaios/machine/internal';
+import { comparePositions, invalid, type Position } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { GivenUpHandler, SkipChoices, SkipResult } from '../../api/skip-types.ts';
 import { nodesText } from '../peer-code.ts';
-import { isSame, placeOf, type Place, type SkipRecord, type StuckHandler } from './ledger.ts';
+import { isCount, isSame, placeOf, type Place, type SkipRecord, type StuckHandler } from './ledger.ts';
 import type { Answer, Question } from './member.ts';
 
 export interface CommandParts {
@@ -37,6 +37,19 @@ interface Round {
 /** The low bits of a ballot are the id of its node. */
 const NODE_IDS = 2 ** 16;
 
+/** @throws GaiosError INVALID_ARGUMENT */
+export const checkChoices = ({ refuse = false, acceptLoss = false, retry = false }: SkipChoices): void => {
+  if (typeof refuse !== 'boolean' || typeof retry !== 'boolean')
+    throw invalid('refuse and retry must be true or false');
+  const { instanceId, batchIndex = 0 } = Object(acceptLoss) as Readonly<Record<string, unknown>>;
+  if (typeof acceptLoss !== 'boolean' && !(isCount(instanceId) && isCount(batchIndex)))
+    throw invalid(
+      'acceptLoss must be true, false, or the { instanceId, batchIndex } of a handler that was given up',
+    );
+  if (retry && (refuse || acceptLoss !== false))
+    throw invalid('retry skips nothing, so it goes with neither refuse nor acceptLoss');
+};
+
 export class SkipCommand {
   readonly #parts: CommandParts;
   readonly #choices: SkipChoices;
@@ -48,12 +61,13 @@ export class SkipCommand {
     this.#target = { groupIdx: parts.group.groupIdx, smId: parts.smId };
   }
 
-  /** Rejects with NO_QUORUM, NOT_DEPLOYED, and with UNAVAILABLE if it has to be repeated. */
+  /** Rejects with INVALID_ARGUMENT, NO_QUORUM, NOT_DEPLOYED, and with UNAVAILABLE if it has to be repeated. */
   async run(): Promise<SkipResult> {
     const own = this.#parts.group.members.map(({ nodeId }) => nodeId);
     const survey = await this.#round(own, { ...this.#target, step: 'ask', places: [] });
     const suspects = lastGivenUp(survey.answers);
     if (suspects.length === 0) return { outcome: 'none', handlers: [], risks: [] };
+    this.#checkNamed(suspects[0] as Place);
     const nodeIds = new Set([...own, ...[...survey.answers.values()].flatMap((answer) => answer.nodeIds)]);
     const round = await this.#round([...nodeIds], {
       ...this.#target,
@@ -65,6 +79,17 @@ export class SkipCommand {
       risks: [],
       ...(await this.#decide(suspects, round)),
     };
+  }
+
+  /** The survey may find another entry than the operator saw: other members may answer, or the group may have gone on. */
+  #checkNamed(found: Place): void {
+    const { acceptLoss } = this.#choices;
+    if (typeof acceptLoss !== 'object') return;
+    const named = { instanceId: acceptLoss.instanceId, batchIndex: acceptLoss.batchIndex ?? 0 };
+    if (comparePositions(named, found) === 0) return;
+    const { groupIdx, instanceId, batchIndex } = found;
+    const detail = `the loss of instance ${entryText(named)} was accepted, but the members that have answered wait at instance ${entryText(found)}. Nothing was changed. Run the skip again without accepting a loss, to see what is at risk now`;
+    throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { groupIdx, instanceId, batchIndex } });
   }
 
   async #decide(
@@ -95,7 +120,15 @@ export class SkipCommand {
       return { outcome: 'loaded' };
     }
     const risks = this.#risks(places[0] as Place, round);
-    if (risks.length > 0 && this.#choices.acceptLoss !== true) return { outcome: 'at-risk', risks };
+    const { acceptLoss = false } = this.#choices;
+    if (risks.length > 0 && acceptLoss === false) return { outcome: 'at-risk', risks };
+    const elsewhere = nodesWith(answers, ({ waitsAt }) =>
+      waitsAt.some(({ nonce }) => nonce !== places[0]?.nonce),
+    );
+    if (risks.length > 0 && acceptLoss === true && elsewhere.length > 0) {
+      const unclear = `another entry has stopped ${nodesText(elsewhere)}, so name the entry whose loss you accept`;
+      return { outcome: 'at-risk', risks: [...risks, unclear] };
+    }
     await this.#parts.record(await this.#agree(suspects, answers));
     return { outcome: 'skipped', risks };
   }
@@ -197,6 +230,10 @@ export class SkipCommand {
     return { answers, missing };
   }
 }
+
+/** As `gaios machine skip --instance` takes it. */
+const entryText = ({ instanceId, batchIndex }: Position): string =>
+  batchIndex === 0 ? `${instanceId}` : `${instanceId}.${batchIndex}`;
 
 const nodesWith = (answers: Answers, holds: (answer: Answer, nodeId: number) => boolean): number[] =>
   [...answers].filter(([nodeId, answer]) => holds(answer, nodeId)).map(([nodeId]) => nodeId);

@@ -74,12 +74,12 @@ export class Gate implements SkipSource {
   }
 
   describe(suspect: StuckHandler): GivenUpHandler {
-    const { smId, instanceId, kind, name, nonce, handler } = suspect;
+    const { smId, instanceId, batchIndex, kind, name, nonce, handler } = suspect;
     const subjects = this.#stopped?.nonce === nonce ? this.#stopped.subjects : [];
     const subject = subjects[Math.floor(handler / HANDLERS_PER_PART)];
     const text = this.#textOf(suspect);
     const caller = subject !== undefined && kind === 'command' && { subject };
-    return { smId, machine: this.machine.replica.name, kind, name, instanceId, ...caller, text };
+    return { smId, machine: this.machine.replica.name, kind, name, instanceId, batchIndex, ...caller, text };
   }
 
   admit(entry: Uint8Array, instanceId: number, batchIndex: number): readonly Skip[] {

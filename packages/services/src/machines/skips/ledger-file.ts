@@ -6,6 +6,8 @@ import { atStart, isLedger, type Ledger, type SkipRecord, type Start } from './l
 
 export const SKIPS_FILE = 'skips.json';
 const FORMAT = 1;
+const REMEDY =
+  'Replace it with the same file of another node of the cluster. If no node has one, move the file away; a replay then runs the skipped handlers again';
 
 /** Where a node keeps the file. */
 export interface LedgerFolder {
@@ -33,9 +35,13 @@ const decodeLedger = (bytes: Uint8Array, path: string): Ledger => {
   } catch {}
   const facts = { path };
   if ((file?.format ?? 0) > FORMAT)
-    throw new GaiosError('STORAGE_NEWER_FORMAT', `${path} was written by a newer Gaios`, { facts });
+    throw new GaiosError(
+      'STORAGE_NEWER_FORMAT',
+      `${path} was written by a newer Gaios. If none has run here, the file is damaged. ${REMEDY}`,
+      { facts },
+    );
   if (isLedger(file?.ledger) && file.sha256 === hashOf(file.ledger)) return file.ledger;
-  const detail = `${path} is damaged. Replace it with the same file of another node of the cluster`;
+  const detail = `${path} is damaged. ${REMEDY}`;
   throw new GaiosError('STORAGE_DAMAGED', detail, { facts });
 };
 

@@ -2,14 +2,14 @@
 
 import type { Due, ServedGroup } from '@gaios/engine/internal';
 import type { AttemptOptions, MachineTarget } from '@gaios/machine/caller';
-import { hasApplied, invalid } from '@gaios/machine/internal';
+import { hasApplied } from '@gaios/machine/internal';
 import { GaiosError, NO_BYTES, printable } from '@gaios/sm-base';
 import type { GivenUpHandler, SkipChoices, SkipResult } from '../../api/skip-types.ts';
 import type { Watchdog } from '../../api/watchdog.ts';
 import type { MachinesContext } from '../context.ts';
 import type { LocalMachine } from '../local-machine.ts';
 import type { PeerHandler } from '../requests.ts';
-import { SkipCommand } from './command.ts';
+import { checkChoices, SkipCommand } from './command.ts';
 import { DurableLedger } from './durable-ledger.ts';
 import { EXCHANGE_TOPIC, SkipExchange, type AskPeer } from './exchange.ts';
 import { Gate } from './gate.ts';
@@ -91,11 +91,8 @@ export class SkipCoordinator implements Due {
     choices: SkipChoices,
     { timeoutMs }: AttemptOptions,
   ): Promise<SkipResult> {
-    const { refuse = false, acceptLoss = false, retry = false } = choices;
-    if (![refuse, acceptLoss, retry].every((each) => typeof each === 'boolean'))
-      throw invalid('refuse, acceptLoss and retry must be true or false');
-    if (retry && (refuse || acceptLoss))
-      throw invalid('retry skips nothing, so it goes with neither refuse nor acceptLoss');
+    const { refuse = false } = choices;
+    checkChoices(choices);
     const gate = this.#gateAt(target);
     const { nodeId, peers, telemetry } = this.#context;
     const ask = async (to: number, question: Question): Promise<Answer> => {

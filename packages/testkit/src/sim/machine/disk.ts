@@ -69,6 +69,16 @@ export class SimDisk extends MemoryDisk {
     return copy;
   }
 
+  /** Loses one file at the top of the data folder. */
+  loseFile(name: string): void {
+    const before = this.volume;
+    if (before === undefined) return;
+    const damaged = [...this.#damagedFiles.keys()].filter((path) => this.isDamaged(path));
+    this.volume = new MemoryVolume({ seed: this.#random.below(2 ** 31) });
+    before.copyTo(this.volume, name);
+    for (const path of damaged) this.#damagedFiles.set(path, this.volume.find(path));
+  }
+
   /** Loses the folder of the checkpoints. The other files survive, and so does the state that machines keep in `kept`. */
   loseFiles(): void {
     const before = this.volume;
