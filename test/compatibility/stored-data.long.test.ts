@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { expectCopy, expectCutTexts, expectDiaries, expectHandlerGivenUp } from './diaries-checks.ts';
+import { expectImportContinued, expectTrialNotRepeated } from './diaries-checks.ts';
 import { expectContinued, expectReadmitted, expectSeen } from './ledgers-checks.ts';
 import { upgradeRecipes } from './ledgers-service.ts';
 import { expectMachines } from './machines-checks.ts';
@@ -14,7 +16,7 @@ import { expectFork, expectWallets } from './wallets-checks.ts';
 
 const DATA = fileURLToPath(new URL('data', import.meta.url));
 const archives = readdirSync(DATA, { recursive: true, encoding: 'utf8' }).filter((path) =>
-  path.endsWith('.tar.gz'),
+  /\.tar\.[gx]z$/.test(path),
 );
 
 let scratch = '';
@@ -160,6 +162,32 @@ const expectByKind = {
     await expectSafes((await restore(folder)).dataDir, written);
   },
 
+  async diaries(project, written) {
+    await adopt(join(project, 'node'), written);
+    await expectImportContinued(project, await expectDiaries(project, written));
+  },
+
+  async staging(project, written) {
+    await expectDiaries(project, written, await restore(join(project, 'backup')));
+    await expectCopy(project, written);
+  },
+
+  async hang(project, written) {
+    await adopt(join(project, 'node'), written);
+    await expectHandlerGivenUp(project, written);
+  },
+
+  async trial(project, written) {
+    await adopt(join(project, 'node'), written);
+    await expectTrialNotRepeated(project, written);
+  },
+
+  async cutTexts(project, written) {
+    await adopt(join(project, 'node'), written);
+    await expectCutTexts(project, written);
+    await expectCutTexts(project, written, await restore(join(project, 'backup')));
+  },
+
   async fork(folder, written) {
     await adopt(folder, written);
     await expectFork(folder, written);
@@ -191,7 +219,7 @@ const expectByKind = {
 test.each(archives)(
   '%s opens whole',
   async (archive) => {
-    await run('tar', ['-xzf', join(DATA, archive), '-C', scratch]);
+    await run('tar', ['-xf', join(DATA, archive), '-C', scratch]);
     const written = JSON.parse(readFileSync(join(scratch, 'written.json'), 'utf8'));
     await expectByKind[written.kind](join(scratch, 'data'), written);
     expectNothingSetAside(scratch);

@@ -6,6 +6,8 @@
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ServerProcess } from '../../packages/cli/test/server-process.ts';
+import { writeCutTexts, writeDiaries, writeHang, writeStaging, writeTrial } from './diaries-archive.ts';
 import { writeLedgers, writeLedgersBackup, writeReadmitted } from './ledgers-archive.ts';
 import { writeMachines } from './machines-archive.ts';
 import { alone, EAGER_CLEANING, gaios, killAll, run, Service, startKv } from './processes.ts';
@@ -204,6 +206,12 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'safes-log': (folder) => writeSafes(checkout, folder, false),
   'safes-checkpoints': (folder) => writeSafes(checkout, folder, true),
   'safes-backup': (folder) => writeSafesBackup(checkout, folder),
+  'diaries-log': (folder) => writeDiaries(checkout, folder, false),
+  'diaries-checkpoints': (folder) => writeDiaries(checkout, folder, true),
+  staging: (folder) => writeStaging(checkout, folder),
+  hang: (folder) => writeHang(checkout, folder),
+  trial: (folder) => writeTrial(checkout, folder),
+  'cut-texts': (folder) => writeCutTexts(checkout, folder),
 };
 const names = process.argv.length > 3 ? process.argv.slice(3) : Object.keys(writers);
 
@@ -217,10 +225,11 @@ try {
     const folder = join(scratch, name);
     mkdirSync(folder);
     writeFileSync(join(folder, 'written.json'), JSON.stringify(await write(join(folder, 'data'))));
-    await run('tar', ['-czf', join(unfinished, `${name}.tar.gz`), '-C', folder, 'written.json', 'data']);
+    // A folder has many copies of each release, which are too far apart for gzip.
+    await run('tar', ['-cJf', join(unfinished, `${name}.tar.xz`), '-C', folder, 'written.json', 'data']);
   }
   renameSync(unfinished, target);
 } finally {
-  await killAll();
+  await Promise.all([killAll(), ServerProcess.killAll()]);
   for (const folder of [scratch, unfinished]) rmSync(folder, { recursive: true, force: true });
 }
