@@ -51,6 +51,7 @@ import {
   type ProcessWatchdog,
 } from '@gaios/services/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import { sqliteVersion } from '@gaios/storage-sqlite/internal';
 import { examineCheckpoint } from './examine-checkpoint.ts';
 import type { GuardedEmitter } from './guarded-emitter.ts';
 import { closePorts, openPorts } from './open-ports.ts';
@@ -157,11 +158,13 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     const { nodeId, storageId, boot } = ports.storage.identity;
     const { releases, backups, notices } = this.#own;
     const progress = this.runtime.node.longOperations.list();
+    const sqlite = sqliteVersion();
     return {
       nodeId,
       storageId,
       boot,
       version: gaiosVersion,
+      ...(sqlite !== undefined && { sqliteVersion: sqlite }),
       clusterName: options.clusterName,
       ...(options.zone === undefined ? {} : { zone: options.zone }),
       state: this.#state,
@@ -222,7 +225,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       checkpoints,
       version: gaiosVersion,
       filesAreGiven: options.ports?.files !== undefined,
-      typedMachines: { ...typedMachines, changedBuiltIns },
+      typedMachines: { ...typedMachines, changedBuiltIns, sqliteVersion },
       services: (context) =>
         new MachineServices(
           { ...context, options: checked, watchdog, isRealTime, startReader },

@@ -3,3 +3,4 @@
 export { checkAddonVersion } from './base/addon-version.ts';
 export { lockFile, type LockFile } from './folder/lock-file.ts';
 export { mendMarker } from './mend-marker.ts';
+export { sqliteVersion } from './base/sqlite-version.ts';

@@ -26,3 +26,17 @@ test.each([
   const versions = versionsOf(heard);
   expect([versions.common, versionsText(versions)]).toEqual([common, `${text}\n`]);
 });
+
+test('the versions of SQLite are shown only if they differ', () => {
+  const textFor = (...versions) =>
+    versionsText(
+      versionsOf(
+        answers([1, '0.6.0'], [2, '0.6.0'], [3, '0.6.0']).map((each, at) => ({
+          ...each,
+          sqliteVersion: versions[at],
+        })),
+      ),
+    );
+  expect(textFor('3.53.2', '3.53.2', undefined)).toBe('All nodes run Gaios 0.6.0.\n');
+  expect(textFor('3.53.2', '3.53.2', '3.54.1')).toContain('SQLite 3.53.2 on nodes 1-2; 3.54.1 on node 3.');
+});

@@ -1,32 +1,50 @@
-/** Which version of Gaios each node runs, so that an operator sees whether an upgrade is through. */
+/** Which versions of Gaios and SQLite each node runs, so that an operator sees whether an upgrade is through. */
 
 import { printable } from '@gaios/sm-base';
 import type { NodeStatus } from 'gaios';
 import { distinct } from '@gaios/operations/internal';
 import { nodesText } from '../table.ts';
 
+type Known = readonly { readonly version: string; readonly nodes: readonly number[] }[];
+
 export interface Versions {
   /** Set only if every member has answered, and all run this version. */
   readonly common: string | null;
-  readonly known: readonly { readonly version: string; readonly nodes: readonly number[] }[];
+  readonly known: Known;
+  /** Gaios 0.5.0 and earlier do not name their SQLite. */
+  readonly sqlite: Known;
   /** Members of some group that were not asked, or have not answered. */
   readonly unknown: readonly number[];
 }
 
-export const versionsOf = (answers: readonly NodeStatus[]): Versions => {
-  const byNode = new Map(answers.map(({ nodeId, version }) => [nodeId, version]));
+const knownOf = (answers: readonly NodeStatus[], field: 'version' | 'sqliteVersion'): Known => {
+  const byNode = new Map(answers.map((each) => [each.nodeId, each[field]]));
   const nodes = distinct(byNode.keys());
-  const known = [...new Set(nodes.flatMap((nodeId) => byNode.get(nodeId) ?? []))].map((version) => ({
+  return [...new Set(nodes.flatMap((nodeId) => byNode.get(nodeId) ?? []))].map((version) => ({
     version,
     nodes: nodes.filter((nodeId) => byNode.get(nodeId) === version),
   }));
-  const members = answers.flatMap(({ groups }) => groups.flatMap((group) => group.members));
-  const unknown = distinct(members.map(({ nodeId }) => nodeId)).filter((each) => !byNode.has(each));
-  const [only, other] = known;
-  return { common: only && !other && unknown.length === 0 ? only.version : null, known, unknown };
 };
 
-export const versionsText = ({ common, known, unknown }: Versions): string => {
+export const versionsOf = (answers: readonly NodeStatus[]): Versions => {
+  const [known, sqlite] = [knownOf(answers, 'version'), knownOf(answers, 'sqliteVersion')];
+  const members = answers.flatMap(({ groups }) => groups.flatMap((group) => group.members));
+  const unknown = distinct(members.map(({ nodeId }) => nodeId)).filter(
+    (each) => !answers.some(({ nodeId }) => nodeId === each),
+  );
+  const [only, other] = known;
+  return { common: only && !other && unknown.length === 0 ? only.version : null, known, sqlite, unknown };
+};
+
+export const versionsText = (versions: Versions): string => gaiosText(versions) + sqliteText(versions);
+
+const sqliteText = ({ sqlite }: Versions): string => {
+  if (sqlite.length < 2) return '';
+  const parts = sqlite.map(({ version, nodes }) => `${printable(version)} on ${nodesText(nodes)}`).join('; ');
+  return `The nodes differ: SQLite ${parts}. Machines on SQLite may give different results there; see "Changing the version of SQLite" in docs/upgrading.md.\n`;
+};
+
+const gaiosText = ({ common, known, unknown }: Versions): string => {
   if (common !== null) return `All nodes run Gaios ${nameOf(common)}.\n`;
   const parts = known.map(({ version, nodes }) => `${nameOf(version)} on ${nodesText(nodes)}`).join('; ');
   const sentences = [

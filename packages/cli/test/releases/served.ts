@@ -16,6 +16,7 @@ const WAIT_MS = 120_000;
 export interface Code {
   readonly module: string;
   readonly checkout?: string;
+  readonly execPath?: string;
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -55,10 +56,10 @@ export class Served {
     return join(this.folder, `node-${nodeId}`);
   }
 
-  start(nodeId: number, { module, checkout = THIS_CHECKOUT, env }: Code): void {
+  start(nodeId: number, { module, checkout = THIS_CHECKOUT, execPath = process.execPath, env }: Code): void {
     const { admin, client } = this.addresses[nodeId - 1];
     const server = new ServerProcess(
-      [process.execPath, join(checkout, 'packages/cli/dist/main.js'), 'serve', module],
+      [execPath, join(checkout, 'packages/cli/dist/main.js'), 'serve', module],
       {
         GAIOS_NODE_ID: `${nodeId}`,
         GAIOS_NODES: this.nodes.join(),

@@ -261,6 +261,8 @@ export interface EngineStatus {
   /** How often this node's storage was opened, from 1. */
   readonly boot: number;
   readonly version: string;
+  /** The version of SQLite in this process. Nodes with machines on SQLite should all have the same one. */
+  readonly sqliteVersion?: string;
   readonly clusterName: string;
   /** Absent without the option `zone`. */
   readonly zone?: string;

@@ -27,6 +27,8 @@ export interface Hashes {
   readonly rows: readonly HashRow[];
   /** By smId: a hash of the source of the class. It may differ, and only explains a difference of the rows. */
   readonly code: Readonly<Record<string, string>>;
+  /** If a machine is on SQLite: the version of SQLite. It only explains a difference, too. */
+  readonly sqlite?: string | undefined;
 }
 
 /** All differences that one process knows of its own replica. */

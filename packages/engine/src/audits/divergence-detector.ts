@@ -85,7 +85,7 @@ export class DivergenceDetector {
       }
       return;
     }
-    const about = { smId, machine, instanceId };
+    const about = { smId, machine, instanceId, sqliteVersions: round.sqliteVersions };
     const outvoted = those('outvoted');
     const split = occasion.isLate === true ? those('split', 'contested') : those('split');
     if (outvoted.length > 0)

@@ -15,6 +15,8 @@ export interface Fork extends Pick<ForkStatus, 'smId' | 'instanceId' | 'cause' |
   readonly source?: 'same' | 'earlier' | 'release' | undefined;
   /** Those that were changed in its process. */
   readonly builtIns?: string;
+  /** The versions of SQLite that the compared replicas had, if there were several. */
+  readonly sqliteVersions?: string;
   /** It would reload, but no node has offered its state. */
   readonly isUnanswered?: boolean;
 }
@@ -49,9 +51,14 @@ export const statusOf = (fork: Fork, nodeId: number, groupIdx: number): ForkStat
   const { smId, instanceId, cause } = fork;
   const reaction = fork.isUnanswered === true ? 'waits' : fork.reaction;
   const found = `${subjectOf(fork)} in group ${groupIdx}, since instance ${instanceId}`;
-  const text = `${findingOf(fork, nodeId, found)}. ${builtInsOf(fork)}${adviceOf(fork, nodeId, groupIdx)}`;
+  const text = `${findingOf(fork, nodeId, found)}. ${sqliteOf(fork)}${builtInsOf(fork)}${adviceOf(fork, nodeId, groupIdx)}`;
   return { nodeId, smId, instanceId, cause, reaction, text };
 };
+
+const sqliteOf = ({ sqliteVersions }: Fork): string =>
+  typeof sqliteVersions === 'string'
+    ? `The replicas had different versions of SQLite, ${printable(sqliteVersions)}; give all nodes the same better-sqlite3 (docs/upgrading.md). `
+    : '';
 
 const builtInsOf = ({ builtIns }: Fork): string =>
   typeof builtIns === 'string'
@@ -81,12 +88,12 @@ const FINDINGS: { readonly [K in Fork['cause']]: (nodeId: number, found: string)
 
 /** All that can differ between two runs of the same class. */
 const LIKELY_CAUSES =
-  'Likely causes: a changed helper function, constant or library; another version of Node.js; ' +
+  'Likely causes: a changed helper function, constant or library; another version of Node.js or SQLite; ' +
   'or the clock or chance in the initial state or in a handler (docs/forks.md)';
 
 /** All that can differ between two runs of the same release. */
 const CAUSES_UNDER_RELEASE =
-  'Likely causes: another version of Node.js; a handler that reads the outside world, ' +
+  'Likely causes: another version of Node.js or SQLite; a handler that reads the outside world, ' +
   'or keeps data outside its state; or faulty hardware (docs/forks.md)';
 
 const RELOADS = "It will serve again once it has loaded the other nodes' state";

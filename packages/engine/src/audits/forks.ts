@@ -35,6 +35,8 @@ export interface Finding {
   readonly machine: ComparedMachine | undefined;
   readonly instanceId: number;
   readonly verdicts: readonly Pick<RowVerdict, 'aspect' | 'kind' | 'majority'>[];
+  /** The versions of SQLite that the voters have reported in that round. */
+  readonly sqliteVersions?: readonly string[];
 }
 
 /** Also if this replica alone has missed the first switch. */
@@ -212,7 +214,7 @@ export class Forks implements Due {
   }
 
   #record(
-    { smId, machine, instanceId, verdicts }: Finding,
+    { smId, machine, instanceId, verdicts, sqliteVersions = [] }: Finding,
     how: Pick<OwnFork, 'cause' | 'source' | 'reaction' | 'isUndecided' | 'code'>,
   ): void {
     const known = this.#own.get(smId);
@@ -220,9 +222,13 @@ export class Forks implements Due {
     for (const { aspect } of verdicts) aspects[aspect] = Math.max(aspects[aspect] ?? 0, instanceId);
     const first = Math.min(known?.instanceId ?? Infinity, instanceId);
     const builtIns = machine?.replica && this.#parts.typedMachines.changedBuiltIns?.();
+    const ownSqlite =
+      machine?.replica?.hasFiles === true ? this.#parts.typedMachines.sqliteVersion?.() : undefined;
+    const sqlite = ownSqlite === undefined ? [] : [...new Set([ownSqlite, ...sqliteVersions])].toSorted();
     const fork = {
       ...how,
       ...(builtIns !== undefined && { builtIns }),
+      ...(sqlite.length > 1 && { sqliteVersions: sqlite.join(' and ') }),
       smId,
       name: machine?.name ?? '',
       instanceId: first,

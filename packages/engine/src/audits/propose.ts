@@ -41,6 +41,18 @@ export const report = (
   if (rows.length === 0 || !round.voters.includes(nodeId)) return;
   const { instanceId, checksum } = round;
   const code = Object.fromEntries(machines.map((machine) => [machine.smId, machine.code]));
+  const sqlite = machines.some(({ replica }) => replica?.hasFiles)
+    ? parts.typedMachines.sqliteVersion?.()
+    : undefined;
   round.isReported = true;
-  void proposeAuditValue(parts, { kind: 'hashes', nodeId, storageId, instanceId, checksum, rows, code });
+  void proposeAuditValue(parts, {
+    kind: 'hashes',
+    nodeId,
+    storageId,
+    instanceId,
+    checksum,
+    rows,
+    code,
+    sqlite,
+  });
 };

@@ -16,7 +16,7 @@ export const ROUNDS_KEPT = 8;
 /** How long a node waits for the hashes of others, who may be of a release that sends none. */
 export const PATIENCE_MS = 10_000;
 
-export type HashReport = Pick<Hashes, 'nodeId' | 'storageId' | 'rows' | 'code'>;
+export type HashReport = Pick<Hashes, 'nodeId' | 'storageId' | 'rows' | 'code' | 'sqlite'>;
 
 export interface RowVerdict {
   readonly smId: number;
@@ -54,6 +54,11 @@ export class Round {
 
   get hasHeardMajority(): boolean {
     return isMajority(new Set(this.#heard.map(({ nodeId }) => nodeId)).size, this.voters);
+  }
+
+  /** The versions of SQLite that the voters have reported. */
+  get sqliteVersions(): string[] {
+    return this.#heard.flatMap(({ sqlite }) => (typeof sqlite === 'string' ? sqlite : []));
   }
 
   hasHeard(nodeId: number): boolean {

@@ -54,6 +54,8 @@ export interface TypedMachines {
   releaseOf(machine: StateMachine, groupIdx: number): number | undefined;
   /** Names the built-ins of JavaScript that code in this process has changed. */
   changedBuiltIns?(): string | undefined;
+  /** The version of SQLite in this process. */
+  sqliteVersion?(): string | undefined;
 }
 
 export interface AuditParts {
