@@ -165,7 +165,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     determinism: [],
     transaction: ['protocol'],
     hashes: [],
-    replica: ['protocol', 'hashes', 'legacy'],
+    replica: ['protocol', 'determinism', 'hashes', 'legacy'],
     previous: ['protocol', 'replica'],
     strict: ['protocol', 'determinism', 'transaction', 'replica', 'previous', 'legacy'],
     memory: ['protocol', 'determinism', 'transaction', 'replica', 'strict', 'legacy'],
