@@ -299,6 +299,18 @@ describe('a change that fails halfway', () => {
     expect(one.take().outcome).toMatchObject({ error: { facts: { done: ['prepare'], unsure: [] } } });
   });
 
+  test('names the step that it has proposed, although another leader would have taken another way', () => {
+    const one = changer({ operation: { kind: 'removeMember', nodeId: 3 } });
+    one.configured(three);
+    one.facts(factsOf([1, 2, 3], {}, 1));
+    expect(one.take().propose?.members).toEqual(voters(1, 2));
+    // As the leader, node 3 would leave through a joint configuration, which ends with the same members.
+    one.facts(factsOf([1, 2, 3], {}, 3));
+    one.configured(configuration(voters(1, 2), undefined, 2_000));
+    one.cancel(new GaiosError('ABORTED'));
+    expect(one.take().outcome).toMatchObject({ error: { facts: { done: ['dropVoter'], unsure: [] } } });
+  });
+
   test('keeps the message, facts and cause of a late refusal', () => {
     const cause = new Error('why');
     const checkMembers = (members) => {

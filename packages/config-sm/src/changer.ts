@@ -271,6 +271,8 @@ export class MembershipChanger {
     this.#expected = new Map<string, StepKind | 'now'>([
       ...this.#proposed,
       ...steps.filter(({ kind }) => kind !== 'handOver').map((step) => [shapeOf(step), step.kind] as const),
+      // Two ways may end in the same shape. If the last step of one is under way, that step leads there.
+      ...[...this.#proposed].filter(([, kind]) => this.#undecided.has(kind)),
       [shapeOf(configuration), 'now'],
     ]);
   }
