@@ -3,6 +3,7 @@
 import { describe, expect, test } from '@jest/globals';
 import * as core from '@gaios/core';
 import { runTranscript } from '@gaios/testkit';
+import { share } from '../../test/support/share.ts';
 import { asScenario } from '../src/model/as-scenario.ts';
 import { checkModel, type ModelReport } from '../src/model/model.ts';
 import { modelMutations, type ModelMutation } from '../src/cli/model-bugs.ts';
@@ -190,6 +191,17 @@ describe('lost disks (rule 7)', () => {
     expect(text).toMatch(/\nwipe 3\n/);
     expect(runTranscript(text).errors.filter((error) => rule.test(error))).toEqual([]);
   });
+});
+
+describe('a majority that founds a group', () => {
+  test.each((['found', 'found-mixed', 'found-wiped'] as const).slice(0, share(2, 3)))(
+    '%s: no schedule breaks a rule',
+    (name) => {
+      const { violation, isExhausted } = check(changeScenario(name));
+      expect({ violation, isExhausted }).toEqual({ violation: undefined, isExhausted: true });
+    },
+    SECONDS_MAX * 1000,
+  );
 });
 
 describe('each change of configuration can fail', () => {

@@ -4,6 +4,7 @@
  */
 
 import { GaiosError } from '@gaios/sm-base';
+import type { Speaker } from '@gaios/core';
 import { fromBytes, isCount, isRecord, toBytes } from './json-bytes.ts';
 import { toTarget, type Target } from './members.ts';
 import { isNodeId, isTarget, NODE_ID_MAX, requireTarget } from './validate.ts';
@@ -40,6 +41,8 @@ export interface DirectoryCommandMap {
     readonly gid: number;
     readonly members: Target;
     readonly kind: string;
+    /** See `Configuration.founders` in the core. Gaios 0.5.0 and earlier ignore this field. */
+    readonly founders?: readonly Speaker[];
   };
   /** Ends a group: it accepts no more proposals, and its members drain it. */
   destroy: Ending;
@@ -95,7 +98,8 @@ const checks: Checks = {
     isCount(groupCount) && groupCount >= 1 && groupCount <= GROUP_IDX_MAX + 1
       ? undefined
       : `groupCount is an integer from 1 to ${GROUP_IDX_MAX + 1}`,
-  create: (command) => indexProblem(command) ?? gidProblem(command, 1) ?? kindProblem(command),
+  create: (command) =>
+    indexProblem(command) ?? gidProblem(command, 1) ?? kindProblem(command) ?? foundersProblem(command),
   destroy: (command) => endingProblem(command),
   drop: (command) => endingProblem(command),
   drained: (command) => endingProblem(command) ?? nodeProblem(command),
@@ -144,6 +148,15 @@ const kindsProblem = ({ kinds }: Readonly<Record<string, unknown>>): Problem => 
   }
   return kinds.map((kind: unknown) => kindProblem({ kind })).find((problem) => problem !== undefined);
 };
+
+const foundersProblem = ({ founders }: Readonly<Record<string, unknown>>): Problem =>
+  founders === undefined || areSpeakers(founders) ? undefined : 'founders is a list of nodes and their disks';
+
+export const areSpeakers = (speakers: unknown): speakers is readonly Speaker[] =>
+  Array.isArray(speakers) &&
+  speakers.every(
+    (each) => isRecord(each) && isNodeId(each['nodeId']) && typeof each['storageId'] === 'string',
+  );
 
 /** The list may be absent. */
 export const areGids = (gids: unknown): boolean =>

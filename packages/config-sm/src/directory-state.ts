@@ -4,8 +4,10 @@
  */
 
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
+import type { Speaker } from '@gaios/core';
 import {
   areGids,
+  areSpeakers,
   problemOf,
   type DirectoryCommand,
   type DirectoryCommandKind,
@@ -35,6 +37,10 @@ export interface GroupEntry {
   readonly drained?: readonly number[];
 }
 
+/** Whether the group was created, and has not reported its founding. Until then, `createGroup` does not succeed. */
+export const isUnfounded = ({ life, version }: Pick<GroupEntry, 'life' | 'version'>): boolean =>
+  life > 0 && version === 0;
+
 /** The kinds of groups for which a node has state machines, as last announced. */
 export interface Announcement {
   readonly nodeId: number;
@@ -45,6 +51,11 @@ export interface Announcement {
 export interface DirectoryState {
   readonly entries: ReadonlyMap<number, GroupEntry>;
   readonly announced: ReadonlyMap<number, Announcement>;
+  /**
+   * For groups that have not reported their founding yet: the disks that may found them. No command depends on these,
+   * and a node that has run Gaios 0.5.0 may lack them. So they are no part of the entries, which replicas compare.
+   */
+  readonly founders?: ReadonlyMap<number, readonly Speaker[]>;
 }
 
 /** The entries that a command has created or changed, or the reason why it had no effect. */
@@ -168,23 +179,38 @@ const refused = (code: ErrorCode, facts: Readonly<Record<string, unknown>> = {})
 
 const FORMAT = 1;
 
-export const encodeDirectory = ({ entries, announced }: DirectoryState): Uint8Array =>
+export const encodeDirectory = ({ entries, announced, founders = new Map() }: DirectoryState): Uint8Array =>
   toBytes({
     format: FORMAT,
     entries: [...entries.values()].toSorted((a, b) => a.groupIdx - b.groupIdx),
     announced: [...announced.values()].toSorted((a, b) => a.nodeId - b.nodeId),
+    ...(founders.size === 0 ? {} : { founders: [...founders].toSorted(([a], [b]) => a - b) }),
   });
+
+/** An encoded directory without `founders`. What is left is equal on all replicas. */
+export const comparableDirectory = (bytes: Uint8Array): Uint8Array => {
+  const { founders, ...rest } = fromBytes(bytes) ?? {};
+  return founders === undefined ? bytes : toBytes(rest);
+};
 
 /** @throws GaiosError STORAGE_DAMAGED if the bytes are not a directory */
 export const decodeDirectory = (bytes: Uint8Array): DirectoryState => {
-  const { format, entries, announced } = fromBytes(bytes) ?? {};
+  const { format, entries, announced, founders = [] } = fromBytes(bytes) ?? {};
   if (format !== FORMAT || !Array.isArray(entries) || !entries.every(isEntry)) throw damaged();
   const found = new Map(entries.map((entry) => [entry.groupIdx, entry]));
   if (found.size !== entries.length || !Array.isArray(announced) || !announced.every(isAnnouncement)) {
     throw damaged();
   }
-  return { entries: found, announced: new Map(announced.map((each) => [each.nodeId, each])) };
+  if (!Array.isArray(founders) || !founders.every(isFoundersRow)) throw damaged();
+  return {
+    entries: found,
+    announced: new Map(announced.map((each) => [each.nodeId, each])),
+    founders: new Map(founders),
+  };
 };
+
+const isFoundersRow = (row: unknown): row is [groupIdx: number, readonly Speaker[]] =>
+  Array.isArray(row) && isCount(row[0]) && areSpeakers(row[1]);
 
 const isAnnouncement = (value: unknown): value is Announcement =>
   isRecord(value) && problemOf({ ...value, op: 'announce' }) === undefined;

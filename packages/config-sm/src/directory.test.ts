@@ -3,7 +3,7 @@ import { DIRECTORY_SM_ID, type ExecuteContext } from '@gaios/sm-base';
 import { wanted } from '../test/support.ts';
 import { decodeCommand, encodeCommand, type DirectoryCommand } from './directory-commands.ts';
 import { errorOf, GroupDirectory } from './directory.ts';
-import type { GroupEntry } from './directory-state.ts';
+import { comparableDirectory, type GroupEntry } from './directory-state.ts';
 import type { Target } from './members.ts';
 
 const members: Target = [wanted(1), wanted(2), wanted(3, 'learner')];
@@ -43,6 +43,20 @@ describe('the directory of groups', () => {
       { groupIdx: 1, ...entry },
     ]);
     expect(told).toEqual(groups.entries);
+  });
+
+  test('keeps the founders of a group until it is founded, where an earlier Gaios need not agree', () => {
+    const founders = [{ nodeId: 1, storageId: 'one' }];
+    const { groups, run } = directory(found, create({ founders }));
+    const loaded = directory().groups;
+    loaded.loadState(groups.encodeState());
+    expect(loaded.founders(7)).toEqual(founders);
+    expect(comparableDirectory(groups.encodeState())).toEqual(
+      directory(found, create()).groups.encodeState(),
+    );
+    run({ op: 'update', groupIdx: 7, gid: 501, version: 1, members });
+    expect(groups.founders(7)).toBeUndefined();
+    expect(() => run(create({ founders: [1] }))).toThrow('founders is a list');
   });
 
   test('creates a group, drains it and destroys it', () => {

@@ -5,6 +5,7 @@
  */
 
 import { DIRECTORY_SM_ID, GaiosError, StateMachine, type ExecuteContext } from '@gaios/sm-base';
+import type { Speaker } from '@gaios/core';
 import { decodeCommand } from './directory-commands.ts';
 import {
   decodeDirectory,
@@ -36,6 +37,7 @@ export class GroupDirectory extends StateMachine<DirectoryResult> {
   readonly #options: DirectoryOptions;
   #entries = new Map<number, GroupEntry>();
   #announced = new Map<number, Announcement>();
+  #founders = new Map<number, readonly Speaker[]>();
   #started = false;
   /** The last reported entry of each index, as JSON. */
   readonly #told = new Map<number, string>();
@@ -66,6 +68,11 @@ export class GroupDirectory extends StateMachine<DirectoryResult> {
     return this.#announced.get(nodeId);
   }
 
+  /** The disks that may found a group; undefined: it is founded, or founding it takes all voters. */
+  founders(groupIdx: number): readonly Speaker[] | undefined {
+    return this.#founders.get(groupIdx);
+  }
+
   /** Whether the log that was on disk at the start is executed. */
   get hasStarted(): boolean {
     return this.#started;
@@ -78,7 +85,12 @@ export class GroupDirectory extends StateMachine<DirectoryResult> {
     const change = executeCommand({ entries: this.#entries, announced: this.#announced }, command);
     if (!change.done) return change;
     if (change.announced !== undefined) this.#announced.set(change.announced.nodeId, change.announced);
-    for (const entry of change.entries) this.#entries.set(entry.groupIdx, entry);
+    for (const entry of change.entries) {
+      this.#entries.set(entry.groupIdx, entry);
+      if (entry.version > 0 || entry.state === 'destroyed') this.#founders.delete(entry.groupIdx);
+    }
+    if (command.op === 'create' && command.founders !== undefined)
+      this.#founders.set(command.groupIdx, command.founders);
     if (this.#started) for (const entry of change.entries) this.#tell(entry);
     return change;
   }
@@ -95,7 +107,7 @@ export class GroupDirectory extends StateMachine<DirectoryResult> {
   }
 
   encodeState(): Uint8Array {
-    return encodeDirectory({ entries: this.#entries, announced: this.#announced });
+    return encodeDirectory({ entries: this.#entries, announced: this.#announced, founders: this.#founders });
   }
 
   /**
@@ -104,9 +116,10 @@ export class GroupDirectory extends StateMachine<DirectoryResult> {
    * @throws GaiosError STORAGE_DAMAGED
    */
   loadState(bytes: Uint8Array): void {
-    const { entries, announced } = decodeDirectory(bytes);
+    const { entries, announced, founders } = decodeDirectory(bytes);
     this.#entries = new Map(entries);
     this.#announced = new Map(announced);
+    this.#founders = new Map(founders);
     if (this.#started) for (const entry of this.entries) this.#tell(entry);
   }
 

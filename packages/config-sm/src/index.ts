@@ -24,7 +24,13 @@ export {
   type DirectoryCommandMap,
 } from './directory-commands.ts';
 export { errorOf, GroupDirectory, type DirectoryOptions, type DirectoryResult } from './directory.ts';
-export { decodeDirectory, encodeDirectory, type DirectoryState } from './directory-state.ts';
+export {
+  comparableDirectory,
+  decodeDirectory,
+  encodeDirectory,
+  isUnfounded,
+  type DirectoryState,
+} from './directory-state.ts';
 export type { Announcement, GroupEntry, GroupState } from './directory-state.ts';
 export {
   decideDuty,

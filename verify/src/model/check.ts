@@ -87,7 +87,7 @@ interface ConcludedDeed {
 
 interface Voter {
   readonly nodeId: number;
-  /** '' stands for any disk (instance 1). */
+  /** '' stands for any disk (instance 1, without a record of the disks). */
   readonly disk: string;
 }
 
@@ -119,15 +119,18 @@ export const deedsOf = (
 };
 
 const concludedDeed = ({ instanceId, value, configuration }: Concluded, valueOf: ValueOf): ConcludedDeed => {
-  const { members, outgoing } = configuration;
+  const { members, outgoing, founders } = configuration;
   const voters = (side: Configuration['members']): Voter[] =>
-    side.filter(({ role }) => role === 'voter').map(({ nodeId, storageId }) => ({ nodeId, disk: storageId }));
+    (founders ?? side.filter(({ role }) => role === 'voter')).map(({ nodeId, storageId }) => ({
+      nodeId,
+      disk: storageId,
+    }));
   return {
     instanceId,
     value: valueOf(value),
     configuration: textOfConfiguration(configuration),
     sides: outgoing === undefined ? [voters(members)] : [voters(members), voters(outgoing)],
-    needsAll: isInitial(configuration),
+    needsAll: isInitial(configuration) && founders === undefined,
   };
 };
 

@@ -69,9 +69,11 @@ class Turn {
     this.#core = core;
     this.#setup = setup;
     this.#node = node;
-    const { initialMembers } = optionsOf(setup, node.nodeId, node.boot, node.life);
+    const { initialMembers, founders } = optionsOf(setup, node.nodeId, node.boot, node.life);
     this.#configuration =
-      node.state?.configuration ?? storedConfiguration(node) ?? initialConfiguration(initialMembers);
+      node.state?.configuration ??
+      storedConfiguration(node) ??
+      initialConfiguration(initialMembers, 0, founders);
     if (node.state !== undefined) {
       const options = optionsOf(setup, node.nodeId, node.boot, node.life);
       this.#replica = new core.Replica(options, { stored: undefined, tail: [] }, node.state);

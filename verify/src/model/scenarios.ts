@@ -122,6 +122,8 @@ interface ChangeScenario {
   readonly duties?: number;
   readonly crashes?: number;
   readonly returning?: Returning;
+  /** The group is not founded yet, and its disks are on record. */
+  readonly record?: ModelSetup['record'];
   readonly script: readonly string[];
 }
 
@@ -256,6 +258,21 @@ const returnOne = {
     ...choosesWith(1, 2),
   ],
 } as const satisfies Partial<ChangeScenario>;
+
+const founding = {
+  voters: [1, 2, 3],
+  learners: [],
+  wishes: [],
+  campaigns: [
+    [1, 1],
+    [3, 1],
+  ],
+  instances: 1,
+  ballots: 2,
+  gone: [],
+  wipes: [[1, 1]],
+  script: restarts(1, 2, 3),
+} as const;
 
 const changes = {
   replace: {
@@ -448,6 +465,26 @@ const changes = {
     ...wipeJoint,
     ballots: 1,
   },
+  found: {
+    about: 'a majority founds a group from the disks on record; the first founder may lose its disk',
+    ...founding,
+    record: { unaware: [] },
+  },
+  'found-mixed': {
+    about: 'the same, but the rival lacks the record, and asks all voters with whatever disks they have',
+    ...founding,
+    record: { unaware: [3] },
+  },
+  'found-wiped': {
+    about: 'two voters have accepted the founding, and either may lose its disk, or both',
+    ...founding,
+    wipes: [
+      [1, 1],
+      [2, 1],
+    ],
+    record: { unaware: [] },
+    script: [...founding.script, ...leads(1, 2), 'deliver Accept 1>2'],
+  },
   return: {
     about: 'a node that has left deletes its replica at any moment, and the leader readmits and promotes it',
     ...returnOne,
@@ -526,7 +563,8 @@ export const changeScenario = (name: ChangeName, given: Partial<ModelBounds> = {
       talk: 'whole',
       windowInstances: 2,
       trails: false,
-      fresh: false,
+      fresh: scenario.record !== undefined,
+      record: scenario.record,
     },
     script: scenario.script,
   };

@@ -104,6 +104,11 @@ export interface ModelSetup {
   readonly trails: boolean;
   /** Disks start empty, and instance 1 has to be chosen first. Otherwise it is chosen, and every node knows it. */
   readonly fresh: boolean;
+  /**
+   * With `fresh`: the first disks of the voters are on record, so a majority founds the group. The nodes in `unaware`
+   * lack the record, as those of an earlier version do.
+   */
+  readonly record?: { readonly unaware: readonly number[] } | undefined;
 }
 
 export const GID = 7;
@@ -158,6 +163,10 @@ export const optionsOf = (setup: ModelSetup, nodeId: number, boot: number, life:
   groupIdx: 0,
   self: { nodeId, storageId: storageIdOf(nodeId, life), boot },
   initialMembers: initialMembers(setup),
+  founders:
+    setup.record?.unaware.includes(nodeId) === false
+      ? setup.voters.map((voter) => ({ nodeId: voter, storageId: storageIdOf(voter) }))
+      : undefined,
   gidProposal: GID,
   tuning: tuningOf(setup),
   drainBeforePropose: false,

@@ -224,7 +224,7 @@ export const quorumBugs = {
     change: [
       {
         file: core('protocol/quorum'),
-        find: 'return isVoter && (isInitial(configuration) || member.storageId === speaker.storageId);',
+        find: 'return isVoter && (isInitial(configuration) ? isFounder : member.storageId === speaker.storageId);',
         replace: 'return isVoter;',
       },
       {
@@ -263,5 +263,22 @@ export const quorumBugs = {
       },
     ],
     detectors: [simulator],
+  },
+  'founded-by-any-disk': {
+    rule: 'bootstrap',
+    does: 'a majority founds a group with disks that are not on record',
+    change: [
+      {
+        file: core('protocol/quorum'),
+        find: '(isInitial(configuration) ? isFounder :',
+        replace: '(isInitial(configuration) ? true :',
+      },
+      {
+        file: core('proposer/pipeline'),
+        find: 'foundingStorage(configuration, nodeId) ?? proposer.promises.get(nodeId)?.storageId',
+        replace: 'proposer.promises.get(nodeId)?.storageId ?? foundingStorage(configuration, nodeId)',
+      },
+    ],
+    detectors: [{ by: 'model', scenario: 'found-wiped' }],
   },
 } as const satisfies Readonly<Record<string, PlantedBug>>;

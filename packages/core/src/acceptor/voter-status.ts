@@ -1,6 +1,6 @@
 /** Whether this replica's vote counts, and whether it answers requests for votes (rule 7). */
 
-import { boundStorage, isInitial, memberOf, hasReached } from '../protocol/configuration.ts';
+import { boundStorage, isInitial, isOnRecord, memberOf, hasReached } from '../protocol/configuration.ts';
 import type { Speaker } from '../protocol/messages.ts';
 import type { EffectBuffer } from '../state/effect-buffer.ts';
 import { mayVote } from '../protocol/quorum.ts';
@@ -53,9 +53,13 @@ export class VoterStatus {
     );
   }
 
-  /** Whether the group has a log, of which this disk holds nothing. */
+  /**
+   * Whether the group has a log, of which this disk holds nothing, and it may replace a disk that has voted. A disk on
+   * record replaces none, and its vote may be needed to finish the founding.
+   */
   get isEmptyInGroup(): boolean {
-    return isInitial(this.#state.configuration) && this.#state.heardGid !== 0;
+    const { configuration, heardGid } = this.#state;
+    return isInitial(configuration) && heardGid !== 0 && !isOnRecord(configuration, this.#self);
   }
 
   /**

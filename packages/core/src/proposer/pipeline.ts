@@ -11,6 +11,7 @@ import {
   SYSTEM_SM_ID_CORE,
   configurationAfter,
   encodeChange,
+  foundingStorage,
   isInitial,
   memberOf,
   type Configuration,
@@ -261,15 +262,17 @@ export class Pipeline {
   }
 
   /**
-   * Instance 1: the group's identity, and the disks of all initial voters, which have all promised. Learners are bound
-   * if their disk has been seen.
+   * Instance 1: the group's identity, and the disks of the initial voters: those on record, or else those that have
+   * promised. Learners are bound if their disk has been seen.
    */
   #bootstrapValue(configuration: Configuration): Batched | undefined {
     const timeMs = this.stamp();
     if (timeMs === undefined) return undefined;
     const { proposer, disks } = this.#state;
     const diskOf = ({ nodeId, role }: Member): string =>
-      (role === 'voter' ? proposer.promises.get(nodeId)?.storageId : disks.get(nodeId)) ?? '';
+      (role === 'voter'
+        ? (foundingStorage(configuration, nodeId) ?? proposer.promises.get(nodeId)?.storageId)
+        : disks.get(nodeId)) ?? '';
     const members = configuration.members.map((member) => ({ ...member, storageId: diskOf(member) }));
     const { self, gidProposal: gid, initialGroups } = this.#options;
     const { nodeId, storageId, boot } = self;

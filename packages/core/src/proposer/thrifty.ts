@@ -11,7 +11,7 @@
  */
 
 import { appended, NONE } from '../util/lists.ts';
-import { votersOf } from '../protocol/configuration.ts';
+import { isInitial, votersOf } from '../protocol/configuration.ts';
 import type { InstanceValue } from '../protocol/messages.ts';
 import { mayVote, quorumSystem } from '../protocol/quorum.ts';
 import type { ReplicaOptions } from '../protocol/replica-api.ts';
@@ -57,7 +57,7 @@ export class Thrifty {
   /**
    * Recomputes which voters are deferred, because the configuration, the live nodes or the ranks have changed. The
    * leader itself is always needed, since it executes only what is on its own disk. If the live voters are no quorum,
-   * or are all needed for one, as when a group is founded, nobody is deferred.
+   * or are all needed for one, nobody is deferred. Nor is anybody while the group is founded.
    */
   regroup(): void {
     const { configuration, alive, disks, proposer } = this.#state;
@@ -68,7 +68,7 @@ export class Thrifty {
       mayVote(configuration, { nodeId, storageId: disks.get(nodeId) ?? '' });
     const quorums = quorumSystem(configuration);
     const needed = new Set([self.nodeId, ...live.filter(counts)]);
-    const isServed = quorums.isQuorum(needed);
+    const isServed = !isInitial(configuration) && quorums.isQuorum(needed);
     // Beginning with the last in rank, leave out every voter without whom the others are still a quorum.
     for (const nodeId of live.toSorted((a, b) => this.#rank(b) - this.#rank(a))) {
       if (needed.delete(nodeId) && !quorums.isQuorum(needed)) needed.add(nodeId);

@@ -6,6 +6,7 @@
 
 import type { Proposal } from '@gaios/sm-base';
 import type { Ballot } from './ballot.ts';
+import type { Speaker } from './messages.ts';
 import { once } from '../util/once.ts';
 
 /**
@@ -37,6 +38,11 @@ export interface Configuration {
    * 0. Absent: only group 0 was. A node that is a member of none of the others would not know of them.
    */
   readonly initialGroups?: number;
+  /**
+   * Only before instance 1, and only in a group that was created at run time: the disks of the voters, as group 0 had
+   * them on record then. A majority of the voters founds the group, with these disks. Absent: it takes all voters.
+   */
+  readonly founders?: readonly Speaker[];
   /** The instance that made this configuration; 0 for the initial one. */
   readonly version: number;
   readonly members: readonly Member[];
@@ -110,9 +116,14 @@ export interface ConfigurationChange {
   readonly repair?: Repair;
 }
 
-export const initialConfiguration = (members: readonly Member[], life = 0): Configuration => ({
+export const initialConfiguration = (
+  members: readonly Member[],
+  life = 0,
+  founders?: readonly Speaker[],
+): Configuration => ({
   gid: 0,
   ...(life === 0 ? {} : { life }),
+  ...(founders === undefined ? {} : { founders }),
   version: 0,
   members: shared(members.map((member) => ({ ...member, storageId: '' }))),
 });
@@ -131,6 +142,14 @@ const memberAmong = (members: readonly Member[], nodeId: number): Member | undef
 /** The disk that is bound to a node; '' if none is. */
 export const boundStorage = (configuration: Configuration, nodeId: number): string =>
   memberOf(configuration, nodeId)?.storageId ?? '';
+
+/** The disk with which a node may found the group; '': none; undefined: any, since no disks are on record. */
+export const foundingStorage = ({ founders }: Configuration, nodeId: number): string | undefined =>
+  founders && (founders.find((founder) => founder.nodeId === nodeId)?.storageId ?? '');
+
+/** Whether the disk is one of the `founders`. */
+export const isOnRecord = (configuration: Configuration, { nodeId, storageId }: Speaker): boolean =>
+  storageId !== '' && foundingStorage(configuration, nodeId) === storageId;
 
 const voterIds = (members: readonly Member[]): number[] =>
   members.filter((member) => member.role === 'voter').map((member) => member.nodeId);

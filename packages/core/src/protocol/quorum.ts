@@ -1,10 +1,10 @@
 /**
  * Which sets of voters are a quorum of a configuration: a majority or, if the configuration is joint, a majority of
- * both sides. Instance 1 needs all initial voters. With fewer, a node with a wiped disk and one that lags could found a
- * second history of the group.
+ * both sides. Instance 1 needs all initial voters, unless their disks are on record (`Configuration.founders`).
+ * Otherwise a node with a wiped disk and one that lags could found a second history of the group.
  */
 
-import { isInitial, memberOf, type Configuration, type Member } from './configuration.ts';
+import { isInitial, isOnRecord, memberOf, type Configuration, type Member } from './configuration.ts';
 import type { Speaker } from './messages.ts';
 import { once } from '../util/once.ts';
 
@@ -41,7 +41,8 @@ const majorityOf = once((members: readonly Member[]): QuorumSystem => ({
 }));
 
 const jointOrInitial = once((configuration: Configuration): QuorumSystem => {
-  const { members, outgoing = [] } = configuration;
+  const { members, outgoing = [], founders } = configuration;
+  if (founders !== undefined) return majorityOf(members);
   if (isInitial(configuration)) return { isQuorum: (votes) => unanimous(members, votes) };
   return { isQuorum: (votes) => majority(members, votes) && majority(outgoing, votes) };
 });
@@ -53,7 +54,7 @@ export const quorumSystem = (configuration: Configuration): QuorumSystem =>
 
 /**
  * Whether a vote of this speaker counts: it must come from a voter, and from the disk that is bound to that voter (rule
- * 7). Before instance 1 no disk is bound; instance 1 binds the disks that have promised.
+ * 7). Before instance 1 no disk is bound. Then the disk on record counts, or any disk if there is no record.
  */
 export const mayVote = (configuration: Configuration, speaker: Speaker): boolean => {
   const member = memberOf(configuration, speaker.nodeId);
@@ -61,5 +62,6 @@ export const mayVote = (configuration: Configuration, speaker: Speaker): boolean
   const isVoter =
     member.role === 'voter' ||
     (configuration.outgoing?.some((old) => old.nodeId === speaker.nodeId && old.role === 'voter') ?? false);
-  return isVoter && (isInitial(configuration) || member.storageId === speaker.storageId);
+  const isFounder = configuration.founders === undefined || isOnRecord(configuration, speaker);
+  return isVoter && (isInitial(configuration) ? isFounder : member.storageId === speaker.storageId);
 };

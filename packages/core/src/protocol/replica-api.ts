@@ -56,6 +56,8 @@ export interface ReplicaOptions {
   readonly initialMembers: readonly Member[];
   /** See `Configuration.life`. */
   readonly life?: number;
+  /** See `Configuration.founders`. */
+  readonly founders?: readonly Speaker[] | undefined;
   /** The gid of the group if this node proposes instance 1: random, 1 … 2^53-1. */
   readonly gidProposal: number;
   /** See `Configuration.initialGroups`; used if this node proposes instance 1. */

@@ -413,7 +413,10 @@ const storedConfiguration = (options: ReplicaOptions, stored: StoredReplica): Co
   const bytes = stored.stored?.meta.configuration;
   const concluded = bytes === undefined || bytes.length === 0 ? undefined : decodeConcluded(bytes);
   return (
-    concluded ?? { configuration: initialConfiguration(options.initialMembers, options.life), ballot: 0 }
+    concluded ?? {
+      configuration: initialConfiguration(options.initialMembers, options.life, options.founders),
+      ballot: 0,
+    }
   );
 };
 

@@ -13,7 +13,9 @@ import {
   type Target,
   type TargetMember,
 } from '@gaios/config-sm';
+import { boundStorage, type Speaker } from '@gaios/core';
 import type { CallOptions, NewGroup } from '../api/types.ts';
+import { destroyAdvice } from '../util/advice.ts';
 import type { Due } from '../util/deadlines.ts';
 import type { DirectoryContext } from './context.ts';
 import type { GroupReconciler } from './reconciler.ts';
@@ -78,7 +80,11 @@ export class DirectoryCalls {
       const facts = { groupIdx, groups: there, groupsMax: this.#context.options.tuning.groupsMax };
       throw new GaiosError('GROUP_LIMIT', undefined, { facts });
     }
-    const result = await this.#context.group0.propose(command, this.#left(untilMs, options));
+    const founders = this.#foundersAmong(members);
+    const result = await this.#context.group0.propose(
+      { ...command, ...(founders && { founders }) },
+      this.#left(untilMs, options),
+    );
     const refused = errorOf(result);
     if (refused !== undefined || !result.done) throw refused ?? new GaiosError('NOT_EXECUTED');
     const life = result.entries[0]?.life ?? 0;
@@ -172,7 +178,7 @@ export class DirectoryCalls {
       return entry?.life !== life || entry.version > 0 || entry.state === 'destroyed';
     };
     const toError = (code: ErrorCode, cause?: unknown): GaiosError => {
-      const detail = 'the group was created, and will be founded as soon as all of its voters are up';
+      const detail = `the group was created, but it is not founded yet, since it lacks voters. ${destroyAdvice(groupIdx)}`;
       const facts = { groupIdx, gid, waitsFor: waitsFor() };
       return new GaiosError(code, code === 'TIMEOUT' ? detail : undefined, {
         facts,
@@ -214,6 +220,23 @@ export class DirectoryCalls {
       const facts = { groupIdx, nodeId, address: member.address, known: address };
       throw new GaiosError('INVALID_ARGUMENT', `node ${nodeId} has another address in group 0`, { facts });
     });
+  }
+
+  /**
+   * The disks that group 0 has bound to these voters, so that a majority can found the group. Undefined if that would
+   * take every one of these disks anyway. Then it is better to take all voters, which may bring other disks.
+   */
+  #foundersAmong(members: Target): Speaker[] | undefined {
+    const { table, liveness } = this.#context;
+    const zero = table.at(0)?.view.configuration;
+    if (zero === undefined) return undefined;
+    const voters = members.filter(({ role }) => role === 'voter');
+    const founders = voters.flatMap(({ nodeId }) => {
+      const storageId = boundStorage(zero, nodeId);
+      const isLost = (liveness.speaker(nodeId)?.storageId ?? storageId) !== storageId;
+      return storageId === '' || isLost ? [] : { nodeId, storageId };
+    });
+    return voters.length > 2 && founders.length * 2 > voters.length ? founders : undefined;
   }
 
   #isUp(nodeId: number): boolean {

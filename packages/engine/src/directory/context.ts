@@ -11,7 +11,7 @@ import type { GroupBootstrap } from '../recovery/bootstrap.ts';
 import type { Group0 } from './group0.ts';
 
 export interface DirectoryContext extends NodeContext {
-  readonly liveness: Pick<PeerLiveness, 'isUp'>;
+  readonly liveness: Pick<PeerLiveness, 'isUp' | 'speaker'>;
   readonly table: GroupTable;
   readonly directory: GroupDirectory;
   readonly group0: Group0;

@@ -38,7 +38,7 @@ export interface GroupReconcilerParts {
   readonly stored: ReadonlyMap<number, StoredReplica>;
   readonly table: GroupTable;
   readonly telemetry: Telemetry;
-  readonly directory: Pick<GroupDirectory, 'get' | 'entries'>;
+  readonly directory: Pick<GroupDirectory, 'get' | 'entries' | 'founders'>;
   readonly host: GroupHost;
   /** Calls `barrierPassed` when this node's copy of the directory is certain to be current. */
   readonly awaitBarrier: (groupIdx: number) => void;
@@ -252,7 +252,8 @@ export class GroupReconciler {
       return this.#startInitial(groupIdx);
     if (isOut || (isByOptions && (this.#hasBegun || groupIdx >= this.#parts.groupCount))) return;
     if (disk === undefined && !directoryIsCurrent) return this.#parts.awaitBarrier(groupIdx);
-    this.#start(groupIdx, bootstrapOf(entry, this.#parts.nodeId), entry.state === 'draining');
+    const bootstrap = bootstrapOf(entry, this.#parts.nodeId, this.#parts.directory.founders(groupIdx));
+    this.#start(groupIdx, bootstrap, entry.state === 'draining');
   }
 
   #startInitial(groupIdx: number): void {

@@ -12,7 +12,7 @@
  */
 
 import { votersOf } from '@gaios/core';
-import { toTarget, type DirectoryCommand, type GroupEntry } from '@gaios/config-sm';
+import { isUnfounded, toTarget, type DirectoryCommand, type GroupEntry } from '@gaios/config-sm';
 import type { Due } from '../util/deadlines.ts';
 import type { Group } from '../group/group.ts';
 import { foundedCount } from '../recovery/bootstrap.ts';
@@ -21,6 +21,10 @@ import type { GroupReconciler } from './reconciler.ts';
 
 /** Most proposals under way at once. Group 0 has other work, too. */
 const AT_ONCE = 256;
+/** How long the report of a founding waits for voters that are up and do not run the group yet, in election timeouts. */
+const FOUNDING_PATIENCE = 3;
+/** How often per heartbeat interval a founding is checked at first. A caller of `createGroup` waits for it. */
+const FOUNDING_CHECKS = 20;
 /** Stands for the node itself in the list of groups to check. */
 const SELF = -1;
 
@@ -35,6 +39,8 @@ export class DirectoryReports implements Due {
   readonly #underWay = new Set<number>();
   /** When this node first saw that a group is being destroyed. */
   readonly #drainingSinceMs = new Map<number, number>();
+  /** When this node first saw that a group is founded, until the directory has heard of it. */
+  readonly #foundedSinceMs = new Map<number, number>();
   #stopped = false;
 
   /** `ticked` is called after each check, to report progress to waiting calls. */
@@ -74,6 +80,7 @@ export class DirectoryReports implements Due {
   }
 
   onDue(nowMs: number): void {
+    const { heartbeatIntervalMs } = this.#context.options.tuning;
     for (const groupIdx of this.#pending) {
       if (this.#underWay.size >= AT_ONCE) break;
       if (this.#underWay.has(groupIdx)) continue;
@@ -82,8 +89,11 @@ export class DirectoryReports implements Due {
       else if (said !== 'later' && this.#context.group0.mayPropose) this.#say(groupIdx, said);
     }
     this.#ticked();
-    if (this.#pending.size > 0)
-      this.#context.deadlines.set(this, nowMs + this.#context.options.tuning.heartbeatIntervalMs);
+    if (this.#pending.size === 0) return;
+    const isSoon = [...this.#foundedSinceMs.values()].some(
+      (sinceMs) => nowMs < sinceMs + heartbeatIntervalMs,
+    );
+    this.#context.deadlines.set(this, nowMs + heartbeatIntervalMs / (isSoon ? FOUNDING_CHECKS : 1));
   }
 
   #say(groupIdx: number, command: DirectoryCommand): void {
@@ -108,14 +118,36 @@ export class DirectoryReports implements Due {
     if (this.#context.directory.get(0) === undefined) return this.#founding(groupIdx);
     if (groupIdx === SELF) return this.#announcement();
     const entry = this.#context.directory.get(groupIdx);
+    if (entry?.state !== 'live' || !isUnfounded(entry)) this.#foundedSinceMs.delete(groupIdx);
     if (entry?.state === 'draining') return this.#draining(entry, nowMs);
     this.#drainingSinceMs.delete(groupIdx);
     if (entry?.state !== 'live') return 'nothing';
     const group = this.#context.table.at(groupIdx);
     const speaks = group !== undefined && (group.leads || this.#isMute(group.view.leader));
     const told = speaks && group.bootstrap.life === entry.life ? update(group, entry) : 'nothing';
+    if (!isUnfounded(entry)) return told;
     // Keep checking a group that is not founded yet: callers of `createGroup` are told which voters it waits for.
-    return told === 'nothing' && entry.life > 0 && entry.version === 0 ? 'later' : told;
+    return told !== 'nothing' && group !== undefined && this.#hasBegun(group, nowMs) ? told : 'later';
+  }
+
+  /**
+   * Whether the founding of a group may be reported. From then on, a voter without the log waits to learn it. So a quorum
+   * must know that instance 1 is chosen, which it does once it has voted on instance 2. And the caller of `createGroup`
+   * may then turn to any voter that is up, so the report waits a while for those.
+   */
+  #hasBegun({ groupIdx, view, membership }: Group, nowMs: number): boolean {
+    const { liveness, nodeId: self, options } = this.#context;
+    const sinceMs = this.#foundedSinceMs.get(groupIdx) ?? nowMs;
+    this.#foundedSinceMs.set(groupIdx, sinceMs);
+    if (view.chosenUpTo < 2) return false;
+    const isAwaited = (nodeId: number): boolean =>
+      nodeId !== self &&
+      liveness.isUp(nodeId) &&
+      (membership.answerOf(nodeId, -Infinity)?.chosenUpTo ?? 0) === 0;
+    if (nowMs >= sinceMs + FOUNDING_PATIENCE * options.tuning.electionTimeoutMs) return true;
+    if (!votersOf(view.configuration).some(isAwaited)) return true;
+    membership.askHowFar();
+    return false;
   }
 
   /**
@@ -176,8 +208,11 @@ const update = (group: Group, entry: GroupEntry): DirectoryCommand | 'nothing' |
   const isRepaired = formerGids.includes(entry.gid);
   if (!isRepaired && version <= entry.version) return 'nothing';
   const members = toTarget(group.members);
-  const isFounding = entry.version === 0 && entry.life > 0;
-  if (!isFounding && !isRepaired && JSON.stringify(members) === JSON.stringify(toTarget(entry.members)))
+  if (
+    !isUnfounded(entry) &&
+    !isRepaired &&
+    JSON.stringify(members) === JSON.stringify(toTarget(entry.members))
+  )
     return 'nothing';
   const isLeaving = entry.members.some((old) => !members.some((member) => member.nodeId === old.nodeId));
   // A removed node stops its replica when it executes this command. By then, a quorum must be able to do without it.

@@ -6,9 +6,9 @@
  * configuration, so replicas can compare the bytes.
  */
 
-import { GaiosError, NO_BYTES } from '@gaios/sm-base';
+import { DIRECTORY_SM_ID, GaiosError, NO_BYTES } from '@gaios/sm-base';
 import type { CheckpointBase } from '@gaios/core';
-import { decodeMembership, encodeMembership } from '@gaios/config-sm';
+import { comparableDirectory, decodeMembership, encodeMembership } from '@gaios/config-sm';
 import {
   decodeFrameworkState,
   frameworkPieces,
@@ -69,13 +69,18 @@ export const freezeFramework = (
 
 /**
  * The encoded state in pieces, without the results of clients' requests. A replica whose machine was ahead of its log
- * does not know these results any more. Everything else is equal on all replicas at the same instance.
+ * does not know these results any more. The founders of new groups are left out, too (`DirectoryState.founders`).
+ * Everything else is equal on all replicas at the same instance.
  */
-export const comparablePieces = (state: FrameworkState): Generator<Uint8Array, void> =>
-  frameworkPieces(state, ({ results, ...row }) => ({
+export const comparablePieces = (state: FrameworkState): Generator<Uint8Array, void> => {
+  const machines = state.machines.map((each) =>
+    each.smId === DIRECTORY_SM_ID ? { ...each, state: comparableDirectory(each.state) } : each,
+  );
+  return frameworkPieces({ ...state, machines }, ({ results, ...row }) => ({
     ...row,
     results: results.map((each) => ({ ...each, result: undefined })),
   }));
+};
 
 /**
  * Replaces the present state. First checks that the bytes belong to a checkpoint of `base`; if not, nothing is changed.

@@ -48,6 +48,7 @@ export const replicaOptions = (group: ReplicatedGroup, shared: GroupShared): Rep
     self,
     initialMembers: bootstrap.members,
     life: bootstrap.life,
+    founders: bootstrap.founders,
     gidProposal: bootstrap.gid || Math.max(1, random.nextInteger()),
     ...(bootstrap.initialGroups === undefined ? {} : { initialGroups: bootstrap.initialGroups }),
     tuning,

@@ -1,6 +1,13 @@
 /** What a group starts with: the options for an initial group, or the group's entry in the directory of groups. */
 
-import { decodeConcluded, isInitial, type Configuration, type Member, type StoredReplica } from '@gaios/core';
+import {
+  decodeConcluded,
+  isInitial,
+  type Configuration,
+  type Member,
+  type Speaker,
+  type StoredReplica,
+} from '@gaios/core';
 import type { GroupEntry } from '@gaios/config-sm';
 import type { CheckedOptions } from '../api/options.ts';
 
@@ -14,6 +21,8 @@ export interface GroupBootstrap {
   readonly kind: string;
   /** Only for group 0: how many groups are founded with it. */
   readonly initialGroups?: number;
+  /** The disks of which a majority founds the group. Absent: it takes all voters, or the group is founded. */
+  readonly founders?: readonly Speaker[];
 }
 
 /**
@@ -23,6 +32,7 @@ export interface GroupBootstrap {
 export const bootstrapOf = (
   { members, gid, life, kind, version }: GroupEntry,
   nodeId: number,
+  founders?: readonly Speaker[],
 ): GroupBootstrap => ({
   members: members.map((member) => ({
     ...member,
@@ -32,6 +42,7 @@ export const bootstrapOf = (
   gid,
   life,
   kind,
+  ...(founders && { founders }),
 });
 
 /** What the disk holds of a group. */

@@ -120,19 +120,20 @@ describe('a group that is created', () => {
     expect(infoAt(cluster.node(3))).toMatchObject({ gid, version: 1 });
   });
 
-  test('waits for a voter that is down, and is founded when the voter comes', async () => {
+  test('waits for a voter that it needs for a majority, and is founded when the voter comes', async () => {
     await start();
     cluster.crash(3);
+    const pair = group({ members: [2, 3] });
     await cluster.until('its absence is noticed', () => !isUp(1, 3));
     const progress: (readonly number[])[] = [];
     cluster.node(1).on('groupProgress', ({ waitsFor }) => progress.push(waitsFor));
-    const error = await refusedWith(cluster.node(1).createGroup(group(), { timeoutMs: 3_000 }), 'TIMEOUT');
+    const error = await refusedWith(cluster.node(1).createGroup(pair, { timeoutMs: 3_000 }), 'TIMEOUT');
     expect(error).toMatchObject({ outcome: 'unknown', facts: { groupIdx: 5, waitsFor: [3] } });
     expect(progress).toEqual([[3]]);
     expect(infoAt(cluster.node(2))).toMatchObject({ state: 'live', version: 0 });
     await refusedWith(cluster.node(2).createGroup(group()), 'GROUP_EXISTS');
     await cluster.complete(cluster.boot(3));
-    await cluster.until('the group is founded', () => [1, 2, 3].every((id) => runsAt(id)));
+    await cluster.until('the group is founded', () => [2, 3].every((id) => runsAt(id)));
     await propose(cluster.node(3), 'a');
     await cluster.until('all know', () => cluster.nodes.every((node) => infoAt(node)?.version === 1));
   });
@@ -141,7 +142,7 @@ describe('a group that is created', () => {
     await start();
     cluster.crash(3);
     const created = refusedWith(
-      cluster.node(1).createGroup(group(), { timeoutMs: 20_000 }),
+      cluster.node(1).createGroup(group({ members: [1, 3] }), { timeoutMs: 20_000 }),
       'GROUP_DESTROYED',
     );
     await cluster.until('the group exists at node 1', () => statusAt(cluster.node(1)) !== undefined);
@@ -351,7 +352,7 @@ describe('a group that is destroyed', () => {
     await cluster.advance(2_000);
     await cluster.complete(cluster.boot(3));
     await cluster.complete(creating);
-    await cluster.until('the group runs on node 3', () => runsAt(3));
+    await cluster.until('the group runs on node 3', () => infoAt(cluster.node(3))?.life === 2 && runsAt(3));
     await propose(cluster.node(3), 'new');
     await cluster.waitForConvergence();
     expect(asked).toEqual(['0  0', '5 count 1', '5 pair 2']);
@@ -370,7 +371,7 @@ describe('a group that is destroyed', () => {
     await cluster.advance(2_000);
     await cluster.complete(cluster.boot(3));
     await cluster.complete(creating);
-    await cluster.until('the group runs on node 3', () => runsAt(3));
+    await cluster.until('the group runs on node 3', () => infoAt(cluster.node(3))?.life === 2 && runsAt(3));
     const { members } = await cluster.complete(cluster.node(1).addMember(5, 4, cluster.addressOf(4)));
     expect(members.map(({ nodeId }) => nodeId)).toEqual([1, 2, 3, 4]);
   });
@@ -431,13 +432,13 @@ describe('an invalid group', () => {
     await create({ groupIdx: 6, kind: 'other', members: [1, 3] });
   });
 
-  test('whose machines cannot be made on a node is reported as stopped there, and waits for that node', async () => {
+  test('whose machines cannot be made on a node is reported as stopped there, and founded by the others', async () => {
     await start({
       stateMachines: (groupIdx, nodeId, kind, life) =>
         machinesOf(groupIdx, nodeId, nodeId === 3 && kind === 'count' ? 'broken' : kind, life),
     });
-    const call = cluster.node(1).createGroup(group(), { timeoutMs: 2_000 });
-    expect((await refusedWith(call, 'TIMEOUT')).outcome).toBe('unknown');
+    await create();
+    await propose(cluster.node(1), 'a');
     const error = await refusedWith(cluster.node(3).propose(5, text('a'), COUNTER), 'GROUP_STOPPED');
     expect(error).toMatchObject({ facts: { groupIdx: 5, kind: 'count' }, outcome: 'not-executed' });
     await cluster.complete(cluster.node(3).destroyGroup(5));
@@ -459,7 +460,7 @@ test('a group has a leader even if masterPriority throws for it', async () => {
 test('a node that closes ends waiting calls of createGroup', async () => {
   await start();
   cluster.crash(3);
-  const call = cluster.node(1).createGroup(group(), { timeoutMs: 30_000 });
+  const call = cluster.node(1).createGroup(group({ members: [1, 3] }), { timeoutMs: 30_000 });
   const ended = refusedWith(call, 'CLOSED');
   await cluster.advance(1_000);
   await cluster.stop(1);
