@@ -27,7 +27,7 @@ export const registerUpgrade: Register = (family, io) => {
       '--confirm',
       'accept a release that may not understand the state, such as one from before a migration',
     )
-    .option('--without <ids>', 'do not let a release wait for these nodes, which are down', (text: string) =>
+    .option('--without <ids>', 'do not wait for these nodes, which are down', (text: string) =>
       text.split(',').map(nodeId),
     )
     .option('--group <index>', 'only this group; not for a release', parseGroup)
@@ -47,6 +47,8 @@ interface Step {
   readonly groupIdx: number;
   readonly clients: readonly AdminClient[];
   readonly hasNewRules?: boolean;
+  /** For a class: the nodes not to wait for. */
+  readonly without?: readonly number[];
   /** What the operator has decided about a release. An earlier Gaios refuses these fields. */
   readonly decision?: Pick<UpgradeFlags, 'confirm' | 'without'>;
 }
@@ -60,8 +62,8 @@ const upgrade = async (wanted: string | undefined, flags: UpgradeFlags, io: CliI
   const chosen = await choose(wanted, flags, io);
   checkAllKnown(chosen);
   // The first upgrade closes the way back, so none begins unless all can.
-  for (const machine of chosen.machines) checkDeployed(machine);
-  const ofClasses = classSteps(chosen);
+  for (const machine of chosen.machines) checkDeployed(machine, flags);
+  const ofClasses = classSteps(chosen, flags);
   const ofRelease = releaseSteps(chosen, flags);
   // A class with `previous` has to be in force before the first release, and that may be done group by group.
   if (flags.group !== undefined && ofRelease.length > 0 && ofClasses.length === 0)
@@ -72,10 +74,10 @@ const upgrade = async (wanted: string | undefined, flags: UpgradeFlags, io: CliI
   if (results.some((each) => 'error' in each)) throw new CliError('', { exit: 'told' });
 };
 
-const checkDeployed = (machine: MachineSummary): void => {
+const checkDeployed = (machine: MachineSummary, { without = [] }: UpgradeFlags): void => {
   const { name, upgrades, rulesUpgrade } = machine;
   const check = (nodeIds: readonly number[], why: string): void => {
-    if (nodeIds.length > 0)
+    if (nodeIds.some((each) => !without.includes(each)))
       throw new CliError(`nothing was changed. ${name}: ${why}`, {
         code: 'NOT_DEPLOYED',
         facts: { nodeIds },
@@ -89,8 +91,8 @@ const checkDeployed = (machine: MachineSummary): void => {
 const take = async (steps: readonly Step[], flags: UpgradeFlags, io: CliIo): Promise<Upgraded[]> => {
   const options = { signal: io.signal, timeoutMs: flags.timeout };
   const results: Upgraded[] = [];
-  for (const { clients, hasNewRules, decision, ...at } of steps) {
-    const fields = { machine: at.smId, group: at.groupIdx, timeoutMs: flags.timeout, ...decision };
+  for (const { clients, hasNewRules, without, decision, ...at } of steps) {
+    const fields = { machine: at.smId, group: at.groupIdx, timeoutMs: flags.timeout, without, ...decision };
     const what = `${printable(at.machine)} in group ${at.groupIdx} (${results.length + 1} of ${steps.length})`;
     let seconds = 0;
     const report = (): void => io.err(`Upgrading ${what}: ${(seconds += PROGRESS_S)} s so far.\n`);
@@ -110,7 +112,7 @@ const take = async (steps: readonly Step[], flags: UpgradeFlags, io: CliIo): Pro
   return results;
 };
 
-const classSteps = (chosen: Chosen): Step[] =>
+const classSteps = (chosen: Chosen, { without }: UpgradeFlags): Step[] =>
   chosen.machines.flatMap((summary) =>
     groupsToUpgrade(summary, chosen).map((groupIdx) => ({
       machine: summary.name,
@@ -118,6 +120,7 @@ const classSteps = (chosen: Chosen): Step[] =>
       groupIdx,
       clients: clientsFor(chosen.cluster, summary.smId, groupIdx),
       hasNewRules: summary.rulesUpgrade?.groups.includes(groupIdx) === true,
+      ...(without && { without }),
     })),
   );
 

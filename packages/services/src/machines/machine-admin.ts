@@ -13,7 +13,7 @@ export interface MachineAdmin {
    *
    * A release becomes the target of the whole cluster, so all its machines follow in all groups. `confirm` accepts a release
    * that may not understand the state, such as one from before a migration. `without` names nodes that are down, and that
-   * the release is not to wait for.
+   * the upgrade is not to wait for.
    */
   upgrade(
     options?: MachineCallOptions & {

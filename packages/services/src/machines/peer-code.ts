@@ -14,6 +14,12 @@ interface Router {
 /** By node. Undefined: it is down, or has not answered. */
 export type Survey = ReadonlyMap<number, Code | undefined>;
 
+interface Seen {
+  code: Code | undefined;
+  /** The peer was asked since it last came up. */
+  isCurrent: boolean;
+}
+
 const ANSWER_MS = 1_000;
 /** That of Gaios 0.2.0, and of a node without the machine. */
 const NO_CODE: Code = { entryFormat: 1, holdsUpgrades: false, versions: [] };
@@ -24,6 +30,8 @@ export class PeerCode {
   readonly #router: Router;
   /** The peers that were found to read format 2 of entries, since they last came up. */
   readonly #readers = new Set<number>();
+  /** By peer and smId: what `meet` has found. */
+  readonly #seen = new Map<number, Map<number, Seen>>();
 
   constructor(context: MachinesContext, router: Router) {
     this.#context = context;
@@ -47,6 +55,26 @@ export class PeerCode {
     return new Map(await Promise.all(nodeIds.map(async (nodeId) => [nodeId, await codeOf(nodeId)] as const)));
   }
 
+  /** Asks each of these peers that is up for the code of a machine, but only once each time it comes up. Never rejects. */
+  async meet(target: MachineTarget, nodeIds: readonly number[]): Promise<void> {
+    const meet = async (nodeId: number): Promise<void> => {
+      const machines = this.#seen.get(nodeId) ?? new Map<number, Seen>();
+      const seen = machines.get(target.smId) ?? { code: undefined, isCurrent: false };
+      if (seen.isCurrent) return;
+      this.#seen.set(nodeId, machines.set(target.smId, seen));
+      seen.isCurrent = true;
+      const code = await this.#ask(nodeId, target);
+      if (code === undefined) seen.isCurrent = false;
+      else seen.code = code;
+    };
+    await Promise.all(nodeIds.filter((nodeId) => nodeId !== this.#context.nodeId).map(meet));
+  }
+
+  /** What `meet` has last found. Undefined: the peer has not answered since this process began. */
+  lastSeen(nodeId: number, smId: number): Code | undefined {
+    return this.#seen.get(nodeId)?.get(smId)?.code;
+  }
+
   readsFormat2(nodeId: number): boolean {
     return nodeId === this.#context.nodeId || this.#readers.has(nodeId);
   }
@@ -54,6 +82,7 @@ export class PeerCode {
   /** It may be another process now, with other code. */
   peerUp(nodeId: number): void {
     this.#readers.delete(nodeId);
+    for (const seen of this.#seen.get(nodeId)?.values() ?? []) seen.isCurrent = false;
   }
 
   async #ask(nodeId: number, { groupIdx, smId }: MachineTarget): Promise<Code | undefined> {

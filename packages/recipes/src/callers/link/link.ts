@@ -149,8 +149,8 @@ export class Link<M extends LeasingMachine> {
       if (!isMissing(cause)) throw cause;
       const { name } = this.#recipe;
       const detail =
-        `${feature} needs version 2 of ${name}, and version 1 is in force. Upgrade all nodes to Gaios 0.3.0, and run ` +
-        `"gaios machine upgrade ${name}". A class of your own must extend Strict${name}`;
+        `${feature} needs version 2 of ${name}, and version 1 is in force. Run "gaios machine upgrade ${name}", ` +
+        `which names the nodes that it has to wait for. A class of your own must extend Strict${name}`;
       throw failure('NOT_DEPLOYED', detail, { cause });
     }
   }

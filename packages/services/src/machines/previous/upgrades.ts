@@ -12,7 +12,7 @@ import { GaiosError } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';
 import { confirmGroups, confirmGroupsIfPossible, isRefusal } from '../key-groups.ts';
 import { codeFor, commonCommands, commonRevision, hasVersion, nodesText, type Survey } from '../peer-code.ts';
-import type { Code, NodeAnswer, NodeRequest } from '../requests.ts';
+import type { Code, Decision, NodeAnswer, NodeRequest } from '../requests.ts';
 import { ASK_AGAIN_MS, holdsUpgrade, OWN_WORK, Rollout, type Called } from '../rollout.ts';
 import { KEPT_FACTOR, SLOW_MS } from '../trials/local-trial.ts';
 import { identityOf } from './upgrade-trials.ts';
@@ -78,14 +78,14 @@ export class Upgrades extends Rollout {
     return this.machine.replica.versions.all.some((each) => each.version >= version && each.find(kind, name));
   }
 
-  async upgradeNow(options: AttemptOptions): Promise<number> {
+  async upgradeNow(options: AttemptOptions, { without }: Decision): Promise<number> {
     const machine = this.machine;
     await machine.read(options);
     // Otherwise its first call might still give it an old version.
     await this.begin(options);
     const before = machine.inForce();
     for (let next = this.#next; next !== undefined && this.machine.isBegun; next = this.#next) {
-      const survey = await this.#survey();
+      const survey = await this.#survey(without);
       const { waitsFor } = this.#assess(next, survey);
       if (waitsFor.length > 0)
         throw this.notDeployed(
@@ -95,7 +95,7 @@ export class Upgrades extends Rollout {
       await this.#upgrade(next, survey, options, true);
     }
     if (this.#hasOldRules) {
-      const { waitsFor } = this.#assessRevision(await this.#withLearners(await this.#survey()));
+      const { waitsFor } = this.#assessRevision(await this.#withLearners(await this.#survey(without)));
       if (waitsFor.length === 0) await this.#revise(options);
       // After an upgrade of the class, an error would look as if nothing had changed.
       else if (machine.inForce() === before)
@@ -234,6 +234,10 @@ export class Upgrades extends Rollout {
     await this.#advanceRules();
     const next = this.#next;
     if (next === undefined) return;
+    const { shared, facts, replica, isBegun } = this.machine;
+    // The first call may come while a voter is down (`proposeFirstVersion`).
+    if (!isBegun && replica.versions.all.some(isHolding))
+      await shared.peerCode.meet(facts, votersOf(group.view.configuration));
     // An upgrade that this node holds itself may wait for weeks, and the group is to stay silent meanwhile.
     if (this.#assess(next, new Map()).isHeld) return;
     const survey = await this.#survey();
@@ -248,9 +252,9 @@ export class Upgrades extends Rollout {
         throw error;
       this.#pending = { ...this.#pending, error: reasonOf(error) };
       this.waitMs = ASK_AGAIN_MS.max;
-      const facts = { ...this.machine.facts, error };
+
       if (earlier === undefined)
-        this.machine.shared.telemetry.log('error', 'a machine cannot be upgraded', facts);
+        shared.telemetry.log('error', 'a machine cannot be upgraded', { ...facts, error });
     }
   }
 
@@ -268,7 +272,11 @@ export class Upgrades extends Rollout {
     await this.machine.submit({ kind: 'deployed', commands: [], revision: REVISION }, options, true);
   }
 
-  /** A voter that is down may have any code. Waiting for it would keep a group with a quorum from ever starting. */
+  /**
+   * A voter that is down may have any code, but waiting for it would keep a group with a quorum from ever starting. So the
+   * machine begins with its lowest version, and moves on when the voter is back. A class that holds its upgrades would
+   * never move on. It begins low only if the voter was last seen with older code, or with a hold.
+   */
   protected async proposeFirstVersion(): Promise<void> {
     const survey = await this.#survey();
     const { replica, group } = this.machine;
@@ -278,7 +286,12 @@ export class Upgrades extends Rollout {
     const answers = [...survey.values()].filter((code) => code !== undefined);
     const shared = all.filter((each) => answers.every((code) => hasVersion(code, each)));
     const isHeld = answers.some(({ holdsUpgrades }) => holdsUpgrades);
-    const isCareful = answers.length < survey.size || isHeld;
+    const mayLack = (nodeId: number): boolean => {
+      if (!all.some(isHolding)) return true;
+      const seen = this.machine.shared.peerCode.lastSeen(nodeId, replica.smId);
+      return seen !== undefined && (seen.holdsUpgrades || !hasVersion(seen, shared.at(-1) ?? newest));
+    };
+    const isCareful = isHeld || nodesWhere(survey, (code) => code === undefined).some(mayLack);
     const first = isCareful ? shared[0] : shared.at(-1);
     if (first === undefined) {
       const lacking = nodesWhere(
@@ -361,9 +374,11 @@ export class Upgrades extends Rollout {
     return (this.#recording ??= record().finally(() => (this.#recording = undefined)));
   }
 
-  #survey(): Promise<Survey> {
+  /** Of the voters. Those in `without` are left out if they do not answer. */
+  async #survey(without: readonly number[] = []): Promise<Survey> {
     const { shared, replica, facts, group } = this.machine;
-    return shared.peerCode.survey(replica, facts, votersOf(group.view.configuration));
+    const survey = await shared.peerCode.survey(replica, facts, votersOf(group.view.configuration));
+    return new Map([...survey].filter(([nodeId, code]) => code !== undefined || !without.includes(nodeId)));
   }
 
   /** Adds the learners that are up. One with an older Gaios would stall at a new revision, and fail its callers. */
