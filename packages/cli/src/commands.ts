@@ -12,7 +12,7 @@ import { registerFork } from './commands/fork.ts';
 import { registerLog } from './commands/log.ts';
 import { registerMachine } from './commands/machine.ts';
 import { registerMaster } from './commands/master.ts';
-import { registerMember } from './commands/member.ts';
+import { registerGroup, registerMember } from './commands/member.ts';
 import { registerPurge } from './commands/purge.ts';
 import { registerReady } from './commands/ready.ts';
 import { registerDrain, registerRebalance } from './commands/rebalance.ts';
@@ -46,6 +46,7 @@ export const commands: readonly Register[] = [
   registerImport,
   registerExport,
   registerMember,
+  registerGroup,
   registerMaster,
   registerRebalance,
   registerDrain,

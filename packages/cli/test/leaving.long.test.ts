@@ -91,6 +91,22 @@ test.each(['up', 'down'])('it is removed right after it was drained while %s', a
   expect(needing(nodeId)).toEqual([]);
 });
 
+test('a group without a quorum does not keep the others on the nodes that are drained', async () => {
+  world = await PlacementCluster.start({ voters: 5 });
+  const node = world.cluster.node(1);
+  for (const [at, members] of [[3, 4, 5], [4], [1, 2, 4], [1, 2, 5]].entries())
+    await world.complete(node.createGroup({ groupIdx: at + 1, members, kind: '' }));
+  for (const nodeId of [4, 5]) await world.complete(node.demote(0, nodeId));
+  for (const nodeId of [4, 5]) world.crash(nodeId);
+  await expect(world.complete(world.drain([4, 5], { concurrency: 1, timeoutMs: 5_000 }))).rejects.toThrow(
+    'group 1',
+  );
+  expect([await groupsOf(4), await groupsOf(5)]).toEqual([
+    [0, 1],
+    [0, 1],
+  ]);
+});
+
 test('a forced removal reports the groups in which the node stays', async () => {
   await start(5, 3);
   const { nodeId, elsewhere } = stranger();
@@ -142,9 +158,7 @@ test('nobody is advised to empty a folder when replicas leave, return slowly, an
   await world.complete(cluster.node(1).removeMember(1, 3));
   await world.complete(world.sleep(1_000));
   expect(
-    [...world.lines, ...logged, ...said()].filter((line) =>
-      /empty|new one|never|lost its binding in this group \(/.test(line),
-    ),
+    [...world.lines, ...logged, ...said()].filter((line) => /empty|new one|never|old data folder/.test(line)),
   ).toEqual([]);
 });
 

@@ -13,6 +13,8 @@ export interface ChangeRequest {
   readonly fromVersion?: number;
   /** Neither refuse nor wait because a quorum would not be live. Invalid operations are refused all the same. */
   readonly force?: boolean;
+  /** The operation may have been made before, in part or in whole. Then only the rest is done (`restOf`). */
+  readonly continues?: boolean;
   /** Disks of future voters that are bound even if they have lost their binding. Every node must know `readmits`. */
   readonly readmit?: readonly string[];
 }
@@ -22,6 +24,8 @@ export interface ChangerOptions {
   readonly request: ChangeRequest;
   /** Throws a GaiosError for addresses that this node could not dial. Called with the members whose address is new. */
   readonly checkPeers?: (peers: Target) => void;
+  /** A further reason to refuse the change unless it is forced. It is treated like the refusals of the plan. */
+  readonly refusal?: (() => GaiosError | undefined) | undefined;
   /** Throws a GaiosError for members that the group must not be left with. Called before each step, unless forced. */
   readonly checkMembers?: (members: Target) => void;
   /** Monotonic ms. */

@@ -17,8 +17,9 @@ import type {
   ProposalFate,
 } from './changer-api.ts';
 import type { GroupFacts, NodeReport } from './facts.ts';
-import { newAddresses, shapeOf, type Target } from './members.ts';
+import { newAddresses, shapeOf, toTarget, type Target } from './members.ts';
 import { executedAt, isExecutedByQuorum, planMembership, unmetOf } from './plan.ts';
+import { restOf } from './repeats.ts';
 import { changeFor, readmissionOf, stepsTo, takingBack, type Step, type StepKind } from './steps.ts';
 import { waitReason } from './wait-reason.ts';
 
@@ -132,7 +133,7 @@ export class MembershipChanger {
     if (this.#ended) return;
     if (nowMs >= this.#deadlineMs) {
       if (this.#refusal !== undefined) return this.#fail(this.#refusal.error);
-      const detail = `the membership change did not finish in ${Math.round(this.#deadlineMs - this.#options.startMs)} ms: ${waitReason(this.#last)}`;
+      const detail = `the membership change did not finish in ${Math.round(this.#deadlineMs - this.#options.startMs)} ms: ${waitReason(this.#last, this.#options.groupIdx)}`;
       return this.#fail(new GaiosError('TIMEOUT', detail, this.#facing()));
     }
     if (nowMs >= this.#factsAtMs) {
@@ -195,14 +196,16 @@ export class MembershipChanger {
    * may still allow it.
    */
   #plan(configuration: Configuration, facts: GroupFacts): Target | undefined {
-    const { operation, fromVersion, force } = this.#options.request;
+    const { operation, fromVersion, force, continues } = this.#options.request;
     if (fromVersion !== undefined && fromVersion !== configuration.version) {
       const known = { expected: fromVersion, actual: configuration.version };
       throw new GaiosError('VERSION_CONFLICT', undefined, { facts: known });
     }
-    const plan = planMembership(configuration, operation, facts);
+    const rest = continues === true ? restOf(configuration, operation) : operation;
+    const nothing = { kind: 'changeMembership', target: toTarget(configuration.members) } as const;
+    const plan = planMembership(configuration, rest ?? nothing, facts);
     this.#options.checkPeers?.(newAddresses(configuration, plan.target));
-    const [error] = force === true ? [] : plan.refusals;
+    const error = force === true ? undefined : (plan.refusals[0] ?? this.#options.refusal?.());
     if (error !== undefined && this.#mayPass(error)) return undefined;
     this.#events.push({ kind: 'planned', plan });
     if (error !== undefined) throw error;

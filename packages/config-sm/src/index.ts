@@ -55,6 +55,7 @@ export { newAddresses, shapeOf, toTarget, type Target, type TargetMember } from 
 export { decodeMembership, encodeMembership } from './membership-state.ts';
 export { requireOperation, targetOf, type MembershipOperation } from './operations.ts';
 export { planMembership, type Plan, type Stage, type Unmet } from './plan.ts';
+export { isForStranger, restOf } from './repeats.ts';
 export { changeFor, stepsTo, type Step, type StepKind } from './steps.ts';
 export {
   SystemVSM,

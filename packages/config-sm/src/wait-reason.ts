@@ -3,21 +3,26 @@
 import type { ProgressEvent } from './changer-api.ts';
 import type { Missing } from './facts.ts';
 
-const lacks: Readonly<Record<Missing, string>> = {
+const lacksOf = (nodeId: number, groupIdx: number): Readonly<Record<Missing, string>> => ({
   answer: 'does not answer; check that it is running, and that its address is right',
   disk: 'has not caught up yet',
   log: 'has not caught up yet',
-  newDisk: 'has a disk that has lost its binding; see `gaios status` of that node',
-};
+  newDisk:
+    'was a member before, and cannot vote again with its old data folder. ' +
+    (groupIdx === 0 ? 'Stop it' : 'Let `gaios rebalance` bring it back. Or stop it') +
+    `, start it with an empty folder if \`gaios disk check ${nodeId}\` passes, and repeat the change`,
+});
 
-export const waitReason = (last: ProgressEvent | undefined): string => {
+export const waitReason = (last: ProgressEvent | undefined, groupIdx: number): string => {
   if (last === undefined) return 'the members have not answered yet';
   if (last.kind === 'leaderToAct') return 'the leader has not completed its part';
   if (last.kind === 'settling') return 'the change was chosen, but no quorum has executed it yet';
   if (last.kind !== 'waiting') return 'its next step was not executed; check that the group has a quorum';
   const { nodes, sides } = last.unmet;
   return [
-    ...nodes.map(({ nodeId, missing: [first = 'log'] }) => `node ${nodeId} ${lacks[first]}`),
+    ...nodes.map(
+      ({ nodeId, missing: [first = 'log'] }) => `node ${nodeId} ${lacksOf(nodeId, groupIdx)[first]}`,
+    ),
     ...sides.map(
       ({ voters, needed }) => `${needed} of the nodes ${voters.join(', ')} must be up and current`,
     ),

@@ -103,7 +103,7 @@ export { encodeResult } from './execution/result-bytes.ts';
 export type { Group } from './group/group.ts';
 export { isOutdatedLearner } from './group/outdated-learner.ts';
 export type { ServedGroup } from './group/served-group.ts';
-export { type GroupFailure, inStages, rollOut, whyNotLeave } from './membership/rollout.ts';
+export { type GroupFailure, inStages, rollOut, whyNotLeave, whyNotLeaveFirst } from './directory/rollout.ts';
 export { readNodeRecord, readStored } from './recovery/stored-state.ts';
 export { noMachine, requestOf } from './requests/validate-proposal.ts';
 export type { Calls } from './runtime/calls.ts';

@@ -1,6 +1,6 @@
 /** `Node`, the class that a service embeds. Its methods are the public API, and pass each call on. */
 
-import { requireOperation, type MembershipOperation, type Plan } from '@gaios/config-sm';
+import { isForStranger, requireOperation, type MembershipOperation, type Plan } from '@gaios/config-sm';
 import {
   checkRow,
   NO_OPTIONS,
@@ -400,7 +400,7 @@ export class Node extends GuardedEmitter implements NodeApi {
 
   /**
    * Removes any node, including this node and the leader. A leader hands over first. Stop the removed node only after
-   * this call has resolved.
+   * this call has resolved. A node must leave group 0 last (STILL_A_MEMBER), as it does with `changeAllGroups`.
    */
   removeMember(groupIdx: number, nodeId: number, options?: ChangeOptions): Promise<ChangedMembership> {
     return this.#changes.change(groupIdx, { kind: 'removeMember', nodeId }, options);
@@ -461,6 +461,8 @@ export class Node extends GuardedEmitter implements NodeApi {
    * Makes the same change in every group of this node and returns the result of each. An error in one group does not
    * reject the call; it is in that group's result. A node leaves group 0 only if it is in no other group by then,
    * including those that do not run here (STILL_A_MEMBER; `force` overrides this).
+   *
+   * Repeat the call until no result has an error. A group in which nothing is left to do succeeds without `steps`.
    */
   async changeAllGroups(
     operation: MembershipOperation,
@@ -468,9 +470,11 @@ export class Node extends GuardedEmitter implements NodeApi {
   ): Promise<readonly GroupChange[]> {
     requireOperation(operation);
     const groupIdxs = this.#runtime.groups.all.map(({ groupIdx }) => groupIdx);
+    const memberships = groupIdxs.map((groupIdx) => this.showMembership(groupIdx));
+    const continues = !isForStranger(memberships, operation);
     return rollOut(this, operation, groupIdxs, options, async (groupIdx) => ({
       groupIdx,
-      changed: await this.#changes.change(groupIdx, operation, options),
+      changed: await this.#changes.change(groupIdx, operation, options, { continues }),
     }));
   }
 

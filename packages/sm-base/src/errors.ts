@@ -285,8 +285,8 @@ export const errorCodes = {
   /**
    * The node cannot leave the cluster, because the groups in `facts.memberOf` still depend on it.
    *
-   * What to do: Move these groups off the node with `gaios drain`, and then remove the node. Keep its folder until
-   * then.
+   * What to do: Remove the node from these groups first. `gaios member remove` without `--group` does that for the
+   * groups of the node that you ask, and `gaios drain` for all. Keep its folder until then.
    */
   STILL_A_MEMBER: 'the node is still a member of other groups',
   /**

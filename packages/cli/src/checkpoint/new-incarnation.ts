@@ -13,6 +13,7 @@ import { ballotAbove, type ConcludedConfiguration, type Configuration, type Memb
 import {
   encodeDirectory,
   encodeMembership,
+  isUnfounded,
   toTarget,
   type DirectoryState,
   type GroupEntry,
@@ -139,7 +140,11 @@ const newDirectory = (
     renewed.set(groupIdx, moved(entry, configuration));
   }
   // A new incarnation, which its members found like a group that was just created.
-  for (const groupIdx of lacking.filter((each) => each !== 0)) {
+  const unfounded = [...renewed.values()].filter((entry) => entry.state === 'live' && isUnfounded(entry));
+  for (const groupIdx of [
+    ...lacking.filter((each) => each !== 0),
+    ...unfounded.map((entry) => entry.groupIdx),
+  ]) {
     const { life = 0, kind = kinds.get(groupIdx) ?? '' } = entries.get(groupIdx) ?? {};
     const founders = { gid: drawGid(), version: 0, members: toTarget(members) };
     renewed.set(groupIdx, { groupIdx, life: life + 1, state: 'live', kind, ...founders });

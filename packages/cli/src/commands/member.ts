@@ -1,4 +1,4 @@
-/** `gaios member …`: lists, plans and changes the members of groups. */
+/** `gaios member …`: lists, plans and changes the members of groups. `gaios group destroy` ends a group. */
 
 import type { Command } from 'commander';
 import { askFirst } from '../admin/ask.ts';
@@ -14,6 +14,8 @@ import { changeText, membershipText, planText } from '../member/text.ts';
 import { progressWords } from '../member/words.ts';
 import { groupIdx, instanceId } from '../parse.ts';
 import { longCall, longTimeoutOption, type LongFlags } from '../admin/long-call.ts';
+
+export { registerGroup } from '../member/destroy-group.ts';
 
 interface Flags extends AdminFlags {
   readonly group?: number;

@@ -9,7 +9,7 @@ import type { CliIo } from '../io.ts';
 import { integer, nodeId, repeated } from '../parse.ts';
 import { execute } from '../placement/execute.ts';
 import { planDrain, planRebalance, type GroupPlan, type Layout } from '../placement/plan.ts';
-import { survey, type Survey } from '../placement/survey.ts';
+import { checkAllSeen, survey, type Survey } from '../placement/survey.ts';
 import { isMove, movesText, sharesOf, sharesText, summaryText } from '../placement/text.ts';
 import { longCall, longTimeoutOption, type LongFlags } from '../admin/long-call.ts';
 
@@ -71,6 +71,11 @@ const carryOut = async (
   flags: Flags,
   io: CliIo,
 ): Promise<void> => {
+  const finish = (last: Survey, text: string, result: object): void => {
+    if (!flags.json) io.out(text);
+    checkAllSeen(last);
+    if (flags.json) io.out(jsonLine(result));
+  };
   const plan = planOf(before.layout);
   const moves = plan.filter(isMove);
   const listed = moves.map(({ groupIdx, from, to }) => ({ groupIdx, from, to }));
@@ -81,16 +86,16 @@ const carryOut = async (
     );
     const head = moves.length === 0 ? '' : `${movesText(moves)}\n`;
     const text = `${head}${summaryText(moves)}\n${sharesText(nodes)}`;
-    return io.out(flags.json ? jsonLine({ moves: listed, nodes }) : text);
+    return finish(before, text, { moves: listed, nodes });
   }
   if (!flags.json) io.err(summaryText(moves));
-  const { layout } = await execute(before, planOf, {
+  const after = await execute(before, planOf, {
     concurrency: flags.concurrency,
     ...longCall(flags, io, GROUP_MS),
     nowMs: () => performance.now(),
     sleep: (ms) => sleep(ms),
     progress: (line) => void (flags.json ?? io.err(`${printable(line)}\n`)),
   });
-  const nodes = sharesOf(layout.nodes, layout.groups);
-  io.out(flags.json ? jsonLine({ moves: listed, nodes }) : sharesText(nodes));
+  const nodes = sharesOf(after.layout.nodes, after.layout.groups);
+  finish(after, sharesText(nodes), { moves: listed, nodes });
 };

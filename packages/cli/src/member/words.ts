@@ -24,7 +24,8 @@ export const lackOf = ({ nodeId, missing, behind }: NodeReport): string | undefi
   const lacks = {
     answer: 'it does not answer',
     disk: 'its disk is not bound yet, which happens when it has caught up',
-    newDisk: 'its disk has lost its binding in this group (`gaios status` of that node says what to do)',
+    newDisk:
+      'it was a member before, and cannot vote again with its old data folder (`gaios status` of that node says what to do)',
     log: `it is ${behind} instances behind`,
   };
   return `node ${nodeId}: ${missing.map((each) => lacks[each]).join(', ')}`;

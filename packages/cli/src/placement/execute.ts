@@ -65,7 +65,12 @@ class Execution {
 
   async run(plan: readonly GroupPlan[]): Promise<Survey> {
     const { progress } = this.#options;
-    const moves = plan.filter(({ changesMembers }) => changesMembers);
+    // A group without a quorum cannot move, and its failure ends the run. So it goes last.
+    const lacksQuorum = ({ from: { voters } }: GroupPlan): number =>
+      Number(voters.filter((nodeId) => this.#down.includes(nodeId)).length * 2 >= voters.length);
+    const moves = plan
+      .filter(({ changesMembers }) => changesMembers)
+      .toSorted((a, b) => lacksQuorum(a) - lacksQuorum(b));
     await this.#foundDirectory();
     // A new node runs all initial groups until the directory tells it otherwise. It is to join them afresh.
     if (moves.length > 0) await this.#withoutLeftovers();

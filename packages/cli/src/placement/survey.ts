@@ -19,6 +19,8 @@ export interface Survey {
   readonly admins: ReadonlyMap<number, Admin>;
   /** Groups that run on a node that is no member of them, and has not noticed that yet. */
   readonly leftovers: readonly { readonly nodeId: number; readonly groupIdx: number }[];
+  /** The groups that are not founded, or of which no member has answered. The layout lacks them. */
+  readonly unseen: readonly number[];
   /** The directory still lists a node that is down in a group that it has left. `member remove` would refuse it. */
   readonly isDirectoryBehind: boolean;
 }
@@ -37,20 +39,21 @@ export const survey = async (clients: readonly Admin[], mayBeDown: readonly numb
   const reports = answers.map(({ report }) => report);
   const newest = newestReports(reports);
   const zero = newest.get(0);
-  if (zero === undefined) throw notFounded([0]);
+  if (zero === undefined) throw new CliError('group 0 is not founded yet, or none of its members answers');
   const nodeIds = [...zero.group.voters, ...zero.group.learners].toSorted((a, b) => a - b);
   for (const { admin, report } of answers) checkCluster(admin, report, zero.group);
   const members = answers.filter(({ report }) => nodeIds.includes(report.nodeId));
   const admins = new Map(members.map(({ admin, report }) => [report.nodeId, admin]));
   const missing = nodeIds.filter((nodeId) => !admins.has(nodeId) && !mayBeDown.includes(nodeId));
   if (missing.length > 0) throw silent(missing, errors as CliError[]);
-  const unfounded = zero.by.live.filter((groupIdx) => !newest.has(groupIdx));
-  if (unfounded.length > 0) throw notFounded(unfounded);
+  const unseen = zero.by.live.filter((groupIdx) => !newest.has(groupIdx));
   const nodes = nodeIds.map((nodeId) => {
     const { zone, kinds } = reports.find((report) => report.nodeId === nodeId) ?? {};
     return { nodeId, zone, kinds };
   });
-  const groups = zero.by.live.map((groupIdx) => layoutOf(newest.get(groupIdx)!.group));
+  const groups = zero.by.live.flatMap((groupIdx) =>
+    newest.has(groupIdx) ? layoutOf(newest.get(groupIdx)!.group) : [],
+  );
   const leftovers = members.flatMap(({ report: { nodeId, groups: running } }) =>
     running
       .filter(({ groupIdx }) => isOutside(nodeId, newest.get(groupIdx)?.group))
@@ -61,7 +64,7 @@ export const survey = async (clients: readonly Admin[], mayBeDown: readonly numb
       (nodeId) => mayBeDown.includes(nodeId) && isOutside(nodeId, newest.get(zero.by.live[at]!)?.group),
     ),
   );
-  return { layout: { nodes, groups }, admins, leftovers, isDirectoryBehind };
+  return { layout: { nodes, groups }, admins, unseen, leftovers, isDirectoryBehind };
 };
 
 const reportOf = async (admin: Admin): Promise<{ admin: Admin; report: NodeReport }> => {
@@ -110,5 +113,11 @@ const silent = (nodeIds: readonly number[], errors: readonly CliError[]): CliErr
   return new CliError([problem, ...errors.map(({ message }) => message)].join('\n'));
 };
 
-const notFounded = (groupIdxs: readonly number[]): CliError =>
-  new CliError(`group ${ranges(groupIdxs)} is not founded yet, or none of its members answers`);
+/** Call when the other groups are dealt with. @throws CliError */
+export const checkAllSeen = ({ unseen }: Survey): void => {
+  if (unseen.length === 0) return;
+  throw new CliError(
+    `group ${ranges(unseen)} was left out, since it is not founded yet, or none of its members answers. ` +
+      'Start its members, and repeat the command. If they are gone for good, see `gaios group destroy --help`',
+  );
+};

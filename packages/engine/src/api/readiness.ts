@@ -135,8 +135,9 @@ export const whyNoTraffic = ({ state, groups }: NodeFacts): Reason[] => {
   // Every node is a member of group 0. So a node that reaches its quorum is not the one that is cut off.
   const isConnected = groups.some(({ groupIdx, hasQuorum }) => groupIdx === 0 && hasQuorum);
   for (const group of groups) {
-    if (group.isOutdated === true || sharesStall(group) || !addGroupState(reasons, group)) continue;
     const { groupIdx, hasQuorum } = group;
+    if (group.isOutdated === true || sharesStall(group) || (isConnected && servesNowhere(group))) continue;
+    if (!addGroupState(reasons, group)) continue;
     if (group.lag?.isOnlyHere === true) addLag(reasons, group);
     if (hasQuorum) addNotServing(reasons, group);
     else if (!isConnected)
@@ -173,6 +174,10 @@ export const whyNotRestart = (facts: NodeFacts): Reason[] => {
 const addNodeState = (reasons: Reasons, state: EngineStatus['state']): void => {
   if (state !== 'running') reasons.add({ code: 'NODE_NOT_RUNNING', text: `this node is ${state}` });
 };
+
+/** A replica that has learned nothing yet does not know the quorum. It can only tell that nobody is there to learn from. */
+const servesNowhere = ({ hasQuorum, configuration, down }: GroupFacts): boolean =>
+  !hasQuorum && (configuration.version > 0 || votersOf(configuration).every((id) => down.includes(id)));
 
 /** Also a learner that has not got as far as the stall, since the group has no leader to tell it. */
 const sharesStall = ({ stall, state }: GroupFacts): boolean =>

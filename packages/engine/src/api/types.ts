@@ -427,9 +427,9 @@ export type GroupChange =
  * Changes of membership. Call them at any member of the group.
  *
  * All of them reject with INVALID_NODE_ID, INVALID_ADDRESS, INVALID_ARGUMENT, ADDRESS_IN_USE, DUPLICATE_MEMBER,
- * UNKNOWN_MEMBER, NO_VOTERS, LAST_VOTER, LEARNER_BEHIND, QUORUM_AT_RISK, VERSION_CONFLICT, CHANGE_UNDER_WAY,
- * NOTHING_UNDER_WAY, NOT_A_MEMBER, UNKNOWN_GROUP, TIMEOUT, ABORTED, CLOSED or GROUP_STOPPED. Steps that were completed
- * before a rejection stay in effect. Repeat the call to continue.
+ * UNKNOWN_MEMBER, NO_VOTERS, LAST_VOTER, STILL_A_MEMBER, LEARNER_BEHIND, QUORUM_AT_RISK, VERSION_CONFLICT,
+ * CHANGE_UNDER_WAY, NOTHING_UNDER_WAY, NOT_A_MEMBER, UNKNOWN_GROUP, TIMEOUT, ABORTED, CLOSED or GROUP_STOPPED. Steps that
+ * were completed before a rejection stay in effect. Repeat the call to continue.
  */
 export interface MembershipApi {
   showMembership(groupIdx: number): Membership;

@@ -8,6 +8,7 @@ import {
   encodeCommand,
   errorOf,
   GROUP_IDX_MAX,
+  isUnfounded,
   toTarget,
   type GroupEntry,
   type Target,
@@ -95,7 +96,8 @@ export class DirectoryCalls {
     throw new GaiosError('GROUP_DESTROYED', undefined, { facts: { groupIdx, gid }, outcome: 'executed' });
   }
 
-  async destroy(groupIdx: number, options: Allowance): Promise<void> {
+  /** With `onlyEmpty`, it refuses a group that may have data (INVALID_ARGUMENT). */
+  async destroy(groupIdx: number, options: Allowance, onlyEmpty = false): Promise<void> {
     const { directory } = this.#context;
     const untilMs = this.#context.clock.monotonicMs() + options.timeoutMs;
     requireIndex(groupIdx);
@@ -105,6 +107,12 @@ export class DirectoryCalls {
       throw new GaiosError('UNKNOWN_GROUP', undefined, { facts: { groupIdx, state: entry?.state } });
     }
     const { gid, life } = entry;
+    const own = this.#context.table.at(groupIdx);
+    const isEmpty = isUnfounded(entry) && (own?.bootstrap.life !== life || own.gid === 0);
+    if (onlyEmpty && entry.state === 'live' && !isEmpty) {
+      const detail = `group ${groupIdx} is founded, and may hold data. To delete that for good, add --delete-data`;
+      throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { groupIdx, gid } });
+    }
     const left = this.#left(untilMs, options);
     const refused = errorOf(await this.#context.group0.propose({ op: 'destroy', groupIdx, gid, life }, left));
     if (refused !== undefined) throw refused;

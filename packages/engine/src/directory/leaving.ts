@@ -2,6 +2,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { boundStorage, type Configuration } from '@gaios/core';
+import { isUnfounded } from '@gaios/config-sm';
 import type { GroupInfo, MembershipOperation } from '../api/types.ts';
 
 /**
@@ -23,10 +24,17 @@ export const checkLeaving = (
   for (const entry of entries) {
     const { groupIdx, state } = entry;
     const own = configurationOf(groupIdx);
-    const { members } = own !== undefined && own.version > entry.version ? own : entry;
+    const { members, version } = own !== undefined && own.version > entry.version ? own : entry;
     const voters = members.filter(({ role }) => role === 'voter');
     const nodeIds = voters.map(({ nodeId }) => nodeId).filter(isInGroup0);
-    if (groupIdx === 0 || state !== 'live' || nodeIds.length === 0 || nodeIds.some(stays)) continue;
+    if (
+      groupIdx === 0 ||
+      state !== 'live' ||
+      isUnfounded({ ...entry, version }) ||
+      nodeIds.length === 0 ||
+      nodeIds.some(stays)
+    )
+      continue;
     throw noneInGroup0(groupIdx, nodeIds);
   }
 };

@@ -5,7 +5,7 @@
 
 import { Alarm } from '@gaios/checkpoint';
 import { type GaiosError, type StateMachine } from '@gaios/sm-base';
-import { GroupDirectory, toTarget, type GroupEntry, type TargetMember } from '@gaios/config-sm';
+import { GroupDirectory, isUnfounded, toTarget, type GroupEntry, type TargetMember } from '@gaios/config-sm';
 import { boundStorage, memberOf, type StoredReplica } from '@gaios/core';
 import type { GroupInfo } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
@@ -18,11 +18,14 @@ import { DirectoryReports } from './reports.ts';
 import type { FrameworkMachine } from '../execution/framework-state.ts';
 import type { Group } from '../group/group.ts';
 import { initialCount, initialMembers } from '../recovery/bootstrap.ts';
+import { destroyAdvice } from '../util/advice.ts';
 import { GroupReconciler } from './reconciler.ts';
 import { StartBarrier } from './start-barrier.ts';
 
 /** Time until a group that met a shortage is started again. */
 const START_RETRY_MS = 1_000;
+/** Most groups that the status names as not founded. */
+const UNFOUNDED_SHOWN = 3;
 
 export class DirectoryManager {
   readonly machine: GroupDirectory;
@@ -104,6 +107,35 @@ export class DirectoryManager {
     if (group.groupIdx === 0 || group.view.bound || group.state.state !== 'joining') return false;
     const members = this.machine.get(group.groupIdx)?.members ?? [];
     return members.some(({ nodeId, role }) => nodeId === this.#context.nodeId && role === 'learner');
+  }
+
+  /** Whether the group was created, and is not founded as far as this node knows. It has no data, so nothing waits for it. */
+  isUnfounded(groupIdx: number): boolean {
+    const entry = this.machine.get(groupIdx);
+    if (entry === undefined || entry.state === 'destroyed' || !isUnfounded(entry)) return false;
+    const group = this.#context.table.at(groupIdx);
+    return group?.bootstrap.life !== entry.life || group.gid === 0;
+  }
+
+  /** For people: the groups that cannot be founded while some of their voters are down. */
+  get lines(): string[] {
+    const { liveness, nodeId: self } = this.#context;
+    const stuck = this.machine.entries.flatMap(({ groupIdx, state, members }) => {
+      if (state !== 'live' || !this.isUnfounded(groupIdx)) return [];
+      const down = members.filter(
+        ({ nodeId, role }) => role === 'voter' && nodeId !== self && !liveness.isUp(nodeId),
+      );
+      return down.length === 0 ? [] : { groupIdx, down: down.map(({ nodeId }) => nodeId) };
+    });
+    const lines = stuck
+      .slice(0, UNFOUNDED_SHOWN)
+      .map(
+        ({ groupIdx, down }) =>
+          `group ${groupIdx} is not founded yet, and waits for node ${down.join(', ')}. ${destroyAdvice(groupIdx)}`,
+      );
+    return stuck.length > lines.length
+      ? [...lines, `${stuck.length - lines.length} more groups are not founded yet`]
+      : lines;
   }
 
   /** Why a group does not run here. */

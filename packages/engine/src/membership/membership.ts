@@ -12,9 +12,12 @@ import {
   MembershipChanger,
   newAddresses,
   planMembership,
+  restOf,
   statusLine,
   SystemVSM,
   type ChangeReport,
+  type ChangeRequest,
+  type ChangerOptions,
   type FactMessage,
   type FactMessageOf,
   type MembershipOperation,
@@ -68,6 +71,9 @@ interface MembershipShared extends NodeContext {
   readonly listener: { membershipChanged(change: EngineEvents['membershipChange'][0]): void };
   readonly checkMembers: (groupIdx: number, members: readonly TargetMember[]) => void;
 }
+
+/** What the engine adds to the options of a change. */
+type ChangeRules = Pick<ChangeRequest, 'readmit' | 'continues'> & Pick<ChangerOptions, 'refusal'>;
 
 /** The change that a user asked this node for. */
 interface Call {
@@ -144,11 +150,13 @@ export class GroupMembership implements Due, MemberProbeHost {
   change(
     operation: MembershipOperation,
     options: ChangeOptions,
-    readmit: readonly string[] = [],
+    { readmit = [], continues = false, refusal: further }: ChangeRules = {},
   ): Promise<ChangeReport> {
     const { groupIdx, tuning } = this.#group;
     const { signal, force = false, version, timeoutMs = tuning.timeoutMs } = options;
-    const refusal = this.#group.refusal(true) ?? this.#stranger();
+    // A node that was removed may still confirm its removal.
+    const proposes = !continues || restOf(this.machine.configuration, operation) !== undefined;
+    const refusal = this.#group.refusal(proposes) ?? this.#stranger();
     if (refusal !== undefined) return Promise.reject(refusal);
     if (signal?.aborted === true) return Promise.reject(this.#error('ABORTED', signal.reason));
     if (this.#call !== undefined) {
@@ -157,12 +165,19 @@ export class GroupMembership implements Due, MemberProbeHost {
     }
     const changer = new MembershipChanger({
       groupIdx,
-      request: { operation, force, readmit, ...(version === undefined ? {} : { fromVersion: version }) },
+      request: {
+        operation,
+        force,
+        readmit,
+        continues,
+        ...(version === undefined ? {} : { fromVersion: version }),
+      },
       startMs: this.nowMs(),
       timeoutMs,
       factsIntervalMs: this.#intervalMs,
       retryMs: this.#intervalMs,
       refuseAfterMs: REFUSE_AFTER_ROUNDS * this.#intervalMs,
+      refusal: further,
       checkPeers: (peers) => this.#shared.transport.checkPeers?.(peers),
       checkMembers: (members) => this.#shared.checkMembers(groupIdx, members),
     });

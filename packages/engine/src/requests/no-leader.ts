@@ -34,9 +34,10 @@ export const whyNoLeader = (facts: LeaderlessFacts, { isInitial, foundsNothing }
     unbound.length === 0 ? up : `${up}; not voting, because the disk has changed: ${unbound.join(', ')}`;
   const hint = isInitial ? ': do all nodes have the same groupCount?' : '';
   const but = silent.length === 0 ? '' : `, but ${silentLine(silent)}${hint}`;
-  const unfounded = foundsNothing
-    ? `${LEARNS_ONLY} (${who})`
-    : `the group is not founded yet; founding it needs all the voters named in the options (${who}${but})`;
+  const waits = isInitial
+    ? `the group is not founded yet; founding it needs all the voters named in the options (${who}${but})`
+    : `the group is not founded yet, or this node has not learned it (${who}${but}); see \`gaios status\``;
+  const unfounded = foundsNothing ? `${LEARNS_ONLY} (${who})` : waits;
   const detail = isFounded ? `no leader is known (${who})` : unfounded;
   return { detail: `${errorCodes.NO_QUORUM}: ${detail}`, facts };
 };
@@ -56,7 +57,7 @@ export class OtherVoters {
   readonly #self: Identity;
   readonly #replica: { readonly view: ReplicaView };
   readonly #liveness: Pick<PeerLiveness, 'isUp' | 'speaker'>;
-  /** Nodes that have sent anything about this group. Needed only until the group is founded, which takes all voters. */
+  /** Nodes that have sent anything about this group. Needed only until the group is founded. */
   #heard: Set<number> | undefined = new Set();
 
   constructor(

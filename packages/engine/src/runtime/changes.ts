@@ -1,6 +1,6 @@
 /** A user's changes to members, groups and masters, and the choice between replicas that differ. `Node` documents them. */
 
-import { requireOperation, type MembershipOperation, type Plan } from '@gaios/config-sm';
+import { requireOperation, restOf, type MembershipOperation, type Plan } from '@gaios/config-sm';
 import type { Configuration } from '@gaios/core';
 import { GaiosError } from '@gaios/sm-base';
 import { NO_OPTIONS } from '../api/call-options.ts';
@@ -16,6 +16,8 @@ import type {
 } from '../api/types.ts';
 import { checkLeaving } from '../directory/leaving.ts';
 import type { GroupMaster } from '../leadership/master.ts';
+import { whyNotLeaveFirst } from '../directory/rollout.ts';
+import { destroyAdvice } from '../util/advice.ts';
 import { notExecuted } from '../util/errors.ts';
 import type { Calls } from './calls.ts';
 import { waitUntil } from '../util/sleep.ts';
@@ -57,15 +59,32 @@ export class Changes {
     return this.#calls.group(groupIdx).membership.plan(operation);
   }
 
+  /**
+   * `part`: this is part of a change of all groups, which has put group 0 in its place. With `continues`, what is done
+   * already counts as a success.
+   */
   async change(
     groupIdx: number,
     operation: MembershipOperation,
     options: ChangeOptions = {},
+    part?: { readonly continues: boolean },
   ): Promise<ChangedMembership> {
     const checked = this.#calls.checkLong(options);
     requireOperation(operation);
     if (groupIdx === 0 && checked.force !== true) this.#checkLeaving(operation);
-    const { configuration, steps } = await this.#calls.group(groupIdx).membership.change(operation, checked);
+    const { membership } = this.#calls.group(groupIdx);
+    const { directory } = this.#components;
+    const { continues = false } = part ?? {};
+    if (directory.isUnfounded(groupIdx)) {
+      const { members } = membership.machine.configuration;
+      if (continues && restOf({ members }, operation) === undefined)
+        return { groupIdx, version: 0, members, steps: [] };
+      const detail = `group ${groupIdx} is not founded yet, so its members cannot change. ${destroyAdvice(groupIdx)}`;
+      throw new GaiosError('CHANGE_UNDER_WAY', detail, { facts: { groupIdx, version: 0 } });
+    }
+    const api = { showMembership: this.showMembership.bind(this), showGroups: () => directory.show() };
+    const refusal = groupIdx === 0 && part === undefined ? () => whyNotLeaveFirst(api, operation) : undefined;
+    const { configuration, steps } = await membership.change(operation, checked, { continues, refusal });
     const { version, members } = configuration;
     return { groupIdx, version, members, steps };
   }
@@ -76,9 +95,11 @@ export class Changes {
     return directory.info(await withOutcome(directory.calls.create(group, { ...checked, timeoutMs })));
   }
 
-  async destroyGroup(groupIdx: number, options: CallOptions): Promise<void> {
+  async destroyGroup(groupIdx: number, options: CallOptions, onlyEmpty = false): Promise<void> {
     const { timeoutMs = 0, ...checked } = this.#calls.check(options);
-    await withOutcome(this.#components.directory.calls.destroy(groupIdx, { ...checked, timeoutMs }));
+    await withOutcome(
+      this.#components.directory.calls.destroy(groupIdx, { ...checked, timeoutMs }, onlyEmpty),
+    );
   }
 
   masterOf(groupIdx: number): GroupMaster {

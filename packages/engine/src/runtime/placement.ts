@@ -34,7 +34,7 @@ export class Placement {
   async move(groupIdx: number, target: readonly TargetMember[], options: CallOptions): Promise<ChangeReport> {
     const operation = { kind: 'changeMembership', target } as const;
     const readmit = groupIdx === 0 ? [] : this.#calls.group(0).members.map(({ storageId }) => storageId);
-    return this.#calls.group(groupIdx).membership.change(operation, this.#calls.check(options), readmit);
+    return this.#calls.group(groupIdx).membership.change(operation, this.#calls.check(options), { readmit });
   }
 
   leaderOf(groupIdx: number): number {

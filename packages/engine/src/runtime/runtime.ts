@@ -167,6 +167,7 @@ export class Runtime<S extends Services = Services> implements Components, Peers
       ...(replaced === undefined ? [] : [replacedLine(this.options.nodeId, replaced)]),
       ...damage,
       ...this.healing.notices,
+      ...this.directory.lines,
       ...this.peers.lines,
       ...this.#clockLines,
       ...(self === undefined ? [] : movedLines(self, this.configurations)),

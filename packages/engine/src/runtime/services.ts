@@ -15,7 +15,10 @@ export interface ServicesContext extends NodeContext {
   readonly peers: Pick<Peers, 'liveness' | 'sender' | 'has'>;
   /** The groups that run on this node. */
   readonly groups: { readonly all: readonly ServedGroup[]; at(groupIdx: number): ServedGroup | undefined };
-  readonly directory: Pick<DirectoryManager, 'entryOf' | 'exists' | 'absence' | 'startGroups' | 'show'>;
+  readonly directory: Pick<
+    DirectoryManager,
+    'entryOf' | 'exists' | 'isUnfounded' | 'absence' | 'startGroups' | 'show'
+  >;
   /** A machine has a new version from this instance on, so its group needs a checkpoint. */
   readonly upgraded: (groupIdx: number, instanceId: number) => void;
   /** The log up to this instance is slow to replay. */

@@ -65,7 +65,7 @@ export const readinessOf = (
     nodeId: node.nodeId,
     state,
     groups: groups.all
-      .filter((group) => !directory.isIncoming(group))
+      .filter((group) => !directory.isIncoming(group) && !directory.isUnfounded(group.groupIdx))
       .map((group) => ({
         stall: stalls.facts(group),
         lag: lag.facts(group.leadership),

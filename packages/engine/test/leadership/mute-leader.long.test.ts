@@ -8,7 +8,9 @@ import type { GroupChange, Node } from '../../../node/src/index.ts';
 import { TestCluster } from '@gaios/testkit/cluster';
 import { COUNTER, countersIn, text } from '../../../node/test/machines.ts';
 
-const GROUP = 7;
+const GROUP = 7; /** Otherwise a node leaves group 0 only when it is in no other group. */
+const FORCE = { force: true };
+
 let cluster: TestCluster;
 
 afterEach(() => cluster.close());
@@ -37,7 +39,7 @@ test('a group can get and lose a member even if its leader was removed from grou
   await complete(cluster.node(1).propose(GROUP, text('a'), COUNTER));
   const leader = cluster.leaderOf(GROUP)!;
   const other = cluster.nodes.find(({ nodeId }) => nodeId !== leader.nodeId && nodeId !== 4)!;
-  await complete(other.removeMember(0, leader.nodeId));
+  await complete(other.removeMember(0, leader.nodeId, FORCE));
   await cluster.advance(5_000);
   await complete(other.propose(GROUP, text('b'), COUNTER));
   expect(cluster.leaderOf(GROUP)).toBe(leader);
@@ -51,7 +53,7 @@ test('a group can get and lose a member even if its leader was removed from grou
 
 test('a group whose leader was removed from group 0 can get a new member after another one has left', async () => {
   const { leader, other, third } = await startGroup();
-  await cluster.complete(other.removeMember(0, leader.nodeId));
+  await cluster.complete(other.removeMember(0, leader.nodeId, FORCE));
   await cluster.complete(other.removeMember(GROUP, third.nodeId));
   await cluster.complete(other.addMember(GROUP, 4, cluster.addressOf(4)));
   await cluster.until('the replica that left to end', () => third.status().groups.length === 1);
@@ -61,7 +63,7 @@ test('a group whose leader was removed from group 0 can get a new member after a
 test('a member that left is reported only when a quorum can do without it', async () => {
   const { leader, other, third } = await startGroup();
   await cluster.complete(other.addLearner(GROUP, 4, cluster.addressOf(4)));
-  await cluster.complete(other.removeMember(0, leader.nodeId));
+  await cluster.complete(other.removeMember(0, leader.nodeId, FORCE));
   await cluster.waitForConvergence();
   cluster.crash(third.nodeId);
   const removed = leader.removeMember(GROUP, other.nodeId, { force: true, timeoutMs: 5_000 });
@@ -77,7 +79,7 @@ test('the others report a change that the leader could not report before it was 
   for (const nodeId of [1, 2, 3]) await cluster.complete(cluster.node(4).demote(0, nodeId));
   cluster.partition([[1, 2, 3], [4]]);
   await cluster.complete(other.removeMember(GROUP, third.nodeId));
-  await cluster.complete(cluster.node(4).removeMember(0, leader.nodeId));
+  await cluster.complete(cluster.node(4).removeMember(0, leader.nodeId, FORCE));
   await cluster.advance(5_000);
   cluster.heal();
   await cluster.until('the directory to know', () => listedAt(other)?.length === 2);
@@ -91,7 +93,7 @@ test('a group can get a new member even if its leader was added to group 0 again
   await cluster.waitForLeaders();
   const leader = cluster.leaderOf(GROUP)!;
   const other = cluster.nodes.find(({ nodeId }) => nodeId !== leader.nodeId && nodeId !== 4)!;
-  await complete(other.removeMember(0, leader.nodeId));
+  await complete(other.removeMember(0, leader.nodeId, FORCE));
   const again = other.addMember(0, leader.nodeId, cluster.addressOf(leader.nodeId), { timeoutMs: 1_000 });
   await expect(complete(again)).rejects.toMatchObject({ code: 'TIMEOUT' });
   await complete(other.addMember(GROUP, 4, cluster.addressOf(4)));
@@ -115,12 +117,12 @@ test('a node cannot be removed from group 0 while it is the only voter of a grou
   await expect(complete(node.changeMembership(0, stay))).rejects.toMatchObject(refused);
   await expect(complete(node.planMembership(0, stay))).rejects.toMatchObject(refused);
   await complete(cluster.node(1).promote(GROUP, 3));
-  await complete(node.removeMember(0, 1));
+  await complete(node.removeMember(0, 1, FORCE));
   // If node 1 is added again with its old disk, it cannot speak in group 0, and does not count.
   const again = node.addMember(0, 1, cluster.addressOf(1), { timeoutMs: 1_000 });
   await expect(complete(again)).rejects.toMatchObject({ code: 'TIMEOUT' });
   await expect(complete(node.removeMember(0, 3))).rejects.toMatchObject({ code: 'LAST_VOTER' });
-  await complete(node.removeMember(0, 1));
+  await expect(complete(node.removeMember(0, 1))).rejects.toMatchObject({ code: 'STILL_A_MEMBER' });
 });
 
 test('a node cannot be removed from group 0 as the only voter of a group, even before there is a directory of groups', async () => {
@@ -140,7 +142,7 @@ test('a group cannot lose its last voter that is in group 0', async () => {
   const complete = cluster.complete.bind(cluster);
   const [first, second] = [cluster.node(1), cluster.node(2)];
   await complete(first.createGroup({ groupIdx: GROUP, members: [1, 3], kind: '' }));
-  await complete(second.removeMember(0, 3));
+  await complete(second.removeMember(0, 3, FORCE));
   const refused = { code: 'LAST_VOTER', facts: { groupIdx: GROUP, voters: [3] } };
   await expect(complete(first.removeMember(GROUP, 1))).rejects.toMatchObject(refused);
   await expect(complete(first.demote(GROUP, 1))).rejects.toMatchObject(refused);
@@ -157,7 +159,7 @@ test('a group cannot replace its only voter by one that is removed from group 0 
   const isOnTheWay = (): boolean => cluster.node(3).status().groups.length === 2;
   const changed = first.changeMember(GROUP, 1, to).catch((error: unknown) => error);
   await cluster.until('the successor learns the group', isOnTheWay);
-  await complete(second.removeMember(0, 3));
+  await complete(second.removeMember(0, 3, FORCE));
   expect(await complete(changed)).toMatchObject({ code: 'LAST_VOTER' });
 });
 

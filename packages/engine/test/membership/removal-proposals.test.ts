@@ -28,7 +28,8 @@ const start = async (groupIdx: number, more = {}) => {
       ({ code, outcome }: GaiosError) => ends.set(value, `${code} ${outcome}`),
     );
   };
-  const remove = () => cluster.complete(leader.removeMember(groupIdx, removed.nodeId));
+  const remove = () =>
+    cluster.complete(leader.removeMember(groupIdx, removed.nodeId, { force: groupIdx === 0 }));
   return { leader, removed, propose, remove };
 };
 

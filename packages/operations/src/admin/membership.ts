@@ -1,6 +1,9 @@
-/** `/membership`: shows the members of the groups, plans a change, and makes it while reporting its progress. */
+/**
+ * `/membership`: shows the members of the groups, plans a change, and makes it while reporting its progress.
+ * `/group/destroy` ends a group.
+ */
 
-import type { MembershipOperation } from '@gaios/config-sm';
+import { restOf, type MembershipOperation } from '@gaios/config-sm';
 import { GaiosError } from '@gaios/sm-base';
 import {
   type ChangedMembership,
@@ -9,11 +12,22 @@ import {
   INSTANCE_MAX,
   rollOut,
   whyNotLeave,
+  whyNotLeaveFirst,
 } from '@gaios/engine/internal';
 import type { NodeEvents } from '../api/node-types.ts';
 import { booleanField, integerField, invalid, type Fields } from './body.ts';
-import { operationOf, restOf } from './operations.ts';
-import { get, post, chosenGroup, groupsOf, queriedGroups, timeoutOf, type ActionCall } from './source.ts';
+import { operationOf } from './operations.ts';
+import {
+  get,
+  post,
+  chosenGroup,
+  groupsOf,
+  optionsOf,
+  queriedGroups,
+  requiredGroup,
+  timeoutOf,
+  type ActionCall,
+} from './source.ts';
 
 /** The result for one group. `unchanged`: the operation was already done there. */
 export type GroupEnd =
@@ -33,16 +47,13 @@ export const membershipRoutes = {
   '/membership/plan': post('a plan', ['group', 'operation'], async ({ source, fields }) => {
     const operation = operationOf(fields['operation'], source.nodeId);
     const group = chosenGroup(source, fields);
-    const refusal = group === 'all' ? await whyNotLeave(source, operation, {}) : undefined;
+    const alone = group === 0 ? whyNotLeaveFirst(source, operation) : undefined;
+    const refusal = group === 'all' ? await whyNotLeave(source, operation, {}) : alone;
     if (refusal !== undefined) throw refusal;
-    const ends = await inStages(
-      operation,
-      group === 'all' ? groupsOf(source) : [group],
-      async (groupIdx) => ({
-        groupIdx,
-        plan: await source.planMembership(groupIdx, operation),
-      }),
-    );
+    const ends = await inStages(group === 'all' ? groupsOf(source) : [group], async (groupIdx) => ({
+      groupIdx,
+      plan: await source.planMembership(groupIdx, operation),
+    }));
     const [first] = ends;
     // An invalid operation fails in every group. One error is enough then.
     if (first !== undefined && 'error' in first && ends.every((each) => 'error' in each)) throw first.error;
@@ -66,16 +77,26 @@ export const membershipRoutes = {
       };
       source.on('membershipProgress', follow);
       try {
-        const change = changer(call, operation, all, options);
+        const change = changer(call, operation, all, options, group === 'all');
         const ends = await (group === 'all'
           ? rollOut(source, operation, all, options, change)
-          : inStages(operation, all, change));
+          : inStages(all, change));
         const failed = ends.filter((each) => 'error' in each);
         if (failed.length === ends.length) throw commonError(failed);
         return { groups: ends };
       } finally {
         source.off('membershipProgress', follow);
       }
+    },
+  ),
+
+  '/group/destroy': post(
+    'a request to destroy a group',
+    ['group', 'deleteData', 'timeoutMs'],
+    async (call) => {
+      const groupIdx = requiredGroup(call.fields);
+      await call.changes.destroyGroup(groupIdx, optionsOf(call), !booleanField(call.fields, 'deleteData'));
+      return { groupIdx };
     },
   ),
 };
@@ -95,6 +116,7 @@ const changer = (
   operation: MembershipOperation,
   all: readonly number[],
   options: ChangeOptions,
+  isPart: boolean,
 ): ((groupIdx: number) => Promise<GroupEnd>) => {
   const rests = new Map(
     all.map((groupIdx) => [groupIdx, restOf(source.showMembership(groupIdx), operation)]),
@@ -104,7 +126,10 @@ const changer = (
     const rest = isDone ? operation : rests.get(groupIdx);
     if (rest === undefined)
       return { groupIdx, unchanged: true, version: source.showMembership(groupIdx).version };
-    return { groupIdx, changed: await changes.change(groupIdx, rest, options) };
+    return {
+      groupIdx,
+      changed: await changes.change(groupIdx, rest, options, isPart ? { continues: false } : undefined),
+    };
   };
 };
 

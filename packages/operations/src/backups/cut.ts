@@ -87,7 +87,9 @@ export class Cut {
     const cut = new Cut(options);
     const replicas = replicasOf(options.sources);
     checkOneCluster(replicas.get(0) ?? []);
-    const all = [...new Set([0, ...replicas.keys()])]
+    // If no source has anything of a group, `expect` tells whether there is something to back up.
+    const held = [...replicas].flatMap(([groupIdx, some]) => (some.every(isEmpty) ? [] : groupIdx));
+    const all = [...new Set([0, ...held])]
       .toSorted((a, b) => a - b)
       .map((groupIdx) => cut.#add(groupIdx, replicas.get(groupIdx) ?? []));
     if (all.some(({ hasMessages }) => hasMessages))
@@ -223,6 +225,8 @@ const replicasOf = (sources: readonly BackupSource[]): ReadonlyMap<number, Repli
   const replicas = sources.flatMap((source) => source.groups.map((group) => ({ source, ...group })));
   return groupBy(replicas, ({ groupIdx }) => groupIdx);
 };
+
+const isEmpty = ({ gid, state }: Replica): boolean => gid === 0 && state === 'joining';
 
 const isSound = ({ state, isSuspect }: Replica): boolean => state === 'running' && isSuspect !== true;
 

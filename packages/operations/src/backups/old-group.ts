@@ -1,7 +1,7 @@
 /** What a checkpoint says about its group, and what the checkpoint of group 0 says about the other groups. */
 
 import type { Manifest } from '@gaios/checkpoint';
-import { decodeDirectory, type DirectoryState } from '@gaios/config-sm';
+import { decodeDirectory, isUnfounded, type DirectoryState } from '@gaios/config-sm';
 import { decodeConcluded, type ConcludedConfiguration } from '@gaios/core';
 import { decodeFrameworkState, type FrameworkState } from '@gaios/proto';
 import { DIRECTORY_SM_ID, GaiosError } from '@gaios/sm-base';
@@ -43,12 +43,15 @@ export const directoryOf = ({ state }: OldGroup): DirectoryState['entries'] => {
   return directory === undefined ? new Map() : decodeDirectory(directory.state).entries;
 };
 
-/** The groups that exist according to group 0. */
+/** The groups that exist according to group 0, except those that are not founded, which have nothing to back up. */
 export const groupsNamedBy = (zero: OldGroup): number[] => {
   const entries = directoryOf(zero);
   const initial = Array.from({ length: zero.concluded.configuration.initialGroups ?? 1 }).keys();
   return [...new Set([...initial, ...entries.keys()])]
-    .filter((groupIdx) => entries.get(groupIdx)?.state !== 'destroyed')
+    .filter((groupIdx) => {
+      const entry = entries.get(groupIdx);
+      return entry === undefined || (entry.state !== 'destroyed' && !isUnfounded(entry));
+    })
     .toSorted((a, b) => a - b);
 };
 

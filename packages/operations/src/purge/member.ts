@@ -58,9 +58,11 @@ export class PurgeMember {
 
   #survey(): Survey {
     const { groups, directory, node } = this.#runtime;
+    const hasData = ({ groupIdx }: { readonly groupIdx: number }): boolean =>
+      !directory.isUnfounded(groupIdx);
     return {
       storageId: node.self.storageId,
-      groups: groups.all.map((group) => ({
+      groups: groups.all.filter(hasData).map((group) => ({
         groupIdx: group.groupIdx,
         life: group.bootstrap.life,
         serves: group.view.bound && group.refusal(true) === undefined,
@@ -68,6 +70,7 @@ export class PurgeMember {
       })),
       all: directory
         .show()
+        .filter(hasData)
         .flatMap(({ groupIdx, life, state }) => (state === 'destroyed' ? [] : { groupIdx, life })),
       purgedMs: this.purgedMs,
     };
@@ -201,13 +204,15 @@ export class PurgeMember {
   }
 
   async #purgeFolders(hasNoProblems: boolean): Promise<void> {
-    const { ports, groups, services } = this.#runtime;
+    const { ports, groups, services, directory } = this.#runtime;
     const ofLog = (await ports.storage.purge?.()) ?? [];
     const ofMachines = groups.all
       .flatMap(({ groupIdx }) => services.purging(groupIdx))
       .flatMap((each) => each.setAside);
     const setAside = new Set([...ofLog, ...ofMachines]);
-    const unbound = groups.all.flatMap(({ groupIdx, view }) => (view.bound ? [] : groupIdx));
+    const unbound = groups.all.flatMap(({ groupIdx, view }) =>
+      view.bound || directory.isUnfounded(groupIdx) ? [] : groupIdx,
+    );
     // Until the new disk has taken the place of the old one, the old one may be needed to recover the cluster.
     // A new disk does not even know of a group whose other members are gone, but the purge has a problem there.
     if (setAside.size > 0 && (unbound.length > 0 || !hasNoProblems)) {

@@ -51,7 +51,7 @@ test('a release says why it cannot reach a voter that has left group 0', async (
   const { cluster } = fleet;
   await cluster.complete(cluster.node(1).createGroup({ groupIdx: 1, kind: '', members: [2, 3] }));
   await fleet.call('add', 1, { groupIdx: 1 });
-  await remove(fleet, 3, 0);
+  await cluster.complete(cluster.node(1).removeMember(0, 3, { force: true }));
   await cluster.deploy(EDITED);
   await cluster.advance(3_000);
   expect(fleet.releases?.waiting).toEqual({

@@ -31,7 +31,8 @@ export const tryEverywhere = async (
   { to, firstIdx, ifAdoption, ...asking }: TrialPlan,
 ): Promise<Trials> => {
   const made: Trial[] = [];
-  const all = groups.groupIdxs;
+  // A group that cannot serve without the excused nodes tries the release by itself when they are back.
+  const all = groups.groupIdxs.filter((groupIdx) => !groups.needs(groupIdx, asking.decision?.without ?? []));
   for (const groupIdx of new Set([...all.filter((each) => each === firstIdx), ...all]))
     for (const [smId, { name }] of classes) {
       const at = { groupIdx, smId };
@@ -44,7 +45,7 @@ export const tryEverywhere = async (
         if (trial.needsTrial === true) trial = { ...checked, ...(await trials.verdict(request, asking)) };
       } catch (error) {
         const why = error instanceof GaiosError ? error.code : 'an error';
-        const message = `the release cannot be tried in group ${groupIdx}, which answers with ${why}`;
+        const message = `the release cannot be tried in group ${groupIdx}, which answers with ${why}; see \`gaios status\``;
         return { made, blockedBy: { reason: 'group', message, nodeIds: [], ...at } };
       }
       made.push(trial);

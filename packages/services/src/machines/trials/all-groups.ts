@@ -27,22 +27,35 @@ export class AllGroups {
     this.#locator = locator;
   }
 
-  /** As far as this node has executed group 0. Groups that are being destroyed are left out. */
+  /** As far as this node has executed group 0. Groups that are being destroyed, or are not founded, are left out. */
   get groupIdxs(): number[] {
-    return this.#context.directory
+    const { directory } = this.#context;
+    return directory
       .show()
-      .flatMap(({ groupIdx, state }) => (state === 'live' ? groupIdx : []));
+      .flatMap(({ groupIdx, state }) =>
+        state === 'live' && !directory.isUnfounded(groupIdx) ? groupIdx : [],
+      );
   }
 
-  /** Whoever is a member, or a voter, of any group. */
+  /** Whether a group has no quorum without those of `nodeIds` that are down. */
+  needs(groupIdx: number, nodeIds: readonly number[]): boolean {
+    const { nodeId: self, peers } = this.#context;
+    const voters = this.votersOf(groupIdx);
+    const gone = voters.filter((id) => nodeIds.includes(id) && id !== self && !peers.liveness.isUp(id));
+    return gone.length > 0 && gone.length * 2 >= voters.length;
+  }
+
+  /** Whoever is a member, or a voter, of any group that is founded. */
   get nodeIds(): { readonly members: readonly number[]; readonly voters: readonly number[] } {
     const { directory, groups } = this.#context;
-    const all = [...directory.show().filter(({ state }) => state === 'live'), ...groups.all].flatMap(
-      ({ members }) => members,
-    );
+    const isFounded = ({ groupIdx }: { readonly groupIdx: number }): boolean =>
+      !directory.isUnfounded(groupIdx);
+    const running = groups.all.filter(isFounded);
+    const listed = directory.show().filter((entry) => entry.state === 'live' && isFounded(entry));
+    const all = [...listed, ...running].flatMap(({ members }) => members);
     const voters = [
       ...all.filter(({ role }) => role === 'voter').map(({ nodeId }) => nodeId),
-      ...groups.all.flatMap(({ view }) => votersOf(view.configuration)),
+      ...running.flatMap(({ view }) => votersOf(view.configuration)),
     ];
     return { members: sorted([...voters, ...all.map(({ nodeId }) => nodeId)]), voters: sorted(voters) };
   }

@@ -136,7 +136,7 @@ export class Operator {
   }
 
   /** Whether the new voters would have a quorum without the nodes that have forgotten something. */
-  #isSensible({ operation, at, way }: ChangePlan, groupIdx: number): boolean {
+  #isSensible({ operation, at, options }: ChangePlan, groupIdx: number): boolean {
     const { roster } = this.#parts;
     // The node's disk has nothing of the group yet. The node has to learn about the group from its directory.
     if (at.status(groupIdx) === undefined) return false;
@@ -145,11 +145,7 @@ export class Operator {
       const voters = votersIn(targetIn(members, operation));
       if (voters.length === 0) return true;
       const [joining, leaving] = [joiningIn(members, operation), leavingIn(members, operation)];
-      // With `changeAllGroups`, a node leaves group 0 only when it is in no other group.
-      const strands = roster.strandsMember(groupIdx, {
-        joining,
-        leaving: way === 'changeAllGroups' ? [] : leaving,
-      });
+      const strands = roster.strandsMember(groupIdx, { joining, leaving }, options.force === true);
       return !strands && roster.mayVote(groupIdx, voters) && roster.keepsDirectory(groupIdx, voters, leaving);
     });
   }

@@ -148,16 +148,21 @@ export class Roster {
     );
   }
 
-  /** Whether this change may leave a member of some group outside group 0, in a run that cannot have that. */
+  /**
+   * Whether this change may leave a member of some group outside group 0, in a run that cannot have that. The node refuses
+   * to take such a member out of group 0, unless it is forced, or the member is only about to be added to the other group.
+   */
   strandsMember(
     groupIdx: number,
     { joining, leaving }: Readonly<Record<'joining' | 'leaving', readonly number[]>>,
+    isForced = false,
   ): boolean {
     if (!this.keepsAllInGroup0) return false;
     // Without a directory, a new node follows group 0 even if it is no member.
     if (groupIdx !== 0) return this.#parts.moves && joining.some((nodeId) => !this.staysInGroup0(nodeId));
     const isIn = (nodeId: number, other: number): boolean =>
-      this.isMember(nodeId, other) || this.#wantedOf(other).some((each) => each.joining.includes(nodeId));
+      (isForced && this.isMember(nodeId, other)) ||
+      this.#wantedOf(other).some((each) => each.joining.includes(nodeId));
     return this.#parts.logs.some((_, other) => other !== 0 && leaving.some((nodeId) => isIn(nodeId, other)));
   }
 

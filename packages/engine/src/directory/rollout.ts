@@ -4,11 +4,13 @@
  * first, and a node that leaves leaves group 0 last.
  */
 
-import type { MembershipOperation } from '@gaios/config-sm';
+import { isUnfounded, type MembershipOperation } from '@gaios/config-sm';
 import { GaiosError } from '@gaios/sm-base';
 import type { ChangeOptions, EngineApi } from '../api/types.ts';
+import { destroyAdvice } from '../util/advice.ts';
 
-type Api = Pick<EngineApi, 'showMembership' | 'showGroups' | 'addLearner' | 'readBarrier'>;
+type Sight = Pick<EngineApi, 'showMembership' | 'showGroups'>;
+type Api = Sight & Pick<EngineApi, 'addLearner' | 'readBarrier'>;
 
 export interface GroupFailure {
   readonly groupIdx: number;
@@ -19,21 +21,18 @@ export interface GroupFailure {
 const GROUPS_AT_A_TIME = 16;
 
 /** The stages, which run one after the other. The groups of one stage may be changed at the same time. */
-export const rolloutStages = (
-  { kind }: MembershipOperation,
-  groupIdxs: readonly number[],
-): (readonly number[])[] => {
+const rolloutStages = (groupIdxs: readonly number[], isLeaving: boolean): (readonly number[])[] => {
   const others = groupIdxs.filter((groupIdx) => groupIdx !== 0);
   const directory = groupIdxs.filter((groupIdx) => groupIdx === 0);
   const stages: (readonly number[])[] = [];
   for (let from = 0; from < others.length; from += GROUPS_AT_A_TIME)
     stages.push(others.slice(from, from + GROUPS_AT_A_TIME));
-  return kind === 'removeMember' || kind === 'changeMember' ? [...stages, directory] : [directory, ...stages];
+  return isLeaving ? [...stages, directory] : [directory, ...stages];
 };
 
 /**
- * If a node replaces another one in all groups, makes it a learner of group 0 first. The old node stays in group 0
- * until the end, because it may be the only one that can tell the directory about the new member.
+ * If nodes replace others in all groups, makes them learners of group 0 first. An old node stays in group 0 until the
+ * end, because it may be the only one that can tell the directory about the new members.
  */
 const introduce = async (
   api: Api,
@@ -41,22 +40,28 @@ const introduce = async (
   groupIdxs: readonly number[],
   options: ChangeOptions,
 ): Promise<void> => {
-  if (operation.kind !== 'changeMember' || groupIdxs.length === 1 || !groupIdxs.includes(0)) return;
-  const { from, to } = operation;
-  const has = (id: number): boolean => api.showMembership(0).members.some(({ nodeId }) => nodeId === id);
-  if (!has(from) || has(to?.nodeId)) return;
-  // If the operation is invalid, each group rejects it itself.
-  await api.addLearner(0, to?.nodeId, to?.address, options).catch(() => {});
+  if (groupIdxs.length === 1 || !groupIdxs.includes(0) || inGroup0(api, leavers(api, operation)).length === 0)
+    return;
+  const { kind } = operation;
+  for (const node of kind === 'changeMember'
+    ? [operation.to]
+    : kind === 'changeMembership'
+      ? operation.target
+      : []) {
+    // If the operation is invalid, each group rejects it itself.
+    if (inGroup0(api, [node?.nodeId]).length === 0)
+      await api.addLearner(0, node?.nodeId, node?.address, options).catch(() => {});
+  }
 };
 
-/** Runs `work` stage by stage. Returns the result or the error of each group, ordered by index. */
+/** Runs `work` stage by stage, in group 0 last if `isLeaving`. Returns the result or the error of each group, ordered by index. */
 export const inStages = async <T extends { readonly groupIdx: number }>(
-  operation: MembershipOperation,
   groupIdxs: readonly number[],
   work: (groupIdx: number) => Promise<T>,
+  isLeaving = false,
 ): Promise<(T | GroupFailure)[]> => {
   const ends: (T | GroupFailure)[] = [];
-  for (const groups of rolloutStages(operation, groupIdxs)) {
+  for (const groups of rolloutStages(groupIdxs, isLeaving)) {
     const some = groups.map((groupIdx) => work(groupIdx).catch((error: unknown) => ({ groupIdx, error })));
     ends.push(...(await Promise.all(some)));
   }
@@ -82,24 +87,23 @@ export const rollOut = async <T extends { readonly groupIdx: number }>(
   await introduce(api, operation, groupIdxs, options);
   // The replica of a node that leaves may hear of its own removal after the call has ended.
   const changed = new Set<number>();
-  const ends = await inStages(operation, groupIdxs, async (groupIdx) => {
-    if (groupIdx === 0 && isChecked) {
+  const work = async (groupIdx: number): Promise<T> => {
+    if (groupIdx === 0 && isChecked && inGroup0(api, leaving).length > 0) {
       await api.readBarrier(0, options);
-      // A whole new membership begins with group 0, so the groups of this node are still to come.
-      const isFirst = operation.kind === 'changeMembership';
-      const stays = staysOf(api, inGroup0(api, leaving)).filter(
-        (stay) => !changed.has(stay.groupIdx) && !(isFirst && stay.runsHere),
-      );
+      const stays = holdingStays(api, leaving).filter((stay) => !changed.has(stay.groupIdx));
       if (stays.length > 0) throw stillMember(stays);
     }
     const end = await change(groupIdx);
     // A group that only looked right from here may have gained the node since.
     if ('changed' in end) changed.add(groupIdx);
     return end;
-  });
+  };
+  const ends = await inStages(groupIdxs, work, leaving.length > 0);
   const elsewhere = staysOf(api, leaving).filter(({ groupIdx }) => !groupIdxs.includes(groupIdx));
-  const failures = elsewhere.map(({ groupIdx, nodeId }) => {
-    const detail = `node ${nodeId} is still a member: repeat the change at a node that runs the group`;
+  const failures = elsewhere.map(({ groupIdx, nodeId, isFounded }) => {
+    const detail = isFounded
+      ? `node ${nodeId} is still a member: repeat the change at a node that runs the group`
+      : `node ${nodeId} is still a member, since the group is not founded yet. ${destroyAdvice(groupIdx)}`;
     return {
       groupIdx,
       error: new GaiosError('STILL_A_MEMBER', detail, { facts: { nodeId, memberOf: [groupIdx] } }),
@@ -115,7 +119,7 @@ export const whyNotLeave = async (
   options: ChangeOptions,
 ): Promise<GaiosError | undefined> => {
   const elsewhere = (): Stay[] =>
-    staysOf(api, inGroup0(api, leavers(api, operation))).filter(({ runsHere }) => !runsHere);
+    holdingStays(api, leavers(api, operation)).filter(({ runsHere }) => !runsHere);
   if (elsewhere().length === 0) return undefined;
   // This node may not have heard yet that the other one was drained.
   await api.readBarrier(0, options).catch(() => {});
@@ -123,7 +127,16 @@ export const whyNotLeave = async (
   return stays.length === 0 ? undefined : stillMember(stays);
 };
 
-const leavers = (api: Api, operation: MembershipOperation): number[] => {
+/**
+ * Why a change of group 0 alone must not be made: a node would leave it, and stay in other groups. Nodes outside these
+ * groups could not reach it any more, and releases and purges would wait for it.
+ */
+export const whyNotLeaveFirst = (api: Sight, operation: MembershipOperation): GaiosError | undefined => {
+  const stays = holdingStays(api, leavers(api, operation));
+  return stays.length === 0 ? undefined : stillMember(stays);
+};
+
+const leavers = (api: Sight, operation: MembershipOperation): number[] => {
   if (operation.kind === 'removeMember') return [operation.nodeId];
   if (operation.kind === 'changeMember') return [operation.from];
   if (operation.kind !== 'changeMembership' || !Array.isArray(operation.target)) return [];
@@ -131,7 +144,7 @@ const leavers = (api: Api, operation: MembershipOperation): number[] => {
   return nodeIds.filter((nodeId) => operation.target.every((member) => member?.nodeId !== nodeId));
 };
 
-const inGroup0 = (api: Api, nodeIds: readonly number[]): number[] =>
+const inGroup0 = (api: Sight, nodeIds: readonly number[]): number[] =>
   nodeIds.filter((nodeId) => api.showMembership(0).members.some((member) => member.nodeId === nodeId));
 
 interface Stay {
@@ -139,10 +152,15 @@ interface Stay {
   readonly groupIdx: number;
   readonly runsHere: boolean;
   readonly isLastVoter: boolean;
+  readonly isFounded: boolean;
 }
 
+/** The stays that keep these nodes in group 0. A group that is not founded has no data, and keeps nobody. */
+const holdingStays = (api: Sight, nodeIds: readonly number[]): Stay[] =>
+  staysOf(api, inGroup0(api, nodeIds)).filter(({ isFounded }) => isFounded);
+
 /** The groups besides group 0 of which these nodes are members. A group's own log knows of a change before the directory. */
-const staysOf = (api: Api, nodeIds: readonly number[]): Stay[] =>
+const staysOf = (api: Sight, nodeIds: readonly number[]): Stay[] =>
   (nodeIds.length === 0 ? [] : api.showGroups()).flatMap((entry) => {
     const { groupIdx, state, runsHere } = entry;
     if (groupIdx === 0 || state !== 'live') return [];
@@ -150,9 +168,10 @@ const staysOf = (api: Api, nodeIds: readonly number[]): Stay[] =>
     const members =
       own && own.version >= entry.version ? [...own.members, ...(own.outgoing ?? [])] : entry.members;
     const isLastVoter = members.every(({ nodeId, role }) => role !== 'voter' || nodeIds.includes(nodeId));
+    const isFounded = !isUnfounded(entry) || (own?.version ?? 0) > 0;
     return nodeIds
       .filter((nodeId) => members.some((member) => member.nodeId === nodeId))
-      .map((nodeId) => ({ nodeId, groupIdx, runsHere, isLastVoter }));
+      .map((nodeId) => ({ nodeId, groupIdx, runsHere, isLastVoter, isFounded }));
   });
 
 const NAMED_MAX = 10;

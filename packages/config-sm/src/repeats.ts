@@ -1,0 +1,65 @@
+/** What remains to be done of an operation that is repeated in all groups, because it did not finish in some. */
+
+import { isSameAddress } from '@gaios/sm-base';
+import { find, toTarget, type Sides, type Target } from './members.ts';
+import type { MembershipOperation, OperationMap } from './operations.ts';
+import { isNodeId } from './validate.ts';
+
+/** Undefined: nothing remains in a group with these members. */
+export const restOf = (
+  { members, outgoing }: Sides,
+  operation: MembershipOperation,
+): MembershipOperation | undefined => {
+  const isThere = ({ nodeId, address }: OperationMap['addMember'], role: string): boolean =>
+    isSameAddress(find(members, nodeId)?.address, address) && find(members, nodeId)?.role === role;
+  // The configuration is joint. The call itself decides what to do about the change that is under way.
+  if (outgoing !== undefined) return operation;
+  switch (operation.kind) {
+    case 'addMember':
+      return isThere(operation, 'voter') ? undefined : operation;
+    case 'addLearner':
+      return isThere(operation, 'learner') ? undefined : operation;
+    case 'removeMember':
+    case 'changeAddress':
+      // Not every group has to run on every node.
+      return isAbsent(members, operation.nodeId) ? undefined : operation;
+    case 'changeMember':
+      return restOfReplacement(members, operation);
+    case 'takeBack':
+      return undefined;
+    case 'promote':
+    case 'demote':
+    case 'changeMembership':
+      break;
+  }
+  // These calls notice themselves that there is nothing to do.
+  return operation;
+};
+
+/** An invalid id is left to the operation, which refuses it. */
+const isAbsent = (members: Target, nodeId: number): boolean =>
+  isNodeId(nodeId) && find(members, nodeId) === undefined;
+
+const restOfReplacement = (
+  members: Target,
+  operation: Extract<MembershipOperation, { kind: 'changeMember' }>,
+): MembershipOperation | undefined => {
+  const [old, next] = [find(members, operation.from), find(members, operation.to?.nodeId)];
+  if (isAbsent(members, operation.from) && isAbsent(members, operation.to?.nodeId)) return undefined;
+  if (next === undefined || next === old || !isSameAddress(next.address, operation.to.address))
+    return operation;
+  if (old === undefined) return isNodeId(operation.from) ? undefined : operation;
+  const stay = members.filter((each) => each !== old);
+  const target = toTarget(stay.map((each) => (each === next ? { ...next, role: old.role } : each)));
+  return { kind: 'changeMembership', target };
+};
+
+/**
+ * Whether the operation names only nodes that none of these groups has, although it would leave one there. That is a
+ * mistake, and no repetition.
+ */
+export const isForStranger = (groups: readonly Sides[], operation: MembershipOperation): boolean => {
+  const has = (nodeId: number): boolean => groups.some(({ members }) => find(members, nodeId) !== undefined);
+  if (operation.kind === 'changeAddress') return !has(operation.nodeId);
+  return operation.kind === 'changeMember' && !has(operation.from) && !has(operation.to?.nodeId);
+};
