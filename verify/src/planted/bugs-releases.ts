@@ -119,8 +119,8 @@ export const releaseBugs = {
   ),
   'trial-in-one-group': bug('releases', 'a release is tried only in group 0', probe('failingInOneGroup'), {
     file: services('machines/releases/trials'),
-    find: 'const all = groups.groupIdxs;',
-    replace: 'const all = groups.groupIdxs.slice(0, 1);',
+    find: 'const all = groups.groupIdxs',
+    replace: 'const all = groups.groupIdxs.slice(0, 1)',
   }),
   'held-release-switches': bug(
     'releases',

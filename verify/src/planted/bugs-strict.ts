@@ -278,7 +278,7 @@ export const strictBugs = {
     'versions',
     'a new machine begins with a version that a voter which is down may lack',
     probe('firstVersion'),
-    { file: UPGRADES, find: 'answers.length < survey.size || ', replace: '' },
+    { file: UPGRADES, find: 'if (!all.some(isHolding)) return true;', replace: 'return false;' },
   ),
 
   // V3, V4
