@@ -3,6 +3,7 @@
 import { keyProbes } from './callers/key-probes.ts';
 import { clientProbes } from './clients/probes.ts';
 import { twinProbes } from './clients/twins.ts';
+import { damageProbes } from './damage/probes.ts';
 import { forkProbes } from './forks/probes.ts';
 import { nodeProbes } from './machines/node-probes.ts';
 import { replicaProbes } from './machines/replica-probes.ts';
@@ -20,6 +21,7 @@ export const probes = {
   ...sqliteProbes,
   ...releaseProbes,
   ...forkProbes,
+  ...damageProbes,
   ...skipProbes,
   ...clientProbes,
   ...twinProbes,

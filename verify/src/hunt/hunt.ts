@@ -14,6 +14,7 @@ import {
 import { drawCallersScenario, runCallers } from '../callers/workload.ts';
 import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
 import { attackLeases } from '../leases/attack.ts';
+import { drawDamageScenario, runDamage } from '../damage/workload.ts';
 import { drawForkScenario, runFork } from '../forks/workload.ts';
 import { drawSkipScenario, runSkip } from '../skips/workload.ts';
 import { drawJournalScenario, runJournal } from '../machines/workload.ts';
@@ -24,6 +25,7 @@ import { errorText } from '../error-text.ts';
 import type {
   ByBank,
   ByCallers,
+  ByDamage,
   ByForks,
   BySkips,
   ByJournal,
@@ -167,6 +169,7 @@ const hunters = {
     return byWorkload<ByPurges>(draw, (scenario) => run(scenario))(by, limits);
   },
   forks: byWorkload<ByForks>(drawForkScenario, (scenario) => runFork(scenario)),
+  damage: byWorkload<ByDamage>(drawDamageScenario, (scenario) => runDamage(scenario)),
   skips: byWorkload<BySkips>(drawSkipScenario, (scenario) => runSkip('skip', scenario)),
 
   probe: ({ name }: ByProbe, limits: HuntLimits) => bySeeds(1, limits, () => rejectionOf(probes[name])),

@@ -33,6 +33,7 @@ const effort = ({ detector, after }: Found): string => {
     callers: 'seed',
     purges: 'seed',
     forks: 'seed',
+    damage: 'seed',
     skips: 'seed',
     probe: 'run',
   };

@@ -124,6 +124,11 @@ export interface ByForks extends Omit<ByJournal, 'by'> {
   readonly by: 'forks';
 }
 
+/** Simulation of a replica whose database is damaged: `pnpm sim --workload sqlite-damage`. */
+export interface ByDamage extends Omit<ByJournal, 'by'> {
+  readonly by: 'damage';
+}
+
 /** Simulation of handlers that cannot finish: `pnpm sim --workload skip`. */
 export interface BySkips extends Omit<ByJournal, 'by'> {
   readonly by: 'skips';
@@ -144,6 +149,7 @@ export type Detector =
   | ByCallers
   | ByPurges
   | ByForks
+  | ByDamage
   | BySkips
   | ByProbe
   | BySimulator
@@ -190,6 +196,7 @@ export type Rule =
   | 'messages'
   | 'durations'
   | 'forks'
+  | 'damage'
   | 'skips'
   | 'clients'
   | 'callers'

@@ -4,6 +4,7 @@ import { callerBugs } from './bugs-callers.ts';
 import { checkpointBugs, purgeBugs } from './bugs-checkpoints.ts';
 import { choiceBugs } from './bugs-choice.ts';
 import { clientBugs } from './bugs-clients.ts';
+import { damageBugs } from './bugs-damage.ts';
 import { durabilityBugs } from './bugs-durability.ts';
 import { executionBugs } from './bugs-execution.ts';
 import { forkBugs } from './bugs-forks.ts';
@@ -40,6 +41,7 @@ export const plantedBugs = {
   ...messageBugs,
   ...releaseBugs,
   ...forkBugs,
+  ...damageBugs,
   ...skipBugs,
   ...clientBugs,
   ...callerBugs,

@@ -24,6 +24,8 @@ pnpm sim --runs R        runs so many seeds
   --workload messages    groups pay each other, leases run out, and backups are restored; also sqlite-messages
   --workload releases    releases are deployed, migrations fail, and backups are restored; also sqlite-releases
   --workload fork        the state of one replica is changed; it must be found, and all must end equal
+  --workload sqlite-damage
+                         an index of one replica is damaged, and the replica must heal
   --workload skip        handlers cannot finish, and an operator skips them; also sqlite-skip
   --workload recipes     clients outside the cluster use locks, queues and maps; --no-faults leaves them their own
   --workload callers     clients of several subjects use sessions, feeds and idempotency keys; also sqlite-callers

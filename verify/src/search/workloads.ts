@@ -5,6 +5,7 @@ import { drawScenario, runScenario } from '@gaios/testkit/sim';
 import type { RunOptions, Scenario, ScenarioOptions, SimulationReport } from '@gaios/testkit/sim';
 import { drawCallersScenario, runCallers } from '../callers/workload.ts';
 import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
+import { drawDamageScenario, runDamage } from '../damage/workload.ts';
 import { drawForkScenario, runFork } from '../forks/workload.ts';
 import { drawJournalScenario, runJournal } from '../machines/workload.ts';
 import { drawBankScenario, runBank } from '../messages/workload.ts';
@@ -38,6 +39,7 @@ const single = {
   recipes: { draw: drawRecipesScenario, run: runRecipes },
   ...twins('callers', drawCallersScenario, runCallers),
   fork: { draw: drawForkScenario, run: runFork },
+  'sqlite-damage': { draw: drawDamageScenario, run: runDamage },
   ...twins('skip', drawSkipScenario, runSkip),
   ...twins('machine', drawJournalScenario, runJournal),
   ...twins('strict', drawStrictScenario, runStrict),

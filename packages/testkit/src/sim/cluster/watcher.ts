@@ -196,9 +196,18 @@ export class Watcher {
       log: (level, message, facts) => {
         if (message === 'state machine cannot execute')
           this.#stalled(node, facts as unknown as NodeEvents['stalled'][0]);
+        else if (facts !== undefined && 'damage' in facts)
+          this.#damaged(node, facts as unknown as NodeEvents['machineDamaged'][0]);
         else ofCheckpoints.log(level, message, facts);
       },
     };
+  }
+
+  /** The machine begins anew, and must execute the history again with the same results. */
+  #damaged({ nodeId, life }: WatchedNode, { groupIdx, smId }: NodeEvents['machineDamaged'][0]): void {
+    this.tell(nodeId, `sets machine ${smId} of group ${groupIdx} aside`);
+    if (this.checkpoints.excuses.has('damage', [nodeId], groupIdx)) this.operations.dropped(life, groupIdx);
+    else this.fail(new SimViolation('damage', `node ${nodeId} takes an intact machine for damaged`));
   }
 
   #stalled(node: WatchedNode, { groupIdx, error }: NodeEvents['stalled'][0]): void {

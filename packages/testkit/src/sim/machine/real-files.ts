@@ -7,7 +7,14 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, posix } from 'node:path';
-import type { Clock, FileSystem, StateMachine } from '@gaios/sm-base';
+import {
+  CONTENTS,
+  contentsOf,
+  type Clock,
+  type Contents,
+  type FileSystem,
+  type StateMachine,
+} from '@gaios/sm-base';
 import { EXAMINER, examinerOf, PINNED_FILE, type Examiner } from '@gaios/sm-base/internal';
 import type { VirtualClock } from '../../ports/virtual-clock.ts';
 import { overriding } from './overriding.ts';
@@ -22,6 +29,13 @@ export interface FilesHost {
 
 /** How long real work takes in virtual time, ms. */
 const WORK_MS = 1;
+/** An examination takes longer, so that peers ask for checkpoints that are not checked yet. */
+const EXAMINATION_MS = 200;
+/** How many of a machine's latest checkpoints can be hashed. */
+const COPIES_KEPT = 8;
+
+/** The files of a machine in a checkpoint, by their paths. */
+type Copy = Iterable<readonly [path: string, bytes: Uint8Array]>;
 
 export class RealFiles {
   #root: string | undefined;
@@ -81,8 +95,13 @@ export class RealFiles {
     if (files === undefined) return overriding(machine, removal);
     // Its reads would take real time.
     const withoutPinnedFile = { [PINNED_FILE]: () => undefined };
+    const copies = new Map<number | undefined, Copy>();
+    const hashing = {
+      [CONTENTS]: (groupIdx: number) => this.#contents(contentsOf(machine, groupIdx), copies),
+    };
     return overriding(machine, {
       ...removal,
+      ...hashing,
       ...withoutPinnedFile,
       getCheckpointState: async (groupIdx) => {
         const { state, contents } = await this.#wait(clock, async () => {
@@ -90,6 +109,8 @@ export class RealFiles {
           const read = made.files.map((path) => [path, readFileSync(join(made.directory, path))] as const);
           return { state: made, contents: read };
         });
+        copies.set(state.instanceId, contents);
+        if (copies.size > COPIES_KEPT) copies.delete([...copies.keys()][0]);
         const directory = `/machines/${groupIdx}-${machine.smId}`;
         await files.remove(directory);
         await files.makeFolder(directory);
@@ -97,21 +118,40 @@ export class RealFiles {
         return { ...state, directory };
       },
       loadCheckpointState: async (groupIdx, directory, paths, instanceId) => {
-        const folder = this.newFolder();
-        mkdirSync(folder);
-        for (const path of paths) {
-          const bytes = await readAll(files, `${directory}/${path}`);
-          mkdirSync(dirname(join(folder, path)), { recursive: true });
-          writeFileSync(join(folder, path), bytes);
-        }
+        const copy = new Map<string, Uint8Array>();
+        for (const path of paths) copy.set(path, await readAll(files, `${directory}/${path}`));
+        const folder = this.#folderWith(copy);
         await this.#wait(clock, () => own.loadCheckpointState(groupIdx, folder, paths, instanceId));
       },
     });
   }
 
+  /** A checkpoint is hashed synchronously, so not from the volume, but from the copy that the machine has made for it. */
+  #contents(own: Contents | undefined, copies: ReadonlyMap<number | undefined, Copy>): Contents | undefined {
+    const { inCheckpoint, restInCheckpoint } = own ?? {};
+    if (own === undefined || inCheckpoint === undefined || restInCheckpoint === undefined) return own;
+    const copyOf = (directory: string): string =>
+      this.#folderWith(copies.get(Number.parseInt(posix.basename(posix.dirname(directory)))) ?? []);
+    return {
+      ...own,
+      inCheckpoint: (directory) => inCheckpoint(copyOf(directory)),
+      restInCheckpoint: (directory) => restInCheckpoint(copyOf(directory)),
+    };
+  }
+
+  #folderWith(copy: Copy): string {
+    const folder = this.newFolder();
+    mkdirSync(folder);
+    for (const [path, bytes] of copy) {
+      mkdirSync(dirname(join(folder, path)), { recursive: true });
+      writeFileSync(join(folder, path), bytes);
+    }
+    return folder;
+  }
+
   #examiner(own: Examiner | undefined, { files, clock }: FilesHost): Examiner | undefined {
     if (own === undefined) return undefined;
-    const examine: Examiner['examine'] = () => this.#wait(clock, () => own.examine());
+    const examine: Examiner['examine'] = () => this.#wait(clock, () => own.examine(), EXAMINATION_MS);
     if (files === undefined) return { ...own, examine };
     const examineCheckpoint: Examiner['examineCheckpoint'] = async (directory) => {
       const contents = new Map<string, Uint8Array>();
@@ -121,20 +161,18 @@ export class RealFiles {
         .reduce((hash, bytes) => hash.update(bytes), createHash('sha256'))
         .digest('hex');
       const examineCopy = async (): Promise<string | undefined> => {
-        const folder = this.newFolder();
-        mkdirSync(folder);
-        for (const [name, bytes] of contents) writeFileSync(join(folder, name), bytes);
+        const folder = this.#folderWith(contents);
         return own.examineCheckpoint(folder).finally(() => rmSync(folder, { recursive: true }));
       };
       if (!this.#examined.has(key)) this.#examined.set(key, examineCopy());
-      return this.#wait(clock, () => this.#examined.get(key));
+      return this.#wait(clock, () => this.#examined.get(key), EXAMINATION_MS);
     };
     return { ...own, examine, examineCheckpoint };
   }
 
   /** The outcome reaches the process through a timer that is set now, and so always at the same point of the run. */
-  async #wait<T>(clock: Clock, work: () => T | Promise<T>): Promise<T> {
-    const passed = new Promise<void>((resolve) => void clock.setTimer(WORK_MS, resolve));
+  async #wait<T>(clock: Clock, work: () => T | Promise<T>, takesMs = WORK_MS): Promise<T> {
+    const passed = new Promise<void>((resolve) => void clock.setTimer(takesMs, resolve));
     const done = this.hold(Promise.resolve(work()));
     await passed;
     return done;

@@ -1,0 +1,61 @@
+/** Planted bugs in finding and healing damage to a machine's database (docs/internals/invariants.md, "Damage"). */
+
+import { bug, checkpoint, engine, probe, type ByDamage, type PlantedBug } from './bug.ts';
+
+const quiet: ByDamage = {
+  by: 'damage',
+  given: {
+    voters: 3,
+    learners: 0,
+    spares: 0,
+    simulatedMs: 1_500,
+    faults: false,
+    tuning: { checkpointEveryInstances: 5, checkpointRestMs: 0 },
+  },
+};
+
+export const damageBugs = {
+  // H1
+  'unchecked-checkpoint-sent': bug(
+    'damage',
+    'a node sends a checkpoint before it is checked',
+    probe('uncheckedCheckpoint'),
+    {
+      file: checkpoint('transfer/provider'),
+      find: 'this.#ports.isChecked?.(checkpoint) !== false',
+      replace: 'checkpoint !== undefined',
+    },
+  ),
+  'log-cut-before-check': bug(
+    'damage',
+    'the log is deleted up to a checkpoint that is not checked',
+    probe('uncheckedCheckpoint'),
+    {
+      file: engine('checkpoints/cleaning'),
+      find: 'Math.min(wanted, this.#checkedUpTo + 1)',
+      replace: 'wanted',
+    },
+  ),
+  // H2
+  'indexes-not-examined': bug('damage', 'an examination does not compare indexes with their tables', quiet, {
+    file: 'packages/sm-sqlite/src/checkpoints/examination.ts',
+    find: "'PRAGMA integrity_check(' + what",
+    replace: "'PRAGMA quick_check(' + what",
+  }),
+  // H3
+  'damaged-replica-serves-on': bug(
+    'damage',
+    'a replica goes on with a database that is found damaged',
+    quiet,
+    {
+      file: engine('healing/group-healing'),
+      find: 'if (damage !== undefined) return damage;',
+      replace: 'void damage;',
+    },
+  ),
+  'rebuild-ends-early': bug('damage', 'a rebuilt machine lacks its last operations', quiet, {
+    file: engine('healing/rebuild'),
+    find: 'await execute(task, due);',
+    replace: '',
+  }),
+} as const satisfies Readonly<Record<string, PlantedBug>>;
