@@ -113,6 +113,9 @@ export namespace gaios {
             /** Payload current. */
             current: gaios.v1.Current;
 
+            /** Payload steadyLinks. */
+            steadyLinks: gaios.v1.SteadyLinks;
+
             /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @param message Payload message or plain object to encode
@@ -223,6 +226,9 @@ export namespace gaios {
 
                 /** Payload current */
                 current?: gaios.v1.Current.$Properties;
+
+                /** Payload steadyLinks */
+                steadyLinks?: gaios.v1.SteadyLinks.$Properties;
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -545,6 +551,63 @@ export namespace gaios {
 
             /** Shape of a Current. */
             type $Shape = gaios.v1.Current.$Properties;
+        }
+
+        /**
+         * Properties of a SteadyLinks.
+         * @deprecated Use gaios.v1.SteadyLinks.$Properties instead.
+         */
+        interface ISteadyLinks extends gaios.v1.SteadyLinks.$Properties {
+        }
+
+        /** Represents a SteadyLinks. */
+        class SteadyLinks {
+
+            /**
+             * Constructs a new SteadyLinks.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: gaios.v1.SteadyLinks.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SteadyLinks nodeIds. */
+            nodeIds: number[];
+
+            /**
+             * Encodes the specified SteadyLinks message. Does not implicitly {@link gaios.v1.SteadyLinks.verify|verify} messages.
+             * @param message SteadyLinks message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: gaios.v1.SteadyLinks.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SteadyLinks message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {gaios.v1.SteadyLinks & gaios.v1.SteadyLinks.$Shape} SteadyLinks
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): gaios.v1.SteadyLinks & gaios.v1.SteadyLinks.$Shape;
+        }
+
+        namespace SteadyLinks {
+
+            /** Properties of a SteadyLinks. */
+            interface $Properties {
+
+                /** SteadyLinks nodeIds */
+                nodeIds?: number[];
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SteadyLinks. */
+            type $Shape = gaios.v1.SteadyLinks.$Properties;
         }
 
         /**

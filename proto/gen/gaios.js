@@ -60,6 +60,7 @@ export const gaios = $root.gaios = (() => {
              * @property {gaios.v1.Stalls.$Properties} [stalls] Payload stalls
              * @property {gaios.v1.Lagging.$Properties} [lagging] Payload lagging
              * @property {gaios.v1.Current.$Properties} [current] Payload current
+             * @property {gaios.v1.SteadyLinks.$Properties} [steadyLinks] Payload steadyLinks
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -325,6 +326,14 @@ export const gaios = $root.gaios = (() => {
             Payload.prototype.current = null;
 
             /**
+             * Payload steadyLinks.
+             * @member {gaios.v1.SteadyLinks} steadyLinks
+             * @memberof gaios.v1.Payload
+             * @instance
+             */
+            Payload.prototype.steadyLinks = null;
+
+            /**
              * Encodes the specified Payload message. Does not implicitly {@link gaios.v1.Payload.verify|verify} messages.
              * @function encode
              * @memberof gaios.v1.Payload
@@ -399,6 +408,8 @@ export const gaios = $root.gaios = (() => {
                     $root.gaios.v1.Lagging.encode(message.lagging, writer.uint32(/* id 28, wireType 2 =*/226).fork(), _depth + 1).ldelim();
                 if (message.current != null && $Object.hasOwnProperty.call(message, "current"))
                     $root.gaios.v1.Current.encode(message.current, writer.uint32(/* id 29, wireType 2 =*/234).fork(), _depth + 1).ldelim();
+                if (message.steadyLinks != null && $Object.hasOwnProperty.call(message, "steadyLinks"))
+                    $root.gaios.v1.SteadyLinks.encode(message.steadyLinks, writer.uint32(/* id 30, wireType 2 =*/242).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -617,6 +628,12 @@ export const gaios = $root.gaios = (() => {
                             if (wireType !== 2)
                                 break;
                             message.current = $root.gaios.v1.Current.decode(reader, reader.size(), $undefined, _depth + 1, message.current);
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            message.steadyLinks = $root.gaios.v1.SteadyLinks.decode(reader, reader.size(), $undefined, _depth + 1, message.steadyLinks);
                             continue;
                         }
                     }
@@ -1425,6 +1442,148 @@ export const gaios = $root.gaios = (() => {
             };
 
             return Current;
+        })();
+
+        v1.SteadyLinks = (function() {
+
+            /**
+             * Properties of a SteadyLinks.
+             * @typedef {Object} gaios.v1.SteadyLinks.$Properties
+             * @property {Array.<number>} [nodeIds] SteadyLinks nodeIds
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SteadyLinks.
+             * @memberof gaios.v1
+             * @interface ISteadyLinks
+             * @augments gaios.v1.SteadyLinks.$Properties
+             * @deprecated Use gaios.v1.SteadyLinks.$Properties instead.
+             */
+
+            /**
+             * Shape of a SteadyLinks.
+             * @typedef {gaios.v1.SteadyLinks.$Properties} gaios.v1.SteadyLinks.$Shape
+             */
+
+            /**
+             * Constructs a new SteadyLinks.
+             * @memberof gaios.v1
+             * @classdesc Represents a SteadyLinks.
+             * @constructor
+             * @param {gaios.v1.SteadyLinks.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SteadyLinks = function (properties) {
+                this.nodeIds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SteadyLinks nodeIds.
+             * @member {Array.<number>} nodeIds
+             * @memberof gaios.v1.SteadyLinks
+             * @instance
+             */
+            SteadyLinks.prototype.nodeIds = $util.emptyArray;
+
+            /**
+             * Encodes the specified SteadyLinks message. Does not implicitly {@link gaios.v1.SteadyLinks.verify|verify} messages.
+             * @function encode
+             * @memberof gaios.v1.SteadyLinks
+             * @static
+             * @param {gaios.v1.SteadyLinks.$Properties} message SteadyLinks message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SteadyLinks.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.nodeIds != null && message.nodeIds.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).uint32s(message.nodeIds);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SteadyLinks message from the specified reader or buffer.
+             * @function decode
+             * @memberof gaios.v1.SteadyLinks
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {gaios.v1.SteadyLinks & gaios.v1.SteadyLinks.$Shape} SteadyLinks
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SteadyLinks.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.gaios.v1.SteadyLinks();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType === 2) {
+                                if (!(message.nodeIds && message.nodeIds.length))
+                                    message.nodeIds = [];
+                                reader.uint32s(message.nodeIds);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.nodeIds && message.nodeIds.length))
+                                message.nodeIds = [];
+                            message.nodeIds.push(reader.uint32());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SteadyLinks;
         })();
 
         v1.ClientUrl = (function() {

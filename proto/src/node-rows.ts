@@ -45,6 +45,7 @@ import {
   MANIFEST_BYTES_MAX,
 } from './limits.ts';
 import type { LagMessage, LagMessageMap } from './lag.ts';
+import type { SteadyLinksMessage } from './links.ts';
 import { instanceValue } from './rows.ts';
 import type { StallsMessage } from './stalls.ts';
 
@@ -59,7 +60,8 @@ export type NodeMessage =
   | ForwardMessage
   | ClientUrlMessage
   | StallsMessage
-  | LagMessage;
+  | LagMessage
+  | SteadyLinksMessage;
 export type NodeMessageKind = NodeMessage['kind'];
 type Specs<M extends object> = {
   readonly [K in keyof M]: Spec<
@@ -248,7 +250,8 @@ export interface NodeRow extends Body<NodeMessageKind> {
     | 'forward'
     | 'clients'
     | 'stalls'
-    | 'lag';
+    | 'lag'
+    | 'links';
   readonly codec: Field<NodeMessage, object>;
 }
 
@@ -272,6 +275,7 @@ export const nodeRows = Object.fromEntries([
   ...rowsOf('clients', { ClientUrl: { url: formed(/^wss?:\/\/\S+$/, 2_048) } }),
   ...rowsOf('stalls', stallSpecs),
   ...rowsOf('lag', lagSpecs),
+  ...rowsOf('links', { SteadyLinks: { nodeIds: pairSpecs.Heartbeat.supports } }),
   ...Object.entries(coalescedCodecs).map(([name, codec]) => rowOf('coalesced', name, codec)),
 ]) as Readonly<Record<NodeMessageKind, NodeRow>>;
 

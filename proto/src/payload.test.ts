@@ -187,6 +187,11 @@ describe('round trip', () => {
     );
   });
 
+  test.each([[[]], [[1, 65_535]]])('SteadyLinks to %j', (nodeIds) => {
+    const payload = { kind: 'links', message: { kind: 'SteadyLinks', nodeIds } } as const;
+    expect(decodePayload(new Uint8Array(encodePayload(payload)))).toEqual({ ...payload, skipped: 0 });
+  });
+
   test('every kind has a generator here', () => {
     expect(anyKind.toSorted()).toEqual(messageKinds.toSorted());
     const ofNodes = [
@@ -200,6 +205,7 @@ describe('round trip', () => {
       'Stalls',
       'Lagging',
       'Current',
+      'SteadyLinks',
       ...anyCoalescedKind,
     ];
     expect(ofNodes.toSorted()).toEqual(nodeMessageKinds.toSorted());

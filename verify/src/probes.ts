@@ -5,6 +5,7 @@ import { clientProbes } from './clients/probes.ts';
 import { twinProbes } from './clients/twins.ts';
 import { damageProbes } from './damage/probes.ts';
 import { forkProbes } from './forks/probes.ts';
+import { linkProbes } from './machines/link-probes.ts';
 import { nodeProbes } from './machines/node-probes.ts';
 import { replicaProbes } from './machines/replica-probes.ts';
 import { skipProbes } from './skips/probes.ts';
@@ -16,6 +17,7 @@ import { sqliteProbes } from './strict/sqlite-probes.ts';
 export const probes = {
   ...replicaProbes,
   ...nodeProbes,
+  ...linkProbes,
   ...strictReplicaProbes,
   ...strictNodeProbes,
   ...sqliteProbes,

@@ -4,9 +4,21 @@
  * (leases/nemeses.ts).
  */
 
-import { engine, core, leases, master, scheduled, type PlantedBug } from './bug.ts';
+import { engine, core, leases, master, probe, scheduled, type PlantedBug } from './bug.ts';
 
 export const leaseBugs = {
+  'lossy-leader-stays': {
+    rule: 'master',
+    does: 'a leader that loses a quarter of its packets keeps the lead',
+    change: [{ file: engine('peers/link-loss'), find: 'if (run > 0) link.silent++;', replace: '' }],
+    detectors: [probe('lossyLeader')],
+  },
+  'lossy-links-move-the-lead': {
+    rule: 'master',
+    does: 'the lead goes round when all links lose packets',
+    change: [{ file: engine('peers/link-loss'), find: ' && silent <= STEADY_UP_TO', replace: '' }],
+    detectors: [probe('lossEverywhere')],
+  },
   'lagging-leader-stays': {
     rule: 'master',
     does: 'a leader whose machines lag keeps the lead, although another voter is current',

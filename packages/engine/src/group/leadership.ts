@@ -107,7 +107,7 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
 
   /** Whether this node could lead the group, and would lead it well. */
   get mayLead(): boolean {
-    if (this.#shared.lag.lags(this) || this.nowMs() < this.#restsUntilMs) return false;
+    if (this.#shared.lag.lags(this) || this.nowMs() < this.#restsUntilMs || this.#isLossy) return false;
     const { state, view } = this.#group;
     const { votes, bound, isBehind } = view;
     return state.state === 'running' && votes && bound && !isBehind && !this.#isBlocked;
@@ -178,6 +178,35 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
     this.#shared.telemetry.log('info', 'handing a group over, because its machines lag on this node', facts);
     // A leader cannot hand over until it has executed the first instance of its reign.
     if (!this.transfer(nodeId)) this.#standAside();
+  }
+
+  // ---------------------------------------------------------------- links that lose packets
+
+  /** Whether this node needs a link that loses packets to reach a quorum. */
+  get #isLossy(): boolean {
+    const { lossy } = this.#shared.liveness.loss;
+    if (lossy.length === 0) return false;
+    const { configuration } = this.view;
+    const reached = votersOf(configuration).filter(
+      (id) => id === this.#shared.self.nodeId || (this.isUp(id) && !lossy.includes(id)),
+    );
+    return !quorumSystem(configuration).isQuorum(new Set(reached));
+  }
+
+  /** The first of these nodes reaches the others without loss. A hand-over would need the bad links, so they hold an election. */
+  outreachedBy(nodeIds: readonly number[]): void {
+    const { configuration } = this.view;
+    const [first = 0] = nodeIds;
+    const isBetter =
+      votersOf(configuration).includes(first) && quorumSystem(configuration).isQuorum(new Set(nodeIds));
+    if (!isBetter || !this.#isLossy || this.peerLags(first)) return;
+    const facts = { groupIdx: this.groupIdx, peers: this.#shared.liveness.loss.lossy };
+    this.#shared.telemetry.log(
+      'warn',
+      'giving up the lead, because the links of this node lose packets',
+      facts,
+    );
+    this.#standAside();
   }
 
   // ---------------------------------------------------------------- the lease

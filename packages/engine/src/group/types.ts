@@ -60,7 +60,7 @@ export interface GroupShared extends NodeContext {
   readonly groupCount: () => number;
   readonly liveness: Pick<
     PeerLiveness,
-    'isUp' | 'speaker' | 'leaseReading' | 'hasSlept' | 'support' | 'clocks' | 'clusterClock'
+    'isUp' | 'speaker' | 'leaseReading' | 'hasSlept' | 'support' | 'clocks' | 'clusterClock' | 'loss'
   >;
   readonly sender: Pick<PeerSender, 'facts' | 'rows'>;
   readonly lag: Pick<MachineLag, 'watch' | 'lags' | 'lagsAlone' | 'peerLags'>;

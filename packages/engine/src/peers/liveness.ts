@@ -25,6 +25,7 @@ import { encodePayload } from '@gaios/proto';
 import { SLEEP_SLACK_MS } from '../api/limits.ts';
 import type { Deadlines, Due } from '../util/deadlines.ts';
 import { ClusterClock, type ClusterClockLimits } from './cluster-clock.ts';
+import { LinkLoss } from './link-loss.ts';
 import { PeerClocks, type ClockReading, type Side } from './peer-clocks.ts';
 import { RoundTrips } from './round-trips.ts';
 import type { Telemetry } from '../api/telemetry.ts';
@@ -78,6 +79,8 @@ interface Peer {
 const WRITE_SHARE = 1 / 2;
 /** After a pause longer than this share of the duration of support, what this node knows of its peers is stale. */
 const PAUSE_SHARE = 1 / 4;
+/** If a heartbeat is late by more than this share of its interval, this process was too busy to notice an answer. */
+const LATE_SHARE = 1 / 4;
 
 /** Peers would refuse a heartbeat with a time before 1970, and a wrong clock must not cost a node its support. */
 const sendable = (ms: number): number => Math.max(1, Math.floor(ms));
@@ -88,6 +91,7 @@ export class PeerLiveness implements Due {
   readonly support: Support;
   readonly clocks: PeerClocks;
   readonly clusterClock: ClusterClock;
+  readonly loss = new LinkLoss();
   readonly #parts: PeerLivenessParts;
   readonly #peers = new Map<number, Peer>();
   /** Undefined without metrics. */
@@ -132,6 +136,7 @@ export class PeerLiveness implements Due {
       if (nodeIds.includes(peer.nodeId)) continue;
       this.#peers.delete(peer.nodeId);
       this.#roundTrips?.forget(peer.nodeId);
+      this.loss.forget(peer.nodeId);
       this.#down(peer, 'it is no longer a member');
     }
   }
@@ -243,6 +248,7 @@ export class PeerLiveness implements Due {
     const peer = this.#peers.get(nodeId);
     if (peer === undefined) return;
     peer.identity = undefined;
+    this.loss.forget(nodeId);
     this.#down(peer, reason);
   }
 
@@ -254,8 +260,10 @@ export class PeerLiveness implements Due {
     peer.heard = true;
     const readingMs = this.#parts.clock.monotonicMs();
     this.support.receive(from, message, readingMs);
-    if (message.kind === 'HeartbeatAnswer' && message.boot === this.#parts.self.boot)
+    if (message.kind === 'HeartbeatAnswer' && message.boot === this.#parts.self.boot) {
       this.#roundTrips?.answered(from.nodeId, message.seq, readingMs);
+      this.loss.answered(from.nodeId);
+    }
     if (message.kind === 'Heartbeat') {
       const answeredMs = this.support.answeredMs(from, message.seq);
       this.clocks.heard(from.nodeId, message, { answeredMs, atMs: readingMs });
@@ -280,6 +288,7 @@ export class PeerLiveness implements Due {
     if (nowMs >= this.#beatMs) {
       if (this.#beatMs > 0)
         telemetry.observe('gaios_event_loop_delay_seconds', (nowMs - this.#beatMs) / 1000);
+      this.#reviewLinks(nowMs);
       this.#beatMs = nowMs + limits.heartbeatIntervalMs;
       this.clusterClock.update(this.#parts.voters(), this.#read());
       this.#beat([...this.#peers.keys()]);
@@ -289,6 +298,22 @@ export class PeerLiveness implements Due {
     this.#settle();
     const expiresMs = isHolding ? this.#holdUntilMs : this.support.deadlineMs;
     deadlines.set(this, Math.max(nowMs + 1, Math.min(this.#beatMs, expiresMs)));
+  }
+
+  /** The node at the other end of a lossy link may lead. It is told whom this node reaches well, so that it can yield. */
+  #reviewLinks(nowMs: number): void {
+    const { limits, transport } = this.#parts;
+    const isPunctual = nowMs - this.#beatMs <= limits.heartbeatIntervalMs * LATE_SHARE;
+    this.loss.endInterval(isPunctual && this.#isHealthy(nowMs));
+    for (const to of this.loss.lossy) {
+      const nodeIds = this.loss.steady;
+      if (nodeIds.length > 0 && this.isUp(to))
+        transport.send(
+          to,
+          'consensus',
+          encodePayload({ kind: 'links', message: { kind: 'SteadyLinks', nodeIds } }),
+        );
+    }
   }
 
   #beat(nodeIds: readonly number[]): void {

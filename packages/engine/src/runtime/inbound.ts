@@ -37,6 +37,7 @@ export class Inbound {
     if (decoded.kind === 'coalesced') return coalescing.receive(from, decoded.message);
     if (decoded.kind === 'lead') return balancer.received(from.nodeId, decoded.message);
     if (decoded.kind === 'lag') return this.#components.lag.received(from.nodeId, decoded.message);
+    if (decoded.kind === 'links') return this.#steadyLinks(from, decoded.message.nodeIds);
     if (decoded.kind === 'checkpoint') return checkpoints.receive(from.nodeId, decoded.message);
     if (decoded.kind === 'forward') return this.#components.services.received(from.nodeId, decoded.message);
     if (decoded.kind === 'clients')
@@ -69,6 +70,14 @@ export class Inbound {
       this.#unknown(from, groupIdx);
     } else if (group.bootstrap.life !== life) this.#foreign(from, group, life);
     else group.receive(from, message, gid);
+  }
+
+  /** The peer reaches these nodes without loss, but not this one. */
+  #steadyLinks({ nodeId }: Identity, nodeIds: readonly number[]): void {
+    const { peers, groups } = this.#components;
+    const { lossy } = peers.liveness.loss;
+    if (!lossy.includes(nodeId)) return;
+    for (const group of groups.all) if (group.leads) group.leadership.outreachedBy([nodeId, ...nodeIds]);
   }
 
   /** A peer sent a message of an initial group that does not run here. */
