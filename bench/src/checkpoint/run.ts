@@ -3,7 +3,6 @@
 import { join } from 'node:path';
 import { Child, profiled } from '../harness/child.ts';
 import type { SideOptions } from './child.ts';
-import { examination, EXAMINATION_ROWS } from './examination.ts';
 import { persistently, undisturbed } from '../harness/disturbance.ts';
 import type { Plan } from '../harness/plan.ts';
 import { noFigures, type Samples } from '../harness/samples.ts';
@@ -180,6 +179,20 @@ const load = async (plan: Plan): Promise<Found> => {
   return { values: { 'checkpoint/load/shipped': shipped, 'checkpoint/load/others': others }, note };
 };
 
+const examination = (plan: Plan): Promise<Found> =>
+  withFolder(plan, async (folder) => {
+    const child = new Child(
+      new URL('examination-child.js', import.meta.url),
+      'examination',
+      profiled(plan.cpuProfiles),
+    );
+    try {
+      return await child.ask<Found>('examine', { folder, rows: sized(plan, EXAMINED_ROWS) }, ASK_MS);
+    } finally {
+      await child.stop();
+    }
+  });
+
 const blocks: readonly Block[] = [
   {
     rows: ['checkpoint/ship/rate', 'checkpoint/ship/memory-sender', 'checkpoint/ship/memory-receiver'],
@@ -189,8 +202,8 @@ const blocks: readonly Block[] = [
   { rows: ['checkpoint/difference'], run: difference },
   { rows: ['checkpoint/restart'], run: restart },
   {
-    rows: EXAMINATION_ROWS,
-    run: (plan) => withFolder(plan, (folder) => examination(folder, sized(plan, EXAMINED_ROWS))),
+    rows: ['table', 'index', 'throwing', 'search'].map((name) => `checkpoint/examine/${name}`),
+    run: examination,
   },
 ];
 

@@ -4,6 +4,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { examineDatabase } from '@gaios/sm-sqlite/internal';
 import Database from 'better-sqlite3';
+import { serveChild } from '../harness/serve-child.ts';
 
 /** Each case adds to the one before it, except the last, which has no column that throws. */
 const CASES = {
@@ -13,8 +14,6 @@ const CASES = {
   search: `ALTER TABLE users DROP kind; CREATE VIRTUAL TABLE search USING fts5(name, content = users, content_rowid = id);
     INSERT INTO search (search) VALUES ('rebuild')`,
 };
-
-export const EXAMINATION_ROWS = Object.keys(CASES).map((name) => `checkpoint/examine/${name}`);
 
 /** The names are not in the order of the row ids, as is usual. */
 const fill = (rows: number): string => `PRAGMA application_id = ${Buffer.from('GaSM').readUInt32BE()};
@@ -30,10 +29,13 @@ const cpuSeconds = async (work: () => unknown): Promise<number> => {
   return (user + system) / 1e6;
 };
 
-export const examination = async (
-  folder: string,
-  rows: number,
-): Promise<{ readonly values: Record<string, number>; readonly note: string }> => {
+const examine = async ({
+  folder,
+  rows,
+}: {
+  readonly folder: string;
+  readonly rows: number;
+}): Promise<{ readonly values: Record<string, number>; readonly note: string }> => {
   const path = join(folder, 'state.db');
   const using = (work: (database: Database.Database) => void): void => {
     const database = new Database(path).exec('PRAGMA synchronous = off');
@@ -58,3 +60,5 @@ export const examination = async (
   }
   return { values, note: notes.join('; ') };
 };
+
+serveChild({ examine }, () => Promise.resolve());
