@@ -6,6 +6,7 @@ import { expect } from '@jest/globals';
 import { callAt, DIARY, importRows, PREVIEWS, startCopy, startDiaries } from './diaries-service.ts';
 import { credentials } from './ledgers-archive.ts';
 import { gaios, thisCheckout, until } from './processes.ts';
+import { callTags, TAGS_OUTCOMES } from './tags-archive.ts';
 
 /** The tables are as they were, and the old release goes on under its own rules. */
 const expectTables = async (service, tables) => {
@@ -24,6 +25,16 @@ export const expectDiaries = async (project, { checkpoints = true, tables }, mor
   await expectTables(service, tables);
   expect(service.faults).toEqual([]);
   return service;
+};
+
+export const expectTags = async (project, { checkpoints, tables }) => {
+  // Without its database, the machine executes the old entries, or loads the checkpoint.
+  rmSync(join(project, 'node', 'machines'), { recursive: true });
+  const service = await startDiaries(thisCheckout, project, 1, { checkpoints });
+  expect(await service.diary('tables')).toEqual(tables);
+  expect(await callTags(service)).toEqual(TAGS_OUTCOMES);
+  expect((await service.diary('tables')).tags).toEqual([...tables.tags, ...tables.tags.slice(2)]);
+  expect(service.faults).toEqual([]);
 };
 
 /** The import goes on from its progress file, and repeats no row. */

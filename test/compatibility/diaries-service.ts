@@ -12,12 +12,17 @@ export const [DIARY, PREVIEWS] = [10, 11];
 export const releaseIn = (project: string, edition: number): string =>
   join(project, `diaries-${edition}.release`);
 
-export const buildEdition = async (checkout: string, project: string, edition: number): Promise<void> => {
+export const buildEdition = async (
+  checkout: string,
+  project: string,
+  edition: number,
+  file = 'diaries.mjs',
+): Promise<void> => {
   const folder = `${project}-source-${edition}`;
   for (const each of [folder, project]) mkdirSync(each, { recursive: true });
   symlinkSync(join(checkout, 'packages/sm-sqlite/node_modules'), join(folder, 'node_modules'));
-  const source = readFileSync(new URL('diaries.mjs', import.meta.url), 'utf8');
-  const module = join(folder, 'diaries.mjs');
+  const source = readFileSync(new URL(file, import.meta.url), 'utf8');
+  const module = join(folder, file);
   writeFileSync(module, source.replace('const EDITION = 1;', `const EDITION = ${edition};`));
   await gaios(checkout, 'build', module, '--out', releaseIn(project, edition));
 };

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { expectCopy, expectCutTexts, expectDiaries, expectHandlerGivenUp } from './diaries-checks.ts';
-import { expectImportContinued, expectTrialNotRepeated } from './diaries-checks.ts';
+import { expectImportContinued, expectTags, expectTrialNotRepeated } from './diaries-checks.ts';
 import { expectContinued, expectReadmitted, expectSeen } from './ledgers-checks.ts';
 import { upgradeRecipes } from './ledgers-service.ts';
 import { expectMachines } from './machines-checks.ts';
@@ -165,6 +165,11 @@ const expectByKind = {
   async diaries(project, written) {
     await adopt(join(project, 'node'), written);
     await expectImportContinued(project, await expectDiaries(project, written));
+  },
+
+  async tags(project, written) {
+    await adopt(join(project, 'node'), written);
+    await expectTags(project, written);
   },
 
   async staging(project, written) {

@@ -13,6 +13,7 @@ import { writeMachines } from './machines-archive.ts';
 import { alone, EAGER_CLEANING, gaios, killAll, run, Service, startKv } from './processes.ts';
 import { buildRelease } from './release.ts';
 import { writeSafes, writeSafesBackup } from './safes-archive.ts';
+import { writeTags } from './tags-archive.ts';
 import { writeFork, writeWallets, writeWalletsBackup } from './wallets-archive.ts';
 
 const commit = process.argv[2] ?? '';
@@ -208,6 +209,8 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'safes-backup': (folder) => writeSafesBackup(checkout, folder),
   'diaries-log': (folder) => writeDiaries(checkout, folder, false),
   'diaries-checkpoints': (folder) => writeDiaries(checkout, folder, true),
+  'tags-log': (folder) => writeTags(checkout, folder, false),
+  'tags-checkpoints': (folder) => writeTags(checkout, folder, true),
   staging: (folder) => writeStaging(checkout, folder),
   hang: (folder) => writeHang(checkout, folder),
   trial: (folder) => writeTrial(checkout, folder),
