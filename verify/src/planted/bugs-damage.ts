@@ -15,7 +15,7 @@ const quiet: ByDamage = {
 };
 
 export const damageBugs = {
-  // H1
+  // B1
   'unchecked-checkpoint-sent': bug(
     'damage',
     'a node sends a checkpoint before it is checked',
@@ -36,13 +36,13 @@ export const damageBugs = {
       replace: 'wanted',
     },
   ),
-  // H2
+  // B2
   'indexes-not-examined': bug('damage', 'an examination does not compare indexes with their tables', quiet, {
     file: 'packages/sm-sqlite/src/checkpoints/examination.ts',
     find: "'PRAGMA integrity_check(' + what",
     replace: "'PRAGMA quick_check(' + what",
   }),
-  // H3
+  // B3
   'damaged-replica-serves-on': bug(
     'damage',
     'a replica goes on with a database that is found damaged',
