@@ -84,7 +84,7 @@ export const replacedLine = (
   nodeId: number,
   { storageId, why, keptIn }: NonNullable<LogStorage['replaced']>,
 ): string =>
-  `disk ${storageId} counts as lost: ${why}; its contents are kept in ${keptIn}. Do not delete them until \`gaios disk check ${nodeId}\` passes`;
+  `disk ${storageId} counts as lost: ${why}; its contents are kept in ${keptIn}. Do not delete them until \`gaios disk check ${nodeId}\` passes. If no other node has the data, restore a backup (docs/recovery.md)`;
 
 /** The other nodes first dial the address on record in the log. An outdated one delays them, and misleads new nodes. */
 export const movedLines = (

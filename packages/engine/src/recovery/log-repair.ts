@@ -340,6 +340,6 @@ const lineOf = (instanceId: number, told: Job['told']): string => {
   if (told === 'truncated')
     return `${damaged}, and no live peer has it any more: only a checkpoint can replace it`;
   return told === 'unanswered'
-    ? `${damaged}, and no live peer has supplied it yet`
+    ? `${damaged}, and no live peer has supplied it yet. If no node has it, repair the group or restore a backup (docs/recovery.md)`
     : `${damaged}, and is being requested from peers`;
 };

@@ -44,7 +44,10 @@ export function examine(paths: FolderPaths, nodeId: number): MarkerContent | und
   if (!marker) return undefined;
   const { folder } = paths;
   if (!exists(paths.database) || statSync(paths.database).size === 0) {
-    throw new GaiosError('STORAGE_MISSING', `the database in ${folder} is missing`, { facts: { folder } });
+    const remedy =
+      'If `gaios disk check` says that the other nodes can do without this folder, start the node with an empty one. Otherwise keep the folder, and restore a backup (docs/recovery.md)';
+    const detail = `the database ${paths.database} is missing or empty. ${remedy}`;
+    throw new GaiosError('STORAGE_MISSING', detail, { facts: { folder } });
   }
   if (marker.nodeId !== nodeId) throw wrongNode(marker.nodeId, nodeId);
   return marker;
