@@ -10,8 +10,8 @@ export interface Examiner {
   watch(onSign: () => void): void;
   /** Describes the damage of the present files, if there is any. Operations go on. Rejects if it cannot read them. */
   examine(): Promise<string | undefined>;
-  /** The same for the machine's folder in a checkpoint. */
-  examineCheckpoint(directory: string): Promise<string | undefined>;
+  /** The same for the machine's folder in a checkpoint, which must have the state of that instance. */
+  examineCheckpoint(directory: string, instanceId: number): Promise<string | undefined>;
 }
 
 export interface SetAside {

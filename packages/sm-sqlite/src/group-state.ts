@@ -23,6 +23,7 @@ import { hashContents, hashContentsOfFile, hashRestOfFile } from './hashes/conte
 import { cloneDatabase, copyDatabase } from './checkpoints/copying.ts';
 import { digestTables } from './hashes/digest.ts';
 import { examineOpenDatabase } from './checkpoints/examine-open.ts';
+import type { ExamineOptions } from './checkpoints/examine.ts';
 import { isSignOfDamage, toGaiosError } from './base/errors.ts';
 import { COMMIT_DELAY_MS } from './base/settings.ts';
 import {
@@ -168,7 +169,12 @@ export class GroupState {
   }
 
   read<T>(body: (database: ReadDatabase) => T): T {
-    return body(this.#connection.reads);
+    try {
+      return body(this.#connection.reads);
+    } catch (error) {
+      this.#noteError(error);
+      throw error;
+    }
   }
 
   /** The caller knows that there are no further operations up to this instance. It commits in any case. */
@@ -398,10 +404,10 @@ export class GroupState {
   }
 
   /** As `Examiner.examine`. */
-  async examine(): Promise<string | undefined> {
+  async examine(options: ExamineOptions): Promise<string | undefined> {
     const file = this.#file;
     try {
-      const damage = await examineOpenDatabase(file, () => this.#newPin(), this.#folder.examined);
+      const damage = await examineOpenDatabase(file, () => this.#newPin(), this.#folder.examined, options);
       return damage && damageText(file.path, damage);
     } catch (error) {
       throw toGaiosError(error, 'STORAGE_IO', { ...this.#options.owner, path: file.path });
@@ -437,6 +443,7 @@ export class GroupState {
         return true;
       },
       emptyWal: () => this.#file.tryToMove(),
+      onError: this.#noteError,
     });
   }
 

@@ -3,8 +3,9 @@
 import { REPLICA, type MachineReplica, type ViewQuery } from '@gaios/machine';
 import type { Reply } from '@gaios/machine/caller';
 import { NO_OBSERVER, type LoadRelease } from '@gaios/machine/internal';
+import { GaiosError } from '@gaios/sm-base';
 
-import { toGaiosError } from './base/errors.ts';
+import { codeOf, isSignOfDamage, toGaiosError } from './base/errors.ts';
 import type { Migration, ReadDatabase } from './base/machine-database.ts';
 import { readSnapshot } from './database/connection.ts';
 import type { ReaderSource } from './database/reader-gate.ts';
@@ -17,10 +18,15 @@ abstract class SnapshotHost extends StrictSqliteMachine {
 
   protected override read<T>(_groupIdx: number, body: (database: ReadDatabase) => T): T {
     const { path, settings, owner } = this.source as ReaderSource;
+    let sign: unknown;
     try {
-      return readSnapshot(path, settings, body);
+      return readSnapshot(path, settings, body, (error) => void (isSignOfDamage(error) && (sign = error)));
     } catch (error) {
-      throw toGaiosError(error, 'MACHINE_QUERY_FAILED', { ...owner });
+      const failure = toGaiosError(error, 'MACHINE_QUERY_FAILED', { ...owner });
+      if (sign === undefined || !(failure instanceof GaiosError)) throw failure;
+      // For `SharedFile.failed`. Of an error's causes, only the text reaches the node.
+      const facts = { ...failure.facts, cause: codeOf(sign) };
+      throw new GaiosError(failure.code, failure.message, { facts, cause: failure.cause });
     }
   }
 }

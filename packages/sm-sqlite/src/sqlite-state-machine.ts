@@ -1,6 +1,6 @@
 /** `SqliteStateMachine`, the base class for state machines whose state is a SQLite database. */
 
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { REPLICA, type MachineReplica } from '@gaios/machine';
 import {
   ALLOW_READERS,
@@ -16,6 +16,7 @@ import {
   StateMachine,
   type CheckpointFiles,
   type Contents,
+  type ErrorCode,
   type ExecuteContext,
   type ExecutedBefore,
   type Slices,
@@ -46,6 +47,13 @@ export const BATCHES: unique symbol = Symbol('batches');
 export const REHEARSE: unique symbol = Symbol('rehearse');
 export const PURGE: unique symbol = Symbol('purge');
 
+/** A flipped bit can cause these errors at the start, too. Only the operator can rule out their usual causes. */
+const OTHER_CAUSES: Partial<Record<ErrorCode, string>> = {
+  MACHINE_DATABASE_FOREIGN: 'nobody has put another database there',
+  MACHINE_DATABASE_NEWER: 'no newer code has run on this node',
+  STORAGE_IO: 'the node may read and write there',
+};
+
 /**
  * A state machine with a SQLite database for each group that it serves. The tables and the position in the log change
  * in the same transaction, so a restart executes no operation again, and a batch is executed completely or not at all.
@@ -65,7 +73,8 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
   readonly #onSigns = new Map<number, () => void>();
   #allowsReaders = false;
   #clock: CommitClock | undefined;
-  #closed = false;
+  /** Ends the examinations that are under way. */
+  readonly #closing = new AbortController();
 
   /** @throws GaiosError `INVALID_OPTIONS`, `facts.violations`; `STORAGE_NOT_COMPILED` in a bundle without SQLite */
   constructor(options: SqliteMachineOptions) {
@@ -175,7 +184,7 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
 
   /** Closes all databases. Call this when no node uses the state machine any more. */
   close(): void {
-    this.#closed = true;
+    this.#closing.abort(new GaiosError('STORAGE_CLOSED', 'the state machine is closed'));
     for (const group of this.#groups.values()) group.close();
     this.#groups.clear();
   }
@@ -185,11 +194,16 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
   }
 
   private [EXAMINER](groupIdx: number): Examiner {
+    const options = { decodesRows: true, signal: this.#closing.signal };
     return {
       open: () => this.#open(groupIdx),
       watch: (onSign) => void this.#onSigns.set(groupIdx, onSign),
-      examine: () => this.#group(groupIdx).examine(),
-      examineCheckpoint: (directory) => examineDatabase(join(directory, CHECKPOINT_FILE)),
+      examine: () => this.#group(groupIdx).examine(options),
+      examineCheckpoint: (directory, instanceId) =>
+        examineDatabase(join(directory, CHECKPOINT_FILE), {
+          ...options,
+          expected: { groupIdx, smId: this.smId, instanceId },
+        }),
     };
   }
 
@@ -267,10 +281,20 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
     try {
       return void this.getCheckpointInstanceId(groupIdx);
     } catch (error) {
-      if (!(error instanceof GaiosError) || error.code !== 'STORAGE_DAMAGED') throw error;
+      if (!(error instanceof GaiosError)) throw error;
+      const { code, message, facts } = error;
       const folder = new MachineFolder(this.#settings.directory, { groupIdx, smId: this.smId });
-      const damage = damageText(folder.state(folder.prepare()), error.message);
-      return { damage, keptIn: this.#setAside(groupIdx) };
+      if (code === 'STORAGE_DAMAGED') {
+        const damage = damageText(folder.state(folder.prepare()), message);
+        return { damage, keptIn: this.#setAside(groupIdx) };
+      }
+      const [{ path }, unless] = [facts, OTHER_CAUSES[code]];
+      if (unless === undefined || typeof path !== 'string' || path === folder.path) throw error;
+      const remedy = `move the folder ${dirname(path)} elsewhere, and start the node again. It then rebuilds the database`;
+      throw new GaiosError(code, `${message}. If ${unless}, ${path} may be damaged: ${remedy}`, {
+        facts,
+        cause: error.cause,
+      });
     }
   }
 
@@ -289,7 +313,8 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
     const known = this.#groups.get(groupIdx);
     if (known !== undefined) return known;
     const owner = { groupIdx, smId: this.smId };
-    if (this.#closed) throw new GaiosError('STORAGE_CLOSED', 'the state machine is closed', { facts: owner });
+    if (this.#closing.signal.aborted)
+      throw new GaiosError('STORAGE_CLOSED', 'the state machine is closed', { facts: owner });
     const made = new GroupState(
       this[CONNECTION_OPTIONS](groupIdx),
       () => this.#clock,

@@ -107,13 +107,14 @@ export class CheckpointChecks {
     examiner: Examiner,
   ): Promise<string | undefined> {
     const { store, telemetry, clock } = this.#shared;
-    const { groupIdx, id, folder } = checkpoint;
+    const { groupIdx, id, folder, manifest } = checkpoint;
     if (this.#stopped) throw new GaiosError('CLOSED');
     const pin = store.pin(groupIdx, id);
     try {
       // A missing file is damage, and no reason to try again.
       await store.checkSizes(checkpoint);
-      return await examiner.examineCheckpoint(join(folder, machineFolder(smId)));
+      const { instanceId } = manifest.machines.find((each) => each.smId === smId) ?? manifest;
+      return await examiner.examineCheckpoint(join(folder, machineFolder(smId)), instanceId);
     } catch (error) {
       if (error instanceof GaiosError && error.code.startsWith('CHECKPOINT_')) return reasonOf(error);
       if (!this.#stopped)

@@ -14,6 +14,8 @@ export interface SharedFile {
    * died. `evict` asks for the reader to be killed.
    */
   enter(evict: () => void): (() => void) | undefined;
+  /** Call this with the facts of each error of a reader. They may show that the file is damaged. */
+  failed(facts: Readonly<Record<string, unknown>>): void;
 }
 
 /** The key of the method by which a node says that it has readers. */

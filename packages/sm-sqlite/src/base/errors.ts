@@ -34,8 +34,14 @@ export const isOfStorage = (error: unknown): boolean => {
 
 /** Whether damage to a database may have caused this error, or one of its causes. Only an examination can tell. */
 export const isSignOfDamage = (error: unknown): boolean =>
-  /^(SQLITE_(CORRUPT|NOTADB|FORMAT|IOERR_(SHORT_)?READ)|STORAGE_DAMAGED|ENOENT)/.test(codeOf(error)) ||
+  /^(SQLITE_(CORRUPT|NOTADB|FORMAT|IOERR_(SHORT_)?READ|CANTOPEN|READONLY$)|STORAGE_DAMAGED|ENOENT)/.test(
+    codeOf(error),
+  ) ||
   (error instanceof GaiosError && isSignOfDamage(error.cause));
+
+/** The code of the error that a `GaiosError` was made from. */
+export const firstCodeOf = (error: unknown): string =>
+  error instanceof GaiosError && error.cause !== undefined ? firstCodeOf(error.cause) : codeOf(error);
 
 /**
  * For what better-sqlite3 throws. Its `SqliteError` only imitates an `Error`, so Node.js and Gaios would not show its

@@ -5,22 +5,25 @@ import { access, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-import { codeOf, isSignOfDamage, messageOf } from '../base/errors.ts';
+import { codeOf, firstCodeOf, isSignOfDamage, messageOf } from '../base/errors.ts';
 import { checkRoom } from '../base/room.ts';
 import type { DatabaseFile } from '../database/database-file.ts';
 import { CHECKPOINT_FILE } from '../database/folder.ts';
 import { copyDatabase } from './copying.ts';
-import { examineDatabase } from './examine.ts';
+import { examineDatabase, type ExamineOptions } from './examine.ts';
 import type { Pin } from './pin.ts';
 
 const readInPool = promisify(read);
 const PIECE_BYTES = 2 ** 20;
+/** If this byte of the header is above 2, SQLite only reads the file. */
+const WRITE_VERSION_AT = 18;
 
 /** As `examineDatabase`. `directory` is for the copy, and is removed afterwards. */
 export const examineOpenDatabase = async (
   file: DatabaseFile,
   newPin: () => Pin,
   directory: string,
+  options: ExamineOptions,
 ): Promise<string | undefined> => {
   const pin = await pinUnlessDamaged(file, newPin);
   if (typeof pin === 'string') return pin;
@@ -28,7 +31,7 @@ export const examineOpenDatabase = async (
     await checkRoom(file.path, pin.bytes, 'examining the database');
     await copyDatabase(pin, directory, PIECE_BYTES);
     pin.release();
-    return await examineDatabase(join(directory, CHECKPOINT_FILE));
+    return await examineDatabase(join(directory, CHECKPOINT_FILE), options);
   } finally {
     pin.release();
     await rm(directory, { recursive: true, force: true });
@@ -44,6 +47,11 @@ const pinUnlessDamaged = async (file: DatabaseFile, newPin: () => Pin): Promise<
     } catch (error) {
       file.checkOpen();
       if (codeOf(error) === 'ENOENT') return 'the file or its write-ahead log is missing';
+      // These two usually mean that the process lacks a permission or a descriptor.
+      if (/^SQLITE_(READONLY|CANTOPEN)/.test(firstCodeOf(error))) {
+        if (file.readPage(1).readUInt8(WRITE_VERSION_AT) > 2) return 'the header of the file is not valid';
+        throw error;
+      }
       if (!isSignOfDamage(error)) throw error;
       if (attempt === 2) return messageOf(error);
     }

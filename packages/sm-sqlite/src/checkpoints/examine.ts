@@ -9,6 +9,7 @@ import { verifyTwice, type Verdict } from '../database/damage.ts';
 import { APPLICATION_ID, FORMAT } from '../database/schema.ts';
 import { inThread, readInThread } from '../database/thread.ts';
 import { EXAMINATION, OWN_FUNCTIONS } from './examination.ts';
+import { examineOwnTables } from './examine-own.ts';
 
 /** With these errors, SQLite could not look. Any other one comes from what is in the file. */
 const COULD_NOT_LOOK =
@@ -19,6 +20,8 @@ const DESCRIPTION_LENGTH_MAX = 200;
 export interface ExamineOptions {
   /** What a load will demand of the database. */
   readonly expected?: { readonly groupIdx: number; readonly smId: number; readonly instanceId: number };
+  /** Also decodes the rows in the tables of Gaios, which a load does not. */
+  readonly decodesRows?: boolean;
   /** Its reason rejects the examination. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -56,7 +59,7 @@ export const rebuildIndexes = async (path: string): Promise<void> => {
 const examine = async (
   path: string,
   mustBeOurs: boolean,
-  { expected, signal }: ExamineOptions = {},
+  { expected, decodesRows = false, signal }: ExamineOptions = {},
 ): Promise<string | undefined> => {
   const row = expected && [FORMAT, expected.groupIdx, expected.smId, expected.instanceId].join();
   const look = async (): Promise<Verdict> => {
@@ -65,7 +68,7 @@ const examine = async (
   };
   try {
     const { verdict, code = '', message = '' } = await verifyTwice(path, look);
-    if (verdict === 'ok') return undefined;
+    if (verdict === 'ok') return mustBeOurs ? await examineOwnTables(path, decodesRows, signal) : undefined;
     if (COULD_NOT_LOOK.test(code)) throw Object.assign(new Error(message), { code });
     const lines = (verdict ?? message).replace('*** in database main ***\n', '').split('\n');
     return printable(lines.slice(0, 2).join('; ').slice(0, DESCRIPTION_LENGTH_MAX));

@@ -7,7 +7,7 @@ import { GaiosError, type Slices } from '@gaios/sm-base';
 
 import { openConnection } from '../database/connection.ts';
 import type { ConnectionOptions } from '../database/connection-options.ts';
-import { toGaiosError, type Facts } from '../base/errors.ts';
+import { codeOf, messageOf, toGaiosError, type Facts } from '../base/errors.ts';
 import { withProgress } from '../base/progress.ts';
 import { checkRoom } from '../base/room.ts';
 import { CHECKPOINT_FILE, removeDatabase, syncPath, type MachineFolder } from '../database/folder.ts';
@@ -48,6 +48,8 @@ export const prepareIncoming = async (
     await syncPath(incoming);
   } catch (error) {
     await removeDatabase(incoming).catch(() => undefined);
+    // Another attempt with the same checkpoint would fail in the same way.
+    if (codeOf(error) === 'STORAGE_DAMAGED') throw refused('damaged', messageOf(error), facts);
     throw toGaiosError(error, 'STORAGE_IO', facts);
   }
 };

@@ -16,6 +16,8 @@ import type { ReadDatabase } from '../base/machine-database.ts';
 import { checkOwner, createOwnTable, isFresh, migrate } from './schema.ts';
 import { openUnlessDamaged } from './damage.ts';
 import { PAGE_BYTES, type Settings } from '../base/settings.ts';
+import { damageOfHeader } from '../tables/own-damage.ts';
+import { damageOfPosition } from './position.ts';
 import { hasStrictTables } from '../tables/sqlite-store.ts';
 import { OpenDatabase, Statements } from './statements.ts';
 
@@ -80,13 +82,20 @@ export const openSnapshot = (path: string, settings: Settings): Database.Databas
   }
 };
 
-/** Lets the `Machine` in a reader read a snapshot, with the same SQL functions and bindings as on the node. */
-export const readSnapshot = <T>(path: string, settings: Settings, body: (database: ReadDatabase) => T): T => {
+/**
+ * Lets the `Machine` in a reader read a snapshot, with the same SQL functions and bindings as on the node. `onError`: as
+ * that of `Statements`.
+ */
+export const readSnapshot = <T>(
+  path: string,
+  settings: Settings,
+  body: (database: ReadDatabase) => T,
+  onError: (error: unknown) => void,
+): T => {
   const raw = openSnapshot(path, settings);
   try {
-    return body(
-      new OpenDatabase(raw, new Statements(raw, settings.statementsMax), { ownsPrefix: true }).reads,
-    );
+    const statements = Object.assign(new Statements(raw, settings.statementsMax), { onError });
+    return body(new OpenDatabase(raw, statements, { ownsPrefix: true }).reads);
   } finally {
     raw.close();
   }
@@ -123,7 +132,11 @@ const setUp = (
   setUpReads(raw, settings);
   const isNew = isFresh(raw);
   // Check this before the switch to WAL, which would write to a foreign file.
-  if (!isNew || mustExist === true) checkOwner(raw, owner, facts);
+  if (!isNew || mustExist === true) {
+    checkOwner(raw, owner, facts);
+    const damage = damageOfPosition(raw) ?? damageOfHeader(raw);
+    if (damage !== undefined) throw new GaiosError('STORAGE_DAMAGED', damage, { facts });
+  }
   set(raw, 'page_size', PAGE_BYTES);
   // Without auto_vacuum, pages are never moved. Each moved page would be a changed block in the next checkpoint.
   if (isNew) set(raw, 'auto_vacuum', 0);

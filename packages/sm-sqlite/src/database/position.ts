@@ -16,6 +16,18 @@ export interface Position {
   readonly completeUpTo: number;
 }
 
+/** Describes a position that no execution leads to. With it, operations could be passed over or executed again. */
+export const damageOfPosition = (raw: Database.Database): string | undefined => {
+  const row = raw
+    .prepare<[], Record<string, unknown>>('SELECT * FROM gaios_machine')
+    .safeIntegers(false)
+    .get();
+  const numbers = ['instance_id', 'batch_index', 'complete_up_to'].map((column) => Number(row?.[column]));
+  const [instanceId = 0, , completeUpTo = 0] = numbers;
+  if (numbers.every((each) => each >= 0) && instanceId <= completeUpTo + 1) return undefined;
+  return `gaios_machine has the impossible position ${numbers.join(', ')}`;
+};
+
 /** Reads and writes the position, within the current transaction. */
 export class PositionRow {
   readonly #read: Database.Statement;

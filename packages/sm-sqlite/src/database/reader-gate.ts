@@ -8,6 +8,7 @@ import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { SharedFile } from '@gaios/machine/internal';
 
+import type { Facts } from '../base/errors.ts';
 import { BACKUP_SYNC_BYTES, READER_GRACE_MS, type Settings } from '../base/settings.ts';
 import type { Owner } from './connection-options.ts';
 import { syncPath } from './folder.ts';
@@ -26,6 +27,8 @@ export interface GateParts extends ReaderSource {
   readonly unlock: () => boolean;
   /** Moves the write-ahead log into the file and empties it, if that is possible now. */
   readonly emptyWal: () => void;
+  /** Gets what is known of the error of a reader. */
+  readonly onError: (error: unknown) => void;
 }
 
 const CLEAR_CHECK_MS = 5;
@@ -74,6 +77,10 @@ export class ReaderGate implements SharedFile {
       clearTimeout(this.#grace);
       this.#grace = undefined;
     };
+  }
+
+  failed(facts: Facts): void {
+    this.#parts.onError({ code: facts['cause'] });
   }
 
   /** Call this after each commit. */

@@ -5,12 +5,12 @@
  * the statistics, and what the full-text indexes contain.
  */
 
-import { rmSync, statSync } from 'node:fs';
-import Database from 'better-sqlite3';
+import type Database from 'better-sqlite3';
 import type { Hashing } from '@gaios/sm-base';
 
 import { codeOf, isOfStorage } from '../base/errors.ts';
 import type { SqlValue } from '../base/machine-database.ts';
+import { readingFile } from '../base/read-only.ts';
 import { quote, rowsOf, tablesWithRows, ValueHash } from './digest.ts';
 
 const OWN = /^gaios_/;
@@ -38,6 +38,7 @@ function* userRows(database: Database.Database): Rows {
 
 function* otherRows(database: Database.Database): Rows {
   const select = (sql: string): Rows => database.prepare(sql).raw().safeIntegers().iterate() as Rows;
+  yield [Number(database.pragma('user_version', { simple: true }))];
   yield* select("SELECT name, sql FROM sqlite_schema WHERE name NOT GLOB 'sqlite_stat*' ORDER BY type, name");
   for (const table of tablesWithRows(database)) if (OWN.test(table)) yield* rowsOf(database, table);
   // The segments of a full-text index depend on where transactions ended, but its terms do not.
@@ -79,18 +80,5 @@ function* hashRows(rows: Rows): Hashing {
   return hash.digest().toString('base64url').slice(0, 12);
 }
 
-function* inFile(path: string, rows: (database: Database.Database) => Rows): Hashing {
-  const database = new Database(path, { readonly: true, fileMustExist: true });
-  try {
-    try {
-      database.exec('PRAGMA temp_store = memory; BEGIN; SELECT 1 FROM sqlite_schema');
-    } finally {
-      // A reader creates these two, and would leave them behind. An open connection does not need their names.
-      if (statSync(`${path}-wal`, { throwIfNoEntry: false })?.size === 0)
-        for (const suffix of ['-wal', '-shm']) rmSync(path + suffix, { force: true });
-    }
-    return yield* hashRows(rows(database));
-  } finally {
-    database.close();
-  }
-}
+const inFile = (path: string, rows: (database: Database.Database) => Rows): Hashing =>
+  readingFile(path, (database) => hashRows(rows(database)));

@@ -11,6 +11,7 @@ import type { Reply, ReplyStatus } from '@gaios/machine/caller';
 import { SQL_REVISION } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 
+import { messageOf } from '../base/errors.ts';
 import type { MachineDatabase, Row } from '../base/machine-database.ts';
 import { cacheOf, type Cache } from '../sql/cache.ts';
 import { UserDatabase } from '../sql/user-database.ts';
@@ -20,7 +21,11 @@ import { UserDatabase } from '../sql/user-database.ts';
  * its header, which Gaios 0.3.0 would ignore.
  * Each later revision has the next format, since an earlier Gaios would not notice it in the header.
  */
-const FORMAT = SQL_REVISION + 1;
+export const FORMAT = SQL_REVISION + 1;
+
+/** Later versions must keep to this, or this one takes their tables for damaged (own-damage.ts). */
+export const formatOf = ({ revision, strict }: Header): number =>
+  revision !== undefined ? revision + 1 : strict === undefined ? 1 : 2;
 
 const TABLES = `
 CREATE TABLE gaios_header (id INTEGER PRIMARY KEY, format INTEGER NOT NULL, header BLOB NOT NULL) STRICT, WITHOUT ROWID;
@@ -102,9 +107,8 @@ export class SqliteStore implements Store {
   }
 
   writeHeader(header: Header): void {
-    const format = header.revision !== undefined ? header.revision + 1 : header.strict === undefined ? 1 : 2;
     this.#cache?.writingHeader(header);
-    this.#database.run('REPLACE INTO gaios_header VALUES (0, ?, ?)', format, encodeValue(header));
+    this.#database.run('REPLACE INTO gaios_header VALUES (0, ?, ?)', formatOf(header), encodeValue(header));
   }
 
   session(id: string): StoredSession | undefined {
@@ -241,7 +245,7 @@ export class SqliteStore implements Store {
           name,
           encodeState(key),
         );
-        return row === undefined ? undefined : (decodeState(row as Uint8Array) as T);
+        return row === undefined ? undefined : (decodeStored(row) as T);
       },
       put: (key, row, rank = 0) => {
         const position =
@@ -260,14 +264,24 @@ export class SqliteStore implements Store {
             name,
             countMax === Infinity ? -1 : countMax,
           )
-          .map(({ row }) => decodeState(row as Uint8Array) as T),
+          .map(({ row }) => decodeStored(row) as T),
     };
   }
 }
 
+/** Gaios has encoded these bytes itself. @throws GaiosError STORAGE_DAMAGED */
+const decodeStored = (bytes: unknown): unknown => {
+  try {
+    return decodeState(bytes as Uint8Array);
+  } catch (cause) {
+    if (!(cause instanceof GaiosError)) throw cause;
+    throw new GaiosError('STORAGE_DAMAGED', `a row in the tables of Gaios: ${messageOf(cause)}`, { cause });
+  }
+};
+
 const timerOf = (row: Row): StoredTimer => ({
   name: row['name'] as string,
-  key: decodeState(row['key'] as Uint8Array) as string,
+  key: decodeStored(row['key']) as string,
   dueMs: row['due_ms'] as number,
   order: Number(row['position']),
   payload: row['payload'] as Uint8Array,

@@ -80,7 +80,9 @@ export const runSql = async (
         { facts: { ...facts, reason: 'READER_DIED' } },
       );
     const answer = end.answer as SqlAnswer;
-    if ('error' in answer) throw decodeError(answer.error);
-    return answer.result;
+    if ('result' in answer) return answer.result;
+    const error = decodeError(answer.error);
+    if (error instanceof GaiosError) file.failed(error.facts);
+    throw error;
   }
 };

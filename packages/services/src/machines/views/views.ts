@@ -215,6 +215,7 @@ export class Views {
       const began = (): void => void (beganMs = clock.monotonicMs());
       const end = await pool.run(file, job, { began, runMs: budget?.leftMs, ...left() });
       if (end.kind === 'answered') answer = end.answer as ViewAnswer;
+      if (answer !== undefined && answer.reply === undefined) file.failed(answer.failure.facts);
       return end;
     } finally {
       if (beganMs !== undefined) {

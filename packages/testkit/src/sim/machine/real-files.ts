@@ -153,7 +153,7 @@ export class RealFiles {
     if (own === undefined) return undefined;
     const examine: Examiner['examine'] = () => this.#wait(clock, () => own.examine(), EXAMINATION_MS);
     if (files === undefined) return { ...own, examine };
-    const examineCheckpoint: Examiner['examineCheckpoint'] = async (directory) => {
+    const examineCheckpoint: Examiner['examineCheckpoint'] = async (directory, instanceId) => {
       const contents = new Map<string, Uint8Array>();
       for (const name of await files.list(directory))
         contents.set(name, await readAll(files, `${directory}/${name}`));
@@ -162,7 +162,7 @@ export class RealFiles {
         .digest('hex');
       const examineCopy = async (): Promise<string | undefined> => {
         const folder = this.#folderWith(contents);
-        return own.examineCheckpoint(folder).finally(() => rmSync(folder, { recursive: true }));
+        return own.examineCheckpoint(folder, instanceId).finally(() => rmSync(folder, { recursive: true }));
       };
       if (!this.#examined.has(key)) this.#examined.set(key, examineCopy());
       return this.#wait(clock, () => this.#examined.get(key), EXAMINATION_MS);

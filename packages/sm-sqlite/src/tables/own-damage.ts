@@ -1,0 +1,95 @@
+/**
+ * Finds damage in the tables of a `SqliteMachine` that SQLite cannot see, since it knows neither their columns nor what
+ * their bytes mean. Only what every version of Gaios writes is demanded. Replies, events and payloads are left out:
+ * versions before 0.6.0 could write some that do not decode.
+ */
+
+import type Database from 'better-sqlite3';
+import { decodeState, decodeValue } from '@gaios/codec';
+import type { Header } from '@gaios/machine';
+
+import { messageOf } from '../base/errors.ts';
+import { FORMAT, formatOf } from './sqlite-store.ts';
+
+const COLUMNS: Readonly<Record<string, string>> = {
+  gaios_header: 'id format header',
+  gaios_sessions: 'id used floor last used_ms bytes',
+  gaios_replies: 'session number status value',
+  gaios_timers: 'due_ms position name key payload',
+  gaios_events: 'number event',
+  gaios_effects: 'position id name added_ms payload',
+  gaios_rows: 'name rank position key row',
+};
+
+const HEADER_FIELDS =
+  'nowMs groups limits sessions sessionBytes timers timersSet eventsEmitted effectsAdded events eventBytes effects effectBytes';
+
+const ENCODED = [
+  ['gaios_rows', 'key, row'],
+  ['gaios_timers', 'key'],
+] as const;
+
+/** A step ends after this many bytes. */
+const STEP_BYTES = 256 * 1024;
+
+/** Describes the damage of the columns or the header, which takes no time. Tables of a newer format pass. */
+export const damageOfHeader = (raw: Database.Database): string | undefined => {
+  if (!hasOwnTables(raw)) return undefined;
+  const [format, bytes] = headerRow(raw);
+  let header: Header | undefined;
+  try {
+    header = bytes && (Object(decodeValue(bytes)) as Header);
+  } catch (error) {
+    return format > FORMAT ? undefined : undecodable('gaios_header', error);
+  }
+  if (header !== undefined) {
+    if (format > FORMAT !== formatOf(header) > FORMAT)
+      return 'the format in gaios_header does not fit its revision';
+    if (format > FORMAT) return undefined;
+    const lacking = HEADER_FIELDS.split(' ').find((each) => !(each in header));
+    if (lacking !== undefined) return `the row of gaios_header has no ${lacking}`;
+  }
+  for (const [table, expected] of Object.entries(COLUMNS)) {
+    const columns = columnsOf(raw, table);
+    const lacking = expected.split(' ').find((each) => !columns.includes(each));
+    if (columns.length > 0 && lacking !== undefined) return `${table} has no column ${lacking}`;
+  }
+  return undefined;
+};
+
+/** The same for all encoded rows. Yields after each step. */
+export function* damageOfRows(raw: Database.Database): Generator<void, string | undefined> {
+  if (!hasOwnTables(raw) || headerRow(raw)[0] > FORMAT) return undefined;
+  let bytes = 0;
+  for (const [table, columns] of ENCODED) {
+    if (columnsOf(raw, table).length === 0) continue;
+    for (const row of raw.prepare<[], Uint8Array[]>(`SELECT ${columns} FROM ${table}`).raw().iterate())
+      for (const value of row) {
+        try {
+          decodeState(value);
+        } catch (error) {
+          return undecodable(table, error);
+        }
+        if ((bytes += value.length) < STEP_BYTES) continue;
+        bytes = 0;
+        yield;
+      }
+  }
+  return undefined;
+}
+
+/** A machine on bytes may give a table of its own any name, but hardly all of these. */
+const hasOwnTables = (raw: Database.Database): boolean =>
+  ['gaios_header', 'gaios_replies', 'gaios_effects'].every((table) => columnsOf(raw, table).length > 0);
+
+const headerRow = (raw: Database.Database): [format: number, bytes: Uint8Array | undefined] => {
+  const [, format = 0, bytes] =
+    raw.prepare<[], [number, number, Uint8Array]>('SELECT * FROM gaios_header').raw().get() ?? [];
+  return [format, bytes];
+};
+
+const columnsOf = (raw: Database.Database, table: string): string[] =>
+  (raw.pragma(`main.table_info(${table})`) as readonly { name: string }[]).map(({ name }) => name);
+
+const undecodable = (table: string, error: unknown): string =>
+  `a row of ${table} cannot be decoded (${messageOf(error)})`;
