@@ -354,8 +354,11 @@ export const releaseProbes = {
         await cluster.advance(1_000);
         const node = cluster.node(1);
         cluster.partition([[1], [2]]);
-        await add(cluster, 1);
-        await cluster.complete(node.checkpoint(1));
+        // The only voter keeps the log back to its older checkpoint.
+        for (let count = 0; count < 2; count++) {
+          await add(cluster, 1);
+          await cluster.complete(node.checkpoint(1));
+        }
         await add(cluster, 1);
         node.setHoldLogCount(1, 0);
         await cluster.until('the log is cut', () => (node.status().groups[1]?.minChosen ?? 1) > 1);
