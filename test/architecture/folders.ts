@@ -268,7 +268,8 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'catch-up': [],
     model: ['.'],
     leases: [],
-    planted: ['.', 'model', 'leases', 'releases'],
+    mutation: ['model'],
+    planted: ['.', 'mutation', 'model', 'leases', 'releases'],
     hunt: [
       '.',
       'model',
@@ -283,9 +284,10 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'clients',
       'callers',
       'search',
+      'mutation',
       'planted',
     ],
-    cli: ['model', 'leases', 'planted'],
+    cli: ['model', 'leases', 'mutation', 'planted'],
   },
   'bench/src': {
     harness: [],

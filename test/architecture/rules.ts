@@ -191,7 +191,7 @@ const COMPUTED_IMPORTS = new Set([
   'bench/src/machine/start-child.ts',
   'packages/releases/src/bundle.ts',
   'packages/cli/src/module/machines-module.ts',
-  'verify/src/planted/loader.ts',
+  'verify/src/mutation/loader.ts',
 ]);
 
 /** Tools of the workspace, by the file that may import them. These files are not published. */

@@ -9,7 +9,7 @@ import { nemeses, type NemesisName } from '../src/leases/nemeses.ts';
 import { LeaseViolation } from '../src/leases/watch.ts';
 import type { LeaseModules } from '../src/leases/world.ts';
 import { leaseBugs, type LeaseBug } from '../src/planted/bugs-leases.ts';
-import { plant } from '../src/planted/loader.ts';
+import { plant } from '../src/mutation/loader.ts';
 
 /** Returns the first violation among this many seeds. */
 const search = (options: Omit<AttackOptions, 'seed'>, seeds: number): LeaseViolation | undefined => {

@@ -13,7 +13,7 @@ import {
   type CheckpointScenarioName,
 } from '../src/model/scenarios-checkpoints.ts';
 import type { Core } from '../src/model/setup.ts';
-import { loadCore, type Mutation } from '../src/planted/loader.ts';
+import { loadCore, type Mutation } from '../src/mutation/loader.ts';
 
 /** Enough for the slowest machine. A search that takes longer has gone wrong. */
 const SECONDS_MAX = 240;

@@ -6,7 +6,7 @@ import { checkModel } from '../src/model/model.ts';
 import { changeScenario, type ChangeName } from '../src/model/scenarios.ts';
 import type { Core } from '../src/model/setup.ts';
 import { plantedBugs } from '../src/planted/bugs.ts';
-import { loadCore } from '../src/planted/loader.ts';
+import { loadCore } from '../src/mutation/loader.ts';
 import { ProbeProcess } from '../src/hunt/probe-process.ts';
 
 const LONG_MS = 240_000;

@@ -9,7 +9,7 @@ import { checkModel, type ModelReport } from '../src/model/model.ts';
 import { modelMutations, type ModelMutation } from '../src/cli/model-bugs.ts';
 import { changeScenario, rivalScenario, smallScenario, type Scenario } from '../src/model/scenarios.ts';
 import type { Core } from '../src/model/setup.ts';
-import { loadCore, type Mutation } from '../src/planted/loader.ts';
+import { loadCore, type Mutation } from '../src/mutation/loader.ts';
 
 /** Far more than the bounds here lead to. */
 const STATES_MAX = 3_000_000;

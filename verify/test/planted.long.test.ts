@@ -7,7 +7,7 @@ import { describe, expect, test } from '@jest/globals';
 import { parseArguments, sampleNames } from '../src/hunt/arguments.ts';
 import { bugNames, bugOf, withoutAssertions } from '../src/planted/bugs.ts';
 import { mutatedTexts } from '../src/hunt/bundle.ts';
-import { plant, ROOT, type Mutation } from '../src/planted/loader.ts';
+import { plant, ROOT, type Mutation } from '../src/mutation/loader.ts';
 
 /** Whether no two of the mutations touch the same text. */
 const areApart = (mutations: readonly Mutation[]): boolean => {

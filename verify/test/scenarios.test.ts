@@ -7,7 +7,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { runTranscript } from '@gaios/testkit';
 import { plantedBugs } from '../src/planted/bugs.ts';
-import { loadCore } from '../src/planted/loader.ts';
+import { loadCore } from '../src/mutation/loader.ts';
 
 const folder = new URL('../../packages/testkit/scenarios/', import.meta.url);
 const rewrites = process.env['GAIOS_REWRITE_SCENARIOS'] === '1';

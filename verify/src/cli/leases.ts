@@ -9,7 +9,7 @@
 
 import { leaseBugs } from '../planted/bugs-leases.ts';
 import type { ByLeases, PlantedBug } from '../planted/bug.ts';
-import { plant } from '../planted/loader.ts';
+import { plant } from '../mutation/loader.ts';
 import { attackLeases } from '../leases/attack.ts';
 import { nemeses, type NemesisName } from '../leases/nemeses.ts';
 import type { LeaseModules } from '../leases/world.ts';

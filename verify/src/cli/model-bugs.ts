@@ -5,7 +5,7 @@
 
 import { core, type PlantedBug } from '../planted/bug.ts';
 import { plantedBugs, withoutAssertions, type BugName } from '../planted/bugs.ts';
-import type { Mutation } from '../planted/loader.ts';
+import type { Mutation } from '../mutation/loader.ts';
 
 const isOfTheCore = ([, { change }]: [string, PlantedBug]): boolean =>
   change.every(({ file }) => file.startsWith('packages/core/'));

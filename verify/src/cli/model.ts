@@ -6,7 +6,7 @@
 import * as core from '@gaios/core';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { loadCore, type Mutation } from '../planted/loader.ts';
+import { loadCore, type Mutation } from '../mutation/loader.ts';
 import { asScenario } from '../model/as-scenario.ts';
 import { checkModel, type ModelReport } from '../model/model.ts';
 import { modelMutations, type ModelMutation } from './model-bugs.ts';

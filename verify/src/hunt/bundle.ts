@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
-import { applyMutation, ROOT, type Mutation } from '../planted/loader.ts';
+import { applyMutation, ROOT, type Mutation } from '../mutation/loader.ts';
 
 /** The texts of the changed files, by absolute path. @throws Error if a mutation does not apply */
 export const mutatedTexts = (mutations: readonly Mutation[]): Map<string, string> => {

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bundle } from './bundle.ts';
-import { ROOT, type Mutation } from '../planted/loader.ts';
+import { ROOT, type Mutation } from '../mutation/loader.ts';
 import type { ProbeAnswer, ProbeOrder } from './probe.ts';
 
 /** A process is considered to hang if it has not answered after this many times its limit of processor time. */

@@ -4,7 +4,7 @@ import { isOfBrokenProgram } from '../error-text.ts';
 import { bugOf, withoutAssertions, type BugName } from '../planted/bugs.ts';
 import type { Detector, PlantedBug } from '../planted/bug.ts';
 import type { Find } from './hunt.ts';
-import type { Mutation } from '../planted/loader.ts';
+import type { Mutation } from '../mutation/loader.ts';
 import { ProbeProcess } from './probe-process.ts';
 
 export interface Found extends Find {

@@ -22,7 +22,7 @@ import {
 import { crc32 } from 'node:zlib';
 import { storageIdOf } from '@gaios/testkit';
 
-/** The core to check: the real one, or one loaded from mutated sources (planted/loader.ts). */
+/** The core to check: the real one, or one loaded from mutated sources (mutation/loader.ts). */
 export type Core = typeof core;
 
 /** What a node wants to get chosen: a text, or a change to these voters (and to this old side, if joint). */

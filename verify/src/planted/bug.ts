@@ -7,7 +7,7 @@ import type { Fault, ScenarioOptions } from '@gaios/testkit/sim';
 import type { NemesisName } from '../leases/nemeses.ts';
 import type { ChangeName, PlainOptions } from '../model/scenarios.ts';
 import type { SkipScenarioName } from '../model/skips.ts';
-import type { Mutation } from './loader.ts';
+import type { Mutation } from '../mutation/loader.ts';
 import type { MasterCheck } from '../leases/masters.ts';
 import type { ProbeName } from '../probes.ts';
 import type { Change, ReleasesName } from '../releases/editions.ts';

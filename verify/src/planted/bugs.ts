@@ -21,7 +21,7 @@ import { sqliteBugs } from './bugs-sqlite.ts';
 import { strictBugs } from './bugs-strict.ts';
 import { timeBugs } from './bugs-time.ts';
 import { core, type PlantedBug } from './bug.ts';
-import type { Mutation } from './loader.ts';
+import type { Mutation } from '../mutation/loader.ts';
 
 export const plantedBugs = {
   ...durabilityBugs,

@@ -19,7 +19,7 @@ export interface TranscriptRun {
 /** The output of a step in which nothing happens. */
 const NOTHING = 'ok';
 
-/** `core` replaces the real core, for example by one with a planted bug (planted/loader.ts). */
+/** `core` replaces the real core, for example by one with a planted bug (mutation/loader.ts). */
 export const runTranscript = (text: string, core?: LabOptions['core']): TranscriptRun => {
   const actors = new Actors(core);
   const errors: string[] = [];
