@@ -33,6 +33,8 @@ const SERVE_TIMEOUTS = 4;
 const CLOGGED_MS = 4_000;
 /** For each change of the members. Calls of the first phase may be in its way for eight seconds. */
 const CHANGE_LIMIT_MS = 30_000;
+/** How often processes and members may change, by deployments and by the operator. Each change begins the wait anew. */
+const CHANGES = { usual: 10, max: 300 };
 /** Clients go on calling. Their indexes lie above those of any scenario. */
 const CLIENTS = { countMax: 12, firstIndex: 400_000, timeoutMs: 5_000 };
 
@@ -50,6 +52,8 @@ export class MajorityPhase {
   #replacement: Replacement | undefined;
   /** The processes of the majority, and the versions of the configurations. */
   #situation = '';
+  /** How often the situation has changed. */
+  #changes = 0;
   /** When the present wait began, or the situation last changed. */
   #sinceMs: number;
   #slowestMs = 0;
@@ -92,8 +96,12 @@ export class MajorityPhase {
     for (const node of this.#majority) node.boot();
     const versions = watcher.logs.map(({ configuration }) => configuration.version);
     const situation = [...this.#majority.map(({ life, isUp }) => isUp && life), ...versions].join();
-    if (situation !== this.#situation) this.#sinceMs = nowMs;
-    this.#situation = situation;
+    if (situation !== this.#situation) {
+      [this.#situation, this.#sinceMs] = [situation, nowMs];
+      // A handler that cannot finish ends one process after the other, until the operator skips it.
+      if (++this.#changes > CHANGES.usual && this.#isStalled) return this.#end('stalled');
+      if (this.#changes > CHANGES.max) return this.#fail('its processes or members still keep changing');
+    }
     if (hasServed) this.#replace();
     else this.#serve();
   }
@@ -146,11 +154,14 @@ export class MajorityPhase {
     } else if (waitMs > CLOGGED_MS) this.#end('served');
   }
 
+  /** A stall that the workload has not intended fails the run when it begins (cluster/watcher.ts). */
+  get #isStalled(): boolean {
+    return this.#voters.some(({ node }) => node?.status().groups.some(({ state }) => state === 'stalled'));
+  }
+
   #fail(what: string): void {
     const world = this.#world;
-    // A stall that the workload has not intended fails the run when it begins (cluster/watcher.ts).
-    const groups = this.#voters.flatMap(({ node }) => node?.status().groups ?? []);
-    if (groups.some(({ state }) => state === 'stalled')) return this.#end('stalled');
+    if (this.#isStalled) return this.#end('stalled');
     const nodeIds = this.#majority.map(({ nodeId }) => nodeId).join();
     const waitMs = Math.round(world.nowMs - this.#sinceMs);
     violated(
