@@ -2,6 +2,7 @@
 
 import { afterEach, describe, expect, test } from '@jest/globals';
 import Database from 'better-sqlite3';
+import { featuresOf } from '@gaios/machine/internal';
 import { SqliteMachine, SqliteStateMachine } from '../src/index.ts';
 import { UserDatabase } from '../src/sql/user-database.ts';
 import { at, Bench, bytes } from './support/numbers.ts';
@@ -279,7 +280,7 @@ describe('strict rules', () => {
   const strictly = (sql) =>
     opened().run((database) => {
       const strict = new UserDatabase(UserDatabase.unrestricted(database), { ownsPrefix: true });
-      UserDatabase.beginPart(strict, 'operation', { isStrict: true, agrees: false });
+      UserDatabase.beginPart(strict, 'operation', { isStrict: true, features: featuresOf(2) });
       return errorOf(() => strict.exec(sql));
     })[0];
 
