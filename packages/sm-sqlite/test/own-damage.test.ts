@@ -3,11 +3,14 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
 import { encodeValue } from '@gaios/codec';
 import { emptyHeader } from '@gaios/machine';
 import { examinerOf } from '@gaios/sm-base/internal';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import Database from 'better-sqlite3';
+import { examineDatabase } from '../src/checkpoints/examine.ts';
 import { SqliteMachine } from '../src/index.ts';
 import { createStrictTables } from '../src/tables/sqlite-store.ts';
 
@@ -71,4 +74,15 @@ test.each([
   const message = expect.stringContaining(`${path} may be damaged: move the folder`);
   expect(() => examiner.open()).toThrow(expect.objectContaining({ code, message }));
   expect(readFileSync(path).equals(before)).toBe(true);
+});
+
+test('an examination that is given up ends its thread without `terminate`, which can crash the process', async () => {
+  const terminate = jest.spyOn(Worker.prototype, 'terminate');
+  const giveUp = new AbortController();
+  const listen = jest.spyOn(giveUp.signal, 'addEventListener');
+  const examined = examineDatabase(path, { signal: giveUp.signal });
+  while (listen.mock.calls.length === 0) await nextTurn();
+  giveUp.abort();
+  await expect(examined).rejects.toMatchObject({ name: 'AbortError' });
+  expect(terminate).not.toHaveBeenCalled();
 });

@@ -10,8 +10,13 @@ import type { Verdict } from './damage.ts';
 
 /** The thread's program is text, because a bundler would leave a file behind and rewrite a function. */
 const programOf = (opening: string, body: string): string => `
-const { parentPort, workerData: { path, sqlite, argument } } = process.getBuiltinModule('node:worker_threads');
+const { parentPort, workerData: { path, sqlite, argument, aborted } } = process.getBuiltinModule('node:worker_threads');
 const Database = process.getBuiltinModule('node:module').createRequire(sqlite)(sqlite);
+const { prepare } = Database.prototype;
+Database.prototype.prepare = function (sql) {
+  if (Atomics.load(aborted, 0) !== 0) throw new Error('aborted');
+  return prepare.call(this, sql);
+};
 const connections = [];
 const connect = (options) => connections[connections.push(new Database(path, { fileMustExist: true, ...options })) - 1];
 const open = () => { ${opening} };
@@ -70,10 +75,11 @@ export const readInThread = (
 const run = (program: string, path: string, argument?: string, signal?: AbortSignal): Promise<Verdict> =>
   new Promise((resolve, reject) => {
     signal?.throwIfAborted();
+    const aborted = new Int32Array(new SharedArrayBuffer(4));
     // The arguments of the process, such as its loaders, are of no use to the thread.
     const worker = new Worker(program, {
       eval: true,
-      workerData: { path, sqlite: findSqlite(), argument },
+      workerData: { path, sqlite: findSqlite(), argument, aborted },
       execArgv: [],
     });
     let answer: Verdict = {
@@ -84,9 +90,9 @@ const run = (program: string, path: string, argument?: string, signal?: AbortSig
       answer = verdict;
     });
     worker.once('error', reject);
-    // SQLite ends its statement first, which may take long.
+    // The thread ends before its next statement. `terminate` would crash the process if it met the thread in the addon.
     const abort = (): void => {
-      void worker.terminate();
+      Atomics.store(aborted, 0, 1);
       reject(signal?.reason as Error);
     };
     signal?.addEventListener('abort', abort);
