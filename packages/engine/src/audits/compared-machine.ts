@@ -132,23 +132,32 @@ export class ComparedMachine {
     return this.#row(STATE, `${this.scheme}/whole`, () => executor.inSlices(hash));
   }
 
-  /** What is hashed in a checkpoint whose files differ. Only a strict machine has its migrations at fixed places. */
+  /** What is hashed in a checkpoint whose files differ. */
   get aspectsInCheckpoint(): readonly string[] {
-    return this.isStrict && this.#contents?.restInCheckpoint !== undefined ? [STATE, DATABASE] : [STATE];
+    return this.#contents?.restInCheckpoint === undefined ? [STATE] : [STATE, DATABASE];
   }
 
   /** The hashes that the round still lacks. Execution goes on meanwhile. `scheme`: as of the checkpoint. */
   async stateInCheckpoint(checkpoints: AuditedCheckpoints, round: Round, scheme: string): Promise<HashRow[]> {
-    const rows: HashRow[] = [];
-    for (const aspect of this.aspectsInCheckpoint.filter((each) => !round.has(this.smId, each))) {
-      const hashing = aspect === STATE ? this.#contents?.inCheckpoint : this.#contents?.restInCheckpoint;
-      const hash = (directory: string): Promise<string> =>
-        inBackground(hashing?.(directory) as Hashing, this.#parts.clock, round);
-      rows.push(
-        ...(await this.#row(aspect, scheme, () => checkpoints.withFolder(round.instanceId, this.smId, hash))),
+    const hashOf = (part: 'inCheckpoint' | 'restInCheckpoint'): Promise<string> =>
+      checkpoints.withFolder(round.instanceId, this.smId, (directory) =>
+        inBackground(this.#contents?.[part]?.(directory) as Hashing, this.#parts.clock, round),
       );
-    }
-    return rows;
+    const [, , , small] = round.mine.find(([smId, aspect]) => smId === this.smId && aspect === STATE) ?? [];
+    const rows = small === undefined ? await this.#row(STATE, scheme, () => hashOf('inCheckpoint')) : [];
+    if (!this.aspectsInCheckpoint.includes(DATABASE) || round.has(this.smId, DATABASE)) return rows;
+    // Only a strict machine has its migrations at fixed places. Its hash then has the version of the schema, so its
+    // scheme must not: damage may have changed that version.
+    const { isStrict } = this;
+    const rest = async (): Promise<string> => {
+      // A small state was hashed from SQLite's cache, which hides damage to the file.
+      const inFile = small === undefined ? small : await hashOf('inCheckpoint');
+      return short(`${isStrict ? await hashOf('restInCheckpoint') : ''} ${inFile === small ? '' : inFile}`);
+    };
+    return [
+      ...rows,
+      ...(await this.#row(DATABASE, isStrict ? scheme.replace(/\.-?\d+$/, '') : scheme, rest)),
+    ];
   }
 
   async #row(aspect: string, scheme: string, hash: () => string | Promise<string>): Promise<HashRow[]> {
