@@ -50,7 +50,7 @@ import {
   typedMachines,
   type ProcessWatchdog,
 } from '@gaios/services/internal';
-import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import { GaiosError, OPEN_GROUP, type StateMachine } from '@gaios/sm-base';
 import { sqliteVersion } from '@gaios/storage-sqlite/internal';
 import { examineCheckpoint } from './examine-checkpoint.ts';
 import type { GuardedEmitter } from './guarded-emitter.ts';
@@ -133,6 +133,10 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
 
   addStateMachine(groupIdx: number, machine: StateMachine): void {
     const group = this.runtime.calls.group(groupIdx);
+    if (machine?.[OPEN_GROUP] !== undefined) {
+      const detail = `state machine ${machine.smId} has to be opened when its group starts: return it from \`stateMachines\``;
+      throw new GaiosError('INVALID_ARGUMENT', detail, { facts: { groupIdx, smId: machine.smId } });
+    }
     const replica = replicaOf(machine);
     this.runtime.healing.open(groupIdx, machine);
     // A value that is no machine at all is refused by `add`.
@@ -276,6 +280,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
         ...(this.clients?.gauges ?? []),
       ],
     });
+    await this.runtime.checkpoints.openMachines();
     await this.runtime.replayed();
     for (const warning of release ? warningsOf(release.own) : []) this.telemetry.log('warn', warning, {});
     if (!checked.performEffects) this.telemetry.log('warn', EFFECTS_OFF, {});

@@ -59,13 +59,31 @@ export const AUDIT_SM_ID = 100_000_005;
 export const EXECUTED_BEFORE: unique symbol = Symbol.for('gaios.executedBefore');
 export type ExecutedBefore = typeof EXECUTED_BEFORE;
 
+/** The key of the method that opens a state machine's store. It is a symbol, so that it is no name of your own. */
+export const OPEN_GROUP: unique symbol = Symbol.for('gaios.openGroup');
+/** The key of the method that closes a state machine's store. */
+export const CLOSE_GROUP: unique symbol = Symbol.for('gaios.closeGroup');
+
 /**
  * A replicated state machine. If an operation is invalid, return that as a *result*. A thrown error means that this
- * replica cannot execute the operation now: it is retried, never skipped.
+ * replica cannot execute the operation now: it is retried, never skipped. docs/state-machines.md says which methods may
+ * overlap.
  */
 export abstract class StateMachine<R = unknown> {
   /** From 1 to 99,999,999, unique within the group. */
   abstract readonly smId: number;
+
+  /**
+   * Called when the group starts on this node, before any other method. If it throws, the group stops on this node; for
+   * the groups of `groupCount`, `Node.run` rejects with the error.
+   */
+  [OPEN_GROUP]?(groupIdx: number): void | Promise<void>;
+
+  /**
+   * Called when the group stops, leaves this node or is destroyed, and when the node closes. All other calls have ended
+   * by then, and only `removeGroup` may follow. It is not called if the opening has failed.
+   */
+  [CLOSE_GROUP]?(groupIdx: number): void | Promise<void>;
 
   /**
    * Applies one operation. The proposer gets the returned value. A group executes one operation at a time, so `execute`
@@ -139,10 +157,13 @@ export abstract class StateMachine<R = unknown> {
    * The checkpoint is of instance `executedUpTo`. All operations up to it were executed, and possibly later ones, the
    * last instance only in part. A state machine that records its position may record `executedUpTo`, even if the last
    * instances had no operation for it, so that `getCheckpointInstanceId` returns at least this instance.
+   *
+   * A long copy calls `slices.pause()` now and then. That throws once the checkpoint is no longer wanted, for example
+   * because the node closes.
    */
-  lockCheckpointState?(groupIdx: number, executedUpTo?: number): void | Promise<void>;
+  lockCheckpointState?(groupIdx: number, executedUpTo?: number, slices?: Slices): void | Promise<void>;
   unlockCheckpointState?(groupIdx: number): void;
-  getCheckpointState?(groupIdx: number): CheckpointFiles | Promise<CheckpointFiles>;
+  getCheckpointState?(groupIdx: number, slices?: Slices): CheckpointFiles | Promise<CheckpointFiles>;
   /**
    * Replaces the state by that of the files, which contain everything up to `instanceId`. Afterwards
    * `getCheckpointInstanceId` returns `instanceId`. All later operations are executed, even if the files already
@@ -159,9 +180,9 @@ export abstract class StateMachine<R = unknown> {
 
   /**
    * Deletes everything that this state machine stores for a group. Called only after the group was destroyed or has
-   * left this node, so that a later group with the same index does not find the old state. A state machine that was
-   * removed from the group before is not called, so its state must be deleted by hand. If it throws a `GaiosError`
-   * with the code `STORAGE_IO` or `STORAGE_FULL`, it is called again each second.
+   * left this node, so that a later group with the same index does not find the old state. The state machine is closed
+   * by then, or was never opened. One that was removed from the group before is not called, so its state must be deleted
+   * by hand. If it throws a `GaiosError` with the code `STORAGE_IO` or `STORAGE_FULL`, it is called again each second.
    */
   removeGroup?(groupIdx: number): void | Promise<void>;
 

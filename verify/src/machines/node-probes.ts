@@ -4,6 +4,7 @@ import { formatCursor, parseCursor } from '@gaios/machine/caller';
 import type { TestCluster, TestClusterOptions } from '@gaios/testkit/cluster';
 import type { CallError, Node } from 'gaios';
 import { cutOff, endOf, expectEqual, Stage } from '../harness/probe.ts';
+import { loadDuringCopy } from './overlap-probe.ts';
 import { Subject } from './subject.ts';
 
 interface Roles {
@@ -31,6 +32,8 @@ const staged =
     );
 
 export const nodeProbes = {
+  loadDuringCopy,
+
   schema: staged(async ({ cluster, leader }) => {
     expectEqual('the argument in the log', await cluster.complete(leader.machine(Subject).echo(' a ')), 'a');
   }),

@@ -10,6 +10,7 @@ import {
   engine,
   machine,
   operations,
+  probe,
   scheduled,
   type ByLaboratory,
   type ByPurges,
@@ -32,6 +33,16 @@ const laboratory: ByLaboratory = {
 const shipping: BySimulator = { by: 'simulator', given: { mix: 'checkpoints' } };
 
 export const checkpointBugs = {
+  'load-during-copy': bug(
+    'checkpoint',
+    'a machine loads a checkpoint while its files are locked for another one',
+    probe('loadDuringCopy'),
+    {
+      file: engine('checkpoints/startup'),
+      find: '      await release(checkpoint.groupIdx)?.then(() => slices?.pause());\n',
+      replace: '',
+    },
+  ),
   'install-wipes-promise': {
     rule: '1',
     does: 'a node that installs a checkpoint forgets what it has promised',

@@ -89,14 +89,17 @@ export class Making {
   #replayer: Replayer | undefined;
   #writer: CheckpointWriter | undefined;
   #chosenUpTo: (() => number) | undefined;
+  #unlocked: Promise<void> | undefined;
+  readonly #newSlices: (() => Slices) | undefined;
 
-  private constructor(frozen: FrozenGroup, begun: readonly Begun[]) {
+  private constructor(frozen: FrozenGroup, begun: readonly Begun[], newSlices?: () => Slices) {
+    this.#newSlices = newSlices;
     this.#frozen = frozen;
     this.#begun = begun;
   }
 
   /**
-   * Call this between two instances. `newSlices` is called for each `SnapshotStateMachine`.
+   * Call this between two instances. `newSlices` is called for each state machine.
    * @throws GaiosError CHECKPOINT_NOT_OFFERED, CHECKPOINT_FAILED if a state machine throws
    */
   static freeze(frozen: FrozenGroup, machines: readonly StateMachine[], newSlices?: () => Slices): Making {
@@ -113,11 +116,16 @@ export class Making {
       abortAll(begun, frozen);
       throw failed(frozen, sorted[begun.length]?.smId, error);
     }
-    return new Making(frozen, begun);
+    return new Making(frozen, begun, newSlices);
   }
 
   get bytesWritten(): number {
     return this.#writer?.bytesWritten ?? 0;
+  }
+
+  /** Resolves when the state machine that is locked now has been unlocked. Undefined: none is. */
+  get unlocked(): Promise<void> | undefined {
+    return this.#unlocked;
   }
 
   /** What replicas compare in place of the file of a snapshot, if anything. Call this after `run`. */
@@ -169,7 +177,7 @@ export class Making {
     }
   }
 
-  /** Makes `run` reject with the reason, or with ABORTED. Does not interrupt a state machine that is at work. */
+  /** Makes `run` reject with the reason, or with ABORTED. A state machine that is at work learns it at its next pause. */
   abort(reason?: GaiosError): void {
     this.#aborted = true;
     this.#reason ??= reason;
@@ -187,7 +195,10 @@ export class Making {
     const { machine, snapshot } = begun;
     const { smId } = machine;
     if (snapshot === undefined) {
-      await this.#copyLocked(begun, writer);
+      const copied = this.#copyLocked(begun, writer);
+      const ended = (): void => void (this.#unlocked = undefined);
+      this.#unlocked = copied.then(ended, ended);
+      await copied;
     } else {
       writer.addMachine(smId, this.#frozen.instanceId);
       await writer.addFile(smId, SNAPSHOT_PATH, this.#guarded(smId, snapshot.bytes));
@@ -214,10 +225,15 @@ export class Making {
     const { smId } = machine;
     const { groupIdx } = this.#frozen;
     await this.#ask(smId, () => begun.pinning);
-    await this.#ask(smId, () => machine.lockCheckpointState?.(groupIdx, this.#frozen.instanceId));
-    // From here on, the `finally` below unlocks it.
+    this.#check();
+    const slices = this.#slices();
+    // From here on, the `finally` below unlocks it, so that this happens once and not during another call.
+    let mustUnlock = begun.isPinned;
     begun.isPinned = false;
     try {
+      await this.#ask(smId, () => machine.lockCheckpointState?.(groupIdx, this.#frozen.instanceId, slices));
+      mustUnlock = true;
+      this.#check();
       const pinned = await this.#ask(smId, () => pinnedFileOf(machine, groupIdx));
       if (pinned !== undefined) {
         writer.addMachine(smId, await this.#heldBy(begun, pinned));
@@ -225,13 +241,22 @@ export class Making {
         return await writer.addFile(smId, pinned.path, this.#guarded(smId, pinned.pieces), clone);
       }
       const state = await this.#ask(smId, async () =>
-        checkFiles(await machine.getCheckpointState?.(groupIdx)),
+        checkFiles(await machine.getCheckpointState?.(groupIdx, slices)),
       );
       writer.addMachine(smId, await this.#heldBy(begun, state));
       for (const path of state.files) await this.#copy(smId, state.directory, path, writer);
     } finally {
-      ignore(machine.unlockCheckpointState?.(groupIdx));
+      if (mustUnlock) ignore(machine.unlockCheckpointState?.(groupIdx));
     }
+  }
+
+  #slices(): Slices | undefined {
+    const slices = this.#newSlices?.();
+    const pause = (): Promise<void> | undefined => {
+      this.#check();
+      return slices?.pause();
+    };
+    return slices && { pause, hold: () => slices.hold() };
   }
 
   async #copy(smId: number, directory: string, path: string, writer: CheckpointWriter): Promise<void> {

@@ -3,7 +3,7 @@
 import { rmSync } from 'node:fs';
 import { replicaOf } from '@gaios/machine';
 import { recordedSkips } from '@gaios/machine/internal';
-import { printable, SMFac, type StateMachine } from '@gaios/sm-base';
+import { CLOSE_GROUP, OPEN_GROUP, printable, SMFac, type StateMachine } from '@gaios/sm-base';
 import { usageError } from '../failure.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
 import type { GroupLog } from './group-log.ts';
@@ -30,11 +30,17 @@ export const makeMachines = async (
   const directory = source.scratch();
   const opened = module.open(directory);
   let released: readonly StateMachine[] = [];
-  const close = (): Promise<void> =>
-    opened.close().finally(() => {
-      for (const machine of released) replicaOf(machine)?.release();
-      rmSync(directory, { recursive: true, force: true });
-    });
+  const open: StateMachine[] = [];
+  const close = async (): Promise<void> => {
+    try {
+      for (const machine of open.splice(0)) await machine[CLOSE_GROUP]?.(groupIdx);
+    } finally {
+      await opened.close().finally(() => {
+        for (const machine of released) replicaOf(machine)?.release();
+        rmSync(directory, { recursive: true, force: true });
+      });
+    }
+  };
   try {
     const made: unknown = opened.stateMachines(groupIdx, kind, life);
     if (!Array.isArray(made)) throw usageError('`stateMachines` must return an array');
@@ -48,6 +54,8 @@ export const makeMachines = async (
       // A module may have imported an older copy of Gaios.
       const skipping = replicaOf(machine)?.skipping;
       if (skipping !== undefined) skipping.source = recordedSkips(log.skips);
+      await machine[OPEN_GROUP]?.(groupIdx);
+      open.push(machine);
     }
     return { machines, close };
   } catch (error) {

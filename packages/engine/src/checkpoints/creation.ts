@@ -54,6 +54,8 @@ export class CheckpointCreation {
   /** A checkpoint below this instance does not pay the debt. One may have been under way when it arose. */
   #owedAt = 0;
   #underWay: Making | undefined;
+  /** The one that is being written. A later one may have replaced it as `#underWay`. */
+  #running: Making | undefined;
   /** The end of the last write, without its error, which would keep that write and all before it alive. */
   #last: Promise<void> = Promise.resolve();
   #saidWithout = false;
@@ -172,6 +174,12 @@ export class CheckpointCreation {
   /** What is being written is of no use any more. */
   abort(): void {
     this.#underWay?.abort();
+  }
+
+  /** Gives up what is being made. If a machine is locked, returns a promise for the moment when it no longer is. */
+  release(): Promise<void> | undefined {
+    this.abort();
+    return this.#running?.unlocked;
   }
 
   stop(): void {
@@ -319,6 +327,7 @@ export class CheckpointCreation {
     const before = this.#last;
     const writes = async (): Promise<StoredCheckpoint> => {
       await before;
+      this.#running = making;
       const { replayer } = this.#replay;
       const pace = (bytes: number): Promise<void> =>
         work.isHolding ? Promise.resolve() : writing.pace(bytes);
@@ -340,6 +349,7 @@ export class CheckpointCreation {
       ended();
       silence.cancel();
       work.end();
+      if (this.#running === making) this.#running = undefined;
       if (this.#underWay === making) {
         this.#underWay = undefined;
         this.#replay.letGo();

@@ -57,7 +57,12 @@ export class GroupCheckpoints implements AuditedCheckpoints {
   #hasMade = false;
   #ended: Promise<void> | undefined;
 
-  constructor(shared: CheckpointShared, group: CheckpointedGroup, stored: StoredReplica) {
+  constructor(
+    shared: CheckpointShared,
+    group: CheckpointedGroup,
+    stored: StoredReplica,
+    opened?: Promise<void>,
+  ) {
     this.#shared = shared;
     this.#group = group;
     this.#replayTo = stored.stored?.meta.chosenUpTo ?? 0;
@@ -108,7 +113,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
       if (instanceId > this.#replayTo) group.audit.comparison.checkpointRounds.heard(report);
     };
     group.audit.attach(this);
-    this.#start.begin(stored, () => this.#begun());
+    this.#start.begin(stored, opened, () => this.#begun());
   }
 
   get groupIdx(): number {

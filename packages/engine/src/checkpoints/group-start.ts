@@ -18,6 +18,8 @@ interface StartParts {
   readonly installation: GroupInstallation;
 }
 
+type Ahead = readonly StateMachine[] | Promise<readonly StateMachine[]>;
+
 export class GroupStart {
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;
@@ -31,12 +33,18 @@ export class GroupStart {
     this.#parts = parts;
   }
 
-  /** Does whatever takes time before anything is executed. Most groups have nothing to do, and begin at once. */
-  begin(stored: StoredReplica, begun: () => void): void {
+  /**
+   * Does whatever takes time before anything is executed. Most groups have nothing to do, and begin at once. `opened`: the
+   * machines must not be asked anything before it resolves.
+   */
+  begin(stored: StoredReplica, opened: Promise<void> | undefined, begun: () => void): void {
     const { groupIdx, view } = this.#group;
     const checkpoints = this.#shared.store.list(groupIdx);
     const { above, usable } = candidates(checkpoints, view);
-    const ahead = machinesAhead(this.#group, stored, above === undefined ? usable : [...usable, above]);
+    const findAhead = (): StateMachine[] =>
+      machinesAhead(this.#group, stored, above === undefined ? usable : [...usable, above]);
+    if (opened !== undefined) return void this.load(opened.then(findAhead)).then(begun);
+    const ahead = findAhead();
     const minChosen = stored.stored?.meta.minChosen ?? 1;
     const hasNothing = checkpoints.length === 0 && this.#parts.distrust.differsAt === 0;
     if (hasNothing && minChosen <= 1 && ahead.length === 0) begun();
@@ -44,7 +52,7 @@ export class GroupStart {
   }
 
   /** Resolves when execution continues, or the group has stopped. `ahead`: machines to set aside first. */
-  async load(ahead: readonly StateMachine[] = []): Promise<void> {
+  async load(ahead: Ahead = []): Promise<void> {
     let again: Promise<void> | undefined;
     const found = this.#find(ahead, () => void (again = this.load()));
     found.catch((error: unknown) => this.#group.stop(error));
@@ -65,10 +73,10 @@ export class GroupStart {
   }
 
   /** `tryAnother` is called if the machines then find the checkpoint damaged. */
-  async #find(ahead: readonly StateMachine[], tryAnother: () => void): Promise<LocalCheckpoint | undefined> {
+  async #find(ahead: Ahead, tryAnother: () => void): Promise<LocalCheckpoint | undefined> {
     const { groupIdx, view, audit } = this.#group;
     const { distrust, replay } = this.#parts;
-    await setAsideAhead(this.#group, ahead, this.#shared.telemetry);
+    await setAsideAhead(this.#group, await ahead, this.#shared.telemetry);
     await this.removeForeign();
     const { differsAt } = distrust;
     const sound = this.#shared.store

@@ -1,7 +1,7 @@
 /** The checkpoints of a node: its store, what all groups share, and one `GroupCheckpoints` for each running group. */
 
 import { resolve } from 'node:path';
-import { GaiosError, type FileSystem, type Identity, type SMFac, type StateMachine } from '@gaios/sm-base';
+import { GaiosError, type FileSystem, type Identity, type StateMachine } from '@gaios/sm-base';
 import type { FactMessageOf } from '@gaios/config-sm';
 import type { StoredReplica } from '@gaios/core';
 import {
@@ -26,6 +26,7 @@ import type { Telemetry } from '../api/telemetry.ts';
 import { checkAdded, endOf, machinesAhead, setAsideAhead } from './ahead-of-log.ts';
 import type { CheckpointInfo, CheckpointStatus } from '../api/checkpoint-types.ts';
 import { GroupCheckpoints } from './group-checkpoints.ts';
+import { MachineLifecycle } from './machine-lifecycle.ts';
 import { markerOf } from './marker.ts';
 import { PatientFiles } from './retrying-files.ts';
 import { infoOf, type CheckpointedGroup, type CheckpointShared } from './types.ts';
@@ -101,7 +102,12 @@ export class CheckpointManager {
   readonly #shared: CheckpointShared | undefined;
   readonly #groups = new Map<number, GroupCheckpoints>();
   /** For each group that runs or is being ended: its machines, and the end of its log when it began. */
-  readonly #begun = new Map<number, { readonly machines: Pick<SMFac, 'users'>; readonly end: number }>();
+  readonly #begun = new Map<number, { readonly lifecycle: MachineLifecycle; readonly end: number }>();
+  /** The groups whose machines are being closed, each with the end of that. */
+  readonly #closing = new Map<MachineLifecycle, Promise<void>>();
+  #allowOpening = (): void => {};
+  /** A start that fails in its first steps cannot close anything, so nothing is opened before. */
+  readonly #mayOpen = new Promise<void>((allow) => (this.#allowOpening = allow));
   /** Groups that need a checkpoint and wait for room. */
   readonly #waiting = new Set<number>();
   readonly #alarm: Alarm;
@@ -138,23 +144,56 @@ export class CheckpointManager {
 
   /** Call when a group begins to run, before it executes anything. */
   add(group: CheckpointedGroup, stored: StoredReplica): void {
-    const { groupIdx, machines } = group;
+    const { groupIdx } = group;
+    const { telemetry } = this.#node;
+    const lifecycle = new MachineLifecycle(group, telemetry, this.#mayOpen);
+    const { opened } = lifecycle;
     this.#left.delete(groupIdx);
-    this.#begun.set(groupIdx, { machines, end: endOf(stored) });
+    this.#begun.set(groupIdx, { lifecycle, end: endOf(stored) });
     if (this.#shared !== undefined) {
-      this.#groups.set(groupIdx, new GroupCheckpoints(this.#shared, group, stored));
+      this.#groups.set(groupIdx, new GroupCheckpoints(this.#shared, group, stored, opened));
       return;
     }
-    const ahead = machinesAhead(group, stored, []);
-    const prepared = setAsideAhead(group, ahead, this.#node.telemetry);
-    prepared.catch((error: unknown) => group.stop(error));
-    if (ahead.length > 0) void group.installations.begin(prepared.then(noCheckpoint, noCheckpoint));
+    const setAside = (): Promise<void> | undefined => {
+      const ahead = machinesAhead(group, stored, []);
+      return ahead.length === 0 ? undefined : setAsideAhead(group, ahead, telemetry);
+    };
+    const prepared = opened === undefined ? setAside() : opened.then(setAside);
+    prepared?.catch((error: unknown) => group.stop(error));
+    if (prepared !== undefined) void group.installations.begin(prepared.then(noCheckpoint, noCheckpoint));
     const minChosen = stored.stored?.meta.minChosen ?? 1;
     if (minChosen <= 1) return;
     const facts = { groupIdx, instanceId: 1, minChosen };
     const detail =
       'its log begins after a checkpoint, and with `checkpoints: false` the node does not read it';
     group.stop(new GaiosError('STORAGE_DAMAGED', detail, { facts }));
+  }
+
+  /** Opens the machines of the groups so far, and from now on those of each new group. Rejects with what one throws. */
+  async openMachines(): Promise<void> {
+    this.#allowOpening();
+    await Promise.all([...this.#begun.values()].flatMap(({ lifecycle }) => lifecycle.opened ?? []));
+  }
+
+  /** For a group that has stopped or left: resolves when its machines are closed. Undefined if they are. */
+  closed(group: Pick<CheckpointedGroup, 'groupIdx'>): Promise<void> | undefined {
+    return [...this.#closing].find(([lifecycle]) => lifecycle.group === group)?.[1];
+  }
+
+  /** The groups whose machines are not closed yet, although they have stopped. */
+  get closing(): ReadonlyMap<MachineLifecycle, Promise<void>> {
+    return this.#closing;
+  }
+
+  #closeMachines(groupIdx: number): void {
+    const lifecycle = this.#begun.get(groupIdx)?.lifecycle;
+    if (lifecycle === undefined) return;
+    const group = this.#groups.get(groupIdx) ?? this.#ending.get(groupIdx);
+    const closed = lifecycle.close(Promise.allSettled([group?.creation.release(), group?.replay.stop()]));
+    this.#closing.set(
+      lifecycle,
+      closed.then(() => void this.#closing.delete(lifecycle)),
+    );
   }
 
   /** Call before a machine is added. @throws GaiosError MACHINE_AHEAD_OF_LOG, and what the machine throws */
@@ -168,6 +207,7 @@ export class CheckpointManager {
     this.#left.add(groupIdx);
     this.#groups.get(groupIdx)?.transfer.withdraw();
     this.#end(groupIdx);
+    this.#closeMachines(groupIdx);
   }
 
   #end(groupIdx: number): void {
@@ -185,6 +225,7 @@ export class CheckpointManager {
   groupStopped(groupIdx: number): void {
     this.#waiting.delete(groupIdx);
     void this.#groups.get(groupIdx)?.stop();
+    this.#closeMachines(groupIdx);
   }
 
   /** Deletes everything that is kept of a destroyed group, before its log is deleted. */
@@ -196,11 +237,11 @@ export class CheckpointManager {
     await limited(this.#node.clock, ended, { timeoutMs: LAST_WORK_MS, facts: { groupIdx } }).catch(() => {});
     await group?.replay.stop();
     await this.#deleting(groupIdx, () => this.#store?.removeGroup(groupIdx));
-    // If the group has not run since the start, an earlier process had begun to delete it.
-    await this.removeStates(
-      groupIdx,
-      () => this.#begun.get(groupIdx)?.machines.users() ?? this.#machinesOf(groupIdx),
-    );
+    const own = this.#begun.get(groupIdx)?.lifecycle.group;
+    // If the group has not run since the start, an earlier process had begun to delete it. Machines that are still at work
+    // get their call afterwards.
+    if (![...this.#closing.keys()].some((each) => each.group.groupIdx === groupIdx))
+      await this.removeStates(groupIdx, () => own?.machines.users() ?? this.#machinesOf(groupIdx));
     this.#begun.delete(groupIdx);
   }
 
@@ -359,6 +400,8 @@ export class CheckpointManager {
     this.#alarm.cancel();
     this.#setPatience(0);
     for (const groupIdx of this.#groups.keys()) this.#end(groupIdx);
+    for (const groupIdx of this.#begun.keys()) this.#closeMachines(groupIdx);
+    this.#allowOpening();
     await Promise.all([...this.#ending.values()].map((group) => group.stop()));
   }
 
@@ -454,6 +497,7 @@ export class CheckpointManager {
       isUp: (nodeId) => liveness.isUp(nodeId),
       speaker: (nodeId) => liveness.speaker(nodeId),
       sendFacts: (to, message) => sender.facts(to, message),
+      release: (groupIdx) => (this.#groups.get(groupIdx) ?? this.#ending.get(groupIdx))?.creation.release(),
       needs: (groupIdx) => this.#need(groupIdx),
       received: () => this.#admit(),
     };

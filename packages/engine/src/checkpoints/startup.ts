@@ -15,7 +15,7 @@ import type { CheckpointedGroup, CheckpointShared } from './types.ts';
  * if the framework's part does not match its hash, or is not a state of this group.
  */
 export const localCheckpoint = async (
-  { store }: Pick<CheckpointShared, 'store'>,
+  { store, release }: Pick<CheckpointShared, 'store' | 'release'>,
   group: Pick<CheckpointedGroup, 'machines'>,
   checkpoint: StoredCheckpoint,
   ready?: () => Promise<void>,
@@ -29,6 +29,8 @@ export const localCheckpoint = async (
     instanceId,
     load: async (slices?: Slices): Promise<void> => {
       await ready?.();
+      // The pause throws if the group has stopped meanwhile.
+      await release(checkpoint.groupIdx)?.then(() => slices?.pause());
       const machine = group.machines.get(smId);
       if (machine !== undefined) await loadMachine(store, checkpoint, machine, slices, snapshots?.get(smId));
     },
@@ -81,7 +83,7 @@ export const candidates = (
 
 /** Like `localCheckpoint`, but first checks the parts that a start needs. */
 export const verifiedForStart = async (
-  shared: Pick<CheckpointShared, 'store'>,
+  shared: Pick<CheckpointShared, 'store' | 'release'>,
   group: Pick<CheckpointedGroup, 'machines'>,
   checkpoint: StoredCheckpoint,
 ): Promise<LocalCheckpoint> => {

@@ -28,6 +28,8 @@ import type { Semaphore } from '../util/semaphore.ts';
 import type { LongOperations } from '../context/long-operations.ts';
 
 export interface CheckpointShared {
+  /** Gives up the checkpoint that a group is making. Returns a promise if a machine has yet to be unlocked. */
+  readonly release: (groupIdx: number) => Promise<void> | undefined;
   readonly self: Identity;
   /** That of Gaios. */
   readonly version: string;

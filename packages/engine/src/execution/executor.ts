@@ -10,6 +10,7 @@ import {
   AUDIT_SM_ID,
   EXECUTED_BEFORE,
   InvariantViolation,
+  OPEN_GROUP,
   type ExecuteContext,
   type RequestId,
   type Slices,
@@ -100,7 +101,9 @@ export class Executor {
       finishRestore: (restore) => this.#finishRestore(restore),
       loaded: () => this.#noteIdle(),
     });
-    for (const machine of machines.all()) this.#noteCheckpoint(machine);
+    // A machine that has to be opened is asked after that, in `machineAdded`.
+    for (const machine of machines.all())
+      if (machine[OPEN_GROUP] === undefined) this.#noteCheckpoint(machine);
   }
 
   get executedUpTo(): number {

@@ -22,6 +22,7 @@ interface InstallingGroup {
 export class Installations {
   readonly #group: InstallingGroup;
   #waiting: { readonly instanceId: number; readonly resolve: () => void }[] = [];
+  #prepared: Promise<unknown> = Promise.resolve();
   #stopped = false;
 
   constructor(group: InstallingGroup) {
@@ -34,7 +35,13 @@ export class Installations {
    * continues, or when the group has stopped.
    */
   begin(checkpoint: LocalCheckpoint | Promise<LocalCheckpoint | undefined>): Promise<void> {
+    this.#prepared = Promise.allSettled([this.#prepared, checkpoint]).then(() => undefined);
     return this.#group.executor.restore(checkpoint);
+  }
+
+  /** Resolves when the promises that `begin` got have settled. The work behind them may use the machines. */
+  whenPrepared(): Promise<unknown> {
+    return this.#prepared;
   }
 
   /**

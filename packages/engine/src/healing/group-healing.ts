@@ -28,7 +28,7 @@ export interface HealingParts {
   readonly node: NodeContext;
   readonly group: CheckpointedGroup;
   /** Undefined: this node keeps no checkpoints. */
-  readonly checkpoints: Pick<GroupCheckpoints, 'withUsable' | 'onDamaged'> | undefined;
+  readonly checkpoints: Pick<GroupCheckpoints, 'withUsable' | 'onDamaged' | 'creation'> | undefined;
   readonly setAside: (smId: number, setAside: SetAside) => void;
 }
 
@@ -146,6 +146,8 @@ export class GroupHealing {
     const { smId } = machine;
     let isSetAside = false;
     try {
+      await this.#parts.checkpoints?.creation.release();
+      if (this.#isOver) return;
       await this.#patiently(`machine ${smId} is damaged, and cannot be rebuilt yet`, 'damaged', async () => {
         if (!isSetAside) setAside(smId, { damage, keptIn: (await machine.setAsideGroup?.(groupIdx)) ?? '' });
         isSetAside = true;

@@ -151,14 +151,16 @@ export class GroupLifecycle implements GroupHost, GroupListener {
     this.#shutdown.check();
   }
 
-  async idle({ executor }: Group): Promise<boolean> {
-    await this.#shutdown.limited(executor.whenIdle(), LAST_WORK_MS);
-    return executor.idle;
+  async idle(group: Group): Promise<boolean> {
+    const { checkpoints } = this.#components;
+    await this.#shutdown.limited(Promise.resolve(checkpoints.closed(group)), LAST_WORK_MS);
+    return checkpoints.closed(group) === undefined;
   }
 
-  async outlast({ groupIdx, executor, machines }: Group): Promise<void> {
-    await executor.whenIdle();
-    await this.#components.checkpoints.removeStates(groupIdx, () => machines.users());
+  async outlast(group: Group): Promise<void> {
+    const { checkpoints } = this.#components;
+    await checkpoints.closed(group);
+    await checkpoints.removeStates(group.groupIdx, () => group.machines.users());
   }
 
   async drop(groupIdx: number, dropped: () => void): Promise<void> {

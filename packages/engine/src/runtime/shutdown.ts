@@ -74,6 +74,7 @@ export class Shutdown {
       executor.stop();
     }
     await this.limited(checkpoints.stop(), LAST_WORK_MS);
+    await this.#machinesClosed();
     driver.stop();
     node.deadlines.close();
     // The storage must be closed even if the transport fails to close.
@@ -98,6 +99,19 @@ export class Shutdown {
     const untilMs = clock.monotonicMs() + node.options.tuning.campaignTimeoutMs;
     while (leaving.some((group) => group.leads) && clock.monotonicMs() < untilMs) {
       await sleep(clock, HAND_OVER_CHECK_MS);
+    }
+  }
+
+  /** A machine that is still at work after the wait is closed when that work ends. */
+  async #machinesClosed(): Promise<void> {
+    const { checkpoints, node } = this.#components;
+    const mustClose = [...checkpoints.closing.keys()].some((each) => each.mustClose);
+    const limitMs = mustClose ? node.options.tuning.executeSilenceMs : 0;
+    await this.limited(Promise.all(checkpoints.closing.values()), limitMs);
+    for (const { group, waitsFor } of checkpoints.closing.keys()) {
+      const { groupIdx } = group;
+      const detail = 'the node closes while a state machine is still at work';
+      node.telemetry.log('warn', detail, { groupIdx, waitsFor });
     }
   }
 

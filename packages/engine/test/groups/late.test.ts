@@ -63,8 +63,8 @@ test('an operation that ends after its group was destroyed is not in the next gr
   await propose('of the first');
   await cluster.complete(cluster.node(1).destroyGroup(GROUP));
   const created = create();
-  await cluster.until('the late node to delete it', () => removed.has(LATE));
-  await cluster.advance(500);
+  await cluster.advance(5_000);
+  expect([...removed].toSorted((a, b) => a - b)).toEqual([1, 2]);
   gate = undefined;
   open();
   await cluster.complete(created);

@@ -6,7 +6,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { GaiosError, type ExecuteContext, type StateMachine } from '@gaios/sm-base';
+import { CLOSE_GROUP, GaiosError, OPEN_GROUP, type ExecuteContext, type StateMachine } from '@gaios/sm-base';
 import { withTraps } from './determinism-traps.ts';
 
 export interface DeterminismOptions {
@@ -55,6 +55,24 @@ export const checkDeterminism = async (
   if (machines[0] === machines[1]) {
     throw new GaiosError('INVALID_ARGUMENT', 'the factory made the same machine twice');
   }
+  const { groupIdx } = contextAt(0, options);
+  const open: StateMachine[] = [];
+  try {
+    for (const machine of machines) {
+      await machine[OPEN_GROUP]?.(groupIdx);
+      open.push(machine);
+    }
+    await compareAll(machines, operations, options);
+  } finally {
+    for (const machine of open) await machine[CLOSE_GROUP]?.(groupIdx);
+  }
+};
+
+const compareAll = async (
+  machines: readonly StateMachine[],
+  operations: readonly Uint8Array[],
+  options: DeterminismOptions,
+): Promise<void> => {
   await withTraps(async (watch) => {
     for (const [operation, value] of operations.entries()) {
       const seen: Seen[] = [];

@@ -3,14 +3,21 @@
  *
  *   stateMachineConformance('bank', { describe, it }, { make: () => new Bank(), operations, queries });
  *
- * Optional features (batches, hashes, checkpoints) are tested only if the machine has them.
+ * Optional features (batches, hashes, checkpoints, opening and closing) are tested only if the machine has them.
  */
 
 import assert from 'node:assert/strict';
 import { cp, mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { isAbsolute, join, normalize } from 'node:path';
-import { isSnapshotMachine, RESERVED_SM_ID, type ExecuteContext, type StateMachine } from '@gaios/sm-base';
+import {
+  CLOSE_GROUP,
+  isSnapshotMachine,
+  OPEN_GROUP,
+  RESERVED_SM_ID,
+  type ExecuteContext,
+  type StateMachine,
+} from '@gaios/sm-base';
 import { checkDeterminism, contextAt } from './determinism.ts';
 import type { TestFramework } from './storage.ts';
 
@@ -66,12 +73,16 @@ export function stateMachineConformance(
     test('makes a checkpoint from which another machine can continue', checkpointIsComplete);
     test('makes a snapshot from which another machine can continue', snapshotIsComplete);
     test('continues after an instance that was executed only in part', instanceInPart);
+    test('executes and answers queries while it gives a checkpoint', worksDuringCheckpoint);
+    test('continues after it was closed and opened again', reopens);
+    test('is empty after its group was set aside or removed', leavesNothing);
   });
 }
 
 class Suite {
   readonly fixture: StateMachineFixture;
   readonly #made: StateMachine[] = [];
+  readonly #open = new Set<StateMachine>();
   readonly #folders: string[] = [];
 
   constructor(fixture: StateMachineFixture) {
@@ -81,7 +92,17 @@ class Suite {
   async make(): Promise<StateMachine> {
     const machine = await this.fixture.make();
     this.#made.push(machine);
+    await this.open(machine);
     return machine;
+  }
+
+  async open(machine: StateMachine): Promise<void> {
+    await machine[OPEN_GROUP]?.(GROUP);
+    this.#open.add(machine);
+  }
+
+  async close(machine: StateMachine): Promise<void> {
+    if (this.#open.delete(machine)) await machine[CLOSE_GROUP]?.(GROUP);
   }
 
   async folder(): Promise<string> {
@@ -91,6 +112,7 @@ class Suite {
   }
 
   async dispose(): Promise<void> {
+    for (const machine of this.#made) await this.close(machine);
     for (const machine of this.#made) await this.fixture.dispose?.(machine);
     for (const folder of this.#folders) await rm(folder, { recursive: true, force: true });
   }
@@ -336,6 +358,64 @@ async function instanceInPart(suite: Suite): Promise<void> {
   await assertAlike(heir, plain, suite);
 }
 
+/** A node goes on while a machine copies its state. The copy must still be the state of the instance that it names. */
+async function worksDuringCheckpoint(suite: Suite): Promise<void> {
+  const [donor, heir, plain] = [await suite.make(), await suite.make(), await suite.make()];
+  // A replay for checkpoints stands still meanwhile.
+  if (donor.getCheckpointState === undefined || 'executeForCheckpoint' in donor) return;
+  const { length } = suite.fixture.operations;
+  const half = Math.ceil(length / 2);
+  const folder = await suite.folder();
+  await suite.execute(donor, 0, half);
+  donor.pinCheckpointState?.(GROUP, half);
+  const goOn = async (): Promise<unknown[]> => {
+    await lookAt(donor, suite.fixture);
+    return suite.execute(donor, half);
+  };
+  const [checkpoint, results] = await Promise.all([shipped(donor, half, folder, length), goOn()]);
+  await suite.execute(plain, 0, half);
+  assert.deepEqual(results, await suite.execute(plain, half), 'results during a checkpoint differ');
+  await assertAlike(donor, plain, suite);
+  if (checkpoint === undefined || checkpoint.instanceId === 0) return;
+  await heir.loadCheckpointState?.(GROUP, folder, checkpoint.files, checkpoint.instanceId);
+  await suite.execute(heir, checkpoint.instanceId);
+  await assertAlike(heir, plain, suite);
+}
+
+async function reopens(suite: Suite): Promise<void> {
+  const [machine, plain] = [await suite.make(), await suite.make()];
+  if (machine[OPEN_GROUP] === undefined) return;
+  await suite.execute(machine, 0, Math.ceil(suite.fixture.operations.length / 2));
+  // A node never opens an object twice, so only a state that is stored has to be the same afterwards.
+  if (machine.getCheckpointInstanceId(GROUP) === 0) return;
+  await suite.close(machine);
+  await suite.open(machine);
+  await suite.execute(machine, machine.getCheckpointInstanceId(GROUP));
+  await suite.execute(plain);
+  await assertAlike(machine, plain, suite);
+}
+
+async function leavesNothing(suite: Suite): Promise<void> {
+  const [machine, empty] = [await suite.make(), await suite.make()];
+  if (machine[OPEN_GROUP] === undefined) return;
+  const assertEmpty = async (after: string): Promise<void> => {
+    assert.equal(machine.getCheckpointInstanceId(GROUP), 0, `the machine has a position after ${after}`);
+    await assertAlike(machine, empty, suite);
+  };
+  await suite.execute(machine);
+  if (machine.getCheckpointInstanceId(GROUP) === 0) return;
+  if (machine.setAsideGroup !== undefined) {
+    await machine.setAsideGroup(GROUP);
+    await assertEmpty('setAsideGroup');
+    await suite.execute(machine);
+  }
+  if (machine.removeGroup === undefined) return;
+  await suite.close(machine);
+  await machine.removeGroup(GROUP);
+  await suite.open(machine);
+  await assertEmpty('removeGroup');
+}
+
 interface Shipped {
   /** The last instance whose operations the state includes. */
   readonly instanceId: number;
@@ -347,6 +427,7 @@ const shipped = async (
   donor: StateMachine,
   executedUpTo: number,
   folder: string,
+  last = executedUpTo,
 ): Promise<Shipped | undefined> => {
   await donor.lockCheckpointState?.(GROUP, executedUpTo);
   const lockedAt = donor.getCheckpointInstanceId(GROUP);
@@ -354,10 +435,7 @@ const shipped = async (
   if (state !== undefined) await copyFiles(state.directory, state.files, folder);
   donor.unlockCheckpointState?.(GROUP);
   const instanceId = state?.instanceId ?? lockedAt;
-  assert.ok(
-    instanceId <= executedUpTo,
-    `the checkpoint is as of ${instanceId}, but the last instance was ${executedUpTo}`,
-  );
+  assert.ok(instanceId <= last, `the checkpoint is as of ${instanceId}, but the last instance was ${last}`);
   return state && { instanceId, files: state.files };
 };
 

@@ -14,6 +14,7 @@ import { Calls } from '../checkers/calls.ts';
 import { LogChecker } from '../checkers/log.ts';
 import { Masters } from '../checkers/masters.ts';
 import { NO_RESULT, Operations } from '../checkers/operations.ts';
+import { checkOverlaps } from '../checkers/overlaps.ts';
 import { Progress } from '../checkers/progress.ts';
 import { Readmissions } from '../checkers/readmissions.ts';
 import { Reads } from '../checkers/reads.ts';
@@ -315,7 +316,8 @@ export class Watcher {
       loaded: (loaded) => this.#loaded(node, life, loaded),
     });
     const { smId } = machine;
-    const instanceId = machine.getCheckpointInstanceId(groupIdx);
+    checkOverlaps(recorder, (violation) => this.fail(violation));
+    const instanceId = recorder.getCheckpointInstanceId(groupIdx);
     const state = recorder.state(groupIdx);
     if (instanceId > 0) this.#loaded(node, life, { groupIdx, smId, instanceId, state });
     return recorder;

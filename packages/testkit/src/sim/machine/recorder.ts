@@ -2,9 +2,11 @@
 
 import { REPLICA, replicaOf } from '@gaios/machine';
 import {
+  CLOSE_GROUP,
   CONTENTS,
   contentsOf,
   isSnapshotMachine,
+  OPEN_GROUP,
   StateMachine,
   type ExecuteContext,
   type Slices,
@@ -39,6 +41,7 @@ export interface RecorderListener {
 
 /** Methods that are forwarded unchanged if the machine has them. */
 const forwarded = [
+  CLOSE_GROUP,
   'query',
   'executeForCheckpoint',
   'executeBatchForCheckpoint',
@@ -61,6 +64,9 @@ export class Recorder extends StateMachine {
   /** Called after each operation or batch. Its result is held back until the promise resolves. */
   waits = (): Promise<void> | undefined => undefined;
   readonly #listener: RecorderListener;
+  #isOpen: boolean;
+  /** An asynchronous hash would overlap with the next call of the node. */
+  #hashesAtOnce = true;
   declare executeBatch?: NonNullable<StateMachine['executeBatch']>;
   declare query?: NonNullable<StateMachine['query']>;
   declare loadCheckpointState?: LoadState;
@@ -77,6 +83,7 @@ export class Recorder extends StateMachine {
     this.smId = inner.smId;
     this.inner = inner;
     this.#listener = listener;
+    this.#isOpen = inner[OPEN_GROUP] === undefined;
     const replica = replicaOf(inner);
     if (replica !== undefined) Object.defineProperty(this, REPLICA, { value: () => replica });
     Object.defineProperty(this, CONTENTS, { value: (groupIdx: number) => contentsOf(inner, groupIdx) });
@@ -91,7 +98,15 @@ export class Recorder extends StateMachine {
         if (name === 'query' || name === 'executeForCheckpoint') this.works();
         return (inner[name] as ((...given: unknown[]) => unknown) | undefined)?.apply(inner, given);
       };
-      Object.defineProperty(this, name, { value: call });
+      Reflect.set(this, name, call);
+    }
+    if (inner[OPEN_GROUP] !== undefined) {
+      this[OPEN_GROUP] = async (groupIdx) => {
+        await inner[OPEN_GROUP]?.(groupIdx);
+        this.#isOpen = true;
+        const instanceId = inner.getCheckpointInstanceId(groupIdx);
+        if (instanceId > 0) await this.#loaded(groupIdx, instanceId, undefined);
+      };
     }
     if (inner.loadCheckpointState !== undefined) {
       this.loadCheckpointState = (groupIdx, ...given) =>
@@ -112,7 +127,7 @@ export class Recorder extends StateMachine {
   }
 
   override getCheckpointInstanceId(groupIdx: number): number {
-    return this.inner.getCheckpointInstanceId(groupIdx);
+    return this.#isOpen ? this.inner.getCheckpointInstanceId(groupIdx) : 0;
   }
 
   execute(value: Uint8Array, context: ExecuteContext): unknown {
@@ -134,8 +149,11 @@ export class Recorder extends StateMachine {
 
   /** Hash of the present state. Empty if there is none, or if it is computed asynchronously. */
   state(groupIdx: number): string {
-    const hash = this.inner.stateHash?.(groupIdx);
-    return hash === undefined || isPromise(hash) ? '' : String(hashOf(hash));
+    const hash = this.#isOpen && this.#hashesAtOnce ? this.inner.stateHash?.(groupIdx) : undefined;
+    if (!isPromise(hash)) return hash === undefined ? '' : String(hashOf(hash));
+    this.#hashesAtOnce = false;
+    hash.catch(() => {});
+    return '';
   }
 
   #executeBatch(
