@@ -33,6 +33,10 @@ export interface FileSystem {
   syncFolder(path: string): Promise<void>;
   /** Returns the free bytes on the folder's volume. An absent method and Infinity both mean that they are unknown. */
   freeBytes?(path: string): Promise<number>;
+  /** Gives a file a second name, which must be new. Resolves with false if that is impossible, for whatever reason. */
+  link?(from: string, to: string): Promise<boolean>;
+  /** Whether both are names of one file. False if one does not exist. */
+  isSameFile?(one: string, other: string): Promise<boolean>;
 }
 
 export interface OpenFile {

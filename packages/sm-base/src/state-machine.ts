@@ -37,6 +37,16 @@ export interface CheckpointFiles {
    * were copied while operations went on.
    */
   readonly instanceId?: number;
+  /**
+   * Those of `files` that are never changed again, only deleted. They are linked into the checkpoint instead of copied, if
+   * the file system allows it.
+   */
+  readonly immutable?: readonly string[];
+  /**
+   * False if equal states may have different files. The replicas of a state machine without `stateHash` are then not
+   * compared. Default true.
+   */
+  readonly comparable?: boolean;
 }
 
 /** The first reserved id. State machines of users have ids from 1 to 99,999,999. */
@@ -196,7 +206,8 @@ export abstract class StateMachine<R = unknown> {
 
   /**
    * Returns a digest that is the same for equal states. `@gaios/testkit` compares it between replicas, and between two
-   * objects that execute the same operations. A running node calls it at each audit, if `tuning.auditInterval` is set.
+   * objects that execute the same operations. A running node calls it at each audit, if `tuning.auditInterval` is set,
+   * and if the files of a checkpoint differ between replicas.
    * The group executes nothing until the digest is returned. If it throws, the audit ignores this state machine. For
    * a large state, work in `slices`; a running node passes them.
    */

@@ -2,8 +2,10 @@
 
 import { join } from 'node:path';
 import { connect, type Client, type ConnectOptions } from '@gaios/client';
+import { REPLICA } from '@gaios/machine';
 import { buildOwnRelease } from '@gaios/releases/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import { EXAMINER } from '@gaios/sm-base/internal';
 import { Node, type ClientsOptions, type NodeAddress, type NodeOptions } from 'gaios';
 import { nodeLoader } from 'gaios/internal';
 import { MemoryClientNetwork } from './ports/memory-clients.ts';
@@ -15,6 +17,7 @@ import { SeededRandom } from './ports/seeded-random.ts';
 import { VirtualClock, type ClockView } from './ports/virtual-clock.ts';
 import { runsOwnRelease } from './sim/typed/release-status.ts';
 import { RealFiles } from './sim/machine/real-files.ts';
+import { UserStores } from './sim/machine/user-stores.ts';
 import { inFolder, release } from './sim/typed/objects.ts';
 
 export interface TestClusterOptions {
@@ -75,6 +78,7 @@ interface Life {
   /** The objects that it has made of released classes. */
   readonly machines: StateMachine[];
   node: Node | undefined;
+  hasCrashed?: true;
 }
 
 /** Further options for the nodes that get the code. */
@@ -113,6 +117,7 @@ export class TestCluster {
   readonly #lives = new Map<number, Life>();
   readonly #clientRandom: SeededRandom;
   readonly #files = new RealFiles();
+  readonly #stores = new UserStores(this.#files);
   /** The real folder that belongs to a disk, for machines on SQLite. */
   readonly #folders = new WeakMap<MemoryDisk, string>();
   /** The options with which nodes start, unless they have their own in `#deployed`. */
@@ -258,7 +263,12 @@ export class TestCluster {
       nodes: this.#joiners.get(nodeId) ?? this.#addresses,
       ...(groupCount !== undefined && { groupCount }),
       development: true,
-      stateMachines: (groupIdx, kind, nth) => stateMachines(groupIdx, nodeId, kind, nth),
+      stateMachines: (groupIdx, kind, nth) => {
+        const given = stateMachines(groupIdx, nodeId, kind, nth);
+        // The node explains a result that is no array.
+        if (!Array.isArray(given) || ports?.files !== undefined) return given;
+        return given.map((machine) => this.#adapted(machine, life));
+      },
       onMasterChange: (...change) => onMasterChange?.(nodeId, ...change),
       onMembershipChange: (...change) => onMembershipChange?.(nodeId, ...change),
       ports: {
@@ -320,6 +330,7 @@ export class TestCluster {
     const life = this.#lives.get(nodeId);
     if (life === undefined) return;
     this.#lives.delete(nodeId);
+    life.hasCrashed = true;
     life.clock.stop();
     life.files.stop();
     this.volume(nodeId).crash();
@@ -444,7 +455,19 @@ export class TestCluster {
   /** Stops all nodes. Call it at the end of a test. */
   async close(): Promise<void> {
     for (const nodeId of this.nodeIds) if (this.isRunning(nodeId)) await this.stop(nodeId);
+    await this.#stores.closeCrashed();
     this.#files.remove();
+  }
+
+  /** Lets a machine on bytes keep real files. */
+  #adapted(machine: StateMachine, life: Life): StateMachine {
+    if (REPLICA in Object(machine)) return machine;
+    if (EXAMINER in Object(machine)) return this.#files.adapt(machine, life);
+    return this.#stores.adapt(machine, {
+      ...life,
+      hasCrashed: () => life.hasCrashed === true,
+      takesTime: false,
+    });
   }
 
   /** A module is built once, so a restart does not deploy an edit. */

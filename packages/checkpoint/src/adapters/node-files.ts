@@ -4,7 +4,7 @@
  */
 
 import { constants } from 'node:fs';
-import { type FileHandle, lstat, mkdir, open, readdir, rename, rm, statfs } from 'node:fs/promises';
+import { type FileHandle, link, lstat, mkdir, open, readdir, rename, rm, statfs } from 'node:fs/promises';
 import { GaiosError, type FileStat, type FileSystem, type OpenFile, type OpenMode } from '@gaios/sm-base';
 
 const { O_CREAT, O_EXCL, O_RDONLY, O_RDWR } = constants;
@@ -130,6 +130,19 @@ const filesWith = (permissions: number): FileSystem => ({
         await handle.close();
       }
     }),
+  link: (from, to) =>
+    link(from, to).then(
+      () => true,
+      () => false,
+    ),
+  isSameFile: (one, other) =>
+    attempt('stat', one, () =>
+      unlessMissing(false, async () => {
+        const [a, b] = await Promise.all([lstat(one, { bigint: true }), lstat(other, { bigint: true })]);
+        // Some file systems number no files.
+        return a.ino !== 0n && a.ino === b.ino && a.dev === b.dev;
+      }),
+    ),
   freeBytes: (path) =>
     attempt('freeBytes', path, async () => {
       const { blocks, bavail, bsize } = await statfs(path);

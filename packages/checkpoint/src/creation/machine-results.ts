@@ -49,7 +49,7 @@ export const checkPiece = (piece: Uint8Array): Uint8Array => {
 export const checkFiles = (state: CheckpointFiles | undefined): CheckpointFiles => {
   if (typeof state !== 'object' || state === null)
     throw wrong('getCheckpointState must return { directory, files }', state);
-  const { directory, files, instanceId } = state;
+  const { directory, files, instanceId, immutable = [], comparable } = state;
   if (typeof directory !== 'string')
     throw wrong('`directory` of getCheckpointState must be a path', directory);
   if (!has(files, Symbol.iterator)) throw wrong('`files` of getCheckpointState must be an array', files);
@@ -59,7 +59,14 @@ export const checkFiles = (state: CheckpointFiles | undefined): CheckpointFiles 
   }
   if (new Set(names).size < names.length)
     throw new TypeError('`files` of getCheckpointState names a file twice');
-  const checked = { directory, files: names.toSorted() };
+  if (!has(immutable, Symbol.iterator))
+    throw wrong('`immutable` of getCheckpointState must be an array', immutable);
+  const checked = {
+    directory,
+    files: names.toSorted(),
+    immutable: [...immutable],
+    comparable: comparable !== false,
+  };
   return instanceId === undefined || instanceId === null
     ? checked
     : { ...checked, instanceId: checkInstanceId('`instanceId` of getCheckpointState', instanceId) };

@@ -79,10 +79,18 @@ interface Begun {
   readonly held: number;
 }
 
+interface GivenFile {
+  readonly smId: number;
+  readonly directory: string;
+  readonly path: string;
+  readonly mayLink: boolean;
+}
+
 export class Making {
   readonly #frozen: FrozenGroup;
   readonly #begun: readonly Begun[];
   readonly #comparable = new Map<number, SnapshotDigest | undefined>();
+  readonly #incomparable = new Set<number>();
   #aborted = false;
   #reason: GaiosError | undefined;
   /** Set while `run` waits for the replay. */
@@ -126,6 +134,11 @@ export class Making {
   /** Resolves when the state machine that is locked now has been unlocked. Undefined: none is. */
   get unlocked(): Promise<void> | undefined {
     return this.#unlocked;
+  }
+
+  /** Whether the state machine has said that equal states may have different files. Call this after `run`. */
+  isIncomparable(smId: number): boolean {
+    return this.#incomparable.has(smId);
   }
 
   /** What replicas compare in place of the file of a snapshot, if anything. Call this after `run`. */
@@ -244,7 +257,10 @@ export class Making {
         checkFiles(await machine.getCheckpointState?.(groupIdx, slices)),
       );
       writer.addMachine(smId, await this.#heldBy(begun, state));
-      for (const path of state.files) await this.#copy(smId, state.directory, path, writer);
+      if (state.comparable === false) this.#incomparable.add(smId);
+      const immutable = new Set(state.immutable);
+      for (const path of state.files)
+        await this.#copy({ smId, directory: state.directory, path, mayLink: immutable.has(path) }, writer);
     } finally {
       if (mustUnlock) ignore(machine.unlockCheckpointState?.(groupIdx));
     }
@@ -259,11 +275,12 @@ export class Making {
     return slices && { pause, hold: () => slices.hold() };
   }
 
-  async #copy(smId: number, directory: string, path: string, writer: CheckpointWriter): Promise<void> {
+  async #copy({ smId, directory, path, mayLink }: GivenFile, writer: CheckpointWriter): Promise<void> {
     this.#check();
     checkPath(path);
     const { files } = writer;
     const size = await checkIsFile(files, directory, path);
+    if (mayLink && (await writer.linkFile(smId, path, join(directory, path)))) return;
     await withFile(files.open(join(directory, path), 'read'), (file) =>
       writer.addFile(smId, path, piecesOf(file, size)),
     );

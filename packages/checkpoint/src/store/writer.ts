@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { GaiosError, type FileSystem, type OpenFile } from '@gaios/sm-base';
 import { COPY_BYTES, FRAMEWORK_BYTES_MAX } from '../base/limits.ts';
-import { checkRoom, makeDurableFolder, piecesOf, writeFile } from '../base/file-io.ts';
+import { checkRoom, makeDurableFolder, piecesOf, withFile, writeFile } from '../base/file-io.ts';
 import { sealManifest, type Manifest, type ManifestFile, type ManifestMachine } from './manifest.ts';
 import {
   checkPath,
@@ -49,6 +49,8 @@ export class CheckpointWriter {
   readonly #folders = new Set<string>();
   readonly #machines: ManifestMachine[] = [];
   readonly #written: ManifestFile[] = [];
+  /** The files of the newest checkpoint, by their paths within it. */
+  readonly #earlier = new Map<string, { readonly file: ManifestFile; readonly path: string }>();
   #bytesWritten = 0;
   #aborted = false;
   #finished = false;
@@ -59,6 +61,13 @@ export class CheckpointWriter {
     this.#groupIdx = groupIdx;
     this.#side = join(store.groupFolder(groupIdx), MAKING);
     this.#options = options;
+    const newest = store.newest(groupIdx);
+    if (newest === undefined) return;
+    for (const file of newest.manifest.files)
+      this.#earlier.set(join(machineFolder(file.smId), file.path), {
+        file,
+        path: store.pathOf(newest, file),
+      });
   }
 
   /** A group can have one writer at a time. Rejects with STORAGE_IO, STORAGE_FULL. */
@@ -105,11 +114,7 @@ export class CheckpointWriter {
     pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
     cloneTo?: (path: string) => Promise<boolean>,
   ): Promise<void> {
-    checkPath(path);
-    const relative = join(machineFolder(smId), path);
-    for (const folder of foldersWithin(relative)) this.#folders.add(folder);
-    await this.#store.files.makeFolder(join(this.#side, parentOf(relative)));
-    const target = join(this.#side, relative);
+    const target = await this.#place(smId, path);
     const isCloned = cloneTo !== undefined && (await cloneTo(target));
     const file = await this.#store.files.open(target, isCloned ? 'update' : 'create');
     try {
@@ -119,6 +124,35 @@ export class CheckpointWriter {
     } finally {
       await file.close().catch(() => {});
     }
+  }
+
+  /**
+   * Adds a file that never changes by a hard link. Resolves with false if the file system cannot link it. If the newest
+   * checkpoint has that very file, its hash is kept, and the file is not read. A name and a size would not prove that, since
+   * the stores of two replicas use the same names.
+   */
+  async linkFile(smId: number, path: string, source: string): Promise<boolean> {
+    const { files } = this.#store;
+    const target = await this.#place(smId, path);
+    if ((await files.link?.(source, target)) !== true) return false;
+    const known = this.#earlier.get(join(machineFolder(smId), path));
+    const isKnown = known !== undefined && (await files.isSameFile?.(known.path, target)) === true;
+    const { size, sha256 } = await withFile(files.open(target, 'read'), async (file) => {
+      // The store may not have synced it, and its new name counts as a change of the file.
+      await file.sync();
+      return isKnown && (await file.size()) === known.file.size ? known.file : this.#measure(file);
+    });
+    this.#written.push({ smId, path, size, sha256 });
+    return true;
+  }
+
+  /** Makes the folders of a file, and returns its path. */
+  async #place(smId: number, path: string): Promise<string> {
+    checkPath(path);
+    const relative = join(machineFolder(smId), path);
+    for (const folder of foldersWithin(relative)) this.#folders.add(folder);
+    await this.#store.files.makeFolder(join(this.#side, parentOf(relative)));
+    return join(this.#side, relative);
   }
 
   /**

@@ -32,8 +32,8 @@ export interface MadeReport {
   /** Hashes of the files of each machine whose part is as of exactly this instance. */
   readonly machines: Readonly<Record<string, string>>;
   /**
-   * The same for databases, whose files may differ although their rows are equal. Gaios 0.4.0 has these in `machines`,
-   * and would raise an alarm for any difference there.
+   * The same for databases and other stores, whose files may differ although their data are equal. Earlier releases have
+   * these in `machines`, and would raise an alarm for any difference there.
    */
   readonly databases?: Readonly<Record<string, string>>;
 }
@@ -49,7 +49,19 @@ interface CheckpointRound {
   toldMs: number;
   /** The hashes of the states behind files that differ. */
   states: 'not needed' | 'asked for' | 'begun';
+  /** The instance of the value that has asked for them. */
+  statesAt?: number;
+  /** The round of that instance. It has the hashes of the machines that cannot be hashed in their checkpoints. */
+  ofStates?: Round;
 }
+
+/** Whether a voter has this replica's state. Undefined if the states were not compared. */
+const hasEqualState = (
+  found: CheckpointRound | undefined,
+  nodeId: number,
+  smId: number,
+): boolean | undefined =>
+  found?.round.agreesWith(nodeId, smId, STATE) ?? found?.ofStates?.agreesWith(nodeId, smId, STATE);
 
 export class CheckpointRounds {
   checkpoints: AuditedCheckpoints | undefined;
@@ -69,7 +81,9 @@ export class CheckpointRounds {
   }
 
   get rounds(): Round[] {
-    return this.#kept.map(({ round }) => round);
+    return this.#kept.flatMap(({ round, ofStates }) =>
+      ofStates === undefined ? [round] : [round, ofStates],
+    );
   }
 
   get status(): CheckpointStatus['comparison'] {
@@ -78,11 +92,9 @@ export class CheckpointRounds {
     const { self, speaker } = this.#parts;
     const { round, used, begunMs, toldMs } = found;
     const { instanceId } = round;
-    const isEqual = (nodeId: number, { smId, hashesCheckpoints }: ComparedMachine): boolean | undefined => {
+    const isEqual = (nodeId: number, { smId, filesMayDiffer }: ComparedMachine): boolean | undefined => {
       const files = round.agreesWith(nodeId, smId, FILES);
-      return (
-        round.agreesWith(nodeId, smId, STATE) ?? (files === false && hashesCheckpoints ? undefined : files)
-      );
+      return hasEqualState(found, nodeId, smId) ?? (files === false && filesMayDiffer ? undefined : files);
     };
     const isCompared = (nodeId: number, machine: ComparedMachine): boolean =>
       nodeId === self.nodeId
@@ -124,12 +136,24 @@ export class CheckpointRounds {
     this.#kept = [...this.#kept, added].slice(-ROUNDS_KEPT);
   }
 
+  /** Call for each round. */
+  began(round: Round): void {
+    for (const found of this.#kept) if (found.statesAt === round.instanceId) found.ofStates = round;
+  }
+
+  /** Call when a voter has reported hashes of this round. */
+  heardOf(round: Round): void {
+    for (const found of this.#kept)
+      if (found.ofStates === round) this.emitDivergences(found.round.instanceId);
+    this.emitDivergences(round.instanceId);
+  }
+
   /** This process has made its checkpoint at a marker. Returns the report for the others. */
   made(files: MadeReport): MadeReport {
     const part = (isDatabase: boolean): Record<string, string> =>
       Object.fromEntries(
         Object.entries(files.machines).filter(
-          ([smId]) => (this.#machines.get(Number(smId))?.hashesCheckpoints === true) === isDatabase,
+          ([smId]) => (this.#machines.get(Number(smId))?.filesMayDiffer === true) === isDatabase,
         ),
       );
     const databases = part(true);
@@ -158,7 +182,7 @@ export class CheckpointRounds {
       for (const [smId, hash] of Object.entries(mine.machines))
         if ((theirs.machines[smId] ?? hash) !== hash) differences.push(`the files of machine ${smId}`);
       for (const smId of Object.keys(mine.databases ?? {}))
-        if (this.#at(instanceId)?.round.agreesWith(theirs.nodeId, Number(smId), STATE) === false)
+        if (hasEqualState(this.#at(instanceId), theirs.nodeId, Number(smId)) === false)
           differences.push(`the files of machine ${smId}`);
       if (differences.length === 0) continue;
       this.#others = this.#others.filter((each) => each !== theirs);
@@ -243,6 +267,7 @@ export class CheckpointRounds {
     const found = this.#at(checkpoint);
     if (found === undefined || found.states === 'begun') return [];
     found.states = 'begun';
+    found.statesAt = instanceId;
     const rows: HashRow[] = [];
     for (const machine of this.#machines.all) {
       if (!smIds.includes(machine.smId) || !machine.hashesState) continue;
@@ -265,7 +290,7 @@ export class CheckpointRounds {
     // A node with Gaios 0.4.0 does not see that its database differs from those of later versions, and so would not ask.
     const isUnequal = ({ smId, aspect }: RowVerdict): boolean =>
       aspect === FILES &&
-      this.#machines.get(smId)?.hashesCheckpoints === true &&
+      this.#machines.get(smId)?.filesMayDiffer === true &&
       round.voters.some((nodeId) => round.agreesWith(nodeId, smId, FILES) === false);
     const lacksHash = ({ smId, aspect }: RowVerdict): boolean =>
       aspect === FILES &&

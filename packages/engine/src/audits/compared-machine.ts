@@ -68,6 +68,11 @@ export class ComparedMachine {
     return this.#contents?.inBackground !== undefined;
   }
 
+  /** Whether only a hash of its state can show a difference, since its files may depend on batches and restarts. */
+  get filesMayDiffer(): boolean {
+    return this.replica === undefined ? this.hashesState : this.hashesCheckpoints;
+  }
+
   get hashesCheckpoints(): boolean {
     return this.#contents?.inCheckpoint !== undefined;
   }

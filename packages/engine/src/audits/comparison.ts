@@ -90,7 +90,7 @@ export class Comparison {
     round.hear(hashes);
     this.#detector.check(round, { isReplayed: instanceId <= this.#parts.replayTo });
     this.schedule.heard(round);
-    this.checkpointRounds.emitDivergences(round.instanceId);
+    this.checkpointRounds.heardOf(round);
   }
 
   /** Rounds are at the ends of instances, as checkpoints are. So a replay from a checkpoint misses no part of one. */
@@ -127,6 +127,7 @@ export class Comparison {
     if (instanceId <= this.#overruledUpTo) return;
     this.#rounds = [...this.#rounds, round].slice(-ROUNDS_KEPT);
     if (isCheckpoint) this.checkpointRounds.add(round);
+    this.checkpointRounds.began(round);
     if (pending.size > 0) this.#slowRounds = [...this.#slowRounds, round].slice(-ROUNDS_KEPT);
     for (const [machine, hashed] of pending) void hashed.then((rows) => this.#addLate(round, machine, rows));
     if (haveOutcomes) this.#lastWithOutcomes = round;

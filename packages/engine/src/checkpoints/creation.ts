@@ -390,7 +390,10 @@ export class CheckpointCreation {
     if (framework === undefined || !this.#markers.has(instanceId)) return;
     const machines: Record<string, string> = {};
     for (const { smId, instanceId: held } of manifest.machines) {
-      if (held !== instanceId) continue;
+      // With a hash of the state, files that differ only lead to that hash being taken.
+      const provesNothing =
+        making.isIncomparable(smId) && this.#group.machines.get(smId)?.stateHash === undefined;
+      if (held !== instanceId || provesNothing) continue;
       const files = manifest.files
         .filter((file) => file.smId === smId)
         .map((file) => ({ ...file, ...making.comparable(smId) }));

@@ -74,6 +74,14 @@ export class PatientFiles implements FileSystem {
     return this.#call(async () => (await this.#inner.freeBytes?.(path)) ?? Infinity);
   }
 
+  async link(from: string, to: string): Promise<boolean> {
+    return (await this.#inner.link?.(from, to)) ?? false;
+  }
+
+  isSameFile(one: string, other: string): Promise<boolean> {
+    return this.#call(async () => (await this.#inner.isSameFile?.(one, other)) ?? false);
+  }
+
   async #call<T>(act: () => Promise<T>, passing = SHORTAGES): Promise<T> {
     let waitedMs = 0;
     try {

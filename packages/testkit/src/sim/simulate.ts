@@ -6,6 +6,7 @@
 
 import { buildOwnRelease } from '@gaios/releases/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import { EXAMINER } from '@gaios/sm-base/internal';
 import { nodeLoader } from 'gaios/internal';
 import { withTraps } from '../conformance/determinism-traps.ts';
 import { Lag } from './checkers/lag.ts';
@@ -16,12 +17,14 @@ import { SimViolation } from './checkers/violation.ts';
 import type { CheckpointCounts } from './cluster/checkpoint-watcher.ts';
 import { clockFaultsBeyond } from './faults/clock.ts';
 import { Clients, type ClientCounts, type PlannedOperation } from './cluster/clients.ts';
-import { enoughPhases, type Minimum } from './enough.ts';
+import { enoughPhases, type EnoughParts, type Minimum } from './enough.ts';
 import { errorOf } from './failure.ts';
 import type { Phase } from './cluster/phase.ts';
 import { FinalChecks } from './final-checks.ts';
+import { loadPhase } from './load-phase.ts';
 import { trueClock } from './machine/clock.ts';
 import { RealFiles } from './machine/real-files.ts';
+import { UserStores } from './machine/user-stores.ts';
 import { MajorityPhase, type MajorityReport } from './majority/majority-phase.ts';
 import type { Outsiders } from './outsiders.ts';
 import { adviseStrict, groupsOf } from './typed/objects.ts';
@@ -40,7 +43,10 @@ import { KvWorkload, type Workload } from './workload/workload.ts';
 import { World } from './world.ts';
 
 export interface RunOptions<Class extends SimulatedClass = SimulatedClass> extends MachineOptions<Class> {
-  /** Called again for each life of a node. Default: a key-value machine. */
+  /**
+   * Called again for each life of a node. A machine that keeps files names their folder after `nodeId` and `disk`, since it
+   * must begin empty on a new disk. Default: a key-value machine.
+   */
   readonly stateMachine?: (groupIdx: number, nodeId: number, disk: number) => StateMachine | StateMachine[];
   /** Default: sets, compare-and-sets and reads of the key-value machine, checked for linearizability. */
   readonly workload?: Workload;
@@ -239,7 +245,9 @@ class Simulation {
   readonly #typed: TypedRun | undefined;
   readonly #outsiders: Outsiders | undefined;
   readonly #files = new RealFiles();
+  readonly #stores = new UserStores(this.#files);
   readonly #minimum: Minimum;
+  readonly #mustLoad: boolean;
   readonly #leadership = new Leadership();
   readonly #lag = new Lag();
   readonly #leases = new Leases();
@@ -258,6 +266,7 @@ class Simulation {
     const isOwn = options.stateMachine !== undefined || options.machines !== undefined;
     this.#plan = isOwn ? undefined : checkpoints;
     this.#minimum = options.atLeast ?? {};
+    this.#mustLoad = options.stateMachine !== undefined && (this.#minimum.checkpoints ?? 0) > 0;
     this.#workload = options.workload ?? new KvWorkload({ machines: this.#plan?.machines[0]?.length ?? 1 });
     this.#stepsMax = options.steps ?? Infinity;
     const isBeyond = kindsOf(scenario).some((kind) => clockFaultsBeyond.includes(kind));
@@ -353,10 +362,9 @@ class Simulation {
 
   #adapted({ process, checkpoints }: SimNode, machine: StateMachine): StateMachine {
     if (process === undefined) return machine;
-    return this.#files.adapt(machine, {
-      files: checkpoints.files,
-      clock: trueClock(this.#world.clock, process),
-    });
+    const host = { files: checkpoints.files, clock: trueClock(this.#world.clock, process) };
+    if (EXAMINER in machine) return this.#files.adapt(machine, host);
+    return this.#stores.adapt(machine, { ...host, hasCrashed: () => process.isDead, takesTime: true });
   }
 
   #call(planned: PlannedOperation, at: SimNode): void {
@@ -427,14 +435,15 @@ class Simulation {
 
   #lastWork(): Phase[] {
     const { counts } = this.#clients;
-    const enough = enoughPhases({
+    const parts: EnoughParts = {
       world: this.#world,
       minimum: this.#minimum,
       lastIndex: this.#scenario.operations.reduce((last, { index }) => Math.max(last, index), 0),
       // A workload that only reads executes nothing.
       operations: () => this.#typed?.commands ?? (counts.proposals === 0 ? counts.reads : this.#executed),
       call: (planned, at) => this.#call(planned, at),
-    });
+    };
+    const enough = [...enoughPhases(parts), ...(this.#mustLoad ? [loadPhase(parts)] : [])];
     return [...enough, ...(this.#outsiders?.phases ?? []), ...(this.#typed?.phases ?? [])];
   }
 
@@ -499,6 +508,7 @@ class Simulation {
   async #stop(): Promise<void> {
     for (const node of this.#world.nodes) node.crash('lost');
     await this.#files.idle();
+    await this.#stores.closeCrashed();
     this.#typed?.close();
     this.#files.remove();
   }

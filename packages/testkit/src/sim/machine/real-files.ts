@@ -10,6 +10,7 @@ import { dirname, join, posix } from 'node:path';
 import {
   CONTENTS,
   contentsOf,
+  type CheckpointFiles,
   type Clock,
   type Contents,
   type FileSystem,
@@ -36,6 +37,9 @@ const COPIES_KEPT = 8;
 
 /** The files of a machine in a checkpoint, by their paths. */
 type Copy = Iterable<readonly [path: string, bytes: Uint8Array]>;
+
+export const readCopy = ({ directory, files }: CheckpointFiles): Copy =>
+  files.map((path) => [path, readFileSync(join(directory, path))] as const);
 
 export class RealFiles {
   #root: string | undefined;
@@ -89,8 +93,8 @@ export class RealFiles {
     };
     const removal: Partial<StateMachine> = {
       ...examiner,
-      removeGroup: (groupIdx) => this.#wait(clock, () => own.removeGroup(groupIdx)),
-      setAsideGroup: (groupIdx) => this.#wait(clock, () => own.setAsideGroup(groupIdx)),
+      removeGroup: (groupIdx) => this.wait(clock, () => own.removeGroup(groupIdx)),
+      setAsideGroup: (groupIdx) => this.wait(clock, () => own.setAsideGroup(groupIdx)),
     };
     if (files === undefined) return overriding(machine, removal);
     // Its reads would take real time.
@@ -104,26 +108,35 @@ export class RealFiles {
       ...hashing,
       ...withoutPinnedFile,
       getCheckpointState: async (groupIdx) => {
-        const { state, contents } = await this.#wait(clock, async () => {
+        const { state, contents } = await this.wait(clock, async () => {
           const made = await own.getCheckpointState(groupIdx);
-          const read = made.files.map((path) => [path, readFileSync(join(made.directory, path))] as const);
-          return { state: made, contents: read };
+          return { state: made, contents: readCopy(made) };
         });
         copies.set(state.instanceId, contents);
         if (copies.size > COPIES_KEPT) copies.delete([...copies.keys()][0]);
-        const directory = `/machines/${groupIdx}-${machine.smId}`;
-        await files.remove(directory);
-        await files.makeFolder(directory);
-        for (const [path, bytes] of contents) await write(files, `${directory}/${path}`, bytes);
-        return { ...state, directory };
+        return { ...state, directory: await this.toVolume(files, groupIdx, machine.smId, contents) };
       },
       loadCheckpointState: async (groupIdx, directory, paths, instanceId) => {
-        const copy = new Map<string, Uint8Array>();
-        for (const path of paths) copy.set(path, await readAll(files, `${directory}/${path}`));
-        const folder = this.#folderWith(copy);
-        await this.#wait(clock, () => own.loadCheckpointState(groupIdx, folder, paths, instanceId));
+        const folder = await this.fromVolume(files, directory, paths);
+        await this.wait(clock, () => own.loadCheckpointState(groupIdx, folder, paths, instanceId));
       },
     });
+  }
+
+  /** Returns the folder on the volume. */
+  async toVolume(files: FileSystem, groupIdx: number, smId: number, contents: Copy): Promise<string> {
+    const directory = `/machines/${groupIdx}-${smId}`;
+    await files.remove(directory);
+    await files.makeFolder(directory);
+    for (const [path, bytes] of contents) await write(files, `${directory}/${path}`, bytes);
+    return directory;
+  }
+
+  /** Returns a real folder with these files of the volume. */
+  async fromVolume(files: FileSystem, directory: string, paths: readonly string[]): Promise<string> {
+    const copy = new Map<string, Uint8Array>();
+    for (const path of paths) copy.set(path, await readAll(files, `${directory}/${path}`));
+    return this.#folderWith(copy);
   }
 
   /** A checkpoint is hashed synchronously, so not from the volume, but from the copy that the machine has made for it. */
@@ -151,7 +164,7 @@ export class RealFiles {
 
   #examiner(own: Examiner | undefined, { files, clock }: FilesHost): Examiner | undefined {
     if (own === undefined) return undefined;
-    const examine: Examiner['examine'] = () => this.#wait(clock, () => own.examine(), EXAMINATION_MS);
+    const examine: Examiner['examine'] = () => this.wait(clock, () => own.examine(), EXAMINATION_MS);
     if (files === undefined) return { ...own, examine };
     const examineCheckpoint: Examiner['examineCheckpoint'] = async (directory, instanceId) => {
       const contents = new Map<string, Uint8Array>();
@@ -165,13 +178,13 @@ export class RealFiles {
         return own.examineCheckpoint(folder, instanceId).finally(() => rmSync(folder, { recursive: true }));
       };
       if (!this.#examined.has(key)) this.#examined.set(key, examineCopy());
-      return this.#wait(clock, () => this.#examined.get(key), EXAMINATION_MS);
+      return this.wait(clock, () => this.#examined.get(key), EXAMINATION_MS);
     };
     return { ...own, examine, examineCheckpoint };
   }
 
   /** The outcome reaches the process through a timer that is set now, and so always at the same point of the run. */
-  async #wait<T>(clock: Clock, work: () => T | Promise<T>, takesMs = WORK_MS): Promise<T> {
+  async wait<T>(clock: Clock, work: () => T | Promise<T>, takesMs = WORK_MS): Promise<T> {
     const passed = new Promise<void>((resolve) => void clock.setTimer(takesMs, resolve));
     const done = this.hold(Promise.resolve(work()));
     await passed;

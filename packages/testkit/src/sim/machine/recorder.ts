@@ -63,6 +63,7 @@ export class Recorder extends StateMachine {
   works = (): void => {};
   /** Called after each operation or batch. Its result is held back until the promise resolves. */
   waits = (): Promise<void> | undefined => undefined;
+  hasLoaded = false;
   readonly #listener: RecorderListener;
   #isOpen: boolean;
   /** An asynchronous hash would overlap with the next call of the node. */
@@ -105,7 +106,8 @@ export class Recorder extends StateMachine {
         await inner[OPEN_GROUP]?.(groupIdx);
         this.#isOpen = true;
         const instanceId = inner.getCheckpointInstanceId(groupIdx);
-        if (instanceId > 0) await this.#loaded(groupIdx, instanceId, undefined);
+        if (instanceId > 0)
+          listener.loaded({ groupIdx, smId: this.smId, instanceId, state: this.state(groupIdx) });
       };
     }
     if (inner.loadCheckpointState !== undefined) {
@@ -178,8 +180,10 @@ export class Recorder extends StateMachine {
 
   #loaded(groupIdx: number, instanceId: number, loading: void | Promise<void>): void | Promise<void> {
     const { smId } = this;
-    const report = (): void =>
+    const report = (): void => {
+      this.hasLoaded = true;
       this.#listener.loaded({ groupIdx, smId, instanceId, state: this.state(groupIdx) });
+    };
     return isPromise(loading) ? loading.then(report) : report();
   }
 
