@@ -208,7 +208,13 @@ them. \`onMasterChange\` and \`onMembershipChange\` are [options](options.md). $
         names: [
           ...words('StateMachine ExecuteContext QueryContext CheckpointFiles'),
           { name: 'SnapshotStateMachine', members: words('beginSnapshot loadSnapshot') },
-          ...words('Slices SMCtx'),
+          {
+            name: 'FolderStateMachine',
+            members: words(
+              'constructor openStore closeStore applyBatch readPosition copyStore isImmutable store',
+            ),
+          },
+          ...words('Slices SMCtx SmId'),
           { name: 'SMFac', members: words('constructor add get users all') },
         ],
       },

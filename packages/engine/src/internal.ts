@@ -124,3 +124,4 @@ export { andThen, isThenable } from './util/thenable.ts';
 export { amountText, bytesText, type Progress } from './api/progress.ts';
 export { BY_PROGRESS, isByProgress, limited, timeLeft, type TimeLeft } from './util/with-timeout.ts';
 export { sleep } from './util/sleep.ts';
+export { FolderStateMachine } from './stores/folder-state-machine.ts';

@@ -62,7 +62,7 @@ import {
   type Performer,
   type PerformOptions,
 } from '@gaios/services/internal';
-import type { RequestId, SMCtx, StateMachine } from '@gaios/sm-base';
+import type { RequestId, SMCtx, StateMachine, TypedSmId } from '@gaios/sm-base';
 import { Assembly } from './assembly.ts';
 import { GuardedEmitter } from './guarded-emitter.ts';
 
@@ -236,7 +236,7 @@ export class Node extends GuardedEmitter implements NodeApi {
   propose<R = unknown>(
     groupIdx: number,
     value: Uint8Array,
-    smIdOrSMCtx: number | SMCtx<never, R> | SMCtx = 0,
+    smIdOrSMCtx: TypedSmId<R, never, never, unknown> | SMCtx<unknown, R> | SMCtx = 0,
     options: ProposeOptions = NO_OPTIONS,
   ): Promise<ProposeResult<R>> {
     const refusal = this.#runtime.services.rawRefusal(smIdOrSMCtx);
@@ -267,10 +267,10 @@ export class Node extends GuardedEmitter implements NodeApi {
    * OVERLOADED, NO_QUORUM, TIMEOUT, ABORTED, CLOSED, GROUP_STOPPED, GROUP_STALLED, NOT_A_MEMBER, GROUP_DRAINING or
    * GROUP_DESTROYED, or with the error that `query` threw.
    */
-  read<T = unknown>(
+  read<T = unknown, Q = unknown>(
     groupIdx: number,
-    smId: number,
-    query: unknown,
+    smId: TypedSmId<unknown, never, Q, T>,
+    query: NoInfer<Q>,
     options: ReadOptions = NO_OPTIONS,
   ): Promise<ReadResult<T>> {
     return this.#calls.read(groupIdx, smId, query, options);

@@ -24,6 +24,7 @@ test('types are inferred exactly, and mistakes do not compile', () => {
     newFolder(),
     path('types/fixture.ts'),
     path('types/strict.ts'),
+    path('types/bytes.ts'),
     path('types/keys.ts'),
     path('types/live.ts'),
     path('types/rows.ts'),

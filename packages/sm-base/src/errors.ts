@@ -572,7 +572,8 @@ export const errorCodes = {
    */
   MACHINE_AHEAD_OF_LOG: 'the state machine is ahead of the log of this node',
   /**
-   * A SQLite machine cannot load a checkpoint, because its files are wrong, damaged or of another instance. The
+   * A machine on SQLite, or a `FolderStateMachine`, cannot load a checkpoint, because
+   * its files are wrong, damaged or of another instance. The
    * machine's state is unchanged.
    *
    * What to do: Make a new checkpoint with `gaios checkpoint create`. If `facts.reason` is `files`, check that all

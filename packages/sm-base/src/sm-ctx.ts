@@ -1,3 +1,8 @@
+/** An id with types (`SmId`), which any number fits. `R`: a result, `C`: `smCtx.ctx`, `Q`: a query, `A`: its answer. */
+export type TypedSmId<R, C, Q, A> = number & {
+  readonly '~types'?: { readonly execute: (ctx: C) => R; readonly query: (query: Q) => A };
+};
+
 /** Passes an object of the caller to `execute` on the proposing node, and the result back (SMCtx in phxpaxos). */
 export class SMCtx<C = unknown, R = unknown> {
   /** The state machine that executes the value. */
@@ -7,8 +12,8 @@ export class SMCtx<C = unknown, R = unknown> {
   /** What `execute` has returned. Set when `propose` resolves. */
   result?: R;
 
-  /** `execute` receives `ctx` itself, not a copy. */
-  constructor(smId: number, ctx?: C) {
+  /** `execute` receives `ctx` itself, not a copy, unless the state machine runs on a thread (docs/threads.md). */
+  constructor(smId: TypedSmId<R, C, never, unknown>, ctx?: C) {
     this.smId = smId;
     this.ctx = ctx as C;
   }

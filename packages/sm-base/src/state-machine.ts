@@ -7,8 +7,8 @@ import { GaiosError } from './errors.ts';
 import type { Slices } from './slices.ts';
 import type { SMCtx } from './sm-ctx.ts';
 
-/** The position and the time of an operation. The same on all replicas, except `smCtx`. */
-export interface ExecuteContext {
+/** The position and the time of an operation. The same on all replicas, except `smCtx`, whose `ctx` has the type `C`. */
+export interface ExecuteContext<C = unknown> {
   readonly groupIdx: number;
   readonly instanceId: number;
   /** The position of the operation in its instance, from 0. */
@@ -19,7 +19,7 @@ export interface ExecuteContext {
    */
   readonly nowMs: number;
   /** The proposer's object; set only in the process that proposed the operation. */
-  readonly smCtx?: SMCtx;
+  readonly smCtx?: SMCtx<C>;
 }
 
 export interface QueryContext {

@@ -4,6 +4,7 @@ import { rmSync } from 'node:fs';
 import { replicaOf } from '@gaios/machine';
 import { recordedSkips } from '@gaios/machine/internal';
 import { CLOSE_GROUP, OPEN_GROUP, printable, SMFac, type StateMachine } from '@gaios/sm-base';
+import { KEEP_STORE_IN } from '@gaios/sm-base/internal';
 import { usageError } from '../failure.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
 import type { GroupLog } from './group-log.ts';
@@ -65,7 +66,10 @@ export const makeMachines = async (
 };
 
 const keepFilesIn = (machine: StateMachine, directory: string): void => {
-  const method = (machine as { [KEEP_FILES_IN]?: (directory: string) => void })[KEEP_FILES_IN];
+  const methods = machine as Partial<
+    Record<typeof KEEP_FILES_IN | typeof KEEP_STORE_IN, (directory: string) => void>
+  >;
+  const method = methods[KEEP_FILES_IN] ?? methods[KEEP_STORE_IN];
   if (method !== undefined) return method.call(machine, directory);
   if (!isSqlite(machine)) return;
   const detail = `machine ${machine.smId} uses an older copy of gaios, and would write to its own folder: export its class in place of \`stateMachines\``;
