@@ -125,3 +125,6 @@ export { amountText, bytesText, type Progress } from './api/progress.ts';
 export { BY_PROGRESS, isByProgress, limited, timeLeft, type TimeLeft } from './util/with-timeout.ts';
 export { sleep } from './util/sleep.ts';
 export { FolderStateMachine } from './stores/folder-state-machine.ts';
+export { importMachines, moduleUrl, type MakeMachines } from './threads/machine-module.ts';
+export { ThreadPool } from './threads/pool.ts';
+export { WorkerSide } from './threads/worker-side.ts';

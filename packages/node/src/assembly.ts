@@ -18,6 +18,7 @@ import {
   Runtime,
   systemClock,
   Telemetry,
+  ThreadPool,
   userCallbacks,
   type Readiness,
   type ReadinessOptions,
@@ -58,6 +59,7 @@ import { closePorts, openPorts } from './open-ports.ts';
 import { findReader } from './readers.ts';
 import { fittedTo, openRelease, releasedMachines, type OpenedRelease } from './releases.ts';
 import { openWatchdog } from './open-watchdog.ts';
+import { startWorker } from './threads.ts';
 import { version as gaiosVersion } from './version.ts';
 
 const EFFECTS_OFF =
@@ -79,6 +81,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
   readonly #certificate: OwnCertificate | undefined;
   #watchdog: ProcessWatchdog | undefined;
   #headroom: Headroom | undefined;
+  #threads: ThreadPool | undefined;
   #closing: Promise<void> | undefined;
 
   private constructor(options: NodeOptions, metrics: NodeMetrics, makeNode: (assembly: Assembly) => N) {
@@ -118,6 +121,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       await assembly.clients?.close();
       await assembly.admin?.close();
       await (assembly.runtime === undefined ? closePorts(ports) : assembly.runtime.abandon());
+      await assembly.#threads?.close();
       await assembly.#watchdog?.close();
       throw error;
     }
@@ -205,6 +209,9 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       release &&
       releasedMachines(release, options, this.telemetry, (...added) => this.addStateMachine(...added));
     const callbacks = userCallbacks(options, this.telemetry);
+    const { threads, dataDir } = options;
+    this.#threads = threads && new ThreadPool({ threads, dataDir, telemetry: this.telemetry, startWorker });
+    if (this.#threads !== undefined) await this.#threads.start();
     this.#watchdog = openWatchdog(options, checked, ports, this.telemetry);
     const watchdog = options.ports?.watchdog ?? this.#watchdog;
     const ends = new Map([...stored].map(([groupIdx, replica]) => [groupIdx, endOf(replica)]));
@@ -220,9 +227,14 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       telemetry: this.telemetry,
       ...callbacks,
       stateMachines: (groupIdx, kind, life) => {
-        const machines = callbacks.stateMachines(groupIdx, kind, life);
+        const given = callbacks.stateMachines(groupIdx, kind, life);
         // The engine explains a result that is no array.
-        return released && Array.isArray(machines) ? released.beside(machines, groupIdx, life) : machines;
+        if (!Array.isArray(given)) return given;
+        const machines = [
+          ...(given as StateMachine[]),
+          ...(this.#threads?.machinesFor(groupIdx, life) ?? []),
+        ];
+        return released?.beside(machines, groupIdx, life) ?? machines;
       },
       stored,
       nodeRecord,
@@ -308,6 +320,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     try {
       await this.runtime.close();
     } finally {
+      await this.#threads?.close();
       await this.#watchdog?.close();
     }
     if (this.clients !== undefined) await this.clients.close();

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { connect, type Client, type ConnectOptions } from '@gaios/client';
+import { importMachines, moduleUrl } from '@gaios/engine/internal';
 import { REPLICA } from '@gaios/machine';
 import { buildOwnRelease } from '@gaios/releases/internal';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
@@ -31,6 +32,8 @@ export interface TestClusterOptions {
   readonly groupCount?: number;
   /** The module that exports your machines, as for `Node.run`. Those on SQLite get temporary folders. */
   readonly machines?: NodeOptions['machines'];
+  /** As for `Node.run`, but the machines run on the thread of the test. They get temporary folders. */
+  readonly threads?: NodeOptions['threads'];
   /**
    * Gets `(groupIdx, nodeId, kind, life)`, and returns new machines for that group. It is called at each start of a
    * node.
@@ -250,8 +253,14 @@ export class TestCluster {
     const files = this.volume(nodeId).open();
     const life: Life = { clock: this.clock.view(), files, machines: [], node: undefined };
     this.#lives.set(nodeId, life);
-    const { machines, ports, ...own } = { ...(this.#deployed.get(nodeId) ?? this.#deployedToAll), ...more };
+    const {
+      machines,
+      ports,
+      threads = this.#options.threads,
+      ...own
+    } = { ...(this.#deployed.get(nodeId) ?? this.#deployedToAll), ...more };
     const code = machines === undefined ? {} : { machines: await this.#build(machines) };
+    const ofThreads = threads && (await this.#files.hold(importMachines(moduleUrl(threads.module))));
     const storage = await MemoryLogStorage.open(this.disk(nodeId), {
       nodeId,
       clock: life.clock,
@@ -266,8 +275,9 @@ export class TestCluster {
       stateMachines: (groupIdx, kind, nth) => {
         const given = stateMachines(groupIdx, nodeId, kind, nth);
         // The node explains a result that is no array.
-        if (!Array.isArray(given) || ports?.files !== undefined) return given;
-        return given.map((machine) => this.#adapted(machine, life));
+        if (!Array.isArray(given)) return given;
+        const all = [...given, ...(ofThreads?.(join(this.#folderOf(nodeId), `${groupIdx}-${nth}`)) ?? [])];
+        return ports?.files === undefined ? all.map((machine) => this.#adapted(machine, life)) : all;
       },
       onMasterChange: (...change) => onMasterChange?.(nodeId, ...change),
       onMembershipChange: (...change) => onMembershipChange?.(nodeId, ...change),

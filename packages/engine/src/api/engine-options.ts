@@ -9,6 +9,7 @@ import type { OptionName } from './tuning.ts';
 import type { EnginePorts, GroupInfo, NodeAddress, TlsFiles, TlsOptions } from './types.ts';
 
 const NAME_LENGTH_MAX = 128;
+const THREADS_MAX = 1_024;
 
 export const nodeIdRule = must.beInteger(1, NODE_ID_MAX);
 
@@ -40,6 +41,13 @@ const isTls = (value: unknown): boolean => {
   const files = [value['caFile'], value['certFile'], value['keyFile']];
   if (files.every((file) => file === undefined)) return texts.every(isPem);
   return files.every(isPath) && texts.every((pem) => pem === undefined);
+};
+
+const isThreads = (value: unknown): boolean => {
+  if (!isObject(value)) return false;
+  const { module, count = 1, ...others } = value;
+  const isModule = isPath(module) || Object.prototype.toString.call(module) === '[object URL]';
+  return isModule && must.beInteger(1, THREADS_MAX).is(count) && Object.keys(others).length === 0;
 };
 
 class EngineRows {
@@ -108,6 +116,16 @@ class EngineRows {
    */
   stateMachines: Row<(groupIdx: number, kind: string, life: number) => StateMachine[]> = {
     check: must.beFunctionOf('groupIdx'),
+  };
+  /**
+   * Runs state machines on worker threads (docs/threads.md). Each group gets one object of every `StateMachine` class
+   * that `module` exports, beside those of `stateMachines`. `count` is the number of threads, by default that of the cores.
+   */
+  threads: Row<{ readonly module: URL | string; readonly count?: number | undefined }> = {
+    shape: must.satisfy(
+      isThreads,
+      `must be { module, count }: a URL or a path, and optionally an integer from 1 to ${THREADS_MAX}`,
+    ),
   };
   /**
    * The kinds that `stateMachines` knows, besides ''. Each node announces its kinds to the others through group 0, and

@@ -40,9 +40,21 @@ export const checkpointInstanceOf = (machine: StateMachine, groupIdx: number): n
   );
 };
 
+const IS_PREFIX = Symbol('isPrefix');
+
+/** For a machine on a thread: it has executed only as many operations of the batch as there are results. */
+export const asPrefix = (results: unknown[]): unknown[] => Object.assign(results, { [IS_PREFIX]: true });
+
+/** The key of the method by which a machine on a thread says that it has lost its state, because that thread has ended. */
+export const WATCH_LOSS: unique symbol = Symbol('watchLoss');
+
+export const watchLoss = (machine: object, onLoss: () => void): void =>
+  (machine as { [WATCH_LOSS]?: (onLoss: () => void) => void })[WATCH_LOSS]?.(onLoss);
+
 /** @throws GaiosError INVALID_ARGUMENT */
 export const checkResults = (results: unknown, count: number, asked: Asked): readonly unknown[] => {
   if (Array.isArray(results) && results.length === count) return results;
+  if (Array.isArray(results) && results.length > 0 && IS_PREFIX in results) return results;
   const got = Array.isArray(results) ? `an array of ${results.length}` : whatIs(results);
   throw wrongAnswer(asked, 'executeBatch', `an array with one result for each operation, here ${count}`, got);
 };

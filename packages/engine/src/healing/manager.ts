@@ -2,15 +2,18 @@
 
 import type { StateMachine } from '@gaios/sm-base';
 import { examinerOf, type SetAside } from '@gaios/sm-base/internal';
+import { WATCH_LOSS } from '../api/machine-results.ts';
 import type { CheckpointManager } from '../checkpoints/manager.ts';
 import type { CheckpointedGroup } from '../checkpoints/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import { GroupHealing } from './group-healing.ts';
+import { MachineRestarts } from './restarts.ts';
 
 export class HealingManager {
   readonly #node: NodeContext;
   readonly #checkpoints: CheckpointManager;
   readonly #groups = new Map<number, GroupHealing>();
+  readonly #restarts = new Map<number, MachineRestarts>();
   /** By group and machine: the last damage that this process has found. */
   readonly #found = new Map<string, string>();
 
@@ -48,6 +51,9 @@ export class HealingManager {
       setAside: (smId, setAside) => this.#report(groupIdx, smId, setAside),
     });
     this.#groups.set(groupIdx, healing);
+    if (!group.machines.users().some((machine) => WATCH_LOSS in machine)) return;
+    const checkpoints = this.#checkpoints.at(groupIdx);
+    this.#restarts.set(groupIdx, new MachineRestarts({ node: this.#node, group, checkpoints }));
   }
 
   machineAdded(groupIdx: number, machine: StateMachine): void {
@@ -57,6 +63,8 @@ export class HealingManager {
   remove(groupIdx: number): void {
     this.#groups.get(groupIdx)?.stop();
     this.#groups.delete(groupIdx);
+    this.#restarts.get(groupIdx)?.stop();
+    this.#restarts.delete(groupIdx);
   }
 
   stop(): void {

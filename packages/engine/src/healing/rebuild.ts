@@ -5,6 +5,7 @@
 
 import type { ReplayOperation } from '@gaios/checkpoint';
 import { GaiosError, type Identity, type Slices, type StateMachine } from '@gaios/sm-base';
+import { checkResults } from '../api/machine-results.ts';
 import type { LocalCheckpoint } from '../execution/installation.ts';
 import { ReplayState } from '../execution/replay-state.ts';
 import { SecondState } from '../checkpoints/replay.ts';
@@ -22,6 +23,8 @@ export interface Rebuild {
   readonly slices: Slices;
   /** Called before each instance. It throws if the rebuild is no longer wanted. */
   readonly reached: (instanceId: number) => void;
+  /** The last instance that the machine's own state contains. Default 0. */
+  readonly heldUpTo?: number;
 }
 
 /**
@@ -33,14 +36,18 @@ export const rebuild = async (task: Rebuild, from: LocalCheckpoint | undefined):
   const { groupIdx, bootstrap, executor, logRepair } = group;
   const { smId } = machine;
   const second = new SecondState(new ReplayState(self, bootstrap), groupIdx);
-  if (from !== undefined) {
-    second.restore(from.state, from.base);
-    await from.loads.find((each) => each.smId === smId)?.load?.(slices);
+  let { heldUpTo = 0 } = task;
+  if (from !== undefined) second.restore(from.state, from.base);
+  if (from !== undefined && heldUpTo < from.base.instanceId) {
+    const own = from.loads.find((each) => each.smId === smId);
+    await own?.load?.(slices);
+    heldUpTo = own?.instanceId ?? heldUpTo;
   }
   const end = executor.nextOperation;
   const to = end.batchIndex === 0 ? end.instanceId - 1 : end.instanceId;
   const isDue = (operation: ReplayOperation): boolean =>
     operation.smId === smId &&
+    operation.instanceId > heldUpTo &&
     (operation.instanceId < end.instanceId || operation.batchIndex < end.batchIndex);
   const due: ReplayOperation[] = [];
   for (let next = (from?.base.instanceId ?? 0) + 1; next <= to;) {
@@ -63,9 +70,13 @@ const execute = async (
   operations: readonly ReplayOperation[],
 ): Promise<void> => {
   const { groupIdx } = group;
-  await machine.executeBatch?.(
-    operations.map(({ value }) => value),
-    operations.map(({ instanceId, batchIndex, nowMs }) => ({ groupIdx, instanceId, batchIndex, nowMs })),
-  );
+  // A machine on a thread may execute only the first operations of a batch.
+  for (let rest = operations; rest.length > 0;) {
+    const results = await machine.executeBatch?.(
+      rest.map(({ value }) => value),
+      rest.map(({ instanceId, batchIndex, nowMs }) => ({ groupIdx, instanceId, batchIndex, nowMs })),
+    );
+    rest = rest.slice(checkResults(results, rest.length, { groupIdx, smId: machine.smId }).length);
+  }
   await slices.pause();
 };

@@ -1,0 +1,128 @@
+/** What the main thread and a worker ask of each other. */
+
+import { SMCtx, type ExecuteContext } from '@gaios/sm-base';
+
+/** The optional methods that a machine on a thread has only if the user's class has them. */
+export const OPTIONAL = [
+  'query',
+  'stateHash',
+  'executeForCheckpoint',
+  'executeBatchForCheckpoint',
+  'pinCheckpointState',
+  'lockCheckpointState',
+  'unlockCheckpointState',
+  'getCheckpointState',
+  'loadCheckpointState',
+  'beginSnapshot',
+  'loadCheckpoint',
+  'setAsideGroup',
+] as const;
+
+export type OptionalMethod = (typeof OPTIONAL)[number];
+
+/** What the node has to know of a machine before it can ask it anything. */
+export interface Shape {
+  readonly smId: number;
+  readonly methods: readonly OptionalMethod[];
+}
+
+/** One incarnation of a group on this node. */
+export interface Place {
+  readonly groupIdx: number;
+  readonly life: number;
+  readonly directory: string;
+}
+
+export interface Request {
+  readonly place: Place;
+  readonly smId: number;
+  readonly method:
+    | OptionalMethod
+    | 'describe'
+    | 'open'
+    | 'close'
+    | 'executeBatch'
+    | 'readSnapshot'
+    | 'abortSnapshot'
+    | 'removeGroup';
+  readonly given: readonly unknown[];
+  /** Names the `Loan` of this work, if it has one. */
+  readonly loan?: number;
+}
+
+/** What long work in a worker may use on the main thread: its slices, and the bytes of a snapshot that it loads. */
+export interface Loan {
+  pause(): Promise<void> | undefined;
+  next?(): Promise<IteratorResult<Uint8Array>>;
+}
+
+export type LoanRequest = readonly [loan: number, method: keyof Loan];
+
+/** The answer to a call that may change what `getCheckpointInstanceId` returns. */
+export interface Positioned {
+  readonly result: unknown;
+  readonly instanceId: number;
+}
+
+export interface SnapshotPiece {
+  readonly bytes: Uint8Array;
+  readonly isLast: boolean;
+  /** Whether the machine still holds its group. */
+  readonly isHolding: boolean;
+  readonly comparable?: { readonly size: number; readonly sha256: string } | undefined;
+}
+
+/** A batch in two arrays, which is several times faster to copy than an object for each operation. */
+export interface PackedBatch {
+  readonly bytes: Uint8Array;
+  /** For each operation: instance, position in it, time and length. */
+  readonly numbers: Float64Array;
+  /** The `ctx` of each operation with an `SMCtx`, by its place in the batch. */
+  readonly ctxs: ReadonlyMap<number, unknown>;
+}
+
+export interface BatchResults {
+  /** Of the first operations of the batch; at least one. */
+  readonly results: unknown[];
+  /** The places whose result is `EXECUTED_BEFORE`. */
+  readonly lost: readonly number[];
+  readonly ctxs: ReadonlyMap<number, unknown>;
+}
+
+const NUMBERS = 4;
+
+export const packBatch = (
+  values: readonly Uint8Array[],
+  contexts: readonly ExecuteContext[],
+  ctxs: PackedBatch['ctxs'],
+): PackedBatch => {
+  const numbers = new Float64Array(NUMBERS * values.length);
+  for (const [at, { instanceId, batchIndex, nowMs }] of contexts.entries()) {
+    numbers[NUMBERS * at] = instanceId;
+    numbers[NUMBERS * at + 1] = batchIndex;
+    numbers[NUMBERS * at + 2] = nowMs;
+    numbers[NUMBERS * at + 3] = values[at]!.length;
+  }
+  return { bytes: Buffer.concat(values), numbers, ctxs };
+};
+
+export const unpackBatch = (
+  { bytes, numbers, ctxs }: PackedBatch,
+  groupIdx: number,
+  smId: number,
+): { readonly values: Uint8Array[]; readonly contexts: ExecuteContext[] } => {
+  const values: Uint8Array[] = [];
+  const contexts: ExecuteContext[] = [];
+  for (let at = 0, offset = 0; NUMBERS * at < numbers.length; at++) {
+    const first = NUMBERS * at;
+    const context = {
+      groupIdx,
+      instanceId: numbers[first]!,
+      batchIndex: numbers[first + 1]!,
+      nowMs: numbers[first + 2]!,
+    };
+    values.push(bytes.subarray(offset, (offset += numbers[first + 3]!)));
+    contexts.push(ctxs.has(at) ? { ...context, smCtx: new SMCtx(smId, ctxs.get(at)) } : context);
+  }
+  return { values, contexts };
+};

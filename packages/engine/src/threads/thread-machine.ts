@@ -1,0 +1,223 @@
+/** Stands on the main thread for a user's machine in a worker. To the rest of the node, it is an asynchronous machine. */
+
+import {
+  CLOSE_GROUP,
+  EXECUTED_BEFORE,
+  InvariantViolation,
+  OPEN_GROUP,
+  StateMachine,
+  type ExecuteContext,
+  type Slices,
+  type Snapshot,
+} from '@gaios/sm-base';
+import { asPrefix, WATCH_LOSS } from '../api/machine-results.ts';
+import { canCross } from './channel.ts';
+import {
+  packBatch,
+  type BatchResults,
+  type Loan,
+  type OptionalMethod,
+  type Place,
+  type Positioned,
+  type Request,
+  type Shape,
+  type SnapshotPiece,
+} from './messages.ts';
+import type { Thread } from './thread.ts';
+
+export interface ThreadMachineParts {
+  readonly place: Place;
+  readonly shape: Shape;
+  /** The thread of the group. After it has ended, this starts another one. */
+  readonly thread: () => Thread;
+  /** An operation is executed without its `SMCtx`. */
+  readonly ctxLeftOut: () => void;
+}
+
+const nothing = (): void => {};
+
+const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+export class ThreadMachine extends StateMachine {
+  readonly smId: number;
+  readonly #parts: ThreadMachineParts;
+  /** The thread that has the state. If it ends, all calls fail until the node has opened this machine again. */
+  #thread: Thread | undefined;
+  /** The last thread on which the user's machine was opened. */
+  #opening: { readonly thread: Thread; readonly done: Promise<unknown> } | undefined;
+  #instanceId = 0;
+  #onLoss = nothing;
+  readonly #lost = (): void => this.#onLoss();
+
+  constructor(parts: ThreadMachineParts) {
+    super();
+    this.smId = parts.shape.smId;
+    this.#parts = parts;
+    const methods = this.#optionalMethods();
+    for (const name of parts.shape.methods) Reflect.set(this, name, methods[name]);
+  }
+
+  [WATCH_LOSS](onLoss: () => void): void {
+    this.#onLoss = onLoss;
+  }
+
+  override async [OPEN_GROUP](): Promise<void> {
+    this.#thread = await this.#opened();
+  }
+
+  override async [CLOSE_GROUP](): Promise<void> {
+    const thread = this.#opening?.thread;
+    thread?.onEnd.delete(this.#lost);
+    if (thread?.hasEnded === false) await this.#call('close', [], { thread });
+  }
+
+  override async removeGroup(): Promise<void> {
+    await this.#call('removeGroup', [], { thread: this.#parts.thread() });
+  }
+
+  override getCheckpointInstanceId(): number {
+    return this.#instanceId;
+  }
+
+  override async execute(value: Uint8Array, context: ExecuteContext): Promise<unknown> {
+    return (await this.executeBatch([value], [context]))[0];
+  }
+
+  override async executeBatch(
+    values: readonly Uint8Array[],
+    contexts: readonly ExecuteContext[],
+  ): Promise<unknown[]> {
+    const sent = new Map<number, unknown>();
+    for (const [at, { smCtx }] of contexts.entries()) {
+      if (smCtx === undefined) continue;
+      if (smCtx.ctx === undefined || canCross(smCtx.ctx)) sent.set(at, smCtx.ctx);
+      else this.#parts.ctxLeftOut();
+    }
+    const { results, lost, ctxs } = await this.#call<BatchResults>('executeBatch', [
+      packBatch(values, contexts, sent),
+    ]);
+    for (const at of lost) results[at] = EXECUTED_BEFORE;
+    for (const [at, ctx] of ctxs) {
+      const smCtx = contexts[at]!.smCtx!;
+      // `Reflect.set` does not throw for a frozen object, which would have the batch executed again.
+      if (!isObject(smCtx.ctx) || !isObject(ctx)) Reflect.set(smCtx, 'ctx', ctx);
+      else for (const [key, value] of Object.entries(ctx)) Reflect.set(smCtx.ctx, key, value);
+    }
+    return asPrefix(results);
+  }
+
+  #optionalMethods(): Record<OptionalMethod, (...given: never[]) => unknown> {
+    const plain =
+      (method: OptionalMethod) =>
+      (...given: unknown[]): Promise<unknown> =>
+        this.#call(method, given);
+    return {
+      query: plain('query'),
+      executeForCheckpoint: plain('executeForCheckpoint'),
+      executeBatchForCheckpoint: plain('executeBatchForCheckpoint'),
+      pinCheckpointState: plain('pinCheckpointState'),
+      unlockCheckpointState: plain('unlockCheckpointState'),
+      stateHash: (_groupIdx: number, slices?: Slices) => this.#call('stateHash', [], { slices }),
+      lockCheckpointState: (groupIdx: number, executedUpTo: number, slices?: Slices) =>
+        this.#move('lockCheckpointState', [groupIdx, executedUpTo], { slices }),
+      getCheckpointState: (_groupIdx: number, slices?: Slices) =>
+        this.#move('getCheckpointState', [], { slices }),
+      setAsideGroup: (groupIdx: number) => this.#move('setAsideGroup', [groupIdx]),
+      beginSnapshot: (_groupIdx: number, slices?: Slices) => this.#beginSnapshot(slices),
+      // A load needs no earlier state. So if its thread ends, the next attempt takes a new one.
+      loadCheckpointState: async (
+        groupIdx: number,
+        directory: string,
+        files: string[],
+        instanceId: number,
+        slices?: Slices,
+      ) =>
+        this.#move('loadCheckpointState', [groupIdx, directory, files, instanceId], {
+          slices,
+          thread: await this.#opened(),
+        }),
+      loadCheckpoint: async (
+        _groupIdx: number,
+        bytes: AsyncIterable<Uint8Array>,
+        instanceId: number,
+        slices?: Slices,
+      ) => {
+        const thread = await this.#opened();
+        const pieces = bytes[Symbol.asyncIterator]();
+        const loaded = this.#move('loadCheckpoint', [instanceId], {
+          slices,
+          thread,
+          next: () => pieces.next(),
+        });
+        try {
+          await loaded;
+        } finally {
+          await pieces.return?.();
+        }
+      },
+    };
+  }
+
+  get #present(): Thread {
+    if (this.#thread === undefined)
+      throw new InvariantViolation('a machine is called only after it was opened');
+    return this.#thread;
+  }
+
+  async #opened(): Promise<Thread> {
+    const thread = this.#parts.thread();
+    if (this.#opening?.thread !== thread) {
+      this.#opening = { thread, done: this.#move('open', [], { thread }) };
+      thread.onEnd.add(this.#lost);
+    }
+    await this.#opening.done;
+    return thread;
+  }
+
+  async #call<T>(method: Request['method'], given: readonly unknown[], using: Using = {}): Promise<T> {
+    const { thread = this.#present, slices, next } = using;
+    const request = { place: this.#parts.place, smId: this.smId, method, given };
+    if (!('slices' in using)) return thread.call(request);
+    const loan = thread.lend({ pause: () => slices?.pause(), ...(next && { next }) });
+    return thread.call<T>({ ...request, loan }).finally(() => thread.takeBack(loan));
+  }
+
+  /** A call that may change the machine's position. */
+  async #move(method: Request['method'], given: readonly unknown[], using?: Using): Promise<unknown> {
+    const { result, instanceId } = await this.#call<Positioned>(method, given, using);
+    this.#instanceId = instanceId;
+    return result;
+  }
+
+  #beginSnapshot(slices: Slices | undefined): Snapshot {
+    const thread = this.#present;
+    const loan = thread.lend({ pause: () => slices?.pause() });
+    const call = <T>(method: Request['method']): Promise<T> =>
+      thread.call({ place: this.#parts.place, smId: this.smId, method, given: [], loan });
+    // Whether the machine holds its group is known only from its answer.
+    const release = slices?.hold() ?? nothing;
+    const begun = call<boolean>('beginSnapshot');
+    begun.then((isHolding) => isHolding || release(), release);
+    let piece: SnapshotPiece | undefined;
+    async function* bytes(): AsyncGenerator<Uint8Array> {
+      await begun;
+      do {
+        piece = await call<SnapshotPiece>('readSnapshot');
+        if (!piece.isHolding) release();
+        if (piece.isLast) thread.takeBack(loan);
+        yield piece.bytes;
+      } while (!piece.isLast);
+    }
+    const abort = (): void => {
+      thread.takeBack(loan);
+      call('abortSnapshot').catch(nothing);
+      release();
+    };
+    return { bytes: bytes(), abort, comparable: () => piece?.comparable };
+  }
+}
+
+interface Using extends Pick<Loan, 'next'> {
+  readonly thread?: Thread;
+  readonly slices?: Slices | undefined;
+}
