@@ -32,6 +32,7 @@ import { needsNamespace, runInNamespace } from './peers/namespace.ts';
 import { describeMachine, isMemory, type Machine } from './report/machine.ts';
 import { baselineLines, machineText, toJson, toMarkdown, toText, type Report } from './report/report.ts';
 import { runStart } from './start/run.ts';
+import { runThreads } from './threads/run.ts';
 
 /** Grows during a step, so that a run that ends early has something to report. */
 interface Found {
@@ -61,6 +62,7 @@ const runs: Record<Suite, Run> = {
   clients: (plan, builds, { comparisons }) => runClients(plan, builds, comparisons),
   jobs: (plan, builds, { comparisons }) => runJobs(plan, builds, comparisons),
   http: (plan, builds, { comparisons }) => runHttp(plan, builds, comparisons),
+  threads: (plan, _, { samples }) => runThreads(plan, samples),
   master: (plan, _, { samples }) => runMaster(plan, samples),
   checkpoint: (plan, _, { samples }) => runCheckpoint(plan, samples),
   start: (plan, _, { samples }) => runStart(plan, samples),

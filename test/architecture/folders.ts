@@ -310,10 +310,12 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     failover: ['harness', 'peers', 'capacity'],
     start: ['harness'],
     checkpoint: ['harness'],
+    threads: ['harness'],
     parts: ['harness'],
     report: ['harness'],
     '.': [
       'harness',
+      'threads',
       'report',
       'peers',
       'cluster',

@@ -167,6 +167,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     '@gaios/recipes',
     '@gaios/recipes/client',
     'gaios',
+    'gaios/engine',
     '@gaios/example-kv',
   ),
 };

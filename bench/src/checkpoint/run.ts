@@ -193,6 +193,22 @@ const examination = (plan: Plan): Promise<Found> =>
     }
   });
 
+const unchanged = (plan: Plan): Promise<Found> =>
+  withFolder(plan, async (folder) => {
+    const [port] = await freePorts(1);
+    const child = new Child(
+      new URL('unchanged-child.js', import.meta.url),
+      'node',
+      profiled(plan.cpuProfiles),
+    );
+    try {
+      const asked = { folder, address: `127.0.0.1:${port}`, bytes: sized(plan, STATE.bytes) };
+      return await child.ask<Found>('measure', asked, ASK_MS);
+    } finally {
+      await child.stop();
+    }
+  });
+
 const blocks: readonly Block[] = [
   {
     rows: ['checkpoint/ship/rate', 'checkpoint/ship/memory-sender', 'checkpoint/ship/memory-receiver'],
@@ -201,6 +217,7 @@ const blocks: readonly Block[] = [
   { rows: ['checkpoint/load/shipped', 'checkpoint/load/others'], run: load },
   { rows: ['checkpoint/difference'], run: difference },
   { rows: ['checkpoint/restart'], run: restart },
+  { rows: ['checkpoint/unchanged'], run: unchanged },
   {
     rows: ['table', 'index', 'throwing', 'search'].map((name) => `checkpoint/examine/${name}`),
     run: examination,

@@ -18,6 +18,7 @@ export const suites = [
   'http',
   'master',
   'checkpoint',
+  'threads',
   'parts',
   'start',
 ] as const;

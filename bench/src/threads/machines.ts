@@ -1,0 +1,32 @@
+/** The machine of the rows `threads/…`. The same class runs with and without threads. */
+
+import { performance } from 'node:perf_hooks';
+import { StateMachine } from 'gaios/engine';
+
+export const BUSY = 1;
+const STEPS_TIMED = 5_000_000;
+
+const spin = (steps: number): number => {
+  let state = 1;
+  for (let step = 0; step < steps; step++) state = Math.imul(state, 1_664_525) ^ step;
+  return state;
+};
+
+/** How many steps take a millisecond of CPU time. A loop that watched the clock would end in time even without a core. */
+export const stepsPerMs = (): number => {
+  const times = Array.from({ length: 10 }, () => {
+    const beganMs = performance.now();
+    // The result is used, so that the compiler keeps the loop.
+    return spin(STEPS_TIMED) === 0 ? Infinity : performance.now() - beganMs;
+  });
+  return Math.round(STEPS_TIMED / Math.min(...times));
+};
+
+/** A value is the number of steps for which `execute` keeps its core busy, as text. An empty one takes no time. */
+export class Busy extends StateMachine<number> {
+  readonly smId = BUSY;
+
+  execute(value: Uint8Array): number {
+    return value.length === 0 ? 0 : spin(Number(Buffer.from(value).toString()));
+  }
+}
