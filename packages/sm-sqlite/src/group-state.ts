@@ -408,6 +408,8 @@ export class GroupState {
     const file = this.#file;
     try {
       const damage = await examineOpenDatabase(file, () => this.#newPin(), this.#folder.examined, options);
+      // If a read has returned wrong bytes only once, SQLite would keep them. No pragma can run beside a hash.
+      if (damage === undefined && file.raw.open && this.#scans.size === 0) file.raw.pragma('shrink_memory');
       return damage && damageText(file.path, damage);
     } catch (error) {
       throw toGaiosError(error, 'STORAGE_IO', { ...this.#options.owner, path: file.path });

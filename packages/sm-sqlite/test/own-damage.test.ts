@@ -1,6 +1,6 @@
-/** Damage in what Gaios keeps in a database, and what only looks like it. */
+/** Damage in what Gaios keeps in a database, what only looks like damage, and the end of an examination. */
 
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -85,4 +85,16 @@ test('an examination that is given up ends its thread without `terminate`, which
   giveUp.abort();
   await expect(examined).rejects.toMatchObject({ name: 'AbortError' });
   expect(terminate).not.toHaveBeenCalled();
+});
+
+test('after a false alarm, SQLite no longer has the wrong page in its cache', async () => {
+  const examiner = examinerAfter('CREATE TABLE last (x); INSERT INTO last VALUES (7)');
+  const read = () => machine.read(0, (database) => database.value('SELECT x FROM last'));
+  const intact = readFileSync(path);
+  examiner.open();
+  writeFileSync(path, Buffer.from(intact).fill(0, intact.length - 4096));
+  expect(read).toThrow('malformed');
+  writeFileSync(path, intact);
+  expect(await examiner.examine()).toBeUndefined();
+  expect(read()).toBe(7);
 });
