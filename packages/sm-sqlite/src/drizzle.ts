@@ -38,10 +38,12 @@ export const drizzle = <Schema extends Record<string, unknown> = Record<string, 
 
   // Drizzle's own class would send SAVEPOINT, which a handler may not.
   class Transaction extends SQLiteTransaction<'sync', RunResult, Schema, Tables> {}
-  const { watchDatabase, watchPrepared } = watcherOf(database);
+  const { watchDatabase, watchPrepared, watchTransaction } = watcherOf(database);
   after(session, 'prepareQuery', watchPrepared);
   session.transaction = (body) =>
-    database().transaction(() => body(watchDatabase(new Transaction('sync', dialect, session, schema))));
+    watchTransaction(() =>
+      database().transaction(() => body(watchDatabase(new Transaction('sync', dialect, session, schema)))),
+    );
   return watchDatabase(new BaseSQLiteDatabase('sync', dialect, session, schema));
 };
 
@@ -49,7 +51,7 @@ export const drizzle = <Schema extends Record<string, unknown> = Record<string, 
 
 /** As in base/machine-database.ts. Gaios fails the handler unless it calls the function that this one returns. */
 const NOTE_QUERY = Symbol.for('gaios.noteQuery');
-type NoteQuery = (query: { readonly kind: string; explain(): string }) => () => void;
+type NoteQuery = (query: { readonly kind: string; readonly built: object; explain(): string }) => () => void;
 
 /** `users` are the members of which Drizzle reads one whenever it runs the query, or makes it a part of another. */
 const QUERIES = {
@@ -66,10 +68,10 @@ const QUERIES = {
     advice: 'Write .run(), .all() or .get() in place of .execute()',
   },
   count: {
-    kind: 'read',
+    kind: 'subquery',
     users: ['queryChunks'],
     advice:
-      '$count gives a number only after an await. Write db.select({ n: count() }).from(table).get() instead',
+      '$count gives a number only after an await. Unless it is a subquery, write db.select({ n: count() }).from(table).get() instead',
   },
 } as const;
 
@@ -84,6 +86,8 @@ const after = (object: object, name: string, then: (result: object) => void): vo
 };
 
 const watcherOf = (database: () => StrictDatabase) => {
+  /** For each write of the running transaction, the function that marks it as used. */
+  let writes: (() => void)[] | undefined;
   const watch =
     (name: keyof typeof QUERIES) =>
     (query: object): void => {
@@ -93,10 +97,16 @@ const watcherOf = (database: () => StrictDatabase) => {
       const { kind, users, advice } = QUERIES[name];
       // Its stack is formatted only on demand.
       const origin = new Error();
-      const used = noteQuery({
-        kind,
-        explain: () => `the query of Drizzle${lineOf(origin)} was never run. ${advice}`,
-      });
+      const explain = (): string => `the query of Drizzle${lineOf(origin)} was never run. ${advice}`;
+      const used = noteQuery({ kind, built: query, explain });
+      // In a comparison, a sum or a text, it is no subquery.
+      if (name === 'count')
+        Reflect.set(query, Symbol.toPrimitive, (): string => {
+          used();
+          noteQuery({ kind: 'read', built: query, explain });
+          return query.toString();
+        });
+      if (kind === 'write') writes?.push(used);
       for (const user of users) {
         const value: unknown = Reflect.get(query, user);
         Object.defineProperty(query, user, { get: () => (used(), value), configurable: true });
@@ -119,7 +129,22 @@ const watcherOf = (database: () => StrictDatabase) => {
       for (const name of ['findFirst', 'findMany']) after(table, name, watch('relational'));
     return db;
   };
-  return { watchDatabase, watchPrepared: (prepared: object) => after(prepared, 'execute', watch('execute')) };
+  /** A transaction that throws may not have reached a write, and would have undone it anyway. */
+  const watchTransaction = <T>(transaction: () => T): T => {
+    const outer = writes;
+    const own = (writes ??= []);
+    const first = own.length;
+    try {
+      return transaction();
+    } catch (error) {
+      for (const used of own.splice(first)) used();
+      throw error;
+    } finally {
+      writes = outer;
+    }
+  };
+  const watchPrepared = (prepared: object): void => after(prepared, 'execute', watch('execute'));
+  return { watchDatabase, watchPrepared, watchTransaction };
 };
 
 /** The place of the user's call. The message and two frames of this file come first. */

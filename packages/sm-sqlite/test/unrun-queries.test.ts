@@ -27,7 +27,8 @@ test.each([
   ['execute', (db) => db.delete(users).prepare().execute(), 'in place of .execute()'],
   ['findFirst', (db) => db.query.users.findFirst(), '.sync()'],
   ['findMany', (db) => db.query.users.findMany(), '.sync()'],
-  ['$count', (db) => db.$count(users), 'count()'],
+  ['$count', (db) => db.$count(users) > 0, 'count()'],
+  ['$count in a text', (db) => `${db.$count(users)} users`, 'count()'],
 ])('%s fails its call, and the message has the line', (_, build, advice) => {
   const log = begun();
   const body = withDb((db) => {
@@ -81,6 +82,46 @@ test('queries that are used in any way, or that a rejection makes needless, are 
   expect(log.call(uses)).toEqual([1, 1, 1]);
   expect(log.call(withDb((db) => (db.delete(users), reject('NO'))))).toBe('rejected');
   expect([log.failures, log.warnings]).toEqual([[], []]);
+});
+
+test.each([
+  ['$count', (db) => ({ total: db.$count(users) }), '$count gives'],
+  ['select', (db) => db.select().from(users), '.all()'],
+])('a %s in the result fails its call with the line', (_, build, advice) => {
+  const log = begun();
+  expect(log.call(withDb(build))).toBe('failed');
+  for (const { message } of [log.failures[0], errorOf(() => log.view(withDb(build)))]) {
+    expect(message).toMatch(LINE);
+    expect(message).toContain(advice);
+  }
+});
+
+test('a $count that only some calls need is only warned of', () => {
+  const log = begun();
+  const sortedBy = (key) =>
+    withDb((db) => {
+      const orders = { id: users.id, count: db.$count(users) };
+      return db.select().from(users).orderBy(orders[key]).all();
+    });
+  expect([log.call(sortedBy('count')), log.warnings]).toEqual([[{ id: 1 }], []]);
+  expect([log.call(sortedBy('id')), log.warnings]).toEqual([[{ id: 1 }], [expect.stringMatching(LINE)]]);
+});
+
+test('a transaction that throws excuses its own writes, and nothing else', () => {
+  const log = begun();
+  const undone = (db, build) => errorOf(() => db.transaction((tx) => (build(tx), tx.rollback())));
+  const bodies = [
+    (db) => undone(db, (tx) => tx.delete(users).where(tx.rollback()).run()),
+    (db) => undone(db, (tx) => tx.transaction((inner) => void inner.delete(users))),
+    (db) => undone(db, (tx) => tx.query.users.findFirst()),
+    (db) => (db.delete(users), undone(db, () => {})),
+  ];
+  expect(bodies.map((body) => log.call(withDb((db) => (body(db), 'done'))))).toEqual([
+    'done',
+    'done',
+    'failed',
+    'failed',
+  ]);
 });
 
 test('a select, an old entry and a step are only warned of', () => {

@@ -12,6 +12,8 @@ import type { Observer } from '../replica/rules.ts';
 export interface BuiltQuery {
   /** A `subquery` may be meant as a part of another query, which the handler need not build in every call. */
   readonly kind: 'write' | 'read' | 'subquery';
+  /** Drizzle's object. One that the handler returns is no subquery. */
+  readonly built?: object;
   /** Names the line, and says what to write there. */
   explain(): string;
 }
@@ -32,8 +34,9 @@ export const watchingQueries = <T>(handler: () => T, found: (query: BuiltQuery) 
   const own: NonNullable<typeof current> = (current = {});
   const report = (outcome: unknown): void => {
     for (const query of own.unused ?? [])
+      if (query.kind === 'subquery' && isIn(outcome, query.built)) found({ ...query, kind: 'read' });
       // A rejection would have undone the write. But it may rest on a read that only looked true.
-      if (query.kind !== 'write' || !isRejection(outcome)) found(query);
+      else if (query.kind !== 'write' || !isRejection(outcome)) found(query);
   };
   let result: T;
   try {
@@ -48,6 +51,13 @@ export const watchingQueries = <T>(handler: () => T, found: (query: BuiltQuery) 
   if (own.unused !== undefined && !types.isPromise(result)) report(result);
   return result;
 };
+
+/** Looks one level deep. A query further down fails the call too, when the result is encoded. */
+const isIn = (result: unknown, built: object | undefined): boolean =>
+  typeof result === 'object' &&
+  result !== null &&
+  built !== undefined &&
+  (result === built || (!ArrayBuffer.isView(result) && Object.values(result).includes(built)));
 
 /** For `watchingQueries`: fails the call if it may, and otherwise warns. @throws GaiosError INVALID_ARGUMENT */
 export const failOrWarn = (
