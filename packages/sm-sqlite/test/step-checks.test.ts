@@ -76,6 +76,19 @@ describe('a trigger', () => {
     );
   });
 
+  test.each([
+    ['another name', `${REBUILD}; CREATE UNIQUE INDEX two ON notes (TEXT)`, false],
+    ['a constraint', REBUILD.replace('NOT NULL', 'UNIQUE'), false],
+    ['a plain index', `${REBUILD}; CREATE INDEX two ON notes (text)`, true],
+    ['a partial index', `${REBUILD}; CREATE UNIQUE INDEX two ON notes (text) WHERE text > 0`, true],
+    ['another collation', `${REBUILD}; CREATE UNIQUE INDEX two ON notes (text COLLATE RTRIM)`, true],
+    ['more columns', `${REBUILD}; ALTER TABLE notes ADD x; CREATE UNIQUE INDEX two ON notes (text, x)`, true],
+    ['an expression', `${REBUILD}; CREATE UNIQUE INDEX two ON notes (length(text))`, true],
+  ])('or unique index is not lost if another one does its work: %s', (_, step, isLost) => {
+    const reason = reasonToWait('CREATE UNIQUE INDEX one ON notes (text)', step, TRIGGER);
+    expect(reason).toEqual(isLost ? expect.stringContaining('unique index one') : undefined);
+  });
+
   test('that an earlier release has lost holds up no later one, and no entry of the log', () => {
     const log = new ReleasedLog(bench, withSteps([FIRST]));
     expect(log.switchTo(withSteps([FIRST, REBUILD]))).toBe(true);

@@ -14,6 +14,8 @@ import type { OwnDatabase } from '../sql/user-database.ts';
 interface Dependent {
   readonly kind: string;
   readonly name: string;
+  /** Of an index. See `UNIQUE_KEYS`. */
+  readonly columns: string | undefined;
   /** The names that its table has had. A rebuild may rename the old table before it drops it. */
   readonly tables: Set<string>;
   /** The step that last dropped or altered that table. */
@@ -22,6 +24,11 @@ interface Dependent {
 
 const DEPENDENTS = `SELECT type, name, lower(name) AS key FROM sqlite_schema
   WHERE tbl_name = ? COLLATE NOCASE AND (type = 'trigger' OR sql LIKE 'CREATE UNIQUE INDEX%')`;
+
+/** The unique indexes that cover all rows of a table, with their columns and collations. An expression has no name. */
+const UNIQUE_KEYS = `SELECT i.name, json_group_array(lower(c.name || ' ' || c.coll)) AS columns
+  FROM pragma_index_list(?) AS i, pragma_index_xinfo(i.name) AS c
+  WHERE i."unique" AND NOT i.partial AND c.key GROUP BY i.name HAVING count(c.name) = count(*)`;
 
 /** A trigger may have the name of a table. */
 const EXISTS = `SELECT name FROM sqlite_schema WHERE name = ? COLLATE NOCASE AND (type = 'trigger') = (? = 'trigger')`;
@@ -56,7 +63,9 @@ export class StepChecks {
       string
     >[]) {
       const tables = (this.#dependents.get(`${type} ${key}`)?.tables ?? new Set<string>()).add(dropped);
-      this.#dependents.set(`${type} ${key}`, { kind: type, name, tables, step: this.#step });
+      const columns =
+        type === 'index' ? uniqueKeys(own, dropped).find((each) => each.name === name)?.columns : undefined;
+      this.#dependents.set(`${type} ${key}`, { kind: type, name, columns, tables, step: this.#step });
     }
   }
 
@@ -91,11 +100,21 @@ export class StepChecks {
 const nameInSchema = (own: OwnDatabase, kind: string, name: string): string | undefined =>
   own.value(EXISTS, name, kind) as string | undefined;
 
-/** Undefined if the dependent still exists, or its table is gone as well. */
-const tableThatLost = (own: OwnDatabase, { kind, name, tables }: Dependent): string | undefined =>
-  nameInSchema(own, kind, name) === undefined
-    ? [...tables].map((table) => nameInSchema(own, 'table', table)).find((table) => table !== undefined)
-    : undefined;
+/** Empty if a table of the user hides one of the functions, since a check must not fail a step. */
+const uniqueKeys = (own: OwnDatabase, table: string): readonly Record<'name' | 'columns', string>[] =>
+  ['pragma_index_list', 'pragma_index_xinfo'].some((name) => nameInSchema(own, 'table', name) !== undefined)
+    ? []
+    : (own.all(UNIQUE_KEYS, table) as Record<'name' | 'columns', string>[]);
+
+/** Undefined if the dependent still exists, another index does its work, or its table is gone as well. */
+const tableThatLost = (own: OwnDatabase, { kind, name, columns, tables }: Dependent): string | undefined => {
+  if (nameInSchema(own, kind, name) !== undefined) return undefined;
+  const table = [...tables]
+    .map((each) => nameInSchema(own, 'table', each))
+    .find((each) => each !== undefined);
+  if (table === undefined || columns === undefined) return table;
+  return uniqueKeys(own, table).some((each) => each.columns === columns) ? undefined : table;
+};
 
 const tablesInComment = (step: string): Set<string> =>
   new Set(
