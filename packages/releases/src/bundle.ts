@@ -12,6 +12,7 @@ import { MARKED, NO_ENVIRONMENT, OF_THE_SERVER, UNMARKED, WARNINGS } from './mis
 import { withNotes } from './notes.ts';
 import type { ReleaseParts } from './pack.ts';
 import { locator, rememberRoot } from './positions.ts';
+import { withSpaces } from './spacing.ts';
 import { readSqlFile } from './sql-files.ts';
 import { usedGlobals } from './used-globals.ts';
 
@@ -79,13 +80,11 @@ export const bundle = async (entry: string, onSource?: (path: string) => void): 
     esbuild.transform(pathless, { ...SYNTAX, minifyWhitespace: true, define: UNMARKED }),
     usedGlobals(esbuild, code, parts),
   ]);
-  // A third gives each statement a line. V8 cannot tell the end of a `return` from a statement that begins right there, and
-  // would put a breakpoint on the wrong one.
-  const laidOut = await esbuild.transform(withMap(compact), SYNTAX);
+  const spaced = withSpaces(compact);
   const x_warnings = linesOf(ownFilesIn(parts, metafile, root), (file) => file);
   const notes = { file: relative(root, entry), x_exports: exported, x_warnings, x_globals };
-  rememberRoot(laidOut.code, root);
-  return { code: laidOut.code, map: withNotes(laidOut.map, notes) };
+  rememberRoot(spaced.code, root);
+  return { code: spaced.code, map: withNotes(spaced.map, notes) };
 };
 
 const withMap = ({ code, map }: { readonly code: string; readonly map: string }): string =>

@@ -48,6 +48,25 @@ describe('the hash', () => {
   });
 });
 
+describe('the layout', () => {
+  test('gives a function the text that it has in earlier releases, by which a migration is recognized', async () => {
+    const step = '(db) => { if (db.done) return; db.run(0.5, new Date()); }';
+    const text = probe(load(await build({ 'machines.ts': machine('', `String(${step})`) })));
+    expect(text).toBe('db=>{if(db.done)return; db.run(.5,new Date)}');
+  });
+
+  test('changes no text', async () => {
+    const lines = ['a;b 😀;c', '\u2028;d', ';e;\n;f;g'];
+    const head = lines.map(
+      (line, index) => `const t${index} = String.raw\`${line}\`; let u${index} = 'x;y';`,
+    );
+    const bytes = await build({
+      'machines.ts': machine(head.join(' '), '[t0, t1, t2, u0 + u1 + u2, /;z/.source]'),
+    });
+    expect(probe(load(bytes))).toEqual([...lines, 'x;yx;yx;y', ';z']);
+  });
+});
+
 describe('a release can use', () => {
   test('ordinary libraries', async () => {
     const head = `import { z } from 'zod'; import _ from 'lodash'; import { addDays } from 'date-fns';`;
