@@ -104,7 +104,7 @@ const watcherOf = (database: () => StrictDatabase) => {
         Reflect.set(query, Symbol.toPrimitive, (): string => {
           used();
           noteQuery({ kind: 'read', built: query, explain });
-          return query.toString();
+          return Object.prototype.toString.call(query);
         });
       if (kind === 'write') writes?.push(used);
       for (const user of users) {

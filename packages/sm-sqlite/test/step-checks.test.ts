@@ -86,7 +86,7 @@ describe('a trigger', () => {
     ['an expression', `${REBUILD}; CREATE UNIQUE INDEX two ON notes (length(text))`, true],
   ])('or unique index is not lost if another one does its work: %s', (_, step, isLost) => {
     const reason = reasonToWait('CREATE UNIQUE INDEX one ON notes (text)', step, TRIGGER);
-    expect(reason).toEqual(isLost ? expect.stringContaining('unique index one') : undefined);
+    expect(reason ?? 'none').toMatch(isLost ? /unique index one/ : /^none$/);
   });
 
   test('that an earlier release has lost holds up no later one, and no entry of the log', () => {
