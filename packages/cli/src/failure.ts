@@ -56,6 +56,13 @@ export class CliError extends Error {
   }
 }
 
+/** A node has done nothing, because its version of Gaios does not know the request. */
+export class TooOldError extends CliError {
+  constructor(address: string, path: string) {
+    super(`${address} runs an older release that does not have ${path}: upgrade that node`);
+  }
+}
+
 export const usageError = (message: string, cause?: unknown): CliError =>
   new CliError(message, { exit: 'usage', cause });
 

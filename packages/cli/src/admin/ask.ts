@@ -1,6 +1,6 @@
 /** Asks several nodes: all of them, or one after the other until one answers. */
 
-import { CliError } from '../failure.ts';
+import { CliError, TooOldError } from '../failure.ts';
 import type { AdminClient } from './client.ts';
 
 export type Heard<T> =
@@ -53,11 +53,12 @@ export const askFirst = async <T>(
       return await ask(client);
     } catch (error) {
       if (!(error instanceof CliError) || !isForAnother(error)) throw error;
-      last = error;
+      // That a node has to be upgraded says more than that a later one is down.
+      if (!(last instanceof TooOldError && error.exit === 'unreachable')) last = error;
     }
   }
   throw last ?? new CliError('no node was asked');
 };
 
-const isForAnother = ({ exit, code }: CliError): boolean =>
-  exit === 'unreachable' || (code !== undefined && ASK_ANOTHER.has(code));
+const isForAnother = (error: CliError): boolean =>
+  error.exit === 'unreachable' || error instanceof TooOldError || ASK_ANOTHER.has(error.code ?? '');

@@ -17,7 +17,7 @@ import { checkServerIdentity as checkHost, type PeerCertificate } from 'node:tls
 import { parseAddress, proveRequest, type NodeStatus, type Progress } from 'gaios';
 import { PROGRESS_HEADER, type ActionPath, type AnswerOf, type QueryPath } from '@gaios/operations/internal';
 import { parseJson, printable } from '@gaios/sm-base';
-import { CliError, usageError } from '../failure.ts';
+import { CliError, usageError, TooOldError } from '../failure.ts';
 
 export interface Credentials {
   /** What the shared secret of the nodes may be. They are tried in turn. */
@@ -152,7 +152,7 @@ export class AdminClient {
     // A port that does not know the path takes the request for a query.
     if (response.statusCode !== 405) return response;
     response.resume();
-    throw new CliError(`${this.address} runs an older release that does not have ${path}: upgrade that node`);
+    throw new TooOldError(this.address, path);
   }
 
   /** A request that was answered with 401 has had no effect, so it may be repeated with the next secret. */
