@@ -51,7 +51,10 @@ const resolve = async (flags: Flags, io: CliIo): Promise<void> => {
   );
   const nodes = [...new Map(answering.map((each) => [each.status.nodeId, each])).values()];
   const kept = nodes.find(({ status }) => status.nodeId === flags.keep);
-  if (kept === undefined) throw new CliError(`node ${flags.keep} has not answered: name it with --admin`);
+  if (kept === undefined)
+    throw new CliError(
+      `node ${flags.keep} has not answered: name it with --admin, or keep another node if it is down`,
+    );
   if (flags.group !== undefined && groupOf(kept.status, flags.group) === undefined)
     throw notRun(flags.keep, flags.group);
   const forked = nodes.flatMap(({ status }) =>

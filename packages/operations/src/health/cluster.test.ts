@@ -63,6 +63,22 @@ test('remarks: a fork is told once, also if it has stopped the replicas', () => 
   ]);
 });
 
+test('remarks: replicas that wait for the state of the kept node say what to do if it is gone', () => {
+  const [, ...answers] = onAll((nodeId, groupIdx) =>
+    groupIdx === 5
+      ? {}
+      : {
+          state: 'stalled',
+          condition: 'loading',
+          stall: { nodeIds: [2, 3], extent: 'remaining', advice: 'If node 1 cannot send its state, do this' },
+          forks: [{ nodeId, smId: 1, cause: 'split', reaction: 'reloads', text: 'it differs' }],
+        },
+  );
+  expect(remarks(answers)).toContain(
+    'group 4 waits on nodes 2-3 for the state of another node. If node 1 cannot send its state, do this',
+  );
+});
+
 test('problems: those of groups come first, and then those of each node, or why it has not answered', () => {
   const [one, , three] = onAll(() => ({ leader: 0, quorumWaitsFor: [2] }));
   expect(clusterHealth([one, new Error('no answer'), { ...three, state: 'closing' }]).problems).toEqual([

@@ -6,7 +6,7 @@
 import type { GroupStatus } from '@gaios/services/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import { grouped, groupsText, nodesText, ranges } from '../util/lists.ts';
-import { isStalledOn, outageOf, runs, stalledByError, type Outage } from './group.ts';
+import { isStalledOn, isStoppedByFork, outageOf, runs, stalledByError, type Outage } from './group.ts';
 
 export interface ClusterHealth {
   /** None if it is healthy. A cluster that still serves, but has lost a member, is not: the next failure may stop it. */
@@ -37,7 +37,7 @@ export const clusterHealth = (nodes: readonly (NodeStatus | Error)[]): ClusterHe
       ...faults.map(({ problem }) => problem),
       ...nodes.flatMap((each) => (each instanceof Error ? each.message : problemsOfNode(each))),
     ],
-    remarks: [...answers.flatMap(remarksOfNode), ...faults.map(({ text }) => text)],
+    remarks: [...answers.flatMap(remarksOfNode), ...faults.map(({ text }) => text), ...reloads(answers)],
   };
 };
 
@@ -104,6 +104,21 @@ const forks = (answers: readonly NodeStatus[]): Fault[] => {
     const problem = `${nodesText(nodeIds)} ${verb} from other nodes in ${groupsOf(some)}`;
     const isOnly = nodeIds.length === 1 && isOne(some);
     return { problem, text: isOnly ? some[0].text : `${problem}. For example, ${some[0].text}` };
+  });
+};
+
+/** The text of a fork does not say whose state a replica waits for, or what to do if that node is gone. */
+const reloads = (answers: readonly NodeStatus[]): string[] => {
+  const found = answers.flatMap(({ nodeId, groups }) =>
+    groups
+      .filter((group) => group.condition === 'loading' && isStoppedByFork(group, nodeId))
+      .flatMap(({ groupIdx, stall }) =>
+        stall === undefined ? [] : { nodeId, groupIdx, advice: stall.advice },
+      ),
+  );
+  return grouped(found, ({ advice }) => advice).map((some) => {
+    const where = nodesText([...new Set(some.map(({ nodeId }) => nodeId))]);
+    return `${groupsOf(some)} ${isOne(some) ? 'waits' : 'wait'} on ${where} for the state of another node. ${some[0].advice}`;
   });
 };
 
