@@ -136,7 +136,7 @@ const endingProblem = (command: Readonly<Record<string, unknown>>): Problem =>
 const kindProblem = ({ kind }: Readonly<Record<string, unknown>>): Problem =>
   typeof kind === 'string' && kind.length <= GROUP_KIND_LENGTH_MAX
     ? undefined
-    : `kind is a text of at most ${GROUP_KIND_LENGTH_MAX} characters`;
+    : `a group needs a kind: a string of at most ${GROUP_KIND_LENGTH_MAX} characters, which may be empty`;
 
 const nodeProblem = ({ nodeId }: Readonly<Record<string, unknown>>): Problem =>
   isNodeId(nodeId) ? undefined : `a node id is an integer from 1 to ${NODE_ID_MAX}`;

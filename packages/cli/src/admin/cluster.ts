@@ -18,21 +18,43 @@ export interface Cluster {
   readonly failures: readonly CliError[];
   /** All groups, in order, also those that none of these nodes runs. */
   readonly groupIdxs: readonly number[];
+  /** Those that were created, and are not founded. They have no data, so no command waits for them. */
+  readonly unfounded: readonly number[];
+  /** The members of each group, according to the directory. */
+  readonly members: ReadonlyMap<number, readonly number[]>;
 }
 
 /** @throws CliError if no node answers */
 export const askCluster = async (clients: readonly AdminClient[]): Promise<Cluster> => {
   const heard = await askAll(clients, async (client) => {
-    const [status, { live }] = await Promise.all([
+    const [status, placement] = await Promise.all([
       client.status(),
       client.get('/placement', { also: [404] }),
     ]);
-    return { client, status, groupIdxs: [...(live ?? []), ...status.groups.map(({ groupIdx }) => groupIdx)] };
+    // An earlier Gaios lacks some of these fields, or all.
+    const { live = [], listed = [], unfounded = [] }: Partial<typeof placement> = placement;
+    const groupIdxs = [...live, ...status.groups.map(({ groupIdx }) => groupIdx)];
+    const members = listed.map((nodeIds, at) => [live[at]!, nodeIds] as const);
+    return { client, status, groupIdxs, unfounded, members };
   });
   const answers = answersOf(heard);
   return {
     nodes: [...new Map(answers.map((each) => [each.status.nodeId, each])).values()],
     failures: errorsOf(heard),
     groupIdxs: distinct(answers.flatMap(({ groupIdxs }) => groupIdxs)),
+    unfounded: unfoundedGroups(answers),
+    members: new Map(answers.flatMap(({ members }) => members)),
   };
+};
+
+/** A group's own log knows of its founding before the directory does. */
+export const unfoundedGroups = (
+  answers: readonly { readonly status: NodeStatus; readonly unfounded?: readonly number[] }[],
+): number[] => {
+  const founded = new Set(
+    answers.flatMap(({ status }) =>
+      status.groups.flatMap(({ groupIdx, membershipVersion }) => (membershipVersion > 0 ? groupIdx : [])),
+    ),
+  );
+  return distinct(answers.flatMap(({ unfounded = [] }) => unfounded)).filter((each) => !founded.has(each));
 };

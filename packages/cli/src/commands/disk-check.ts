@@ -2,11 +2,12 @@
 
 import type { NodeStatus } from 'gaios';
 import { answersOf, askAll } from '../admin/ask.ts';
+import { unfoundedGroups } from '../admin/cluster.ts';
 import { clientsOf, finishAdmin, type AdminFlags } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { nodeId as parseNodeId } from '../parse.ts';
-import { groupsThatNeed, type Witness } from '../placement/needed.ts';
+import { groupsThatNeed } from '../placement/needed.ts';
 import { ranges } from '../table.ts';
 
 export const registerDiskCheck: Register = (parent, io) => {
@@ -15,11 +16,11 @@ export const registerDiskCheck: Register = (parent, io) => {
     .description("check that every group still has a quorum without a node's data folder; exit code 1 if not")
     .argument('<node>', 'id of the node; it may be down, or removed', parseNodeId)
     .action(async (nodeId: number, flags: AdminFlags) => {
-      const heard = await askAll(await clientsOf(flags, io), async (client): Promise<Witness> => {
+      const heard = await askAll(await clientsOf(flags, io), async (client) => {
         const status: NodeStatus = await client.status();
         const { groups: memberships } = await client.get('/membership');
-        const { live } = await client.get('/placement');
-        return { status, memberships, live };
+        const { live, unfounded } = await client.get('/placement');
+        return { status, memberships, live, unfounded };
       });
       const witnesses = answersOf(heard);
       const groups = groupsThatNeed(nodeId, witnesses);
@@ -34,6 +35,10 @@ export const registerDiskCheck: Register = (parent, io) => {
         io.out(
           `Only node ${asked} answered. If there are more nodes, start them, and name them with --admin.\n`,
         );
+        for (const groupIdx of unfoundedGroups(witnesses).filter((each) => groups.includes(each)))
+          io.out(
+            `Group ${groupIdx} is not founded. If you do not want to wait for its voters, run \`gaios group destroy ${groupIdx}\`.\n`,
+          );
       }
       if (groups.length > 0) throw new CliError('', { exit: 'told' });
     });

@@ -53,7 +53,12 @@ export const withNodes = async <T>(
             ({ status }) => status.groups.find((each) => each.groupIdx === groupIdx)?.executedUpTo ?? 0,
           ),
         ),
-      lacking: () => Promise.resolve(cluster.groupIdxs.filter((groupIdx) => !replicas.has(groupIdx))),
+      lacking: () =>
+        Promise.resolve(
+          cluster.groupIdxs.filter(
+            (groupIdx) => !replicas.has(groupIdx) && !cluster.unfounded.includes(groupIdx),
+          ),
+        ),
     };
     return act(source);
   });

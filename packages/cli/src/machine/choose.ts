@@ -21,12 +21,26 @@ export interface Chosen {
   readonly unknownGroups: readonly number[];
 }
 
-/** `wanted`: an `smName`, the name of a class or an id; without it, all machines. @throws CliError */
-export const choose = async (wanted: string | undefined, flags: MachineFlags, io: CliIo): Promise<Chosen> => {
+/**
+ * `wanted`: an `smName`, the name of a class or an id; without it, all machines. Unless the flags name a group, this leaves
+ * out those that are not founded, and those that `isLeftOut`.
+ * @throws CliError
+ */
+export const choose = async (
+  wanted: string | undefined,
+  flags: MachineFlags,
+  io: CliIo,
+  isLeftOut?: (cluster: Cluster, groupIdx: number) => boolean,
+): Promise<Chosen> => {
   const cluster = await askCluster(await clientsOf(flags, io));
   if (flags.group !== undefined && !cluster.groupIdxs.includes(flags.group))
     throw new CliError(`there is no group ${flags.group}`, { code: 'UNKNOWN_GROUP' });
-  const isChosen = (groupIdx: number): boolean => (flags.group ?? groupIdx) === groupIdx;
+  const leftOut = new Set([
+    ...cluster.unfounded,
+    ...cluster.groupIdxs.filter((groupIdx) => isLeftOut?.(cluster, groupIdx) === true),
+  ]);
+  const isChosen = (groupIdx: number): boolean =>
+    flags.group === undefined ? !leftOut.has(groupIdx) : flags.group === groupIdx;
   const statuses = cluster.nodes.map(({ status }) => ({
     ...status,
     groups: status.groups.filter(({ groupIdx }) => isChosen(groupIdx)),

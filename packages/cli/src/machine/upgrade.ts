@@ -4,6 +4,7 @@ import { printable } from '@gaios/sm-base';
 import type { MachineSummary } from '@gaios/operations/internal';
 import { askFirst } from '../admin/ask.ts';
 import type { AdminClient } from '../admin/client.ts';
+import type { Cluster } from '../admin/cluster.ts';
 import { finishAdmin, type TimedFlags } from '../admin/options.ts';
 import { jsonLine, type Register } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
@@ -59,7 +60,9 @@ type Upgraded = { readonly machine: string; readonly smId: number; readonly grou
 );
 
 const upgrade = async (wanted: string | undefined, flags: UpgradeFlags, io: CliIo): Promise<void> => {
-  const chosen = await choose(wanted, flags, io);
+  const isLeftOut = (cluster: Cluster, groupIdx: number): boolean =>
+    needs(cluster, groupIdx, flags.without ?? []);
+  const chosen = await choose(wanted, flags, io, isLeftOut);
   checkAllKnown(chosen);
   // The first upgrade closes the way back, so none begins unless all can.
   for (const machine of chosen.machines) checkDeployed(machine, flags);
@@ -71,7 +74,26 @@ const upgrade = async (wanted: string | undefined, flags: UpgradeFlags, io: CliI
   const steps = flags.group === undefined ? [...ofClasses, ...ofRelease] : ofClasses;
   const results = await take(steps, flags, io);
   io.out(flags.json ? jsonLine({ groups: results }) : upgradedText(results, steps));
+  const { cluster } = chosen;
+  const leftOut = cluster.groupIdxs.filter(
+    (each) => isLeftOut(cluster, each) && !cluster.unfounded.includes(each),
+  );
+  if (leftOut.length > 0 && flags.group === undefined)
+    io.err(`Left out ${groupsText(leftOut)}, for lack of a quorum without the nodes in --without.\n`);
   if (results.some((each) => 'error' in each)) throw new CliError('', { exit: 'told' });
+};
+
+/** Whether a group has no quorum, and cannot have one without these nodes. Nothing can go on without group 0. */
+const needs = ({ nodes, members }: Cluster, groupIdx: number, without: readonly number[]): boolean => {
+  if (groupIdx === 0 || without.length === 0) return false;
+  const replicas = nodes.flatMap(({ status }) => status.groups.filter((each) => each.groupIdx === groupIdx));
+  if (replicas.some(({ quorumWaitsFor }) => quorumWaitsFor === undefined)) return false;
+  const voters =
+    replicas[0]?.members.flatMap(({ nodeId: id, role }) => (role === 'voter' ? id : [])) ??
+    members.get(groupIdx) ??
+    [];
+  const gone = voters.filter((id) => without.includes(id));
+  return gone.length > 0 && gone.length * 2 >= voters.length;
 };
 
 const checkDeployed = (machine: MachineSummary, { without = [] }: UpgradeFlags): void => {

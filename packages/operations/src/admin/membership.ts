@@ -126,11 +126,23 @@ const changer = (
     const rest = isDone ? operation : rests.get(groupIdx);
     if (rest === undefined)
       return { groupIdx, unchanged: true, version: source.showMembership(groupIdx).version };
-    return {
-      groupIdx,
-      changed: await changes.change(groupIdx, rest, options, isPart ? { continues: false } : undefined),
-    };
+    try {
+      const part = isPart ? { continues: false } : undefined;
+      return { groupIdx, changed: await changes.change(groupIdx, rest, options, part) };
+    } catch (error) {
+      throw isDone ? asNothingToDo(error, operation) : error;
+    }
   };
+};
+
+/** The node cannot tell a wrong id from the repetition of a change that has finished, so the message serves both. */
+const asNothingToDo = (error: unknown, operation: MembershipOperation): unknown => {
+  if (!(error instanceof GaiosError) || !['DUPLICATE_MEMBER', 'UNKNOWN_MEMBER'].includes(error.code))
+    return error;
+  if (operation.kind === 'changeAddress') return error;
+  const { code, facts, outcome } = error;
+  const detail = `node ${String(facts['nodeId'])} is ${code === 'DUPLICATE_MEMBER' ? 'already' : 'not'} a member, so nothing was changed. If you have repeated a change, see \`gaios member list\`: it may be complete`;
+  return new GaiosError(code, detail, { facts, ...(outcome === undefined ? {} : { outcome }) });
 };
 
 /** The error if all groups failed: the one of the first group, with the indexes of all. */

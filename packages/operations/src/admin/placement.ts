@@ -3,6 +3,7 @@
  * to reach, so it may be repeated.
  */
 
+import { isUnfounded } from '@gaios/config-sm';
 import { GaiosError } from '@gaios/sm-base';
 import { NODE_ID_MAX, type TargetMember } from '@gaios/engine/internal';
 import type { NodeEvents } from '../api/node-types.ts';
@@ -24,7 +25,9 @@ export const placementRoutes = {
     const live = entries.map(({ groupIdx }) => groupIdx);
     // For each live group, its members according to the directory.
     const listed = entries.map(({ members }) => members.map((member) => member.nodeId));
-    return { code: 200, body: { nodeId, zone, kinds: placement.kinds, live, listed, groups } };
+    // The live groups that have not reported their founding to the directory.
+    const unfounded = entries.filter(isUnfounded).map(({ groupIdx }) => groupIdx);
+    return { code: 200, body: { nodeId, zone, kinds: placement.kinds, live, listed, unfounded, groups } };
   }),
 
   /** Without a directory, every node runs every initial group, whether it is a member or not. */

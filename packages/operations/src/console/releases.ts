@@ -10,7 +10,7 @@ export interface ReleasesOfNode {
   readonly nodeId: number;
   readonly releases?: ReleasesStatus | undefined;
   readonly groups: readonly (Pick<GroupStatus, 'groupIdx' | 'leader' | 'machines'> &
-    Partial<Pick<GroupStatus, 'members'>>)[];
+    Partial<Pick<GroupStatus, 'members' | 'membershipVersion'>>)[];
 }
 
 /** As long as the short name of a commit. */
@@ -44,12 +44,18 @@ export const summarizeReleases = (nodes: readonly ReleasesOfNode[]): ReleaseSumm
   return { history: newest.history.map(rowOf).toReversed(), remarks };
 };
 
+/** No release waits for a group that is not founded, and no switch is under way there. */
+const isFounded = ({ membershipVersion }: ReleasesOfNode['groups'][number]): boolean =>
+  membershipVersion !== 0;
+
 type Placed = NonNullable<GroupStatus['machines']>[number] & { readonly groupIdx: number };
 
 /** Of each machine in each group, the replica that is furthest. Only the leader knows why a switch fails. */
 const machinesOf = (nodes: readonly ReleasesOfNode[]): Placed[] => {
   const all = nodes.flatMap(({ groups }) =>
-    groups.flatMap(({ groupIdx, machines = [] }) => machines.map((each) => ({ ...each, groupIdx }))),
+    groups
+      .filter(isFounded)
+      .flatMap(({ groupIdx, machines = [] }) => machines.map((each) => ({ ...each, groupIdx }))),
   );
   const knows = ({ pendingSwitch }: Placed): number =>
     Object.keys(pendingSwitch ?? {}).filter((key) => key !== 'cost').length;
@@ -70,7 +76,7 @@ const waitingReleases = (
   target: ReleaseTarget | undefined,
 ): ReleaseRemark[] => {
   const holders = nodes.flatMap(({ nodeId, releases }) => (releases ? [{ nodeId, ...releases }] : []));
-  const groups = nodes.flatMap((node) => node.groups);
+  const groups = nodes.flatMap((node) => node.groups.filter(isFounded));
   const voters = distinct(
     groups.flatMap(({ members = [] }) =>
       members.flatMap(({ nodeId, role }) => (role === 'voter' ? nodeId : [])),
