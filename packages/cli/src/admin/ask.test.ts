@@ -6,10 +6,10 @@ import type { AdminClient } from './client.ts';
 const ask = (...addresses: string[]): Promise<string> =>
   askFirst(
     addresses.map((address) => ({ address }) as AdminClient),
-    async ({ address }) => {
+    ({ address }) => {
       if (address === 'old') throw new TooOldError(address, '/group/destroy');
       if (address === 'down') throw new CliError('cannot reach the node', { exit: 'unreachable' });
-      return address;
+      return Promise.resolve(address);
     },
   );
 

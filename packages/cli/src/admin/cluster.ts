@@ -32,7 +32,7 @@ export const askCluster = async (clients: readonly AdminClient[]): Promise<Clust
       client.get('/placement', { also: [404] }),
     ]);
     // An earlier Gaios lacks some of these fields, or all.
-    const { live = [], listed = [], unfounded = [] }: Partial<typeof placement> = placement;
+    const { live = [], listed = [], unfounded = [] } = placement as Partial<typeof placement>;
     const groupIdxs = [...live, ...status.groups.map(({ groupIdx }) => groupIdx)];
     const members = listed.map((nodeIds, at) => [live[at]!, nodeIds] as const);
     return { client, status, groupIdxs, unfounded, members };
