@@ -19,7 +19,10 @@ allowBuilds:
   better-sqlite3: false
   '@parcel/watcher': false
   '@swc/core': false
+  classic-level: false
   esbuild: false
+  lmdb: false
+  msgpackr-extract: false
   protobufjs: false
   unrs-resolver: false
 

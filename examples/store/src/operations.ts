@@ -1,0 +1,41 @@
+/** What callers and shards agree on: the operations, their results, and the group of each key. */
+
+import { createHash } from 'node:crypto';
+
+export const GROUPS = 8;
+
+/** Without a `value`, it deletes the key. With `ifVersion`, it takes effect only if the key has that version. */
+export interface Write {
+  readonly key: string;
+  readonly value?: string | undefined;
+  readonly ifVersion?: number | undefined;
+}
+
+export type Written =
+  { readonly status: 'ok' | 'conflict'; readonly version: number } | { readonly status: 'invalid' };
+
+/** The version counts the writes to the key. */
+export interface Entry {
+  readonly version: number;
+  readonly value?: string;
+}
+
+export const groupOf = (key: string): number =>
+  createHash('sha256').update(key).digest().readUInt32BE() % GROUPS;
+
+/** LMDB throws for a long key, and a throw would stall the group. */
+export const isKey = (key: unknown): key is string =>
+  typeof key === 'string' && /^[^\p{Cc}\p{Cs}]{1,256}$/u.test(key);
+
+export const encode = (write: Write): Uint8Array => Buffer.from(JSON.stringify(write));
+
+/** Undefined: the bytes are no valid operation. */
+export const decode = (bytes: Uint8Array): Write | undefined => {
+  try {
+    const { key, value, ifVersion } = JSON.parse(new TextDecoder().decode(bytes)) as Write;
+    const isValid = isKey(key) && typeof (value ?? '') === 'string' && Number.isSafeInteger(ifVersion ?? 0);
+    return isValid ? { key, value: value ?? undefined, ifVersion: ifVersion ?? undefined } : undefined;
+  } catch {
+    return undefined;
+  }
+};
