@@ -342,6 +342,10 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     server: ['resp', 'store', 'commands'],
     '.': ['resp', 'machine', 'store', 'commands', 'server'],
   },
+  'packages/releases/src': {
+    globals: [],
+    '.': ['globals'],
+  },
   'packages/checkpoint/src': {
     base: [],
     adapters: ['base'],

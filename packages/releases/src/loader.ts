@@ -10,7 +10,7 @@ import { API_LEVEL, PROCESS, type ReleaseModules } from './api.ts';
 import { classesOf } from './classes.ts';
 import { noticingReads } from './file-reads.ts';
 import { notesOf } from './notes.ts';
-import { inScope, ownScope, type Scope } from './own-global.ts';
+import { inScope, ownScope, type Scope } from './globals/own-global.ts';
 import { unpackRelease, type UnpackedRelease } from './pack.ts';
 import { inlineMapOf, locator, type Locate } from './positions.ts';
 import { registerScript } from './stacks.ts';

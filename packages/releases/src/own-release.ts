@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import type { LoadRelease, Release } from '@gaios/machine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
 import { buildRelease, isSource, type BuildOptions } from './build.ts';
-import { changedBuiltIns } from './built-ins.ts';
+import { changedBuiltIns } from './globals/built-ins.ts';
 import { MOVE } from './classes.ts';
 import { exportsOf, HOOKS } from './exports.ts';
 import { findingsOf } from './loader.ts';
