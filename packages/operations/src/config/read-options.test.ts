@@ -40,6 +40,7 @@ describe('the table', () => {
     'machines',
     'performers',
     'stateMachines',
+    'threads',
     'onMasterChange',
     'onMembershipChange',
     'onGroupChange',
