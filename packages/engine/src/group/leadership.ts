@@ -1,6 +1,13 @@
 /** Who leads a group, as this node sees it, and what this node does to lead the group or to hand it over. */
 
-import { quorumSystem, votersOf, type Configuration, type LeaseOptions, type ReplicaView } from '@gaios/core';
+import {
+  membersOf,
+  quorumSystem,
+  votersOf,
+  type Configuration,
+  type LeaseOptions,
+  type ReplicaView,
+} from '@gaios/core';
 import type { Balanced } from '../leadership/balancer.ts';
 import type { Candidate } from '../leadership/elections.ts';
 import type { ExecutionProgress } from '../leadership/backlog.ts';
@@ -26,6 +33,9 @@ const FLAPPING = 5;
  */
 const RESTING = 15;
 
+/** A node that is changing the members asks for facts in every heartbeat interval. After this many without, it has ended. */
+const ASKING = 3;
+
 interface LedGroup {
   readonly groupIdx: number;
   /** Not there yet in the constructor: the replica needs the machines, and one of them needs the leadership. */
@@ -41,7 +51,10 @@ interface LedGroup {
     | 'fortifiersCover'
   >;
   readonly view: ReplicaView;
-  readonly tuning: Pick<Tuning, 'masterLeaseMs' | 'electionTimeoutMs' | 'campaignTimeoutMs' | 'executeLagMs'>;
+  readonly tuning: Pick<
+    Tuning,
+    'masterLeaseMs' | 'heartbeatIntervalMs' | 'electionTimeoutMs' | 'campaignTimeoutMs' | 'executeLagMs'
+  >;
   readonly master: Pick<GroupMaster, 'isUsed' | 'transfer' | 'endAll'>;
   readonly leads: boolean;
   readonly isStopped: boolean;
@@ -63,6 +76,8 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
   #led = false;
   #lostQuorumMs = -Infinity;
   #restsUntilMs = -Infinity;
+  /** The voter that keeps asking for facts, and reaches a member that this leader does not. */
+  #asker: { readonly nodeId: number; readonly sinceMs: number; readonly lastMs: number } | undefined;
 
   constructor(group: LedGroup, shared: GroupShared) {
     this.groupIdx = group.groupIdx;
@@ -207,6 +222,44 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
       facts,
     );
     this.#standAside();
+  }
+
+  // ---------------------------------------------------------------- members out of reach
+
+  /**
+   * That node has asked for facts, as it does while it changes the members. A change may wait for ever for a member that
+   * the leader cannot reach: for its support, or to bind its disk. So the leader hands over to a voter that reaches it.
+   */
+  askedBy(nodeId: number): void {
+    const { heartbeatIntervalMs, electionTimeoutMs } = this.#group.tuning;
+    const nowMs = this.nowMs();
+    if (nowMs > (this.#asker?.lastMs ?? Infinity) + ASKING * heartbeatIntervalMs) this.#asker = undefined;
+    const { nodeId: asker = nodeId, sinceMs = nowMs } = this.#asker ?? {};
+    if (asker !== nodeId || !this.leads || !this.#reachesFurther(nodeId)) return;
+    this.#asker = { nodeId, sinceMs, lastMs: nowMs };
+    if (nowMs < sinceMs + electionTimeoutMs || this.view.transferTo !== 0) return;
+    if (this.peerLags(nodeId) || this.laggards().includes(nodeId) || !this.transfer(nodeId)) return;
+    this.#asker = undefined;
+    const facts = { groupIdx: this.groupIdx, to: nodeId };
+    this.#shared.telemetry.log(
+      'info',
+      'handing a group over, because this node cannot reach a member',
+      facts,
+    );
+  }
+
+  /** Whether that node is a voter that reaches a quorum, and a member that this node does not reach. */
+  #reachesFurther(nodeId: number): boolean {
+    const { liveness, self } = this.#shared;
+    const { configuration } = this.view;
+    const reached = membersOf(configuration).filter(
+      (id) => id === nodeId || liveness.support.supports(nodeId, id, this.nowMs()) === true,
+    );
+    return (
+      reached.some((id) => id !== self.nodeId && !this.isUp(id)) &&
+      votersOf(configuration).includes(nodeId) &&
+      quorumSystem(configuration).isQuorum(new Set(reached))
+    );
   }
 
   // ---------------------------------------------------------------- the lease

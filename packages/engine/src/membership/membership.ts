@@ -60,6 +60,7 @@ interface MembershipGroup {
   readonly proposals: Pick<Proposals, 'propose'>;
   readonly leadership: {
     transfer(nodeId: number): boolean;
+    askedBy(nodeId: number): void;
     fortifiersCover(configuration: Configuration): boolean;
   };
   refusal(forProposal: boolean): GaiosError | undefined;
@@ -232,12 +233,15 @@ export class GroupMembership implements Due, MemberProbeHost {
   // ---------------------------------------------------------------- what comes in
 
   receive(from: Identity, message: FactMessage): void {
-    const { view, bootstrap, replica } = this.#group;
+    const { view, bootstrap, replica, leadership } = this.#group;
     // A message from another incarnation of the group is ignored. Until this node knows the group's gid, the gid that
     // it is to be founded with decides.
     const gid = view.gid || bootstrap.gid;
     if (message.gid !== 0 && gid !== 0 && message.gid !== gid) return;
-    if (message.kind === 'AskForFacts') return this.#tell(from.nodeId, message.version);
+    if (message.kind === 'AskForFacts') {
+      leadership.askedBy(from.nodeId);
+      return this.#tell(from.nodeId, message.version);
+    }
     const { version } = this.machine.configuration;
     const lacked = (this.answerOf(from.nodeId, -Infinity)?.chosenUpTo ?? 0) < version;
     this.#probe.answered(from, message);
