@@ -161,7 +161,7 @@ test('nodes that all have the same damaged index make no backup, wherever it is 
   await live.node(1).machine(2).add('later');
   for (const to of [at('refused'), '-']) {
     const ran = await live.run(['backup', '--to', to], { output: nowhere() });
-    expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('index by_name') });
+    expect(ran).toMatchObject({ code: 1, err: expect.stringMatching(/index by_name.*docs\/recovery\.md/) });
   }
   for (const to of [at('refused'), nowhere()])
     await expect(live.node(1).backup({ to })).rejects.toThrow('index by_name');

@@ -38,6 +38,9 @@ export const withTarget = (command: Command): Command =>
       .option('--partial', 'if some groups cannot be backed up, back up the others'),
   );
 
+const ADVICE_ON_DAMAGE =
+  '. A running node mends most damage by itself, so try again with a new checkpoint. If that fails too, see docs/recovery.md';
+
 export const save = async (
   flags: SaveFlags,
   io: CliIo,
@@ -67,7 +70,8 @@ export const save = async (
     return unexamined.size === 0 ? saved : { ...saved, unexamined: [...unexamined.values()] };
   } catch (error) {
     if (!(error instanceof GaiosError) || !('groups' in error.facts) || flags.partial) throw error;
-    const detail = error.message + adviceOnLacks;
+    const detail =
+      error.message + (error.code === 'CHECKPOINT_DAMAGED' ? ADVICE_ON_DAMAGE : '') + adviceOnLacks;
     throw new GaiosError(error.code, detail, { facts: error.facts });
   } finally {
     bar?.end();

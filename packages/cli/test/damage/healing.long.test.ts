@@ -205,6 +205,38 @@ test('a start whose newest checkpoint is a copy of damage uses the older one', a
   expect(filesOf(1)).toContainEqual(expect.stringMatching(/damaged-.*state\.db$/));
 });
 
+test("two replicas with the same damage heal when the machine's folder of one is moved away", async () => {
+  await start([1, 2, 3], () => ({ tuning: { ...UNCOMPARED.tuning, holdLogCount: 1_000 } }));
+  for (const id of [1, 2]) await cluster.serves(id);
+  for (const id of [1, 2]) await cluster.restart(id, () => flipIndex(cluster.database(id)));
+  await cluster.checkpoint(3);
+  await cluster.until('the files are compared', () => !cluster.group(1).checkpoints.comparison.isPending);
+  expect(cluster.told('machineDamaged')).toEqual([]);
+  await cluster.restart(1, () => fs.renameSync(cluster.machineFolder(1), cluster.folder('elsewhere')));
+  await cluster.serves(1);
+  await cluster.visit(3);
+  await cluster.nodes.get(3).checkpoint(0);
+  await cluster.until('node 2 finds its damage', () => cluster.told('machineDamaged', 2).length > 0);
+  await cluster.serves(2);
+});
+
+test('the status says whether the folder of a damaged machine is still needed', async () => {
+  await start([1], () => ({ tuning: { ...UNCOMPARED.tuning, checkpointKeep: 1 } }));
+  const notices = () => cluster.nodes.get(1).status().notices.join('\n');
+  await cluster.checkpoint(1);
+  await cluster.until('the log is cut', () => cluster.group(1).minChosen > 1);
+  await cluster.restart(1, zeroPage);
+  await stumble();
+  await cluster.until('the damage is found', () => cluster.told('machineDamaged').length > 0);
+  await cluster.serves(1);
+  expect(notices()).toMatch(/machine 1 was damaged, and has its state back.*You can delete .*set-aside-1/);
+  expect(notices()).not.toMatch(/is damaged|keep that folder/);
+
+  await cluster.restart(1, () => (WAYS.zeroed(cluster.database(1), 0), remove(1, 'checkpoints')));
+  expect(notices()).toMatch(/is damaged.*set-aside-2.*keep that folder/);
+  expect(notices()).not.toMatch(/can delete/);
+});
+
 test('a node refuses the damaged checkpoint of a peer, and takes that of another', async () => {
   await start([1, 2, 3], (id) => (id === 1 ? { make: withoutExaminer } : {}));
   await cluster.restart(1, flipIndex);

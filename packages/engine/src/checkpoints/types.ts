@@ -15,6 +15,7 @@ import type {
   TokenBucket,
   TransferOptions,
 } from '@gaios/checkpoint';
+import type { GroupState } from '../api/types.ts';
 import type { GroupAudit } from '../audits/group-audit.ts';
 import type { Executor } from '../execution/executor.ts';
 import type { ReplicaCondition } from '../execution/replica-condition.ts';
@@ -83,6 +84,7 @@ export interface CheckpointedGroup {
   readonly audit: GroupAudit;
   readonly installations: Installations;
   readonly proposals: Pick<Proposals, 'propose'>;
+  readonly state: { readonly state: GroupState };
   readonly isStopped: boolean;
   /** The log that this node had on disk at its start is executed, or never will be. */
   readonly hasReplayed: boolean;

@@ -54,6 +54,12 @@ export class GroupHealing {
     return this.#obstacle;
   }
 
+  /** Whether the group serves on this node, so all its machines have their state. */
+  get isRunning(): boolean {
+    const { condition, state } = this.#parts.group;
+    return state.state === 'running' && serves(condition.now);
+  }
+
   watch(machine: StateMachine): void {
     examinerOf(machine, this.#parts.group.groupIdx)?.watch(() => this.#suspect(machine));
   }

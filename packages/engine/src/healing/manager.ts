@@ -9,13 +9,31 @@ import type { NodeContext } from '../context/node-context.ts';
 import { GroupHealing } from './group-healing.ts';
 import { MachineRestarts } from './restarts.ts';
 
+interface Found extends SetAside {
+  readonly groupIdx: number;
+  readonly smId: number;
+}
+
+/** The healed database may have the name of the damaged one, so the notice no longer names it then. */
+const noticeOf = ({ groupIdx, smId, damage, keptIn }: Found, isHealed: boolean): string => {
+  if (isHealed) {
+    const advice = keptIn === '' ? '' : `. You can delete its old folder, ${keptIn}`;
+    return `group ${groupIdx}: machine ${smId} was damaged, and has its state back. Check the disk${advice}`;
+  }
+  const advice =
+    keptIn === ''
+      ? 'Check the disk'
+      : `Its folder was set aside as ${keptIn}. Check the disk, and keep that folder until the group runs on this node again`;
+  return `group ${groupIdx}: ${damage}. ${advice}`;
+};
+
 export class HealingManager {
   readonly #node: NodeContext;
   readonly #checkpoints: CheckpointManager;
   readonly #groups = new Map<number, GroupHealing>();
   readonly #restarts = new Map<number, MachineRestarts>();
   /** By group and machine: the last damage that this process has found. */
-  readonly #found = new Map<string, string>();
+  readonly #found = new Map<string, Found>();
 
   constructor(node: NodeContext, checkpoints: CheckpointManager) {
     this.#node = node;
@@ -25,7 +43,9 @@ export class HealingManager {
   /** Messages for people. */
   get notices(): readonly string[] {
     return [
-      ...this.#found.values(),
+      ...[...this.#found.values()].map((found) =>
+        noticeOf(found, this.#groups.get(found.groupIdx)?.isRunning === true),
+      ),
       ...[...this.#groups.values()].flatMap(({ notice }) => notice ?? []),
       ...this.#checkpoints.all.flatMap(({ notices }) => notices),
     ];
@@ -72,11 +92,8 @@ export class HealingManager {
   }
 
   #report(groupIdx: number, smId: number, { damage, keptIn }: SetAside): void {
-    this.#node.telemetry.emit('machineDamaged', { groupIdx, smId, damage, keptIn });
-    const advice =
-      keptIn === ''
-        ? 'Check the disk'
-        : `Its folder was set aside as ${keptIn}. Check the disk, and keep that folder until the group runs on this node again`;
-    this.#found.set(`${groupIdx}/${smId}`, `group ${groupIdx}: ${damage}. ${advice}`);
+    const found = { groupIdx, smId, damage, keptIn };
+    this.#found.set(`${groupIdx}/${smId}`, found);
+    this.#node.telemetry.emit('machineDamaged', { ...found });
   }
 }
