@@ -101,6 +101,22 @@ test('a class that does not store its position is refused', async () => {
   await expect(opened(Forgetful)).rejects.toThrow('must store the position');
 });
 
+test('a copy without files is no checkpoint', async () => {
+  class Idle extends Sum {
+    protected override copyStore() {}
+  }
+  class Elsewhere extends Sum {
+    readonly #folder = newDirectory();
+    protected override openStore() {
+      return super.openStore(this.#folder);
+    }
+  }
+  const [idle, elsewhere] = [await opened(Idle), await opened(Elsewhere)];
+  await expect(idle.lockCheckpointState(0, 1)).rejects.toThrow('copyStore() of state machine 1 must');
+  await expect(elsewhere.lockCheckpointState(0, 1)).rejects.toThrow('openStore() of state machine 1 must');
+  expect([await add(idle, 2), await add(elsewhere, 2)]).toEqual([1, 1]);
+});
+
 test('it needs a directory, and serves one group', async () => {
   expect(() => new Sum({ directory: '' })).toThrow('Sum needs the option `directory`');
   await expect((await opened(Sum))[OPEN_GROUP](1)).rejects.toThrow('is already open');

@@ -363,7 +363,17 @@ export abstract class FolderStateMachine<Store, R = unknown, C = unknown> extend
       await copyFiles(folder.store, folder.copy, files, { isImmutable: this.#isImmutable, slices });
       await this.#open(folder);
     }
+    // A store holds at least its position. An empty checkpoint would replace the log, and could never be loaded.
+    if ((await filesIn(folder.copy)).length === 0) throw this.#emptyCopyError();
     return instanceId;
+  }
+
+  #emptyCopyError(): GaiosError {
+    const detail =
+      this.copyStore === undefined
+        ? `openStore() of state machine ${this.smId} must keep the store in the folder that it is given`
+        : `copyStore() of state machine ${this.smId} must copy the store into the folder that it is given, and return or resolve only when that is done`;
+    return new GaiosError('INVALID_ARGUMENT', `the copy has no files: ${detail}`, { facts: this.#facts });
   }
 
   #giveUpCopy(): void {
