@@ -60,9 +60,13 @@ describe('a node with two threads', () => {
   });
 
   test('an SMCtx gets the changes to its copy, and one that cannot be copied is left out', async () => {
-    const ctx = {};
+    const socket = new (class Socket {
+      port = 1;
+    })();
+    const ctx = { socket };
     expect(await propose(1, 'add', new SMCtx(MEMORY, ctx))).toBe(2);
-    expect(ctx).toEqual({ before: 1 });
+    expect(ctx).toEqual({ socket, before: 1 });
+    expect(ctx.socket).toBe(socket);
     expect(await propose(1, 'add', new SMCtx(MEMORY, { done: () => {} }))).toBe(3);
     expect(logged.map(({ message }) => message)).toContainEqual(expect.stringContaining('without its SMCtx'));
   });
@@ -120,6 +124,22 @@ test('a module without a machine, or a wrong count, fails the start', async () =
   );
   await expect(run({ module, count: 0 }, 'other')).rejects.toMatchObject({ code: 'INVALID_OPTIONS' });
 }, 120_000);
+
+test.each([
+  ['syntax.mjs', 'export class {{', /syntax\.mjs": .* a syntax error/],
+  [
+    'no-id.mjs',
+    'class StateMachine {} export class Base extends StateMachine {}',
+    /exports Base, which has no smId/,
+  ],
+])(
+  'the error names what is wrong with %s',
+  async (name, text, message) => {
+    writeFileSync(join(root, name), text);
+    await expect(run({ module: join(root, name) }, 'other')).rejects.toThrow(message);
+  },
+  120_000,
+);
 
 test('TestCluster runs the same module without threads', async () => {
   const cluster = await TestCluster.start({ threads: { module } });

@@ -3,6 +3,7 @@
  * `postMessage` alone would copy the whole buffer behind each array of bytes, and turn a Buffer into a Uint8Array.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { deserialize, serialize } from 'node:v8';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import { reasonOf } from '../util/errors.ts';
@@ -28,6 +29,15 @@ export class Salvageable {
 export const canCross = (value: unknown): boolean => {
   try {
     return serialize(value).length > 0;
+  } catch {
+    return false;
+  }
+};
+
+/** Whether `copy` is what would arrive if `value` crossed. */
+export const isCopyOf = (value: unknown, copy: unknown): boolean => {
+  try {
+    return isDeepStrictEqual(deserialize(serialize(value)), copy);
   } catch {
     return false;
   }

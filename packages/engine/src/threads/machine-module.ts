@@ -25,20 +25,27 @@ const isMachineClass = (value: unknown): value is MachineClass => {
   return base?.name === StateMachine.name || isMachineClass(base);
 };
 
-/** Rejects with what the module throws. The returned function throws INVALID_OPTIONS, and what a constructor throws. */
+/** Rejects with what the module throws, or with INVALID_OPTIONS. The returned function throws INVALID_OPTIONS, and what a constructor throws. */
 export const importMachines = async (url: string): Promise<MakeMachines> => {
-  const classes = [...new Set(Object.values((await import(url)) as object))].filter(isMachineClass);
   const refusal = (problem: string): GaiosError =>
     invalidOptions([{ option: 'threads.module', value: url, problem }]);
+  const exported = (await import(url).catch((error: unknown) => {
+    if (!(error instanceof SyntaxError)) throw error;
+    // If a file does not parse, neither the message nor the stack of the error names any file.
+    const problem = `cannot be loaded because of a syntax error: ${error.message}`;
+    throw Object.assign(refusal(problem), { cause: error });
+  })) as object;
+  const classes = [...new Set(Object.values(exported))].filter(isMachineClass);
   const make = (Class: MachineClass, directory: string): StateMachine[] => {
     if (REPLICA in Class.prototype)
       throw refusal(`exports ${Class.name}, but only a state machine on bytes can run on a thread`);
     const machine = new Class({ directory });
     if (machine.needCallBeforePropose)
       throw refusal(`exports ${Class.name}, but beforePropose cannot be called on a thread`);
+    if ((machine.smId as number | undefined) !== undefined) return [machine];
     // A class without an id that other exported classes extend is their abstract base.
-    const isBase = classes.some((other) => other.prototype instanceof Class);
-    return isBase && (machine.smId as number | undefined) === undefined ? [] : [machine];
+    if (classes.some((other) => other.prototype instanceof Class)) return [];
+    throw refusal(`exports ${Class.name}, which has no smId: give its objects one, or do not export it`);
   };
   return (directory) => {
     const machines = classes.flatMap((Class) => make(Class, directory));

@@ -4,12 +4,16 @@ import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Worker } from 'node:worker_threads';
 import { GaiosError, type StateMachine } from '@gaios/sm-base';
+import { systemClock } from '../adapters/system-ports.ts';
 import type { EngineOptions } from '../api/engine-options.ts';
 import type { Telemetry } from '../api/telemetry.ts';
 import { moduleUrl } from './machine-module.ts';
 import type { Place, Shape } from './messages.ts';
 import { ThreadMachine } from './thread-machine.ts';
 import { Thread } from './thread.ts';
+
+/** A worker that runs JavaScript ends well within this time. */
+const SLOW_END_MS = 5000;
 
 export interface ThreadPoolParts {
   readonly threads: NonNullable<EngineOptions['threads']>;
@@ -51,10 +55,18 @@ export class ThreadPool {
     return this.#shapes.map((shape) => new ThreadMachine({ place, shape, thread, ctxLeftOut }));
   }
 
-  /** Ends all workers, whatever they do. */
+  /** Ends all workers. Nothing can interrupt native code, so this waits for it. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all([...this.#threads.values()].map((thread) => thread.close()));
+    await Promise.all([...this.#threads].map(([number, thread]) => this.#end(number, thread)));
+  }
+
+  async #end(number: number, thread: Thread): Promise<void> {
+    const detail =
+      'the node cannot close until a thread has returned from native code, such as that of a store; if it never does, kill the process';
+    const warn = (): void => this.#parts.telemetry.log('warn', detail, { thread: number });
+    const timer = systemClock.setTimer(SLOW_END_MS, warn);
+    await thread.close().finally(() => timer.cancel());
   }
 
   #placeOf(groupIdx: number, life: number): Place {

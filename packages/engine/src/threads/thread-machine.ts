@@ -11,7 +11,7 @@ import {
   type Snapshot,
 } from '@gaios/sm-base';
 import { asPrefix, WATCH_LOSS } from '../api/machine-results.ts';
-import { canCross } from './channel.ts';
+import { canCross, isCopyOf } from './channel.ts';
 import {
   packBatch,
   type BatchResults,
@@ -37,6 +37,12 @@ export interface ThreadMachineParts {
 const nothing = (): void => {};
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+/** An object that the machine has not changed stays the caller's own, with its class. */
+const assignChanges = (ctx: object, copy: object): void => {
+  for (const [key, value] of Object.entries(copy))
+    if (!isObject(value) || !isCopyOf(Reflect.get(ctx, key), value)) Reflect.set(ctx, key, value);
+};
 
 export class ThreadMachine extends StateMachine {
   readonly smId: number;
@@ -101,7 +107,7 @@ export class ThreadMachine extends StateMachine {
       const smCtx = contexts[at]!.smCtx!;
       // `Reflect.set` does not throw for a frozen object, which would have the batch executed again.
       if (!isObject(smCtx.ctx) || !isObject(ctx)) Reflect.set(smCtx, 'ctx', ctx);
-      else for (const [key, value] of Object.entries(ctx)) Reflect.set(smCtx.ctx, key, value);
+      else assignChanges(smCtx.ctx, ctx);
     }
     return asPrefix(results);
   }
