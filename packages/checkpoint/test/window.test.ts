@@ -56,3 +56,19 @@ test('a slow disk acknowledges several messages at once, but at most a quarter o
   expect(Math.max(...steps)).toBe(windowBytes / chunkBytes / 4);
   expect(acks.length).toBeLessThan(0.7 * CHUNKS);
 });
+
+test('a receiver that is down takes nothing from the rate, and gets the rest when it is back', async () => {
+  const world = new World(1, { rateBytesPerSecond: 100_000 });
+  await pair(world);
+  const sentBytes = (): number => world.sent.get(2)?.bytes ?? 0;
+  world.node(1).exchange.fetcher.need();
+  await world.clock.runUntil(() => sentBytes() > 500_000, 60_000);
+  // Its process goes on, as behind a broken link.
+  world.node(1).up = false;
+  const before = sentBytes();
+  await world.clock.runUntil(() => false, 10_000);
+  expect(sentBytes() - before).toBeLessThan(2 * world.options.chunkBytes);
+  world.node(1).up = true;
+  await world.clock.runUntil(() => world.node(1).installed.length > 0, 60_000);
+  expect(world.node(1).installed).toHaveLength(1);
+});

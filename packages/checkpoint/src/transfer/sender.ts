@@ -25,6 +25,8 @@ export interface SenderPorts {
   readonly compression: Compression;
   /** Shared by all transfers of the node. */
   readonly bucket: TokenBucket;
+  /** If absent, all peers count as up. */
+  isUp?(peer: number): boolean;
   /** Must copy the message before it returns, since the buffers are reused. */
   send(to: number, message: CheckpointMessage): void;
   event(event: TransferEvent): void;
@@ -153,7 +155,13 @@ export class Sender {
     if (!isWaiting) this.#heardMs = nowMs;
     if (nowMs - this.#heardMs >= this.#options.giveUpMs) return this.#end('aborted');
     this.#resendMs = Math.min(2 * this.#resendMs, RESEND_MAX_MS);
-    this.#resend();
+    if (this.#isGone) this.#resendAlarm.in(this.#resendMs);
+    else this.#resend();
+  }
+
+  /** The receiver is down and owes an answer. Whatever is sent to it would be taken from the rate of the others. */
+  get #isGone(): boolean {
+    return this.#unacked.length > 0 && this.#ports.isUp?.(this.#task.to) === false;
   }
 
   #resend(): void {
@@ -179,7 +187,7 @@ export class Sender {
   }
 
   #mayGoOn(): boolean {
-    if (this.#ended || !this.#begun || this.#endSeq < Infinity) return false;
+    if (this.#ended || !this.#begun || this.#endSeq < Infinity || this.#isGone) return false;
     const { windowBytes, windowChunks } = this.#options;
     if (this.#unackedBytes >= windowBytes || this.#unacked.length >= windowChunks) return false;
     const page = this.#chunks.missingPage;

@@ -154,6 +154,11 @@ export class World implements FaultyWorld {
     return this.#optionOf('executeLagMs');
   }
 
+  /** Bytes a second; 0: no limit. */
+  get sendRate(): number {
+    return this.#optionOf('checkpointSendBytes');
+  }
+
   get checkpoints(): Watcher['checkpoints'] {
     return this.watcher.checkpoints;
   }

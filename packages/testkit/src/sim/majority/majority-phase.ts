@@ -45,6 +45,8 @@ export class MajorityPhase {
   readonly #majority: readonly SimNode[];
   readonly #spare: SimNode | undefined;
   readonly #ends: (() => void)[] = [];
+  /** The size of the checkpoint that a replica has been receiving in this round, by node and group. */
+  readonly #received = new Map<string, number>();
   #probes: Probe[] = [];
   #rounds = 0;
   /** When the majority served for the first time. */
@@ -120,7 +122,8 @@ export class MajorityPhase {
     for (const probe of this.#probes) probe.goOn();
     const waitMs = nowMs - this.#sinceMs;
     if (this.#probes.length > 0) {
-      if (waitMs > limitMs) this.#fail(this.#probes.map(({ complaint }) => complaint).join('\n'));
+      if (waitMs > limitMs + this.#sendingMs())
+        this.#fail(this.#probes.map(({ complaint }) => complaint).join('\n'));
       return;
     }
     if (this.#rounds === 1) watcher.tell(0, 'the majority serves');
@@ -129,8 +132,19 @@ export class MajorityPhase {
     this.#sinceMs = nowMs;
   }
 
+  /** How long the configured rate makes it take to send one checkpoint to each replica that needs it. */
+  #sendingMs(): number {
+    const { nodes, sendRate } = this.#world;
+    for (const { nodeId, isUp, node } of nodes)
+      for (const { kind, groupIdx, total } of (isUp ? node?.status().progress : undefined) ?? [])
+        if (kind === 'receive' && total !== undefined) this.#received.set(`${nodeId}/${groupIdx}`, total);
+    const bytes = [...this.#received.values()].reduce((sum, each) => sum + each, 0);
+    return sendRate === 0 ? 0 : (1000 * bytes) / sendRate;
+  }
+
   #beginRound(timeoutMs: number): void {
     const { watcher, groupCount, nowMs } = this.#world;
+    this.#received.clear();
     this.#probes = this.#majority.flatMap((node) =>
       [...watcher.logs.keys()].map((groupIdx) => new Probe(node, groupIdx, timeoutMs)),
     );

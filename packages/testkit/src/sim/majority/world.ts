@@ -10,4 +10,5 @@ export interface World extends FaultyWorld {
   readonly living: readonly SimNode[];
   readonly watcher: Watcher;
   readonly pace: Pace;
+  readonly sendRate: number;
 }
