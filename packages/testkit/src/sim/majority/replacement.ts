@@ -55,6 +55,8 @@ export class Replacement {
     const { roster, operator, nowMs } = this.#world;
     const [step] = this.#steps;
     if (step === undefined || nowMs < this.#askedMs + RETRY_MS) return;
+    const missed = this.#missedBefore(step);
+    if (missed !== undefined) return void this.#steps.unshift(missed);
     const { groupIdx, operation } = step;
     const asked = this.#majority.filter((node) => roster.isBound(node, groupIdx));
     const at = asked[this.#attempts++ % asked.length];
@@ -75,6 +77,17 @@ export class Replacement {
     this.hasAsked ||= isAsked;
     // A process that dies does not answer.
     this.#askedMs = isAsked ? nowMs + CHANGE_MS : nowMs;
+  }
+
+  /** A change that was under way may have added the node to another group. Then it is refused to leave group 0. */
+  #missedBefore({ groupIdx, operation }: Step): Step | undefined {
+    if (groupIdx !== 0 || operation.kind !== 'removeMember') return undefined;
+    const { roster, watcher } = this.#world;
+    const other = [...watcher.logs.keys()].find(
+      (each) =>
+        each > 0 && roster.configuration(each).members.some(({ nodeId }) => nodeId === operation.nodeId),
+    );
+    return other === undefined ? undefined : { groupIdx: other, operation };
   }
 
   #isInForce({ groupIdx, operation: { kind, nodeId } }: Step): boolean {
