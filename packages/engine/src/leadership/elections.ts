@@ -284,7 +284,7 @@ export class Elections {
   /**
    * The place of this node among the live voters; 0 stands first. The last leader comes first, even after a restart:
    * its own last ballot is what it has promised, and its followers are still bound to nobody else. A node that is
-   * behind comes last.
+   * behind comes last. So does a voter that is leaving: it could only hand over, and may be leaving because it keeps crashing.
    */
   #rank({ groupIdx, view }: Candidate): number {
     const { nodeId } = this.#node;
@@ -293,7 +293,8 @@ export class Elections {
       (voter) => voter === nodeId || this.#liveness.isUp(voter),
     );
     const last = ballot === 0 ? ballotNode(promised) : view.lastLeader;
-    if (view.isBehind) return live.length;
+    const stays = configuration.members.some((each) => each.nodeId === nodeId && each.role === 'voter');
+    if (view.isBehind || (live.includes(nodeId) && !stays)) return live.length;
     if (last === nodeId) return 0;
     const place = Math.max(0, live.indexOf(nodeId));
     const lastAt = live.indexOf(last);
