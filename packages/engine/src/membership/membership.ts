@@ -319,6 +319,18 @@ export class GroupMembership implements Due, MemberProbeHost {
     return asked;
   }
 
+  /**
+   * The newest configuration that this node knows of. The log of a node that has left the group ends there, so such a
+   * node asks the members, and a later call has their answer.
+   */
+  newest(): Configuration {
+    const { configuration } = this.machine;
+    if (membersOf(configuration).includes(this.self.nodeId)) return configuration;
+    this.askHowFar();
+    const { configuration: told = configuration } = this.#probe.facts();
+    return told.version > configuration.version ? told : configuration;
+  }
+
   answerOf(nodeId: number, sinceMs: number): FactMessageOf<'Facts'> | undefined {
     return this.#probe.answerOf(nodeId, sinceMs);
   }

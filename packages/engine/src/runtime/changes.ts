@@ -33,6 +33,11 @@ const lacksState = (nodeId: number, groupIdx: number): GaiosError =>
     { facts: { groupIdx, nodeId } },
   );
 
+const membershipOf = (groupIdx: number, configuration: Configuration): Membership => {
+  const { gid, version, members, outgoing, formerDisks = [] } = configuration;
+  return { groupIdx, gid, version, members, ...(outgoing === undefined ? {} : { outgoing }), formerDisks };
+};
+
 export class Changes {
   readonly #components: Components;
   readonly #calls: Calls;
@@ -43,9 +48,7 @@ export class Changes {
   }
 
   showMembership(groupIdx: number): Membership {
-    const { configuration } = this.#calls.group(groupIdx).membership.machine;
-    const { gid, version, members, outgoing, formerDisks = [] } = configuration;
-    return { groupIdx, gid, version, members, ...(outgoing === undefined ? {} : { outgoing }), formerDisks };
+    return membershipOf(groupIdx, this.#calls.group(groupIdx).membership.machine.configuration);
   }
 
   async planMembership(
@@ -82,7 +85,10 @@ export class Changes {
       const detail = `group ${groupIdx} is not founded yet, so its members cannot change. ${destroyAdvice(groupIdx)}`;
       throw new GaiosError('CHANGE_UNDER_WAY', detail, { facts: { groupIdx, version: 0 } });
     }
-    const api = { showMembership: this.showMembership.bind(this), showGroups: () => directory.show() };
+    const api = {
+      showMembership: (each: number) => membershipOf(each, this.#calls.group(each).membership.newest()),
+      showGroups: () => directory.show(),
+    };
     const refusal = groupIdx === 0 && part === undefined ? () => whyNotLeaveFirst(api, operation) : undefined;
     const { configuration, steps } = await membership.change(operation, checked, { continues, refusal });
     const { version, members } = configuration;
