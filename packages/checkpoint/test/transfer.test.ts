@@ -198,6 +198,17 @@ describe('a transfer', () => {
     expect(world.sent.get(other)?.bytes).toBeLessThan(TOTAL - 100_000);
   });
 
+  test('that has just begun does not wait long for a sender that is down', async () => {
+    const world = new World(6);
+    await pair(world);
+    world.node(1).exchange.fetcher.need();
+    await world.clock.runUntil(isReceiving(world, 200_000), 60_000);
+    world.node(2).kill();
+    await writeCheckpoint((await world.add(3)).store, 1100, state);
+    await world.clock.advance(world.options.silenceMs / 3);
+    expect(world.node(1).installed).toHaveLength(1);
+  });
+
   test('starts again with another sender that has a different checkpoint', async () => {
     const world = new World(6, { silenceMs: 2000, takesMax: 2 });
     await pair(world);

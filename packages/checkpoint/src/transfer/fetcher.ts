@@ -25,8 +25,6 @@ export interface FetcherPorts extends ReceiverPorts {
   gid(): number;
   /** All other nodes that may have a checkpoint, connected or not. Offers are awaited for `offersMs`. */
   peers(): readonly number[];
-  /** If absent, all peers count as up. */
-  isUp?(peer: number): boolean;
   chosenUpTo(): number;
   /** Whether this node still cannot learn the missing log from its peers. If absent, this is assumed. */
   isNeeded?(): boolean;

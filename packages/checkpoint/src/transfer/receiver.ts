@@ -36,6 +36,8 @@ export interface ReceiverPorts {
    * have the current gid.
    */
   isOurs?(state: Pick<Manifest, 'gid' | 'instanceId'>): boolean;
+  /** If absent, all peers count as up. */
+  isUp?(peer: number): boolean;
   send(to: number, message: CheckpointMessage): void;
   event(event: TransferEvent): void;
 }
@@ -82,6 +84,8 @@ export class Receiver {
   readonly #task: ReceiverTask;
   readonly #onEnd: (end: ReceiverEnd) => void;
   readonly #silence: Alarm;
+  readonly #beganMs: number;
+  #heardMs = 0;
   #folder: ReceivingFolder | undefined;
   /** Chunks that arrived in order and are not written yet. */
   #queue: SendFile[] = [];
@@ -110,6 +114,7 @@ export class Receiver {
     this.#onEnd = onEnd;
     this.#folder = task.folder;
     this.#silence = new Alarm(ports.time, () => this.#late());
+    this.#beganMs = ports.time.nowMs();
   }
 
   get transfer(): number {
@@ -123,7 +128,7 @@ export class Receiver {
   start(): void {
     const { groupIdx, gid, from, transfer, id, base } = this.#task;
     const { fileIdx, offset } = this.#folder?.position ?? { fileIdx: 0, offset: 0 };
-    this.#silence.in(this.#options.silenceMs);
+    this.#heard();
     this.#ports.send(from, {
       kind: 'TakeCheckpoint',
       groupIdx,
@@ -161,8 +166,19 @@ export class Receiver {
 
   /** While received chunks are being written, the sender is waiting for this node, so its silence does not count. */
   #late(): void {
-    if (this.#working === undefined) void this.#end({ reason: 'silence' });
-    else this.#silence.in(this.#options.silenceMs);
+    if (this.#working !== undefined) return this.#heard();
+    const { resendMs, silenceMs } = this.#options;
+    const silentMs = this.#ports.time.nowMs() - this.#heardMs;
+    // A sender that is down may come back. It is awaited for as long as starting again with another one would take.
+    const spentMs = this.#task.folder === undefined ? this.#heardMs - this.#beganMs : Infinity;
+    if (silentMs >= silenceMs) void this.#end({ reason: 'silence' });
+    else if (silentMs >= spentMs && this.#ports.isUp?.(this.from) === false) void this.stop();
+    else this.#silence.in(Math.min(resendMs, Math.ceil(silenceMs - silentMs)));
+  }
+
+  #heard(): void {
+    this.#heardMs = this.#ports.time.nowMs();
+    this.#silence.in(Math.min(this.#options.resendMs, this.#options.silenceMs));
   }
 
   #chunk(message: SendFile): void {
@@ -174,7 +190,7 @@ export class Receiver {
     const isFull =
       this.#queueBytes + bytes > RECEIVE_QUEUE_BYTES || this.#queue.length >= RECEIVE_QUEUE_CHUNKS;
     if (isFull && this.#queue.length > 0) return;
-    this.#silence.in(this.#options.silenceMs);
+    this.#heard();
     this.#expected++;
     this.#queue.push(message);
     this.#queueBytes += bytes;
@@ -196,7 +212,7 @@ export class Receiver {
         await this.#take(next);
       }
       this.#working = undefined;
-      if (!this.#ended) this.#silence.in(this.#options.silenceMs);
+      if (!this.#ended) this.#heard();
     } catch (error) {
       this.#working = undefined;
       await this.#fail(reasonOf(error), error);
