@@ -165,17 +165,26 @@ describe('at another node', () => {
     expect(s.effects()).toEqual({});
   });
 
-  test('a read keeps waiting after a refusal, a change of leader, or silence', () => {
+  test('a read keeps waiting after a refusal or a change of leader', () => {
     const { readId, requestId } = ask();
     expect(readIndexer.readIndex(speaker(2), { boot: 4, requestId, instanceId: 0 })).toBe('not-leader');
     expect(s.state.reader.waiting).toEqual([readId]);
     readIndexer.pump(false);
     readIndexer.leaderChanged();
     expect(s.state.reader.waiting).toEqual([readId]);
-    readIndexer.pump(false);
+  });
+
+  test('after silence the request is repeated, and a late answer counts for the reads that were before it', () => {
+    const { readId, requestId } = ask();
+    s.effects();
+    const later = readIndexer.read();
     s.state.nowMs = readIndexer.deadlineMs;
     readIndexer.tick();
-    expect([s.state.reader.waiting, s.state.reader.ask]).toEqual([[readId], undefined]);
+    readIndexer.pump(false);
+    expect(sends(s.effects())).toEqual([{ to: 2, after: 0, kind: 'AskForReadIndex', boot: 4, requestId }]);
+    readIndexer.readIndex(speaker(2), { boot: 4, requestId, instanceId: 7 });
+    expect(s.effects()).toEqual({ reads: [{ readId, instanceId: 7 }] });
+    expect(s.state.reader.waiting).toEqual([later]);
   });
 
   test('without a leader nothing is asked, and requests of other nodes are refused', () => {

@@ -142,7 +142,7 @@ export class ReadIndexer {
 
   tick(): void {
     const { reader, nowMs } = this.#state;
-    if (reader.ask !== undefined && nowMs >= reader.ask.retryAtMs) this.#withdrawAsk();
+    if (reader.ask !== undefined && nowMs >= reader.ask.retryAtMs) this.#askAgain();
     const { round } = reader;
     if (round !== undefined && nowMs >= round.retryAtMs) {
       round.retryAtMs = nowMs + this.#tuning.retryMinMs;
@@ -210,13 +210,30 @@ export class ReadIndexer {
   #askLeader(): void {
     const { reader, leader, nowMs } = this.#state;
     if (reader.ask !== undefined || reader.waiting.length === 0) return;
-    const to = leader.nodeId === 0 ? this.#relay.via : leader.nodeId;
-    if (to === 0 || to === this.#self.nodeId) return;
+    const to = this.#wayToLeader;
+    if (to === 0) return;
     const requestId = reader.nextId++;
     const retryAtMs = nowMs + this.#tuning.retryMinMs;
     reader.ask = { requestId, ballot: leader.ballot, local: reader.waiting, retryAtMs };
     reader.waiting = NONE;
     this.#out.send(to, { kind: 'AskForReadIndex', boot: this.#self.boot, requestId });
+  }
+
+  /** Repeats the request under its id, so that an answer counts even if it takes longer than the retry. */
+  #askAgain(): void {
+    const { reader, nowMs } = this.#state;
+    const { ask } = reader;
+    const to = this.#wayToLeader;
+    if (ask === undefined || to === 0) return this.#withdrawAsk();
+    reader.ask = { ...ask, retryAtMs: nowMs + this.#tuning.retryMinMs };
+    this.#out.send(to, { kind: 'AskForReadIndex', boot: this.#self.boot, requestId: ask.requestId });
+  }
+
+  /** The peer to ask; 0: none. */
+  get #wayToLeader(): number {
+    const { leader } = this.#state;
+    const to = leader.nodeId === 0 ? this.#relay.via : leader.nodeId;
+    return to === this.#self.nodeId ? 0 : to;
   }
 
   #withdrawAsk(): void {
