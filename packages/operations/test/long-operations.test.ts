@@ -100,7 +100,10 @@ test('a start logs how far it has loaded its checkpoint', async () => {
 
 const beforeJoin = async (tuning, bytes, Machine = LogMachine) => {
   const machines = () => new Machine(LOG, bytes);
-  world = await CheckpointCluster.start({ voters: 1, node: { tuning } }, machines);
+  world = await CheckpointCluster.start(
+    { voters: 1, node: { tuning: { ...tuning, checkpointKeep: 1 } } },
+    machines,
+  );
   await world.propose(1, 300);
   await world.cleaned([1], 10);
   await world.cluster.addNode(2);

@@ -262,7 +262,9 @@ describe('a node whose log begins after all that its machines have', () => {
       const voters = [leader, ...others.slice(0, count - 1)];
       for (const voter of voters) {
         cluster.crash(voter);
-        world.watch(await cluster.complete(cluster.boot(voter, { tuning })));
+        world.watch(
+          await cluster.complete(cluster.boot(voter, { tuning: { ...tuning, checkpointKeep: 1 } })),
+        );
       }
       await world.propose(leader, 25);
       await world.cleaned(voters, 10);

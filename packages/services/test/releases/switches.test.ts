@@ -103,7 +103,7 @@ describe("a machine that a node's own release lacks", () => {
   });
 
   test('does not keep group 0 from the checkpoint that has its release', async () => {
-    const node = { tuning: { holdLogCount: 0, checkpointReceivesMax: 1 } };
+    const node = { tuning: { holdLogCount: 0, checkpointKeep: 1, checkpointReceivesMax: 1 } };
     const fleet = await start({ voters: 1, groupCount: 2, machines: BOTH, node });
     const { cluster } = fleet;
     await use(fleet, 1);
