@@ -111,6 +111,7 @@ export class GroupMembership implements Due, MemberProbeHost {
   #onCallEnded: (() => void) | undefined;
   #planners: (() => void)[] = [];
   #nextRoundMs = Infinity;
+  #askedNewestMs = -Infinity;
   #working = false;
   #again = false;
   #ended = false;
@@ -326,7 +327,11 @@ export class GroupMembership implements Due, MemberProbeHost {
   newest(): Configuration {
     const { configuration } = this.machine;
     if (membersOf(configuration).includes(this.self.nodeId)) return configuration;
-    this.askHowFar();
+    // Each answer may lead to another call.
+    if (this.nowMs() >= this.#askedNewestMs + this.#intervalMs) {
+      this.#askedNewestMs = this.nowMs();
+      this.askHowFar();
+    }
     const { configuration: told = configuration } = this.#probe.facts();
     return told.version > configuration.version ? told : configuration;
   }
