@@ -28,6 +28,7 @@ export class CheckpointChecks {
   readonly #checked = new WeakSet<StoredCheckpoint>();
   /** The checkpoint from which a damaged machine would be rebuilt. Unchecked ones must not displace it. */
   #fallback: Pin | undefined;
+  #examining: Promise<unknown> | undefined;
   #stopped = false;
 
   constructor(shared: CheckpointShared, group: CheckpointedGroup, listener: ChecksListener) {
@@ -78,8 +79,10 @@ export class CheckpointChecks {
     before?.release();
   }
 
-  stop(): void {
+  /** Resolves when no examination has a checkpoint open any more. */
+  async stop(): Promise<void> {
     this.#stopped = true;
+    await this.#examining?.catch(() => {});
   }
 
   async #check(checkpoint: StoredCheckpoint): Promise<void> {
@@ -87,7 +90,9 @@ export class CheckpointChecks {
     for (const [smId, examiner] of this.#examiners(checkpoint)) {
       await this.#waitFor('files', checkpoint);
       if (checkpointRounds.hasEqualFiles(checkpoint.manifest.instanceId, smId)) continue;
-      const damage = await this.#shared.examiners.take(() => this.#examine(checkpoint, smId, examiner));
+      const damage = await this.#shared.examiners.take(
+        () => (this.#examining = this.#examine(checkpoint, smId, examiner)),
+      );
       if (this.#stopped) throw new GaiosError('CLOSED');
       if (damage === undefined) continue;
       const { groupIdx, id } = checkpoint;

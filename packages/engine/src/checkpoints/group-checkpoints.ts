@@ -217,12 +217,13 @@ export class GroupCheckpoints implements AuditedCheckpoints {
   async #end(): Promise<void> {
     this.#replayAgain.cancel();
     this.creation.stop();
-    this.checks.stop();
+    const examined = this.checks.stop();
     this.cleaning.stop();
     const replayed = this.replay.stop();
     await this.transfer.stop();
     await this.creation.idle();
     await replayed;
+    await examined;
     if (this.#distrust.noting !== undefined) await this.#distrust.noting;
   }
 
