@@ -92,7 +92,7 @@ describe('with a log that begins after the backup', () => {
         // The folder's own checkpoints are all too late now.
         for (const groupIdx of [0, 0, 1, 1]) await node.checkpoint(groupIdx, CALL);
       },
-      { groupCount: 2, tuning: { holdLogCount: 0, cleanSettleMs: 0 } },
+      { groupCount: 2, tuning: { holdLogCount: 0, cleanSettleMs: 0, checkpointKeep: 1 } },
     ),
   );
 
