@@ -49,6 +49,7 @@ const boot = async (nodeId: number, everyInstances = 0): Promise<void> => {
     tuning: {
       checkpointEveryInstances: everyInstances,
       checkpointRestMs: 0,
+      checkpointKeep: 1,
       holdLogCount: 0,
       cleanSettleMs: 0,
       // Execute one instance at a time, so that a checkpoint can be made after any of them.

@@ -48,7 +48,7 @@ const fateOf = (disk: StoredReplica): string => {
     groupCount: 1,
     stored: new Map([[GROUP, disk]]),
     table: new GroupTable(),
-    directory: { get: () => entry, entries: [entry] },
+    directory: { get: () => entry, entries: [entry], founders: () => undefined },
     host: {
       make: () => {
         fate = 'started';

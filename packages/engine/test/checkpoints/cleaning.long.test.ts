@@ -87,7 +87,11 @@ test('what a node reported before it left the group does not count after it retu
 });
 
 test('the only voter deletes its log even while all learners are down', async () => {
-  world = await CheckpointCluster.start({ voters: 1, learners: 2, node: { tuning } });
+  world = await CheckpointCluster.start({
+    voters: 1,
+    learners: 2,
+    node: { tuning: { ...tuning, checkpointKeep: 1 } },
+  });
   const { cluster } = world;
   await world.propose(1, 5);
   await cluster.waitForConvergence();

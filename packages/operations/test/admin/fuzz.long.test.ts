@@ -83,6 +83,7 @@ const KINDS = {
 const FIELDS: Record<string, string[]> = {
   '/membership/plan': ['group', 'operation'],
   '/membership/change': ['group', 'operation', 'force', 'version'],
+  '/group/destroy': ['group', 'deleteData', 'timeoutMs'],
   '/master/transfer': ['group', 'nodeId'],
   '/master/drop': ['group'],
   '/master/balance': ['timeoutMs'],
@@ -91,7 +92,7 @@ const FIELDS: Record<string, string[]> = {
   '/placement/master': ['group', 'nodeId'],
   '/checkpoint/create': ['group'],
   '/checkpoint/pause': ['group', 'id', 'forMs'],
-  '/checkpoint/fetch': ['group', 'id'],
+  '/checkpoint/fetch': ['group', 'id', 'examine'],
   '/log/fetch': ['group', 'from'],
   '/machine/upgrade': ['machine', 'group'],
   '/machine/retry': ['machine', 'group', 'ids'],

@@ -147,7 +147,7 @@ describe("a machine that a node's own release lacks", () => {
         voters: 1,
         groupCount: 2,
         machines: BOTH,
-        node: { tuning: { holdLogCount: 0 } },
+        node: { tuning: { holdLogCount: 0, checkpointKeep: 1 } },
       });
       const { cluster } = fleet;
       await use(fleet, 1);
