@@ -21,6 +21,5 @@ export {
   type StoredMachine,
   type StoredResult,
 } from './framework-state.ts';
-export type { LaggingGroup, LagMessage } from './lag.ts';
 export type { StallReport } from './stalls.ts';
 export { WireError } from './wire-error.ts';

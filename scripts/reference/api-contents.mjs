@@ -206,7 +206,7 @@ them. \`onMasterChange\` and \`onMembershipChange\` are [options](options.md). $
         heading: 'State machines',
         from: 'gaios/engine',
         names: [
-          ...words('StateMachine ExecuteContext QueryContext CheckpointFiles'),
+          ...words('StateMachine ExecuteContext QueryContext CheckpointFiles OPEN_GROUP CLOSE_GROUP'),
           { name: 'SnapshotStateMachine', members: words('beginSnapshot loadSnapshot') },
           {
             name: 'FolderStateMachine',
@@ -240,6 +240,7 @@ them. \`onMasterChange\` and \`onMembershipChange\` are [options](options.md). $
           'getMyNodeId setTimeoutMs setMaxPending setProposeWaitTimeThresholdMs setBatchCount setBatchDelayMs',
         ),
       },
+      { heading: 'For a transport of your own', from: 'gaios/engine', names: ['Introduction'] },
     ],
   },
 ];

@@ -24,13 +24,7 @@ export {
   type DirectoryCommandMap,
 } from './directory-commands.ts';
 export { errorOf, GroupDirectory, type DirectoryOptions, type DirectoryResult } from './directory.ts';
-export {
-  comparableDirectory,
-  decodeDirectory,
-  encodeDirectory,
-  isUnfounded,
-  type DirectoryState,
-} from './directory-state.ts';
+export { decodeDirectory, encodeDirectory, type DirectoryState } from './directory-state.ts';
 export type { Announcement, GroupEntry, GroupState } from './directory-state.ts';
 export {
   decideDuty,
@@ -55,7 +49,6 @@ export { newAddresses, shapeOf, toTarget, type Target, type TargetMember } from 
 export { decodeMembership, encodeMembership } from './membership-state.ts';
 export { requireOperation, targetOf, type MembershipOperation } from './operations.ts';
 export { planMembership, type Plan, type Stage, type Unmet } from './plan.ts';
-export { isForStranger, restOf } from './repeats.ts';
 export { changeFor, stepsTo, type Step, type StepKind } from './steps.ts';
 export {
   SystemVSM,

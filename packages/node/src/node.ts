@@ -1,6 +1,7 @@
 /** `Node`, the class that a service embeds. Its methods are the public API, and pass each call on. */
 
-import { isForStranger, requireOperation, type MembershipOperation, type Plan } from '@gaios/config-sm';
+import { requireOperation, type MembershipOperation, type Plan } from '@gaios/config-sm';
+import { isForStranger } from '@gaios/config-sm/internal';
 import {
   checkRow,
   NO_OPTIONS,
@@ -62,7 +63,8 @@ import {
   type Performer,
   type PerformOptions,
 } from '@gaios/services/internal';
-import type { RequestId, SMCtx, StateMachine, TypedSmId } from '@gaios/sm-base';
+import type { RequestId, SMCtx, StateMachine } from '@gaios/sm-base';
+import type { TypedSmId } from '@gaios/sm-base/internal';
 import { Assembly } from './assembly.ts';
 import { GuardedEmitter } from './guarded-emitter.ts';
 

@@ -79,7 +79,7 @@ export {
 } from './request.ts';
 export { inSlices, type Slices } from './slices.ts';
 export type { SmId } from './sm-id.ts';
-export { SMCtx, type TypedSmId } from './sm-ctx.ts';
+export { SMCtx } from './sm-ctx.ts';
 export { SMFac } from './sm-fac.ts';
 export { parseJson, printable } from './text.ts';
 export {

@@ -13,11 +13,11 @@ import { ballotAbove, type ConcludedConfiguration, type Configuration, type Memb
 import {
   encodeDirectory,
   encodeMembership,
-  isUnfounded,
   toTarget,
   type DirectoryState,
   type GroupEntry,
 } from '@gaios/config-sm';
+import { isUnfounded } from '@gaios/config-sm/internal';
 import { MasterStateMachine } from '@gaios/master';
 import { encodeFrameworkState, type FrameworkState } from '@gaios/proto';
 import { directoryOf, type ListedGroup, type OldGroup } from '@gaios/operations/internal';

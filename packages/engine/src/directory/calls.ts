@@ -8,12 +8,12 @@ import {
   encodeCommand,
   errorOf,
   GROUP_IDX_MAX,
-  isUnfounded,
   toTarget,
   type GroupEntry,
   type Target,
   type TargetMember,
 } from '@gaios/config-sm';
+import { isUnfounded } from '@gaios/config-sm/internal';
 import { boundStorage, type Speaker } from '@gaios/core';
 import type { CallOptions, NewGroup } from '../api/types.ts';
 import { destroyAdvice } from '../util/advice.ts';

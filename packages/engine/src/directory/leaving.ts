@@ -2,7 +2,7 @@
 
 import { GaiosError } from '@gaios/sm-base';
 import { boundStorage, type Configuration } from '@gaios/core';
-import { isUnfounded } from '@gaios/config-sm';
+import { isUnfounded } from '@gaios/config-sm/internal';
 import type { GroupInfo, MembershipOperation } from '../api/types.ts';
 
 /**

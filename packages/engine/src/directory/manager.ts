@@ -5,7 +5,8 @@
 
 import { Alarm } from '@gaios/checkpoint';
 import { type GaiosError, type StateMachine } from '@gaios/sm-base';
-import { GroupDirectory, isUnfounded, toTarget, type GroupEntry, type TargetMember } from '@gaios/config-sm';
+import { GroupDirectory, toTarget, type GroupEntry, type TargetMember } from '@gaios/config-sm';
+import { isUnfounded } from '@gaios/config-sm/internal';
 import { boundStorage, memberOf, type StoredReplica } from '@gaios/core';
 import type { GroupInfo } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';

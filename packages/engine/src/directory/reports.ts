@@ -12,7 +12,8 @@
  */
 
 import { votersOf } from '@gaios/core';
-import { isUnfounded, toTarget, type DirectoryCommand, type GroupEntry } from '@gaios/config-sm';
+import { toTarget, type DirectoryCommand, type GroupEntry } from '@gaios/config-sm';
+import { isUnfounded } from '@gaios/config-sm/internal';
 import type { Due } from '../util/deadlines.ts';
 import type { Group } from '../group/group.ts';
 import { foundedCount } from '../recovery/bootstrap.ts';

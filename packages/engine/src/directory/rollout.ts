@@ -4,7 +4,8 @@
  * first, and a node that leaves leaves group 0 last.
  */
 
-import { isUnfounded, type MembershipOperation } from '@gaios/config-sm';
+import type { MembershipOperation } from '@gaios/config-sm';
+import { isUnfounded } from '@gaios/config-sm/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { ChangeOptions, EngineApi } from '../api/types.ts';
 import { destroyAdvice } from '../util/advice.ts';

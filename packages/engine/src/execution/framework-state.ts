@@ -8,7 +8,8 @@
 
 import { DIRECTORY_SM_ID, GaiosError, NO_BYTES } from '@gaios/sm-base';
 import type { CheckpointBase } from '@gaios/core';
-import { comparableDirectory, decodeMembership, encodeMembership } from '@gaios/config-sm';
+import { decodeMembership, encodeMembership } from '@gaios/config-sm';
+import { comparableDirectory } from '@gaios/config-sm/internal';
 import {
   decodeFrameworkState,
   frameworkPieces,

@@ -6,13 +6,16 @@
  * migration, or run a release of Gaios that does not know the question.
  */
 
-import type { LaggingGroup, LagMessage } from '@gaios/proto';
+import type { PeerPayload } from '@gaios/proto';
 import type { LagFacts } from '../api/readiness.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { PeerLiveness } from '../peers/liveness.ts';
 import type { PeerSender } from '../peers/peer-sender.ts';
 import type { Due } from '../util/deadlines.ts';
 import { Backlog, CHECKS, type ExecutionProgress } from './backlog.ts';
+
+type LagMessage = Extract<PeerPayload, { kind: 'lag' }>['message'];
+type LaggingGroup = Extract<LagMessage, { kind: 'Lagging' }>['groups'][number];
 
 /** A group, as far as its lag matters. */
 export interface Executing {

@@ -12,7 +12,6 @@ import {
   MembershipChanger,
   newAddresses,
   planMembership,
-  restOf,
   statusLine,
   SystemVSM,
   type ChangeReport,
@@ -25,6 +24,7 @@ import {
   type ProposalFate,
   type TargetMember,
 } from '@gaios/config-sm';
+import { restOf } from '@gaios/config-sm/internal';
 import {
   applyChange,
   boundStorage,

@@ -5,7 +5,7 @@ import type { CoalescedMessage, RowMessage } from '@gaios/core';
 import type { CheckpointMessage } from '@gaios/checkpoint';
 import type { FactMessage } from '@gaios/config-sm';
 import type { LeadMessage } from '@gaios/master';
-import { encodePayload, type ForwardMessage, type LagMessage, type StallReport } from '@gaios/proto';
+import { encodePayload, type ForwardMessage, type PeerPayload, type StallReport } from '@gaios/proto';
 
 export class PeerSender {
   readonly #transport: Pick<Transport, 'send'>;
@@ -23,7 +23,7 @@ export class PeerSender {
     this.#transport.send(to, 'consensus', encodePayload({ kind: 'lead', message }));
   }
 
-  lag(to: number, message: LagMessage): void {
+  lag(to: number, message: Extract<PeerPayload, { kind: 'lag' }>['message']): void {
     this.#transport.send(to, 'consensus', encodePayload({ kind: 'lag', message }));
   }
 

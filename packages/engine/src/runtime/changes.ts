@@ -1,6 +1,7 @@
 /** A user's changes to members, groups and masters, and the choice between replicas that differ. `Node` documents them. */
 
-import { requireOperation, restOf, type MembershipOperation, type Plan } from '@gaios/config-sm';
+import { requireOperation, type MembershipOperation, type Plan } from '@gaios/config-sm';
+import { restOf } from '@gaios/config-sm/internal';
 import type { Configuration } from '@gaios/core';
 import { GaiosError } from '@gaios/sm-base';
 import { NO_OPTIONS } from '../api/call-options.ts';

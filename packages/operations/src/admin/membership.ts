@@ -3,7 +3,8 @@
  * `/group/destroy` ends a group.
  */
 
-import { restOf, type MembershipOperation } from '@gaios/config-sm';
+import type { MembershipOperation } from '@gaios/config-sm';
+import { restOf } from '@gaios/config-sm/internal';
 import { GaiosError } from '@gaios/sm-base';
 import {
   type ChangedMembership,

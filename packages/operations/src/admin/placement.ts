@@ -3,7 +3,7 @@
  * to reach, so it may be repeated.
  */
 
-import { isUnfounded } from '@gaios/config-sm';
+import { isUnfounded } from '@gaios/config-sm/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { NODE_ID_MAX, type TargetMember } from '@gaios/engine/internal';
 import type { NodeEvents } from '../api/node-types.ts';

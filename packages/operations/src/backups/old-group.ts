@@ -1,7 +1,8 @@
 /** What a checkpoint says about its group, and what the checkpoint of group 0 says about the other groups. */
 
 import type { Manifest } from '@gaios/checkpoint';
-import { decodeDirectory, isUnfounded, type DirectoryState } from '@gaios/config-sm';
+import { decodeDirectory, type DirectoryState } from '@gaios/config-sm';
+import { isUnfounded } from '@gaios/config-sm/internal';
 import { decodeConcluded, type ConcludedConfiguration } from '@gaios/core';
 import { decodeFrameworkState, type FrameworkState } from '@gaios/proto';
 import { DIRECTORY_SM_ID, GaiosError } from '@gaios/sm-base';
