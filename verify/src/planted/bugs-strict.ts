@@ -278,7 +278,11 @@ export const strictBugs = {
     'versions',
     'a new machine begins with a version that a voter which is down may lack',
     probe('firstVersion'),
-    { file: UPGRADES, find: 'if (!all.some(isHolding)) return true;', replace: 'return false;' },
+    {
+      file: UPGRADES,
+      find: 'if (!all.some(isHolding)) return true;',
+      replace: 'if (nodeId > 0) return false;',
+    },
   ),
 
   // V3, V4
