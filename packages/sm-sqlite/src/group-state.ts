@@ -23,7 +23,6 @@ import { hashContents, hashContentsOfFile, hashRestOfFile } from './hashes/conte
 import { cloneDatabase, copyDatabase } from './checkpoints/copying.ts';
 import { digestTables } from './hashes/digest.ts';
 import { examineOpenDatabase } from './checkpoints/examine-open.ts';
-import type { ExamineOptions } from './checkpoints/examine.ts';
 import { isSignOfDamage, toGaiosError } from './base/errors.ts';
 import { COMMIT_DELAY_MS } from './base/settings.ts';
 import {
@@ -73,6 +72,9 @@ export class GroupState {
   #exclusive: Promise<unknown> = Promise.resolve();
   /** The last removal of a copy. The next copy waits for it. */
   #removing: Promise<void> = Promise.resolve();
+  /** The copies, loads and examinations under way, which create files in the folder. */
+  readonly #writing = new Set<Promise<unknown>>();
+  readonly #closing = new AbortController();
 
   /** Without a clock, no batch waits for its commit. `onSign`: as for `Examiner.watch`. @throws GaiosError */
   constructor(
@@ -214,7 +216,11 @@ export class GroupState {
   }
 
   /** The same as a file in the machine's folder. */
-  async copy(): Promise<CheckpointFiles> {
+  copy(): Promise<CheckpointFiles> {
+    return this.#tracked(this.#copy());
+  }
+
+  async #copy(): Promise<CheckpointFiles> {
     const pin = this.#beginCopy();
     this.#copying = true;
     const { owner, settings } = this.#options;
@@ -271,7 +277,7 @@ export class GroupState {
    */
   load(received: Received, slices?: Slices): Promise<void> {
     return this.#exclusively(async () => {
-      await prepareIncoming(this.#folder, received, this.#options, slices);
+      await this.#tracked(prepareIncoming(this.#folder, received, this.#options, slices));
       await this.#replaceBy(this.#folder.incoming);
     });
   }
@@ -404,10 +410,13 @@ export class GroupState {
   }
 
   /** As `Examiner.examine`. */
-  async examine(options: ExamineOptions): Promise<string | undefined> {
+  async examine(): Promise<string | undefined> {
     const file = this.#file;
+    const options = { decodesRows: true, signal: this.#closing.signal };
     try {
-      const damage = await examineOpenDatabase(file, () => this.#newPin(), this.#folder.examined, options);
+      const damage = await this.#tracked(
+        examineOpenDatabase(file, () => this.#newPin(), this.#folder.examined, options),
+      );
       // If a read has returned wrong bytes only once, SQLite would keep them. No pragma can run beside a hash.
       if (damage === undefined && file.raw.open && this.#scans.size === 0) file.raw.pragma('shrink_memory');
       return damage && damageText(file.path, damage);
@@ -420,7 +429,22 @@ export class GroupState {
     if (isSignOfDamage(error)) this.#onSign();
   };
 
+  #tracked<T>(work: Promise<T>): Promise<T> {
+    this.#writing.add(work);
+    return work.finally(() => this.#writing.delete(work));
+  }
+
+  /**
+   * Resolves when the copies, loads and examinations have ended. Call it after `close`. It does not wait for a purge,
+   * which may itself wait for readers; if a purge is in the way, the node tries the removal again.
+   */
+  async idle(): Promise<void> {
+    await Promise.allSettled(this.#writing);
+    await this.#removing;
+  }
+
   close(): void {
+    this.#closing.abort(new GaiosError('STORAGE_CLOSED', 'the state machine is closed'));
     this.#endScans();
     this.#endWait();
     this.#gate?.close();

@@ -171,9 +171,12 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
    * instance 1, and must not find the old state.
    */
   override async removeGroup(groupIdx: number): Promise<void> {
-    this.#groups.get(groupIdx)?.close();
+    const group = this.#groups.get(groupIdx);
+    group?.close();
     this.#groups.delete(groupIdx);
     this.#onSigns.delete(groupIdx);
+    // A copy that is still under way would create files in the folder while it is removed.
+    await group?.idle();
     await removeGroupFolder(this.#settings.directory, { groupIdx, smId: this.smId });
   }
 
@@ -198,7 +201,7 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
     return {
       open: () => this.#open(groupIdx),
       watch: (onSign) => void this.#onSigns.set(groupIdx, onSign),
-      examine: () => this.#group(groupIdx).examine(options),
+      examine: () => this.#group(groupIdx).examine(),
       examineCheckpoint: (directory, instanceId) =>
         examineDatabase(join(directory, CHECKPOINT_FILE), {
           ...options,

@@ -237,5 +237,6 @@ test('a group can be removed while its checkpoint is copied, without affecting t
     machine.removeGroup(0),
   ]);
   machine.unlockCheckpointState(0);
+  expect(readdirSync(directory)).toEqual([]);
   expect(bench.open(directory).getCheckpointInstanceId(0)).toBe(0);
 });
