@@ -297,6 +297,12 @@ export const servicesUseServedGroup: Rule = ({ files }) =>
     .filter(({ path }) => path.startsWith('packages/services/src/'))
     .flatMap((file) => using(file, ['type Group', 'type Runtime', 'type Calls']));
 
+/** Every command of the CLI is declared below `commands/`, so that is where to look for a flag or a help text. */
+export const commandsHaveOneHome: Rule = ({ files }) =>
+  files
+    .filter(({ path }) => /^packages\/cli\/src\/(?!commands\/)/.test(path))
+    .flatMap((file) => using(file, ['.command()', '.addCommand()']));
+
 /** A folder with more files has more than one subject. Tests do not count. */
 const FOLDER_FILES_MAX = 22;
 
@@ -422,6 +428,7 @@ export const rules: Readonly<Record<string, Rule>> = {
   'folders import only the folders that they may': foldersImportWhatTheyMay,
   'the engine knows nothing of HTTP': engineKnowsNoHttp,
   'the services see a group only as ServedGroup': servicesUseServedGroup,
+  'the CLI declares its commands in commands/': commandsHaveOneHome,
   'no folder is crowded': foldersAreSmall,
   'there are no import cycles': noCycles,
   'named exports only, no enums, no namespaces': namedExportsAndNoEnums,

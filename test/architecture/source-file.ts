@@ -18,7 +18,10 @@ export interface SourceFile {
   /** The path from the root of the workspace, with slashes. */
   readonly path: string;
   readonly imports: readonly Import[];
-  /** Identifiers and `object.property` pairs that are used as values; `async` and `await`; `type X` for types. */
+  /**
+   * Identifiers and `object.property` pairs that are used as values; `.method()` for calls; `async` and `await`; `type X`
+   * for types.
+   */
   readonly uses: ReadonlySet<string>;
   readonly forms: ReadonlySet<'default export' | 'enum' | 'namespace'>;
 }
@@ -97,7 +100,10 @@ const noteMember = (node: Syntax, facts: Facts): void => {
 };
 
 const noteCall = (node: Syntax, facts: Facts): void => {
-  if (!isSyntax(node['callee']) || node['callee']['type'] !== 'Import') return;
+  const { callee } = node;
+  if (!isSyntax(callee)) return;
+  if (callee['type'] === 'MemberExpression') facts.uses.add(`.${nameOf(callee['property'])}()`);
+  if (callee['type'] !== 'Import') return;
   const [first] = node['arguments'] as Syntax[];
   facts.imports.push({ specifier: nameOf(first?.['expression']), typeOnly: false });
 };

@@ -1,5 +1,5 @@
 /**
- * What all sub-commands share. Each is a file in `commands/` that adds itself to the program; `commands.ts` lists them.
+ * What all sub-commands share. Each is a file below `commands/` that adds itself to the program; `commands.ts` lists them.
  */
 
 import type { Command } from 'commander';

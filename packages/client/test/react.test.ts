@@ -4,7 +4,7 @@ import { createElement as h, StrictMode } from 'react';
 import { renderToString } from 'react-dom/server';
 import { start } from '../../machine/test/classes/kinds.ts';
 import { groupOfKey, StrictMachine, unchecked } from '../../node/src/index.ts';
-import { LiveViews } from '../../services/src/machines/live/live-views.ts';
+import { LiveViews } from '../../services/src/live/live-views.ts';
 import { useLive } from '../src/react.ts';
 
 const window = new Window();

@@ -3,7 +3,7 @@
 import type { MachineStatus } from '@gaios/machine';
 import type { Reading } from '@gaios/engine/internal';
 import type { ServiceMetricName } from './api/service-metrics.ts';
-import type { MachineServices } from './machines/machine-services.ts';
+import type { MachineServices } from './serving/machine-services.ts';
 
 type Host = Pick<MachineServices, 'status'>;
 

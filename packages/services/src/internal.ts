@@ -43,12 +43,12 @@ export {
   type Container as ExcerptContainer,
   type Excerpt,
   EXCERPT_ENTRIES_MAX,
-} from './machines/inspection/excerpt.ts';
-export { answerSqlJob, SQL_ROWS_MAX, type SqlJob } from './machines/inspection/sql.ts';
-export { parsePath } from './machines/inspection/state-path.ts';
+} from './serving/inspection/excerpt.ts';
+export { answerSqlJob, SQL_ROWS_MAX, type SqlJob } from './serving/inspection/sql.ts';
+export { parsePath } from './serving/inspection/state-path.ts';
 export type { Inspection, NodeService } from './machines/requests.ts';
 export { byTable, type Load, type LoadRow } from './machines/load/load-meter.ts';
-export { MachineServices } from './machines/machine-services.ts';
+export { MachineServices } from './serving/machine-services.ts';
 export { machineAdmin, type MachineAdmin } from './machines/machine-admin.ts';
 export type { MessagePause } from './machines/message-inbox.ts';
 export { answerViewJob, type ViewJob } from './machines/views/view-job.ts';
@@ -57,16 +57,11 @@ export {
   type KeptRelease,
   ReleaseRegistry,
   RELEASES_SM_ID,
-} from './machines/releases/registry.ts';
-export {
-  hasMoved,
-  makeReleased,
-  type OwnRelease,
-  ReleasedMachines,
-} from './machines/releases/released-machines.ts';
-export { decodeSkips, openLedger, SKIPS_FILE } from './machines/skips/ledger-file.ts';
-export * as skipProtocol from './machines/skips/protocol.ts';
-export type { SkipRecord } from './machines/skips/ledger.ts';
+} from './releases/registry.ts';
+export { hasMoved, makeReleased, type OwnRelease, ReleasedMachines } from './releases/released-machines.ts';
+export { decodeSkips, openLedger, SKIPS_FILE } from './skips/ledger-file.ts';
+export * as skipProtocol from './skips/protocol.ts';
+export type { SkipRecord } from './skips/ledger.ts';
 export { typedMachines } from './typed-machines.ts';
 export { tagOf } from './util/tagged-json.ts';
 export { ProcessWatchdog } from './adapters/process-watchdog.ts';

@@ -10,8 +10,8 @@ const withFaults: ByCallers = { by: 'callers', name: 'callers', given: { voters:
 
 const SESSIONS = machine('replica/sessions');
 const KEYS = machine('strict/idempotency');
-const DERIVED = services('machines/derived-keys');
-const SUBSCRIPTIONS = services('machines/watchers/subscriptions');
+const DERIVED = services('serving/derived-keys');
+const SUBSCRIPTIONS = services('serving/watchers/subscriptions');
 
 export const callerBugs = {
   // A1
@@ -65,7 +65,7 @@ export const callerBugs = {
     },
   ),
   'search-skips-filter': bug('feeds', 'a watcher that catches up gets the events of others', onSqlite, {
-    file: services('machines/watchers/feed-index'),
+    file: services('serving/watchers/feed-index'),
     find: 'keys.some(isOwn) && feed.passes(event, watcher)',
     replace: 'keys.some(isOwn) && watcher.length > 0',
   }),
@@ -126,14 +126,14 @@ export const callerBugs = {
 
   // A6
   'live-of-another-argument': bug('live', 'watchers with different arguments share a run', onSqlite, {
-    file: services('machines/live/results'),
+    file: services('live/results'),
     find: 'digest(view, argument)',
     replace: 'digest(view, argument.subarray(0, 0))',
   }),
 
   // A7
   'live-without-barrier': bug('live', 'a node that lags gives a watcher an earlier result', withFaults, {
-    file: services('machines/live/live-views'),
+    file: services('live/live-views'),
     find: 'await machine.read(options);',
     replace: 'await Promise.resolve();',
   }),
@@ -150,7 +150,7 @@ export const callerBugs = {
     replace: 'this.changes += Number(instanceId < 50);\n    const held',
   }),
   'live-without-sweep': bug('live', 'a live view runs again only after a hint', inMemory, {
-    file: services('machines/live/live-views'),
+    file: services('live/live-views'),
     find: 'return poll.turn();',
     replace: 'return 0;',
   }),

@@ -272,7 +272,7 @@ export const machineBugs = {
     does: 'the leader proposes ticks before a timer is due',
     change: [
       {
-        file: services('machines/leader/ticker'),
+        file: services('leader/ticker'),
         find: 'this.#untilMs(timerMs) === 0',
         replace: 'this.#untilMs(timerMs) <= 3_000',
       },
@@ -308,7 +308,7 @@ export const machineBugs = {
     does: 'a node judges a cursor without a read barrier',
     change: [
       {
-        file: services('machines/watchers/feed'),
+        file: services('serving/watchers/feed'),
         find: "if (typeof found === 'string' || isNothing(found)) {",
         replace: 'if (isNothing(found)) {',
       },
@@ -320,7 +320,7 @@ export const machineBugs = {
     does: 'a node tells a watcher that nothing has happened, without making sure that it is not cut off',
     change: [
       {
-        file: services('machines/watchers/feed'),
+        file: services('serving/watchers/feed'),
         find: "if (typeof found === 'string' || isNothing(found)) {",
         replace: "if (typeof found === 'string') {",
       },
@@ -332,7 +332,7 @@ export const machineBugs = {
     does: 'a cursor of another history is served',
     change: [
       {
-        file: services('machines/watchers/feed'),
+        file: services('serving/watchers/feed'),
         find: 'gid !== group.gid || groupIdx',
         replace: 'gid === 0 || groupIdx',
       },
@@ -344,12 +344,12 @@ export const machineBugs = {
     does: 'every replica performs the effects that it executes, also in a replay',
     change: [
       {
-        file: services('machines/leader/effect-runner'),
+        file: services('leader/effect-runner'),
         find: 'if (this.#term === undefined && !machine.group.leads) return;',
         replace: '',
       },
       {
-        file: services('machines/leader/mastership'),
+        file: services('leader/mastership'),
         find: 'master.isMine ? master.known.version : 0;',
         replace: 'master.isMine ? master.known.version : -1;',
       },
@@ -361,7 +361,7 @@ export const machineBugs = {
     does: 'a master performs only what is added while it is the master',
     change: [
       {
-        file: services('machines/leader/effect-runner'),
+        file: services('leader/effect-runner'),
         find: 'attempts: new Set(), seen: 0 }',
         replace: 'attempts: new Set(), seen: this.#machine.replica.header(0).effectsAdded }',
       },
@@ -385,7 +385,7 @@ export const machineBugs = {
     does: 'a performer that hangs is not aborted',
     change: [
       {
-        file: services('machines/leader/effect-runner'),
+        file: services('leader/effect-runner'),
         find: 'clock.setTimer(timeoutMs, () =>',
         replace: 'clock.setTimer(Infinity, () =>',
       },
@@ -397,7 +397,7 @@ export const machineBugs = {
     does: 'an entry is removed although its performer threw',
     change: [
       {
-        file: services('machines/leader/effect-runner'),
+        file: services('leader/effect-runner'),
         find: 'await this.#perform(attempt, controller)',
         replace:
           "await this.#perform(attempt, controller).catch(() => ({ status: 'done', value: undefined }))",

@@ -52,7 +52,7 @@ const lateAdvances = under(
 const CHANNELS = machine('strict/channels');
 const INBOX = machine('strict/inbox');
 const DURATIONS = machine('strict/durations');
-const STOPWATCH = services('machines/leader/stopwatch');
+const STOPWATCH = services('leader/stopwatch');
 
 export const messageBugs = {
   // G1

@@ -21,7 +21,7 @@ const TAKEOVER = machine('memory/takeover');
 const ORDER = machine('memory/migration-order');
 const TABLES = 'packages/sm-sqlite/src/tables/strict-tables.ts';
 const LOCAL_TRIAL = services('machines/trials/local-trial');
-const CHOICE = services('machines/releases/choice');
+const CHOICE = services('releases/choice');
 
 export const releaseBugs = {
   // W1
@@ -84,7 +84,7 @@ export const releaseBugs = {
     replace: "if (unpacked.hash === '')",
   }),
   'raw-switch-taken': bug('releases', 'any caller of `propose` can send code', probe('rawSwitch'), {
-    file: services('machines/machine-services'),
+    file: services('serving/machine-services'),
     find: 'smIds.find((each) => released.has(each))',
     replace: 'smIds.find((each) => released.has(-each))',
   }),
@@ -118,7 +118,7 @@ export const releaseBugs = {
     },
   ),
   'trial-in-one-group': bug('releases', 'a release is tried only in group 0', probe('failingInOneGroup'), {
-    file: services('machines/releases/trials'),
+    file: services('releases/trials'),
     find: 'const all = groups.groupIdxs',
     replace: 'const all = groups.groupIdxs.slice(0, 1)',
   }),
@@ -259,7 +259,7 @@ export const releaseBugs = {
     'a step that some group has not run cannot be corrected without a person',
     onSqlite(given(calm('correction'), { groups: 3, operationsPerSecond: 5 })),
     {
-      file: services('machines/releases/trials'),
+      file: services('releases/trials'),
       find: 'changedStep > (fewest.get(smId) ?? Infinity)',
       replace: 'changedStep > 1 + (fewest.get(smId) ?? Infinity)',
     },
@@ -280,7 +280,7 @@ export const releaseBugs = {
     'the registry forgets a machine that the target lacks',
     given(calm('removal', 'field'), { mix: 'checkpoints', simulatedMs: 3_000 }),
     {
-      file: services('machines/releases/registry'),
+      file: services('releases/registry'),
       find: 'kept: [...earlier, owned(release)]',
       replace: 'kept: [...earlier.slice(0, 0), owned(release)]',
     },
@@ -339,7 +339,7 @@ export const releaseBugs = {
     'releases',
     'an adoption waits for a replica that has left its group',
     probe('removedReplica'),
-    { file: services('machines/releases/switches'), find: 'return !isRemoved;', replace: 'return true;' },
+    { file: services('releases/switches'), find: 'return !isRemoved;', replace: 'return true;' },
   ),
   'adoption-waits-for-receiver': bug(
     'releases',
@@ -360,7 +360,7 @@ export const releaseBugs = {
       replace: "kept?.verdict.error === ''",
     },
     {
-      file: services('machines/releases/switches'),
+      file: services('releases/switches'),
       find: 'checked.needsTrial !== true || replica.voidSwitch(group.groupIdx)?.to !== to',
       replace: 'checked.needsTrial !== true',
     },

@@ -8,7 +8,7 @@ const simulated: BySkips = {
   given: { voters: 3, learners: 0, spares: 0, groups: 1, simulatedMs: 1_500, faults: false },
 };
 
-const skips = (name: string): string => services(`machines/skips/${name}`);
+const skips = (name: string): string => services(`skips/${name}`);
 
 const bug = (
   does: string,
@@ -34,7 +34,7 @@ export const skipBugs = {
   ),
   'groups-wait-for-group-0': bug(
     'created groups do not start while group 0 waits at a handler',
-    [services('machines/machine-services'), 'this.#context.directory.startGroups();', '{}'],
+    [services('serving/machine-services'), 'this.#context.directory.startGroups();', '{}'],
     'skipLoop',
   ),
   'finished-handler-skipped': {

@@ -505,7 +505,7 @@ export const strictBugs = {
     'an effect that has used up its attempts counts as done',
     probe('givingUp'),
     {
-      file: services('machines/leader/effect-runner'),
+      file: services('leader/effect-runner'),
       find: "{ status: 'unknown', reason: 'attempts' }",
       replace: "{ status: 'done', value: undefined }",
     },
@@ -535,7 +535,7 @@ export const strictBugs = {
     'an effect that hangs holds up the other kinds',
     probe('hangingEffect'),
     {
-      file: services('machines/leader/effect-runner'),
+      file: services('leader/effect-runner'),
       find: 'if (line.running >= registration.concurrency) return;',
       replace: 'if (term.attempts.size >= registration.concurrency) return;',
     },

@@ -19,7 +19,7 @@ import { jsonLine, type Register } from '../command.ts';
 import { CliError } from '../failure.ts';
 import { releasesText } from '../machine/releases.ts';
 import { machineLines, machinesOf } from '../machine/report.ts';
-import { skipRemarks } from '../machine/skip.ts';
+import { skipRemarks } from './machine/skip.ts';
 import { groupRanges, ranges, table, type Cell } from '../table.ts';
 
 /** `gaios machine list` shows them all. */

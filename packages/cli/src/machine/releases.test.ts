@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { releasesText } from './releases.ts';
-import { upgradedText } from './upgrade.ts';
+import { upgradedText } from '../commands/machine/upgrade.ts';
 
 test('the table keeps an old release that is still in force, and a remedy follows its remark', () => {
   const history = ['target, in force', '', 'in force'].map((state, at) => ({

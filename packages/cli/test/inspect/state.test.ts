@@ -3,12 +3,12 @@
 import { expect, jest, test } from '@jest/globals';
 import { decodeValue, encodeValue } from '@gaios/codec';
 import { parseArgument } from '@gaios/services/internal';
-import { excerptOf, type Excerpt } from '../../../services/src/machines/inspection/excerpt.ts';
+import { excerptOf, type Excerpt } from '../../../services/src/serving/inspection/excerpt.ts';
 import {
   KEYS_SEARCHED_MAX,
   parsePath,
   valueAt,
-} from '../../../services/src/machines/inspection/state-path.ts';
+} from '../../../services/src/serving/inspection/state-path.ts';
 import { excerptJson, excerptText } from '../../src/inspect/excerpt-text.ts';
 import { faithfulJson } from '../../src/log/json.ts';
 

@@ -7,7 +7,7 @@ import { GaiosError, printable, type ErrorCode } from '@gaios/sm-base';
 import { systemClock, andThen, reasonOf, type ServedRuntime } from '@gaios/engine/internal';
 import { isDebugged } from '../adapters/debugger.ts';
 import type { Guard } from '../machines/requests.ts';
-import type { MachineServices } from '../machines/machine-services.ts';
+import type { MachineServices } from '../serving/machine-services.ts';
 import type { Admitted, Hooks } from './hooks.ts';
 import { ALL_CALL_BYTES_MAX, ATTEMPT_MS_MAX, CALL_BYTES } from './limits.ts';
 import { Shares } from './shares.ts';

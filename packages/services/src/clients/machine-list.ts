@@ -2,7 +2,7 @@
 
 import type { ServedRuntime } from '@gaios/engine/internal';
 import { keyOf, type ListedMachine } from '../catalog/catalog.ts';
-import type { MachineServices } from '../machines/machine-services.ts';
+import type { MachineServices } from '../serving/machine-services.ts';
 import type { Backend } from './backend.ts';
 
 export class MachineList {

@@ -9,7 +9,7 @@ import type { ServiceMetricName } from '../api/service-metrics.ts';
 import { afterPromises } from '../adapters/after-promises.ts';
 import { advertisedUrl, isWildcard } from '../api/client-options.ts';
 import type { ClientListener, ClientsOptions } from '../api/client-types.ts';
-import type { MachineServices } from '../machines/machine-services.ts';
+import type { MachineServices } from '../serving/machine-services.ts';
 import { Access, type Peer } from './access.ts';
 import { Backend } from './backend.ts';
 import { Buffers } from './buffers.ts';

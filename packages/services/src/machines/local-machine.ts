@@ -15,7 +15,7 @@ import {
 import type { Linger } from './commands/linger.ts';
 import type { MachinesContext } from './context.ts';
 import type { Observation } from './load/observation.ts';
-import type { LiveQueues } from './live/fair-queue.ts';
+import type { LiveQueues } from './views/fair-queue.ts';
 import type { PeerCode } from './peer-code.ts';
 import type { PerformerCalls } from './performer-calls.ts';
 import type { NodeService } from './requests.ts';

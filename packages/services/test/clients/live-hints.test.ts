@@ -6,7 +6,7 @@ import { MemoryNumbers, SqliteNumbers, strictKinds } from '../../../machine/test
 import { replicaOf } from '../../../machine/src/index.ts';
 import { unchecked } from '../../../node/src/index.ts';
 import { drizzle } from '../../../sm-sqlite/src/drizzle.ts';
-import { Poll } from '../../src/machines/live/poll.ts';
+import { Poll } from '../../src/live/poll.ts';
 import { startUsers } from './users.ts';
 
 afterEach(() => void jest.restoreAllMocks());

@@ -5,7 +5,7 @@ import { range } from '../../../machine/test/classes/kinds.ts';
 import { deploy, MemoryNumbers, strictKinds } from '../../../machine/test/classes/strict.ts';
 import { Machine, reject, unchecked } from '../../../node/src/index.ts';
 import { NOT_UNDERSTOOD } from '../../src/machines/forward-codec.ts';
-import { LiveViews } from '../../src/machines/live/live-views.ts';
+import { LiveViews } from '../../src/live/live-views.ts';
 import { accountsOn, startUsers, tokenOf } from './users.ts';
 
 afterEach(() => void jest.restoreAllMocks());

@@ -4,7 +4,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { start } from '../../../machine/test/classes/kinds.ts';
 import { MemoryNumbers } from '../../../machine/test/classes/strict.ts';
 import { LoadMeter } from '../../src/machines/load/load-meter.ts';
-import { MachineServices } from '../../src/machines/machine-services.ts';
+import { MachineServices } from '../../src/serving/machine-services.ts';
 import { accountsOn, authenticate, tokenOf } from '../clients/users.ts';
 
 afterEach(() => jest.restoreAllMocks());

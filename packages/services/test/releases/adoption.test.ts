@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from '@jest/globals';
 import type { StateMachine } from '@gaios/sm-base';
-import { ReleaseRegistry } from '../../src/machines/releases/registry.ts';
+import { ReleaseRegistry } from '../../src/releases/registry.ts';
 import { asClasses, counter, fleets, release, type Fleet } from './fleet.ts';
 
 const start = fleets();

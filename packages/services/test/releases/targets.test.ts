@@ -3,8 +3,8 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import { packRelease } from '@gaios/releases/internal';
 import type { Node } from '../../../node/src/index.ts';
-import { PeerReleases } from '../../src/machines/releases/peer-releases.ts';
-import { ReleaseRegistry } from '../../src/machines/releases/registry.ts';
+import { PeerReleases } from '../../src/releases/peer-releases.ts';
+import { ReleaseRegistry } from '../../src/releases/registry.ts';
 import { counter, fleets, INDEX, release, titles, type Fleet } from './fleet.ts';
 
 const start = fleets();

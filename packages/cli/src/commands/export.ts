@@ -1,0 +1,41 @@
+/** `gaios export`: writes the data of a machine as a plain SQLite or JSON file (docs/import-export.md). */
+
+import { Option } from 'commander';
+import { longTimeoutOption } from '../admin/long-call.ts';
+import { finishAdmin } from '../admin/options.ts';
+import { BACKUP } from '../checkpoint/fetch.ts';
+import { withS3 } from '../checkpoint/s3-options.ts';
+import type { Register } from '../command.ts';
+import { groupIdx } from '../parse.ts';
+import type { ExportFlags } from '../export/run.ts';
+
+/** As for a backup. */
+const CREATE_MS = 300_000;
+
+export const registerExport: Register = (parent, io) => {
+  const command = parent
+    .command('export')
+    .description("write a machine's data as a plain SQLite file, or as JSON if its state is in memory")
+    .argument('<machine>', "the machine's smName, its smId, or the name of its class")
+    .requiredOption('--to <file>', 'a new file; with --all-groups, a new folder')
+    .option('--from <backup>', `instead of the running nodes, read ${BACKUP}`)
+    .addOption(
+      new Option('--key <key>', 'export the whole group of this key').conflicts([
+        'group',
+        'allGroups',
+        'from',
+      ]),
+    )
+    .addOption(new Option('--group <index>', 'index of the group').argParser(groupIdx).conflicts('allGroups'))
+    .option('--all-groups', 'write one file for each group of the machine')
+    .addOption(longTimeoutOption('time limit for making each checkpoint', CREATE_MS))
+    .action(async (machine: string, flags: ExportFlags) => {
+      const { exportMachine } = await import('../export/run.ts');
+      await exportMachine(machine, flags, io, CREATE_MS);
+    });
+  finishAdmin(
+    withS3(command),
+    'gaios export shop --to shop.sqlite --admin a:7201 --secret-file secret',
+    'gaios export 1 --to shop.sqlite --from /backup/monday',
+  );
+};

@@ -1,0 +1,126 @@
+/** `gaios init`: writes a small project from the files in `templates/common/` and in the folder of one template. */
+
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { printable } from '@gaios/sm-base';
+import { Option } from 'commander';
+import { version } from 'gaios';
+import { jsonLine, withExamples, withJson, type Register } from '../command.ts';
+import { CliError, usageError } from '../failure.ts';
+import { installProject, needsCompiler } from '../init/install.ts';
+import { packOwnPackage } from '../init/own-package.ts';
+
+interface Flags {
+  readonly template: string;
+  readonly gaios?: string;
+  readonly install?: true;
+  readonly json?: true;
+}
+
+const TEMPLATES = fileURLToPath(new URL('../../templates/', import.meta.url));
+/** It keeps the tools of this repository away from the templates, and npm from dropping `.gitignore`. */
+const SUFFIX = '.template';
+const ARCHIVE = `gaios-${version}.tgz`;
+/** A fresh clone has these. */
+const HARMLESS = new Set(['.git', '.DS_Store']);
+
+export const registerInit: Register = (parent, io) => {
+  const command = parent
+    .command('init')
+    .description('write a small TypeScript project with a machine, a client, a page, a test and a Dockerfile')
+    .argument('<folder>', 'folder for the project; it must be new or empty')
+    .addOption(
+      new Option('--template <name>', 'a wallet in memory, or a shop on SQLite with Drizzle')
+        .choices(['memory', 'sqlite'])
+        .default('memory'),
+    )
+    .option(
+      '--gaios <source>',
+      'where npm gets Gaios, such as a git URL (default: a copy of this installation)',
+    )
+    .option('--install', 'also install the dependencies with npm')
+    .action(async (folder: string, flags: Flags) => {
+      checkEmpty(folder);
+      const hasCopy = flags.gaios === undefined;
+      const files = filledTemplates(flags.template, {
+        name: packageName(folder),
+        gaios: flags.gaios ?? `file:${ARCHIVE}`,
+        compiles: String(needsCompiler()),
+        ignoresScripts: String(!needsCompiler() && (flags.gaios ?? ARCHIVE).endsWith('.tgz')),
+      });
+      if (hasCopy) files.set(ARCHIVE, await packOwnPackage());
+      write(folder, files);
+      if (flags.install) await installProject({ folder, hasCopy, say: (text) => io.err(text) });
+      io.out(
+        flags.json
+          ? jsonLine({ folder: resolve(folder), files: [...files.keys()] })
+          : nextSteps(folder, flags),
+      );
+    });
+  withExamples(
+    withJson(command),
+    'gaios init wallet --install',
+    'gaios init shop --template sqlite --install',
+  );
+};
+
+const checkEmpty = (folder: string): void => {
+  if (folder.trim() === '') throw usageError('name the folder of the project');
+  if (!existsSync(folder)) return;
+  if (statSync(folder).isDirectory() && readdirSync(folder).every((name) => HARMLESS.has(name))) return;
+  throw usageError(`${printable(folder)} is not an empty folder: name a new one`);
+};
+
+/** As npm and Docker accept it. A package that is named `gaios` could not depend on Gaios. */
+const packageName = (folder: string): string => {
+  const base = basename(resolve(folder)).toLowerCase();
+  const name = (base.match(/[a-z\d]+/g) ?? []).join('-').slice(0, 100);
+  return name === '' || name === 'gaios' ? 'my-service' : name;
+};
+
+const filledTemplates = (
+  template: string,
+  values: Readonly<Record<string, string>>,
+): Map<string, string | Uint8Array> => {
+  // Only the manifest takes text from the user, so each value is written as in a string of JSON.
+  const fill = (text: string): string =>
+    text.replaceAll(/\{\{(\w+)\}\}/g, (_, key: string) => JSON.stringify(values[key]).slice(1, -1));
+  return new Map(
+    ['common', template].flatMap((folder) =>
+      readdirSync(join(TEMPLATES, folder), { recursive: true, encoding: 'utf8' })
+        .filter((name) => name.endsWith(SUFFIX))
+        .toSorted()
+        .map((name) => [
+          name.slice(0, -SUFFIX.length),
+          fill(readFileSync(join(TEMPLATES, folder, name), 'utf8')),
+        ]),
+    ),
+  );
+};
+
+const write = (folder: string, files: ReadonlyMap<string, string | Uint8Array>): void => {
+  try {
+    for (const [name, contents] of files) {
+      mkdirSync(dirname(join(folder, name)), { recursive: true });
+      writeFileSync(join(folder, name), contents, { flag: 'wx' });
+    }
+  } catch (cause) {
+    throw new CliError(printable(`the project cannot be written: ${(cause as Error).message}`), { cause });
+  }
+};
+
+const nextSteps = (folder: string, { install }: Flags): string => {
+  const shown = printable(folder);
+  return [
+    `Your project is in ${shown}. Its machine is in src/machines.ts. Next:`,
+    '',
+    `  cd ${/^[\w./][\w./-]*$/.test(shown) ? shown : `-- '${shown.replaceAll("'", "'\\''")}'`}`,
+    ...(install ? [] : ['  npm install']),
+    '  npm run dev      three nodes, which reload when you save',
+    '  npm run client   in another terminal',
+    '  npm run page     a page that stays current',
+    '  npm test',
+    '',
+  ].join('\n');
+};

@@ -1,0 +1,163 @@
+/** `gaios log dump|verify`: reads the log in a data folder, and changes nothing there (docs/debugging.md). */
+
+import { Option } from 'commander';
+import { printable, type SMFac } from '@gaios/sm-base';
+import { jsonLine, withExamples, withJson, type Register } from '../../command.ts';
+import { CliError } from '../../failure.ts';
+import type { CliIo } from '../../io.ts';
+import { carriesCode, decodeValue, lineOf, machineName, timeText } from '../../log/decode.ts';
+import { entriesOf, type Entry } from '../../log/entries.ts';
+import { withLogFolder } from '../../log/folder.ts';
+import type { GroupLog } from '../../log/group-log.ts';
+import { faithfulJson } from '../../log/json.ts';
+import { makeMachines } from '../../log/machines.ts';
+import { verifyGroup, type Verified } from '../../log/verify.ts';
+import { loadMachines } from '../../module/machines-module.ts';
+import { groupIdx, INSTANCE_MAX, instanceId } from '../../parse.ts';
+import { table } from '../../table.ts';
+import { checkRange, registerLogReplay } from './replay.ts';
+
+const FOLDER = 'data folder of a stopped node, or a copy of it';
+
+interface DumpFlags {
+  readonly json?: true;
+  readonly group: number;
+  readonly from?: number;
+  readonly to?: number;
+  readonly module?: string;
+}
+
+interface VerifyFlags {
+  readonly json?: true;
+  readonly group?: number;
+}
+
+export const registerLog: Register = (parent, io) => {
+  const log = parent.command('log').description('show, verify and replay the log in a data folder');
+  const dump = log
+    .command('dump')
+    .description('show a range of instances, with a line for each command')
+    .argument('<folder>', FOLDER)
+    .addOption(new Option('--group <index>', 'the group').argParser(groupIdx).default(0))
+    .option('--from <instance>', 'first instance (default: the oldest in the log)', instanceId)
+    .option('--to <instance>', 'last instance (default: the newest)', instanceId)
+    .option('--module <file>', 'decode commands with the codecs of the machines that this module exports')
+    .option('--json', 'print a line of JSON for each command')
+    .action((folder: string, flags: DumpFlags) => runDump(folder, flags, io));
+  withExamples(dump, 'gaios log dump /srv/gaios --from 1200 --to 1250');
+  const verify = log
+    .command('verify')
+    .description(
+      'check all values, their chain of checksums and the checkpoints; exit code 1 if any is damaged',
+    )
+    .argument('<folder>', FOLDER)
+    .option('--group <index>', 'only this group', groupIdx)
+    .action((folder: string, flags: VerifyFlags) => runVerify(folder, flags, io));
+  withExamples(withJson(verify), 'gaios log verify /srv/gaios');
+  registerLogReplay(log, io);
+};
+
+const runDump = async (path: string, flags: DumpFlags, io: CliIo): Promise<void> => {
+  checkRange(flags);
+  const module = flags.module === undefined ? undefined : await loadMachines(flags.module);
+  await withLogFolder(path, io.signal, async (folder) => {
+    const log = folder.group(flags.group);
+    const made = module && (await makeMachines(folder, log, module));
+    try {
+      await dumpEntries(log, made?.machines, flags, io);
+    } finally {
+      await made?.close();
+    }
+  });
+};
+
+const dumpEntries = async (
+  log: GroupLog,
+  machines: SMFac | undefined,
+  flags: DumpFlags,
+  io: CliIo,
+): Promise<void> => {
+  const { minChosen, chosenUpTo } = log.meta;
+  const { from = minChosen, to = INSTANCE_MAX, json } = flags;
+  // The lines are printed as they are read, so the widths cannot depend on them.
+  const line = lineWith(Math.max('instance'.length, String(chosenUpTo).length + 4));
+  let count = 0;
+  for await (const entry of entriesOf(log, from, to)) {
+    if ((await io.drained?.()) === false) return;
+    if (count++ === 0 && !json) io.out(line(['instance', 'time', 'origin', 'machine', 'status', 'command']));
+    const { proposal } = entry;
+    const command =
+      proposal && (await decodeValue(proposal.smId, proposal.payload, machines?.get(proposal.smId)));
+    io.out(json ? `${faithfulJson(recordOf(entry, command))}\n` : line(cellsOf(entry, command)));
+  }
+  if (count === 0 || Math.max(from, 1) < minChosen)
+    io.err(`The log of group ${log.groupIdx} holds ${rangeText(log.meta, 'instances ')}.\n`);
+};
+
+const rangeText = (
+  { minChosen, chosenUpTo }: Pick<Verified, 'minChosen' | 'chosenUpTo'>,
+  before = '',
+): string => (chosenUpTo < minChosen ? 'no instances' : `${before}${minChosen}-${chosenUpTo}`);
+
+const lineWith =
+  (instanceWidth: number) =>
+  (cells: readonly string[]): string =>
+    `${cells.map((cell, at) => cell.padEnd([instanceWidth, 24, 6, 10, 8][at] ?? 0)).join('  ')}\n`;
+
+const cellsOf = ({ instanceId: id, nowMs, status, proposal }: Entry, command: unknown): string[] => {
+  if (proposal === undefined) return [String(id), timeText(nowMs), '-', '-', status, 'no-op'];
+  const { batchIndex, nodeId, smId, requestId, ifMasterVersion } = proposal;
+  const conditions = [
+    requestId === undefined ? '' : ` (request ${requestId.number} of ${printable(requestId.clientId)})`,
+    ifMasterVersion === undefined ? '' : ` (if the master has version ${ifMasterVersion})`,
+  ];
+  const position = batchIndex === 0 ? String(id) : `${id}.${batchIndex}`;
+  return [
+    position,
+    timeText(nowMs),
+    String(nodeId),
+    machineName(smId),
+    status,
+    lineOf(command) + conditions.join(''),
+  ];
+};
+
+const recordOf = ({ instanceId: id, nowMs, status, proposal }: Entry, command: unknown): object => {
+  if (proposal === undefined) return { instanceId: id, nowMs, status };
+  const { batchIndex, nodeId, storageId, boot, seq, smId, requestId, ifMasterVersion, payload } = proposal;
+  return {
+    instanceId: id,
+    batchIndex,
+    nowMs,
+    status,
+    origin: { nodeId, storageId, boot, seq },
+    smId,
+    ...(requestId !== undefined && { requestId }),
+    ...(ifMasterVersion !== undefined && { ifMasterVersion }),
+    command,
+    ...(!carriesCode(smId, command) && { value: Buffer.from(payload).toString('base64') }),
+  };
+};
+
+const runVerify = (path: string, flags: VerifyFlags, io: CliIo): Promise<void> =>
+  withLogFolder(path, io.signal, async (folder) => {
+    const groups: Verified[] = [];
+    for (const index of flags.group === undefined ? folder.groupIdxs : [flags.group])
+      groups.push(await verifyGroup(folder, folder.group(index)));
+    const damaged = groups.some(({ problems }) => problems.length > 0);
+    io.out(flags.json ? jsonLine({ damaged, groups }) : verifiedText(groups));
+    if (damaged) throw new CliError('the log is damaged', { exit: 'told' });
+  });
+
+const verifiedText = (groups: readonly Verified[]): string => {
+  const rows = groups.map((each) => [
+    each.groupIdx,
+    rangeText(each),
+    each.checkpoints.join(', ') || undefined,
+    each.problems.length === 0 ? 'intact' : 'DAMAGED',
+  ]);
+  const lines = groups.flatMap((each) =>
+    each.problems.map((text) => `group ${each.groupIdx}: ${printable(text)}\n`),
+  );
+  return table(['group', 'log', 'checkpoints', 'state'], rows) + lines.join('');
+};

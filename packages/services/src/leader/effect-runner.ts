@@ -1,0 +1,312 @@
+/**
+ * At the master: performs the entries of one machine's outbox, and removes them through the log (docs/effects.md). It
+ * works from the committed state, and forgets everything when the mastership ends.
+ */
+
+import { decodeState, encodeValue, VALUE_BYTES_MAX } from '@gaios/codec';
+import type { EffectRef, StoredEffect } from '@gaios/machine';
+import type { EffectOutcome } from '@gaios/machine/caller';
+import { GaiosError } from '@gaios/sm-base';
+import { sleep, type Due } from '@gaios/engine/internal';
+import { GiveUp, type Performer } from '../api/machine-types.ts';
+import { SparseLog } from '../util/sparse-log.ts';
+import { EffectLine, type Turn } from './effect-line.ts';
+import { Mastership } from './mastership.ts';
+import type { Backlog } from '../machines/legacy/backlog.ts';
+import type { LocalMachine } from '../machines/local-machine.ts';
+import { performInSpan } from '../machines/load/followed-calls.ts';
+
+/** A call of `perform`. */
+export interface Registration {
+  readonly performer: Performer<never>;
+  readonly timeoutMs: number;
+  readonly concurrency: number;
+  readonly attemptsMax: number;
+  readonly ageMsMax: number;
+  readonly receiver: ((payload: never) => unknown) | undefined;
+}
+
+/** What belongs to one mastership. */
+interface Term {
+  readonly signal: AbortSignal;
+  readonly lines: Map<string, EffectLine>;
+  readonly attempts: Set<AbortController>;
+  /** The position of the last entry that is in a line. */
+  seen: number;
+}
+
+const NO_RESULT = encodeValue({ status: 'done', value: undefined });
+const BACKOFF_MIN_MS = 100;
+const BACKOFF_MAX_MS = 30_000;
+/** The most entries that one proposal removes. */
+const REMOVALS_MAX = 1_000;
+/** More than the head of such a proposal takes, and more than each entry in it besides its outcome. */
+const REMOVAL_BYTES = 64;
+/** Performers are registered after the node has started, so they may be missing for this long, ms. */
+const PERFORMER_GRACE_MS = 5_000;
+
+type PerformingMachine = LocalMachine & { readonly backlog: Backlog };
+
+export class EffectRunner implements Due {
+  dueMs = Infinity;
+  heapIndex = -1;
+  readonly #machine: PerformingMachine;
+  readonly #registrationOf: (name: string) => Registration | undefined;
+  readonly #mastership: Mastership;
+  #term: Term | undefined;
+  /** Performed, and not yet removed. */
+  readonly #performed: EffectRef[] = [];
+  #isRemoving = false;
+  #isStopped = false;
+  /** An outage of what the performer calls fails every entry. */
+  readonly #log: SparseLog;
+  #hasWarnedOfMaster = false;
+
+  constructor(machine: PerformingMachine, registrationOf: (name: string) => Registration | undefined) {
+    this.#machine = machine;
+    this.#registrationOf = registrationOf;
+    this.#log = new SparseLog(machine.shared);
+    this.#mastership = new Mastership(machine.group, machine.shared, () => this.review());
+  }
+
+  /** Called when the state, the leader or the performers may have changed. */
+  review(): void {
+    const machine = this.#machine;
+    if (!machine.shared.options.performEffects) return;
+    if (this.#term === undefined && !machine.group.leads) return;
+    const backlog = machine.peek((replica, groupIdx) => replica.header(groupIdx).effects);
+    if (backlog === 0 && (this.#term?.attempts.size ?? 0) === 0) return void (this.#term = undefined);
+    if (!machine.group.master.isUsed) return this.#warnOfMaster(backlog);
+    const term = this.#currentTerm();
+    if (term === undefined) return;
+    for (const { position, name } of machine.peek((replica, at) => replica.effectsAfter(at, term.seen)) ??
+      []) {
+      const line = term.lines.get(name) ?? new EffectLine();
+      term.lines.set(name, line);
+      line.arrived.push({ position, failures: 0 });
+      term.seen = position;
+    }
+    for (const [name, line] of term.lines) this.#start(term, name, line);
+  }
+
+  onDue(): void {
+    this.review();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#mastership.stop();
+    this.#currentTerm();
+  }
+
+  #currentTerm(): Term | undefined {
+    const signal = this.#mastership.check();
+    const earlier = this.#term;
+    if (earlier?.signal === signal) return earlier;
+    this.#term = signal && { signal, lines: new Map(), attempts: new Set(), seen: 0 };
+    for (const attempt of earlier?.attempts ?? []) attempt.abort(earlier?.signal.reason);
+    return this.#term;
+  }
+
+  /** `perform` can refuse only the groups that run when it is called. */
+  #warnOfMaster(backlog: number | undefined): void {
+    if (this.#hasWarnedOfMaster || backlog === undefined) return;
+    this.#hasWarnedOfMaster = true;
+    const message = 'effects are not performed: the option useMaster does not include the group';
+    this.#machine.shared.telemetry.log('warn', message, this.#machine.facts);
+  }
+
+  #warnOfPerformer(name: string, line: EffectLine): void {
+    const { clock, telemetry } = this.#machine.shared;
+    if (!line.isAnyWaiting) return;
+    line.warnAtMs ??= clock.monotonicMs() + PERFORMER_GRACE_MS;
+    if (clock.monotonicMs() < line.warnAtMs) return;
+    line.warnAtMs = Infinity;
+    const message = 'an effect has no performer at the master: call node.perform on every node';
+    telemetry.log('warn', message, { ...this.#machine.facts, name });
+  }
+
+  #start(term: Term, name: string, line: EffectLine): void {
+    const registration = this.#registrationOf(name);
+    if (registration === undefined) return this.#warnOfPerformer(name, line);
+    line.warnAtMs = undefined;
+    this.#sortArrivals(line, registration);
+    for (;;) {
+      if (line.running >= registration.concurrency) return;
+      const turn = line.next(registration.concurrency);
+      if (turn === undefined) return;
+      const found = this.#find(turn.position);
+      if (found?.effect !== undefined) {
+        void this.#attempt(term, line, turn, { effect: found.effect, registration, failures: turn.failures });
+        continue;
+      }
+      line.end(turn, false);
+      if (found === undefined) return void line.arrived.push(turn);
+    }
+  }
+
+  #sortArrivals(line: EffectLine, registration: Registration): void {
+    for (const entry of line.arrived.splice(0)) {
+      const effect = registration.receiver && this.#find(entry.position)?.effect;
+      line.add(entry, effect && this.#receiverOf({ effect, registration, failures: entry.failures }));
+    }
+  }
+
+  /** Entries whose receiver is unknown are still performed. They count as those of one receiver. */
+  #receiverOf(attempt: Attempt): string {
+    try {
+      const { registration, effect } = attempt;
+      const name = this.#machine.runUserCode('performer', effect.name, () =>
+        registration.receiver?.(decodeState(effect.payload) as never),
+      );
+      if (typeof name === 'string') return name;
+      throw new TypeError('it must return a string');
+    } catch (error) {
+      this.#warn('the option receiver of a performer failed', attempt, { error });
+      return '';
+    }
+  }
+
+  /** Undefined if the state cannot be read now. Without `effect`, the entry is gone. */
+  #find(position: number): { readonly effect: StoredEffect | undefined } | undefined {
+    return this.#machine.peek((replica, groupIdx) => ({ effect: replica.effectAt(groupIdx, position) }));
+  }
+
+  async #attempt(term: Term, line: EffectLine, turn: Turn, attempt: Attempt): Promise<void> {
+    const controller = new AbortController();
+    let hasFailed = false;
+    term.attempts.add(controller);
+    try {
+      this.#conclude(attempt, await this.#perform(attempt, controller));
+    } catch (error) {
+      hasFailed = true;
+      if (!term.signal.aborted) this.#failed(line, attempt, error);
+    }
+    line.end(turn, hasFailed);
+    term.attempts.delete(controller);
+    // Not at once: performers that never wait would keep the event loop from sending heartbeats until all are done.
+    const { clock, deadlines } = this.#machine.shared;
+    if (this.heapIndex < 0) deadlines.set(this, clock.monotonicMs());
+  }
+
+  /** Fails as soon as the signal aborts. A performer that returns after that may have left its work undone. */
+  async #perform(
+    { effect, registration, failures }: Attempt,
+    controller: AbortController,
+  ): Promise<EffectOutcome> {
+    const { clock, performerCalls } = this.#machine.shared;
+    const { performer, timeoutMs } = registration;
+    const { signal } = controller;
+    // Not within the turn of the group, which may outlast the lease.
+    await Promise.resolve();
+    this.#currentTerm();
+    signal.throwIfAborted();
+    const ageMs = Math.max(0, clock.wallMs() - effect.addedMs);
+    if (ageMs > registration.ageMsMax) return { status: 'unknown', reason: 'age' };
+    const timer = clock.setTimer(timeoutMs, () =>
+      controller.abort(new GaiosError('TIMEOUT', `the performer did not return within ${timeoutMs} ms`)),
+    );
+    const aborted = new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
+    const { groupIdx } = this.#machine.group;
+    const context = { id: effect.id, signal, ageMs, attempt: failures + 1, groupIdx };
+    const perform = (): unknown =>
+      performInSpan(this.#machine, { name: effect.name, ...context }, () =>
+        this.#machine.runAsyncCode(
+          'performer',
+          effect.name,
+          () => [effect.id],
+          () => performer(decodeState(effect.payload) as never, context),
+        ),
+      );
+    const tracked = this.#machine.backlog.wasFull ? performerCalls.track(perform) : undefined;
+    try {
+      const value = await Promise.race([aborted, (tracked?.run ?? perform)()]);
+      signal.throwIfAborted();
+      return value instanceof GiveUp
+        ? { status: 'unknown', reason: value.reason }
+        : { status: 'done', value };
+    } finally {
+      tracked?.end();
+      timer.cancel();
+      aborted.catch(() => {});
+    }
+  }
+
+  #conclude(attempt: Attempt, outcome: EffectOutcome, error?: unknown): void {
+    const { position, id } = attempt.effect;
+    if (outcome.status === 'unknown')
+      this.#warn('gave up on an effect', attempt, { reason: outcome.reason, error });
+    this.#performed.push([position, id, this.#encode(attempt, outcome)]);
+    void this.#remove();
+  }
+
+  /** What a performer returns gets into the log only if a continuation is going to read it. */
+  #encode(attempt: Attempt, outcome: EffectOutcome): Uint8Array {
+    const { replica, group } = this.#machine;
+    const inForce = this.#machine.peek((_, groupIdx) => replica.inForce(groupIdx));
+    const isRead = [inForce, ...replica.versions.all].some(
+      (each) => each?.find('effect', attempt.effect.name)?.continuation,
+    );
+    if (!isRead) return NO_RESULT;
+    try {
+      const bytesMax = Math.min(VALUE_BYTES_MAX, group.tuning.valueBytesMax - 2 * REMOVAL_BYTES);
+      return encodeValue(outcome, { name: 'outcome', exact: true, bytesMax });
+    } catch (error) {
+      this.#warn('the result of a performer cannot be stored, so its outcome is unknown', attempt, { error });
+      return encodeValue({ status: 'unknown', reason: 'result' });
+    }
+  }
+
+  #warn(message: string, { effect: { name, id }, failures }: Attempt, more: object): void {
+    const { facts } = this.#machine;
+    this.#log.write('warn', message, () => ({ ...facts, name, id, attempt: failures + 1, ...more }));
+  }
+
+  #failed(line: EffectLine, attempt: Attempt, error: unknown): void {
+    const { clock, random } = this.#machine.shared;
+    const { effect, failures, registration } = attempt;
+    if (error instanceof GiveUp) return this.#conclude(attempt, { status: 'unknown', reason: error.reason });
+    if (failures + 1 >= registration.attemptsMax)
+      return this.#conclude(attempt, { status: 'unknown', reason: 'attempts' }, error);
+    this.#warn('an effect failed, and will be retried', attempt, { error });
+    const backoffMs = Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** failures) * (0.5 + random.next() / 2);
+    clock.setTimer(backoffMs, () => {
+      line.arrived.push({ position: effect.position, failures: failures + 1 });
+      this.review();
+    });
+  }
+
+  /** Goes on after the mastership, which spares the next master the repeats. */
+  async #remove(): Promise<void> {
+    if (this.#isRemoving) return;
+    const machine = this.#machine;
+    this.#isRemoving = true;
+    while (this.#performed.length > 0 && !machine.group.isStopped) {
+      const effects = fitting(this.#performed, machine.group.tuning.valueBytesMax);
+      try {
+        await machine.submit({ kind: 'performed', effects }, {});
+        this.#performed.splice(0, effects.length);
+      } catch {
+        if (this.#isStopped) break;
+        await sleep(machine.shared.clock, BACKOFF_MIN_MS);
+      }
+    }
+    this.#isRemoving = false;
+  }
+}
+
+/** As many of the first as fit into one proposal, and at least one. */
+const fitting = (performed: readonly EffectRef[], bytesMax: number): readonly EffectRef[] => {
+  let bytes = REMOVAL_BYTES;
+  const first = performed.slice(0, REMOVALS_MAX);
+  const count = first.findIndex(
+    ([, , outcome]) => (bytes += REMOVAL_BYTES + (outcome?.length ?? 0)) > bytesMax,
+  );
+  return count < 0 ? first : first.slice(0, Math.max(1, count));
+};
+
+interface Attempt {
+  readonly effect: StoredEffect;
+  readonly registration: Registration;
+  readonly failures: number;
+}

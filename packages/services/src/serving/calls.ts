@@ -1,0 +1,315 @@
+/** Takes a command or a view from its request to the log or the state: checks it under the version in force, and asks. */
+
+import {
+  isSequence,
+  type CommandEntry,
+  type Definition,
+  type Idempotency,
+  type ViewQuery,
+} from '@gaios/machine';
+import type { AttemptOptions, Reply, SessionId } from '@gaios/machine/caller';
+import { GaiosError, NO_BYTES, printable } from '@gaios/sm-base';
+import { andThen, isThenable, limited, notExecuted, timeLeft, type TimeLeft } from '@gaios/engine/internal';
+import type { ServiceMetricName } from '../api/service-metrics.ts';
+import type { CommandOrder } from '../machines/commands/order.ts';
+import { checkGroup } from './derived-keys.ts';
+import { firstAnswer, idempotencyOf } from '../machines/idempotency.ts';
+import { keyRefusal, proposeLegacy } from '../machines/legacy/commands.ts';
+import { checkBesideOwn } from '../releases/new-arguments.ts';
+import { refuseJobsOnCopy } from '../machines/commands/effects-off.ts';
+import type { CallRequest, Guard, NodeAnswer, NodeRequest, RequestOptions } from '../machines/requests.ts';
+import type { MachineEndpoint } from './endpoint.ts';
+
+interface Unchecked {
+  readonly kind: Exclude<CallRequest['kind'], 'live'>;
+  readonly name: string;
+  readonly argument: Uint8Array;
+  readonly caller?: Uint8Array | undefined;
+  readonly checkedBy?: number;
+}
+
+export interface Checked {
+  readonly definition: Definition;
+  /** The output of its schema. */
+  readonly argument: Uint8Array;
+}
+
+interface Admitted extends Checked {
+  readonly ignoresBacklog: boolean;
+  readonly idempotency: Idempotency | undefined;
+}
+
+const EARLY: Reply = { status: 'early', value: NO_BYTES };
+
+export const command = (
+  machine: MachineEndpoint,
+  request: CallRequest<'command'>,
+  options: RequestOptions,
+  order: CommandOrder,
+): Promise<Reply> => {
+  const idempotency = idempotencyOf(request);
+  if (idempotency === undefined) return start(machine, request, options, order);
+  const left = timeLeft(machine.shared.clock, options);
+  const failed = (error: unknown): Promise<Reply> =>
+    firstAnswer(machine, request, idempotency, error, { ...options, ...left() });
+  try {
+    return start(machine, request, options, order, idempotency).catch(failed);
+  } catch (error) {
+    return failed(notExecuted(error));
+  }
+};
+
+/** Nothing is awaited on the usual way, so that commands reach the log in the order in which they came. */
+const start = (
+  machine: MachineEndpoint,
+  request: CallRequest<'command'>,
+  options: RequestOptions,
+  order: CommandOrder,
+  idempotency?: Idempotency,
+): Promise<Reply> => {
+  const { sequence } = request;
+  const { guard } = options;
+  if (sequence !== undefined && !isSequence(sequence.session.id, sequence.number, sequence.floor))
+    throw new GaiosError('INVALID_ARGUMENT', 'the session, number or floor of the command is invalid');
+  if (isOutdated(machine, request)) return Promise.resolve(EARLY);
+  const left = timeLeft(machine.shared.clock, options);
+  const admitted = andThen(accepted(machine, request, left, guard), (checked) =>
+    admit(machine, request, checked, idempotency),
+  );
+  const isNext =
+    sequence === undefined || (sequence.session.gid === machine.group.gid && !order.mustWait(sequence));
+  const reply =
+    !isThenable(admitted) && isNext
+      ? propose(machine, request, admitted, options)
+      : proposeInTurn(machine, request, admitted, left, order);
+  if (sequence !== undefined || request.checkedBy !== undefined) return reply;
+  // The version has changed since the check. A handle repeats its commands itself, in call order.
+  return reply.then((first) =>
+    first.status === 'early' ? start(machine, request, { guard, ...left() }, order, idempotency) : first,
+  );
+};
+
+export const view = async (
+  machine: MachineEndpoint,
+  request: CallRequest<'view'>,
+  options: RequestOptions,
+): Promise<Reply> => {
+  const left = timeLeft(machine.shared.clock, options);
+  try {
+    if (isOutdated(machine, request)) return EARLY;
+    for (;;) {
+      const pending = allowed(machine, request, left, options.guard);
+      const checked = isThenable(pending) ? await pending : pending;
+      const query = queryOf(machine, request, checked);
+      const { definition } = checked;
+      const call = { machine, definition, query, unansweredAttempts: request.silences, left };
+      const reply = (await machine.views.read(call)).result as Reply;
+      if (reply.status !== 'early' || request.checkedBy !== undefined) return reply;
+    }
+  } catch (error) {
+    throw notExecuted(error);
+  }
+};
+
+export const checkForPeer = async (
+  machine: MachineEndpoint,
+  { of: kind, name, argument }: NodeRequest<'check'>,
+  options: AttemptOptions,
+): Promise<NodeAnswer<'check'>> => {
+  const left = timeLeft(machine.shared.clock, options);
+  const pending = check(machine, { kind, name, argument }, left);
+  const checked = await (isThenable(pending) ? awaitChecks(machine, pending, left) : pending);
+  return { argument: checked.argument, checkedBy: checked.definition.version };
+};
+
+/** Runs the schema, the guard and the key function, within the time that is left. */
+export const allowed = (
+  machine: MachineEndpoint,
+  request: Unchecked,
+  left: TimeLeft,
+  guard?: Guard,
+): Checked | Promise<Checked> => {
+  const pending = accepted(machine, request, left, guard);
+  return isThenable(pending) ? awaitChecks(machine, pending, left) : pending;
+};
+
+const accepted = (
+  machine: MachineEndpoint,
+  request: Unchecked,
+  left: TimeLeft,
+  guard: Guard | undefined,
+): Checked | Promise<Checked> =>
+  andThen(guarded(check(machine, request, left), guard), (checked) => {
+    const { definition, argument } = checked;
+    if (definition.keyFunctions.size > 0)
+      checkGroup(machine, definition, { name: request.name, argument, caller: request.caller });
+    return checked;
+  });
+
+const guarded = (
+  pending: Checked | Promise<Checked>,
+  guard: Guard | undefined,
+): Checked | Promise<Checked> =>
+  guard === undefined
+    ? pending
+    : andThen(pending, (checked) => andThen(guard(checked.argument), () => checked));
+
+const check = (machine: MachineEndpoint, request: Unchecked, left: TimeLeft): Checked | Promise<Checked> => {
+  const { kind, name, argument, checkedBy } = request;
+  if (checkedBy !== undefined) return { definition: checkerOf(machine, request), argument };
+  const by = (definition: Definition): Checked | Promise<Checked> =>
+    andThen(
+      isOwnCodeWaiting(machine, definition, request)
+        ? checkBesideOwn(machine, definition, request)
+        : machine.checkArgument(definition, kind, name, argument),
+      (output) => ({ definition, argument: output }),
+    );
+  const afterBarrier = (): Promise<Checked> => machine.rollout.prepare(kind, name, left()).then(by);
+  const definition = machine.rollout.readyFor(kind, name);
+  if (definition === undefined) return afterBarrier();
+  if (definition === machine.replica.definition) return by(definition);
+  // If this replica lags, a later version may be in force, whose schema takes the argument.
+  try {
+    const checked = by(definition);
+    return isThenable(checked) ? checked.catch(afterBarrier) : checked;
+  } catch {
+    return afterBarrier();
+  }
+};
+
+const isOwnCodeWaiting = (
+  { replica, rollout }: MachineEndpoint,
+  inForce: Definition,
+  { kind, name }: Unchecked,
+): boolean =>
+  inForce !== replica.definition &&
+  replica.definition.find(kind, name) !== undefined &&
+  rollout.mayCome(kind, name);
+
+/** The process may have restarted with other code since it checked the argument, and an unknown name stalls a replica. */
+const checkerOf = (machine: MachineEndpoint, { kind, name, checkedBy }: Unchecked): Definition => {
+  const { replica, facts } = machine;
+  const released = releasedIn(machine);
+  const definition = (released ? [released] : replica.versions.all).find(
+    (each) => each.version === checkedBy,
+  );
+  if (definition?.find(kind, name) !== undefined) return definition;
+  throw new GaiosError('UNAVAILABLE', `the code of ${replica.name} changed during the call`, { facts });
+};
+
+/** Of the releases, a replica has only the one in force. So the peer has to have its argument checked again. */
+const isOutdated = (machine: MachineEndpoint, { checkedBy }: Unchecked): boolean =>
+  checkedBy !== undefined && checkedBy !== (releasedIn(machine)?.version ?? checkedBy);
+
+const releasedIn = (machine: MachineEndpoint): Definition | undefined => {
+  const definition = machine.inForce();
+  return definition?.release && definition;
+};
+
+const admit = (
+  machine: MachineEndpoint,
+  request: CallRequest<'command'>,
+  checked: Checked,
+  idempotency: Idempotency | undefined,
+): Admitted | Promise<Admitted> => {
+  const { definition, argument } = checked;
+  refuseJobsOnCopy(machine, request.name);
+  // A performer that books its result with a command must get past a full outbox, or that would never drain.
+  const isOfPerformer = request.isOfPerformer === true;
+  if (definition.isStrict) return { definition, argument, ignoresBacklog: isOfPerformer, idempotency };
+  if (idempotency !== undefined) throw keyRefusal(machine, definition);
+  const ignores = machine.backlog.isIgnoredBy(request.name, isOfPerformer);
+  return andThen(ignores, (ignoresBacklog) => ({ definition, argument, ignoresBacklog, idempotency }));
+};
+
+const propose = (
+  machine: MachineEndpoint,
+  { name, sequence, owner, caller }: CallRequest<'command'>,
+  { definition, argument, ignoresBacklog, idempotency }: Admitted,
+  options: AttemptOptions,
+): Promise<Reply> => {
+  const { session, number = 0, floor = 0 } = sequence ?? {};
+  const one: CommandEntry = {
+    kind: 'command',
+    name,
+    argument,
+    session: session?.id ?? '',
+    number,
+    floor,
+    ignoresBacklog,
+    idempotency,
+  };
+  const { version, isStrict } = definition;
+  const reply = isStrict
+    ? machine.batches.propose(one, { version, owner, caller }, options)
+    : proposeLegacy(machine, one, options);
+  // The check has found the name in the class, so callers cannot invent labels.
+  const { telemetry } = machine.shared;
+  if (telemetry.measures)
+    telemetry.count<ServiceMetricName>('gaios_machine_commands_total', 1, {
+      sm_id: String(machine.replica.smId),
+      command: printable(name),
+    });
+  return reply;
+};
+
+/** Waits for the checks, and for the commands of the session that came earlier. */
+const proposeInTurn = async (
+  machine: MachineEndpoint,
+  request: CallRequest<'command'>,
+  pending: Admitted | Promise<Admitted>,
+  left: TimeLeft,
+  order: CommandOrder,
+): Promise<Reply> => {
+  const { sequence } = request;
+  const turn = sequence && order.join(sequence);
+  let reply: Promise<Reply>;
+  try {
+    const [admitted] = await awaitChecks(machine, Promise.all([pending, turn?.ready]), left);
+    if (sequence !== undefined && sequence.session.gid !== machine.group.gid)
+      await confirmSession(machine, sequence.session, left());
+    reply = propose(machine, request, admitted, left());
+  } catch (error) {
+    throw notExecuted(error);
+  } finally {
+    turn?.leave();
+  }
+  return reply;
+};
+
+/** The gids may differ only because this node lags. So it passes a read barrier before it rejects the session. */
+const confirmSession = async (
+  machine: MachineEndpoint,
+  { gid }: SessionId,
+  options: AttemptOptions,
+): Promise<void> => {
+  await machine.read(options);
+  if (gid !== machine.group.gid) throw new GaiosError('FOREIGN_SESSION', undefined, { facts: machine.facts });
+};
+
+/** The gid is read when the query runs, since a node that has just joined does not know it before. */
+const queryOf = (
+  { group }: MachineEndpoint,
+  { name, caller }: CallRequest,
+  { definition, argument }: Checked,
+): ViewQuery => ({
+  name,
+  caller,
+  argument,
+  version: definition.version,
+  get gid() {
+    return group.gid;
+  },
+});
+
+const CHECKS_TIMED_OUT =
+  'the call timed out while waiting for clients.authorize, for its schema, or for the schema of an earlier command';
+
+/** Limits the wait, since a user's schema may never answer. */
+const awaitChecks = <T>({ shared }: MachineEndpoint, checks: Promise<T>, left: TimeLeft): Promise<T> => {
+  const { timeoutMs, signal } = left();
+  const timeoutError = (): GaiosError =>
+    new GaiosError('TIMEOUT', CHECKS_TIMED_OUT, { facts: { timeoutMs } });
+  // Add 1 ms so that a pending read times out first; its error is more specific.
+  return limited(shared.clock, checks, { timeoutMs: timeoutMs + 1, signal, facts: {}, timeoutError });
+};

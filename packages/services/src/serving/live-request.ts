@@ -1,0 +1,23 @@
+/** Checks the request of a live view as that of any view. */
+
+import { FEED_ARGUMENT_BYTES_MAX, type LiveAnswer } from '@gaios/machine/caller';
+import { GaiosError } from '@gaios/sm-base';
+import { timeLeft } from '@gaios/engine/internal';
+import { allowed } from './calls.ts';
+import type { MachineEndpoint } from './endpoint.ts';
+import type { CallRequest, RequestOptions } from '../machines/requests.ts';
+
+export const liveView = async (
+  machine: MachineEndpoint,
+  request: CallRequest<'live'>,
+  options: RequestOptions,
+): Promise<LiveAnswer> => {
+  if (request.argument.length > FEED_ARGUMENT_BYTES_MAX) {
+    const detail = `the argument of a live view may have at most ${FEED_ARGUMENT_BYTES_MAX} bytes`;
+    throw new GaiosError('VALUE_TOO_LARGE', detail);
+  }
+  const left = timeLeft(machine.shared.clock, options);
+  const { definition, argument } = await allowed(machine, { ...request, kind: 'view' }, left, options.guard);
+  // A copy, since it is kept for long, and shares its memory with other arguments.
+  return machine.liveViews.answer({ ...request, argument: new Uint8Array(argument) }, definition, left());
+};

@@ -1,0 +1,521 @@
+/** What a node does for its `Machine`s and master tasks. The runtime tells it what becomes of the groups. */
+
+import { replicaOf, smIdOf, type MachineReplica, type MachineStatus } from '@gaios/machine';
+import { Handles, type AttemptOptions, type MachineService, type MachineTarget } from '@gaios/machine/caller';
+import { allowReaders, delayCommits, setTestClock, invalid } from '@gaios/machine/internal';
+import type { ForwardMessage } from '@gaios/proto';
+import { GaiosError, printable, type SMCtx, type StateMachine } from '@gaios/sm-base';
+import { type ServedGroup, noMachine, type Services, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
+import type { MasterTask, Performer, PerformOptions } from '../api/machine-types.ts';
+import type { MachinesStatus } from '../api/service-types.ts';
+import { Catalog } from '../catalog/catalog.ts';
+import { smNameOf } from '../catalog/names.ts';
+import { Linger } from '../machines/commands/linger.ts';
+import { MessageRelay } from '../leader/message-relay.ts';
+import { Receivers } from '../leader/receivers.ts';
+import { EffectRunner, type Registration } from '../leader/effect-runner.ts';
+import { AllGroups } from '../machines/trials/all-groups.ts';
+import { RELEASE_TOPIC } from '../releases/peer-releases.ts';
+import { ReleaseRegistry, type KeptRelease } from '../releases/registry.ts';
+import type { ReleasedMachines } from '../releases/released-machines.ts';
+import { Switches } from '../releases/switches.ts';
+import { Targets } from '../releases/targets.ts';
+import { TrialMarkers } from '../machines/trials/markers.ts';
+import { UpgradeTrials } from '../machines/previous/upgrade-trials.ts';
+import { ForwardedRequests } from '../machines/forwarded.ts';
+import { guardingFields } from '../releases/new-arguments.ts';
+import { Router } from '../machines/router.ts';
+import type { SharedServices } from '../machines/local-machine.ts';
+import { withForwardSpans } from '../machines/load/followed-calls.ts';
+import type { LoadMeter } from '../machines/load/load-meter.ts';
+import { Observation } from '../machines/load/observation.ts';
+import { liveQueuesOf } from '../machines/views/fair-queue.ts';
+import { LocalService } from './local-service.ts';
+import { Locator, type Location } from '../machines/locator.ts';
+import { MasterTaskRunner } from '../leader/master-task.ts';
+import { PeerCode } from '../machines/peer-code.ts';
+import { PerformerCalls } from '../machines/performer-calls.ts';
+import type { MachinePurge } from '../machines/purge/machine-purge.ts';
+import type { MessagePause } from '../machines/message-inbox.ts';
+import type { NodeService, PeerHandler } from '../machines/requests.ts';
+import { MachineEndpoint } from './endpoint.ts';
+import { Stopwatch } from '../leader/stopwatch.ts';
+import { Ticker } from '../leader/ticker.ts';
+import { SkipCoordinator, type SkipsParts } from '../skips/skips.ts';
+import { UserCode } from '../machines/hangs/user-code.ts';
+import { Views } from '../machines/views/views.ts';
+import type { MachinesContext } from '../machines/context.ts';
+
+interface Running {
+  readonly machine: MachineEndpoint;
+  readonly effects: EffectRunner;
+  readonly relay: MessageRelay;
+  /** All that the leader does for the machine, including these two. */
+  readonly workers: readonly { review(): void; stop(): void }[];
+}
+
+/** A call of `whileMaster`. It outlasts its group, which may leave this node and come back. */
+interface Task {
+  readonly task: MasterTask;
+  runner: MasterTaskRunner | undefined;
+}
+
+const PERFORM_DEFAULTS = {
+  timeoutMs: 30_000,
+  concurrency: 64,
+  attemptsMax: Infinity,
+  ageMsMax: Infinity,
+  receiver: undefined,
+};
+
+export class MachineServices implements Services {
+  readonly options: MachinesContext['options'];
+  /** Serves all groups of the cluster, wherever they run. */
+  readonly service: MachineService & NodeService;
+  readonly meter: LoadMeter;
+  /** By smId, for the classes that have it. Their keys begin with group 0, which every node runs. */
+  readonly staticGroups = new Map<number, number>();
+  /** The smIds of those that have key functions. */
+  readonly derivingKeys = new Set<number>();
+  readonly catalog = new Catalog({
+    groupIdxs: () => this.#context.groups.all.map(({ groupIdx }) => groupIdx),
+    isReleased: (smId) => this.#released?.has(smId) === true,
+    machinesIn: (groupIdx) => {
+      if (this.#isClosed) throw new GaiosError('CLOSED');
+      if (this.#context.groups.at(groupIdx) === undefined) throw this.#context.directory.absence(groupIdx);
+      return this.#running.get(groupIdx)?.map(({ machine }) => machine) ?? [];
+    },
+  });
+  readonly skips: SkipCoordinator;
+  readonly userCode: UserCode;
+  /** Undefined without the option `machines`. */
+  readonly targets: Targets | undefined;
+  readonly #released: ReleasedMachines | undefined;
+  readonly #registry: ReleaseRegistry;
+  readonly #context: MachinesContext;
+  readonly #shared: SharedServices;
+  readonly #receivers: Receivers;
+  readonly #views: Views;
+  readonly #locator: Locator;
+  readonly #router: Router;
+  readonly #forwarded: ForwardedRequests;
+  /** By group. Groups without `Machine`s have no entry, and cost nothing. */
+  readonly #running = new Map<number, readonly Running[]>();
+  /** By group: the machines of its last start. They may have opened their files even if it failed. */
+  readonly #withFiles = new Map<number, readonly MachineReplica[]>();
+  readonly #tasks = new Map<number, Set<Task>>();
+  /** By `smId/name`. */
+  readonly #registrations = new Map<string, Registration>();
+  #handles: Handles | undefined;
+  #isClosed = false;
+
+  constructor(context: MachinesContext, skips: SkipsParts, released?: ReleasedMachines) {
+    this.options = context.options;
+    this.#context = context;
+    const local = new LocalService(this.catalog, (target) => this.#machineAt(target));
+    this.#locator = new Locator(context);
+    this.#router = new Router(context, local, this.#locator, (request, guard) => {
+      // Every node runs group 0, which has all machines of its release.
+      const own = released?.isTarget === false ? this.#running.get(0) : undefined;
+      const machine = own?.find((each) => each.machine.replica.smId === request.smId)?.machine;
+      return machine && released?.own.classes.has(request.smId)
+        ? guardingFields(machine, request, guard)
+        : guard;
+    });
+    this.#forwarded = new ForwardedRequests(context, local, this.#locator);
+    this.#receivers = new Receivers(context, this.#router, this.#locator);
+    this.userCode = new UserCode(context, { isReleased: released !== undefined });
+    this.#views = new Views(context);
+    this.skips = new SkipCoordinator(context, skips, this);
+    const observation = new Observation(context);
+    const { tracer } = observation;
+    const serves = (groupIdx: number): boolean => this.#locator.serves(groupIdx);
+    this.meter = observation.meter;
+    this.service = tracer
+      ? withForwardSpans(this.#router, tracer, { nodeId: context.nodeId, serves })
+      : this.#router;
+    const groups = new AllGroups(context, local, this.#router, this.#locator);
+    this.#released = released;
+    this.#registry = released?.registry ?? new ReleaseRegistry();
+    if (released !== undefined) {
+      const replicas = (): Switches[] =>
+        [...this.#running.values()]
+          .flat()
+          .flatMap(({ machine: { rollout } }) => (rollout instanceof Switches ? rollout : []));
+      this.targets = new Targets({ context, released, groups, router: this.#router, replicas });
+      this.answerPeers(RELEASE_TOPIC, this.targets.peers);
+      this.#registry.onChange = (kept) => this.#registryChanged(kept);
+    }
+    this.#shared = {
+      trialMarkers: new TrialMarkers(skips.folder),
+      upgradeTrials: new UpgradeTrials(groups),
+      staticGroups: this.staticGroups,
+      derivingKeys: this.derivingKeys,
+      service: this.service,
+      observation,
+      userCode: this.userCode,
+      linger: new Linger(context.clock),
+      peerCode: new PeerCode(context, this.#router),
+      performerCalls: new PerformerCalls(),
+      liveQueues: liveQueuesOf(context),
+      loggedFailures: new Map(),
+      ...context,
+    };
+  }
+
+  // Groups of other nodes
+
+  /** Which nodes run a group, and which leads it, as far as this node knows. */
+  locate(groupIdx: number): Location {
+    return this.#locator.locate(groupIdx);
+  }
+
+  /** Asks a node itself. Its handler for the topic answers. */
+  askPeer(
+    to: number,
+    topic: string,
+    body: { readonly groupIdx: number },
+    options: AttemptOptions,
+  ): Promise<unknown> {
+    return this.#router.send(to, { kind: 'peer', topic, groupIdx: body.groupIdx, body }, options);
+  }
+
+  answerPeers(topic: string, handler: PeerHandler): void {
+    this.#forwarded.handlers.set(topic, handler);
+  }
+
+  received(from: number, message: ForwardMessage): void {
+    if (message.kind === 'ForwardedAnswer') this.#router.received(from, message);
+    else void this.#forwarded.received(from, message);
+  }
+
+  peerUp(nodeId: number): void {
+    this.skips.peerUp(nodeId);
+    this.#shared.peerCode.peerUp(nodeId);
+    this.targets?.reconsider();
+    for (const running of this.#running.values())
+      for (const { machine } of running) machine.classUpgrades.peerUp();
+  }
+
+  peerDown(nodeId: number): void {
+    this.userCode.peerDown();
+    this.#router.peerDown(nodeId);
+    this.targets?.reconsider();
+  }
+
+  // What users ask for
+
+  /** An entry of a released machine can carry code, so only the services may write one. `targets` are as `propose` takes them. */
+  rawRefusal(targets: unknown): GaiosError | undefined {
+    const released = this.#released;
+    if (released === undefined) return undefined;
+    const smIds = [targets]
+      .flat()
+      .map((each) => (each as Partial<SMCtx> | undefined)?.smId ?? each) as number[];
+    const smId = smIds.find((each) => released.has(each));
+    if (smId === undefined) return undefined;
+    const detail = `machine ${smId} belongs to a release, and takes no raw values: call it through node.machine`;
+    return new GaiosError('INVALID_ARGUMENT', detail, { facts: { smId }, outcome: 'not-executed' });
+  }
+
+  handles(timeoutMs: () => number): Handles {
+    const {
+      clock,
+      performerCalls: { isPerforming },
+    } = this.#shared;
+    return (this.#handles ??= new Handles({
+      service: this.service,
+      clock,
+      timeoutMs,
+      isPerforming,
+      groupsOf: (smId) => this.staticGroups.get(smId) ?? 0,
+      derivesKeys: (smId) => this.derivingKeys.has(smId),
+      isOfNode: true,
+      tracing: this.options.tracing,
+    }));
+  }
+
+  /** @throws GaiosError INVALID_ARGUMENT, UNKNOWN_NAME, MASTER_NOT_USED */
+  perform(
+    machineClass: unknown,
+    name: string,
+    performer: Performer<never>,
+    options: PerformOptions<never>,
+  ): () => void {
+    const smId = smIdOf(machineClass);
+    if (typeof name !== 'string') throw invalid('the name of the effect must be a string');
+    const key = `${smId}/${name}`;
+    const registration = registrationOf(performer, options);
+    if (this.#registrations.has(key))
+      throw invalid(`the effect ${printable(name)} of machine ${smId} already has a performer`);
+    const concerned = [...this.#running.values()]
+      .flat()
+      .filter(({ machine }) => machine.replica.smId === smId);
+    for (const { machine } of concerned) {
+      machine.replica.checkEffect(name);
+      machine.group.master.check();
+    }
+    this.#registrations.set(key, registration);
+    for (const { effects } of concerned) effects.review();
+    return () => {
+      if (this.#registrations.get(key) === registration) this.#registrations.delete(key);
+    };
+  }
+
+  /** @throws GaiosError INVALID_ARGUMENT, UNKNOWN_GROUP, MASTER_NOT_USED */
+  whileMaster(groupIdx: number, task: MasterTask): () => void {
+    const { groups } = this.#context;
+    if (typeof task !== 'function') throw invalid('the task must be a function');
+    if (!Number.isInteger(groupIdx) || !this.#context.directory.exists(groupIdx))
+      throw this.#context.directory.absence(groupIdx);
+    if (!this.#context.options.useMaster(groupIdx))
+      throw new GaiosError('MASTER_NOT_USED', undefined, { facts: { groupIdx } });
+    if (!this.options.performEffects) return () => {};
+    const group = groups.at(groupIdx);
+    const added: Task = { task, runner: group && new MasterTaskRunner(group, this.#context, task) };
+    const tasks = this.#tasks.get(groupIdx) ?? new Set();
+    this.#tasks.set(groupIdx, tasks.add(added));
+    added.runner?.review();
+    return () => {
+      tasks.delete(added);
+      added.runner?.stop();
+    };
+  }
+
+  /**
+   * Begins, prolongs or ends a pause of the messages to a group that runs here. Resolves with a mark, which
+   * stays the same for as long as the group takes no delivery.
+   */
+  async pauseMessages(groupIdx: number, wanted: MessagePause, options: AttemptOptions): Promise<string> {
+    const group = this.#context.groups.at(groupIdx);
+    if (group === undefined) throw this.#context.directory.absence(groupIdx);
+    const machines = this.#running.get(groupIdx) ?? [];
+    const counts = await Promise.all(machines.map(({ machine }) => machine.inbox.pause(wanted, options)));
+    return `${group.bootstrap.life}/${counts.reduce((sum, count) => sum + count, 0)}`;
+  }
+
+  /** One for each machine of a group that runs here. */
+  purging(groupIdx: number): readonly MachinePurge[] {
+    return this.#running.get(groupIdx)?.map(({ machine }) => machine.purge) ?? [];
+  }
+
+  status(groupIdx: number): MachinesStatus {
+    const running = this.#running.get(groupIdx);
+    if (running === undefined) return {};
+    const machines: MachineStatus[] = [];
+    const unreadableMachines = [];
+    for (const { machine, relay } of running) {
+      const status = machine.status();
+      if (status === undefined) unreadableMachines.push(namesOf(machine.replica));
+      else machines.push({ ...status, ...relay.status() });
+    }
+    const unreadable = unreadableMachines.length > 0 && { unreadableMachines };
+    return { machines, ...unreadable, ...this.skips.status(groupIdx) };
+  }
+
+  // What becomes of the groups
+
+  /** Called with the machines of a group that is about to start. @throws GaiosError INVALID_ARGUMENT */
+  take(groupIdx: number, machines: readonly StateMachine[]): readonly StateMachine[] {
+    // An object that is listed twice is refused later, as a duplicate.
+    const replicas = [...new Set(machines)].flatMap((machine) => replicaOf(machine) ?? []);
+    for (const replica of replicas) this.addName(replica);
+    for (const replica of replicas) replica.take(groupIdx);
+    for (const replica of replicas) this.#noteGroups(replica);
+    if (this.#context.isRealTime !== true)
+      for (const replica of replicas) setTestClock(replica, () => this.#context.clock.wallMs());
+    const withFiles = replicas.filter(({ hasFiles }) => hasFiles);
+    for (const { definition, smId } of withFiles) {
+      if (!definition.isStrict) continue;
+      delayCommits(definition.machine, {
+        setTimer: (delayMs, callback) => this.#context.clock.setTimer(delayMs, callback),
+        committed: (at, error) => this.#context.groups.at(at)?.executor.committed(smId, error),
+      });
+      if (this.#views.pool !== undefined) allowReaders(definition.machine);
+    }
+    if (withFiles.length > 0) this.#withFiles.set(groupIdx, withFiles);
+    return machines;
+  }
+
+  /** A machine that only an earlier release has may have lost its name to another. @throws GaiosError INVALID_ARGUMENT */
+  addName(replica: MachineReplica): void {
+    if (replica.loadRelease === undefined || this.#released?.own.classes.has(replica.smId) === true)
+      this.catalog.names.add(replica);
+  }
+
+  builtIn(groupIdx: number): readonly ReleaseRegistry[] {
+    return groupIdx === 0 ? [this.#registry] : [];
+  }
+
+  /** The registry names the machines that this node's own release lacks. Without them, the group would stall. */
+  hasAllMachines(groupIdx: number): Promise<undefined> | undefined {
+    const first = groupIdx === 0 || this.#released === undefined ? undefined : this.#context.groups.at(0);
+    return first?.hasReplayed === false ? first.replayed().then(() => undefined) : undefined;
+  }
+
+  started(group: ServedGroup): void {
+    if (this.#isClosed) return;
+    for (const machine of group.machines.users()) this.added(group, machine);
+    // A start that is repeated has the machines of its first attempt.
+    this.#released?.complete([], [group], this.#remove);
+    for (const each of this.#tasks.get(group.groupIdx) ?? [])
+      each.runner = new MasterTaskRunner(group, this.#context, each.task, each.runner);
+  }
+
+  added(group: ServedGroup, stateMachine: StateMachine): void {
+    const replica = replicaOf(stateMachine);
+    if (replica === undefined) return;
+    this.#noteGroups(replica);
+    const machine = new MachineEndpoint(group, replica, this.#shared, this.#views, this.skips, this.targets);
+    const effects = new EffectRunner(machine, (name) => this.#registrations.get(`${replica.smId}/${name}`));
+    const others = this.#running.get(group.groupIdx) ?? [];
+    const relay = new MessageRelay(machine, this.#receivers);
+    const workers = replica.definition.isStrict
+      ? [new Ticker(machine), new Stopwatch(machine), effects, relay]
+      : [new Ticker(machine), effects];
+    this.#running.set(group.groupIdx, [...others, { machine, effects, relay, workers }]);
+    machine.executed();
+  }
+
+  changed(groupIdx: number): void {
+    const running = this.#running.get(groupIdx);
+    const tasks = this.#tasks.get(groupIdx);
+    this.skips.changed(groupIdx);
+    if (running !== undefined) for (const each of running) review(each);
+    if (tasks !== undefined) for (const { runner } of tasks) runner?.review();
+    this.targets?.review(groupIdx);
+  }
+
+  stalled(groupIdx: number): void {
+    this.#router.stalled(groupIdx);
+    if (groupIdx === 0 && this.skips.status(0).givenUp !== undefined) this.#context.directory.startGroups();
+  }
+
+  listed({ state, life }: { readonly state: string; readonly life: number }): void {
+    this.targets?.reconsider();
+    // A node that loads a checkpoint of the directory may see only the successor of a destroyed group.
+    if (state !== 'destroyed' && life === 0) return;
+    for (const running of this.#running.values()) for (const { relay } of running) relay.groupDestroyed();
+  }
+
+  ended(groupIdx: number): void {
+    this.#stopWork(groupIdx);
+    for (const { machine } of this.#running.get(groupIdx) ?? []) machine.ended();
+    this.#running.delete(groupIdx);
+    if (!this.#isClosed) this.skips.ended(groupIdx);
+  }
+
+  /** Ends the master's work, and lets the calls of handles finish. Undefined if there is nothing to wait for. */
+  drain(drainMs: number): Promise<void> | undefined {
+    for (const groupIdx of [...this.#running.keys(), ...this.#tasks.keys()]) this.#stopWork(groupIdx);
+    this.#tasks.clear();
+    this.targets?.stop();
+    return this.#handles?.close(new GaiosError('CLOSED'), drainMs);
+  }
+
+  /** Refuses further requests. The machines' files stay open until `shutdown` has ended, since the groups still execute. */
+  async close(shutdown: () => Promise<void>): Promise<void> {
+    const replicas = [...this.#running.values()].flat().map(({ machine }) => machine.replica);
+    this.#isClosed = true;
+    this.targets?.stop();
+    this.#router.close();
+    this.meter.close();
+    for (const groupIdx of this.#running.keys()) this.ended(groupIdx);
+    const readersEnded = this.#views.close();
+    try {
+      await this.skips.close(shutdown);
+    } finally {
+      if (readersEnded !== undefined) await readersEnded;
+      const { removed } = this.#shared.trialMarkers;
+      if (removed !== undefined) await removed;
+      for (const replica of replicas) replica.release();
+      this.release();
+    }
+  }
+
+  /** Closes the files of the machines that groups were started with, whether they run or not. */
+  release(): void {
+    for (const replica of [...this.#withFiles.values()].flat()) replica.release();
+  }
+
+  #registryChanged(kept: readonly KeptRelease[]): void {
+    if (this.#isClosed) return;
+    this.#released?.complete(kept, this.#context.groups.all, this.#remove);
+    for (const running of this.#running.values()) for (const { machine } of running) machine.rollout.review();
+    this.targets?.reconsider();
+  }
+
+  /** For a machine that has executed nothing. */
+  readonly #remove = (group: ServedGroup, smId: number): void => {
+    const { groupIdx } = group;
+    const running = this.#running.get(groupIdx) ?? [];
+    const removed = running.find(({ machine }) => machine.replica.smId === smId);
+    if (removed !== undefined) {
+      stop(removed);
+      removed.machine.ended();
+      removed.machine.replica.release();
+      this.#running.set(groupIdx, running.toSpliced(running.indexOf(removed), 1));
+    }
+    group.removeMachine(smId);
+  };
+
+  #noteGroups({ smId, definition: { groups, keyFunctions } }: MachineReplica): void {
+    if (keyFunctions.size > 0) this.derivingKeys.add(smId);
+    if (groups > 0) this.staticGroups.set(smId, groups);
+  }
+
+  #stopWork(groupIdx: number): void {
+    for (const { runner } of this.#tasks.get(groupIdx) ?? []) runner?.stop();
+    for (const each of this.#running.get(groupIdx) ?? []) stop(each);
+  }
+
+  #machineAt({ groupIdx, smId }: MachineTarget): MachineEndpoint {
+    if (this.#isClosed) throw new GaiosError('CLOSED');
+    const found = this.#running.get(groupIdx)?.find(({ machine }) => machine.replica.smId === smId);
+    if (found !== undefined) return found.machine;
+    const group = this.#context.groups.at(groupIdx);
+    if (group === undefined) throw this.#context.directory.absence(groupIdx);
+    if (group.machines.get(smId) === undefined) throw noMachine(groupIdx, smId);
+    const detail = `state machine ${smId} is not a Machine: call it with propose and read`;
+    throw new GaiosError('UNKNOWN_STATE_MACHINE', detail, { facts: { groupIdx, smId } });
+  }
+}
+
+/** What is known of a machine without its state. */
+const namesOf = (replica: MachineReplica): NonNullable<MachinesStatus['unreadableMachines']>[number] => {
+  const { smId, name } = replica;
+  const smName = smNameOf(replica);
+  const versions = replica.versions.all.map(({ version }) => version);
+  return { smId, name, ...(smName !== undefined && { smName }), ...(versions.length > 1 && { versions }) };
+};
+
+const stop = ({ machine, workers }: Running): void => {
+  machine.batches.flush();
+  machine.rollout.stop();
+  for (const worker of workers) worker.stop();
+};
+
+const review = ({ machine, workers }: Running): void => {
+  machine.executed();
+  for (const worker of workers) worker.review();
+};
+
+/** @throws GaiosError INVALID_ARGUMENT */
+const registrationOf = (performer: Performer<never>, options: PerformOptions<never>): Registration => {
+  if (typeof performer !== 'function') throw invalid('the performer must be a function');
+  const given = Object.entries(options ?? {}).filter(([, value]) => value !== undefined);
+  for (const [name, value] of given) {
+    if (!Object.hasOwn(PERFORM_DEFAULTS, name))
+      throw invalid(
+        `${name} is not an option of perform; the options are ${Object.keys(PERFORM_DEFAULTS).join(', ')}`,
+      );
+    if (name === 'receiver') {
+      if (typeof value === 'function') continue;
+      throw invalid('receiver must be a function that returns a string for a payload');
+    }
+    const max = name === 'ageMsMax' ? Number.MAX_SAFE_INTEGER : TIMEOUT_MAX_MS;
+    if (!Number.isInteger(value) || value < 1 || value > max)
+      throw invalid(`${name} must be an integer from 1 to ${max}`);
+  }
+  return { performer, ...PERFORM_DEFAULTS, ...Object.fromEntries(given) };
+};

@@ -1,0 +1,125 @@
+/**
+ * Answers a watcher. Events behind a cursor of this history are right however far this node lags, so they need no read
+ * barrier. Every other answer does: the present cursor, a verdict on a cursor, and that nothing has happened.
+ */
+
+import { EVENTS_WAIT_MS, FEED_ARGUMENT_BYTES_MAX, formatCursor, parseCursor } from '@gaios/machine/caller';
+import type { AttemptOptions, Cursor, EventPage, MachineRequest } from '@gaios/machine/caller';
+import { GaiosError } from '@gaios/sm-base';
+import { timeLeft } from '@gaios/engine/internal';
+import { allowed } from '../calls.ts';
+import type { LocalMachine } from '../../machines/local-machine.ts';
+import type { CallRequest, RequestOptions } from '../../machines/requests.ts';
+import type { MachineEndpoint } from '../endpoint.ts';
+import type { Watch } from './subscriptions.ts';
+
+/** All events of a machine, or those of a feed. */
+type Source = Pick<Watch, 'after' | 'next'>;
+
+type Lookup = ReturnType<Source['after']> | 'foreign';
+
+export const allEvents = async (
+  machine: LocalMachine,
+  { after, isOfNode }: MachineRequest<'events'>,
+  options: AttemptOptions,
+): Promise<EventPage> => {
+  // For each lookup, since a version with feeds may take effect while the watcher waits.
+  const checkOffered = (): void => {
+    const definition = machine.inForce() ?? machine.replica.definition;
+    if (isOfNode === true || definition.offersWatch) return;
+    const feeds = definition.namesOf('feed');
+    const detail = `${definition.name} offers its events only through feeds: watch ${feeds.join(' or ')}`;
+    throw new GaiosError('FORBIDDEN', detail, { facts: { ...machine.facts, feeds } });
+  };
+  if (after === undefined) {
+    await machine.read(options);
+    checkOffered();
+    return presentPage(machine);
+  }
+  const source: Source = {
+    after: (number) => {
+      checkOffered();
+      const events = machine.replica.eventsAfter(machine.group.groupIdx, number);
+      if (typeof events === 'string') return events;
+      return { events, upTo: number + events.length, isAll: events.length === 0 };
+    },
+    next: (signal) => machine.nextEvent(EVENTS_WAIT_MS, signal),
+  };
+  return pageAfter(machine, source, after, options);
+};
+
+export const eventsOfFeed = async (
+  machine: MachineEndpoint,
+  request: CallRequest<'feed'>,
+  options: RequestOptions,
+): Promise<EventPage> => {
+  const { name, caller, after } = request;
+  if (request.argument.length > FEED_ARGUMENT_BYTES_MAX)
+    throw new GaiosError(
+      'VALUE_TOO_LARGE',
+      `the argument of a feed may have at most ${FEED_ARGUMENT_BYTES_MAX} bytes`,
+    );
+  const left = timeLeft(machine.shared.clock, options);
+  const checked = await allowed(machine, request, left, options.guard);
+  const watch = machine.subscriptions.watch({ name, caller, ...checked });
+  try {
+    if (after !== undefined) return await pageAfter(machine, watch, after, left());
+    await machine.read(left());
+    const page = presentPage(machine);
+    // Subscribes now, so that nothing is dropped before the watcher asks again.
+    watch.after(parseCursor(page.cursor).number);
+    return page;
+  } finally {
+    watch.end();
+  }
+};
+
+const presentPage = (machine: LocalMachine): EventPage => {
+  machine.check();
+  const { groupIdx, gid } = machine.group;
+  const number = machine.replica.header(groupIdx).eventsEmitted;
+  return { events: [], cursor: formatCursor({ ...machine.facts, gid, number }) };
+};
+
+const pageAfter = async (
+  machine: LocalMachine,
+  source: Source,
+  after: string,
+  options: AttemptOptions,
+): Promise<EventPage> => {
+  const cursor = parseCursor(after);
+  const again = (last: Lookup): Lookup =>
+    lookUp(machine, source, typeof last === 'string' ? cursor : { ...cursor, number: last.upTo });
+  let found = lookUp(machine, source, cursor);
+  if (isNothing(found) && options.signal?.aborted !== true) {
+    await source.next(options.signal);
+    found = again(found);
+  }
+  if (typeof found === 'string' || isNothing(found)) {
+    await machine.read(options);
+    found = again(found);
+  }
+  if (typeof found === 'string') throw refusals[found]({ ...machine.facts, cursor: after });
+  const { events, numbers, upTo } = found;
+  return { events, cursor: formatCursor({ ...cursor, number: upTo }), ...(numbers && { numbers }) };
+};
+
+const isNothing = (found: Lookup): boolean =>
+  typeof found !== 'string' && found.isAll && found.events.length === 0;
+
+const lookUp = (machine: LocalMachine, source: Source, { gid, groupIdx, smId, number }: Cursor): Lookup => {
+  machine.check();
+  const { group, replica } = machine;
+  if (gid !== group.gid || groupIdx !== group.groupIdx || smId !== replica.smId) return 'foreign';
+  return source.after(number);
+};
+
+const refusals: Readonly<Record<Lookup & string, (facts: Record<string, unknown>) => GaiosError>> = {
+  compacted: (facts) => new GaiosError('COMPACTED', undefined, { facts }),
+  ahead: (facts) =>
+    new GaiosError('INVALID_ARGUMENT', 'the cursor refers to an event that does not exist', { facts }),
+  foreign: (facts) => {
+    const detail = 'the cursor belongs to another machine or group, or dates from before a repair or restore';
+    return new GaiosError('FOREIGN_SESSION', detail, { facts });
+  },
+};
