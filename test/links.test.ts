@@ -26,16 +26,23 @@ const anchorsOf = (markdown: string): string[] =>
       .replaceAll(' ', '-'),
   );
 
-const brokenLinks = (page: string, markdown: string): string[] =>
+/** The links of a page that lead into the repository. */
+const linksOf = (page: string, markdown: string) =>
   [...proseOf(markdown).matchAll(/\]\(([^)\s]+)\)/g)]
     .map(([, link = '']) => link)
-    .filter((link) => {
-      if (/^[a-z]+:/.test(link)) return false;
+    .filter((link) => !/^[a-z]+:/.test(link))
+    .map((link) => {
       const [path = '', anchor] = link.split('#');
-      const target = path === '' ? page : posix.join(posix.dirname(page), path);
-      if (!existsSync(root + target)) return true;
-      return anchor !== undefined && !anchorsOf(read(target)).includes(anchor);
+      return { link, anchor, target: path === '' ? page : posix.join(posix.dirname(page), path) };
     });
+
+const brokenLinks = (page: string, markdown: string): string[] =>
+  linksOf(page, markdown)
+    .filter(
+      ({ target, anchor }) =>
+        !existsSync(root + target) || (anchor !== undefined && !anchorsOf(read(target)).includes(anchor)),
+    )
+    .map(({ link }) => link);
 
 test('a missing page and a missing heading are found', () => {
   const markdown = '[a](recovery.md#a-disk-is-lost) [b](recovery.md#lost) [c](none.md) [d](../LICENSE)';
@@ -44,6 +51,21 @@ test('a missing page and a missing heading are found', () => {
 
 test.each(files.filter((path) => path.endsWith('.md')))('the links of %s lead somewhere', (page) => {
   expect(brokenLinks(page, read(page))).toEqual([]);
+});
+
+test('no link of the installed package leads out of it', () => {
+  // npm always adds the first two. `gaios init` packs the list again, and expands no patterns.
+  const packed = ['README.md', 'LICENSE', ...JSON.parse(read('package.json')).files];
+  expect(packed.filter((path) => path !== 'dist' && !existsSync(root + path))).toEqual([]);
+  const isPacked = (path) => packed.some((each) => `${path}/`.startsWith(`${each}/`));
+  const leaving = files
+    .filter((page) => page.endsWith('.md') && isPacked(page))
+    .flatMap((page) =>
+      linksOf(page, read(page))
+        .filter(({ target }) => !isPacked(target))
+        .map(({ target }) => `${page} links to ${target}, which "files" in package.json lacks`),
+    );
+  expect(leaving).toEqual([]);
 });
 
 test('the table of contents has every page of the manual once, in the form that the sidebar is made from', () => {

@@ -151,7 +151,7 @@ their own, and so do [its calls for state machines on bytes](engine.md). ${NOTE}
     file: 'testing',
     title: 'Testing a machine',
     about: '`TestMachines`, `simulate` and `TestCluster`',
-    introduction: `[The testkit](../../packages/testkit/README.md) is the guide to these tools. ${NOTE}`,
+    introduction: `[The testkit](../testing.md) is the guide to these tools. ${NOTE}`,
     sections: [
       {
         heading: 'Without a cluster',

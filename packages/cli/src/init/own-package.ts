@@ -19,19 +19,19 @@ export const packOwnPackage = async (): Promise<Uint8Array> => {
       'this command is not running from the package `gaios`, so it cannot copy that package: pass a git URL or an archive with --gaios',
     );
   const root = here.slice(0, -IN_PACKAGE.length);
-  const sources = ['README.md', 'LICENSE', 'NOTICE', 'dist', 'docs']
-    .filter((name) => existsSync(join(root, name)))
-    .map((name) => ({
-      type: statSync(join(root, name)).isDirectory() ? ('directory' as const) : ('file' as const),
-      source: join(root, name),
-      target: `package/${name}`,
-    }));
   // The scripts build the repository, and npm would ask whether it may run them.
   const {
     scripts: _scripts,
     devDependencies: _tools,
     ...manifest
   } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as Record<string, unknown>;
+  const sources = ['README.md', 'LICENSE', 'NOTICE', ...(manifest['files'] as string[])]
+    .filter((name) => existsSync(join(root, name)))
+    .map((name) => ({
+      type: statSync(join(root, name)).isDirectory() ? ('directory' as const) : ('file' as const),
+      source: join(root, name),
+      target: `package/${name}`,
+    }));
   const content = `${JSON.stringify(manifest, undefined, 2)}\n`;
   return gzipSync(
     await buffer(packTar([{ type: 'content', content, target: 'package/package.json' }, ...sources])),

@@ -1,4 +1,4 @@
-/** README.md shows the tested example, letter for letter but for the name under which it is installed. */
+/** docs/testing.md shows the tested example, letter for letter but for the name under which it is installed. */
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
@@ -11,7 +11,7 @@ test.each([
   './machine-example.test.ts',
   './cluster-example.test.ts',
   './example.test.ts',
-])('README.md shows %s', (name) => {
+])('docs/testing.md shows %s', (name) => {
   const example = read(name).replaceAll("'@gaios/testkit", "'gaios/testkit");
-  expect(read('../README.md')).toContain(`\`\`\`ts\n${example}\`\`\`\n`);
+  expect(read('../../../docs/testing.md')).toContain(`\`\`\`ts\n${example}\`\`\`\n`);
 });
