@@ -10,7 +10,7 @@ export type { ActionPath, AnswerOf, QueryPath } from './admin/routes.ts';
 export type { WireDeadLetter, WireMessage } from './admin/machine.ts';
 export { type AdminServer, openAdmin } from './admin/server.ts';
 export type { AdminSource } from './admin/source.ts';
-export { isS3, s3Violations, withVariables } from './api/backup-options.ts';
+export { isS3, s3Address, s3Violations, withVariables } from './api/backup-options.ts';
 export type {
   BackupOptions,
   BackupResult,
@@ -23,6 +23,10 @@ export { type CheckedNodeOptions, checkOptions } from './api/node-options.ts';
 export type { NodeApi, NodeEvents, NodeOptions, NodePorts, NodeStatus } from './api/node-types.ts';
 export { PURGE_DEFAULTS } from './api/purge-options.ts';
 export type { PurgeOptions, PurgeResult, PurgeSchedule } from './api/purge-types.ts';
+export { LogArchive, type PieceName } from './archive/archive.ts';
+export { type ArchivedEntry, LogCursor } from './archive/cursor.ts';
+export { completeMsOf, type Header, type Piece, type Position } from './archive/piece.ts';
+export { type ArchiveStore, openArchiveStore } from './archive/store.ts';
 export type { OnBytes } from './backups/back-up.ts';
 export {
   type Contents,
@@ -31,7 +35,7 @@ export {
   decodeContents,
   type ListedGroup,
 } from './backups/contents.ts';
-export { backUpTo, s3Address, type Sources } from './backups/destination.ts';
+export { backUpTo, type Sources } from './backups/destination.ts';
 export {
   damagedFile,
   type Examine,
@@ -46,7 +50,7 @@ export { backupsOf } from './backups/of-node.ts';
 export { ahead, directoryOf, groupsNamedBy, isLevel, oldGroup, type OldGroup } from './backups/old-group.ts';
 export { PAUSE_ANSWER_MS } from './backups/pause.ts';
 export { type BackupSource, type OpenCheckpoint, type OpenOptions, sourceGroups } from './backups/ports.ts';
-export { openSeries } from './backups/series.ts';
+export { backupNameOf, openSeries, type SeriesEntry } from './backups/series.ts';
 export { readTar } from './backups/tar.ts';
 export { fillTarget, followed, targetPath } from './backups/target.ts';
 export { quantity } from './config/quantities.ts';

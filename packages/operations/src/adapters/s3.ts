@@ -13,6 +13,12 @@ const SLOWEST_BYTES_PER_MS = 50;
 /** Some servers are silent while they join the parts. */
 const JOIN_MS_PER_PART = 1_000;
 
+interface ListOptions {
+  readonly after?: string | undefined;
+  /** Also the names that lead to further objects. */
+  readonly folders?: boolean;
+}
+
 /** Every method rejects with GaiosError S3_FAILED, or with the reason of the signal. */
 export class Bucket {
   readonly #requests: Requests;
@@ -30,10 +36,10 @@ export class Bucket {
     return ![403, 404].includes((await this.#requests.send(again)).status);
   }
 
-  /** The names of the objects directly below a prefix, without it. */
-  async list(prefix: string): Promise<string[]> {
+  /** The names of the objects directly below a prefix, without it. `after` is such a name. */
+  async list(prefix: string, { after, folders }: ListOptions = {}): Promise<string[]> {
     const names: string[] = [];
-    for (let next = {}; ;) {
+    for (let next: object = after === undefined ? {} : { 'start-after': prefix + after }; ;) {
       const query = { 'list-type': '2', delimiter: '/', prefix, ...next };
       const { xml } = await this.#requests.send({
         method: 'GET',
@@ -42,10 +48,21 @@ export class Bucket {
         element: 'ListBucketResult',
       });
       names.push(...textsOf(xml, 'Key').map((key) => key.slice(key.lastIndexOf('/') + 1)));
+      // The answer also repeats the prefix that was asked for.
+      const below =
+        folders === true ? textsOf(xml, 'Prefix').map((each) => each.slice(prefix.length, -1)) : [];
+      names.push(...below.filter((name) => name !== ''));
       const [token] = textsOf(xml, 'NextContinuationToken');
       if (token === undefined || textsOf(xml, 'IsTruncated')[0] !== 'true') return names;
       next = { 'continuation-token': token };
     }
+  }
+
+  /** Uploads a small object in one request. */
+  async put(key: string, body: Uint8Array<ArrayBuffer>): Promise<void> {
+    const headers = { 'content-md5': createHash('md5').update(body).digest('base64') };
+    const extraMs = Math.ceil(body.length / SLOWEST_BYTES_PER_MS);
+    await this.#requests.send({ method: 'PUT', key, body, headers, extraMs });
   }
 
   async delete(key: string): Promise<void> {

@@ -1,6 +1,7 @@
 /** Checks the option `backups` and the options of `node.backup`. No violation shows a credential. */
 
 import { isAbsolute, relative, resolve } from 'node:path';
+import { GaiosError } from '@gaios/sm-base';
 import { parseUrl } from '@gaios/services/internal';
 import { checkFields, collect, must, TIMEOUT_MAX_MS, whatIs } from '@gaios/engine/internal';
 import type { Report, Rows, Violation } from '@gaios/engine/internal';
@@ -58,7 +59,14 @@ export const parseS3 = (text: string): S3Address | undefined => {
   return bucket === undefined || /(^|\/)(\.\.?(\/|$)|\/)/.test(key) ? undefined : { bucket, key };
 };
 
-export const S3_FORM = 'must have the form s3://bucket/name';
+const S3_FORM = 'must have the form s3://bucket/name';
+
+/** @throws GaiosError INVALID_ARGUMENT */
+export const s3Address = (text: string): S3Address => {
+  const address = parseS3(text);
+  if (address === undefined) throw new GaiosError('INVALID_ARGUMENT', `an address in S3 ${S3_FORM}`);
+  return address;
+};
 
 /** `s3://bucket/x`, `host:/backup` or `user@host:backup`. A time such as `backup-10:30` is a fine name. */
 const REMOTE = /^(?:[\w+.-]+:[/\\~]|[^/@]+@[^/:]+:|s3:)/i;

@@ -5,7 +5,7 @@ import { GaiosError } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';
 import { Bucket } from '../adapters/s3.ts';
 import type { S3Ports } from '../adapters/s3-requests.ts';
-import { isS3, parseS3, S3_FORM, type S3Address } from '../api/backup-options.ts';
+import { isS3, s3Address } from '../api/backup-options.ts';
 import type { BackupResult, S3Options } from '../api/backup-types.ts';
 import { backUp, type BackUpOptions } from './back-up.ts';
 import { writeToFolder } from './folder-writer.ts';
@@ -52,13 +52,6 @@ export const backUpTo = async (
       (upload) => writeTar(upload, write),
     )),
   };
-};
-
-/** @throws GaiosError INVALID_ARGUMENT */
-export const s3Address = (text: string): S3Address => {
-  const address = parseS3(text);
-  if (address === undefined) throw new GaiosError('INVALID_ARGUMENT', `an address in S3 ${S3_FORM}`);
-  return address;
 };
 
 /** A reader that has stopped reading must not keep a node from closing. */

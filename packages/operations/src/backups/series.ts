@@ -8,9 +8,8 @@ import { join, nodeFiles as files } from '@gaios/checkpoint';
 import { formatDate, parseDate } from '@gaios/engine/internal';
 import { Bucket } from '../adapters/s3.ts';
 import type { S3Ports } from '../adapters/s3-requests.ts';
-import { isS3 } from '../api/backup-options.ts';
+import { isS3, s3Address } from '../api/backup-options.ts';
 import type { S3Options } from '../api/backup-types.ts';
-import { s3Address } from './destination.ts';
 
 export interface SeriesEntry {
   /** When it was begun, in whole seconds. */
@@ -19,6 +18,8 @@ export interface SeriesEntry {
   readonly gid: number;
   readonly nodeId: number;
   readonly isPartial: boolean;
+  /** It was made out of turn, after a gap in the log archive. Releases before 0.6.0 do not see it. */
+  readonly isExtra?: boolean;
 }
 
 export const isWhole = ({ isPartial }: SeriesEntry): boolean => !isPartial;
@@ -32,25 +33,31 @@ export interface Series {
   sweep(isAbandoned: (entry: SeriesEntry) => boolean): Promise<void>;
 }
 
-/** `2026-03-01T00-00-00Z-gid4711-node1`, perhaps with `-partial`. */
-const nameOf = ({ atMs, gid, nodeId, isPartial }: SeriesEntry): string =>
-  `${formatDate(atMs).slice(0, 19).replaceAll(':', '-')}Z-gid${gid}-node${nodeId}${isPartial ? '-partial' : ''}`;
+/** `2026-03-01T00-00-00Z-gid4711-node1`, perhaps with `-partial` or `-extra`. */
+export const backupNameOf = ({ atMs, gid, nodeId, isPartial, isExtra }: SeriesEntry): string =>
+  `${formatDate(atMs).slice(0, 19).replaceAll(':', '-')}Z-gid${gid}-node${nodeId}${isPartial ? '-partial' : isExtra ? '-extra' : ''}`;
 
-const NAME = /^(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d)Z-gid(\d{1,16})-node(\d{1,5})(-partial)?/;
+const NAME = /^(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d)Z-gid(\d{1,16})-node(\d{1,5})(-partial|-extra)?/;
 
 const entriesOf = (names: readonly string[], suffix: string): SeriesEntry[] =>
   names.toSorted().flatMap((name) => {
-    const [, hour, minute, second, gid, nodeId, partial] = NAME.exec(name) ?? [];
+    const [, hour, minute, second, gid, nodeId, kind] = NAME.exec(name) ?? [];
     const atMs = parseDate(`${hour}:${minute}:${second}Z`);
-    const entry = { atMs, gid: Number(gid), nodeId: Number(nodeId), isPartial: partial !== undefined };
-    return !Number.isNaN(atMs) && nameOf(entry) + suffix === name ? entry : [];
+    const entry = {
+      atMs,
+      gid: Number(gid),
+      nodeId: Number(nodeId),
+      isPartial: kind === '-partial',
+      ...(kind === '-extra' && { isExtra: true }),
+    };
+    return !Number.isNaN(atMs) && backupNameOf(entry) + suffix === name ? entry : [];
   });
 
 export const openSeries = (to: string, s3: S3Options | undefined, ports: S3Ports): Series =>
   isS3(to) ? inBucket(to, s3!, ports) : inFolder(resolve(to));
 
 const inFolder = (folder: string): Series => {
-  const locationOf = (entry: SeriesEntry): string => join(folder, nameOf(entry));
+  const locationOf = (entry: SeriesEntry): string => join(folder, backupNameOf(entry));
   return {
     list: async () => entriesOf(await files.list(folder), ''),
     locationOf,
@@ -73,7 +80,7 @@ const inBucket = (to: string, s3: S3Options, ports: S3Ports): Series => {
   const { bucket: name, key } = s3Address(to);
   const bucket = new Bucket(name, s3, ports);
   const prefix = key === '' || key.endsWith('/') ? key : `${key}/`;
-  const keyOf = (entry: SeriesEntry): string => `${prefix}${nameOf(entry)}.tar`;
+  const keyOf = (entry: SeriesEntry): string => `${prefix}${backupNameOf(entry)}.tar`;
   return {
     list: async () => entriesOf(await bucket.list(prefix), '.tar'),
     locationOf: (entry) => `s3://${name}/${keyOf(entry)}`,

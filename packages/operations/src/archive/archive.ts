@@ -1,0 +1,136 @@
+/**
+ * The log archive of one cluster, by the names of its files (docs/internals/storage.md, "The log archive").
+ *
+ * A piece continues one with the sequence number before its own. Two nodes that copy at once write two pieces with one
+ * number, which overlap and cannot conflict. So nothing is ever overwritten, and the destination needs no locks.
+ */
+
+import { formatDate, parseDate } from '@gaios/engine/internal';
+import { eachAtOnce } from '../util/at-once.ts';
+import { decodeHeader, decodePiece, encodePiece, headerEnd, type Header, type Piece } from './piece.ts';
+import type { ArchiveStore } from './store.ts';
+
+export interface PieceName {
+  /** From 1. */
+  readonly sequence: number;
+  /** When it was written, in ms since 1970. Only a header tells which time can be restored. */
+  readonly atMs: number;
+  readonly nodeId: number;
+}
+
+const PIECES_PER_FOLDER = 1_000;
+const REMOVALS_AT_ONCE = 8;
+const FOLDER = /^\d{9}$/;
+const PIECE = /^(\d{12})-(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d\.\d{3})Z-node(\d{1,5})$/;
+const START = /^(.+)\.from-(\d{1,12})$/;
+
+const digitsOf = (sequence: number): string => String(sequence).padStart(12, '0');
+const folderOf = (sequence: number): string =>
+  String(Math.floor(sequence / PIECES_PER_FOLDER)).padStart(9, '0');
+
+const parseName = (name: string): PieceName | undefined => {
+  const [, sequence, hour, minute, second, nodeId] = PIECE.exec(name) ?? [];
+  const atMs = parseDate(`${hour}:${minute}:${second}Z`);
+  return Number.isNaN(atMs) ? undefined : { sequence: Number(sequence), atMs, nodeId: Number(nodeId) };
+};
+
+/** Every method rejects with the errors of the store: STORAGE_IO, STORAGE_FULL or S3_FAILED. */
+export class LogArchive {
+  /** Of group 0. A restored or repaired cluster has another, and so an archive of its own. */
+  readonly gid: number;
+  readonly #store: ArchiveStore;
+  readonly #root: string;
+
+  constructor(store: ArchiveStore, gid: number) {
+    this.gid = gid;
+    this.#store = store;
+    this.#root = `log-gid${gid}`;
+  }
+
+  /** Relative to the destination. */
+  pathOf({ sequence, atMs, nodeId }: PieceName): string {
+    const time = formatDate(atMs).replaceAll(':', '-');
+    return `${this.#root}/${folderOf(sequence)}/${digitsOf(sequence)}-${time}-node${nodeId}`;
+  }
+
+  /** The pieces from this sequence number on, in the order in which to read them. */
+  async *list(from = 0): AsyncGenerator<PieceName, void> {
+    for (const folder of await this.#folders())
+      if (folder >= folderOf(from)) yield* await this.#piecesIn(folder, from);
+  }
+
+  /** The last piece that `list` would give. With a piece that was seen before, this usually takes one request. */
+  async newest(seen?: PieceName): Promise<PieceName | undefined> {
+    const last = seen && (await this.#piecesIn(folderOf(seen.sequence), seen.sequence)).at(-1);
+    if (last !== undefined && folderOf(last.sequence + 1) === folderOf(last.sequence)) return last;
+    for (const folder of (await this.#folders()).toReversed()) {
+      const newest = (await this.#piecesIn(folder, 0)).at(-1);
+      if (newest !== undefined) return newest;
+    }
+    return undefined;
+  }
+
+  /** Also rejects with CHECKPOINT_DAMAGED, STORAGE_NEWER_FORMAT. */
+  async read(name: PieceName): Promise<Piece> {
+    const chunks: Uint8Array[] = [];
+    for await (const chunk of this.#store.read(this.pathOf(name))) chunks.push(chunk);
+    return decodePiece(this.pathOf(name), Buffer.concat(chunks));
+  }
+
+  /** Like `read`, but reads and checks only the beginning. */
+  async readHeader(name: PieceName): Promise<Header> {
+    let bytes = Buffer.alloc(0);
+    for await (const chunk of this.#store.read(this.pathOf(name))) {
+      bytes = Buffer.concat([bytes, chunk]);
+      if (bytes.length >= headerEnd(bytes)) break;
+    }
+    return decodeHeader(this.pathOf(name), bytes);
+  }
+
+  write(name: PieceName, piece: Piece): Promise<void> {
+    return this.#store.put(this.pathOf(name), encodePiece(this.pathOf(name), piece));
+  }
+
+  /**
+   * Records that a backup, which is about to begin, needs no piece before this one. Times could not tell that, since
+   * backups and pieces are named by the clocks of different nodes.
+   */
+  recordStart(backup: string, sequence: number): Promise<void> {
+    return this.#store.put(`${this.#root}/${backup}.from-${sequence}`, new Uint8Array(0));
+  }
+
+  /** By the name of a backup, the first sequence number that it needs. A backup that is absent may need all pieces. */
+  async starts(): Promise<ReadonlyMap<string, number>> {
+    const found = (await this.#store.list(this.#root)).map((name) => START.exec(name));
+    return new Map(found.flatMap((each) => (each === null ? [] : [[each[1]!, Number(each[2])]])));
+  }
+
+  /** Removes what none of these backups needs. Without a backup, it removes nothing. */
+  async prune(backups: readonly string[]): Promise<void> {
+    if (backups.length === 0) return;
+    const starts = await this.starts();
+    const first = backups.reduce((least, name) => Math.min(least, starts.get(name) ?? 0), Infinity);
+    for (const folder of (await this.#folders()).filter((each) => each <= folderOf(first))) {
+      const path = `${this.#root}/${folder}`;
+      const names = await this.#store.list(path);
+      // A node that was killed may have left a part.
+      const old = names.filter((name) => (parseName(name.replace(/\.part$/, ''))?.sequence ?? first) < first);
+      await eachAtOnce(old, REMOVALS_AT_ONCE, (name) => this.#store.remove(`${path}/${name}`));
+      if (old.length === names.length && folder < folderOf(first)) await this.#store.remove(path);
+    }
+    for (const [backup, sequence] of starts)
+      if (sequence < first) await this.#store.remove(`${this.#root}/${backup}.from-${sequence}`);
+  }
+
+  async #folders(): Promise<string[]> {
+    return (await this.#store.list(this.#root)).filter((name) => FOLDER.test(name)).toSorted();
+  }
+
+  async #piecesIn(folder: string, from: number): Promise<PieceName[]> {
+    const names = await this.#store.list(`${this.#root}/${folder}`, digitsOf(from));
+    return names
+      .toSorted()
+      .flatMap((name) => parseName(name) ?? [])
+      .filter(({ sequence }) => sequence >= from);
+  }
+}

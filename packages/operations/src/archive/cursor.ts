@@ -1,0 +1,84 @@
+/** Follows one group's log through the pieces of an archive, and proves by the checksums that each entry is the next. */
+
+import { GaiosError } from '@gaios/sm-base';
+import { chainChecksum } from '@gaios/engine/internal';
+import { isSamePoint, type GroupLife, type LogPoint, type Piece, type Position, type Run } from './piece.ts';
+
+export interface ArchivedEntry extends LogPoint {
+  readonly value: Uint8Array;
+}
+
+export class LogCursor {
+  /** The last entry that was given out. */
+  point: LogPoint;
+  /** Everything that was acknowledged before this time has been given out, or lies before the start. 0: unknown. */
+  completeMs = 0;
+  readonly #group: GroupLife;
+
+  /** `start` is the manifest of a backup's checkpoint. For a group that was created later, both its numbers are 0. */
+  constructor({ groupIdx, life }: GroupLife, { instanceId, checksum }: LogPoint) {
+    this.#group = { groupIdx, life };
+    this.point = { instanceId, checksum };
+  }
+
+  /**
+   * Call it with each piece, in order. Returns the entries that are new. After an error, `completeMs` is the last time
+   * that can be restored.
+   * @throws GaiosError CHECKPOINT_INCOMPLETE at a gap or after a missing piece, CHECKPOINT_DAMAGED for another history
+   */
+  take({ ended, runs, positions }: Piece): ArchivedEntry[] {
+    const isOwn = ({ groupIdx, life }: GroupLife): boolean =>
+      groupIdx === this.#group.groupIdx && life === this.#group.life;
+    const [end, run, position] = [ended.find(isOwn), runs.find(isOwn), positions.find(isOwn)];
+    if (end !== undefined && position === undefined) this.#reach(end, this.point);
+    else if (end !== undefined && !isSamePoint(position!, this.point)) {
+      const isAtEnd = isSamePoint(end, this.point);
+      if (isAtEnd) this.#reach(end, this.point);
+      // A backup from after the gap is beyond it.
+      if (isAtEnd || (end.instanceId < this.point.instanceId && this.point.instanceId < position!.instanceId))
+        throw this.#error(
+          `has a gap after instance ${this.point.instanceId}; later times need a later backup`,
+        );
+    }
+    const entries = run === undefined ? [] : this.#newIn(run);
+    const { instanceId, checksum } = entries.at(-1) ?? this.point;
+    if (position !== undefined) this.#reach(position, { instanceId, checksum });
+    this.point = { instanceId, checksum };
+    return entries;
+  }
+
+  #newIn({ values, ...start }: Run): ArchivedEntry[] {
+    let { instanceId, checksum } = start;
+    this.#check(start, this.point);
+    return values.flatMap((value) => {
+      const entry = {
+        instanceId: ++instanceId,
+        checksum: (checksum = chainChecksum(checksum, value)),
+        value,
+      };
+      if (instanceId > this.point.instanceId) return entry;
+      this.#check(entry, this.point);
+      return [];
+    });
+  }
+
+  #reach(position: Position, own: LogPoint): void {
+    this.#check(position, own);
+    this.completeMs = Math.max(this.completeMs, position.completeMs);
+  }
+
+  #check({ instanceId, checksum }: LogPoint, own: LogPoint): void {
+    if (instanceId > own.instanceId)
+      throw this.#error(`lacks the instances ${own.instanceId + 1} to ${instanceId}: a piece is missing`);
+    if (instanceId === own.instanceId && checksum !== own.checksum)
+      throw this.#error(`has another history at instance ${instanceId}`, 'CHECKPOINT_DAMAGED');
+  }
+
+  #error(
+    why: string,
+    code: 'CHECKPOINT_INCOMPLETE' | 'CHECKPOINT_DAMAGED' = 'CHECKPOINT_INCOMPLETE',
+  ): GaiosError {
+    const facts = { groupIdx: this.#group.groupIdx, ...this.point, completeMs: this.completeMs };
+    return new GaiosError(code, `the archived log of group ${facts.groupIdx} ${why}`, { facts });
+  }
+}

@@ -1,0 +1,121 @@
+/**
+ * One piece of the log archive as bytes (docs/internals/storage.md, "The log archive"): a prefix, a header, and the
+ * values of its runs. The header describes the whole archive up to this piece. So a node takes over from the newest
+ * header alone, and a reader notices a missing piece at the next one.
+ */
+
+import { createHash } from 'node:crypto';
+import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import { GaiosError } from '@gaios/sm-base';
+import type { SkipRecord } from '@gaios/services/internal';
+
+/** A place in the log of a group. */
+export interface LogPoint {
+  readonly instanceId: number;
+  /** The chained checksum up to that instance. */
+  readonly checksum: number;
+}
+
+export interface GroupLife {
+  readonly groupIdx: number;
+  readonly life: number;
+}
+
+/** How far the archive has the log of a group. */
+export interface Position extends GroupLife, LogPoint {
+  /** It has every entry that was acknowledged before this time, in ms since 1970. 0: no such time is known. */
+  readonly completeMs: number;
+}
+
+/** Consecutive chosen values, which follow the point. */
+export interface Run extends GroupLife, LogPoint {
+  readonly values: readonly Uint8Array[];
+}
+
+export interface Header {
+  readonly runs: readonly GroupLife[];
+  /** Of all groups that exist, with this piece. */
+  readonly positions: readonly Position[];
+  /** Where a log ends for good: its group was destroyed or, if `positions` has it, goes on after a gap. */
+  readonly ended: readonly Position[];
+  /** All that the cluster has decided so far. A skip may come later than its entry. */
+  readonly skips: readonly SkipRecord[];
+  /** The latest gap: the first piece after it, and the last time before it that can be restored, or 0. */
+  readonly gap?: { readonly sequence: number; readonly completeMs: number } | undefined;
+}
+
+export interface Piece extends Header {
+  readonly runs: readonly Run[];
+}
+
+interface StoredHeader extends Header {
+  /** Its path in the destination, which has the `gid`. A piece under another name is foreign. */
+  readonly path: string;
+  readonly runs: readonly (GroupLife & LogPoint & { readonly lengths: readonly number[] })[];
+  readonly valuesSha256: string;
+}
+
+const MAGIC = Buffer.from('GAIOSLOG');
+const FORMAT = 1;
+/** After the magic: format (u32), length of the header (u32), and the SHA-256 of all that and the header. */
+const [FORMAT_AT, LENGTH_AT, HASH_AT, HEADER_AT] = [8, 12, 16, 48];
+
+export const keyOf = ({ groupIdx, life }: GroupLife): string => `${groupIdx}/${life}`;
+
+export const isSamePoint = (a: LogPoint, b: LogPoint): boolean =>
+  a.instanceId === b.instanceId && a.checksum === b.checksum;
+
+/** The newest time that can be restored for all of these groups. */
+export const completeMsOf = (positions: readonly Position[]): number =>
+  positions.length === 0 ? 0 : positions.reduce((least, each) => Math.min(least, each.completeMs), Infinity);
+
+const sha256 = (...parts: Uint8Array[]): Buffer =>
+  parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest();
+
+export const encodePiece = (path: string, { runs, ...fields }: Piece): Buffer<ArrayBuffer> => {
+  const body = Buffer.concat(runs.flatMap(({ values }) => values));
+  const stored: StoredHeader = {
+    path,
+    ...fields,
+    runs: runs.map(({ values, ...run }) => ({ ...run, lengths: values.map(({ length }) => length) })),
+    valuesSha256: sha256(body).toString('hex'),
+  };
+  const header = deflateRawSync(JSON.stringify(stored), { level: 1 });
+  const prefix = Buffer.concat([MAGIC], HASH_AT);
+  prefix.writeUInt32BE(FORMAT, FORMAT_AT);
+  prefix.writeUInt32BE(header.length, LENGTH_AT);
+  return Buffer.concat([prefix, sha256(prefix, header), header, body]);
+};
+
+/** How many bytes `decodeHeader` needs, as far as these first bytes tell. */
+export const headerEnd = (bytes: Buffer): number =>
+  HEADER_AT + (bytes.length < HEADER_AT ? 0 : bytes.readUInt32BE(LENGTH_AT));
+
+/** @throws GaiosError CHECKPOINT_DAMAGED, STORAGE_NEWER_FORMAT */
+export const decodeHeader = (path: string, bytes: Buffer): StoredHeader => {
+  const header = bytes.subarray(HEADER_AT, headerEnd(bytes));
+  if (!sha256(bytes.subarray(0, HASH_AT), header).equals(bytes.subarray(HASH_AT, HEADER_AT)))
+    throw damaged(path, 'is damaged: its header does not match its hash');
+  const format = bytes.readUInt32BE(FORMAT_AT);
+  if (format > FORMAT) {
+    const detail = `${path} was written by a newer version of Gaios: use that version`;
+    throw new GaiosError('STORAGE_NEWER_FORMAT', detail, { facts: { path, format, formatKnown: FORMAT } });
+  }
+  const stored = JSON.parse(inflateRawSync(header).toString()) as StoredHeader;
+  if (stored.path !== path) throw damaged(path, 'belongs to another cluster, or was renamed');
+  return stored;
+};
+
+/** @throws GaiosError CHECKPOINT_DAMAGED, STORAGE_NEWER_FORMAT */
+export const decodePiece = (path: string, bytes: Buffer): Piece => {
+  const { positions, ended, skips, gap, runs, valuesSha256 } = decodeHeader(path, bytes);
+  let at = headerEnd(bytes);
+  if (sha256(bytes.subarray(at)).toString('hex') !== valuesSha256)
+    throw damaged(path, 'is damaged: its entries do not match their hash');
+  const next = (length: number): Uint8Array => bytes.subarray(at, (at += length));
+  const filled = runs.map(({ lengths, ...run }) => ({ ...run, values: lengths.map(next) }));
+  return { positions, ended, skips, gap, runs: filled };
+};
+
+const damaged = (path: string, why: string): GaiosError =>
+  new GaiosError('CHECKPOINT_DAMAGED', `the piece ${path} of the log archive ${why}`, { facts: { path } });
