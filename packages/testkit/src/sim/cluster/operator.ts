@@ -136,7 +136,7 @@ export class Operator {
   }
 
   /** Whether the new voters would have a quorum without the nodes that have forgotten something. */
-  #isSensible({ operation, at, options }: ChangePlan, groupIdx: number): boolean {
+  #isSensible({ operation, at, options, way }: ChangePlan, groupIdx: number): boolean {
     const { roster } = this.#parts;
     // The node's disk has nothing of the group yet. The node has to learn about the group from its directory.
     if (at.status(groupIdx) === undefined) return false;
@@ -145,7 +145,9 @@ export class Operator {
       const voters = votersIn(targetIn(members, operation));
       if (voters.length === 0) return true;
       const [joining, leaving] = [joiningIn(members, operation), leavingIn(members, operation)];
-      const strands = roster.strandsMember(groupIdx, { joining, leaving }, options.force === true);
+      // With `changeAllGroups`, the node itself must see to it that a member leaves group 0 last.
+      const change = { joining, leaving: way === 'changeAllGroups' ? [] : leaving };
+      const strands = roster.strandsMember(groupIdx, change, options.force === true);
       return !strands && roster.mayVote(groupIdx, voters) && roster.keepsDirectory(groupIdx, voters, leaving);
     });
   }
