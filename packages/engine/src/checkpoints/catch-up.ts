@@ -11,19 +11,39 @@ import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
 /** A group that lacks no more instances than this has caught up, and learns the rest from the log. */
 const CAUGHT_UP_WITHIN = 1_000;
+/** The longest wait for the sender's log after a load, while no other peer has that log. */
+const SENDER_PATIENCE_MS = 5_000;
 
 export class CatchingUp {
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;
   readonly #sender: number;
-  /** How far the log reached at the latest answer. */
+  readonly #loadedMs: number;
+  readonly #loadTookMs: number;
+  /** How far the log reached at the latest answer, and at the sender's latest answer. */
   #target: number | undefined;
+  #senderUpTo = Infinity;
 
   /** Call when the checkpoint is loaded. */
-  constructor(shared: CheckpointShared, group: CheckpointedGroup, sender: number) {
+  constructor(shared: CheckpointShared, group: CheckpointedGroup, sender: number, loadBeganMs: number) {
     this.#shared = shared;
     this.#group = group;
     this.#sender = sender;
+    this.#loadedMs = shared.time.nowMs();
+    this.#loadTookMs = this.#loadedMs - loadBeganMs;
+  }
+
+  /**
+   * How much longer to wait for the sender, once all peers that are known to be ahead have said that they lack the log.
+   * The group may need this node for its quorum. So a sender that is down, perhaps only because of a long load, or that
+   * has nothing more, gets no more time than a second load would take.
+   */
+  get patienceLeftMs(): number {
+    const { view, replica } = this.#group;
+    if ((replica.peersAt().get(this.#sender) ?? 0) > view.chosenUpTo) return 0;
+    const mayHaveLog = this.#shared.isUp(this.#sender) && this.#senderUpTo > view.chosenUpTo;
+    const patienceMs = Math.min(SENDER_PATIENCE_MS, mayHaveLog ? Infinity : this.#loadTookMs);
+    return this.#loadedMs + patienceMs - this.#shared.time.nowMs();
   }
 
   get isDone(): boolean {
@@ -46,6 +66,7 @@ export class CatchingUp {
   heard(nodeId: number, { gid, chosenUpTo }: FactMessageOf<'Facts'>): void {
     if (gid !== this.#group.view.gid || !this.#witnesses.includes(nodeId)) return;
     this.#target = chosenUpTo;
+    if (nodeId === this.#sender) this.#senderUpTo = chosenUpTo;
   }
 
   /** The leader stands in for a sender that is gone. */

@@ -17,8 +17,6 @@ import type { Progress } from '../api/progress.ts';
 
 /** How often the progress of a transfer is reported. */
 const PROGRESS_MS = 100;
-/** Time after a load in which the connection to the sender can come back. */
-const SENDER_PATIENCE_MS = 5_000;
 
 type TellEvents = {
   readonly [K in TransferEvent['kind']]: (event: Extract<TransferEvent, { readonly kind: K }>) => void;
@@ -47,7 +45,7 @@ export class CheckpointTransfer {
   #received: Pick<Progress, 'done' | 'total'> = { done: 0 };
   #endProgress: (() => void) | undefined;
   #catchingUp: CatchingUp | undefined;
-  #awaitsSenderUntilMs = -Infinity;
+  #loadBeganMs = 0;
   #senderAlarm: Alarm | undefined;
   #stopped = false;
 
@@ -96,12 +94,12 @@ export class CheckpointTransfer {
   }
 
   /**
-   * Call when no live peer has the missing log. After a long load, the sender may count as down for a moment, although
-   * it keeps that log. Returns true if the group waits for it, and asks for another checkpoint later if need be.
+   * Call when no live peer has the missing log. Returns true if the group waits for the sender, which may have it, and
+   * asks for another checkpoint later if need be.
    */
   awaitsSender(): boolean {
     const { time } = this.#parts.shared;
-    const leftMs = this.#awaitsSenderUntilMs - time.nowMs();
+    const leftMs = this.#catchingUp?.patienceLeftMs ?? 0;
     if (this.#stopped || this.state !== 'catching-up' || leftMs <= 0) return false;
     this.#senderAlarm ??= new Alarm(time, () => this.#senderLate());
     this.#senderAlarm.in(leftMs);
@@ -175,7 +173,10 @@ export class CheckpointTransfer {
       isNeeded: () =>
         group.condition.now.kind === 'loading' || has() < group.view.chosenUpTo || group.view.isBehind,
       isCaughtUp: () => this.#isCaughtUp(),
-      install: (checkpoint: StoredCheckpoint) => install(checkpoint, this.#from),
+      install: (checkpoint: StoredCheckpoint) => {
+        this.#loadBeganMs = shared.time.nowMs();
+        return install(checkpoint, this.#from);
+      },
       lost: ({ id }: StoredCheckpoint) => {
         shared.telemetry.emit('checkpointRemoved', { groupIdx, id, error: new Error('it is damaged') });
         lost();
@@ -193,8 +194,7 @@ export class CheckpointTransfer {
 
   #installed(from: number): void {
     const { shared, group } = this.#parts;
-    this.#catchingUp = new CatchingUp(shared, group, from);
-    this.#awaitsSenderUntilMs = shared.time.nowMs() + SENDER_PATIENCE_MS;
+    this.#catchingUp = new CatchingUp(shared, group, from, this.#loadBeganMs);
     shared.received();
   }
 

@@ -52,8 +52,9 @@ test('a node does not take itself for caught up because it has heard of nothing 
   expect(gate.loads).toBe(1);
 });
 
-test('a node waits for the sender to be back before it takes a checkpoint of another node', async () => {
+test('after a long load, a node waits for the sender to be back before it takes a checkpoint of another node', async () => {
   const { gate, cluster, sender, other } = await beginLoad();
+  await cluster.advance(5_000);
   cluster.partition([[1, 2], [3]]);
   await world.propose(1, 100);
   await world.cleaned([other], 120);
@@ -79,6 +80,16 @@ test('a node whose sender is gone for good gets a checkpoint of another node', a
   await cluster.until('node 3 to have all', () => world.machine(3).log.length === 150);
   await cluster.until('node 3 to have caught up', () => world.said(3, 'checkpointCaughtUp').length > 0);
   expect(gate.loads).toBe(2);
+});
+
+test('after a short load, a node does not wait long for a sender that is gone', async () => {
+  const { gate, cluster, sender, other } = await beginLoad();
+  await world.propose(1, 100);
+  await world.cleaned([other], 120);
+  cluster.crash(sender);
+  gate.open();
+  await cluster.advance(3_500);
+  expect(world.machine(3).log).toHaveLength(150);
 });
 
 test('the sender keeps no more than checkpointHoldBytes for a receiver, and says so', async () => {
