@@ -182,6 +182,8 @@ describe('changes', () => {
     const { code, out } = await adding;
     expect(out).toMatch(/groups +result +members\n0-1 +done +1, 2, 3, 4\n/);
     expect(code).toBe(0);
+    const again = await live.run(['member', 'add', 4, where]);
+    expect(again).toMatchObject({ code: 0, out: expect.stringContaining('already done') });
   });
 
   test('member move changes the address of a node that is down, which then starts at its new address', async () => {
@@ -207,7 +209,7 @@ describe('changes', () => {
     });
     await live.stop(4);
     const again = await live.run(['member', 'remove', 4]);
-    expect(again).toMatchObject({ code: 1, err: expect.stringContaining('UNKNOWN_MEMBER') });
+    expect(again).toMatchObject({ code: 0, out: expect.stringMatching(/\n0-1 +already done +1, 2, 3\n/) });
   });
 
   test('a change that would risk the quorum is refused unless it is forced', async () => {

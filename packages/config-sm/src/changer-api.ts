@@ -28,6 +28,8 @@ export interface ChangerOptions {
   readonly refusal?: (() => GaiosError | undefined) | undefined;
   /** Throws a GaiosError for members that the group must not be left with. Called before each step, unless forced. */
   readonly checkMembers?: (members: Target) => void;
+  /** What is wrong with a node that does not answer, and what to do. Undefined if nothing more is known. */
+  readonly whyUnreached?: (nodeId: number) => string | undefined;
   /** Monotonic ms. */
   readonly startMs: number;
   /** For the whole change. Steps that are done by then stay done. */

@@ -133,7 +133,7 @@ export class MembershipChanger {
     if (this.#ended) return;
     if (nowMs >= this.#deadlineMs) {
       if (this.#refusal !== undefined) return this.#fail(this.#refusal.error);
-      const detail = `the membership change did not finish in ${Math.round(this.#deadlineMs - this.#options.startMs)} ms: ${waitReason(this.#last, this.#options.groupIdx)}`;
+      const detail = `the membership change did not finish in ${Math.round(this.#deadlineMs - this.#options.startMs)} ms: ${waitReason(this.#last, this.#options)}`;
       return this.#fail(new GaiosError('TIMEOUT', detail, this.#facing()));
     }
     if (nowMs >= this.#factsAtMs) {

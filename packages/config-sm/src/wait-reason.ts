@@ -1,10 +1,13 @@
 /** Says what a change of members was waiting for when its time ran out. */
 
-import type { ProgressEvent } from './changer-api.ts';
+import type { ChangerOptions, ProgressEvent } from './changer-api.ts';
 import type { Missing } from './facts.ts';
 
-const lacksOf = (nodeId: number, groupIdx: number): Readonly<Record<Missing, string>> => ({
-  answer: 'does not answer; check that it is running, and that its address is right',
+type Context = Pick<ChangerOptions, 'groupIdx' | 'whyUnreached'>;
+
+const lacksOf = (nodeId: number, { groupIdx, whyUnreached }: Context): Readonly<Record<Missing, string>> => ({
+  answer:
+    whyUnreached?.(nodeId) ?? 'does not answer; check that it is running, and that its address is right',
   disk: 'has not caught up yet',
   log: 'has not caught up yet',
   newDisk:
@@ -13,7 +16,7 @@ const lacksOf = (nodeId: number, groupIdx: number): Readonly<Record<Missing, str
     `, start it with an empty folder if \`gaios disk check ${nodeId}\` passes, and repeat the change`,
 });
 
-export const waitReason = (last: ProgressEvent | undefined, groupIdx: number): string => {
+export const waitReason = (last: ProgressEvent | undefined, context: Context): string => {
   if (last === undefined) return 'the members have not answered yet';
   if (last.kind === 'leaderToAct') return 'the leader has not completed its part';
   if (last.kind === 'settling') return 'the change was chosen, but no quorum has executed it yet';
@@ -21,7 +24,7 @@ export const waitReason = (last: ProgressEvent | undefined, groupIdx: number): s
   const { nodes, sides } = last.unmet;
   return [
     ...nodes.map(
-      ({ nodeId, missing: [first = 'log'] }) => `node ${nodeId} ${lacksOf(nodeId, groupIdx)[first]}`,
+      ({ nodeId, missing: [first = 'log'] }) => `node ${nodeId} ${lacksOf(nodeId, context)[first]}`,
     ),
     ...sides.map(
       ({ voters, needed }) => `${needed} of the nodes ${voters.join(', ')} must be up and current`,

@@ -476,7 +476,7 @@ export class Node extends GuardedEmitter implements NodeApi {
     const continues = !isForStranger(memberships, operation);
     return rollOut(this, operation, groupIdxs, options, async (groupIdx) => ({
       groupIdx,
-      changed: await this.#changes.change(groupIdx, operation, options, { continues }),
+      changed: await this.#changes.change(groupIdx, operation, options, { isPart: true, continues }),
     }));
   }
 

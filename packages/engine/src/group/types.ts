@@ -68,6 +68,7 @@ export interface GroupShared extends NodeContext {
   readonly typedMachines: TypedMachines;
   /** @throws GaiosError LAST_VOTER if none of the members could tell group 0 about later members */
   readonly checkMembers: (groupIdx: number, members: readonly TargetMember[]) => void;
+  readonly whyUnreached: (nodeId: number) => string | undefined;
   /** The clock for lease checks that wait until the end of the turn. */
   readonly leaseClock: LeaseClock;
   readonly clockWarnings: ClockWarnings;

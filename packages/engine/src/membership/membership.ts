@@ -71,6 +71,7 @@ interface MembershipShared extends NodeContext {
   readonly sender: { facts(to: number, message: FactMessage): void };
   readonly listener: { membershipChanged(change: EngineEvents['membershipChange'][0]): void };
   readonly checkMembers: (groupIdx: number, members: readonly TargetMember[]) => void;
+  readonly whyUnreached: (nodeId: number) => string | undefined;
 }
 
 /** What the engine adds to the options of a change. */
@@ -182,6 +183,7 @@ export class GroupMembership implements Due, MemberProbeHost {
       refusal: further,
       checkPeers: (peers) => this.#shared.transport.checkPeers?.(peers),
       checkMembers: (members) => this.#shared.checkMembers(groupIdx, members),
+      whyUnreached: this.#shared.whyUnreached,
     });
     const abort = (): void => this.#cancel(changer, this.#error('ABORTED', signal?.reason));
     signal?.addEventListener('abort', abort, { once: true });
@@ -586,12 +588,15 @@ export class GroupMembership implements Due, MemberProbeHost {
 
   /**
    * Whether the members that have fortified the leader are a quorum of the changed configuration too. If not, the
-   * change would end the leader's lease, so it waits for them unless it is forced.
+   * change would end the leader's lease, so it waits for them unless it is forced. Only the leader can tell, so a node
+   * that does not reach the leader has nothing to wait for.
    */
   #isCovered(change: ConfigurationChange): boolean {
     const { configuration } = this.machine;
     const target: Configuration = { ...change, version: configuration.version };
     if (this.#group.leads) return this.#group.leadership.fortifiersCover(target);
+    const { leader } = this.#probe.facts();
+    if (leader !== 0 && leader !== this.self.nodeId && this.speaker(leader) === undefined) return true;
     const fortifiers = this.#probe.fortifiersOf(this.#group.view.leader);
     return [target.members, target.outgoing ?? target.members].every((members) => {
       const voters = votersOf({ ...configuration, members, outgoing: [] });

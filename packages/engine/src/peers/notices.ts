@@ -64,6 +64,10 @@ export class Strangers {
     this.#met.set(nodeId, { groupIdx, atMs: this.#nowMs() });
   }
 
+  has(nodeId: number): boolean {
+    return (this.#met.get(nodeId)?.atMs ?? -Infinity) > this.#nowMs() - STRANGER_MS;
+  }
+
   /** For people, while the condition lasts. */
   get lines(): readonly string[] {
     const sinceMs = this.#nowMs() - STRANGER_MS;

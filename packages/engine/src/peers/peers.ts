@@ -99,6 +99,15 @@ export class Peers {
     return this.#addressBook.has(nodeId);
   }
 
+  /** What is wrong with a node that is there but does not answer, and what to do. Its name goes before the text. */
+  whyUnreached(nodeId: number): string | undefined {
+    const advice = `A new node needs an empty data folder, this cluster's credentials, and this cluster's members in its \`nodes\` option. If the address is wrong, run \`gaios member remove ${nodeId}\``;
+    if (this.strangers.has(nodeId)) return `belongs to a different cluster. ${advice}`;
+    const link = this.#node.transport.peers().find((peer) => peer.nodeId === nodeId);
+    if (link?.state !== 'refused') return undefined;
+    return `is not connected, because the connection to ${link.address} is refused (${link.reason}). The node at that address may belong to a different cluster. ${advice}`;
+  }
+
   /** The processes that are up. */
   get speakers(): Identity[] {
     return this.liveness.nodeIds.flatMap((nodeId) => this.liveness.speaker(nodeId) ?? []);

@@ -68,6 +68,11 @@ export class RollbackDetector {
     return [...this.#refusals].map(([nodeId, reason]) => `node ${nodeId} is refused here: ${reason}`);
   }
 
+  /** Whether a disk of this node is remembered. */
+  hasMet(nodeId: number): boolean {
+    return [...this.#disks.values()].some((disk) => disk.nodeId === nodeId);
+  }
+
   /**
    * Called before a connection is made. Returns the reason for a refusal. Does not remember the peer, since that would
    * be a commit. Peers are remembered by their heartbeats, which arrive only where both sides have let each other in.

@@ -64,21 +64,20 @@ export class Changes {
   }
 
   /**
-   * `part`: this is part of a change of all groups, which has put group 0 in its place. With `continues`, what is done
+   * `isPart`: this is part of a change of all groups, which has put group 0 in its place. With `continues`, what is done
    * already counts as a success.
    */
   async change(
     groupIdx: number,
     operation: MembershipOperation,
     options: ChangeOptions = {},
-    part?: { readonly continues: boolean },
+    { isPart = false, continues = false } = {},
   ): Promise<ChangedMembership> {
     const checked = this.#calls.checkLong(options);
     requireOperation(operation);
     if (groupIdx === 0 && checked.force !== true) this.#checkLeaving(operation);
     const { membership } = this.#calls.group(groupIdx);
     const { directory } = this.#components;
-    const { continues = false } = part ?? {};
     if (directory.isUnfounded(groupIdx)) {
       const { members } = membership.machine.configuration;
       if (continues && restOf({ members }, operation) === undefined)
@@ -90,10 +89,16 @@ export class Changes {
       showMembership: (each: number) => membershipOf(each, this.#calls.group(each).membership.newest()),
       showGroups: () => directory.show(),
     };
-    const refusal = groupIdx === 0 && part === undefined ? () => whyNotLeaveFirst(api, operation) : undefined;
+    const refusal = groupIdx === 0 && !isPart ? () => whyNotLeaveFirst(api, operation) : undefined;
     const { configuration, steps } = await membership.change(operation, checked, { continues, refusal });
     const { version, members } = configuration;
     return { groupIdx, version, members, steps };
+  }
+
+  /** Whether this node has ever been connected to that one, or has it in its options. */
+  hasKnown(nodeId: number): boolean {
+    const { node, peers } = this.#components;
+    return peers.rollbackDetector.hasMet(nodeId) || node.options.nodes.some((each) => each.nodeId === nodeId);
   }
 
   async createGroup(group: NewGroup, options: CallOptions): Promise<GroupInfo> {

@@ -86,6 +86,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
       typedMachines: user.typedMachines,
       groupCount: () => groups.size,
       checkMembers: (groupIdx, members) => components.directory.checkMembers(groupIdx, members),
+      whyUnreached: (nodeId) => peers.whyUnreached(nodeId),
       builtIn: (groupIdx) => [
         ...components.directory.builtIn(groupIdx),
         ...components.services.builtIn(groupIdx),

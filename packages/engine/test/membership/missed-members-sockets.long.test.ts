@@ -149,3 +149,17 @@ test(
   },
   LONG_MS,
 );
+
+test(
+  'adding a node of another cluster says who refuses the connection, and why',
+  async () => {
+    const [one, four] = await Promise.all([1, 4].map((nodeId) => boot(nodeId, { nodes: [at(nodeId)] })));
+    await Promise.all([one, four].map(write));
+    await one.addLearner(0, 4, at(4).address, CALL);
+    await until('node 4 refuses', () => peerOf(one, 4)?.state === 'refused');
+    await expect(one.addMember(0, 4, at(4).address, { timeoutMs: 2_000 })).rejects.toThrow(
+      /node 1 is not among the peers of node 4\). The node at that address may belong to a different cluster/,
+    );
+  },
+  LONG_MS,
+);

@@ -27,6 +27,19 @@ test('a leader that reaches only one follower can be removed', async () => {
   expect(votersAt(cluster.node(near))).toEqual([near, far]);
 });
 
+test.each([
+  ['remove the leader', (node, old) => node.removeMember(0, old, { timeoutMs: 10_000 }), 2],
+  ['add a voter', (node) => node.addMember(0, 4, cluster.addressOf(4), { timeoutMs: 10_000 }), 4],
+])('a node that cannot reach the leader can %s', async (_what, change, voters) => {
+  const old = leader().nodeId;
+  const [, far = 0] = followers();
+  await cut(old, far);
+  await cluster.addNode(4);
+  await cluster.complete(change(cluster.node(far), old));
+  expect(votersAt(cluster.node(far))).toHaveLength(voters);
+  await cluster.complete(cluster.node(far).readBarrier(0));
+});
+
 test('a node that the leader cannot reach can be added', async () => {
   const [near = 0] = followers();
   await cut(leader().nodeId, 4);

@@ -4,7 +4,7 @@
  */
 
 import type { MembershipOperation } from '@gaios/config-sm';
-import { restOf } from '@gaios/config-sm/internal';
+import { isForStranger, restOf } from '@gaios/config-sm/internal';
 import { GaiosError } from '@gaios/sm-base';
 import {
   type ChangedMembership,
@@ -109,8 +109,8 @@ const changeOptions = (fields: Fields): ChangeOptions => {
 };
 
 /**
- * Skips the groups in which the operation is already done. If it is done in all of them, the call is a mistake, and is
- * made anyway to get its error.
+ * Skips the groups in which the operation is already done. If it is done in all of them, each group confirms that. A call
+ * that cannot be a repetition is then a mistake, and is made to get its error.
  */
 const changer = (
   { source, changes }: ActionCall,
@@ -119,30 +119,35 @@ const changer = (
   options: ChangeOptions,
   isPart: boolean,
 ): ((groupIdx: number) => Promise<GroupEnd>) => {
-  const rests = new Map(
-    all.map((groupIdx) => [groupIdx, restOf(source.showMembership(groupIdx), operation)]),
-  );
+  const memberships = all.map((groupIdx) => source.showMembership(groupIdx));
+  const rests = new Map(memberships.map((each) => [each.groupIdx, restOf(each, operation)]));
   const isDone = [...rests.values()].every((rest) => rest === undefined);
+  const continues = isDone && !isForStranger(memberships, operation) && mayBeRepeated(operation, changes);
   return async (groupIdx) => {
     const rest = isDone ? operation : rests.get(groupIdx);
     if (rest === undefined)
       return { groupIdx, unchanged: true, version: source.showMembership(groupIdx).version };
     try {
-      const part = isPart ? { continues: false } : undefined;
-      return { groupIdx, changed: await changes.change(groupIdx, rest, options, part) };
+      return { groupIdx, changed: await changes.change(groupIdx, rest, options, { isPart, continues }) };
     } catch (error) {
       throw isDone ? asNothingToDo(error, operation) : error;
     }
   };
 };
 
-/** The node cannot tell a wrong id from the repetition of a change that has finished, so the message serves both. */
+/** An id that this node has never known is probably mistyped. A change that is over may be completed, not taken back. */
+const mayBeRepeated = (operation: MembershipOperation, changes: ActionCall['changes']): boolean => {
+  if (operation.kind === 'removeMember') return changes.hasKnown(operation.nodeId);
+  if (operation.kind === 'changeMember') return changes.hasKnown(operation.from);
+  return operation.kind !== 'takeBack';
+};
+
+/** A node that has joined since cannot tell a wrong id from that of a removed node, so the message serves both. */
 const asNothingToDo = (error: unknown, operation: MembershipOperation): unknown => {
-  if (!(error instanceof GaiosError) || !['DUPLICATE_MEMBER', 'UNKNOWN_MEMBER'].includes(error.code))
+  if (!(error instanceof GaiosError) || error.code !== 'UNKNOWN_MEMBER' || operation.kind === 'changeAddress')
     return error;
-  if (operation.kind === 'changeAddress') return error;
   const { code, facts, outcome } = error;
-  const detail = `node ${String(facts['nodeId'])} is ${code === 'DUPLICATE_MEMBER' ? 'already' : 'not'} a member, so nothing was changed. If you have repeated a change, see \`gaios member list\`: it may be complete`;
+  const detail = `node ${String(facts['nodeId'])} is not a member, so nothing was changed. If you have repeated a change, see \`gaios member list\`: it may be complete`;
   return new GaiosError(code, detail, { facts, ...(outcome === undefined ? {} : { outcome }) });
 };
 

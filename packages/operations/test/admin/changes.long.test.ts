@@ -189,7 +189,7 @@ describe('the answer', () => {
       },
     });
     const again = await post(node, '/membership/change', { ...add(2), group: 0 });
-    expect(again).toMatchObject({ status: 409, lines: [{ error: { code: 'DUPLICATE_MEMBER' } }] });
+    expect(again.lines.at(-1)).toMatchObject({ done: { groups: [{ changed: { steps: [] } }] } });
     const plan = await post(node, '/membership/plan', { operation: { kind: 'promote', nodeId: 2 } });
     expect(plan).toMatchObject({
       status: 200,
