@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { expectCopy, expectCutTexts, expectDiaries, expectHandlerGivenUp } from './diaries-checks.ts';
 import { expectImportContinued, expectTags, expectTrialNotRepeated } from './diaries-checks.ts';
+import { foundByMajority } from './founders.ts';
 import { expectContinued, expectReadmitted, expectSeen } from './ledgers-checks.ts';
 import { upgradeRecipes } from './ledgers-service.ts';
 import { expectMachines } from './machines-checks.ts';
@@ -201,6 +202,12 @@ const expectByKind = {
   async readmitted(folder, written) {
     for (const name of readdirSync(folder)) await adopt(join(folder, name), written);
     await expectReadmitted(folder, written);
+  },
+
+  async founders(folder, written) {
+    for (const name of readdirSync(folder)) await adopt(join(folder, name), written);
+    const voters = written.members.map((member) => ({ ...member, role: 'voter' }));
+    expect(await foundByMajority(thisCheckout, folder)).toEqual([voters, voters]);
   },
 
   async machines(folder, written) {
