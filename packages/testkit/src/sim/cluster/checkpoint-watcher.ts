@@ -51,6 +51,8 @@ export class CheckpointWatcher {
   readonly #parts: CheckpointWatcherParts;
   /** The node of each disk that has run, by its storage id. */
   readonly #disks = new Map<string, number>();
+  /** The disk that has last taken a checkpoint, by sender, group and receiver. */
+  readonly #takers = new Map<string, string>();
 
   constructor(parts: CheckpointWatcherParts) {
     this.#parts = parts;
@@ -104,6 +106,11 @@ export class CheckpointWatcher {
     };
   }
 
+  /** Called when a node asks a sender to begin a transfer. */
+  takes({ nodeId, disk }: SeenNode, sender: number, groupIdx: number): void {
+    this.#takers.set(`${sender}/${groupIdx}/${nodeId}`, disk.storageId);
+  }
+
   /** Called when a write that may delete log is about to reach the disk. */
   cleaning(node: SeenNode, { groupIdx, deleteBelow }: GroupWrite): void {
     if (!this.isOn || deleteBelow === undefined) return;
@@ -120,18 +127,20 @@ export class CheckpointWatcher {
     }
     if (isInstallation) return;
     if (this.excuses.has('purge', [nodeId], groupIdx))
-      shipping.members(node.life, groupIdx, this.#membersWithout(groupIdx, deleteBelow - 1));
+      shipping.members(node.life, groupIdx, this.#membersWithout(nodeId, groupIdx, deleteBelow - 1));
     shipping.cleaned(node, groupIdx, deleteBelow);
   }
 
-  /** The members that have never had the log up to this instance. */
-  #membersWithout(groupIdx: number, instanceId: number): number[] {
+  /** The members that have not had the log up to this instance, on the disk that took the sender's checkpoint or a later one. */
+  #membersWithout(sender: number, groupIdx: number, instanceId: number): number[] {
     const log = this.#parts.logs[groupIdx] as LogChecker;
     const { members, outgoing = [] } = log.configuration;
-    const having = [...this.#disks].flatMap(([storageId, nodeId]) =>
-      log.hasConcluded(nodeId, storageId, instanceId) ? nodeId : [],
-    );
-    return [...members, ...outgoing].flatMap(({ nodeId }) => (having.includes(nodeId) ? [] : nodeId));
+    const has = (nodeId: number): boolean => {
+      const disks = [...this.#disks].flatMap(([storageId, owner]) => (owner === nodeId ? storageId : []));
+      const taker = disks.indexOf(this.#takers.get(`${sender}/${groupIdx}/${nodeId}`) ?? '');
+      return disks.slice(Math.max(0, taker)).some((disk) => log.hasConcluded(nodeId, disk, instanceId));
+    };
+    return [...members, ...outgoing].flatMap(({ nodeId }) => (has(nodeId) ? [] : nodeId));
   }
 
   /** Checks that a starting process accepts no checkpoint with a damaged manifest. */

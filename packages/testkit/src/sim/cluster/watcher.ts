@@ -263,7 +263,11 @@ export class Watcher {
     this.#options.trace.payload(node.nodeId, payload, () => `-> n${to} ${textOfPayload(payload)}`);
     this.check(() => {
       const decoded = decodePayload(payload);
-      if (decoded.kind === 'checkpoint') this.shipping.sent(node, to, decoded.message);
+      if (decoded.kind === 'checkpoint') {
+        const { message } = decoded;
+        if (message.kind === 'TakeCheckpoint') this.checkpoints.takes(node, to, message.groupIdx);
+        this.shipping.sent(node, to, message);
+      }
       for (const { groupIdx, message } of groupMessagesIn(decoded)) {
         this.logs[groupIdx]?.sent(node.nodeId, node.disk.storageId, message);
         this.readmissions.sent(node, groupIdx, message);

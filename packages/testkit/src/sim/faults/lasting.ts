@@ -57,11 +57,12 @@ const lastingFaults = {
     begin: (world, node) => onLinks(world, node, (other) => world.links.block(other, node.nodeId)),
   },
   mute: lasting('oneWay'),
-  // TCP turns lost packets into delays.
+  // TCP turns lost packets into delays. A transport drops whole payloads when its queue is full.
   'behind lossy links': {
     weight: 1,
     begin: (world, node, random) => {
-      const loss = { delayMs: [0.1, world.supportMs * random.pick([0.2, 0.5, 1])] } as const;
+      const delays = [0.2, 0.5, 1].map((share) => ({ delayMs: [0.1, world.supportMs * share] }) as const);
+      const loss = random.pick([...delays, { dropRate: 0.1 }, { dropRate: 0.5 }]);
       const { links } = world;
       return onLinks(world, node, (other) =>
         undoAll([links.behave(node.nodeId, other, loss), links.behave(other, node.nodeId, loss)]),

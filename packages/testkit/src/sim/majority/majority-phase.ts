@@ -101,8 +101,8 @@ export class MajorityPhase {
     if (situation !== this.#situation) {
       [this.#situation, this.#sinceMs] = [situation, nowMs];
       // A handler that cannot finish ends one process after the other, until the operator skips it.
-      if (++this.#changes > CHANGES.usual && this.#isStalled) return this.#end('stalled');
-      if (this.#changes > CHANGES.max) return this.#fail('its processes or members still keep changing');
+      if (++this.#changes > CHANGES.usual && this.#stalled.length > 0) return this.#end('stalled');
+      if (this.#changes > CHANGES.max) return this.#fail('its processes or members still keep changing', [0]);
     }
     if (hasServed) this.#replace();
     else this.#serve();
@@ -122,9 +122,9 @@ export class MajorityPhase {
     for (const probe of this.#probes) probe.goOn();
     const waitMs = nowMs - this.#sinceMs;
     if (this.#probes.length > 0) {
-      if (waitMs > limitMs + this.#sendingMs())
-        this.#fail(this.#probes.map(({ complaint }) => complaint).join('\n'));
-      return;
+      if (waitMs <= limitMs + this.#sendingMs()) return;
+      const groupIdxs = this.#probes.map(({ groupIdx }) => groupIdx);
+      return this.#fail(this.#probes.map(({ complaint }) => complaint).join('\n'), groupIdxs);
     }
     if (this.#rounds === 1) watcher.tell(0, 'the majority serves');
     this.#servedMs = Math.min(this.#servedMs, nowMs);
@@ -164,18 +164,22 @@ export class MajorityPhase {
     if (replacement.open === undefined) return this.#end('replaced');
     const waitMs = this.#world.nowMs - this.#sinceMs;
     if (replacement.hasAsked) {
-      if (waitMs > CHANGE_LIMIT_MS) this.#fail(`${replacement.open} does not succeed`);
+      if (waitMs > CHANGE_LIMIT_MS)
+        this.#fail(`${replacement.open} does not succeed`, [replacement.groupIdx]);
     } else if (waitMs > CLOGGED_MS) this.#end('served');
   }
 
   /** A stall that the workload has not intended fails the run when it begins (cluster/watcher.ts). */
-  get #isStalled(): boolean {
-    return this.#voters.some(({ node }) => node?.status().groups.some(({ state }) => state === 'stalled'));
+  get #stalled(): number[] {
+    return this.#voters
+      .flatMap(({ node }) => node?.status().groups ?? [])
+      .flatMap(({ state, groupIdx }) => (state === 'stalled' ? groupIdx : []));
   }
 
-  #fail(what: string): void {
-    const world = this.#world;
-    if (this.#isStalled) return this.#end('stalled');
+  /** A stall excuses only its own group. The directory in group 0 may hold up the others. */
+  #fail(what: string, groupIdxs: readonly number[]): void {
+    const [world, stalled] = [this.#world, this.#stalled];
+    if (stalled.includes(0) || groupIdxs.every((each) => stalled.includes(each))) return this.#end('stalled');
     const nodeIds = this.#majority.map(({ nodeId }) => nodeId).join();
     const waitMs = Math.round(world.nowMs - this.#sinceMs);
     violated(

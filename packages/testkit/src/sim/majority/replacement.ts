@@ -51,6 +51,11 @@ export class Replacement {
     return step && `${step.operation.kind} of node ${step.operation.nodeId} in group ${step.groupIdx}`;
   }
 
+  /** The group of the next step. */
+  get groupIdx(): number {
+    return this.#steps[0]?.groupIdx ?? 0;
+  }
+
   goOn(): void {
     const { roster, operator, nowMs } = this.#world;
     const [step] = this.#steps;
