@@ -37,7 +37,7 @@ const CHILDREN = `
     id: integer().primaryKey(), text: text(), note: integer().references(() => notes.id, { onDelete: 'cascade' }) });
   export const votes = sqliteTable('votes', { reply: integer().references(() => replies.id, { onDelete: 'cascade' }) });`;
 const MEMBERS = `
-  prepared = this.db.select().from(schema.votes).prepare();
+  prepared = this.db.prepare(() => this.db.select().from(schema.votes));
   votes = this.view(() => this.prepared.all());
   clear = this.command(() => this.db.delete(schema.notes).run());
   vote = this.command(() => this.db.transaction((tx) => {
@@ -48,14 +48,18 @@ const MEMBERS = `
 export { Tags } from './tags.ts';`;
 
 test('the guide runs, and a generated rebuild keeps the rows of child tables', async () => {
-  const [config, schema, notes, tags] = codeBlocks('docs/drizzle.md', 'ts');
+  const [config, schema, notes, ...members] = codeBlocks('docs/drizzle.md', 'ts');
+  const tags = members.pop();
   const machines = join(folder, 'machines.ts');
   mkdirSync(join(folder, 'node_modules'));
   install('zod', 'packages/node');
   install('kysely');
   write('drizzle.config.ts', config);
   write('tags.ts', tags);
-  write('machines.ts', notes.replace(/\}\s*$/, MEMBERS));
+  write(
+    'machines.ts',
+    notes.replace('{ eq }', '{ eq, inArray }').replace(/\}\s*$/, members.join('') + MEMBERS),
+  );
   await expect(buildRelease(machines)).rejects.toThrow('npm install drizzle-orm');
   install('drizzle-orm');
   generate(schema + CHILDREN);
@@ -73,6 +77,15 @@ test('the guide runs, and a generated rebuild keeps the rows of child tables', a
   expect(await cluster.complete(handle().votes())).toEqual([{ reply: 1 }]);
   await cluster.complete(handle().clear());
   expect(await cluster.complete(handle().votes())).toEqual([]);
+  for (const text of ['tea', 'rice']) expect(await cluster.complete(handle().save({ id: 2, text }))).toBe(1);
+  expect(await cluster.complete(handle().note(2))).toEqual({ id: 2, text: 'rice' });
+  await cluster.complete(
+    handle().addPairs([
+      [1, 2],
+      [3, 4],
+    ]),
+  );
+  expect(await cluster.complete(handle().some([1, 3]))).toEqual([{ id: 3, text: 'paired' }]);
   await cluster.close();
 
   write('package.json', '{ "type": "module" }');

@@ -6,16 +6,44 @@
  */
 
 import { createTableRelationsHelpers, DefaultLogger, extractTablesRelationalConfig } from 'drizzle-orm';
-import { getTableColumns, getTableName, is, Param, SQL, type Column, type Table } from 'drizzle-orm';
-import type { DrizzleConfig, ExtractTablesWithRelations, RelationalSchemaConfig } from 'drizzle-orm';
+import { getTableColumns, getTableName, is, Param, Placeholder, SQL, Table, type Column } from 'drizzle-orm';
+import type { DrizzleConfig, ExtractTablesWithRelations, Query, RelationalSchemaConfig } from 'drizzle-orm';
 import { BetterSQLiteSession } from 'drizzle-orm/better-sqlite3/session';
 import { BaseSQLiteDatabase, SQLiteSyncDialect, SQLiteTransaction } from 'drizzle-orm/sqlite-core';
 
 import type { RunResult, SqlValue, StrictDatabase } from './base/machine-database.ts';
 
-/** What `drizzle` returns. A function that takes this type also accepts the `tx` of a transaction. */
+/** The database that `drizzle` returns, without `prepare`. A function that takes this type also accepts the `tx` of a transaction. */
 export type DrizzleDatabase<Schema extends Record<string, unknown> = Record<string, never>> =
   BaseSQLiteDatabase<'sync', RunResult, Schema>;
+
+/** A query of Drizzle that has not been run. */
+interface Preparable {
+  prepare(): Record<'run' | 'get' | 'all', (values: never) => unknown> & { getQuery(): Query };
+}
+
+/** What `db.prepare` returns. Its methods take the arguments of the function that has built the query. */
+export type PreparedQuery<Arguments extends unknown[], Built extends Preparable> = {
+  readonly [End in 'run' | 'get' | 'all']: (
+    ...values: Arguments
+  ) => ReturnType<ReturnType<Built['prepare']>[End]>;
+};
+
+/** The type of `db.prepare`, which builds a query once, in a field, so that handlers only have to run it. */
+export interface Prepare {
+  /**
+   * Calls `build` with stand-ins for its arguments, which it may only pass to Drizzle:
+   * `#byId = this.db.prepare((id: number) => this.db.select().from(notes).where(eq(notes.id, id)))`.
+   */
+  <Arguments extends unknown[], Built extends Preparable>(
+    build: (...values: Arguments) => Built,
+  ): PreparedQuery<Arguments, Built>;
+  /** The argument is a whole row of `table`: `this.db.prepare(notes, (row) => this.db.insert(notes).values(row))`. */
+  <Of extends Table, Built extends Preparable>(
+    table: Of,
+    build: (row: Of['$inferSelect']) => Built,
+  ): PreparedQuery<[row: Of['$inferSelect']], Built>;
+}
 
 /**
  * Gives a `StrictSqliteMachine` a typed database: `db = drizzle(() => this.database, { schema })`. Queries are
@@ -24,7 +52,7 @@ export type DrizzleDatabase<Schema extends Record<string, unknown> = Record<stri
 export const drizzle = <Schema extends Record<string, unknown> = Record<string, never>>(
   database: () => StrictDatabase,
   config: Pick<DrizzleConfig<Schema>, 'schema' | 'casing' | 'logger'> = {},
-): DrizzleDatabase<Schema> => {
+): DrizzleDatabase<Schema> & { readonly prepare: Prepare } => {
   if (typeof database !== 'function')
     throw new TypeError('drizzle needs a function; write drizzle(() => this.database, { schema })');
   type Tables = ExtractTablesWithRelations<Schema>;
@@ -44,7 +72,134 @@ export const drizzle = <Schema extends Record<string, unknown> = Record<string, 
     watchTransaction(() =>
       database().transaction(() => body(watchDatabase(new Transaction('sync', dialect, session, schema)))),
     );
-  return watchDatabase(new BaseSQLiteDatabase('sync', dialect, session, schema));
+  const db: DrizzleDatabase<Schema> = new BaseSQLiteDatabase('sync', dialect, session, schema);
+  return Object.assign(watchDatabase(db), { prepare: preparerOfDialect(dialect) });
+};
+
+// Prepared queries
+
+/** The place of a value among the arguments: the index of an argument, followed by names of fields. */
+type Path = readonly string[];
+type Build = (...values: unknown[]) => Preparable;
+
+const describeArgumentPath = ([index, ...fields]: Path): string =>
+  [`argument ${Number(index) + 1}`, ...fields].join('.');
+
+const misuseOfPrepare = (what: string): TypeError =>
+  new TypeError(`the function of db.prepare runs before any call, so it cannot ${what}`);
+
+/**
+ * Drizzle's own placeholders have no types, skip the conversion of a column in `where`, and convert `null` as if it were a
+ * value. So a stand-in looks like a plain value while the query is built, which makes Drizzle note its column. It looks like
+ * a placeholder only while Drizzle writes the SQL. The conversion is then done here, in each run.
+ */
+const preparerOfDialect = (dialect: SQLiteSyncDialect): Prepare => {
+  let isWritingSql = false;
+  const sqlToQuery = dialect.sqlToQuery.bind(dialect);
+  dialect.sqlToQuery = (...given) => {
+    const outer = isWritingSql;
+    isWritingSql = true;
+    try {
+      return sqlToQuery(...given);
+    } finally {
+      isWritingSql = outer;
+    }
+  };
+
+  const compile = (build: Build, table: Table | undefined) => {
+    const paths = new Map<unknown, Path>();
+    const standIn = (path: Path): Record<string, unknown> => {
+      const refuse = (what: string) => (): never => {
+        throw misuseOfPrepare(what);
+      };
+      const compute = refuse(
+        `compute with ${describeArgumentPath(path)}. Do that in the handler, or in sql\`…\``,
+      );
+      const proxy = new Proxy<Record<string, unknown>>(
+        {},
+        {
+          getPrototypeOf: () => (isWritingSql ? Placeholder : Object).prototype,
+          // Drizzle asks for `getSQL` to tell SQL from values.
+          get: (_, key) =>
+            typeof key === 'symbol' ? compute : key === 'getSQL' ? undefined : standIn([...path, key]),
+          ownKeys: refuse(
+            `list the fields of ${describeArgumentPath(path)}. Name each field, or write db.prepare(table, (row) => …)`,
+          ),
+        },
+      );
+      paths.set(proxy, path);
+      return proxy;
+    };
+    const values = table
+      ? [Object.fromEntries(Object.keys(getTableColumns(table)).map((key) => [key, standIn(['0', key])]))]
+      : Array.from({ length: build.length }, (_, index) => standIn([String(index)]));
+    const statement = withClockRefused(() => {
+      const query = build(...values);
+      if (typeof query?.prepare === 'function') return query.prepare();
+      throw new TypeError('the function of db.prepare must return a query, without .run(), .get() or .all()');
+    });
+    const { sql, params } = statement.getQuery();
+    const inputs: { path: Path; column: Param['encoder'] | undefined }[] = [];
+    for (const [index, param] of params.entries()) {
+      const [value, column] = is(param, Param) ? [param.value, param.encoder] : [param];
+      const path = paths.get(value);
+      if (path !== undefined) params[index] = new Placeholder(String(inputs.push({ path, column }) - 1));
+    }
+    // A value that does not reach the SQL was tested by an `if` or the like, whose branch is now fixed.
+    for (const path of table ? [] : paths.values())
+      if (!inputs.some((input) => path.every((key, depth) => input.path[depth] === key)))
+        throw misuseOfPrepare(
+          `test ${describeArgumentPath(path)}, which the SQL does not use. Prepare one query for each case`,
+        );
+    const text = JSON.stringify([sql, params], (_, each) => (typeof each === 'bigint' ? `${each}` : each));
+    return { statement, inputs, text };
+  };
+
+  return ((first: Table | Build, second: Build) => {
+    const [build, table] = is(first, Table) ? [second, first] : [first, undefined];
+    const { statement, inputs, text } = compile(build, table);
+    if (compile(build, table).text !== text)
+      throw misuseOfPrepare('make an id or a random value. Pass it as an argument');
+    const count = table ? 1 : build.length;
+    const bind = (values: unknown[]): never => {
+      if (values.length > count)
+        throw new TypeError(
+          `the prepared query got ${values.length} arguments, but takes ${count}. Its function cannot have default or rest parameters`,
+        );
+      return inputs.map(({ path, column }) => {
+        let value: unknown = values;
+        for (const key of path) value = (value as Record<string, unknown> | undefined)?.[key];
+        if (value === undefined)
+          throw new TypeError(
+            `${describeArgumentPath(path)} of the prepared query is undefined. Pass a value, or null`,
+          );
+        return value === null || column === undefined ? value : column.mapToDriverValue(value);
+      }) as never;
+    };
+    return {
+      run: (...values: unknown[]) => statement.run(bind(values)),
+      get: (...values: unknown[]) => statement.get(bind(values)),
+      all: (...values: unknown[]) => statement.all(bind(values)),
+    };
+  }) as Prepare;
+};
+
+/** Each node builds its fields when it starts. A query that kept the time of that start would make the replicas differ. */
+const withClockRefused = <T>(body: () => T): T => {
+  const real = Date;
+  const refuse = (): never => {
+    throw misuseOfPrepare('read the clock. Pass the time as an argument');
+  };
+  globalThis.Date = new Proxy(real, {
+    apply: refuse,
+    construct: (_, given) => (given.length === 0 ? refuse() : (Reflect.construct(real, given) as Date)),
+    get: (_, key): unknown => (key === 'now' ? refuse : Reflect.get(real, key)),
+  });
+  try {
+    return body();
+  } finally {
+    globalThis.Date = real;
+  }
 };
 
 // Queries that are built, and never run
@@ -208,7 +363,7 @@ const checkDefaults = (
       !is(compute(), SQL)
     )
       throw new TypeError(
-        `a prepared statement would give every row the same ${getTableName(table)}.${key}, because Drizzle calls $defaultFn and $onUpdate only once for it. Give that column a placeholder, or build the query in the handler`,
+        `a prepared statement would give every row the same ${getTableName(table)}.${key}, because Drizzle calls $defaultFn and $onUpdate only once for it. Pass that column's value as an argument, or build the query in the handler`,
       );
   }
 };

@@ -253,3 +253,102 @@ test('migrations follow the journal, and mistakes are named', () => {
   expect(() => migrationsOf('./drizzle')).toThrow('durable-sqlite');
   expect(() => drizzle({})).toThrow('drizzle(() => this.database');
 });
+
+/** Each is prepared once, and also called as it is, on Drizzle's own driver. */
+const PREPARED = [
+  ['all', (db) => (at) => db.select().from(items).where(orm.gt(items.madeAt, at)), [new Date(5e11)]],
+  [
+    'all',
+    (db) => (isSold, n) => db.select().from(items).where(eq(items.isSold, isSold)).limit(n),
+    [false, 2],
+  ],
+  ['get', (db) => (tags) => db.select().from(items).where(eq(items.tags, tags)), [itemOf(4).tags]],
+  [
+    'all',
+    (db) => (a, b) =>
+      db
+        .select()
+        .from(items)
+        .where(orm.inArray(items.id, [a, 3, b, a])),
+    [1, 7],
+  ],
+  ['get', (db) => (item) => db.select().from(items).where(eq(items.name, item.name)), [{ name: '?' }]],
+  ['get', (db) => (id) => db.select().from(items).where(eq(items.id, id)), [-1]],
+  ...[true, false, null].map((isSold) => [
+    'get',
+    (db) =>
+      ({ id, madeAt, tags }, sold) =>
+        db
+          .update(items)
+          .set({ madeAt, tags, isSold: sold, price: sql`${items.price} + ${id}` })
+          .where(eq(items.id, id))
+          .returning(),
+    [isSold === null ? { id: 2, madeAt: null, tags: null } : itemOf(5), isSold],
+  ]),
+  ['all', (db) => () => db.select({ id: items.id }).from(items).where(orm.isNull(items.tags)), []],
+  [
+    'all',
+    (db) => (at) => db.query.items.findMany({ columns: { id: true }, where: (it) => orm.lt(it.madeAt, at) }),
+    [new Date(3e11)],
+  ],
+];
+
+const preparing = () => {
+  const log = new StrictLog(bench, [[SCHEMA]]).upgrade(3);
+  let current;
+  const db = drizzle(() => current, config);
+  const call = (body) => {
+    let result: unknown = 'the query has failed';
+    log.call((database) => {
+      current = database;
+      result = body();
+    });
+    current = undefined;
+    return result;
+  };
+  return { db, call };
+};
+
+test('a prepared query gives what its function gives when it is called with the values', () => {
+  const { db, call } = preparing();
+  const twin = ownDriver(new Database(':memory:').exec(SCHEMA), config);
+  const upsert = (each) => (row) =>
+    each.insert(items).values(row).onConflictDoUpdate({ target: items.id, set: row }).returning();
+  const save = db.prepare(items, upsert(db));
+  for (let id = 0; id < 20; id++) {
+    const row = { ...itemOf(id), id: id % 12 };
+    expect(call(() => save.get(row))).toEqual(upsert(twin)(row).get());
+  }
+  for (const [end, build, values] of PREPARED) {
+    const prepared = db.prepare(build(db));
+    const query = build(twin)(...values);
+    expect(call(() => prepared[end](...values))).toEqual(query.sync?.() ?? query[end]());
+  }
+});
+
+test('a function that would not do what it says when it is prepared is refused', () => {
+  const { db, call } = preparing();
+  const set = (values) => db.update(items).set(values);
+  const real = Date;
+  for (const [build, message] of [
+    [(price) => set({ price: price * 2 }), 'compute with argument 1'],
+    [(_, item) => set({ name: `${item.name}!` }), 'compute with argument 2.name'],
+    [(ms) => set({ madeAt: new Date(ms) }), 'compute with argument 1'],
+    [(row) => set(row), 'list the fields of argument 1'],
+    [(tag) => set({ tags: [tag] }), 'list the fields of argument 1'],
+    [({ price, isFree }) => set({ price: isFree ? 0 : price }), 'which the SQL does not use'],
+    [() => set({ madeAt: new Date() }), 'read the clock'],
+    [() => set({ price: Date.now() }), 'read the clock'],
+    [() => set({ name: crypto.randomUUID() }), 'random value'],
+    [() => void set({ price: 1 }), 'must return a query'],
+  ])
+    expect(() => db.prepare(build)).toThrow(message);
+  expect(Date).toBe(real);
+
+  const rename = db.prepare(({ name }, price = 1) => set({ name, price, madeAt: new Date(0) }));
+  expect(call(() => rename.run({ name: null }).changes)).toBe(0);
+  expect(call(() => errorOf(() => rename.run({}))).message).toContain(
+    'argument 1.name of the prepared query',
+  );
+  expect(call(() => errorOf(() => rename.run({ name: 'a' }, 2))).message).toContain('default or rest');
+});
