@@ -44,7 +44,11 @@ export const API_PAGES = [
           { name: 'SqliteMachineOptions', members: words('directory safeIntegers databaseBytesMax') },
         ],
       },
-      { heading: 'Drizzle', from: 'gaios/drizzle', names: words('drizzle migrationsOf DrizzleDatabase') },
+      {
+        heading: 'Drizzle',
+        from: 'gaios/drizzle',
+        names: words('drizzle migrationsOf DrizzleDatabase Prepare PreparedQuery'),
+      },
     ],
   },
   {
@@ -66,6 +70,9 @@ export const API_PAGES = [
         names: [
           'isRejection',
           { name: 'Rejection', members: words('code details') },
+          ...words('throwing ThrowingHandle isRejectionError'),
+          { name: 'RejectionError', members: words('code details') },
+          'RejectionErrorOf',
           { name: 'CallError', members: words('outcome retryable') },
           { name: 'GaiosError', members: words('code facts outcome') },
           'Outcome',

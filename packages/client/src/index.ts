@@ -4,7 +4,7 @@ import { connectOn, type Addresses, type Client } from './client.ts';
 import { nodePorts } from './node-ports.ts';
 import type { ConnectOptions } from './types.ts';
 
-export { CallError, isRejection } from '@gaios/machine/caller';
+export { CallError, isRejection, isRejectionError, RejectionError, throwing } from '@gaios/machine/caller';
 export type {
   CleanUp,
   FeedOptions,
@@ -16,6 +16,8 @@ export type {
   LiveOptions,
   MachineCallOptions,
   Rejection,
+  RejectionErrorOf,
+  ThrowingHandle,
   Timing,
   WatchedEvent,
   WatchOptions,

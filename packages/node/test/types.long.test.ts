@@ -29,6 +29,7 @@ test('types are inferred exactly, and mistakes do not compile', () => {
     path('types/live.ts'),
     path('types/rows.ts'),
     path('types/simulation.ts'),
+    path('types/throwing.ts'),
     path('queue.ts'),
   ];
   const tsc = path('../../../node_modules/.bin/tsc');

@@ -230,7 +230,7 @@ const proxyOf = (stub: Stub, binding: Binding, call: Stub['call']): object => {
 };
 
 /** A proxy, because a client has only the type of a machine. `await` and `JSON.stringify` must not take it for theirs. */
-const withMembers = (known: object, call: (name: string, parameters: unknown[]) => unknown): object =>
+export const withMembers = (known: object, call: (name: string, parameters: unknown[]) => unknown): object =>
   new Proxy(known, {
     get: (target, name): unknown =>
       typeof name === 'symbol' || name in target || name === 'then' || name === 'toJSON'

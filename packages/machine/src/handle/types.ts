@@ -165,7 +165,9 @@ export type ViewsOf<M> = {
 };
 
 /** A class that has a command or view named `live` keeps it. */
-type LiveName<M> = keyof { [K in keyof ViewsOf<M> as M extends { readonly live: Callable } ? never : K]: K };
+export type LiveName<M> = keyof {
+  [K in keyof ViewsOf<M> as M extends { readonly live: Callable } ? never : K]: K;
+};
 
 /**
  * A handle has a method for each command and view of its machine. Each method takes the argument, if there is one, and

@@ -1,0 +1,124 @@
+/** `throwing`: a handle that throws each rejection as an error, so that no caller can take a refusal for a result. */
+
+import { invalid } from '../protocol/errors.ts';
+import type { AnyMachine, Callable, StrictClass } from '../protocol/members.ts';
+import { codeOf, isRejection, type Rejection } from '../protocol/rejection.ts';
+import { withMembers } from './handles.ts';
+import { callOrWatcher, LIVE } from './live.ts';
+import type { Handle, LiveName, LiveOptions, MachineCallOptions, ViewsOf } from './types.ts';
+
+/** Registered, so that another copy of this package recognizes the error. */
+const BRAND = Symbol.for('gaios.rejectionError');
+
+/**
+ * What a handle of `throwing` throws if the handler has refused the call with `reject(code, details)`. It is not a
+ * `CallError`, so your own codes never mix with the codes of Gaios. Test for it with `isRejectionError`.
+ */
+export class RejectionError extends Error {
+  override readonly name = 'RejectionError';
+  /** The code that the handler has passed to `reject`. */
+  readonly code: string;
+  /** The details that the handler has passed to `reject`. */
+  readonly details: unknown;
+
+  constructor(member: string, rejection: Pick<Rejection, 'code' | 'details'>) {
+    super(`${member} was rejected with ${codeOf(rejection)}`);
+    this.code = rejection.code;
+    this.details = rejection.details;
+    Object.defineProperty(this, BRAND, { value: true });
+  }
+}
+
+/** The commands and views of a machine, each with its `arguments` and its `result`. */
+type CallsOf<M> = {
+  [
+    K in keyof M as K extends '~event' | '~caller' | 'state' ? never : M[K] extends Callable ? K : never
+  ]: M[K] extends Callable<infer Arguments, infer Result> ? { arguments: Arguments; result: Result } : never;
+};
+
+type ErrorFor<Result> =
+  Result extends Rejection<infer Code, infer Details>
+    ? RejectionError & { readonly code: Code; readonly details: Details }
+    : never;
+
+/**
+ * The errors for all rejections that the handlers of a machine return, as a union. `RejectionErrorOf<Shop>['code']` gives
+ * their codes. TypeScript cannot see the rejections that handlers throw, so those are not in the union.
+ */
+export type RejectionErrorOf<M> = M extends StrictClass
+  ? RejectionErrorOf<M['prototype']>
+  : { [K in keyof CallsOf<M>]: ErrorFor<CallsOf<M>[K]['result']> }[keyof CallsOf<M>];
+
+/**
+ * Whether `error` is a `RejectionError`. Name the machine, as in `isRejectionError<Shop>(error)`, and a test of `error.code`
+ * gives `error.details` its type. The machine is only a type, and is not checked at run time.
+ */
+export const isRejectionError = <M extends AnyMachine | StrictClass = never>(
+  error: unknown,
+): error is [M] extends [never] ? RejectionError : RejectionErrorOf<M> =>
+  typeof error === 'object' && error !== null && BRAND in error;
+
+/** What `throwing` returns: a `Handle` whose results are never rejections. */
+export type ThrowingHandle<M extends AnyMachine> = {
+  readonly [K in keyof CallsOf<M>]: (
+    ...parameters: [...CallsOf<M>[K]['arguments'], options?: MachineCallOptions]
+  ) => Promise<Exclude<CallsOf<M>[K]['result'], Rejection>>;
+} & Pick<Handle<M>, 'watch'> & {
+    /** As in `Handle`, but a rejection ends the iteration with a `RejectionError`. */
+    live<Name extends keyof ViewsOf<M> & LiveName<M> & string>(
+      view: Name,
+      ...parameters: [...ViewsOf<M>[Name]['arguments'], options?: LiveOptions]
+    ): AsyncIterableIterator<Exclude<ViewsOf<M>[Name]['result'], Rejection>>;
+  };
+
+type Method = (...parameters: unknown[]) => unknown;
+
+/**
+ * Returns a handle that makes the same calls as `handle`, but throws each rejection as a `RejectionError`. It does so whether
+ * the handler has returned the rejection or thrown it.
+ *
+ * ```ts
+ * const bank = throwing(client.machine<Bank>(1));
+ * const balance = await bank.book({ name: 'ann', cents: -500 }); // a number
+ * ```
+ * @throws GaiosError INVALID_ARGUMENT
+ */
+export const throwing = <M extends AnyMachine>(handle: Handle<M>): ThrowingHandle<M> => {
+  if (!(LIVE in Object(handle))) throw invalid('throwing takes a handle that machine(…) has returned');
+  const call = (name: string, parameters: unknown[]): unknown =>
+    (Reflect.get(handle, name) as Method)(...parameters);
+  const checked = (name: string, result: unknown): Promise<unknown> =>
+    (result as Promise<unknown>).then((value) => {
+      if (isRejection(value)) throw new RejectionError(name, value);
+      return value;
+    });
+  const known = {
+    watch: (...parameters: unknown[]) => call('watch', parameters),
+    // The class may have a member named `live`, so the result is a promise, a watcher, or both.
+    live: (...parameters: unknown[]): object => {
+      const result = call('live', parameters) as object;
+      if (!('next' in result)) return checked('live', result);
+      const watcher = checkedWatcher(String(parameters[0]), result as AsyncIterableIterator<unknown>);
+      return 'then' in result ? callOrWatcher(checked('live', result), () => watcher) : watcher;
+    },
+  };
+  return withMembers(known, (name, parameters) => checked(name, call(name, parameters))) as ThrowingHandle<M>;
+};
+
+/** Not a generator, whose `return` would wait for the next result. */
+const checkedWatcher = (
+  view: string,
+  results: AsyncIterableIterator<unknown>,
+): AsyncIterableIterator<unknown> => {
+  const watcher: AsyncIterableIterator<unknown> = {
+    next: async () => {
+      const step = await results.next();
+      if (!isRejection(step.value)) return step;
+      await results.return?.();
+      throw new RejectionError(view, step.value);
+    },
+    return: async () => (await results.return?.()) ?? { done: true, value: undefined },
+    [Symbol.asyncIterator]: () => watcher,
+  };
+  return watcher;
+};
