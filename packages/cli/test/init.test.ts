@@ -55,6 +55,7 @@ test.each([
   const args = [main, 'init', folder, '--gaios', SOURCE, '--install'];
   const { status, stderr } = spawnSync(process.execPath, args, { env: { PATH }, encoding: 'utf8' });
   expect(status).toBe(1);
+  expect(stderr).toMatch(/may print nothing.*\nFrom a git URL/);
   expect(stderr).toContain(reason);
   expect(stderr).toContain(`run \`npm install\` in ${folder}`);
   expect(readdirSync(folder)).toContain('package.json');

@@ -22,7 +22,11 @@ interface Installation {
 
 /** On Node.js 20, the installation of this command has compiled SQLite already, so the project gets that addon. */
 export const installProject = async ({ folder, hasCopy, say }: Installation): Promise<void> => {
-  say(`Installing the dependencies with npm${hasCopy ? '' : ', which can take a few minutes'}\n`);
+  say('Installing the dependencies with npm, which may print nothing until it has finished.\n');
+  if (!hasCopy)
+    say(
+      'From a git URL, npm builds Gaios first. That takes about a minute, or several on a busy computer.\n',
+    );
   await npm(folder, ['install', '--include=dev', ...(hasCopy ? ['--ignore-scripts'] : [])]);
   if (!hasCopy || !needsCompiler() || copyAddon(join(folder, 'node_modules/better-sqlite3'))) return;
   say('Compiling SQLite for Node.js 20, which takes about a minute\n');
