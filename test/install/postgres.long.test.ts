@@ -8,6 +8,7 @@ import {
   cpSync,
   mkdirSync,
   mkdtempSync,
+  readFileSync,
   realpathSync,
   rmSync,
   symlinkSync,
@@ -66,6 +67,8 @@ const link = async (project: Project): Promise<void> => {
     '@types': `${root}node_modules/@types`,
     'drizzle-orm': `${root}node_modules/drizzle-orm`,
     'drizzle-kit': `${root}node_modules/drizzle-kit`,
+    hono: `${root}node_modules/hono`,
+    '@hono': `${root}node_modules/@hono`,
     zod: `${root}packages/node/node_modules/zod`,
     '.bin/gaios': '../gaios/dist/bin.js',
     '.bin/drizzle-kit': '../drizzle-kit/bin.cjs',
@@ -98,6 +101,7 @@ needs('postgres', 'openssl')(
     await link(project);
     appendFileSync(join(project.folder, 'src/schema.ts'), table);
     project.write('src/machines.ts', machine);
+    project.write('src/server.ts', movePorts(readFileSync(join(project.folder, 'src/server.ts'), 'utf8')));
     await project.run(generate);
     await project.run(`node ${root}node_modules/typescript/bin/tsc`);
 

@@ -135,14 +135,15 @@ const isFree = (port: number): Promise<boolean> =>
     server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
   });
 
-/** Returns a function that moves the ports of the manual, 7000 to 7303 and 7600, to ones that are free. */
+/** Returns a function that moves the ports of the manual, 7000 to 7403 and 7600, to ones that are free. */
 export const freePorts = async (): Promise<(text: string) => string> => {
   for (;;) {
     const shift = 3000 + 4 * Math.floor(Math.random() * 5000);
-    const ports = [7001, 7002, 7003, 7004, 7101, 7102, 7103, 7201, 7202, 7203, 7301, 7302, 7303, 7600].map(
-      (port) => port + shift,
-    );
+    const ports = [
+      7001, 7002, 7003, 7004, 7101, 7102, 7103, 7201, 7202, 7203, 7301, 7302, 7303, 7400, 7401, 7402, 7403,
+      7600,
+    ].map((port) => port + shift);
     if ((await Promise.all(ports.map(isFree))).every(Boolean))
-      return (text) => text.replace(/\b7([0-3]0[0-3]|600)\b/g, (port) => String(Number(port) + shift));
+      return (text) => text.replace(/\b7([0-4]0[0-3]|600)\b/g, (port) => String(Number(port) + shift));
   }
 };

@@ -1,15 +1,18 @@
 /** The project of `gaios init --template sqlite`, with the assembled package and this workspace's tools. Needs a build. */
 
+import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
+import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { launchBrowser } from '../support/browser.ts';
 import { needs } from '../support/needs.ts';
-import { freePorts, Project, root } from './project.ts';
+import { codeBlocks, freePorts, Project, root } from './project.ts';
 
 const LONG_MS = 300_000;
-let scratch, project;
+const GUIDE = 'docs/web-backend.md';
+let scratch, project, moved;
 const read = (file) => readFileSync(join(project.folder, file), 'utf8');
 
 beforeAll(async () => {
@@ -25,6 +28,9 @@ beforeAll(async () => {
   mkdirSync(join(modules, '.bin'));
   symlinkSync('../gaios/dist/bin.js', join(modules, '.bin/gaios'));
   symlinkSync(join(root, 'packages/testkit/node_modules/zod'), join(modules, 'zod'));
+  moved = await freePorts();
+  for (const file of ['src/page.html', 'src/page.ts', 'src/client.ts', 'src/server.ts'])
+    project.write(file, moved(read(file)));
 }, LONG_MS);
 afterEach(() => Project.killAll());
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
@@ -32,13 +38,14 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 test(
   'its types and tests pass, it builds, and its migrations are current',
   async () => {
-    expect(await project.run('npm test')).toMatch(/pass 4\b/);
+    expect(await project.run('npm test')).toMatch(/pass 5\b/);
     expect(await project.run('gaios build src/machines.ts')).toContain('Shop');
     expect(await project.run('npm run generate')).toContain('No schema changes');
     const [own, tested] = [read('package.json'), read('node_modules/gaios/package.json')].map((text) =>
       JSON.parse(text),
     );
-    expect(own.dependencies['drizzle-orm']).toBe(`^${tested.devDependencies['drizzle-orm']}`);
+    for (const name of ['drizzle-orm', 'hono', '@hono/node-server'])
+      expect(own.dependencies[name]).toBe(`^${tested.devDependencies[name]}`);
     expect(own.devDependencies['drizzle-kit']).toBe(`^${tested.devDependencies['drizzle-kit']}`);
   },
   LONG_MS,
@@ -47,9 +54,6 @@ test(
 needs('chromium')(
   'its page shows what the client, an import and its buttons do',
   async () => {
-    const moved = await freePorts();
-    for (const file of ['src/page.html', 'src/page.ts', 'src/client.ts'])
-      project.write(file, moved(read(file)));
     const flags = `--development --node-id 1 --nodes 1=127.0.0.1:7101 --data-dir data \
     --clients-address 127.0.0.1:7301 --clients-origins http://127.0.0.1:7600`;
     await project.start(moved(`npm start -- ${flags} 2>&1`)).prints(/master|leader|started/);
@@ -70,6 +74,74 @@ needs('chromium')(
     } finally {
       await browser.close();
     }
+  },
+  LONG_MS,
+);
+
+test('the code of the guide to a web backend is that of the template', () => {
+  const unindented = (text) => text.replaceAll(/^ +/gm, '');
+  const sources = ['api', 'errors', 'orders', 'server'].map((name) => read(`src/${name}.ts`)).join('');
+  expect(codeBlocks(GUIDE, 'ts').length).toBeGreaterThan(9);
+  for (const block of codeBlocks(GUIDE, 'ts'))
+    expect(unindented(sources)).toContain(unindented(moved(block)));
+});
+
+needs('curl')(
+  'the routes answer as the guide says, refuse bad requests, and finish a request when the node stops',
+  async () => {
+    const dev = project.start(moved('exec gaios dev src/server.ts --port 7100'));
+    await dev.prints(/ws:\/\/\S+\n/);
+    const script = moved(codeBlocks(GUIDE, 'sh').slice(1).join('')).replace('npx gaios', 'gaios');
+    const shown = [...script.matchAll(/^# (.*)/gm)].map(([, line]) =>
+      line.replaceAll(/[[\]{}.]/g, '\\$&').replace('…', '[^}]*'),
+    );
+    expect(await project.run(script)).toMatch(new RegExp(`${shown.join('')}$`));
+
+    const base = moved('http://127.0.0.1:7401');
+    const send = async (method, path, body?, headers = {}) => {
+      const response = await fetch(base + path, { method, body, headers, duplex: 'half' });
+      return [response.status, response.status === 204 ? undefined : await response.json()];
+    };
+    const bob = (password, email = 'bob@example.com') => JSON.stringify({ email, password });
+    const streamed = (text) => new Blob([text]).stream();
+    expect(await send('POST', '/accounts', streamed(bob('battery staple')))).toEqual([201, { id: 2 }]);
+    const [, { token }] = await send('POST', '/session', bob('battery staple', ' Bob@example.com'));
+    const headers = { authorization: `Bearer ${token}` };
+    expect(await send('GET', '/orders', undefined, headers)).toEqual([200, { orders: [], next: null }]);
+    const mug = (quantity) => JSON.stringify({ sku: 'mug', quantity });
+    const keyed = { ...headers, 'idempotency-key': 'cart-7' };
+    expect(await send('POST', '/orders', mug(1), keyed)).toEqual([201, { id: 3 }]);
+    for (const [status, answer, ...asked] of [
+      [409, { code: 'EMAIL_TAKEN' }, 'POST', '/accounts', bob('another one')],
+      [400, { fields: { password: expect.any(String) } }, 'POST', '/accounts', bob('short')],
+      [401, { code: 'WRONG_CREDENTIALS' }, 'POST', '/session', bob('not his own')],
+      [401, { code: 'WRONG_CREDENTIALS' }, 'POST', '/session', bob('battery staple', 'cy@example.com')],
+      [400, { code: 'INVALID_JSON' }, 'POST', '/orders', '{', headers],
+      [400, {}, 'POST', '/orders', '['.repeat(200) + ']'.repeat(200), headers],
+      [413, { code: 'BODY_TOO_LARGE' }, 'POST', '/orders', ' '.repeat(66_000), headers],
+      [409, { code: 'IDEMPOTENCY_KEY_REUSED' }, 'POST', '/orders', mug(2), keyed],
+      [400, {}, 'POST', '/orders', mug(2), { ...headers, 'idempotency-key': 'k'.repeat(300) }],
+      [400, { fields: { limit: expect.any(String) } }, 'GET', '/orders?limit=101', undefined, headers],
+    ])
+      expect(await send(...asked)).toMatchObject([status, answer]);
+    expect(await send('DELETE', '/session', undefined, headers)).toEqual([204, undefined]);
+    expect(await send('GET', '/orders', undefined, headers)).toEqual([401, { code: 'NOT_SIGNED_IN' }]);
+    await dev.kill();
+
+    const node = project.start(
+      moved(`echo $$; exec gaios serve src/server.ts --development --node-id 1 --nodes 1=127.0.0.1:7101 \
+        --data-dir stopping --tuning-close-drain-ms 60000`),
+    );
+    const pid = Number.parseInt(await node.prints(/node runs/));
+    const isListening = () => send('GET', '/products').then(Boolean, () => false);
+    while (!(await isListening()));
+    const slow = request(`${base}/accounts`, { method: 'POST', headers: { expect: '100-continue' } });
+    await once(slow, 'continue');
+    process.kill(pid, 'SIGTERM');
+    while (await isListening());
+    const [response] = await once(slow.end(bob('battery staple')), 'response');
+    expect(response.resume().statusCode).toBe(201);
+    expect(await node.exitCode).toBe(0);
   },
   LONG_MS,
 );
