@@ -12,6 +12,7 @@ class Till extends StrictMachine {
   add = this.command(unchecked(), (cents) => {
     this.state.cents += cents;
     this.emit(cents);
+    // oxlint-disable-next-line typescript/only-throw-error
     if (this.state.cents < 0) throw reject('NOT_ENOUGH', { missing: -this.state.cents });
   });
   refuse = this.command(() => reject('TIMEOUT'));

@@ -319,7 +319,8 @@ test('a prepared query gives what its function gives when it is called with the 
     const row = { ...itemOf(id), id: id % 12 };
     expect(call(() => save.get(row))).toEqual(upsert(twin)(row).get());
   }
-  for (const [end, build, values] of PREPARED) {
+  for (const [end, build, given] of PREPARED) {
+    const values = given as unknown[];
     const prepared = db.prepare(build(db));
     const query = build(twin)(...values);
     expect(call(() => prepared[end](...values))).toEqual(query.sync?.() ?? query[end]());
@@ -329,7 +330,7 @@ test('a prepared query gives what its function gives when it is called with the 
 test('a function that would not do what it says when it is prepared is refused', () => {
   const { db, call } = preparing();
   const set = (values) => db.update(items).set(values);
-  const real = Date;
+  const clock = Date;
   for (const [build, message] of [
     [(price) => set({ price: price * 2 }), 'compute with argument 1'],
     [(_, item) => set({ name: `${item.name}!` }), 'compute with argument 2.name'],
@@ -343,7 +344,7 @@ test('a function that would not do what it says when it is prepared is refused',
     [() => void set({ price: 1 }), 'must return a query'],
   ])
     expect(() => db.prepare(build)).toThrow(message);
-  expect(Date).toBe(real);
+  expect(Date).toBe(clock);
 
   const rename = db.prepare(({ name }, price = 1) => set({ name, price, madeAt: new Date(0) }));
   expect(call(() => rename.run({ name: null }).changes)).toBe(0);
