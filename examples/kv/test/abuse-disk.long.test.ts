@@ -131,7 +131,7 @@ const expectMended = async (id: number, says: RegExp, text: string): Promise<voi
 
 const PUT_BACK = /restored from a peer/;
 /** If the damaged value is not known to be chosen, it may be a vote. Then the disk counts as lost. */
-const PUT_BACK_OR_REBUILT = /restored from a peer|the disk counts as lost/;
+const PUT_BACK_OR_REBUILT = /restored from a peer|the data folder was set aside/;
 
 test(
   'a flipped bit in the log is repaired from a peer, and never served',

@@ -153,13 +153,13 @@ export class LeaderDuties {
     if (this.#leads === leads) return;
     this.#leads = leads;
     this.#said.clear();
-    this.#rest();
+    this.#clearDuty();
   }
 
   configured(configuration: Configuration): void {
     if (configuration.version <= (this.#configuration?.version ?? -1)) return;
     this.#configuration = configuration;
-    this.#rest();
+    this.#clearDuty();
   }
 
   /**
@@ -183,7 +183,7 @@ export class LeaderDuties {
 
   tick(nowMs: number): void {
     this.#nowMs = nowMs;
-    if (nowMs >= this.#retryAtMs) this.#rest();
+    if (nowMs >= this.#retryAtMs) this.#clearDuty();
   }
 
   /** Call this also whenever the lease may cover more than before. Over slow links, it may do so for a moment only. */
@@ -208,7 +208,7 @@ export class LeaderDuties {
   }
 
   /** Nothing is under way any more. */
-  #rest(): void {
+  #clearDuty(): void {
     this.#retryAtMs = Infinity;
     this.#duty = undefined;
   }

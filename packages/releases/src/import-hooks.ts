@@ -34,7 +34,10 @@ const EXTENSIONS = ['.js', '.mjs', '.cjs', '.jsx', '.ts', '.mts', '.cts', '.tsx'
 const PACKAGES = fileURLToPath(new URL('../../', import.meta.url));
 const aliases = new Map<string, string | undefined>();
 
-/** Undefined if `specifier` is no alias. tsx would apply one tsconfig.json to all packages. */
+/**
+ * Resolves an alias in the importer's nearest tsconfig.json to its file. Returns undefined if `specifier` is no alias.
+ * tsx cannot do this, since it would apply one tsconfig.json to all packages.
+ */
 export const aliasedFile = (specifier: string, importer: string): string | undefined => {
   if (NO_ALIAS.test(specifier) || isBuiltin(specifier)) return undefined;
   if (importer.includes('/node_modules/') || importer.startsWith(PACKAGES)) return undefined;

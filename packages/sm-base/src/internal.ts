@@ -6,3 +6,14 @@ export type { TypedSmId } from './sm-ctx.ts';
 
 /** The key of the method with which `gaios log replay` gives a `FolderStateMachine` another directory. */
 export const KEEP_STORE_IN: unique symbol = Symbol.for('gaios.keepStoreIn');
+
+/**
+ * The log lines that `gaios dev` and the simulator recognize by their text, since a logger gets no name of an event.
+ * Those who write them and those who match them share this table, so that a line can be reworded in one place.
+ */
+export const MATCHED_LOG_LINES = {
+  stalled: 'state machine cannot execute',
+  checkpointRemoved: 'a checkpoint was removed',
+  handlerFailed: 'a handler of a machine failed',
+  nodeFailed: 'the node has failed',
+} as const;

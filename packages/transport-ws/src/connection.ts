@@ -252,12 +252,12 @@ export class Connection {
     // A peer sends at most two fragments.
     const [begin = nothing, rest] = this.#up && parts.length <= 2 ? parts : [Buffer.concat(parts)];
     if (!this.#up) return this.#handshakeStep(begin);
-    if (++this.#received % framesAtOnceMax === 0) this.#rest();
+    if (++this.#received % framesAtOnceMax === 0) this.#pauseReading();
     this.#frame(this.#up.receiver.receive(begin, rest));
   }
 
   /** Pauses reading for a turn. Frames that were already read still arrive. */
-  #rest(): void {
+  #pauseReading(): void {
     const { ws, clock } = this.#parts;
     ws.pause();
     clock.defer(() => ws.resume());

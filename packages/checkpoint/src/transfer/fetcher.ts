@@ -77,7 +77,7 @@ export class Fetcher {
     if (this.#stopped || (this.#state !== 'idle' && this.#state !== 'catching-up')) return;
     this.#attempt = 0;
     this.#state = 'waiting';
-    void this.#look();
+    void this.#resumeOrAsk();
   }
 
   offered(from: number, message: CheckpointMessageOf<'CheckpointOffer'>): void {
@@ -144,7 +144,7 @@ export class Fetcher {
 
   #onAlarm(): void {
     if (this.#state === 'asking') this.#choose();
-    else if (this.#state === 'waiting') void this.#look();
+    else if (this.#state === 'waiting') void this.#resumeOrAsk();
     else if (this.#state === 'installing') this.#hold();
     else if (this.#state === 'catching-up') this.#report();
   }
@@ -153,11 +153,11 @@ export class Fetcher {
    * First uses what is already here: a checkpoint whose installation failed, or one that an earlier process received in
    * part.
    */
-  async #look(): Promise<void> {
+  async #resumeOrAsk(): Promise<void> {
     if (this.#ready !== undefined) return this.#install(this.#ready.checkpoint);
     // A peer had the log after all.
     if (this.#ports.isNeeded?.() === false) {
-      await this.#removeHalf();
+      await this.#removePartial();
       return void (this.#state = 'idle');
     }
     if (!this.#looked) {
@@ -244,7 +244,7 @@ export class Fetcher {
     try {
       const damage = await this.#ports.store.removeIfDamaged(own.checkpoint);
       if (damage === undefined) {
-        await this.#removeHalf();
+        await this.#removePartial();
         return this.#received(offer, transfer, own);
       }
       own.release();
@@ -260,7 +260,7 @@ export class Fetcher {
   }
 
   /** Removes a partly received checkpoint, which may be large, and which no later transfer may ever continue. */
-  async #removeHalf(): Promise<void> {
+  async #removePartial(): Promise<void> {
     await this.#folder?.remove().catch(() => {});
     this.#folder = undefined;
   }
@@ -337,7 +337,7 @@ export class Fetcher {
     this.#letGo();
     if (this.#stopped) return;
     this.#attempt = 0;
-    // Before the event, which gives this group's place to another.
+    // Set this first: the event `installed` frees the slot for receiving, so that another group can take it.
     this.#state = 'catching-up';
     this.#ports.event({ kind: 'installed', groupIdx, from, id });
     this.#report();

@@ -78,13 +78,13 @@ export class AdminClient {
    * @param options `also`: HTTP statuses from 400 on that count as answers; `timeout`: ms, default 10,000
    */
   async get<P extends QueryPath>(path: P, options: GetOptions = {}): Promise<AnswerOf<P>> {
-    const response = await this.#look(path, options, this.#credentials.token === undefined);
+    const response = await this.#getResponse(path, options, this.#credentials.token === undefined);
     return this.#answerOf(response, await text(response), options.also) as AnswerOf<P>;
   }
 
   /** Like `get`, for users' values, which may need a proof. Undefined if the node does not show them to this sender. */
   async getValues<P extends QueryPath>(path: P, options: GetOptions = {}): Promise<AnswerOf<P> | undefined> {
-    const response = await this.#look(path, options, true);
+    const response = await this.#getResponse(path, options, true);
     const answer = this.#answerOf(response, await text(response), [...NOT_ALLOWED, ...(options.also ?? [])]);
     return NOT_ALLOWED.includes(response.statusCode ?? 0) ? undefined : (answer as AnswerOf<P>);
   }
@@ -121,7 +121,7 @@ export class AdminClient {
   }
 
   /** `mayProve`: a refused request is repeated with a proof of the secret. */
-  async #look(path: string, given: GetOptions, mayProve: boolean): Promise<IncomingMessage> {
+  async #getResponse(path: string, given: GetOptions, mayProve: boolean): Promise<IncomingMessage> {
     const { query, timeout = LOOK_MS, signal } = given;
     const options = { path: query ? `${path}?${query}` : path, timeout, signal };
     const { token, secrets } = this.#credentials;

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { REPLICA, STRICT } from '@gaios/machine';
 import { LockMachine, MapMachine, QueueMachine } from '@gaios/recipes';
 import { printable } from '@gaios/sm-base';
+import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
 import type { Node } from 'gaios';
 import { isSqlite } from '../log/inspect.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
@@ -12,10 +13,10 @@ import type { MachinesModule } from '../module/machines-module.ts';
 /** Equal lines within this time are printed once, ms. */
 const REPEAT_MS = 5_000;
 /** The events of the nodes say these better, or the command says them when it ends. */
-const TOLD_OTHERWISE = new Set([
-  'a handler of a machine failed',
-  'state machine cannot execute',
-  'the node has failed',
+const TOLD_OTHERWISE = new Set<string>([
+  MATCHED_LOG_LINES.handlerFailed,
+  MATCHED_LOG_LINES.stalled,
+  MATCHED_LOG_LINES.nodeFailed,
 ]);
 const RECIPES = [LockMachine, MapMachine, QueueMachine].map(({ name }) => name);
 

@@ -60,7 +60,7 @@ export class Columns {
     const fields = new Map<string, string>();
     for (const [at, name] of names.entries()) {
       const cell = cells[at];
-      // A spreadsheet also saves columns that were once used.
+      // Ignore an empty column without a name. A spreadsheet saves those if they were once used.
       const column = name === '' && !cell ? null : this.#columnOf(name, row);
       if (column === null || cells.length === 0) continue;
       if (fields.has(column.key)) throw new BadLine(row, `two columns belong to the field ${column.key}`);

@@ -83,7 +83,9 @@ const unknownText = ({ cluster, unknownGroups }: Omit<Chosen, 'machines'>): stri
 /** A command that is meant for all groups must not leave some out. @throws CliError */
 export const checkAllKnown = (chosen: Chosen): void => {
   if (chosen.unknownGroups.length > 0)
-    throw new CliError(`nothing was changed. ${unknownText(chosen)}. --group takes one group at a time`);
+    throw new CliError(
+      `nothing was changed. ${unknownText(chosen)}. To go on with the other groups, name one at a time with --group`,
+    );
 };
 
 /** The nodes that serve the machine in this group. Those with the newest class come first, and then those with newer rules. */

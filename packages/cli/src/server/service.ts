@@ -1,6 +1,7 @@
 /** One node with the machines of a module, from its start to its end. */
 
 import { join } from 'node:path';
+import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
 import { Node, type NodeOptions } from 'gaios';
 import { CliError } from '../failure.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
@@ -49,7 +50,7 @@ export const runService = async (
       logger?.log('info', 'stopped', {});
     }
   } catch (error) {
-    logger?.log('error', 'the node has failed', { error });
+    logger?.log('error', MATCHED_LOG_LINES.nodeFailed, { error });
     // A start that failed may have opened machines. The first failure is the one to tell.
     await machines.close().catch(() => {});
     throw error;

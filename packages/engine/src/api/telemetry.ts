@@ -4,6 +4,7 @@
  */
 
 import type { Clock, Logger, LogLevel, Metrics } from '@gaios/sm-base';
+import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
 import type { EngineEvents } from './types.ts';
 import type { EngineMetricName } from './metrics.ts';
 
@@ -34,7 +35,7 @@ const eventRows: EventRows<EngineEvents> = {
   masterChange: { message: 'master changed', level: 'info', counter: 'gaios_master_changes_total' },
   membershipChange: { message: 'membership changed', level: 'info' },
   membershipProgress: { message: 'membership is being changed', level: 'info' },
-  membershipDuty: { message: 'the leader maintains the membership', level: 'info' },
+  membershipDuty: { message: 'automatic membership change', level: 'info' },
   groupChange: { message: 'group changed', level: 'info', counter: 'gaios_group_changes_total' },
   groupProgress: { message: 'group waits for its voters', level: 'info' },
   peerUp: { message: 'peer is up', level: 'info' },
@@ -43,15 +44,18 @@ const eventRows: EventRows<EngineEvents> = {
     message: 'a peer connected with an older copy of its disk, and was refused',
     level: 'error',
   },
-  diskReplaced: { message: 'the disk counts as lost', level: 'error' },
+  diskReplaced: {
+    message: 'the data folder was set aside, and the node starts with an empty disk',
+    level: 'error',
+  },
   diskStep: { message: "the state of this node's disk has changed", level: 'warn' },
   peerDown: { message: 'peer is down', level: 'warn' },
   chosen: { message: 'chosen' },
   executed: { message: 'executed' },
   learned: { message: 'learned', level: 'debug' },
-  campaign: { message: 'campaign', level: 'debug', counter: 'gaios_campaigns_total' },
+  campaign: { message: 'starting an election', level: 'debug', counter: 'gaios_campaigns_total' },
   steppedDown: { message: 'stepped down', level: 'info' },
-  stalled: { message: 'state machine cannot execute', level: 'error', counter: 'gaios_stalls_total' },
+  stalled: { message: MATCHED_LOG_LINES.stalled, level: 'error', counter: 'gaios_stalls_total' },
   resumed: { message: 'state machine is executing again', level: 'info' },
   notVoting: { message: 'not voting', level: 'warn' },
   divergence: { message: 'replica differs from the others', level: 'error' },
@@ -60,7 +64,7 @@ const eventRows: EventRows<EngineEvents> = {
   storageError: { message: 'storage failed', level: 'error' },
   commit: { message: 'commit' },
   messageRejected: { message: 'message rejected', level: 'warn', counter: 'gaios_rejected_messages_total' },
-  overload: { message: 'overload', level: 'warn' },
+  overload: { message: 'the share of proposals refused because of overload has changed', level: 'warn' },
   needsCheckpoint: {
     message: 'the missing part of the log was deleted: a checkpoint is needed',
     level: 'warn',
@@ -83,18 +87,21 @@ const eventRows: EventRows<EngineEvents> = {
     counter: 'gaios_checkpoints_installed_total',
   },
   checkpointCaughtUp: { message: 'caught up after a checkpoint', level: 'info' },
-  checkpointRemoved: { message: 'a checkpoint was removed', level: 'warn' },
+  checkpointRemoved: { message: MATCHED_LOG_LINES.checkpointRemoved, level: 'warn' },
   checkpointDivergence: { message: 'checkpoints of one instance differ', level: 'error' },
   checkpointNotOffered: {
     message: 'the log is never cleaned: a machine offers no checkpoint',
     level: 'info',
   },
-  machineSetAside: { message: 'a state that was ahead of its log was set aside', level: 'error' },
+  machineSetAside: {
+    message: "a machine's files are newer than the log, and were moved aside",
+    level: 'error',
+  },
   machineDamaged: { message: "a machine's files are damaged, and were set aside", level: 'error' },
   logCleaned: { message: 'log cleaned', level: 'debug' },
   logRepaired: { message: 'damaged log values were restored from a peer', level: 'warn' },
   logDamaged: { message: 'a value of the log is damaged', level: 'error' },
-  paused: { message: 'this process did not run for a while', level: 'warn', counter: 'gaios_pauses_total' },
+  paused: { message: 'the process was paused or blocked', level: 'warn', counter: 'gaios_pauses_total' },
 };
 
 /**

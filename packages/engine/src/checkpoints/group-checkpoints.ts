@@ -86,7 +86,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
       shared,
       group,
       checks,
-      has: () => this.#has,
+      has: () => this.#neededAbove,
       // The log on disk may contain the report that this replica differs. So it must be executed first.
       isSound: () => !isSuspect(group.condition.now) && group.hasReplayed,
       install: (checkpoint, from) => installation.install(checkpoint, from),
@@ -230,7 +230,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
   /**
    * Only a checkpoint above this instance helps the group. While one is being loaded, the log that follows it counts.
    */
-  get #has(): number {
+  get #neededAbove(): number {
     const { view, executor } = this.#group;
     if (!this.isLost || executor.isRestoring) return view.chosenUpTo;
     const { differsAt } = this.#distrust;

@@ -5,7 +5,10 @@ import type { Slices } from '@gaios/sm-base';
 import type { LocalCheckpoint } from '../execution/installation.ts';
 import type { CheckpointedGroup, CheckpointShared } from './types.ts';
 
-/** Without `smId`, `read` concerns all machines. It calls `step` for work other than reading from the store. */
+/**
+ * Runs `read`, and reports its progress: for the machine `smId`, or for all machines. `read` calls `step` for work other
+ * than reading from the store.
+ */
 export const followReading = async <T>(
   { store, longOperations }: CheckpointShared,
   kind: 'verify' | 'load',

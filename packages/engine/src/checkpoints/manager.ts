@@ -139,7 +139,10 @@ export class CheckpointManager {
 
   get store(): CheckpointStore {
     if (this.#store !== undefined) return this.#store;
-    throw new GaiosError('CHECKPOINT_NOT_OFFERED', 'this node keeps no checkpoints');
+    throw new GaiosError(
+      'CHECKPOINT_NOT_OFFERED',
+      'this node keeps no checkpoints: it needs a `dataDir`, and the option `checkpoints` must not be false',
+    );
   }
 
   /** Call when a group begins to run, before it executes anything. */
@@ -289,7 +292,11 @@ export class CheckpointManager {
     const facts = { groupIdx };
     // A node that is closing ends its checkpoints before its groups.
     if (this.isOn) throw new GaiosError('CLOSED', undefined, { facts });
-    throw new GaiosError('CHECKPOINT_NOT_OFFERED', 'this node keeps no checkpoints', { facts });
+    throw new GaiosError(
+      'CHECKPOINT_NOT_OFFERED',
+      'this node keeps no checkpoints: it needs a `dataDir`, and the option `checkpoints` must not be false',
+      { facts },
+    );
   }
 
   /** @throws GaiosError CHECKPOINT_NOT_OFFERED, and why the group refuses proposals */

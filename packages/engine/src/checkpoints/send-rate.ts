@@ -30,7 +30,7 @@ export class AdaptiveBucket extends TokenBucket {
       let busyMs = 0;
       for (const { instances, bytes } of this.#executed())
         busyMs += 1000 * (instances / BUSY.instances + bytes / BUSY.bytes);
-      // The sum falls when a group leaves.
+      // `abs`, because the total falls when a group leaves this node.
       const load = spanMs > STALE_MS ? 1 : Math.min(1, Math.abs(busyMs - this.#last.busyMs) / spanMs);
       this.setRate(this.#lowest * Math.min(SPEED_UP_MAX, 1 / load));
       this.#last = { atMs, busyMs };

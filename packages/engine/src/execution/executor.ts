@@ -27,7 +27,7 @@ import { checkpointInstanceOf, checkResults } from '../api/machine-results.ts';
 import { MachineRecords } from './machine-records.ts';
 import { OwnProposals, type Remembered } from './own-proposals.ts';
 import { Queries, type Query } from './queries.ts';
-import { renewed, type OpenInstance, type Operation } from './replay-state.ts';
+import { withFreshValues, type OpenInstance, type Operation } from './replay-state.ts';
 import { decodeResult, encodeResult } from './result-bytes.ts';
 import { SlicedWork } from './sliced-work.ts';
 import { ExecutionBarriers } from './barriers.ts';
@@ -606,7 +606,7 @@ export class Executor {
 
   /** Returns true, because queries that waited for this operation may run now. */
   #fail(operation: Pick<Operation, 'instanceId' | 'smId'>, error: unknown, waitsFor?: WaitsFor): true {
-    this.#open = this.#open.map(renewed);
+    this.#open = this.#open.map(withFreshValues);
     this.#stalls.fail(operation, error, waitsFor);
     return true;
   }

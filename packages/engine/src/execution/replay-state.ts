@@ -84,7 +84,7 @@ const noSkips: readonly OwnSkip[] = [];
 /**
  * Returns the instance with fresh copies of its values. A machine that threw may have changed those that it was given.
  */
-export const renewed = (instance: OpenInstance): OpenInstance => {
+export const withFreshValues = (instance: OpenInstance): OpenInstance => {
   const { proposals } = ofCopy(instance.value, decodeBatch);
   const operations = instance.operations.map((operation) => {
     const proposal = proposals[operation.batchIndex];

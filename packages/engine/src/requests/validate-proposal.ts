@@ -51,13 +51,13 @@ export const requestsOf = (
 ): ProposalRequest[] => {
   const { batchProposeMax } = group.tuning;
   if (values.length < 1 || values.length > batchProposeMax || targets.length !== values.length) {
-    throw new GaiosError(
-      'INVALID_ARGUMENT',
-      'there must be 1 to batchProposeMax values, with one target for each',
-      {
-        facts: { values: values.length, targets: targets.length, batchProposeMax },
-      },
-    );
+    const detail =
+      values.length < 1 || values.length > batchProposeMax
+        ? `batchPropose takes 1 to ${batchProposeMax} values (tuning.batchProposeMax), but got ${values.length}`
+        : `batchPropose needs one target for each value, but the lists have the lengths ${values.length} (values) and ${targets.length} (targets)`;
+    throw new GaiosError('INVALID_ARGUMENT', detail, {
+      facts: { values: values.length, targets: targets.length, batchProposeMax },
+    });
   }
   let bytes = 0;
   const requests = values.map((value, index) => {

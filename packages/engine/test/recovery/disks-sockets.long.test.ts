@@ -20,7 +20,7 @@ let steps: string[];
 const logger: Logger = {
   log: (_level, message, facts = {}) => {
     if (message === "the state of this node's disk has changed") steps.push(String(facts['step']));
-    if (message === 'the disk counts as lost') steps.push('replaced');
+    if (message.startsWith('the data folder was set aside')) steps.push('replaced');
     if (message === 'a peer refuses this node') steps.push(`refused by ${String(facts['nodeId'])}`);
   },
 };

@@ -99,7 +99,7 @@ describe('a flipped byte', () => {
     const node = await run(3);
     expect(node.status().storageId).not.toBe(old);
     expect(node.status().notices).toEqual([expect.stringContaining('damaged')]);
-    const replaced = logged.find(({ message }) => message === 'the disk counts as lost');
+    const replaced = logged.find(({ message }) => message.startsWith('the data folder was set aside'));
     expect(replaced?.facts).toMatchObject({ storageId: old } satisfies Partial<
       NodeEvents['diskReplaced'][0]
     >);

@@ -71,7 +71,7 @@ export class AnswerAges {
     this.#ttlMs = limitOf(header.limits, 'idempotencyTtlMs');
   }
 
-  /** Whether the ages are known of all answers that a purge with this age would keep. */
+  /** Whether a purge can trust the ages of the answers. False if a lowered limit makes some look too young to purge. */
   areKnown(store: Store, ageMs: number): boolean {
     const header = store.readHeader();
     const lastMs = lastExpiry(store, header);

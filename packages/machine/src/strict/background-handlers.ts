@@ -66,7 +66,7 @@ export class BackgroundHandlers {
     outcome: Uint8Array,
   ): void {
     const work = { kind: 'message', name, key, payload, outcome } as const;
-    const isRemoved = version < this.#definition.version && !this.#has(work);
+    const isRemoved = version < this.#definition.version && !this.#hasHandlerFor(work);
     if (isRemoved || this.#perform(operation, work, true) !== 'done')
       addDeadLetter(operation.store, operation.header, work);
   }
@@ -78,14 +78,15 @@ export class BackgroundHandlers {
       const letter = findDeadLetter(store, id);
       if (letter === undefined) continue;
       const isOver =
-        action === 'drop' || (this.#has(letter) && this.#perform(operation, letter, true) === 'done');
+        action === 'drop' ||
+        (this.#hasHandlerFor(letter) && this.#perform(operation, letter, true) === 'done');
       if (isOver) removeDeadLetter(store, header, letter);
       result[isOver ? 'removed' : 'failed'].push(id);
     }
     return result;
   }
 
-  #has({ kind, name }: Work): boolean {
+  #hasHandlerFor({ kind, name }: Work): boolean {
     return this.#definition.find(kind === 'continuation' ? 'effect' : kind, name) !== undefined;
   }
 

@@ -51,7 +51,11 @@ export const checkpointRoutes = {
       if (typeof examines !== 'boolean') throw invalid('examine must be true or false');
       const facts = { groupIdx, id };
       if (store === undefined)
-        throw new GaiosError('CHECKPOINT_NOT_OFFERED', 'this node keeps no checkpoints', { facts });
+        throw new GaiosError(
+          'CHECKPOINT_NOT_OFFERED',
+          'this node keeps no checkpoints: it needs a `dataDir`, and the option `checkpoints` must not be false',
+          { facts },
+        );
       const pin = store.pin(groupIdx, id);
       const { folder, sealed, manifest } = pin.checkpoint;
       const examined = await checkSound(groupIdx, manifest.instanceId)

@@ -116,12 +116,12 @@ export class Schedule {
 
   async #lookAndWait(): Promise<void> {
     const { clock, signal } = this.#parts;
-    const waitMs = await this.#look();
+    const waitMs = await this.#backUpIfDue();
     if (!signal.aborted) this.#timer = clock.setTimer(waitMs, () => this.start());
   }
 
-  /** Resolves with the time until the next look. Never rejects. */
-  async #look(): Promise<number> {
+  /** Makes a backup if it is this node's turn. Resolves with the time until the next check. Never rejects. */
+  async #backUpIfDue(): Promise<number> {
     const { clock, cluster, nodeId, signal } = this.#parts;
     const lookMs = Math.min(LOOK_MAX_MS, this.#everyMs / LOOKS_PER_INTERVAL);
     const known = cluster();

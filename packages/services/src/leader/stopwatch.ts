@@ -45,13 +45,13 @@ export class Stopwatch implements Due {
   /** Called when the state or the leader may have changed. It only sets a deadline, as the group may be in its turn. */
   review(): void {
     const { shared } = this.#machine;
-    const waitMs = this.#look();
+    const waitMs = this.#updateMeasurement();
     if (waitMs === Infinity) shared.deadlines.remove(this);
     else shared.deadlines.set(this, shared.clock.monotonicMs() + Math.min(LOOK_MS, Math.max(0, waitMs)));
   }
 
   onDue(): void {
-    if (this.#look() <= 0) void this.#advance(this.#measurement as Measurement);
+    if (this.#updateMeasurement() <= 0) void this.#advance(this.#measurement as Measurement);
     this.review();
   }
 
@@ -61,7 +61,7 @@ export class Stopwatch implements Due {
   }
 
   /** Brings the measurement up to date, and returns the time until the next advance. */
-  #look(): number {
+  #updateMeasurement(): number {
     const machine = this.#machine;
     const { group, shared } = machine;
     const state =
@@ -130,7 +130,7 @@ export class Stopwatch implements Due {
       // Callers that wait for room would otherwise keep every advance out.
       const entry = { kind: 'advance', after, byMs, startsUpTo } as const;
       const { reply } = await this.#machine.submit(entry, { waitForRoom: true }, true);
-      this.#look();
+      this.#updateMeasurement();
       // Without the time that the commit has taken, a machine with many advances would have a slow clock.
       if (resultOf('advance', reply.status, reply.value) === true && this.#measurement?.after === after + 1)
         this.#measurement.measuredMs += measurement.measuredMs - byMs;

@@ -4,13 +4,14 @@ import type { Failure, HandlerFailures } from '@gaios/machine';
 import type { Reply } from '@gaios/machine/caller';
 import type { Warning } from '@gaios/machine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
+import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
 import type { EventRows } from '@gaios/engine/internal';
 import type { ServiceMetricName } from '../api/service-metrics.ts';
 import type { ServiceEvents } from '../api/service-types.ts';
 import type { LocalMachine } from './local-machine.ts';
 
 const eventRows: EventRows<ServiceEvents> = {
-  handlerFailed: { message: 'a handler of a machine failed', level: 'error' },
+  handlerFailed: { message: MATCHED_LOG_LINES.handlerFailed, level: 'error' },
 };
 
 /** A caller can make a handler fail as often as it likes, so each member gets one line in the log for this long, ms. */

@@ -76,3 +76,11 @@ export const withShortStack = (error: unknown): unknown => {
     Error.captureStackTrace(error, withShortStack);
   return error;
 };
+
+/** The error for a write that has stored no byte, and for which the system has given no reason. */
+export const nothingWritten = (path: string): GaiosError =>
+  new GaiosError(
+    'STORAGE_IO',
+    `the file system accepted no bytes for ${path}: check the disk and its free space`,
+    { facts: { path } },
+  );

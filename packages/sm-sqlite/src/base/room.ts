@@ -6,10 +6,13 @@ import { GaiosError } from '@gaios/sm-base';
 
 const LOG_ROOM_BYTES = 32 * 2 ** 20;
 
-/** Call this before `bytes` are written to `path`. Rejects with STORAGE_FULL. */
+/** Rejects with STORAGE_FULL unless `bytes` can be written to `path`, and still leave room for the log. */
 export const checkRoom = async (path: string, bytes: number, purpose: string): Promise<void> => {
   const wanted = bytes + LOG_ROOM_BYTES;
-  const { blocks, bavail, bsize } = await statfs(dirname(path));
-  if (blocks > 0 && bavail * bsize < wanted)
-    throw new GaiosError('STORAGE_FULL', `${purpose} needs ${Math.ceil(wanted / 1e6)} MB of free disk space`);
+  const folder = dirname(path);
+  const { blocks, bavail, bsize } = await statfs(folder);
+  const free = bavail * bsize;
+  if (blocks === 0 || free >= wanted) return;
+  const detail = `${purpose} needs ${Math.ceil(wanted / 1e6)} MB of free disk space, but ${folder} has only ${Math.floor(free / 1e6)} MB`;
+  throw new GaiosError('STORAGE_FULL', detail);
 };

@@ -21,7 +21,7 @@ export const cloneDatabase = async (pin: Pin, to: string): Promise<boolean> => {
   const clone = await open(to, 'r+');
   try {
     await clone.truncate(pin.bytes);
-    for (const page of pin.changedPages) await writeFully(clone, pin.page(page), offsetOf(page));
+    for (const page of pin.changedPages) await writeFully(clone, pin.page(page), offsetOf(page), to);
   } finally {
     await clone.close();
   }
@@ -48,11 +48,12 @@ const cloneFile = async (database: string, to: string): Promise<boolean> => {
 export const copyDatabase = async (pin: Pin, directory: string, sliceBytes: number): Promise<void> => {
   await rm(directory, { recursive: true, force: true });
   await mkdir(directory, { recursive: true });
-  const copy = await open(join(directory, CHECKPOINT_FILE), 'w');
+  const path = join(directory, CHECKPOINT_FILE);
+  const copy = await open(path, 'w');
   try {
     let [written, synced] = [0, 0];
     for await (const piece of pin.pieces(sliceBytes)) {
-      await writeFully(copy, piece, written);
+      await writeFully(copy, piece, written, path);
       written += piece.length;
       // Do not write faster than the disk can sync, since the group's log may be on the same disk.
       if (written - synced < BACKUP_SYNC_BYTES) continue;

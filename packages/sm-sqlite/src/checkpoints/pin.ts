@@ -59,7 +59,7 @@ export class Pin implements Watcher {
         if (offsetOf(page) < this.#readBytes || offsetOf(page) >= this.bytes || this.#saved.has(page))
           continue;
         const position = this.#saved.size * PAGE_BYTES;
-        writeAll((this.#temporary ??= this.#openTemporary()), this.page(page), position);
+        writeAll((this.#temporary ??= this.#openTemporary()), this.page(page), position, this.#temporaryPath);
         this.#saved.set(page, position);
       }
       this.#inWal.clear();
@@ -111,8 +111,12 @@ export class Pin implements Watcher {
     if (this.#ended !== undefined) throw this.#ended.error;
   }
 
+  get #temporaryPath(): string {
+    return join(dirname(this.file.path), 'copy-on-write');
+  }
+
   #openTemporary(): number {
-    const path = join(dirname(this.file.path), 'copy-on-write');
+    const path = this.#temporaryPath;
     const descriptor = openSync(path, 'w+');
     unlinkSync(path);
     return descriptor;

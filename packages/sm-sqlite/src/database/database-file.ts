@@ -11,6 +11,7 @@ import { closeSync, openSync, writeSync } from 'node:fs';
 import type Database from 'better-sqlite3';
 import { GaiosError } from '@gaios/sm-base';
 
+import { nothingWritten } from '../base/errors.ts';
 import { PAGE_BYTES, type Settings } from '../base/settings.ts';
 import { walBytesOf } from './reader-gate.ts';
 import { pagesInWal, readFully } from './wal.ts';
@@ -154,11 +155,11 @@ export class DatabaseFile {
 /** Pages are numbered from 1. */
 export const offsetOf = (page: number): number => (page - 1) * PAGE_BYTES;
 
-/** On a nearly full disk, a write may be short. The next one then fails with the reason. */
-export const writeAll = (descriptor: number, bytes: Uint8Array, position: number): void => {
+/** Writes all of `bytes`. On a nearly full disk, a write may be short. The next one then fails with the reason. */
+export const writeAll = (descriptor: number, bytes: Uint8Array, position: number, path: string): void => {
   for (let done = 0; done < bytes.length;) {
     const written = writeSync(descriptor, bytes, done, bytes.length - done, position + done);
-    if (written === 0) throw new GaiosError('STORAGE_IO', 'the file system wrote nothing');
+    if (written === 0) throw nothingWritten(path);
     done += written;
   }
 };

@@ -181,7 +181,10 @@ export class OpenDatabase implements OwnDatabase {
       return this.#restoring(SET_BY_MIGRATIONS, () => {
         if (!this.enforcesKeys) this.#database.pragma('foreign_keys = 0');
         this.cache.forgetSchema();
-        return this.temporary.renewed(this.#endOfDryRun === undefined ? 'files' : 'memory', transaction);
+        return this.temporary.withResetConnection(
+          this.#endOfDryRun === undefined ? 'files' : 'memory',
+          transaction,
+        );
       });
     } catch (error) {
       if (this.#needs.size === known) throw error;

@@ -12,8 +12,9 @@ import type { SqlRules } from '../sql/rules.ts';
 
 export class TemporaryStorage {
   /**
-   * SQLite unlinks a temporary file as it opens it, so a crash leaves none. But in exclusive mode it keeps the statement
-   * journal open, with rows that no purge would reach. So no files are used without this function.
+   * Makes SQLite close its temporary files. Temporary files are used only if this is set. SQLite unlinks such a file as
+   * it opens it, so a crash leaves none. But in exclusive mode it keeps the statement journal open, with rows that no
+   * purge would reach.
    */
   closeFiles: (() => void) | undefined;
   readonly #raw: Database.Database;
@@ -21,7 +22,8 @@ export class TemporaryStorage {
 
   constructor(raw: Database.Database, { ownsPrefix }: SqlRules) {
     this.#raw = raw;
-    // Without the last table, no operation begins. So an error in between stalls the replica, and fails no handler.
+    // FORGET_TABLE is created last, because no operation begins without it. An error halfway then stalls the replica,
+    // instead of failing a handler.
     this.#tables = ownsPrefix ? `${DETECTOR_TABLE}; ${FORGET_TABLE}` : FORGET_TABLE;
   }
 
@@ -29,7 +31,7 @@ export class TemporaryStorage {
    * Runs a whole transaction, which finds the connection as a restart leaves it. SQLite drops its temporary tables, and
    * reads the schema and the statistics again. It also forgets which tables were queried, by which `PRAGMA optimize` goes.
    */
-  renewed<T>(place: 'files' | 'memory', transaction: () => T): T {
+  withResetConnection<T>(place: 'files' | 'memory', transaction: () => T): T {
     const raw = this.#raw;
     if (place === 'memory' || this.closeFiles === undefined) {
       this.#moveTo('memory');

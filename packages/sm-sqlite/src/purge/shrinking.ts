@@ -81,7 +81,7 @@ const copyUsedPages = async (file: DatabaseFile, to: string, slices: Slices): Pr
     await copy.truncate(pageCount * PAGE_BYTES);
     for (let number = 1, copied = 0; number <= pageCount; number++) {
       if (unused[number] === PAGE_BYTES) continue;
-      writeAll(copy.fd, file.readPage(number, page), offsetOf(number));
+      writeAll(copy.fd, file.readPage(number, page), offsetOf(number), to);
       if (++copied % STEP_PAGES === 0) await slices.pause();
     }
   } finally {

@@ -103,7 +103,7 @@ export class Zeroing implements Watcher {
       unused > 0 ? [[number, PAGE_BYTES - unused, PAGE_BYTES]] : gapsOf(number, page, this.#read);
     for (const [at, from, to] of gaps) {
       if ((at === number ? page : this.#read(at)).compare(ZEROS, from, to, from, to) === 0) continue;
-      writeAll(this.#file.descriptor, ZEROS.subarray(from, to), offsetOf(at) + from);
+      writeAll(this.#file.descriptor, ZEROS.subarray(from, to), offsetOf(at) + from, this.#file.path);
       this.#unsyncedPages++;
       if (at !== number) this.#owners.set(at, number);
     }

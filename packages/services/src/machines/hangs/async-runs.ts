@@ -8,12 +8,18 @@ import { hash } from 'node:crypto';
 import type { OtherRun } from '../../api/watchdog.ts';
 import type { MachinesContext } from '../context.ts';
 
-/** What tells a call from others, and stays the same when it is repeated. It is rarely needed, and may be secret. */
+/**
+ * Returns the values that identify a call, and stay the same when it is repeated. It is a function because they are
+ * rarely needed. They may be secret.
+ */
 export type Input = () => readonly (string | number | Uint8Array | undefined)[];
 
-/** Earlier versions call hooks for every promise of the process while a storage is enabled. */
+/** Whether `AsyncLocalStorage` is cheap. Before Node.js 24, it slows every promise of the process while it is enabled. */
 const IS_CHEAP = Number.parseInt(process.versions.node, 10) >= 24;
-/** A pool or an interval keeps the context of the call that has created it, and serves other callers later. */
+/**
+ * How long a hang is blamed on the call that has started the code. A pool or an interval keeps the context of the call
+ * that has created it, and serves other callers later.
+ */
 const CALL_MS = 60_000;
 
 interface Followed {
@@ -50,14 +56,17 @@ export class AsyncRuns {
     return this.#storage.run({ run, input, beganMs: this.#context.clock.monotonicMs() }, body);
   }
 
-  /** Call it when no code is suspect. */
-  rest(): void {
+  /** Stops following code, unless this node follows all of it. Call it when no code is suspect. */
+  stopFollowing(): void {
     if (this.#followsAll || !this.#isEnabled) return;
     this.#isEnabled = false;
     this.#storage.disable();
   }
 
-  /** For a call of Gaios. The work that it starts goes on for other callers, and is not the function's. */
+  /**
+   * Runs `body` outside the context of the user's function that has called Gaios. The work that it starts goes on for
+   * other callers, so its hangs must not be blamed on that function.
+   */
   outside<T>(body: () => T): T {
     return this.#storage.getStore() === undefined ? body() : this.#storage.run(undefined, body);
   }

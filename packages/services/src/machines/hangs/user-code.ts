@@ -78,7 +78,7 @@ export class UserCode {
       throw new Stopped(`it ${what}`);
     }
     const hasLostPeer = this.#guesses && this.hasLostPeer;
-    if (!hasLostPeer) this.asyncRuns.rest();
+    if (!hasLostPeer) this.asyncRuns.stopFollowing();
     const isSuspect = hasLostPeer && (run.kind !== 'schema' || this.#hasAsyncSchema);
     const result = this.asyncRuns.follow(run, input, isSuspect, () => this.run(run, body, release));
     this.#hasAsyncSchema ||= run.kind === 'schema' && isThenable(result);

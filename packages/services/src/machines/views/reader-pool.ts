@@ -162,11 +162,11 @@ export class ReaderPool {
       return this.#refuseWaiting(failure.error);
     try {
       const process = this.#parts.start({
-        ready: () => this.#rest(reader),
+        ready: () => this.#markIdle(reader),
         answered: (answer) => {
           if (reader.state !== 'busy') return;
           this.#release(reader, { kind: 'answered', answer });
-          this.#rest(reader);
+          this.#markIdle(reader);
         },
         ended: (reason) => this.#ended(reader, reason),
       });
@@ -178,7 +178,7 @@ export class ReaderPool {
     }
   }
 
-  #rest(reader: Reader): void {
+  #markIdle(reader: Reader): void {
     if (reader.state === 'killed') return;
     reader.state = 'idle';
     reader.idleTimer?.cancel();
