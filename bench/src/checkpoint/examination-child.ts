@@ -6,7 +6,10 @@ import { examineDatabase } from '@gaios/sm-sqlite/internal';
 import Database from 'better-sqlite3';
 import { serveChild } from '../harness/serve-child.ts';
 
-/** Each case adds to the one before it, except the last, which has no column that throws. */
+/**
+ * The databases to examine, as SQL. Each case adds to the one before it, except the last, which has no column that
+ * throws.
+ */
 const CASES = {
   table: '',
   index: 'CREATE INDEX by_name ON users (name)',
@@ -21,7 +24,7 @@ const fill = (rows: number): string => `PRAGMA application_id = ${Buffer.from('G
   WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${rows})
   INSERT INTO users SELECT i, 'user' || (i * 2654435761 % 4294967296), printf('%.100c', 'x') FROM n`;
 
-/** Of all threads. */
+/** Runs `work`, and returns the CPU time that all threads have used meanwhile. */
 const cpuSeconds = async (work: () => unknown): Promise<number> => {
   const before = process.cpuUsage();
   await work();

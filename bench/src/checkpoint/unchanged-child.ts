@@ -9,7 +9,7 @@ import { writtenBytesOf } from '../harness/usage.ts';
 
 const TABLES = 100;
 
-/** Its only operation writes tables that never change, as LevelDB and RocksDB keep them. */
+/** A machine whose only operation writes tables that never change, as LevelDB and RocksDB keep them. */
 class Tables extends FolderStateMachine<string, void> {
   readonly smId = 1;
 

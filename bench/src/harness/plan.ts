@@ -55,7 +55,7 @@ export interface Plan {
   readonly rowWarmMs: number;
   readonly measureMs: number;
   readonly baselineMs: number;
-  /** For the memory row, which runs only when it is named. */
+  /** How long the memory row runs. That row runs only when it is named. */
   readonly memoryMinutes: number;
   readonly memoryMinuteMs: number;
   readonly wantsMemory: boolean;

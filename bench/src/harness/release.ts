@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
-/** 0.1.0 */
+/** The commit of Gaios 0.1.0. */
 export const FIRST_RELEASE = 'd9f09a4';
-/** 0.5.0 */
+/** The commit of Gaios 0.5.0. */
 export const LAST_RELEASE = '0bc09a2a';
 
 const thisCheckout = fileURLToPath(new URL('../../..', import.meta.url));

@@ -10,13 +10,13 @@ export interface StartOptions {
   readonly nodes: readonly NodeAddress[];
   readonly dataDir: string;
   readonly groupCount: number;
-  /** 0: the machines run on the main thread. */
+  /** The number of worker threads. With 0, the machines run on the main thread. */
   readonly threads: number;
 }
 
 export interface Load {
   readonly groups: readonly number[];
-  /** For each group. */
+  /** The number of callers in each group. */
   readonly callers: number;
   readonly steps: number;
   readonly durationMs: number;
@@ -37,7 +37,7 @@ const start = async ({ threads, ...options }: StartOptions): Promise<void> => {
   for (let groupIdx = 0; groupIdx < options.groupCount; groupIdx++) await node.readBarrier(groupIdx);
 };
 
-/** Each caller makes at least one call. */
+/** Proposes from all callers until the time is up, and measures their calls. Each caller makes at least one call. */
 const drive = async ({ groups, callers, steps, durationMs }: Load): Promise<Measured> => {
   const value = Buffer.from(steps === 0 ? '' : `${steps}`);
   const beganMs = performance.now();

@@ -4,7 +4,10 @@ import { createHash } from 'node:crypto';
 
 export const GROUPS = 8;
 
-/** Without a `value`, it deletes the key. With `ifVersion`, it takes effect only if the key has that version. */
+/**
+ * An operation that sets a key, or deletes it if there is no `value`. With `ifVersion`, it takes effect only if the key
+ * has that version.
+ */
 export interface Write {
   readonly key: string;
   readonly value?: string | undefined;
@@ -29,7 +32,7 @@ export const isKey = (key: unknown): key is string =>
 
 export const encode = (write: Write): Uint8Array => Buffer.from(JSON.stringify(write));
 
-/** Undefined: the bytes are no valid operation. */
+/** Reads an operation. Returns undefined if the bytes are not a valid one. */
 export const decode = (bytes: Uint8Array): Write | undefined => {
   try {
     const { key, value, ifVersion } = JSON.parse(new TextDecoder().decode(bytes)) as Write;

@@ -66,11 +66,14 @@ export class TooOldError extends CliError {
 export const usageError = (message: string, cause?: unknown): CliError =>
   new CliError(message, { exit: 'usage', cause });
 
-/** For a failure that the output already shows. JSON needs no message after it. */
+/** The error for a failure that the output already shows. After JSON, it prints no message. */
 export const reported = ({ json }: { readonly json?: true }, message: string): CliError =>
   json ? new CliError('', { exit: 'told' }) : new CliError(message);
 
-/** For a file with credentials. The message of Node.js would quote the path, which may be the secret itself, given by mistake. */
+/**
+ * The error for a file with credentials that cannot be read. The message of Node.js would quote the path, which may be
+ * the secret itself, given by mistake.
+ */
 export const unreadable = (what: string, cause: unknown): CliError => {
   const { errno = 0, code = 'the file cannot be read' } = cause as NodeJS.ErrnoException;
   const why = getSystemErrorMap().get(errno)?.join(': ') ?? code;

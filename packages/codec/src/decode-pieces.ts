@@ -63,7 +63,10 @@ class PieceReader extends Reader {
     throw this.shortage;
   }
 
-  /** Undefined for a string that lies within the bytes at hand. */
+  /**
+   * Reads a string that crosses the end of a piece. Returns undefined, and consumes nothing, if the string lies within
+   * the bytes at hand.
+   */
   private crossing(initial: number, isText: boolean): Uint8Array | string | undefined {
     const { offset, gathered } = this;
     const length = this.argument(initial);
@@ -78,7 +81,10 @@ class PieceReader extends Reader {
 /** Yields whenever it needs more bytes. Resume it with the next piece, or with `undefined` at the end of the input. */
 export type Reading<T> = Generator<void, T, Uint8Array | undefined>;
 
-/** Each method reads what comes next, and throws `NOT_DECODABLE`. Call one at a time. */
+/**
+ * Decodes bytes that arrive in pieces. Each method reads what comes next, and throws `NOT_DECODABLE`. Call one at a
+ * time.
+ */
 export class PieceDecoder {
   readonly #reader = new PieceReader();
 

@@ -14,7 +14,10 @@ const OPENED = Symbol('opened');
 export class Decoder {
   /** Whether byte strings are views of the input, and not copies. */
   makesViews = false;
-  /** Only for an argument that enters the cluster. What is stored must always be read. */
+  /**
+   * Limits what the keys may cost. It is set only for an argument that enters the cluster, because what is stored must
+   * always be read.
+   */
   budget: KeyBudget | undefined;
   private readonly reader: Reader;
   private readonly open: Builder[] = [];
@@ -171,7 +174,9 @@ const decode = (reader: Reader, shared?: unknown[], makesViews = false, budget?:
 };
 
 // Two signatures, since `list.map(decodeValue)` would not compile with an optional parameter.
-/** With `views`, a `Uint8Array` in the result may be a view of `bytes`, which is faster than a copy. */
+/**
+ * Decodes a value. With `views`, a `Uint8Array` in the result may be a view of `bytes`, which is faster than a copy.
+ */
 export function decodeValue(bytes: Uint8Array, options: { views?: boolean } | undefined): unknown;
 /**
  * Decodes what `encodeValue` or a CBOR library of another language wrote. The result shares no memory with the bytes.
@@ -185,8 +190,7 @@ export function decodeValue(bytes: Uint8Array, options?: { views?: boolean }): u
 }
 
 /**
- * Like `decodeValue`, for the first look at what a caller has sent.
- *
+ * Decodes an argument when a node first receives it from a caller, and limits what its keys may cost.
  * @throws GaiosError `INVALID_ARGUMENT` if its keys would cost too much time or memory; as `decodeValue` does.
  */
 export const decodeArgument = (bytes: Uint8Array): unknown =>
@@ -199,5 +203,5 @@ export const decodeArgument = (bytes: Uint8Array): unknown =>
  */
 export const decodeState = (bytes: Uint8Array): unknown => decode(readerOf(bytes, true), []);
 
-/** Like `decodeState`, for bytes from the log. It repairs no text, since an entry must replay as it ran. */
+/** Decodes a state from the log. Unlike `decodeState`, it repairs no text, since an entry must replay as it ran. */
 export const decodeLoggedState = (bytes: Uint8Array): unknown => decode(readerOf(bytes), []);

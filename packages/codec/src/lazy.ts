@@ -20,7 +20,7 @@ export interface Pinned {
   readonly hasPaused: boolean;
   /** How many objects have changed. While that stays the same, a walk need not ask for a container again. */
   readonly changes: number;
-  /** Undefined if the container has not changed. */
+  /** The entries that a container had when it was pinned, or undefined if it has not changed since. */
   entriesOf(container: object): KeptEntries | undefined;
   /** The leaf itself, or its copy if it has changed. */
   leafOf<Leaf extends Uint8Array | Date>(leaf: Leaf): Leaf;
@@ -80,7 +80,7 @@ export function* longString(text: string, writer: Writer): Generator<Uint8Array>
   }
 }
 
-/** Never cuts a pair of surrogates. */
+/** Splits a long text into pieces, but never within a pair of surrogates. */
 function* partsOf(text: string): Generator<string> {
   for (let start = 0; start < text.length;) {
     const end = start + PIECE_BYTES;

@@ -75,7 +75,10 @@ export const readUtf8 = (bytes: Uint8Array, start: number, end: number): string 
   }
 };
 
-/** Only a cache. Keys and names repeat, and the engine finds a property much faster by a string that it has seen. */
+/**
+ * A cache of recently decoded strings. Keys and names repeat, and V8 finds a property much faster by a string that it
+ * has seen.
+ */
 const recent: string[] = Array.from({ length: 1024 }, () => '');
 const unitsByLength = Array.from({ length: READ_LOOP_MAX + 1 }, (_, length) =>
   Array.from({ length }, () => 0),
@@ -120,7 +123,7 @@ export const readWtf8 = (bytes: Uint8Array): string | undefined => {
 };
 
 /**
- * Like `readWtf8`, but repairs what Gaios wrote before 0.6.0 for a slice that ends within a pair (see `pointAt`). Measuring
+ * Reads WTF-8, and repairs what Gaios wrote before 0.6.0 for a slice that ends within a pair (see `pointAt`). Measuring
  * the text, writing it, or both took its last surrogate for the whole pair. If only measuring did, a stray byte follows
  * the text. A stray byte below 0x80 cannot be told from a character, and stays.
  */

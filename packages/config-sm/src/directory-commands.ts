@@ -18,7 +18,7 @@ export const GROUP_IDX_MAX = 65_535;
 /** The incarnation of a group that is to end. */
 interface Ending {
   readonly groupIdx: number;
-  /** 0: whatever gid the group has. */
+  /** The gid of the group to end, or 0 for whatever gid it has. */
   readonly gid: number;
   /**
    * `GroupEntry.life`. It tells incarnations apart while the directory does not know the gid of an initial group.

@@ -21,7 +21,7 @@ export type GroupState = 'live' | 'draining' | 'destroyed';
 
 export interface GroupEntry {
   readonly groupIdx: number;
-  /** 0: an initial group that has not reported its gid yet. */
+  /** The group's gid, or 0 for an initial group that has not reported it yet. */
   readonly gid: number;
   /** How many groups were created under this index so far; 0: this is an initial group. */
   readonly life: number;
@@ -44,7 +44,7 @@ export const isUnfounded = ({ life, version }: Pick<GroupEntry, 'life' | 'versio
 /** The kinds of groups for which a node has state machines, as last announced. */
 export interface Announcement {
   readonly nodeId: number;
-  /** Absent: it accepts every kind. */
+  /** The kinds of groups that the node accepts. If this is absent, it accepts every kind. */
   readonly kinds?: readonly string[];
 }
 
@@ -52,8 +52,8 @@ export interface DirectoryState {
   readonly entries: ReadonlyMap<number, GroupEntry>;
   readonly announced: ReadonlyMap<number, Announcement>;
   /**
-   * For groups that have not reported their founding yet: the disks that may found them. No command depends on these,
-   * and a node that has run Gaios 0.5.0 may lack them. So they are no part of the entries, which replicas compare.
+   * The disks that may found each group that has not reported its founding yet. No command depends on these, and a node
+   * that has run Gaios 0.5.0 may lack them. So they are no part of the entries, which replicas compare.
    */
   readonly founders?: ReadonlyMap<number, readonly Speaker[]>;
 }

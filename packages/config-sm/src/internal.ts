@@ -1,4 +1,4 @@
-/** For the other packages of Gaios. Any release may change it. */
+/** What the other packages of Gaios need of this one. Any release may change it. */
 
 export { comparableDirectory, isUnfounded } from './directory-state.ts';
 export { isForStranger, restOf } from './repeats.ts';

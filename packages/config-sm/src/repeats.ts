@@ -5,7 +5,7 @@ import { find, toTarget, type Sides, type Target } from './members.ts';
 import type { MembershipOperation, OperationMap } from './operations.ts';
 import { isNodeId } from './validate.ts';
 
-/** Undefined: nothing remains in a group with these members. */
+/** The part of an operation that is still to be done in a group with these members, or undefined if there is none. */
 export const restOf = (
   { members, outgoing }: Sides,
   operation: MembershipOperation,

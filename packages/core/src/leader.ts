@@ -171,7 +171,10 @@ export class Leader {
     return true;
   }
 
-  /** Once the window is drained and the successor knows everything that is chosen: lets it lead, and steps down. */
+  /**
+   * Lets the successor lead, and steps down, once the window is drained and the successor knows everything that is
+   * chosen.
+   */
   handOver(): void {
     const { proposer, alive, learner, lease, nowMs } = this.#state;
     const { transferTo: to, ballot } = proposer;

@@ -4,7 +4,10 @@ import { existsSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { invalidOptions } from '@gaios/engine/internal';
 
-/** Undefined in a bundle, where `import.meta` is the bundle's: the name is unknown there, or leads to no file. */
+/**
+ * The file that a worker thread runs. Undefined in a bundle, where `import.meta` is the bundle's: the name is unknown
+ * there, or leads to no file.
+ */
 const findProgram = (): URL | undefined => {
   try {
     const url = new URL(import.meta.resolve('#thread'));

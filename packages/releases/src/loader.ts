@@ -18,8 +18,8 @@ import { registerScript } from './stacks.ts';
 /** A node needs its own release and those in force, so this many always stay loaded. */
 const KEPT = 4;
 /**
- * Each group that replays its log passes through the same releases, at its own pace. So more of them stay for a while, as long
- * as their code has at most this many characters in total.
+ * How long the cache keeps further releases, and how many characters of code they may have in total. It keeps them
+ * because each group that replays its log passes through the same releases, at its own pace.
  */
 const REPLAYED = { keptMs: 60_000, codeLengthMax: 32 * 1024 * 1024 };
 
@@ -28,7 +28,7 @@ const locators = new WeakMap<ReleasedClass, Locate>();
 
 interface Findings {
   readonly exports: unknown;
-  /** It may grow while the release runs. */
+  /** The warnings about the release. The list may grow while the release runs. */
   readonly warnings: readonly string[];
   /** Global variables that the user's code names, but that the release's own global object lacks after its top level. */
   readonly missingGlobals: readonly string[];
@@ -43,7 +43,7 @@ export const findingsOf = ({ classes }: Release): Findings => findings.get(class
 
 /** The loader throws GaiosError RELEASE_DAMAGED, MACHINE_VERSION_NEWER or INVALID_RELEASE. */
 export const releaseLoader = (modules: ReleaseModules): LoadRelease => {
-  /** By hash, the least recently used first. */
+  /** The loaded releases by hash, the least recently used first. */
   const cache = new Map<string, { readonly release: Release; readonly codeLength: number }>();
   let timer: NodeJS.Timeout | undefined;
   const shrinkTo = (codeLengthMax: number): void => {
@@ -126,11 +126,14 @@ const ownFrames = ({ stack = '', name, message }: Error): string =>
 
 interface Evaluated {
   readonly exports: unknown;
-  /** Undefined if the release shares the global object of the process. */
+  /** The release's own global scope, or undefined if it shares the global object of the process. */
   readonly scope: Scope | undefined;
 }
 
-/** Each process evaluates the code at another time, so its top level sees a fixed clock and fixed chance. */
+/**
+ * Runs the top level of a release. Each process does that at another time, so the code sees a fixed clock and fixed
+ * random numbers.
+ */
 const evaluate = (
   unpacked: UnpackedRelease,
   filename: string,

@@ -28,7 +28,10 @@ export const ownRelease = async (
     opened(ArrayBuffer.isView(machines) ? machines : await buildOwnRelease(machines, load, options), load),
   );
 
-/** As `buildRelease`, but with the global object that the module needs in this process. It also returns code that cannot be loaded. */
+/**
+ * Builds a release with the global object that the module needs in this process. It also returns code that cannot be
+ * loaded.
+ */
 export const buildOwnRelease = async (
   module: URL | string,
   load: LoadRelease,

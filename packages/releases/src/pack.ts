@@ -9,7 +9,7 @@ import { GaiosError, printable } from '@gaios/sm-base';
 import { API_LEVEL } from './api.ts';
 
 const MiB = 1024 * 1024;
-/** One proposal carries it, and each group stores it for each machine. */
+/** The largest size of a packed release. One proposal carries it, and each group stores it for each machine. */
 export const PACKED_BYTES_MAX = 4 * MiB;
 export const UNPACKED_BYTES_MAX = 32 * MiB;
 const LABEL_LENGTH_MAX = 100;
@@ -22,7 +22,7 @@ const SHARES_GLOBAL = '\n//# gaios: shares the global object';
 export interface ReleaseParts {
   /** A CommonJS module. */
   readonly code: string;
-  /** Its source map, as JSON. */
+  /** The source map of the code, as JSON. */
   readonly map?: string | undefined;
   readonly label?: string | undefined;
   /** The level of Gaios's API that the code needs. Default: that of this process. */

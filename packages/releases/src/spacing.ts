@@ -10,7 +10,7 @@ interface MappedCode {
   readonly map: string;
 }
 
-/** After each line end of JavaScript, as a source map counts them. */
+/** Matches after each line end of JavaScript, as a source map counts them. */
 const LINE_END = /(?<=[\n\u2028\u2029]|\r(?!\n))/;
 
 export const withSpaces = ({ code, map }: MappedCode): MappedCode => {
@@ -23,7 +23,10 @@ export const withSpaces = ({ code, map }: MappedCode): MappedCode => {
   };
 };
 
-/** Each segment of a map is at the start of a token, so a semicolon before it is not in a string. */
+/**
+ * Puts a space after each semicolon of a line, and adjusts its source map. Each segment of a map is at the start of a
+ * token, so a semicolon before it is not in a string.
+ */
 const spaced = (line: string, mappings: string): MappedCode => {
   const pieces: string[] = [];
   let [column, cut] = [0, 0];

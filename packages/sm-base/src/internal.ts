@@ -1,4 +1,4 @@
-/** For the other packages of Gaios. Any release may change it. */
+/** What the other packages of Gaios need of this one. Any release may change it. */
 
 export { EXAMINER, examinerOf, type Examiner, type SetAside } from './examiner.ts';
 export { PINNED_FILE, pinnedFileOf, type PinnedFile } from './pinned-file.ts';

@@ -5,7 +5,7 @@
 
 /** Identifies a process: the node, its disk, and how often the disk was opened. */
 export interface Identity {
-  /** From 1 to 65535, chosen by the operator. */
+  /** The node's id: a number from 1 to 65535, chosen by the operator. */
   readonly nodeId: number;
   /** 128 random bits as 32 lower-case hex characters, drawn when the database is created. */
   readonly storageId: string;
@@ -15,7 +15,7 @@ export interface Identity {
 
 /** One accepted or learned instance, as stored. */
 export interface LogRecord {
-  /** From 1 to below 2^47. */
+  /** The position in the log, from 1 to below 2^47. */
   readonly instanceId: number;
   /** The ballot at which the value was accepted or, if it was learned, chosen. */
   readonly ballot: number;
@@ -142,7 +142,7 @@ export interface PeerStatus {
   readonly state: LinkState;
   /** Why the link is down or refused, for people. */
   readonly reason?: string;
-  /** With TLS, while the link is up: when the peer's certificate expires, ms since 1970. */
+  /** When the peer's TLS certificate expires, ms since 1970. It is known only while the link is up. */
   readonly certificateExpiresMs?: number;
   readonly queuedBytes: number;
   /** The number of messages dropped since the start because a queue was full. */

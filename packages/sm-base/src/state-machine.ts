@@ -38,12 +38,12 @@ export interface CheckpointFiles {
    */
   readonly instanceId?: number;
   /**
-   * Those of `files` that are never changed again, only deleted. They are linked into the checkpoint instead of copied, if
-   * the file system allows it.
+   * The files among `files` that are never changed again, only deleted. They are linked into the checkpoint instead of
+   * copied, if the file system allows it.
    */
   readonly immutable?: readonly string[];
   /**
-   * False if equal states may have different files. The replicas of a state machine without `stateHash` are then not
+   * Whether equal states have equal files. If not, the replicas of a state machine without `stateHash` are not
    * compared. Default true.
    */
   readonly comparable?: boolean;
@@ -80,7 +80,7 @@ export const CLOSE_GROUP: unique symbol = Symbol.for('gaios.closeGroup');
  * overlap.
  */
 export abstract class StateMachine<R = unknown> {
-  /** From 1 to 99,999,999, unique within the group. */
+  /** Identifies the state machine in the log. It is a number from 1 to 99,999,999, and unique within the group. */
   abstract readonly smId: number;
 
   /**

@@ -59,7 +59,7 @@ export class GroupState {
   #generation: number;
   #connection: Connection;
   #file: DatabaseFile;
-  /** These two exist only if readers share the database. */
+  /** The lock file and the gate for readers. Both exist only if readers share the database. */
   readonly #lock: LockFile | undefined;
   #gate: ReaderGate | undefined;
   /** The state for the next copy, and that of a copy for which `removeCopy` was not called yet. */
@@ -76,7 +76,11 @@ export class GroupState {
   readonly #writing = new Set<Promise<unknown>>();
   readonly #closing = new AbortController();
 
-  /** Without a clock, no batch waits for its commit. `onSign`: as for `Examiner.watch`. @throws GaiosError */
+  /**
+   * Opens a group's database. Without a clock, no batch waits for its commit. `onSign` is called as `Examiner.watch`
+   * describes.
+   * @throws GaiosError
+   */
   constructor(
     options: ConnectionOptions,
     clock: () => CommitClock | undefined,
@@ -282,7 +286,7 @@ export class GroupState {
     });
   }
 
-  /** No reader is admitted meanwhile. */
+  /** Runs `body` after all earlier exclusive work, and admits no reader meanwhile. */
   #exclusively<T>(body: () => Promise<T>): Promise<T> {
     const shut = (isShut: boolean): void => {
       if (this.#gate !== undefined) this.#gate.isShut = isShut;
@@ -323,7 +327,10 @@ export class GroupState {
     await removeDatabase(folder.state(old.generation)).catch(() => undefined);
   }
 
-  /** As `PurgedFiles.overwrite`. Rejects with UNAVAILABLE if the database is being hashed. */
+  /**
+   * Overwrites what is left of deleted data (`PurgedFiles.overwrite`). Rejects with UNAVAILABLE if the database is
+   * being hashed.
+   */
   overwrite(slices: Slices): Promise<void> {
     return this.#purging(() => new Zeroing(this.#file).run(slices, () => this.#commitForPurge()));
   }
@@ -332,7 +339,10 @@ export class GroupState {
     return this.#inStorage(() => shrinksQuickly(this.#file));
   }
 
-  /** As `PurgedFiles.shrink`. Rejects with UNAVAILABLE if the database is being copied or hashed. */
+  /**
+   * Rebuilds the database without its free pages (`PurgedFiles.shrink`). Rejects with UNAVAILABLE if the database is
+   * being copied or hashed.
+   */
   shrink(slices: Slices): Promise<void> {
     return this.#purging(async () => {
       const { rebuilt } = this.#folder;
@@ -370,7 +380,7 @@ export class GroupState {
     this.#commit();
   }
 
-  /** No operation may be executed until the digest is returned. */
+  /** Hashes the schema and all rows. No operation may be executed until the digest is returned. */
   digest(slices?: Slices): Uint8Array | Promise<Uint8Array> {
     return inSlices(this.#scan(digestTables(this.#connection.raw)), slices);
   }

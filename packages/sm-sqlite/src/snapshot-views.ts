@@ -35,7 +35,7 @@ abstract class SnapshotHost extends StrictSqliteMachine {
 export const snapshotViews = (
   loadRelease: LoadRelease,
 ): ((source: unknown, query: ViewQuery, observer?: MachineReplica['observer']) => Reply) => {
-  /** By smId. Each keeps the object of the release that it has last seen. */
+  /** The host of each machine, by smId. Each keeps the object of the release that it has last seen. */
   const hosts = new Map<number, SnapshotHost>();
   return (given, query, observer = NO_OBSERVER) => {
     const source = given as ReaderSource;

@@ -49,7 +49,7 @@ export const LENT: unique symbol = Symbol('shared database');
  * ```
  */
 export abstract class SqliteMachine<Event = never> extends SqliteStateMachine implements AnyMachine<Event> {
-  /** That of the class. */
+  /** The `static smId` of the class. */
   readonly smId: number;
   declare readonly '~event': Event;
 

@@ -69,7 +69,7 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
 
   #settings: Settings;
   readonly #groups = new Map<number, GroupState>();
-  /** By group: as for `Examiner.watch`. */
+  /** The callback that `Examiner.watch` has registered for each group. */
   readonly #onSigns = new Map<number, () => void>();
   #allowsReaders = false;
   #clock: CommitClock | undefined;
@@ -144,8 +144,8 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
   }
 
   /**
-   * If the group was removed while it was copied, its database must not be opened again: a new group may use the
-   * folder.
+   * Removes the copy that was made for a checkpoint. If the group was removed while it was copied, its database must
+   * not be opened again: a new group may use the folder.
    */
   override unlockCheckpointState(groupIdx: number): void {
     this.#groups.get(groupIdx)?.removeCopy();
@@ -210,7 +210,10 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
     };
   }
 
-  /** For `gaios log replay`, which must not touch the databases of a node. Call it before the first one is opened. */
+  /**
+   * Chooses another directory for the databases. `gaios log replay` needs that, since it must not touch the databases
+   * of a node. Call it before the first database is opened.
+   */
   private [Symbol.for('gaios.keepFilesIn')](directory: string): void {
     this.#settings = { ...this.#settings, directory };
   }
@@ -245,7 +248,7 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
     return this.#group(groupIdx).gate;
   }
 
-  /** For `StrictSqliteMachine`. It is private to keep its type out of the declarations. */
+  /** Gives `StrictSqliteMachine` the batches of a group. It is private to keep its type out of the declarations. */
   private [BATCHES](groupIdx: number): StrictBatches {
     return this.#group(groupIdx).batches;
   }

@@ -1,4 +1,4 @@
-/** For the other packages of Gaios. It may change in any release. */
+/** What the other packages of Gaios need of this one. Any release may change it. */
 
 export { checkAddonVersion } from './base/addon-version.ts';
 export { lockFile, type LockFile } from './folder/lock-file.ts';

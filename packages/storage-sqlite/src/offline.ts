@@ -135,7 +135,10 @@ export class OfflineFolder {
   }
 }
 
-/** Only an opening of the store completes the moves of folder/set-aside.ts. */
+/**
+ * Throws if a disk was being moved when its node ended. Only an opening of the store completes the moves of
+ * folder/set-aside.ts.
+ */
 function checkNotInterrupted({ folder, identity, marker }: FolderPaths): void {
   const { storageId, leaving, returning } = readFolderIdentity(identity) ?? {};
   // A damaged disk waits in its place for the next opening, and may be inspected meanwhile.

@@ -32,7 +32,7 @@ export interface TestClusterOptions {
   readonly groupCount?: number;
   /** The module that exports your machines, as for `Node.run`. Those on SQLite get temporary folders. */
   readonly machines?: NodeOptions['machines'];
-  /** As for `Node.run`, but the machines run on the thread of the test. They get temporary folders. */
+  /** The option `threads` of `Node.run`. Here the machines run on the thread of the test, and get temporary folders. */
   readonly threads?: NodeOptions['threads'];
   /**
    * Gets `(groupIdx, nodeId, kind, life)`, and returns new machines for that group. It is called at each start of a

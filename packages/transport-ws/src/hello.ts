@@ -28,7 +28,7 @@ export interface Hello {
   readonly nonce: string;
   /** The dialler hears nothing on the connection with this id, and asks to replace it. Older releases ignore this. */
   readonly replaces?: string;
-  /** For a peer that may not know the sender yet. Older releases ignore this. */
+  /** Introduces the sender to a peer that may not know it yet. Older releases ignore this. */
   readonly introduction?: Introduction | undefined;
 }
 
@@ -48,7 +48,7 @@ export function encodeHello(hello: Hello): Buffer {
   return Buffer.from(JSON.stringify(hello));
 }
 
-/** Undefined unless every field is present and within its bounds. */
+/** Decodes a hello. Returns undefined unless every field is present and within its bounds. */
 export function decodeHello(bytes: Uint8Array): Hello | undefined {
   let value: unknown;
   try {

@@ -17,7 +17,10 @@ import { Tally, type WorkloadReport } from '../harness/run.ts';
 
 type SimNode = World['nodes'][number];
 
-/** No command reads the index, so a changed key changes no result, and all replicas must have the same. */
+/**
+ * A machine with an index that can be damaged. No command reads the index, so a changed key changes no result, and all
+ * replicas must have the same.
+ */
 class Keys extends StrictSqliteMachine {
   static readonly smId = 1;
   migrations = [

@@ -164,7 +164,10 @@ class Workload extends Tally implements Outsiders {
       this.#resolve(forks);
   }
 
-  /** As a program does that follows the manual. It does not look whether the kept node lags; the nodes must refuse that. */
+  /**
+   * Resolves a fork, as a program does that follows the manual. It does not look whether the kept node lags; the nodes
+   * must refuse that.
+   */
   #resolve(forks: readonly ForkStatus[]): void {
     const differs = (node: SimNode): boolean =>
       forks.some(({ nodeId }) => nodeId === node.nodeId) || isLoading(node);

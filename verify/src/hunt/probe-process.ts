@@ -16,7 +16,10 @@ export class ProbeProcess {
   readonly #process: ChildProcess;
   readonly #directory: string;
 
-  /** Without mutations, the process runs the sound sources. @throws Error if a mutation does not apply */
+  /**
+   * Starts a process with these mutations, or with the sound sources if there are none.
+   * @throws Error if a mutation does not apply
+   */
   static async start(mutations: readonly Mutation[] = []): Promise<ProbeProcess> {
     const directory = mkdtempSync(join(tmpdir(), 'gaios-planted-'));
     try {

@@ -14,7 +14,7 @@ export interface Found extends Find {
 export interface Verdict {
   readonly name: BugName;
   readonly found: Found | undefined;
-  /** If one of the replica's own assertions found the bug: what finds it without these assertions. */
+  /** What finds the bug without the replica's own assertions, if one of those has found it. */
   readonly outside: Found | undefined;
   readonly seconds: number;
   /** Why the bug counts as not found; undefined if it was found. */

@@ -221,7 +221,7 @@ class Turn {
     throw new Error('a turn does not end');
   }
 
-  /** One configuration per instance: the replica must have the one that follows from its log. */
+  /** Checks that the replica has the configuration that follows from its log. */
   checkConfiguration(): void {
     const actual = this.#replica?.state.configuration ?? this.#configuration;
     if (actual.version !== this.#configuration.version) {

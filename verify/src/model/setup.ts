@@ -31,7 +31,7 @@ export type Wish =
   | {
       readonly voters: readonly number[];
       readonly outgoing?: readonly number[];
-      /** Without a bound disk. */
+      /** The learners, which have no bound disk. */
       readonly learners?: readonly number[];
       readonly fromVersion: number;
     };
@@ -89,10 +89,10 @@ export interface ModelSetup {
   /** Writes reach the disk in separate steps. Otherwise they do so within the turn that requests them. */
   readonly unsynced: boolean;
   /**
-   * With `apart`, every letter travels on its own. With `whole`, preparatory letters are answered at once. These report
-   * no promise, no acceptance and nothing chosen. So a campaign takes one step together with the answers to its dry
-   * run, for every choice of voters that can decide it. A request to learn takes one step as well, up to the values
-   * that are sent. All that `whole` leaves out is that such an answer may be stale.
+   * How letters travel. With `apart`, every letter travels on its own. With `whole`, preparatory letters are answered
+   * at once. These report no promise, no acceptance and nothing chosen. So a campaign takes one step together with the
+   * answers to its dry run, for every choice of voters that can decide it. A request to learn takes one step as well,
+   * up to the values that are sent. All that `whole` leaves out is that such an answer may be stale.
    */
   readonly talk: 'apart' | 'whole';
   /** Whether dead letters are removed (dead.ts). Only tests of this reduction turn it off. */
@@ -105,7 +105,7 @@ export interface ModelSetup {
   /** Disks start empty, and instance 1 has to be chosen first. Otherwise it is chosen, and every node knows it. */
   readonly fresh: boolean;
   /**
-   * With `fresh`: the first disks of the voters are on record, so a majority founds the group. The nodes in `unaware`
+   * Puts the first disks of the voters on record, so that a majority founds a `fresh` group. The nodes in `unaware`
    * lack the record, as those of an earlier version do.
    */
   readonly record?: { readonly unaware: readonly number[] } | undefined;

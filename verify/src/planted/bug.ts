@@ -24,9 +24,9 @@ export interface BySimulator {
   readonly by: 'simulator';
   /** Overrides what the seed would draw. */
   readonly given?: Omit<ScenarioOptions, 'seed'>;
-  /** These faults instead of drawn ones, for a bug that shows only if faults coincide. */
+  /** Fixed faults in place of drawn ones, for a bug that shows only if faults coincide. */
   readonly schedule?: readonly Fault[];
-  /** These calls to group 0 instead of drawn ones. */
+  /** Fixed calls to group 0 in place of drawn ones. */
   readonly calls?: readonly Call[];
   readonly seeds?: number;
 }
@@ -91,7 +91,7 @@ export interface ByStrict extends Omit<ByJournal, 'by'> {
 export interface ByBank extends Omit<ByJournal, 'by'> {
   readonly by: 'bank';
   readonly name: 'messages' | 'sqlite-messages';
-  /** These faults instead of drawn ones. */
+  /** Fixed faults in place of drawn ones. */
   readonly schedule?: readonly Fault[];
 }
 

@@ -245,7 +245,7 @@ export const checkpointBugs = {
   },
 } as const satisfies Readonly<Record<string, PlantedBug>>;
 
-/** With this tuning, only purges make checkpoints and cut the log. */
+/** A tuning under which only purges make checkpoints and cut the log. */
 const tuning = { heartbeatIntervalMs: 60, electionTimeoutMs: 300 };
 const calm = {
   voters: 1,

@@ -126,7 +126,7 @@ export const releaseProbes = {
     );
   },
 
-  /** Each migration throws if it runs at the wrong time. */
+  /** Checks the order of migrations. Each migration throws if it runs at the wrong time. */
   migrationsInOrder: async () => {
     const machine = ByHand.underRelease();
     const step = (number: string, from: number): string =>

@@ -15,7 +15,7 @@ const DEATHS_MAX = 20;
 /** A cluster whose nodes are started again whenever they have died in a handler. */
 class Supervised {
   readonly cluster: TestCluster;
-  /** By node: the handlers that it cannot finish, such as `write 2`, and what becomes of it. */
+  /** The handlers that each node cannot finish, such as `write 2`, and what becomes of the node. */
   readonly poison = new Map<number, Readonly<Record<string, Fate>>>();
   /** Such as `write 2 on 3`. */
   readonly runs = new Set<string>();

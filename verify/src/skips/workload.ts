@@ -35,7 +35,7 @@ interface Poison {
 
 const POISONS_MAX = 3;
 const LOOK_MS = 211;
-/** For each look of the operator, once there are skips to lose. */
+/** The chance that a node loses its skips at each look of the operator, once there are skips to lose. */
 const LOSS_CHANCE = 0.15;
 /** The operator waits this long for a risk to pass. */
 const PATIENCE_MS = 1_500;
@@ -72,14 +72,14 @@ class Workload extends Tally implements Outsiders {
   readonly #world: World;
   readonly #random: SeededRandom;
   readonly #watchdogs = new Watchdogs((run) => this.#fateOf(run));
-  /** By nonce and handler. Undefined for a handler that is sound. */
+  /** The poison of each handler, by nonce and handler. Undefined for a handler that is sound. */
   readonly #handlers = new Map<string, Poison | undefined>();
   readonly #poisons: Poison[] = [];
   readonly #share: number;
   readonly #lastRuns = new Map<number, Run>();
   /** What the callers of commands were told, by group and id. */
   readonly #told = new Map<number, Map<number, 'done' | 'failed'>>();
-  /** By node, group and instance. */
+  /** Since when a replica has been stalled, by node, group and instance. */
   readonly #stalledSinceMs = new Map<string, number>();
   #isHealed = false;
   #hasLostSkips = false;

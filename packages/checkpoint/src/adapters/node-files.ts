@@ -153,5 +153,7 @@ const filesWith = (permissions: number): FileSystem => ({
 
 export const nodeFiles: FileSystem = filesWith(0o777);
 
-/** Only the owner can read what this creates. For copies of data outside the data folder. */
+/**
+ * A file system that creates files which only their owner can read. It is for copies of data outside the data folder.
+ */
 export const privateFiles: FileSystem = filesWith(0o700);

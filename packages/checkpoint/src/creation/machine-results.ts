@@ -39,7 +39,7 @@ export const checkSnapshot = (snapshot: Snapshot): Snapshot => {
     : wrong('`bytes` of a snapshot must be an iterable of Uint8Array', bytes);
 };
 
-/** Not by `instanceof`, which fails for arrays of another realm. */
+/** Throws unless a piece of a snapshot is an array of bytes. `instanceof` would fail for arrays of another realm. */
 export const checkPiece = (piece: Uint8Array): Uint8Array => {
   if (ArrayBuffer.isView(piece) && piece.BYTES_PER_ELEMENT === 1) return piece;
   throw wrong('each piece of a snapshot must be a Uint8Array or Buffer', piece);

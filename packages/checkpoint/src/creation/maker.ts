@@ -66,9 +66,9 @@ export interface MakingPorts {
 
 interface Begun {
   readonly machine: StateMachine;
-  /** Only for a `SnapshotStateMachine`. */
+  /** The machine's snapshot, if it is a `SnapshotStateMachine`. */
   readonly snapshot: Snapshot | undefined;
-  /** Only with a snapshot: whether the group waits until that is read. */
+  /** Whether the group waits until the snapshot has been read. */
   readonly holdsGroup?: boolean;
   /** The state machine keeps the pinned state until it is unlocked. */
   isPinned: boolean;
@@ -232,7 +232,7 @@ export class Making {
     }
   }
 
-  /** As in phxpaxos: copies the state machine's files, which do not change while they are locked. */
+  /** Copies the state machine's files, which do not change while they are locked. phxpaxos does the same. */
   async #copyLocked(begun: Begun, writer: CheckpointWriter): Promise<void> {
     const { machine } = begun;
     const { smId } = machine;

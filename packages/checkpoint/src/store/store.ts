@@ -93,7 +93,10 @@ export class CheckpointStore {
   readonly #groups = new Map<number, Group>();
   /** Removals and changes of `differsAt` run one after another, since two of them could affect the same folder. */
   #removing: Promise<void> = Promise.resolve();
-  /** So do adoptions: the checkpoint that was made and the one that was received may have the same id. */
+  /**
+   * Makes adoptions run one after another: the checkpoint that was made and the one that was received may have the same
+   * id.
+   */
   #adopting: Promise<unknown> = Promise.resolve();
 
   private constructor(ports: StorePorts, options: StoreOptions) {
@@ -495,6 +498,6 @@ export class CheckpointStore {
   }
 }
 
-/** If the disk is full or fails, this does not mean that the checkpoint is damaged. */
+/** Whether the disk is full or has failed. Such an error does not mean that the checkpoint is damaged. */
 const isOfDisk = (error: unknown): boolean =>
   error instanceof GaiosError && (error.code === 'STORAGE_IO' || error.code === 'STORAGE_FULL');

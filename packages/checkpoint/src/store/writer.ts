@@ -96,8 +96,8 @@ export class CheckpointWriter {
   }
 
   /**
-   * Like `addFile`, but rejects with CHECKPOINT_TOO_LARGE if the state is too large to be read again. Otherwise the log
-   * would be deleted for an unusable checkpoint.
+   * Adds the file with the framework's state. Rejects with CHECKPOINT_TOO_LARGE if the state is too large to be read
+   * again, since the log would otherwise be deleted for an unusable checkpoint.
    */
   addFramework(pieces: Iterable<Uint8Array>): Promise<void> {
     return this.addFile(FRAMEWORK_SM_ID, FRAMEWORK_PATH, readable(pieces));

@@ -21,7 +21,7 @@ import { Alarm } from '../base/time.ts';
 export interface FetcherPorts extends ReceiverPorts {
   readonly groupIdx: number;
   readonly random: Random;
-  /** 0 while an empty node does not know it yet. */
+  /** The group's gid, or 0 while an empty node does not know it yet. */
   gid(): number;
   /** All other nodes that may have a checkpoint, connected or not. Offers are awaited for `offersMs`. */
   peers(): readonly number[];

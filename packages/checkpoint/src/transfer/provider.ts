@@ -162,7 +162,10 @@ export class Provider {
     return this.#ports.isChecked?.(checkpoint) !== false;
   }
 
-  /** 0 is accepted, too, since an empty node does not know the gid yet. */
+  /**
+   * Whether a peer's message is meant for this group. 0 is accepted, too, since an empty node does not know the gid
+   * yet.
+   */
   #isOurs(gid: number): boolean {
     return gid === 0 || gid === this.#ports.gid();
   }

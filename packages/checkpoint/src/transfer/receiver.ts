@@ -36,7 +36,7 @@ export interface ReceiverPorts {
    * have the current gid.
    */
   isOurs?(state: Pick<Manifest, 'gid' | 'instanceId'>): boolean;
-  /** If absent, all peers count as up. */
+  /** Whether a peer is up. Without this method, all peers count as up. */
   isUp?(peer: number): boolean;
   send(to: number, message: CheckpointMessage): void;
   event(event: TransferEvent): void;
@@ -164,7 +164,10 @@ export class Receiver {
     await this.#end({ reason: 'aborted' });
   }
 
-  /** While received chunks are being written, the sender is waiting for this node, so its silence does not count. */
+  /**
+   * Ends the transfer if the sender has been silent for too long. While received chunks are being written, the sender
+   * is waiting for this node, so its silence does not count.
+   */
   #late(): void {
     if (this.#working !== undefined) return this.#heard();
     const { resendMs, silenceMs } = this.#options;

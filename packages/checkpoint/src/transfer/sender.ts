@@ -25,7 +25,7 @@ export interface SenderPorts {
   readonly compression: Compression;
   /** Shared by all transfers of the node. */
   readonly bucket: TokenBucket;
-  /** If absent, all peers count as up. */
+  /** Whether a peer is up. Without this method, all peers count as up. */
   isUp?(peer: number): boolean;
   /** Must copy the message before it returns, since the buffers are reused. */
   send(to: number, message: CheckpointMessage): void;

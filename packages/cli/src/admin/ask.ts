@@ -23,7 +23,7 @@ export const askEach = <T>(
     }),
   );
 
-/** Like `askEach`. @throws CliError if no node answers */
+/** Asks each node, as `askEach` does, and demands at least one answer. @throws CliError if no node answers */
 export const askAll = async <T>(
   clients: readonly AdminClient[],
   ask: (client: AdminClient) => Promise<T>,

@@ -39,7 +39,7 @@ export interface PostOptions {
   readonly onProgress?: (event: unknown) => void;
   /** Gets the node's long operations now and then. */
   readonly onUnderWay?: (operations: readonly Progress[]) => void;
-  /** With `onUnderWay`: the node limits only the time without progress, unless it is older than 0.5.0. */
+  /** Makes the timeout limit only the time without progress. It needs `onUnderWay`, and a node of 0.5.0 or later. */
   readonly byProgress?: boolean;
 }
 
@@ -82,7 +82,10 @@ export class AdminClient {
     return this.#answerOf(response, await text(response), options.also) as AnswerOf<P>;
   }
 
-  /** Like `get`, for users' values, which may need a proof. Undefined if the node does not show them to this sender. */
+  /**
+   * Gets an answer that holds users' values, which may need a proof. Returns undefined if the node does not show them
+   * to this sender.
+   */
   async getValues<P extends QueryPath>(path: P, options: GetOptions = {}): Promise<AnswerOf<P> | undefined> {
     const response = await this.#getResponse(path, options, true);
     const answer = this.#answerOf(response, await text(response), [...NOT_ALLOWED, ...(options.also ?? [])]);
@@ -105,7 +108,7 @@ export class AdminClient {
   }
 
   /**
-   * Like `post`, for an answer that consists of bytes. The caller reads or destroys it.
+   * Posts a request whose answer is a stream of bytes. The caller reads or destroys the stream.
    * @param options `extraMs`: how much longer the node may be silent before it begins to answer
    */
   async download(

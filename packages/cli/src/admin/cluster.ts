@@ -12,13 +12,13 @@ export interface AnsweringNode {
 }
 
 export interface Cluster {
-  /** Each once, even if it was named by two addresses. */
+  /** The nodes that have answered. Each is listed once, even if it was named by two addresses. */
   readonly nodes: readonly AnsweringNode[];
   /** Why the other named nodes have not answered. */
   readonly failures: readonly CliError[];
   /** All groups, in order, also those that none of these nodes runs. */
   readonly groupIdxs: readonly number[];
-  /** Those that were created, and are not founded. They have no data, so no command waits for them. */
+  /** The groups that were created, but are not founded yet. They have no data, so no command waits for them. */
   readonly unfounded: readonly number[];
   /** The members of each group, according to the directory. */
   readonly members: ReadonlyMap<number, readonly number[]>;

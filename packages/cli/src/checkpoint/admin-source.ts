@@ -20,7 +20,7 @@ import type { AdminClient, PostOptions } from '../admin/client.ts';
 import { CliError } from '../failure.ts';
 
 export interface AdminSourceOptions extends PostOptions {
-  /** For making a checkpoint, and for a node that is silent, ms. */
+  /** How long to wait for a checkpoint to be made, and for a node that is silent, ms. */
   readonly timeoutMs: number;
   /** Called with the text of each known difference between replicas. */
   readonly onFork?: (text: string) => void;

@@ -68,7 +68,10 @@ export const loadable = async (
   }
 };
 
-/** Only for reading the files: id and sealed manifest stay those of the original. */
+/**
+ * Returns the checkpoint with the present size and hash of the file `changed`. Use it only to read the files, since the
+ * id and the sealed manifest stay those of the original.
+ */
 const rehashed = async (checkpoint: FoundCheckpoint, changed: string): Promise<FoundCheckpoint> => {
   const [path, hash] = [join(checkpoint.folder, changed), createHash('sha256')];
   await pipeline(createReadStream(path), hash);

@@ -39,7 +39,7 @@ export interface ImportOptions extends Pick<LoadableOptions, 'onRebuilt'> {
   readonly only?: { readonly nodeId: number; readonly seed: string } | undefined;
   /** Groups without a checkpoint begin empty. */
   readonly partial: boolean;
-  /** As in `newIncarnations`. */
+  /** Keeps the gids of the old cluster. `NewIncarnationOptions` says when that is safe. */
   readonly keepsGids?: boolean;
   /** The checkpoints were just made by machines in this process, and need no examination. */
   readonly isOwn?: boolean;

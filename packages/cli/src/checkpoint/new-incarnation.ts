@@ -35,7 +35,10 @@ export interface NewIncarnationOptions {
   readonly members: readonly Member[];
   /** Returns a random positive gid. */
   readonly drawGid: () => number;
-  /** Only if the old cluster is gone for good and had nothing newer. Its clients' sessions and cursors then stay valid. */
+  /**
+   * Keeps the old gids, so that the clients' sessions and cursors stay valid. That is safe only if the old cluster is
+   * gone for good, and had nothing newer.
+   */
   readonly keepsGids?: boolean;
   /** The groups in the list of the backup, if it has one. */
   readonly listed: readonly ListedGroup[];

@@ -85,7 +85,7 @@ const outputOf = ({ json }: SaveFlags, io: CliIo): Writable => {
   throw usageError(`--to - writes the backup to standard output, ${problem}`);
 };
 
-/** If the backup is on standard output, the report goes to standard error. */
+/** Reports a saved backup. If the backup is on standard output, the report goes to standard error. */
 export const tellSaved = ({ to, lacks, unexamined = [] }: Saved, head: string, io: CliIo): void => {
   const checked = unexamined.length === 0 ? 'verified' : 'compared with the hashes';
   const notes = unexamined.map(

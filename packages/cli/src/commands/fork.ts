@@ -26,7 +26,7 @@ interface Plan {
   readonly missed: readonly number[];
 }
 
-/** As for `checkpoint create`. */
+/** The time for resolving a fork. That takes a checkpoint, so it is as long as the time for `checkpoint create`. */
 const RESOLVE_MS = 300_000;
 const LOOK_EVERY_MS = 100;
 

@@ -18,7 +18,7 @@ interface Flags extends LongFlags {
   readonly concurrency: number;
 }
 
-/** As many as a cluster can have nodes. */
+/** The most replicas that a group can have: as many as a cluster can have nodes. */
 const REPLICAS_MAX = 128;
 const CONCURRENCY = 4;
 /** All requests may go to one node, whose admin port takes 64 connections and must still answer probes. */

@@ -60,7 +60,7 @@ export const devSecret = (folder: string, name: 'secret' | 'token' = 'secret'): 
   return file;
 };
 
-/** By key, as `readOptions` takes them. */
+/** The options of one node of `gaios dev`, by key, as `readOptions` takes them. */
 export const devSettings = (
   own: DevNode,
   nodes: readonly DevNode[],

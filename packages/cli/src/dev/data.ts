@@ -98,7 +98,10 @@ export class DevData {
     rmSync(this.#work, { recursive: true });
   }
 
-  /** Undefined if the machines cannot be moved by checkpoints. The nodes then replay their logs, as any node does. */
+  /**
+   * Moves the state to the new code by way of checkpoints, and returns what has changed. Returns undefined if the
+   * machines cannot be moved that way. The nodes then replay their logs, as any node does.
+   */
   async #carryOver(folders: readonly LogFolder[], to: string): Promise<Change[] | undefined> {
     for (const folder of folders.slice(0, 1))
       for (const groupIdx of folder.groupIdxs) {
@@ -121,7 +124,10 @@ export class DevData {
     );
   }
 
-  /** If anything was dropped, moves the folders that still have it into a data folder of their own, and returns true. */
+  /**
+   * Prints the changes. If anything was dropped, moves the folders that still have it into a data folder of their own,
+   * and returns true.
+   */
   #tell(changes: readonly Change[], sources: readonly string[]): boolean {
     for (const text of new Set(changes.map((change) => change.text))) this.#say(`${text}.`);
     if (!changes.some(({ isLoss }) => isLoss)) return false;

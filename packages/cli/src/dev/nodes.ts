@@ -68,7 +68,7 @@ const traceImports = (): (() => Record<string, string>) => {
   };
 };
 
-/** Undefined if the module cannot be served. */
+/** Loads and checks the user's module. Returns undefined if the module cannot be served. */
 const load = async ({ path }: DevSettings): Promise<MachinesModule | undefined> => {
   await enableTypeScript(path === undefined ? [] : [path]);
   const stampsSoFar = path === undefined ? () => ({}) : traceImports();
@@ -95,7 +95,7 @@ const hasOldTarget = (node: Node): boolean => {
   return target !== undefined && target.hash !== own?.hash;
 };
 
-/** If one node fails, all stop. */
+/** Runs all nodes until they are stopped. If one node fails, all stop. */
 const runAll = async (
   options: readonly NodeOptions[],
   module: MachinesModule,

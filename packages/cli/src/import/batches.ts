@@ -17,7 +17,7 @@ import { BadLine } from './text.ts';
 
 export interface ReadyRow {
   readonly row: Row;
-  /** Undefined if the row is empty. */
+  /** The row as JSON, or undefined if the row is empty. */
   readonly json: string | undefined;
 }
 
@@ -179,7 +179,10 @@ export class Batches {
     }
   }
 
-  /** No batch is empty, so a machine that knows the key refuses an empty one. Any other machine imports nothing. */
+  /**
+   * Whether the machine remembers this idempotency key. It sends an empty batch under the key. No real batch is empty,
+   * so a machine that knows the key refuses it, and any other machine imports nothing.
+   */
   async #knows(key: string): Promise<boolean> {
     try {
       await this.#call('[]', key, false);

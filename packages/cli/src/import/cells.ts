@@ -3,7 +3,7 @@
 import { JSON_TOKENS } from './records.ts';
 
 export interface CellOptions {
-  /** Undefined: a point, but `1.234` is ambiguous. */
+  /** The decimal separator. By default it is a point, but `1.234` then counts as ambiguous. */
   readonly decimal?: string | undefined;
   readonly utc?: true;
   /** Whether the field takes this text as a time. */
@@ -90,7 +90,7 @@ const boolean: Convert = (text) => {
   return /^(f|false|n|no|0)$/i.test(text) ? 'false' : { problem: 'is neither true nor false' };
 };
 
-/** By JSON Schema's type or format, or by tag. A union tries them in this order. */
+/** The converters of cells, by JSON Schema's type or format, or by tag. A union tries them in this order. */
 export const converters: Readonly<Record<string, Convert>> = {
   object: json,
   array: json,

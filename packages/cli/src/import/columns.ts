@@ -26,7 +26,7 @@ export class Columns {
   readonly #shapes: readonly Schema[];
   readonly #fields: readonly string[];
   readonly #options: ColumnOptions;
-  /** By the name in the file. Null: ignored. */
+  /** The columns that have been seen, by their name in the file. An ignored column is null. */
   readonly #known = new Map<string, Column | null>();
 
   constructor(root: Schema, options: ColumnOptions) {
@@ -53,7 +53,11 @@ export class Columns {
     this.jsonOf(header);
   }
 
-  /** Undefined for a row without any value, unless the schema takes a null in each column. @throws BadLine */
+  /**
+   * Converts a row to JSON. Returns undefined for a row without any value, unless the schema takes a null in each
+   * column.
+   * @throws BadLine
+   */
   jsonOf(row: Row): string | undefined {
     const { names, cells } = row;
     const isEmpty = row.format === 'csv' && cells.every((cell) => cell === undefined);

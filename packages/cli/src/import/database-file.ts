@@ -34,7 +34,10 @@ const headerOf = (path: string): Buffer => {
 export const isDatabase = (path: string): boolean =>
   headerOf(path).toString('latin1').startsWith(HEADER.magic);
 
-/** If SQLite cannot read the file without writing, this reads a copy at `copy`. Call `removeCopy` in any case. */
+/**
+ * Opens a SQLite file for reading. If SQLite cannot read the file without writing, this reads a copy at `copy`. Call
+ * `removeCopy` in any case.
+ */
 export const openDatabase = async (given: string, copy: string): Promise<Database.Database> => {
   const path = realpathSync(given);
   const database = openInPlace(path);
@@ -55,7 +58,8 @@ export const removeCopy = (copy: string): void => {
 };
 
 /**
- * In WAL mode, even a read-only connection creates two files, which only a connection that may write removes again. That one
+ * Opens the file where it is, or returns undefined if that would change it or leave files behind. In WAL mode, even a
+ * read-only connection creates two files, which only a connection that may write removes again. But such a connection
  * would also move an existing log into the database.
  */
 const openInPlace = (path: string): Database.Database | undefined => {

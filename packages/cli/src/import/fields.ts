@@ -24,7 +24,7 @@ export interface Schema {
   readonly additionalProperties?: Schema | boolean;
 }
 
-/** Undefined leaves the field out. */
+/** Converts a cell to the value of its field. It returns undefined to leave the field out. */
 export type CellReader = (cell: Row['cells'][number]) => Converted | undefined;
 
 /** `schemas` are the alternatives for the field. */

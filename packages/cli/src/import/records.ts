@@ -11,7 +11,7 @@ export interface Row {
   readonly names: readonly string[];
   /** JSON texts, except in CSV. There, undefined is an empty cell without quotes, and null is the text of `--null`. */
   readonly cells: readonly (string | null | undefined)[];
-  /** Only CSV has one. */
+  /** The delimiter between the cells, if the file is CSV. */
   readonly delimiter?: string;
 }
 
@@ -24,7 +24,7 @@ export interface CsvOptions {
 export const ROW_LENGTH_MAX = 4 * 1024 * 1024;
 export const JSON_TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]/g;
 
-/** So that `created_at` and `Created At` find `createdAt`. */
+/** A name without case and separators, so that `created_at` and `Created At` find `createdAt`. */
 export const folded = (name: string): string =>
   name
     .normalize()
@@ -203,7 +203,10 @@ const delimiterOf = (start: string): string => {
   return [',', ';', '\t', '|'].reduce((best, each) => (count(each) > count(best) ? each : best));
 };
 
-/** Only quotes tell PostgreSQL's NULL from text. The parser's `cast` would report them, but is several times slower. */
+/**
+ * The cells of a CSV record. Only quotes tell PostgreSQL's NULL from text, so this looks for them in the raw line. The
+ * parser's `cast` would report them, but is several times slower.
+ */
 const cellsOf = (
   { record, raw }: CsvRecord,
   line: number,

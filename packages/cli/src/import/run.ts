@@ -25,7 +25,7 @@ export interface ImportFlags
   readonly fromLine?: number;
 }
 
-/** In characters. Even at three bytes each, a batch stays below the limit of an argument. */
+/** The most characters in a batch. Even at three bytes each, a batch stays below the limit of an argument. */
 const BATCH_LENGTH_MAX = 256 * 1024;
 
 export const importFile = async (

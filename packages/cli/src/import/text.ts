@@ -26,13 +26,16 @@ const textOfPlace = ({ line, format, names, cells }: Place): string => {
   return names && cells ? `row ${line} (${names[0]} = ${String(cells[0]).slice(0, 60)})` : `row ${line}`;
 };
 
-/** By byte order mark. */
+/** The encodings that a byte order mark reveals, by its first two bytes. */
 const ENCODINGS: Readonly<Record<string, string>> = { efbb: 'utf-8', fffe: 'utf-16le', feff: 'utf-16be' };
 /** The first bytes of gzip, zstd, xz, zip (as in .xlsx and .ods), .xls, Parquet and PostgreSQL's binary formats. */
 const PACKED = /^(1f8b|28b52ffd|fd377a585a|504b0304|d0cf11e0|5041523115|5047444d50|5047434f50)/;
 /** The first bytes of SQLite's write-ahead log, its index, and the rollback journal. */
 const BESIDE_DATABASE = /^(377f068[23]|18e22d00|d9d505f9)/;
-/** These accept any bytes, so they would garble UTF-8 without an error. */
+/**
+ * Matches the encodings with one byte for each character. They accept any bytes, so they would garble UTF-8 without an
+ * error.
+ */
 const SINGLE_BYTE = /^(windows-|iso-8859-|macintosh)/;
 
 export const countLines = (text: string): number => text.match(/\r\n?|\n/g)?.length ?? 0;

@@ -144,7 +144,10 @@ class Execution {
     });
   }
 
-  /** Only the leader can hand over, and the new master says who that is. */
+  /**
+   * Hands a group over to its planned master. Only the leader can hand over, so this first asks the new master who
+   * leads.
+   */
   #moveMaster({ groupIdx: group, to: { master } }: GroupPlan): Promise<void> {
     return this.#persist(group, async (post) => {
       const ask = async (nodeId: number): Promise<number> =>

@@ -79,7 +79,7 @@ interface Newest {
   readonly by: NodeReport;
 }
 
-/** For each founded group, the report with the latest membership, and among these that of the leader. */
+/** For each founded group, the report with the latest membership. Among equal ones, the leader's report wins. */
 const newestReports = (reports: readonly NodeReport[]): Map<number, Newest> => {
   const newest = new Map<number, Newest>();
   for (const by of reports) {

@@ -44,7 +44,7 @@ export const checkRelease = async (options: ReleaseCheckOptions): Promise<Compar
 };
 
 class LatestStateCheck {
-  /** By smId: what the machines ran that the release changes. */
+  /** The deployed code of each machine that the release changes, by smId. */
   readonly deployed = new Map<number, Deployed>();
   /** Why the switch would wait for an operator. It is told last, since the operator may well mean it. */
   wait: Problem | undefined;

@@ -11,7 +11,7 @@ export interface SwitchOptions {
   readonly release: Release;
   readonly to: number;
   readonly groupIdx: number;
-  /** That of the entry. It must be above all that the machine has executed. */
+  /** The instance of the `switch` entry. It must be above all that the machine has executed. */
   readonly instanceId: number;
   readonly nowMs: number;
   /** Hears what the migrations have most likely done by mistake. */
@@ -25,7 +25,9 @@ export const checkSwitch = (machine: StateMachine, options: SwitchOptions): Swit
     skipsMigrations: true,
   });
 
-/** As with an operator's confirmation. Resolves with the reason if the switch is void. */
+/**
+ * Switches a machine to a release, as if an operator had confirmed it. Resolves with the reason if the switch is void.
+ */
 export const switchTo = async (
   machine: StateMachine,
   options: SwitchOptions,

@@ -193,7 +193,10 @@ export class Pipeline {
     }
   }
 
-  /** Without a delay, a batch waits only for room in the window, and only an input makes room. */
+  /**
+   * When a delayed batch is due. Without a delay, a batch waits only for room in the window, and only an input makes
+   * room.
+   */
   get deadlineMs(): number {
     if (this.#state.proposer.role !== 'leader' || this.#options.tuning.batchDelayMs === 0) return Infinity;
     return this.#batchDueMs();

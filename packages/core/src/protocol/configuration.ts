@@ -34,13 +34,15 @@ export interface Configuration {
    */
   readonly life?: number;
   /**
-   * Only for group 0: groups 0 … initialGroups-1 were founded with the cluster, as told by the node that founded group
-   * 0. Absent: only group 0 was. A node that is a member of none of the others would not know of them.
+   * The number of groups that were founded with the cluster, as told by the node that founded group 0. Only group 0 has
+   * this field. If it is absent, only group 0 was founded. A node that is a member of none of the other groups would
+   * not know of them otherwise.
    */
   readonly initialGroups?: number;
   /**
-   * Only before instance 1, and only in a group that was created at run time: the disks of the voters, as group 0 had
-   * them on record then. A majority of the voters founds the group, with these disks. Absent: it takes all voters.
+   * The disks of the voters, as group 0 had them on record when this group was created at run time. A majority of the
+   * voters founds the group, with these disks. The field exists only before instance 1. Without it, the founding takes
+   * all voters.
    */
   readonly founders?: readonly Speaker[];
   /** The instance that made this configuration; 0 for the initial one. */
@@ -82,7 +84,10 @@ export type Repair = Pick<FormerEra, 'gid' | 'certainUpTo' | 'plan'>;
 export interface ConcludedConfiguration {
   readonly configuration: Configuration;
   readonly ballot: Ballot;
-  /** Only in a replica's own meta row, until it has got there (`StoredReplica.joinsAt`). */
+  /**
+   * The configuration from which this replica takes part (`StoredReplica.joinsAt`). Only its own meta row has this,
+   * until it has got there.
+   */
   readonly joinsAt?: Version;
 }
 
@@ -103,7 +108,7 @@ export const hasReadmitted = ({ formerDisks = [] }: Configuration, later: Config
 export interface ConfigurationChange {
   readonly gid: number;
   readonly fromVersion: number;
-  /** Only in the change that founds the group. */
+  /** Sets `Configuration.initialGroups`. Only the change that founds the group has it. */
   readonly initialGroups?: number;
   readonly members: readonly Member[];
   readonly outgoing?: readonly Member[];
@@ -112,7 +117,7 @@ export interface ConfigurationChange {
    * do not know this field, the change has no effect.
    */
   readonly readmits?: string;
-  /** Only the offline repair writes this into a log. No node proposes it. */
+  /** Marks the change as an offline repair. Only that repair writes it into a log, and no node proposes it. */
   readonly repair?: Repair;
 }
 
@@ -261,7 +266,10 @@ export const configurationAfter = (
 
 export const encodeChange = (change: ConfigurationChange): Uint8Array => toBytes(change);
 
-/** Undefined if the bytes are not a change. Such an entry has no effect, on any replica. */
+/**
+ * Decodes a change of configuration. Returns undefined if the bytes are not one. Such an entry has no effect, on any
+ * replica.
+ */
 export const decodeChange = (bytes: Uint8Array): ConfigurationChange | undefined => {
   const change = fromBytes(bytes) as Partial<ConfigurationChange> | undefined;
   if (change === undefined || !isId(change.gid) || !isId(change.fromVersion)) return undefined;
@@ -341,7 +349,10 @@ const inOrder = (_key: string, value: unknown): unknown =>
     ? value
     : Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)));
 
-/** As in `parseJson` of sm-base, of which the core takes only types. What is deeper could not be encoded again. */
+/**
+ * The deepest nesting of JSON that is accepted, since anything deeper could not be encoded again. It repeats the limit
+ * of `parseJson` in sm-base, of which the core takes only types.
+ */
 const DEPTH_MAX = 32;
 
 const isDeeper = (value: unknown, levels: number): boolean =>

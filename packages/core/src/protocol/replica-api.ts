@@ -64,12 +64,15 @@ export interface ReplicaOptions {
   readonly initialGroups?: number;
   readonly tuning: ReplicaTuning;
   /**
-   * For machines with `beforePropose`: cut a batch only when nothing is in flight and everything chosen is executed.
+   * Cuts a batch only when nothing is in flight and everything chosen is executed. Machines with `beforePropose` need
+   * that.
    */
   readonly drainBeforePropose: boolean;
-  /** While this replica is not a voter, it learns from this node if it can. Absent: from any node. */
+  /**
+   * The node from which this replica learns, if it can, while it is not a voter. By default, it learns from any node.
+   */
   readonly followNodeId?: number;
-  /** Absent: no leases. */
+  /** The settings of leases. Without them, the replica uses no leases. */
   readonly lease?: LeaseOptions;
   /** How many commits the disk has under way at once. Absent: one. May change. */
   readonly disk?: { readonly commitsAtOnce?: number };
@@ -122,7 +125,7 @@ export interface ProposalRequest {
 /** The present state of a replica. Each field is current whenever it is read. */
 export interface ReplicaView {
   readonly role: 'follower' | 'dry-run' | 'preparing' | 'leader';
-  /** 0: unknown. */
+  /** The id of the node that leads, or 0 if that is unknown. */
   readonly leader: number;
   readonly ballot: number;
   readonly promised: number;
@@ -171,8 +174,9 @@ export interface StoredReplica {
   /** The group had a log on a disk that this one replaces, so this replica must not take part in founding the group. */
   readonly hadLog?: boolean;
   /**
-   * For a replica that starts empty in a founded group: a configuration that has it as a member. Earlier ones may bind
-   * this same disk for a replica that was deleted, with its promises. So this one takes no part before it has got there.
+   * The configuration from which a replica takes part that starts empty in a founded group. It has the replica as a
+   * member. Earlier configurations may bind this same disk for a replica that was deleted, with its promises. So the
+   * new replica takes no part before it has got there.
    */
   readonly joinsAt?: Version;
   /** Where the last replica of the group in this process has ended; absent: there was none. */
@@ -227,8 +231,8 @@ export interface ReplicaInputs {
     own: { readonly done: readonly number[]; readonly early: readonly number[] },
   ): boolean;
   /**
-   * For a replica that knows no leader: starts a dry run. It asks its peers for what it has missed instead if it may
-   * not vote (as far as it knows), or if `mayStand` is false: a quorum would need voters that still support the last
+   * Starts a dry run, if the replica knows no leader. It asks its peers for what it has missed instead if it may not
+   * vote (as far as it knows), or if `mayStand` is false: a quorum would need voters that still support the last
    * leader.
    */
   campaign(mayStand?: boolean): void;
@@ -262,7 +266,7 @@ export interface ReplicaInputs {
   stop(reason: string): void;
   /** Gives up leadership, if held. */
   resign(reason: string): void;
-  /** Like `resign`. The replica also does not campaign before `untilMs`, unless another leader hands over to it. */
+  /** Resigns, and does not campaign before `untilMs`, unless another leader hands over to this replica. */
   drop(untilMs: number): void;
   /**
    * Drains the window, then hands leadership to this voter. Gives up after a while, or if this node stops leading.

@@ -31,9 +31,11 @@ export interface AcceptorState {
   promised: Ballot;
   /** storageId of the proposer that got the promise; '' if not known. */
   promisedTo: string;
-  /** Until then, the owner of the promise may still ask for the rest of this acceptor's report; 0: it has all of it. */
+  /**
+   * Until when the owner of the promise may still ask for the rest of this acceptor's report; 0 if it has all of it.
+   */
   askedUntilMs: number;
-  /** Only instances above `chosenUpTo`. */
+  /** What this acceptor has accepted in the instances above `chosenUpTo`. */
   readonly accepted: InstanceMap<Acceptance>;
 }
 
@@ -81,7 +83,7 @@ export interface LearnerState {
 
 /** The leader that this replica follows, as far as known. It has proved that a quorum promised `ballot`. */
 export interface LeaderState {
-  /** 0: none. */
+  /** The leader's node, or 0 if there is none. */
   nodeId: number;
   ballot: Ballot;
   chosenUpTo: number;
@@ -169,7 +171,7 @@ export interface ProposerState {
   changeAt: number;
   /** The configuration that this instance would make. */
   proposed: Configuration | undefined;
-  /** After a change of configuration: waiting until a quorum of the new one has promised. */
+  /** Whether the leader waits for the promises of a quorum of the new configuration, after a change. */
   regathering: boolean;
   /** The first instance of this reign after all recovered ones; 0: not proposed yet. */
   readyAt: number;
@@ -192,7 +194,7 @@ export interface ProposerState {
   /** The node that this leader is handing over to while its window drains, 0: none; and when it gives up on that. */
   transferTo: number;
   transferUntilMs: number;
-  /** For a candidate: the ballot that was released in its favour; 0: none. */
+  /** The ballot that a leader has released in favour of this candidate, or 0 if there is none. */
   token: Ballot;
   /**
    * The ballot at which this node began to lead, if it has raised its ballot since without a break; 0: the current one.
@@ -219,7 +221,7 @@ export interface LeaseState {
   fortified: Fortified | undefined;
   /** The last promised ballot that its owner has released; 0: none. */
   released: Ballot;
-  /** For a leader: the last `Fortified` of each voter at the current ballot. */
+  /** The last `Fortified` of each voter at the current ballot, while this replica leads. */
   readonly fortifiers: Map<
     number,
     { readonly storageId: string; readonly boot: number; readonly epoch: number }
@@ -331,7 +333,10 @@ export interface ReplicaState {
   notVoting: string;
   /** The gid that a peer last named; 0: none has named one. */
   heardGid: number;
-  /** Until `configuration` has reached it: `StoredReplica.joinsAt`. */
+  /**
+   * The configuration from which this replica takes part (`StoredReplica.joinsAt`), until `configuration` has reached
+   * it.
+   */
   joinsAt: Version | undefined;
   executedUpTo: number;
   /** The configuration of instance `chosenUpTo + 1`. */
@@ -406,7 +411,7 @@ const initialProposer = (ranks = new Map<number, number>()): ProposerState => ({
   reign: 0,
 });
 
-/** For `heardGid`: the group has a gid, but it is not known here. */
+/** The value of `heardGid` when the group has a gid, but it is not known here. */
 const SOME_GID = -1;
 
 const storedConfiguration = (options: ReplicaOptions, stored: StoredReplica): ConcludedConfiguration => {

@@ -12,7 +12,7 @@ export interface CheckpointInfo {
 export interface CheckpointFailure {
   readonly groupIdx: number;
   readonly stage: 'make' | 'send' | 'receive';
-  /** 0: the failure concerns this node alone. */
+  /** The other node of the transfer, or 0 if the failure concerns this node alone. */
   readonly peer: number;
   readonly id: string;
   readonly reason: string;
@@ -32,7 +32,10 @@ export interface CheckpointStatus {
   /** The checkpoints on disk, oldest first. */
   readonly stored: readonly CheckpointInfo[];
   readonly making: boolean;
-  /** Of the last checkpoint that all replicas were asked to make. Absent if this process has made none. */
+  /**
+   * How the replicas compared at the last checkpoint that all of them were asked to make. Absent if this process has
+   * made none.
+   */
   readonly comparison?: {
     readonly instanceId: number;
     /** More hashes are expected. */
@@ -48,7 +51,7 @@ export interface CheckpointStatus {
   readonly sending: number;
   readonly holdLogCount: number;
   readonly cleanerPaused: boolean;
-  /** Absent: no machine builds its checkpoints by replay. */
+  /** How far the replayer is. Absent if no machine builds its checkpoints by replay. */
   readonly replayer?: { readonly instanceId: number; readonly paused: boolean };
   /** The machines that offer no checkpoints. If there are any, the group has none. */
   readonly notOfferedBy: readonly number[];

@@ -224,9 +224,9 @@ class EngineRows {
    */
   balanceMasters = booleanRow(false, 'ask other leaders for the groups that this node should lead');
   /**
-   * For learners: the node to learn the log from. This saves the leader from sending it. The node learns from others
-   * while this one is down, does not answer, or no longer has what is needed. Ignored in groups in which this node is a
-   * voter. Default: any node that has the log.
+   * The node from which a learner gets the log. This saves the leader from sending it. The learner asks other nodes
+   * while that node is down, does not answer, or no longer has what is needed. Ignored in groups in which this node is
+   * a voter. Default: any node that has the log.
    */
   followNodeId: Row<number> = {
     check: nodeIdRule,

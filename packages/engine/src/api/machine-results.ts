@@ -42,7 +42,10 @@ export const checkpointInstanceOf = (machine: StateMachine, groupIdx: number): n
 
 const IS_PREFIX = Symbol('isPrefix');
 
-/** For a machine on a thread: it has executed only as many operations of the batch as there are results. */
+/**
+ * Marks the results of a machine on a thread as partial: it has executed only as many operations of the batch as there
+ * are results.
+ */
 export const asPrefix = (results: unknown[]): unknown[] => Object.assign(results, { [IS_PREFIX]: true });
 
 /** The key of the method by which a machine on a thread says that it has lost its state, because that thread has ended. */

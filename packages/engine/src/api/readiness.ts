@@ -24,7 +24,7 @@ export interface Reason {
     | 'NO_QUORUM_WITHOUT'
     | 'NO_SUCCESSOR'
     | 'CERTIFICATE_EXPIRED';
-  /** For people. */
+  /** The reason as a sentence for people. */
   readonly text: string;
   readonly nodeId?: number;
   /** The first group with this reason, and the number of such groups. */
@@ -47,7 +47,7 @@ export interface ReadinessOptions {
 export interface StallFacts {
   /** The members whose replica is stalled. */
   readonly nodeIds: readonly number[];
-  /** Those of them whose stall the voters have never shared. */
+  /** The stalled nodes whose stall the voters have never shared. */
   readonly alone: readonly number[];
   /** All voters that are up are stalled for the same cause. */
   readonly isEverywhere: boolean;
@@ -58,7 +58,7 @@ export interface StallFacts {
 export interface LagFacts {
   /** The machines of this node lag behind the log. */
   readonly isHere: boolean;
-  /** They lag, while those of another voter are current. */
+  /** Whether this node's machines lag while those of another voter are current. */
   readonly isOnlyHere: boolean;
   /** The other nodes whose machines lag. */
   readonly peers: readonly number[];
@@ -80,7 +80,7 @@ export interface GroupFacts {
    */
   readonly behind: readonly number[];
   readonly forks?: readonly Pick<ForkStatus, 'nodeId' | 'reaction'>[];
-  /** After a start or a reload: a strict machine has yet to agree with the other replicas. */
+  /** Whether a strict machine has yet to agree with the other replicas, after a start or a reload. */
   readonly isOnTrial?: boolean;
   readonly stall?: StallFacts | undefined;
   readonly lag?: LagFacts | undefined;
@@ -92,7 +92,7 @@ export interface NodeFacts {
   readonly nodeId: number;
   readonly state: EngineStatus['state'];
   readonly groups: readonly GroupFacts[];
-  /** With TLS: how long the certificates of this node and of its connected peers are still valid. */
+  /** How long the TLS certificates of this node and of its connected peers are still valid. */
   readonly certificates: readonly { readonly nodeId: number; readonly leftMs: number }[];
 }
 
@@ -179,7 +179,10 @@ const addNodeState = (reasons: Reasons, state: EngineStatus['state']): void => {
 const servesNowhere = ({ hasQuorum, configuration, down }: GroupFacts): boolean =>
   !hasQuorum && (configuration.version > 0 || votersOf(configuration).every((id) => down.includes(id)));
 
-/** Also a learner that has not got as far as the stall, since the group has no leader to tell it. */
+/**
+ * Whether this node is held up by a stall that the voters share. That includes a learner that has not got as far as the
+ * stall, since the group has no leader to tell it.
+ */
 const sharesStall = ({ stall, state }: GroupFacts): boolean =>
   stall !== undefined && (stall.isSharedHere || (stall.isEverywhere && state === 'running'));
 

@@ -15,7 +15,7 @@ export interface OptionRow {
   readonly max: number;
   /** What the number does, in whole sentences. The reference and `gaios serve --help` show it. */
   readonly reason: string;
-  /** Only the few rows that an operator may need have this. It says when to change the number, and in which direction. */
+  /** When to change the number, and in which direction. Only the few rows that an operator may need have this. */
   readonly whenToChange?: string;
 }
 

@@ -172,7 +172,7 @@ export interface WaitTarget {
 
 /** The master as far as this node knows. A hint. */
 export interface KnownMaster {
-  /** 0: none is known. */
+  /** The id of the master, or 0 if none is known. */
   readonly node: number;
   /** A fencing token, comparable only under the same `gid` of the group. 0 if `node` is 0. */
   readonly version: number;
@@ -208,7 +208,7 @@ export interface EngineGroupStatus {
   /** Node id of the leader, as far as this node knows; 0: none. */
   readonly leader: number;
   readonly ballot: number;
-  /** Absent without `useMaster`. */
+  /** The group's master, as this node knows it. Absent without `useMaster`. */
   readonly master?: MasterStatus;
   /** Whether this node leads the group with a lease at this moment. */
   readonly holdsLease: boolean;
@@ -227,14 +227,14 @@ export interface EngineGroupStatus {
   /** The instance that made this membership; 0: the group is not founded, or this node has not learned it yet. */
   readonly membershipVersion: number;
   /**
-   * At the leader: what it does about disks that are not bound. At every node: what happens to its own disk. For
-   * people.
+   * Lines for people about what happens to this node's disk. The leader also says what it does about other disks that
+   * are not bound.
    */
   readonly membershipSteps: readonly string[];
   readonly pendingProposals: number;
   /** Checksum over all values up to `executedUpTo`, 8 hex digits. */
   readonly checksum: string;
-  /** Absent if this node keeps no checkpoints (`checkpoints: false`, or no folder). */
+  /** The group's checkpoints on this node. Absent if the node keeps none (`checkpoints: false`, or no folder). */
   readonly checkpoints?: CheckpointStatus;
   /**
    * Why the state of this replica is in doubt. Absent if it is trusted. It serves in the first two conditions.
@@ -250,7 +250,7 @@ export interface EngineGroupStatus {
   readonly forks?: readonly ForkStatus[];
   /** The replicas that are known to be stalled, on this node and on others. Absent if there are none. */
   readonly stall?: StallStatus;
-  /** Absent if the group has a quorum. Otherwise the voters that this node does not reach, or that have lost their disk. */
+  /** The voters that this node does not reach, or that have lost their disk. Absent if the group has a quorum. */
   readonly quorumWaitsFor?: readonly number[];
 }
 
@@ -264,7 +264,7 @@ export interface EngineStatus {
   /** The version of SQLite in this process. Nodes with machines on SQLite should all have the same one. */
   readonly sqliteVersion?: string;
   readonly clusterName: string;
-  /** Absent without the option `zone`. */
+  /** The node's option `zone`, if it is set. */
   readonly zone?: string;
   /** `storage-failed`: the node acknowledges nothing any more, and an operator has to look at it. */
   readonly state: 'running' | 'storage-failed' | 'closing';

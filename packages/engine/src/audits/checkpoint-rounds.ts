@@ -15,7 +15,10 @@ import type { AuditedCheckpoints, AuditParts } from './types.ts';
 
 /** How long a backup waits for a verdict while this node hashes its own checkpoint. */
 const PATIENCE_MAX_MS = 60_000;
-/** After hashing a large state, a node asks for no other for this many times as long. */
+/**
+ * Limits the cost of hashing a large state: a node then asks for no other hash for this many times as long as the
+ * hashing took.
+ */
 const REST_FACTOR = 50;
 /** How many reports are kept for `checkpointDivergence`, of this node and of the others. */
 const REPORTS_KEPT = 16;
@@ -25,7 +28,7 @@ export interface MadeReport {
   readonly kind: 'made';
   readonly nodeId: number;
   readonly instanceId: number;
-  /** That of Gaios. Absent before 0.3.0. */
+  /** The version of Gaios on the reporting node. Absent before 0.3.0. */
   readonly version?: string;
   /** Hash of the framework's state, without the parts in which replicas may differ. */
   readonly framework: string;
@@ -40,12 +43,12 @@ export interface MadeReport {
 
 interface CheckpointRound {
   readonly round: Round;
-  /** By smId, as of the checkpoint. */
+  /** The hashing scheme of each machine as of the checkpoint, by smId. */
   readonly schemes: ReadonlyMap<number, string>;
   /** The machines that have had an operation. */
   readonly used: readonly ComparedMachine[];
   readonly begunMs: number;
-  /** When this node last had something new to say of it. */
+  /** When this node last had something new to say about the round. */
   toldMs: number;
   /** The hashes of the states behind files that differ. */
   states: 'not needed' | 'asked for' | 'begun';

@@ -26,11 +26,11 @@ export const RELEASED = 'released';
 /** A machine that cannot be read is left out, so nothing throws. Its `Examiner` finds out whether it is damaged. */
 export class ComparedMachine {
   readonly smId: number;
-  /** Undefined for a machine on bytes, of which only checkpoints are compared. */
+  /** The machine's replica. It is undefined for a machine on bytes, of which only checkpoints are compared. */
   readonly replica: TypedMachine | undefined;
-  /** Its state was too large for a round. It is tried again at the next checkpoint. */
+  /** Whether the machine's state was too large for a round. It is tried again at the next checkpoint. */
   isLarge = false;
-  /** In some round, a majority has agreed with it, and has had the same source of its class. */
+  /** Whether a majority has agreed with this machine in some round, and has had the same source of its class. */
   hadMajority = false;
   readonly #machine: StateMachine;
   readonly #parts: AuditParts;
@@ -88,7 +88,10 @@ export class ComparedMachine {
     return `${SCHEME}/${version}.${this.#contents?.schemaVersion ?? 0}`;
   }
 
-  /** Since the last call. The log is the same everywhere, so equally many entries up to here are the same entries. */
+  /**
+   * The hashes of the machine's outcomes since the last call. The log is the same everywhere, so equally many entries
+   * up to here are the same entries.
+   */
   takeOutcomes(): HashRow[] {
     if (this.replica === undefined) return [];
     const { entries, hashes } = this.replica.outcomes.take();
@@ -102,7 +105,7 @@ export class ComparedMachine {
     return release === undefined ? [] : [[this.smId, RELEASE, `${SCHEME}`, `${release}`]];
   }
 
-  /** No row if that takes more than `workMax`. */
+  /** The hash of the machine's state, as one row. Returns no row if hashing takes more than `workMax`. */
   smallState(workMax: number): HashRow[] {
     this.#lastState = this.#smallHash(workMax);
     return this.#lastState === undefined ? [] : [[this.smId, STATE, this.scheme, this.#lastState]];
@@ -209,7 +212,7 @@ export class ComparedMachine {
 /** The users' machines of one group. */
 export class ComparedMachines {
   all: readonly ComparedMachine[] = [];
-  /** Those that are `Machine`s; none if the comparison is turned off. */
+  /** The machines that are `Machine`s. The list is empty if the comparison is turned off. */
   typed: readonly ComparedMachine[] = [];
   readonly #parts: AuditParts;
 
@@ -243,7 +246,7 @@ export class ComparedMachines {
   }
 }
 
-/** Undefined: it has not ended within `workMax`. */
+/** Runs a hashing, and returns its hash. Returns undefined if it has not ended within `workMax`. */
 const advance = (hashing: Hashing, workMax: number): string | undefined => {
   for (let work = 0; work <= workMax;) {
     const step = hashing.next();

@@ -22,12 +22,12 @@ export interface Hashes {
   readonly nodeId: number;
   readonly storageId: string;
   readonly instanceId: number;
-  /** Of the log up to the round. After a repair, the same instance may have another history. */
+  /** The checksum of the log up to the round. After a repair, the same instance may have another history. */
   readonly checksum: number;
   readonly rows: readonly HashRow[];
-  /** By smId: a hash of the source of the class. It may differ, and only explains a difference of the rows. */
+  /** A hash of the source of each class, by smId. It may differ, and only explains a difference of the rows. */
   readonly code: Readonly<Record<string, string>>;
-  /** If a machine is on SQLite: the version of SQLite. It only explains a difference, too. */
+  /** The version of SQLite, if a machine uses it. Like `code`, it only explains a difference. */
   readonly sqlite?: string | undefined;
 }
 

@@ -40,7 +40,7 @@ export class Comparison {
   readonly #detector: DivergenceDetector;
   readonly #budget: RoundBudget;
   #rounds: readonly Round[] = [];
-  /** Those with hashes from the background, whose reports may come many rounds later. */
+  /** The rounds with hashes from the background, whose reports may come many rounds later. */
   #slowRounds: readonly Round[] = [];
   #next: NextRound | undefined;
   #lastWithOutcomes: Round | undefined;

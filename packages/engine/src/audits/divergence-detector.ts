@@ -21,9 +21,9 @@ export class DivergenceDetector {
   readonly #parts: AuditParts;
   readonly #machines: ComparedMachines;
   readonly #forks: Forks;
-  /** By `smId/aspect`: the last round in which a majority had this replica's hash. */
+  /** The last round in which a majority had this replica's hash, by `smId/aspect`. */
   readonly #agreedAt = new Map<string, number>();
-  /** By smId: the last round in which the machine differed. */
+  /** The last round in which each machine differed, by smId. */
   readonly #differedAt = new Map<number, number>();
 
   constructor(parts: AuditParts, machines: ComparedMachines, forks: Forks) {

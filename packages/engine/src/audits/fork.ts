@@ -4,7 +4,7 @@ import { AUDIT_SM_ID, printable } from '@gaios/sm-base';
 import type { ForkStatus } from '../api/fork-types.ts';
 
 export interface Fork extends Pick<ForkStatus, 'smId' | 'instanceId' | 'cause' | 'reaction'> {
-  /** That of the class. */
+  /** The name of the machine's class. */
   readonly name: string;
   /** For each aspect that differs, such as `replies` or `state`: the last round in which it did. */
   readonly aspects: Readonly<Record<string, number>>;
@@ -13,11 +13,11 @@ export interface Fork extends Pick<ForkStatus, 'smId' | 'instanceId' | 'cause' |
    * `earlier`: a majority had this node's source before. `release`: the code came from the log.
    */
   readonly source?: 'same' | 'earlier' | 'release' | undefined;
-  /** Those that were changed in its process. */
+  /** The built-ins that were changed in the replica's process. */
   readonly builtIns?: string;
   /** The versions of SQLite that the compared replicas had, if there were several. */
   readonly sqliteVersions?: string;
-  /** It would reload, but no node has offered its state. */
+  /** Whether the replica wants to reload, but no node has offered its state. */
   readonly isUnanswered?: boolean;
 }
 
@@ -38,7 +38,7 @@ export const isFork = (value: unknown): value is Fork => {
   );
 };
 
-/** For example "the replies and state of Wallet (machine 1)". */
+/** Says what differs, for example "the replies and state of Wallet (machine 1)". */
 export const subjectOf = ({ smId, name, aspects }: Fork): string => {
   if (smId === 0) return "the framework's state";
   if (smId === AUDIT_SM_ID) return 'the audited results or state';

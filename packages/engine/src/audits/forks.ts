@@ -22,7 +22,7 @@ const ANNOUNCE_RETRY_MS = 5_000;
 export const AUDIT = 'audit';
 
 interface OwnFork extends Fork {
-  /** Not all voters were heard, so this replica may yet prove to be right. */
+  /** Whether some voters were not heard, so that this replica may yet prove to be right. */
   readonly isUndecided?: boolean;
   /** The hash of the class with which it was found. */
   readonly code?: string | undefined;
@@ -31,7 +31,7 @@ interface OwnFork extends Fork {
 /** Rows of one machine that differ in a round. */
 export interface Finding {
   readonly smId: number;
-  /** Undefined for the framework's state, and for audits. */
+  /** The machine that differs. It is undefined for the framework's state, and for audits. */
   readonly machine: ComparedMachine | undefined;
   readonly instanceId: number;
   readonly verdicts: readonly Pick<RowVerdict, 'aspect' | 'kind' | 'majority'>[];
@@ -39,7 +39,7 @@ export interface Finding {
   readonly sqliteVersions?: readonly string[];
 }
 
-/** Also if this replica alone has missed the first switch. */
+/** Whether the machine runs under a release. That is also true if this replica alone has missed the first switch. */
 const isReleased = ({ smId, machine, verdicts }: Finding): boolean =>
   machine?.code === RELEASED ||
   verdicts.some(({ majority }) => majority.some(({ code }) => code[smId] === RELEASED));
@@ -84,7 +84,7 @@ export class Forks implements Due {
     this.#parts.deadlines.remove(this);
   }
 
-  /** Those of this replica, and of the others as far as they are up. */
+  /** The forks of this replica, and those of the other replicas that are up. */
   get status(): ForkStatus[] {
     const { self, group, speaker } = this.#parts;
     const own = { nodeId: self.nodeId, forks: [...this.#own.values()] };

@@ -11,11 +11,16 @@ import type { RoundBudget } from './round-budget.ts';
 import { proposeAuditValue } from './propose.ts';
 import type { AuditedCheckpoints, AuditParts } from './types.ts';
 
-/** As shares of the interval: how long a follower leaves a round to the leader, and the wait after a failure. */
+/**
+ * How long a follower leaves a round to the leader, and how long to wait after a failure, as shares of the interval.
+ */
 const FOLLOWER_DELAY = 0.6;
 const RETRY_DELAY = 0.2;
 
-/** After a start or a reload, strict machines have yet to agree with the others in a round from `from` on. */
+/**
+ * The time after a start or a reload in which strict machines have yet to agree with the others, in a round from `from`
+ * on.
+ */
 interface Trial {
   /** Infinity until this node has begun that round. */
   from: number;
@@ -78,7 +83,7 @@ export class RoundSchedule implements Due {
     if (this.heapIndex < 0) this.#wait(1);
   }
 
-  /** It may decide a fork of this replica. */
+  /** Asks for a round when a peer comes up, since that peer may decide a fork of this replica. */
   peerUp(): void {
     if (this.#forks.isForked && this.#hasReplayed) this.#owe(1);
   }
@@ -113,7 +118,7 @@ export class RoundSchedule implements Due {
     return this.#isNeededHere || this.#machines.haveOutcomes;
   }
 
-  /** For a reason that the leader does not know. */
+  /** Whether this node needs a round for a reason that the leader does not know. */
   get #isNeededHere(): boolean {
     return this.#isOwed || this.#trial?.from === Infinity;
   }
@@ -152,7 +157,7 @@ export class RoundSchedule implements Due {
     return this.#trial !== undefined && this.#nowMs < this.#trial.untilMs;
   }
 
-  /** Its round begins after so many intervals. */
+  /** Puts the strict machines on trial. The round that ends the trial begins after so many intervals. */
   beginTrial(intervals: number): void {
     if (!this.#machines.typed.some(({ isStrict }) => isStrict)) return;
     this.#trial = { from: Infinity, untilMs: Infinity };

@@ -26,19 +26,19 @@ export interface RowVerdict {
    * there is no majority. `contested`: a voter differs, and others may still decide.
    */
   readonly kind: 'agreed' | 'outvoted' | 'split' | 'contested' | 'unknown';
-  /** If outvoted: by whom. An earlier process of this node may be among them. */
+  /** The reports that have outvoted this replica, if any. An earlier process of this node may be among them. */
   readonly majority: readonly HashReport[];
 }
 
 export class Round {
   readonly instanceId: number;
   readonly checksum: number;
-  /** As of the round's instance. */
+  /** The group's voters as of the round's instance. */
   readonly voters: readonly number[];
   readonly mine: HashRow[] = [];
   /** Whether this process tells the others what it finds. */
   isReported = false;
-  /** It says nothing of the present state any more, or the group has stopped. */
+  /** Whether the round says nothing about the present state any more, or the group has stopped. */
   isOver = false;
   readonly #heard: HashReport[] = [];
 

@@ -46,7 +46,7 @@ export interface TypedMachine {
 
 /** The services supply this. */
 export interface TypedMachines {
-  /** Undefined for a machine on bytes. Throws if the class is invalid. */
+  /** The replica of a typed machine, or undefined for a machine on bytes. Throws if the class is invalid. */
   replicaOf(machine: StateMachine): TypedMachine | undefined;
   /** The source text of its classes. */
   sourcesOf(machine: StateMachine): readonly string[];

@@ -55,7 +55,7 @@ export class CheckpointChecks {
     await this.#waitFor('state', checkpoint);
   }
 
-  /** Like `check`, for those who do not wait. */
+  /** Starts the check of a checkpoint, and does not wait for its result. */
   begin(checkpoint: StoredCheckpoint): void {
     this.check(checkpoint).catch(() => {});
   }

@@ -21,7 +21,7 @@ const ASK_MS = 10_000;
 /** Sizes of the log are known to this share of the smallest bound, but within these limits. */
 const GRAIN = { share: 1 / 64, bytesMin: 256, bytesMax: 1024 * 1024 };
 
-/** Those who need log from a certain instance on. */
+/** The transfers and the replay that need the log from a certain instance on. */
 export interface Holders {
   /** The first instances that receivers of a checkpoint, or this node's own replay, still need. */
   readonly holds: () => readonly number[];
@@ -46,7 +46,7 @@ export class GroupCleaning {
    * to delete.
    */
   readonly #told = new Map<number, { readonly identity: Identity; readonly chosenUpTo: number }>();
-  /** Undefined until the group has a state. */
+  /** The sizes of the log's stretches. Undefined until the group has a state. */
   #sizes: LogSizes | undefined;
   /**
    * Log from before the start is measured only after a new checkpoint. Most of it is covered by then, and a start of a
@@ -94,7 +94,10 @@ export class GroupCleaning {
     this.check();
   }
 
-  /** Once a checkpoint covers the log up to this instance, it is kept only for those who are reading it. */
+  /**
+   * Stops holding the log up to this instance. Once a checkpoint covers that log, it is kept only for those who are
+   * reading it.
+   */
   release(instanceId: number): void {
     this.#releasedUpTo = Math.max(this.#releasedUpTo, instanceId);
     this.check();

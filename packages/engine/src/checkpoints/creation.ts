@@ -30,11 +30,11 @@ const nothing = (): void => {};
 
 interface Frozen {
   readonly making: Making;
-  /** That of the snapshots. While one of them holds the group, nothing may delay the checkpoint. */
+  /** The sliced work of the snapshots. While one of them holds the group, nothing may delay the checkpoint. */
   readonly work: SlicedWork;
   /**
-   * At a marker: the hash of the part of the framework's state that is equal on all replicas. Complete when that state
-   * is written.
+   * The hash of the part of the framework's state that is equal on all replicas. Only a checkpoint at a marker has it.
+   * It is complete when that state is written.
    */
   readonly framework: Hash | undefined;
 }
@@ -123,7 +123,7 @@ export class CheckpointCreation {
     this.#check();
   }
 
-  /** Like `owe`, after the pause that follows a failed checkpoint. */
+  /** Makes a checkpoint due, but only after the pause that follows a failed one. */
   oweLater(): void {
     if (this.#stopped) return;
     this.#policy?.failed(this.#shared.time.nowMs());
@@ -163,7 +163,9 @@ export class CheckpointCreation {
     throw new GaiosError('CHECKPOINT_NOT_FOUND', 'this node skipped that instance', { facts });
   }
 
-  /** If a later marker has replaced this one, its checkpoint holds more, and is returned instead. */
+  /**
+   * Returns the checkpoint of a later marker that has replaced this one, since it holds more. Otherwise throws `error`.
+   */
   #later(instanceId: number, error: unknown): Promise<StoredCheckpoint> {
     const next = [...this.#markers.keys()].find((each) => each > instanceId);
     const isReplaced = !this.#stopped && error instanceof GaiosError && error.code === 'ABORTED';

@@ -17,7 +17,7 @@ export class GroupDistrust {
     this.#group = group;
   }
 
-  /** No start may use a checkpoint below this instance. 0: none is suspect. */
+  /** The instance below which checkpoints are suspect, so that no start may use them. 0 if none is suspect. */
   get differsAt(): number {
     return this.#shared.store.differsAt(this.#group.groupIdx);
   }

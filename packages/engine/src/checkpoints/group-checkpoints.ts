@@ -228,7 +228,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
   }
 
   /**
-   * Only a checkpoint above this instance helps the group. While one is being loaded, the log that follows it counts.
+   * The instance that a checkpoint must exceed to help the group. While one is being loaded, the log after it counts.
    */
   get #neededAbove(): number {
     const { view, executor } = this.#group;
@@ -248,7 +248,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
 
   // ---------------------------------------------------------------- damage
 
-  /** For the status: the damaged checkpoints that no later one has replaced yet. */
+  /** Lines for the status about the damaged checkpoints that no later one has replaced yet. */
   get notices(): readonly string[] {
     const { groupIdx, members } = this.#group;
     const remedy = !this.isLost
@@ -382,7 +382,10 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     this.executed();
   }
 
-  /** No other node can send what this one lacks. Callers are told so, instead of waiting for a leader. */
+  /**
+   * Stops a replica that lacks a checkpoint which no other node can send. Callers are told so, instead of waiting for a
+   * leader.
+   */
   #stopAlone(damaged: readonly string[]): void {
     const { groupIdx, condition, view } = this.#group;
     const folder = this.#shared.store.groupFolder(groupIdx);

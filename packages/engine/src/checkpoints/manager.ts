@@ -49,11 +49,11 @@ const BURST_PER_SECOND = 4;
 const CHEAP_CHECKPOINT_BYTES = 64 * 1024 * 1024;
 
 export interface CheckpointFiles {
-  /** Undefined: this node keeps no checkpoints. */
+  /** The store of checkpoints, or undefined if this node keeps none. */
   readonly checkpoints: CheckpointStore | undefined;
   /** A test has passed the file system. This thread compresses then, so that every run is the same. */
   readonly filesAreGiven: boolean;
-  /** That of Gaios, which each manifest names. */
+  /** The version of Gaios, which each manifest names. */
   readonly version: string;
 }
 
@@ -178,7 +178,9 @@ export class CheckpointManager {
     await Promise.all([...this.#begun.values()].flatMap(({ lifecycle }) => lifecycle.opened ?? []));
   }
 
-  /** For a group that has stopped or left: resolves when its machines are closed. Undefined if they are. */
+  /**
+   * Resolves when the machines of a group that has stopped or left are closed. Returns undefined if they already are.
+   */
   closed(group: Pick<CheckpointedGroup, 'groupIdx'>): Promise<void> | undefined {
     return [...this.#closing].find(([lifecycle]) => lifecycle.group === group)?.[1];
   }
@@ -285,7 +287,10 @@ export class CheckpointManager {
     return this.#groups.get(groupIdx);
   }
 
-  /** Like `at`, for a call of the user. @throws GaiosError CLOSED, CHECKPOINT_NOT_OFFERED */
+  /**
+   * The checkpoints of a group, for a call of the user. Unlike `at`, it throws if there are none.
+   * @throws GaiosError CLOSED, CHECKPOINT_NOT_OFFERED
+   */
   of(groupIdx: number): GroupCheckpoints {
     const found = this.at(groupIdx);
     if (found !== undefined) return found;

@@ -16,7 +16,10 @@ interface PurgeParts {
   readonly transfer: CheckpointTransfer;
 }
 
-/** Each method rejects with UNAVAILABLE while something still needs what it is to delete. */
+/**
+ * Deletes a group's old checkpoints and log for a purge. Each method rejects with UNAVAILABLE while something still
+ * needs what it is to delete.
+ */
 export class GroupPurge {
   readonly #shared: CheckpointShared;
   readonly #group: CheckpointedGroup;

@@ -13,7 +13,7 @@ import {
 } from '@gaios/sm-base';
 import { sleep } from '../util/sleep.ts';
 
-/** Only opening a file fails like this. */
+/** The errors for a lack of file descriptors. Only opening a file fails with them. */
 const NO_DESCRIPTOR: readonly unknown[] = ['EMFILE', 'ENFILE'];
 const SHORTAGES: readonly unknown[] = [...NO_DESCRIPTOR, 'ENOMEM', 'ENOBUFS', 'EAGAIN'];
 const RETRY_MS = 100;

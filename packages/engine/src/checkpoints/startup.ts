@@ -81,7 +81,7 @@ export const candidates = (
   };
 };
 
-/** Like `localCheckpoint`, but first checks the parts that a start needs. */
+/** Verifies the parts of a checkpoint that a start needs, and then returns it as `localCheckpoint` does. */
 export const verifiedForStart = async (
   shared: Pick<CheckpointShared, 'store' | 'release'>,
   group: Pick<CheckpointedGroup, 'machines'>,

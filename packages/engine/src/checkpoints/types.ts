@@ -32,7 +32,7 @@ export interface CheckpointShared {
   /** Gives up the checkpoint that a group is making. Returns a promise if a machine has yet to be unlocked. */
   readonly release: (groupIdx: number) => Promise<void> | undefined;
   readonly self: Identity;
-  /** That of Gaios. */
+  /** The version of Gaios. */
   readonly version: string;
   readonly store: CheckpointStore;
   readonly time: Time;

@@ -36,7 +36,10 @@ interface Wait extends Due {
 export class DirectoryCalls {
   readonly #context: DirectoryContext;
   readonly #reconciler: GroupReconciler;
-  /** By group, so that a change of one group does not check the callers of all others. */
+  /**
+   * The calls that wait. They are kept by group, so that a change of one group does not check the callers of all
+   * others.
+   */
   readonly #waits = new Map<number, Set<Wait>>();
 
   constructor(context: DirectoryContext, reconciler: GroupReconciler) {
@@ -96,7 +99,7 @@ export class DirectoryCalls {
     throw new GaiosError('GROUP_DESTROYED', undefined, { facts: { groupIdx, gid }, outcome: 'executed' });
   }
 
-  /** With `onlyEmpty`, it refuses a group that may have data (INVALID_ARGUMENT). */
+  /** Destroys a group. With `onlyEmpty`, it refuses a group that may have data (INVALID_ARGUMENT). */
   async destroy(groupIdx: number, options: Allowance, onlyEmpty = false): Promise<void> {
     const { directory } = this.#context;
     const untilMs = this.#context.clock.monotonicMs() + options.timeoutMs;

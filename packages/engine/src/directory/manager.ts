@@ -118,7 +118,7 @@ export class DirectoryManager {
     return group?.bootstrap.life !== entry.life || group.gid === 0;
   }
 
-  /** For people: the groups that cannot be founded while some of their voters are down. */
+  /** Lines for people about the groups that cannot be founded while some of their voters are down. */
   get lines(): string[] {
     const { liveness, nodeId: self } = this.#context;
     const stuck = this.machine.entries.flatMap(({ groupIdx, state, members }) => {

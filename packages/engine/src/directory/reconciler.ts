@@ -119,7 +119,10 @@ export class GroupReconciler {
     }
   }
 
-  /** Once there is a directory, the options found no groups. Somebody who has raised `groupCount` would wait in vain. */
+  /**
+   * Warns if `groupCount` names groups that do not exist. Once there is a directory, the options found no groups.
+   * Somebody who has raised `groupCount` would wait in vain.
+   */
   #warnOfMissing(): void {
     const { directory, groupCount, telemetry } = this.#parts;
     const all = Array.from({ length: groupCount }, (_, groupIdx) => groupIdx);

@@ -62,7 +62,9 @@ export class Executor {
   #awaited: Operation | undefined;
   /** The checkpoints, hashes and loads that have not ended. */
   #works: readonly SlicedWork[] = NONE;
-  /** One of them reads the state, which therefore must not change. Even a query could change it, by mistake. */
+  /**
+   * Whether one of `#works` reads the state, which therefore must not change. Even a query could change it, by mistake.
+   */
   #isHeld = false;
   #openedBytes = 0;
   #stopped = false;
@@ -281,8 +283,8 @@ export class Executor {
   }
 
   /**
-   * For `ReplicaCondition`: the state cannot be trusted. Nothing is executed or answered until a checkpoint has
-   * replaced it, or until `resume`.
+   * Stops execution, because `ReplicaCondition` does not trust the state. Nothing is executed or answered until a
+   * checkpoint has replaced the state, or until `resume`.
    */
   halt(instanceId: number, error: GaiosError, waitsFor: 'checkpoint' | 'operator'): void {
     this.#fail({ instanceId, smId: AUDIT_SM_ID }, error, waitsFor);

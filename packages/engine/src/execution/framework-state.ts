@@ -19,7 +19,7 @@ import {
 } from '@gaios/proto';
 import type { ReplaySnapshot, ReplayState } from './replay-state.ts';
 
-/** One of Gaios's own machines, which every replica of a group has. */
+/** A machine of Gaios's own, which every replica of a group has. */
 export interface FrameworkMachine {
   readonly smId: number;
   /** The machine was added by a later version. Older checkpoints have no state of it, and it then begins empty. */

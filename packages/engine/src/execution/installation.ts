@@ -30,9 +30,9 @@ export class Installations {
   }
 
   /**
-   * For the start, before anything is executed: the log on disk continues behind this checkpoint. Nothing is executed
-   * while the checkpoint is looked for. Machines that already contain more do not load it. Resolves when execution
-   * continues, or when the group has stopped.
+   * Loads the checkpoint with which the group starts, before anything is executed. The log on disk continues behind
+   * this checkpoint. Nothing is executed while the checkpoint is looked for. Machines that already contain more do not
+   * load it. Resolves when execution continues, or when the group has stopped.
    */
   begin(checkpoint: LocalCheckpoint | Promise<LocalCheckpoint | undefined>): Promise<void> {
     this.#prepared = Promise.allSettled([this.#prepared, checkpoint]).then(() => undefined);
@@ -45,9 +45,9 @@ export class Installations {
   }
 
   /**
-   * For the running process, whose replica goes on voting meanwhile. Resolves when execution continues behind the
-   * checkpoint. If the verdict is not `installed`, nothing was changed. Also changes nothing if it rejects, with
-   * STORAGE_DAMAGED or STORAGE_NEWER_FORMAT.
+   * Installs a checkpoint in a running group, whose replica goes on voting meanwhile. Resolves when execution continues
+   * behind the checkpoint. If the verdict is not `installed`, nothing was changed. Also changes nothing if it rejects,
+   * with STORAGE_DAMAGED or STORAGE_NEWER_FORMAT.
    */
   async install(checkpoint: LocalCheckpoint): Promise<InstallVerdict> {
     const { verdict, finished } = this.start(checkpoint);

@@ -48,7 +48,7 @@ export class ReplicaCondition {
       .join('. ');
   }
 
-  /** For events that do not stop the replica. */
+  /** Applies an event that does not stop the replica. */
   handle(event: ConditionEvent): void {
     const before = this.#now;
     this.#now = conditionAfter(before, event);
@@ -57,8 +57,8 @@ export class ReplicaCondition {
   }
 
   /**
-   * For events that stop execution before this instance. No operation may be under way. Callers get `error` as the
-   * reason; without it, the executor has stopped by itself.
+   * Applies an event that stops execution before this instance. No operation may be under way. Callers get `error` as
+   * the reason; without it, the executor has stopped by itself.
    */
   stop(event: ConditionEvent, instanceId: number, error?: GaiosError): void {
     this.#now = conditionAfter(this.#now, event);

@@ -48,7 +48,7 @@ export const isDamagedCheckpoint = (error: unknown): error is GaiosError =>
 
 /** What became of an own proposal that waits, as far as the checkpoint tells. */
 export type Fate =
-  /** It may still be executed when its turn comes. */
+  /** The proposal may still be executed when its turn comes. */
   | { readonly kind: 'waits' }
   | {
       readonly kind: 'executed';

@@ -38,7 +38,10 @@ const ASKING = 3;
 
 interface LedGroup {
   readonly groupIdx: number;
-  /** Not there yet in the constructor: the replica needs the machines, and one of them needs the leadership. */
+  /**
+   * The group's replica. It is not there yet in the constructor: the replica needs the machines, and one of them needs
+   * the leadership.
+   */
   readonly replica: Pick<
     GuardedReplica,
     | 'campaign'
@@ -227,8 +230,9 @@ export class GroupLeadership implements Candidate, Balanced, Executing, MasterHo
   // ---------------------------------------------------------------- members out of reach
 
   /**
-   * That node has asked for facts, as it does while it changes the members. A change may wait for ever for a member that
-   * the leader cannot reach: for its support, or to bind its disk. So the leader hands over to a voter that reaches it.
+   * Notes that a node has asked for facts, as it does while it changes the members. A change may wait for ever for a
+   * member that the leader cannot reach: for its support, or to bind its disk. So the leader hands over to a voter that
+   * reaches it.
    */
   askedBy(nodeId: number): void {
     const { heartbeatIntervalMs, electionTimeoutMs } = this.#group.tuning;

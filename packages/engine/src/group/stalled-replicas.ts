@@ -52,7 +52,7 @@ export class StalledReplicas implements Due {
     this.#groups = groups;
   }
 
-  /** Undefined: no replica of the group is known to be stalled. */
+  /** What is known about the group's stalled replicas, or undefined if none is known to be stalled. */
   facts(group: Group): StallFacts | undefined {
     const { nodeId: self } = this.#node;
     if (this.#heard.size === 0 && !group.executor.isStalled) return undefined;
@@ -120,7 +120,7 @@ export class StalledReplicas implements Due {
     if (this.heapIndex < 0 || dueMs < this.dueMs) deadlines.set(this, dueMs);
   }
 
-  /** By member, this node included. */
+  /** The report of each stalled member, including this node. */
   #reports(group: Group): Map<number, StallReport> {
     const reports = new Map<number, StallReport>();
     for (const { nodeId } of group.members) {
@@ -166,8 +166,8 @@ export class StalledReplicas implements Due {
 }
 
 /**
- * One fault need not give the same instance, since replicas have checkpoints and batches of their own. Nor need it give the
- * same message, which may contain a path.
+ * Whether two stalls probably have the same cause. One fault need not give the same instance, since replicas have
+ * checkpoints and batches of their own. Nor need it give the same message, which may contain a path.
  */
 const areAlike = (a: StallReport, b: StallReport): boolean =>
   a.smId === b.smId && (a.cause === b.cause || (a.instanceId > 0 && a.instanceId === b.instanceId));

@@ -33,7 +33,7 @@ export interface StateFacts {
   /** A new disk is bound when it has the log, which may be long before it has executed that. */
   readonly lacksState: boolean;
   readonly notVoting: string | undefined;
-  /** Only for a group that is not founded: the voters that are up but have sent nothing about it. */
+  /** The voters that are up but have sent nothing about the group. It matters only while the group is not founded. */
   readonly silent: readonly number[];
   /** This node does not take part in founding the group. */
   readonly foundsNothing: boolean;

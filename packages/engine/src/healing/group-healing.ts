@@ -27,7 +27,7 @@ const PASSING: readonly string[] = ['STORAGE_IO', 'STORAGE_FULL', 'STORAGE_LOCKE
 export interface HealingParts {
   readonly node: NodeContext;
   readonly group: CheckpointedGroup;
-  /** Undefined: this node keeps no checkpoints. */
+  /** The group's checkpoints, or undefined if this node keeps none. */
   readonly checkpoints: Pick<GroupCheckpoints, 'withUsable' | 'onDamaged' | 'creation'> | undefined;
   readonly setAside: (smId: number, setAside: SetAside) => void;
 }
@@ -145,7 +145,7 @@ export class GroupHealing {
     return stop();
   }
 
-  /** Never rejects. */
+  /** Sets a damaged machine's files aside, and rebuilds the machine. Never rejects. */
   async #replace(machine: StateMachine, damage: string): Promise<void> {
     const { group, setAside, node } = this.#parts;
     const { condition, executor, audit, groupIdx } = group;
@@ -198,7 +198,10 @@ export class GroupHealing {
     await replay();
   }
 
-  /** Only a checkpoint beyond what this replica has executed can be loaded, and an idle group would make none. */
+  /**
+   * Proposes markers until the group has a checkpoint that this replica can load. Only a checkpoint beyond what this
+   * replica has executed can be loaded, and an idle group would make none.
+   */
   async #askForCheckpoint(): Promise<void> {
     const { node, group } = this.#parts;
     const { condition, executor, proposals } = group;

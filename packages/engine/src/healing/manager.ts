@@ -32,7 +32,7 @@ export class HealingManager {
   readonly #checkpoints: CheckpointManager;
   readonly #groups = new Map<number, GroupHealing>();
   readonly #restarts = new Map<number, MachineRestarts>();
-  /** By group and machine: the last damage that this process has found. */
+  /** The last damage that this process has found, by group and machine. */
   readonly #found = new Map<string, Found>();
 
   constructor(node: NodeContext, checkpoints: CheckpointManager) {

@@ -66,7 +66,7 @@ export class MachineRestarts {
     this.#isWorking = false;
   }
 
-  /** Never rejects. */
+  /** Restarts the machines whose thread has ended. Never rejects. */
   async #restartAll(): Promise<undefined> {
     const { node, group, checkpoints } = this.#parts;
     await Promise.all([

@@ -41,7 +41,10 @@ export interface Candidate {
  * rank, or to nodes whose machines are current.
  */
 const PATIENCE = 2;
-/** With fewer groups than this without a leader, the delays by rank are long enough. */
+/**
+ * How many groups must lack a leader before this node yields to others (`#yieldsUntil`). With fewer, the delays by rank
+ * are long enough.
+ */
 const RUSH = 64;
 
 class Candidacy implements Due {
@@ -206,9 +209,9 @@ export class Elections {
   }
 
   /**
-   * When a great many groups lose their leaders at once, the nodes that come first need more time than the delays by
-   * rank give them. As long as one group after the other finds its leader, they are at work, and this node does not
-   * compete.
+   * Until when this node leaves an election to other nodes. When a great many groups lose their leaders at once, the
+   * nodes that come first need more time than the delays by rank give them. As long as one group after the other finds
+   * its leader, they are at work, and this node does not compete.
    */
   #yieldsUntil({ group, fromMs }: Candidacy, nowMs: number): number {
     const { electionRetryMs, electionTimeoutMs } = this.#node.options.tuning;

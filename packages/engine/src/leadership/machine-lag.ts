@@ -20,7 +20,7 @@ type LaggingGroup = Extract<LagMessage, { kind: 'Lagging' }>['groups'][number];
 /** A group, as far as its lag matters. */
 export interface Executing {
   readonly groupIdx: number;
-  /** Undefined once the group has stopped. */
+  /** How far the group's machines are, or undefined once the group has stopped. */
   readonly progress: ExecutionProgress | undefined;
   /** Whether this replica votes, executes and has caught up. */
   readonly mayLead: boolean;
@@ -46,7 +46,7 @@ export class MachineLag implements Due {
   readonly #peers: LagPeers;
   readonly #groupAt: (groupIdx: number) => Executing | undefined;
   readonly #backlogs = new Map<Executing, Backlog>();
-  /** By node. */
+  /** What each node has last said about its lag. */
   readonly #heard = { Lagging: new Map<number, Heard>(), Current: new Map<number, Heard>() };
   /** Whether the last message to the peers has named a group. */
   #hasTold = false;
@@ -79,7 +79,7 @@ export class MachineLag implements Due {
     return this.#hasSaid('Lagging', nodeId, groupIdx);
   }
 
-  /** Undefined: no replica of the group is known to lag. */
+  /** What is known about the group's lagging replicas, or undefined if none is known to lag. */
   facts(group: Executing): LagFacts | undefined {
     const peers = [...this.#heard.Lagging.keys()].filter((nodeId) => this.peerLags(nodeId, group.groupIdx));
     const isHere = this.lags(group);

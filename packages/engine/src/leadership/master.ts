@@ -75,8 +75,8 @@ export class GroupMaster {
   }
 
   /**
-   * For `waitFor`: whether any master is known (`true`), or the given node is master. For this node, `isMine` must
-   * hold.
+   * Whether `waitFor` can stop waiting: any master is known (`true`), or the given node is master. For this node,
+   * `isMine` must hold.
    */
   isMet(target: true | number): boolean {
     const { nodeId } = this.#node.self;

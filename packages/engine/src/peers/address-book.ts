@@ -11,7 +11,7 @@ import type { NodeContext } from '../context/node-context.ts';
 /** Long enough to learn a log of the usual length over a link that has just come up, ms. */
 const LINGER_MS = 60_000;
 
-/** No guest is let in while this many nodes are in the book without being members. */
+/** The most nodes in the book that are not members. At this number, no further guest is let in. */
 const NON_MEMBERS_MAX = 32;
 
 interface Entry {

@@ -10,7 +10,10 @@ import type { NodeContext } from '../context/node-context.ts';
 import type { Due } from '../util/deadlines.ts';
 import type { AddressBook } from './address-book.ts';
 
-/** One group is enough, unless the peer has left it or has changed its disk. A hello has to stay small. */
+/**
+ * The most groups that a hello names, since it has to stay small. One group is enough, unless the peer has left it or
+ * has changed its disk.
+ */
 const INTRODUCED_GROUPS_MAX = 4;
 
 export interface AdmissionHost {
@@ -97,7 +100,7 @@ export class Admission implements Due {
     );
   }
 
-  /** Undefined if the peer is refused. */
+  /** The address under which a peer that is not a member is let in, or undefined if it is refused. */
   #addressOfGuest(peer: Identity, introduction: Introduction | undefined): string | undefined {
     if (!this.#book.hasRoomForGuest) return undefined;
     const left = this.#host.groups.all

@@ -9,7 +9,7 @@ const WINDOW = 100;
 /** The gap between these two is so wide that links with the same loss do not fall on both sides by chance. */
 const LOSSY_FROM = 15;
 const STEADY_UP_TO = 1;
-/** Of one silence, only this many intervals count. An outage or a pause of the peer says little about the link. */
+/** The most intervals that count of one silence. An outage or a pause of the peer says little about the link. */
 const RUN_MAX = 5;
 
 interface Link {

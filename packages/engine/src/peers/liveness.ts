@@ -94,7 +94,7 @@ export class PeerLiveness implements Due {
   readonly loss = new LinkLoss();
   readonly #parts: PeerLivenessParts;
   readonly #peers = new Map<number, Peer>();
-  /** Undefined without metrics. */
+  /** Measures the round trips to the peers. It is undefined without metrics. */
   readonly #roundTrips: RoundTrips | undefined;
   #lastSeenMs: number;
   #holdUntilMs = 0;
@@ -145,7 +145,10 @@ export class PeerLiveness implements Due {
     return [...this.#peers.keys()];
   }
 
-  /** After a pause, until this time, support is withdrawn from nobody and nobody campaigns. In the past: no pause. */
+  /**
+   * Until when support is withdrawn from nobody and nobody campaigns, because this process has paused. Without a pause,
+   * the time is in the past.
+   */
   get holdUntilMs(): number {
     return this.#holdUntilMs;
   }
@@ -170,7 +173,10 @@ export class PeerLiveness implements Due {
     return this.support.supports(nodeId, leader, clock.monotonicMs()) === false;
   }
 
-  /** For the metrics: how far the peer's wall clock is ahead, if its heartbeat took half a round trip to arrive. */
+  /**
+   * How far the peer's wall clock is ahead, if its heartbeat took half a round trip to arrive. Only the metrics use
+   * this.
+   */
   clockOffsetMs(nodeId: number): number | undefined {
     const aheadMs = this.clocks.aheadMs(nodeId, this.#read());
     const roundTripMs = this.#roundTrips?.lastMs(nodeId);

@@ -36,7 +36,10 @@ export class PeerSender {
     this.#transport.send(to, channel, encodePayload({ kind: 'rows', message }));
   }
 
-  /** One channel for all sizes keeps the order of calls, and on this one they cannot crowd out votes. */
+  /**
+   * Sends a forwarded call, or its answer, on the bulk channel. One channel for all sizes keeps the order of calls, and
+   * there they cannot crowd out votes.
+   */
   forward(to: number, message: ForwardMessage): void {
     this.#transport.send(to, 'bulk', encodePayload({ kind: 'forward', message }));
   }

@@ -19,15 +19,15 @@ export interface GroupBootstrap {
   /** Counts the groups under this index; 0: an initial group. */
   readonly life: number;
   readonly kind: string;
-  /** Only for group 0: how many groups are founded with it. */
+  /** How many groups are founded together with group 0. Other groups lack this field. */
   readonly initialGroups?: number;
   /** The disks of which a majority founds the group. Absent: it takes all voters, or the group is founded. */
   readonly founders?: readonly Speaker[];
 }
 
 /**
- * From an entry of the directory. If the group is already founded, this node begins as a learner. Its log will say what
- * role it has by now.
+ * What a group starts from, given its entry in the directory. If the group is already founded, this node begins as a
+ * learner. Its log will say what role it has by now.
  */
 export const bootstrapOf = (
   { members, gid, life, kind, version }: GroupEntry,
@@ -48,7 +48,7 @@ export const bootstrapOf = (
 /** What the disk holds of a group. */
 export interface StoredIncarnation {
   readonly life: number;
-  /** 0: not founded yet, as far as the disk knows. */
+  /** The group's gid, or 0 if it is not founded yet, as far as the disk knows. */
   readonly gid: number;
   readonly configuration: Configuration | undefined;
 }

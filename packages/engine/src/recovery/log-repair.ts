@@ -96,7 +96,7 @@ export class LogRepair {
     this.#delayed = delayed;
   }
 
-  /** For people: what was repaired and what is still damaged. Undefined: there was no damage. */
+  /** A line for people about what was repaired and what is still damaged. Undefined if there was no damage. */
   get line(): string | undefined {
     const { groupIdx } = this.#group;
     const parts: string[] = [];
@@ -106,8 +106,8 @@ export class LogRepair {
   }
 
   /**
-   * Like `LogStorage.read`, but ends before a damaged value. If the first value is damaged, waits for a while for its
-   * repair. Rejects as `LogStorage.read` does.
+   * Reads the log, but ends before a damaged value. If the first value is damaged, waits for a while for its repair.
+   * Rejects as `LogStorage.read` does.
    */
   async read(range: Range): Promise<readonly LogRecord[]> {
     for (;;) {

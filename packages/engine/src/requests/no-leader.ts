@@ -15,7 +15,7 @@ export interface LeaderlessFacts {
   readonly down: readonly number[];
   /** Other voters that are up but do not vote, since they run on another disk than the one bound to them. */
   readonly unbound: readonly number[];
-  /** If the group is not founded: voters that are up and have sent nothing about the group. */
+  /** The voters that are up but have sent nothing about the group. It matters only while the group is not founded. */
   readonly silent: readonly number[];
 }
 

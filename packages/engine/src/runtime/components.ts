@@ -23,7 +23,7 @@ export interface Components {
   readonly driver: Driver;
   readonly coalescing: Coalescing;
   readonly proposalGate: ProposalGate;
-  /** Undefined: there is neither a logger nor metrics, and proposals are not timed. */
+  /** Times the proposals. It is undefined if there is neither a logger nor metrics. */
   readonly slowProposals: SlowProposals | undefined;
   readonly peers: Peers;
   readonly elections: Elections;

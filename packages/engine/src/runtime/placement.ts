@@ -7,7 +7,7 @@ import type { Components } from './components.ts';
 
 const placements = new WeakMap<object, Placement>();
 
-/** For the simulator, whose nodes have no admin port. `node` must have started. */
+/** A node's `Placement`, for the simulator, whose nodes have no admin port. `node` must have started. */
 export const placementOf = (node: object): Placement => placements.get(node) as Placement;
 
 export class Placement {
@@ -28,8 +28,9 @@ export class Placement {
   }
 
   /**
-   * Like `changeMembership`, but a node that has left the group may return, with the disk that is bound in group 0. Any
-   * other disk was replaced, so the group may have forgotten which of its proposals it has executed.
+   * Moves a group to other members. Unlike in `changeMembership`, a node that has left the group may return, with the
+   * disk that is bound in group 0. Any other disk was replaced, so the group may have forgotten which of its proposals
+   * it has executed.
    */
   async move(groupIdx: number, target: readonly TargetMember[], options: CallOptions): Promise<ChangeReport> {
     const operation = { kind: 'changeMembership', target } as const;

@@ -25,7 +25,7 @@ interface Copy {
   made: Promise<number>;
   isWanted: boolean;
   isLocked: boolean;
-  /** Those of the node, from `lockCheckpointState` on. */
+  /** The node's slices, which are known from `lockCheckpointState` on. */
   slices?: Slices | undefined;
 }
 
@@ -43,7 +43,7 @@ export abstract class FolderStateMachine<Store, R = unknown, C = unknown> extend
   #groupIdx = 0;
   #opened: { readonly store: Store } | undefined;
   #position = endOf(0);
-  /** After a failure, the store may be closed, or may contain the batch after all. */
+  /** Whether a failure has left the store in doubt: it may be closed, or may contain the batch after all. */
   #isInDoubt = false;
   #reopening: Promise<void> | undefined;
   readonly #lock = new StoreLock();
@@ -97,7 +97,10 @@ export abstract class FolderStateMachine<Store, R = unknown, C = unknown> extend
   /** Whether the store never changes this file once it is written. Such a file is linked instead of copied. */
   protected isImmutable?(file: string): boolean;
 
-  /** For `query` and `stateHash`. Do not keep it, since a load replaces it. @throws GaiosError STORAGE_CLOSED */
+  /**
+   * The open store, for `query` and `stateHash`. Do not keep it, since a load replaces it.
+   * @throws GaiosError STORAGE_CLOSED
+   */
   protected get store(): Store {
     if (this.#opened === undefined) throw this.#closedError();
     return this.#opened.store;
@@ -257,7 +260,10 @@ export abstract class FolderStateMachine<Store, R = unknown, C = unknown> extend
     this.#position = endOf(0);
   }
 
-  /** For `gaios log replay`, which must not touch the store of a node. */
+  /**
+   * Chooses another directory for the store. `gaios log replay` needs that, since it must not touch the store of a
+   * node.
+   */
   private [KEEP_STORE_IN](directory: string): void {
     this.#directory = directory;
   }

@@ -20,7 +20,10 @@ export const completeUpTo = ({ instanceId, batchIndex }: Position): number =>
 export const encodePosition = ({ instanceId, batchIndex }: Position): string =>
   `${instanceId}:${batchIndex === Infinity ? 'end' : batchIndex}`;
 
-/** Undefined: the store has none. @throws GaiosError INVALID_ARGUMENT */
+/**
+ * Parses the position that a store has kept. Returns undefined if the store has none.
+ * @throws GaiosError INVALID_ARGUMENT
+ */
 export const decodePosition = (stored: unknown): Position | undefined => {
   if (stored === undefined || stored === null) return undefined;
   const match = typeof stored === 'string' ? /^(\d{1,15}):(\d{1,15}|end)$/.exec(stored) : null;

@@ -120,7 +120,7 @@ type Thrown =
       readonly cause: Thrown | undefined;
     };
 
-/** Also ends a cycle. */
+/** The most causes of an error that are copied between threads. The limit also ends a cycle. */
 const CAUSES_MAX = 8;
 
 const toThrown = (error: unknown, depth = 0): Thrown => {

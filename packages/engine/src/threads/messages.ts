@@ -82,7 +82,7 @@ export interface PackedBatch {
 }
 
 export interface BatchResults {
-  /** Of the first operations of the batch; at least one. */
+  /** The results of the first operations of the batch. There is at least one. */
   readonly results: unknown[];
   /** The places whose result is `EXECUTED_BEFORE`. */
   readonly lost: readonly number[];

@@ -43,9 +43,9 @@ interface OpenSnapshot {
 export class WorkerSide {
   readonly #channel: Channel<LoanRequest, Request>;
   readonly #make: MakeMachines;
-  /** By group, incarnation and `smId`. */
+  /** The machines of this thread, by group, incarnation and `smId`. */
   readonly #machines = new Map<string, StateMachine>();
-  /** By their loans. */
+  /** The snapshots that are being read, by their loans. */
   readonly #snapshots = new Map<number, OpenSnapshot>();
 
   /** `make` may throw, which fails the call that needs a machine. */

@@ -11,9 +11,12 @@ import type { SeededRandom } from './seeded-random.ts';
 
 interface Agreed {
   readonly nowMs: number;
-  /** Without it, only the clock is replaced. */
+  /** The source of agreed random numbers. Without it, only the clock is replaced. */
   readonly random?: () => SeededRandom;
-  /** If the code draws through `agreedRandom`: the stream for the rest of the process, such as a tracer that wraps `console`. */
+  /**
+   * The random stream for the rest of the process, such as a tracer that wraps `console`. It is set if the code draws
+   * through `agreedRandom`.
+   */
   readonly ofProcess?: (() => SeededRandom) | undefined;
   /** Reserves a stream for one SQL statement. The result starts that stream, also after the body has ended. */
   readonly nextStream?: (step?: number) => () => SeededRandom;
@@ -27,10 +30,10 @@ let agreed: Agreed | undefined;
 let clone: typeof structuredClone | undefined;
 let areCalendarsRedirected = false;
 
-/** For the `Math` and `crypto` of a release. Undefined while no body runs. */
+/** The random stream for the `Math` and `crypto` of a release. Undefined while no body runs. */
 export const agreedRandom = (): SeededRandom | undefined => agreed?.random?.();
 
-/** For SQL. Undefined while no body runs. */
+/** The agreed time and random stream, for SQL. Undefined while no body runs. */
 export const agreedValues = (): Agreed | undefined => agreed;
 
 /**

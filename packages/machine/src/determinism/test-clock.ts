@@ -1,8 +1,8 @@
-/** In tests, time is virtual. Code outside the log, which on a real node reads the system's clock, must see that time, too. */
+/** Lets code outside the log see the virtual time of a test. On a real node, that code reads the system's clock. */
 
 import { withAgreedGlobals } from './agreed-globals.ts';
 
-/** By replica. It is no field, since the members of `MachineReplica` are public. */
+/** The test's clock for each replica. It is not a field, since the members of `MachineReplica` are public. */
 const clocks = new WeakMap<object, () => number>();
 
 export const setTestClock = (replica: object, wallMs: () => number): void => void clocks.set(replica, wallMs);

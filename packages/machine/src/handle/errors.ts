@@ -2,7 +2,7 @@
 
 import { GaiosError, type ErrorCode, type Outcome } from '@gaios/sm-base';
 
-/** After these, another attempt may succeed, so a handle makes one until its deadline. */
+/** The errors after which another attempt may succeed. A handle tries again until its deadline. */
 const TRANSIENT: ReadonlySet<ErrorCode> = new Set([
   'TIMEOUT',
   'NO_QUORUM',
@@ -14,7 +14,7 @@ const TRANSIENT: ReadonlySet<ErrorCode> = new Set([
   'RESULT_LOST',
 ] as const);
 
-/** These pass, too, but the caller should know at once. */
+/** The errors that also pass with time, but of which the caller should know at once. */
 const PASSING: ReadonlySet<ErrorCode> = new Set([
   'BACKLOG_FULL',
   'EFFECTS_OFF',

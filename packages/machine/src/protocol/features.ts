@@ -54,7 +54,7 @@ const STARTS = {
 
 export type Features = { readonly [Name in keyof typeof STARTS]: boolean };
 
-/** By revision and level. Every handler asks. */
+/** A cache of the features of each revision and level, since every handler asks for them. */
 const derived: Features[][] = [];
 
 /** `level` is that of the release in force. A class of the process has none. */

@@ -25,7 +25,7 @@ export const ALLOW_READERS: unique symbol = Symbol.for('gaios.allowReaders');
 export const allowReaders = (machine: object): void =>
   (machine as { [ALLOW_READERS]?: () => void })[ALLOW_READERS]?.();
 
-/** Undefined unless the machine has a database that allows readers. */
+/** The database file that a machine shares with readers, or undefined if it has none. */
 export const sharedFileOf = (machine: object, groupIdx: number): SharedFile | undefined =>
   (machine as { [SHARED_FILE]?: (groupIdx: number) => SharedFile | undefined })[SHARED_FILE]?.(groupIdx);
 

@@ -9,6 +9,6 @@ export const REVISION = 2;
 /** The newest revision. Those after `REVISION` change only SQL, so only a machine on SQLite gets them, with its next version. */
 export const SQL_REVISION = 4;
 
-/** Of a header, an entry, the record of a version, or the code of a node. */
+/** The revision of a header, an entry, the record of a version, or the code of a node. */
 export const revisionOf = (holder: { readonly revision?: number | undefined }): number =>
   holder.revision ?? 1;

@@ -47,16 +47,16 @@ export interface ReleaseRules {
 export class Definition {
   readonly machine: object;
   readonly smId: number;
-  /** Its `static version`; under a release, the number of that. */
+  /** The class's `static version`. Under a release, it is the number of the release. */
   version: number;
-  /** Undefined for a class of this process. */
+  /** The release that has the class, or undefined for a class of this process. */
   release: Release | undefined;
   readonly isStrict: boolean = true;
-  /** Its `static groups`; 0 if it has none, or is not strict. */
+  /** The class's `static groups`; 0 if it has none, or is not strict. */
   readonly groups: number;
   /** Set while a handler runs that may change the machine. */
   changes: Changes | undefined;
-  /** Its values may hold dates and buffers. */
+  /** Whether the machine's values may hold dates and buffers. */
   protected readonly isExact: boolean = true;
   readonly #parts: DefinitionParts;
   #members: ReadonlyMap<string, Member> | undefined;
@@ -103,7 +103,7 @@ export class Definition {
     return (this.#rules ??= this.createRules());
   }
 
-  /** Undefined for a class that is not strict. */
+  /** The rules for switching releases. A class that is not strict has none. */
   get releases(): ReleaseRules | undefined {
     return (this.rules as { readonly releases?: ReleaseRules }).releases;
   }
@@ -127,7 +127,7 @@ export class Definition {
     return [...this.members].filter(([, member]) => member.kind === kind).map(([name]) => name);
   }
 
-  /** By name, for the members that derive their keys. */
+  /** The key function of each member that derives its key, by the member's name. */
   get keyFunctions(): ReadonlyMap<string, KeyFunction> {
     return (this.#keyFunctions ??= new Map(
       [...this.members].flatMap(([name, member]) =>

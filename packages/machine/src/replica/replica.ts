@@ -47,7 +47,10 @@ export interface ViewQuery {
   readonly version?: number;
   /** Calls the handler of a strict machine in place of the replica, for example under a time limit. */
   readonly around?: ((handler: () => unknown) => unknown) | undefined;
-  /** If the view never reads `at.caller`, mark the reply as shareable between callers. */
+  /**
+   * Whether this is a live view. Its reply is then marked as shareable between callers, if the view never reads
+   * `at.caller`.
+   */
   readonly isLive?: boolean;
 }
 
@@ -65,7 +68,7 @@ const EARLY = statusReply('early');
 export const REPLICA: unique symbol = Symbol.for('gaios.replica');
 
 /**
- * Undefined for a state machine that works on bytes.
+ * The replica of a typed machine, or undefined for a state machine that works on bytes.
  * @throws GaiosError INVALID_ARGUMENT if the machine's members are invalid
  */
 export const replicaOf = (machine: unknown): MachineReplica | undefined =>
@@ -73,7 +76,7 @@ export const replicaOf = (machine: unknown): MachineReplica | undefined =>
 
 export class MachineReplica {
   readonly smId: number;
-  /** That of the object itself, which is the newest class of this process. It executes no entry of a release. */
+  /** The definition of the newest class that this process has loaded. It executes no entry of a release. */
   readonly definition: Definition;
   readonly outcomes = new Outcomes();
   readonly eventTimes = new EventTimes();
@@ -82,7 +85,7 @@ export class MachineReplica {
   observer: Observer = NO_OBSERVER;
   /** Set by `gaios dev`, outside any node. A checkpoint that is loaded is then fitted to the class (strict/adapt.ts). */
   adapted: Adapted | undefined;
-  /** With `adapted`: the edited release, which takes the place of the one in the checkpoint. */
+  /** The edited release that takes the place of the one in the checkpoint. It is used only with `adapted`. */
   adaptedTo: Release | undefined;
   /** Set by a node that uses releases. Without it, no code from a log or a state is ever run. */
   loadRelease: LoadRelease | undefined;
@@ -110,7 +113,7 @@ export class MachineReplica {
     return this.definition.name;
   }
 
-  /** Not before the object is constructed in full. */
+  /** The versions of this machine. They are collected on first use, since the object must be fully constructed. */
   get versions(): Versions {
     return (this.#versions ??= new Versions(
       this.definition,
@@ -200,8 +203,8 @@ export class MachineReplica {
   // Execution
 
   /**
-   * If this throws, the store and the user's state are half changed, unless `skipping` knows the error. Only a strict
-   * machine needs the entry's position.
+   * Executes one entry. If this throws, the store and the user's state are half changed, unless `skipping` knows the
+   * error. Only a strict machine needs the entry's position.
    */
   execute(store: Store, value: Uint8Array, nowMs: number, instanceId = 0, batchIndex = 0): Reply {
     this.changes++;
@@ -277,7 +280,7 @@ export class MachineReplica {
     return new GaiosError('MACHINE_VERSION_MISSING', detail, { facts: { smId: this.smId } });
   }
 
-  /** Undefined for an upgrade whose turn it is not. It is void then. */
+  /** The definition that executes an entry. Undefined for an upgrade whose turn it is not, which is then void. */
   #definitionFor(store: Store, header: Header, entry: Entry): Definition | undefined {
     const { versions } = this;
     if (entry.kind !== 'upgrade') return versions.inForce(store, header) ?? versions.named(0);
@@ -291,7 +294,8 @@ export class MachineReplica {
   // What the node uses
 
   /**
-   * Undefined for a new strict machine, until its first entry has chosen a version.
+   * The definition that is in force in a group. Undefined for a new strict machine, until its first entry has chosen a
+   * version.
    * @throws GaiosError MACHINE_VERSION_NEWER, MACHINE_VERSION_MISSING, MACHINE_FIELDS_CHANGED
    */
   inForce(groupIdx: number): Definition | undefined {
@@ -345,7 +349,10 @@ export class MachineReplica {
     );
   }
 
-  /** Also the members of later versions, so that their callers learn that they have to wait. */
+  /**
+   * Lists the members that can be called. It includes those of later versions, so that their callers learn that they
+   * have to wait.
+   */
   describe(inForce: Definition = this.definition): readonly MemberDescription[] {
     const { all } = this.versions;
     const strict = this.definition.isStrict && ({ isStrict: true } as const);

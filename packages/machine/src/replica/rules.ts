@@ -23,7 +23,7 @@ export interface Operation {
 /** What a handler can change besides the state. Values are encoded. */
 export interface Changes {
   setTimer(name: string, key: string, dueMs: number, payload: Uint8Array): void;
-  /** Only a strict machine has it. */
+  /** Sets a timer for a duration. Only a strict machine has this method. */
   setDuration?(name: string, key: string, durationMs: number, payload: Uint8Array): void;
   cancelTimer(name: string, key: string): boolean;
   /** Returns the id. */
@@ -93,8 +93,9 @@ export interface Observer {
   handlerBegan?(kind: HandlerKind, name: string, caller?: Uint8Array, operation?: Operation): void;
   handlerEnded?(reply?: Reply): void;
   /**
-   * These get arguments, written keys and SQL parameters: the first from handlers, the second from a view. They are set
-   * only while live views need hints. They must not keep a value, or call its getters.
+   * These two hints for live views get arguments, written keys and SQL parameters: `changeHint` from handlers, and
+   * `viewHint` from a view. They are set only while live views need hints. They must not keep a value, or call its
+   * getters.
    */
   readonly changeHint?: ((value: unknown) => void) | undefined;
   readonly viewHint?: ((value: unknown) => void) | undefined;
@@ -115,7 +116,7 @@ export interface Rules {
   readonly fields: readonly string[] | undefined;
   /** An object of the class `previous`. */
   readonly previous: object | undefined;
-  /** For all kinds of entries but those that open and close sessions and register groups. */
+  /** Executes an entry of any kind, except those that open and close sessions and register groups. */
   execute(operation: Operation, entry: Entry): Reply;
   /**
    * `onCaller` is called whenever the handler reads `at.caller`.
@@ -130,15 +131,15 @@ export interface Rules {
     around?: (handler: () => unknown) => unknown,
     onCaller?: () => void,
   ): Reply;
-  /** For a purge: erases the answers to idempotency keys up to this time. False if some may be left. */
+  /** Erases the answers to idempotency keys up to this time, for a purge. Returns false if some may be left. */
   eraseAnswers?(store: Store, header: Header, beforeMs: number): boolean;
   /** When the next timer that can fire is due; Infinity if there is none. */
   nextTimerMs(store: Store, header: Header): number;
   /** The entry that puts this version in force. `from` is as in the entry. */
   upgradeEntry?(from: number, commands: readonly string[]): UpgradeEntry;
   /**
-   * That entry. Its migration is run first, and undone, since one that fails in the log
-   * stalls the group on all nodes. `revision` is that of the rules under which it will run; by default the newest.
+   * Makes an `upgrade` entry. Its migration is run first, and undone, since one that fails in the log stalls the group
+   * on all nodes. `revision` names the rules under which it will run; by default the newest.
    * @throws GaiosError MACHINE_MIGRATION_FAILED
    */
   prepareUpgrade?(

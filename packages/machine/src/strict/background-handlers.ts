@@ -102,7 +102,10 @@ export class BackgroundHandlers {
     return this.#run(operation, 'timer', name, (at) => handler(decodeState(payload), at), ignoresBacklog);
   }
 
-  /** Without a continuation, nobody would hear that a message was not executed. */
+  /**
+   * Runs the continuation of an effect or a message. A message that has none fails unless it was executed, since nobody
+   * would hear of that otherwise.
+   */
   #continue(operation: Operation, { kind, name, payload, outcome }: Continuation): Verdict['status'] {
     const { continuation } = this.#definition.member(kind === 'message' ? kind : 'effect', name);
     if (continuation !== undefined) {

@@ -52,7 +52,10 @@ export class StrictRules implements Rules {
   readonly #state: UserState;
   readonly #transactions: Transactions;
   readonly #background: BackgroundHandlers;
-  /** These run on drafts, since their late work could change any object of the plain state that they have read. */
+  /**
+   * The views that have started late work. They run on drafts, since that work could change any object of the plain
+   * state that they have read.
+   */
   readonly #viewsWithLateWork = new Set<string>();
 
   /** @throws GaiosError INVALID_ARGUMENT */
@@ -294,7 +297,7 @@ export class StrictRules implements Rules {
   }
 }
 
-/** Each run gets a copy of its own, which it may change or keep. */
+/** Adds the caller to a context. Each run gets a copy of its own, which it may change or keep. */
 const withCaller = <Context extends object>(at: Context, caller: Uint8Array | undefined): Context => {
   (at as { caller?: unknown }).caller = caller && decodeValue(caller);
   return at;
@@ -323,7 +326,10 @@ const withWatchedCaller = (
 const refusal = (code: string, details?: unknown): MessageOutcome =>
   ({ status: 'refused', code, details }) as MessageOutcome;
 
-/** Not the message of a failure: the reply is part of the state, and messages differ between builds. */
+/**
+ * The reply for a verdict. It leaves out the message of a failure, because the reply is part of the state, and messages
+ * differ between builds.
+ */
 const replyOf = (name: string, verdict: Verdict): Reply => {
   if (verdict.status === 'failed') return { status: 'failed', value: encodeValue(['COMMAND_FAILED', name]) };
   return verdict.status === 'backlog-full' ? statusReply('backlog-full') : verdict.reply;

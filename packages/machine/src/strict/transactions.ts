@@ -45,7 +45,7 @@ export interface HandlerCall {
   readonly ignoresBacklog: boolean;
 }
 
-/** Only with `done` has anything changed. */
+/** How a transaction has ended. Only with `done` has anything changed. */
 export type Verdict = (
   | { readonly status: 'done'; readonly reply: Reply }
   | { readonly status: 'rejected'; readonly reply: Reply; readonly rejection: Rejection }

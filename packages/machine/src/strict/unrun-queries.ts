@@ -59,7 +59,10 @@ const isIn = (result: unknown, built: object | undefined): boolean =>
   built !== undefined &&
   (result === built || (!ArrayBuffer.isView(result) && Object.values(result).includes(built)));
 
-/** For `watchingQueries`: fails the call if it may, and otherwise warns. @throws GaiosError INVALID_ARGUMENT */
+/**
+ * Handles a query that `watchingQueries` has found not to be run: fails the call if it may, and otherwise warns.
+ * @throws GaiosError INVALID_ARGUMENT
+ */
 export const failOrWarn = (
   query: BuiltQuery,
   mayFail: boolean,

@@ -18,7 +18,7 @@ import { DraftIterator } from './iterator.ts';
 import { checkCount, notEncodable, reasons, type Place } from './place.ts';
 
 const LENGTH_MAX = 2 ** 32 - 1;
-/** So many elements may be moved one by one, besides twice the length, before the handler gets an `ArrayCopy`. */
+/** How many elements may be moved one by one, besides twice the length, before the handler gets an `ArrayCopy`. */
 const MOVES_MAX = 10_000;
 
 /** -1 if the key is no index. */
@@ -204,7 +204,7 @@ const reverse = (draft: ArrayDraft): unknown => {
   return visible;
 };
 
-/** Like the native method, it reads all elements, sorts them, and then writes them back. */
+/** Sorts a draft of an array. Like the native method, it reads all elements, sorts them, and then writes them back. */
 const sort = (draft: ArrayDraft, given: unknown[]): unknown => {
   const { elements, scope, visible } = draft;
   const { length } = elements;

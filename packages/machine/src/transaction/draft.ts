@@ -46,13 +46,13 @@ export interface Scope {
   show(stored: unknown, parent: Place, at: unknown): unknown;
   /** The stored value for a visible one. */
   store(visible: unknown): unknown;
-  /** Like `store`, for a key that is only looked up. */
+  /** Converts a key that is only looked up, as `store` converts a value. */
   keyOf(visible: unknown): unknown;
   /** Abandons this run of the handler by throwing, if the transaction can run it again. Otherwise it does nothing. */
   restart(obstacle: Obstacle): void;
 }
 
-/** In place of the value of a key or an index that does not exist. */
+/** Stands for the value of a key or an index that does not exist. */
 export const ABSENT = Symbol('absent');
 
 export const DRAFT = Symbol('draft');
@@ -205,7 +205,7 @@ export abstract class Draft implements ProxyHandler<object>, Change, Place {
     if (this.scope.status === 'ended') throw transactionEnded(pathTo(this.parent, this.at));
   }
 
-  /** To be called before each change. */
+  /** Marks the draft as changed. Call it before each change. */
   touch(): void {
     const { scope } = this;
     if (scope.status !== 'open') throw changedLate(pathTo(this.parent, this.at));
@@ -224,7 +224,9 @@ export abstract class Draft implements ProxyHandler<object>, Change, Place {
     return this.#inspected.copy;
   }
 
-  /** For what a proxy cannot even pretend to do. It throws at once, so that the stack shows the line. */
+  /**
+   * Refuses an operation that a proxy cannot even pretend to do. It throws at once, so that the stack shows the line.
+   */
   protected refuse(reason: string, parent = this.parent, at = this.at): never {
     this.checkOpen();
     const error = notEncodable(parent, at, reason);

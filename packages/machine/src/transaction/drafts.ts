@@ -38,10 +38,10 @@ export class Drafts implements Scope {
   obstacle: Obstacle | undefined;
   /** Arrays that are shorter get an `ArrayCopy`. */
   readonly copiedBelow: number;
-  /** By stored object. The copy that a `LeafDraft` or an `ArrayCopy` hands out is a key, too. */
+  /** The draft of each stored object. The copy that a `LeafDraft` or an `ArrayCopy` hands out is a key, too. */
   readonly #known = new Map<object, Draft | LeafDraft | ArrayCopy | typeof NEW>();
   readonly #standIns: Draft[] = [];
-  /** In place of recursion, since arrays may be nested to any depth. */
+  /** The copies that are still to be filled. The list replaces recursion, since arrays may be nested to any depth. */
   #unfilled: ArrayCopy[] | undefined;
   #copier: Copier | undefined;
 

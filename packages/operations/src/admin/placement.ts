@@ -30,7 +30,9 @@ export const placementRoutes = {
     return { code: 200, body: { nodeId, zone, kinds: placement.kinds, live, listed, unfounded, groups } };
   }),
 
-  /** Without a directory, every node runs every initial group, whether it is a member or not. */
+  /**
+   * Founds the directory of groups. Without one, every node runs every initial group, whether it is a member or not.
+   */
   '/placement/directory': post('a request to found the directory', ['timeoutMs'], async (call) => {
     await call.placement.foundDirectory(optionsOf(call));
     return {};

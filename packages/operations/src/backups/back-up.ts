@@ -36,7 +36,7 @@ export interface BackUpOptions extends CutOptions {
   /** The time on the wall clock, ms since 1970. */
   readonly nowMs: number;
   readonly onBegin?: (bytesTotal: number) => OnBytes;
-  /** Undefined: the files are only compared with their hashes. */
+  /** Examines the databases in a checkpoint. Without it, the files are only compared with their hashes. */
   readonly examine?: Examine | undefined;
   readonly onUnexamined?: (groupIdx: number, why: string) => void;
 }
@@ -100,7 +100,7 @@ class Copier {
   readonly #options: BackUpOptions;
   readonly #signal: AbortSignal;
   readonly #onBytes: OnBytes | undefined;
-  /** Of all copies that count. */
+  /** The bytes copied so far, without those of attempts that were given up. */
   #bytes = 0;
 
   constructor(cut: Cut, writer: BackupWriter, options: BackUpOptions, onBytes: OnBytes | undefined) {
@@ -131,7 +131,10 @@ class Copier {
     return manifests;
   }
 
-  /** Undefined: the group has no checkpoint in this backup. */
+  /**
+   * Copies a group's checkpoint, and tries other sources if one fails. Returns undefined if the group has no checkpoint
+   * in this backup.
+   */
   async #copy(
     group: CutGroup,
     directory?: DirectoryState['entries'],

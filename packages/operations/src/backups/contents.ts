@@ -16,9 +16,9 @@ const FORMAT = 1;
 
 export interface ListedGroup {
   readonly groupIdx: number;
-  /** Absent: not known. */
+  /** The group's kind, if it is known. */
   readonly kind?: string | undefined;
-  /** Of its checkpoint. Absent: the backup lacks the group. */
+  /** The id of the group's checkpoint. Absent if the backup lacks the group. */
   readonly id?: string | undefined;
   /** Why the backup lacks the group, or has only an older checkpoint of it. For people. */
   readonly problem?: string | undefined;

@@ -42,7 +42,7 @@ export interface CutGroup {
 }
 
 interface Candidates extends CutGroup {
-  /** Undefined: no replica serves now, so nobody has said. */
+  /** Whether the group sends or takes messages. Undefined if no replica serves now, so that nobody has said. */
   readonly hasMessages: boolean | undefined;
   /** The best first. The group stays with a source until that fails. */
   readonly sources: BackupSource[];
@@ -71,11 +71,17 @@ const WORTH_REPEATING = new Set(['CHECKPOINT_NOT_FOUND', 'CHECKPOINT_AHEAD', 'RE
 const TRIES = 3;
 const PAUSES_MAX = 5;
 
-/** Without `partial`, each method throws a GaiosError rather than leave a group without a new checkpoint. */
+/**
+ * Chooses a checkpoint of each group, such that they fit together. Without `partial`, each method throws a GaiosError
+ * rather than leave a group without a new checkpoint.
+ */
 export class Cut {
   readonly #options: CutOptions;
   readonly #groups = new Map<number, Candidates>();
-  /** Those that have messages, and then group 0. Empty if no group has messages. */
+  /**
+   * The groups whose checkpoints must fit together: those that have messages, and then group 0. Empty if no group has
+   * messages.
+   */
   #together: readonly Candidates[] = [];
   #pauses = 0;
 
@@ -121,7 +127,7 @@ export class Cut {
     return beginsAgain;
   }
 
-  /** No checkpoint of the group fits the others. */
+  /** Leaves a group out, because none of its checkpoints fits the others. */
   giveUp(groupIdx: number, error: GaiosError): void {
     const group = this.#groups.get(groupIdx)!;
     this.#lack(group, error);

@@ -48,9 +48,12 @@ export interface NodeBackupsParts extends BackupResponderParts {
   readonly askPeer: (nodeId: number, request: BackupRequest, options: AskOptions) => Promise<BackupAnswer>;
 }
 
-/** For all steps but the making of a checkpoint. */
+/** How long to wait for a node in each step of a backup, except for the making of a checkpoint. */
 const ANSWER_MS = 60_000;
-/** For the schedule, a peer that does not connect or answer within this time is making no backup. */
+/**
+ * How long the schedule waits for a peer to connect or answer. After that, it assumes that the peer is making no
+ * backup.
+ */
 const PEER_MS = 5_000;
 
 const eventRows: EventRows<BackupEvents> = {

@@ -38,7 +38,7 @@ const readState = (framework: Uint8Array, manifest: Manifest): FrameworkState =>
 const damaged = ({ groupIdx, instanceId }: Manifest, why: string): GaiosError =>
   new GaiosError('CHECKPOINT_DAMAGED', `group ${groupIdx}: ${why}`, { facts: { groupIdx, instanceId } });
 
-/** Empty if the cluster has no directory of groups. */
+/** The directory of groups in a checkpoint of group 0. Empty if the cluster has none. */
 export const directoryOf = ({ state }: OldGroup): DirectoryState['entries'] => {
   const directory = state.machines.find(({ smId }) => smId === DIRECTORY_SM_ID);
   return directory === undefined ? new Map() : decodeDirectory(directory.state).entries;

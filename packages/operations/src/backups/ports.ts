@@ -20,12 +20,15 @@ export const sourceGroups = ({ nodeId, groups }: NodeStatus): SourceGroup[] =>
 
 /** A node or a data folder. After a GaiosError another source takes over; any other error ends the backup. */
 export interface BackupSource {
-  /** For people: an address or a path. */
+  /** The source's address or path, for messages. */
   readonly name: string;
   readonly groups: readonly SourceGroup[];
   /** A node makes a new checkpoint. A folder gives its newest. */
   checkpoint(groupIdx: number): Promise<CheckpointInfo>;
-  /** Only a node has it. Resolves with a mark, which stays the same for as long as the group takes no message. */
+  /**
+   * Pauses the delivery of messages to a group. Only a node has this method. Resolves with a mark, which stays the same
+   * for as long as the group takes no message.
+   */
   pause?(groupIdx: number, pause: MessagePause): Promise<string | undefined>;
   open(groupIdx: number, id: string, options: OpenOptions): Promise<OpenCheckpoint>;
 }
@@ -36,10 +39,10 @@ export interface OpenOptions {
   readonly examine: boolean;
 }
 
-/** Its files have not been compared with their hashes. */
+/** A checkpoint that a source has opened for reading. Its files have not been compared with their hashes. */
 export interface OpenCheckpoint {
   readonly sealed: Uint8Array;
-  /** If that was asked for. */
+  /** The result of examining the checkpoint, if that was asked for. */
   readonly examined?: Examined | undefined;
   /** Call once for each file, in the order of the manifest. A piece is valid until the next one is requested. */
   read(file: ManifestFile): AsyncIterable<Uint8Array>;

@@ -13,11 +13,11 @@ export interface BackupRequest {
   readonly groupIdx: number;
   readonly id?: string;
   readonly forMs?: number;
-  /** For `make`: the limit on the time without progress, in place of the request's own. Ignored before 0.5.0. */
+  /** The limit on the time without progress of a `make`, in place of the request's own limit. Ignored before 0.5.0. */
   readonly idleMs?: number;
-  /** For `open`. Ignored before 0.6.0. */
+  /** Whether `open` also examines the checkpoint. Ignored before 0.6.0. */
   readonly examine?: boolean;
-  /** For `read`: the index of a file in the manifest, and the position in it. */
+  /** The file that `read` reads, as its index in the manifest, and the position in it. */
   readonly file?: number;
   readonly offset?: number;
 }
@@ -37,17 +37,17 @@ export const isBackupRequest = ({
 export type PauseMessages = MachineServices['pauseMessages'];
 
 export interface BackupAnswer {
-  /** For `pause`. */
+  /** The mark that `pause` answers with. */
   readonly mark?: string;
   readonly groups?: readonly SourceGroup[];
-  /** For `groups`: the node is making a scheduled backup, or is about to. Absent before 0.4.0. */
+  /** Whether the node is making a scheduled backup, or is about to. Part of the answer to `groups` since 0.4.0. */
   readonly isBackingUp?: boolean;
-  /** For `groups`: those with a `make` that is still within its limit. Absent before 0.5.0. */
+  /** The groups with a `make` that is still within its limit. Part of the answer to `groups` since 0.5.0. */
   readonly making?: readonly number[];
   readonly made?: CheckpointInfo;
-  /** For `open` with `examine`. Absent before 0.6.0. */
+  /** What an `open` with `examine` has found. Absent before 0.6.0. */
   readonly examined?: Examined;
-  /** For `open`, the sealed manifest. For `read`, at least one byte. */
+  /** The sealed manifest in the answer to `open`, or at least one byte of the file in the answer to `read`. */
   readonly bytes?: Uint8Array;
 }
 
@@ -56,7 +56,7 @@ export interface SourceGroup extends Pick<GroupStatus, 'groupIdx' | 'gid' | 'sta
   readonly kind?: string;
   /** The replica differs from a majority, and will refuse to give its checkpoints. */
   readonly isSuspect?: boolean;
-  /** One of its machines sends or takes messages. */
+  /** Whether one of the group's machines sends or takes messages. */
   readonly hasMessages?: boolean;
   readonly checkpoints?: { readonly stored: readonly CheckpointInfo[] };
 }

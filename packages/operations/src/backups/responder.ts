@@ -13,7 +13,7 @@ export interface BackupResponderParts {
   readonly status: () => NodeStatus;
   readonly checkpoint: (groupIdx: number, options: CheckpointOptions) => Promise<CheckpointInfo>;
   readonly pauseMessages: PauseMessages;
-  /** Undefined if the checkpoints are not in real files. */
+  /** Examines the databases in a checkpoint. It is undefined if the checkpoints are not in real files. */
   readonly examine: Examine | undefined;
   /** `store` throws if this node keeps no checkpoints; `checkSound` rejects if its state differs. */
   readonly checkpoints: {

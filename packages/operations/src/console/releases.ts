@@ -13,10 +13,12 @@ export interface ReleasesOfNode {
     Partial<Pick<GroupStatus, 'members' | 'membershipVersion'>>)[];
 }
 
-/** As long as the short name of a commit. */
+/** How many digits of a release's hash are shown: as many as the short name of a commit has. */
 const HASH_LENGTH = 12;
 
-/** Undefined if no node uses releases. It quotes none of the users' data. */
+/**
+ * Sums up the releases of all nodes, or returns undefined if no node uses releases. It quotes none of the users' data.
+ */
 export const summarizeReleases = (nodes: readonly ReleasesOfNode[]): ReleaseSummary | undefined => {
   const statuses = nodes.flatMap(({ releases }) => releases ?? []);
   // A node may lag.
@@ -44,13 +46,13 @@ export const summarizeReleases = (nodes: readonly ReleasesOfNode[]): ReleaseSumm
   return { history: newest.history.map(rowOf).toReversed(), remarks };
 };
 
-/** No release waits for a group that is not founded, and no switch is under way there. */
+/** Whether a group is founded. No release waits for a group that is not, and no switch is under way there. */
 const isFounded = ({ membershipVersion }: ReleasesOfNode['groups'][number]): boolean =>
   membershipVersion !== 0;
 
 type Placed = NonNullable<GroupStatus['machines']>[number] & { readonly groupIdx: number };
 
-/** Of each machine in each group, the replica that is furthest. Only the leader knows why a switch fails. */
+/** The replica that is furthest, for each machine in each group. Only the leader knows why a switch fails. */
 const machinesOf = (nodes: readonly ReleasesOfNode[]): Placed[] => {
   const all = nodes.flatMap(({ groups }) =>
     groups
@@ -113,7 +115,7 @@ const waitRemark = ({ reason, message }: ReleaseWait): ReleaseRemark => {
   return reason === 'migration' ? { level: 'error', text, remedy: SEE_WHY } : { level: 'warn', text };
 };
 
-/** They are why an old release stays in force. */
+/** A remark for each machine that the target lacks. Such machines are why an old release stays in force. */
 const removedMachines = (
   statuses: readonly ReleasesStatus[],
   target: ReleaseTarget | undefined,
@@ -158,7 +160,9 @@ const ADOPTION: Readonly<Record<NonNullable<ReleasesStatus['adoption']>, string>
   done: 'The cluster has adopted releases. You can now edit the classes, and delete `version` and `previous`.',
 };
 
-/** Once a second release has followed, the user has understood. */
+/**
+ * The remark about the adoption of releases. It ends with the second release, since the user has understood by then.
+ */
 const adoptionRemarks = ({ adoption, target }: ReleasesStatus): ReleaseRemark[] =>
   adoption === undefined || (adoption === 'done' && target?.isAdoption !== true)
     ? []

@@ -9,20 +9,23 @@ import { grouped, groupsText, nodesText, ranges } from '../util/lists.ts';
 import { isStalledOn, isStoppedByFork, outageOf, runs, stalledByError, type Outage } from './group.ts';
 
 export interface ClusterHealth {
-  /** None if it is healthy. A cluster that still serves, but has lost a member, is not: the next failure may stop it. */
+  /**
+   * What is wrong with the cluster; empty if it is healthy. A cluster that still serves, but has lost a member, is not
+   * healthy: the next failure may stop it.
+   */
   readonly problems: readonly string[];
   /** Everything that may need attention, with advice. */
   readonly remarks: readonly string[];
 }
 
 interface Fault {
-  /** In a few words. */
+  /** What is wrong, in a few words. */
   readonly problem: string;
   /** What has happened, and what to do. */
   readonly text: string;
 }
 
-/** Only a replica that runs can tell. */
+/** Why a group does not serve, if it does not. Only a replica that runs can tell. */
 const outageIn = (group: GroupStatus): Outage | undefined =>
   runs(group) ? outageOf(group, group.quorumWaitsFor === undefined, group.leader) : undefined;
 

@@ -60,7 +60,10 @@ export interface Taken {
   readonly job: Delivery | undefined;
 }
 
-/** With a ticket and without `job` it is an offer, and the waiter must ask again. */
+/**
+ * The event that hands a job to a worker. With a ticket and without `job`, it is only an offer, and the waiter must ask
+ * again.
+ */
 export type HandOver = QueueEvent & Addressed & { readonly job?: Delivery };
 
 const ATTEMPTS_DEFAULT = 5;
@@ -268,7 +271,10 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
     this.#place(job, 0, at);
   });
 
-  /** It fires after all other timers that were due when it was set, so it sees all the jobs that they make ready. */
+  /**
+   * Hands the ready jobs of a queue to its waiters. This timer fires after all other timers that were due when it was
+   * set, so it sees all the jobs that they make ready.
+   */
   handOverReady = this.timer<{ queue: string }>(({ queue }, at) => this.#handOverReady(queue, at));
 
   /** Times that have passed during an outage give one job together. */
@@ -575,7 +581,10 @@ export class QueueMachine extends LeasingMachine<{ event: HandOver }> {
     }
   }
 
-  /** Only so many timers fire before a command, so the schedule may still owe a job. */
+  /**
+   * Removes a schedule, but first adds the job that it may still owe. That can happen because only so many timers fire
+   * before a command.
+   */
   #removeSchedule(queue: string, name: string, at: StrictContext): boolean {
     const schedules = this.state.queues.get(queue)?.schedules;
     const schedule = schedules?.get(name);

@@ -24,7 +24,7 @@ interface Property {
   readonly get?: unknown;
 }
 
-/** By path. It calls no getter. */
+/** All properties of the built-ins, by path. It calls no getter. */
 const properties = (): Map<string, unknown> => {
   const found = new Map<string, unknown>();
   for (const [name, owner] of owners)
@@ -42,7 +42,10 @@ for (const name of builtInNames())
   for (const key of Object.keys(owners.get(`${name}.prototype`) ?? {}))
     original.delete(`${name}.prototype.${key}`);
 
-/** For messages: what has been added, replaced or deleted in this process. Do not call it within a handler. */
+/**
+ * Names the built-ins that have been added, replaced or deleted in this process, for messages. Do not call it within a
+ * handler.
+ */
 export const changedBuiltIns = (): string | undefined => {
   const present = properties();
   const paths = [...new Set([...present.keys(), ...original.keys()])].filter(

@@ -44,7 +44,7 @@ type LateRun = (HandlerRun & { readonly nonce: string }) | OtherRun;
 interface Note extends Omit<UnfinishedHandler, 'isCertain' | 'kind'> {
   readonly kind: (typeof KINDS)[number];
   readonly isLimited?: boolean;
-  /** It had run for a second. */
+  /** Whether the handler had run for a second. */
   readonly isLong?: boolean;
   readonly input?: string;
   /** The run whose late work has hung. Gaios 0.4.0 must not take it for a handler that has not finished. */
@@ -57,7 +57,7 @@ interface Note extends Omit<UnfinishedHandler, 'isCertain' | 'kind'> {
 }
 
 export class ProcessWatchdog implements Watchdog {
-  /** Those that have a thread. They share one listener, since a process may have many nodes. */
+  /** The watchdogs that have a thread. They share one listener, since a process may have many nodes. */
   static readonly #started = new Set<ProcessWatchdog>();
 
   /** A handler that calls `process.exit` is held until the thread has noted it. */
@@ -74,7 +74,7 @@ export class ProcessWatchdog implements Watchdog {
   readonly #whoseKey: string;
   readonly #parts: ProcessWatchdogParts;
   readonly #shared = sharedIn(new SharedArrayBuffer(SHARED_BYTES));
-  /** Both are opened for the first handler, since many nodes have no strict machine. */
+  /** The watchdog's file and thread. Both are opened for the first handler, since many nodes have no strict machine. */
   #thread: { readonly fd: number; readonly worker: Worker } | undefined;
   #beats: NodeJS.Timeout | undefined;
   #isClosed = false;
@@ -195,7 +195,10 @@ export class ProcessWatchdog implements Watchdog {
     Atomics.store(words, STATE, this.#run | (isDebugged() ? IDLE : RUNNING));
   }
 
-  /** Under a debugger, a breakpoint would look like a blocked event loop. */
+  /**
+   * Tells the thread that the event loop runs. Under a debugger it turns that check off, since a breakpoint would look
+   * like a blocked event loop.
+   */
   #beat(): void {
     const { words } = this.#shared;
     if (!isDebugged()) Atomics.add(words, BEAT, 1);
@@ -243,7 +246,7 @@ const readNote = (path: string): Note | undefined => {
   }
 };
 
-/** It changes when the computer starts. Only Linux has it. */
+/** An id that changes when the computer starts. Only Linux has it. */
 const kernelBootId = (): string | undefined => {
   try {
     return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();

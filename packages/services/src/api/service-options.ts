@@ -48,8 +48,9 @@ class ServiceRows {
     shape: must.satisfy(areArrays, "must be an array, such as [performer(Orders, 'mail', sendMail)]"),
   };
   /**
-   * With false, this node runs no performer and no `whileMaster` task, and its queues hand out no jobs. Effects and jobs stay
-   * pending. Set it on every node of a copy of production (docs/backups.md). Default true.
+   * Whether this node does outside work. With false, it runs no performer and no `whileMaster` task, and its queues
+   * hand out no jobs. Effects and jobs stay pending. Set it to false on every node of a copy of production
+   * (docs/backups.md). Default true.
    */
   performEffects = booleanRow(true, 'whether to run performers, whileMaster tasks and the jobs of queues');
   /**

@@ -39,7 +39,7 @@ const STATUSES: Partial<Record<ErrorCode, number>> = {
   TIMEOUT: 504,
 };
 
-/** With these, the same request may succeed later. */
+/** The HTTP statuses after which the same request may succeed later. */
 const PASSING_STATUSES = [429, 503, 504];
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true });

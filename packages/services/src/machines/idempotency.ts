@@ -6,7 +6,10 @@ import { GaiosError } from '@gaios/sm-base';
 import type { LocalMachine } from './local-machine.ts';
 import type { CallRequest, RequestOptions } from './requests.ts';
 
-/** Undefined for a call without a key. @throws GaiosError INVALID_ARGUMENT, NOT_DECODABLE */
+/**
+ * The idempotency key and the fingerprint of a call, or undefined for a call without a key.
+ * @throws GaiosError INVALID_ARGUMENT, NOT_DECODABLE
+ */
 export const idempotencyOf = (
   request: CallRequest | (MachineRequest<'route'> & { readonly fingerprint?: undefined }),
 ): Idempotency | undefined => {

@@ -11,7 +11,7 @@ interface Router {
   ask(to: number, request: NodeRequest<'code'>, options: AttemptOptions): Promise<Code>;
 }
 
-/** By node. Undefined: it is down, or has not answered. */
+/** The code that each node has. It is undefined for a node that is down, or has not answered. */
 export type Survey = ReadonlyMap<number, Code | undefined>;
 
 interface Seen {
@@ -21,7 +21,7 @@ interface Seen {
 }
 
 const ANSWER_MS = 1_000;
-/** That of Gaios 0.2.0, and of a node without the machine. */
+/** The code that is assumed for Gaios 0.2.0, and for a node without the machine. */
 const NO_CODE: Code = { entryFormat: 1, holdsUpgrades: false, versions: [] };
 const MEANS_NO_CODE: ReadonlySet<ErrorCode> = new Set(['NOT_DEPLOYED', 'UNKNOWN_STATE_MACHINE']);
 
@@ -30,7 +30,7 @@ export class PeerCode {
   readonly #router: Router;
   /** The peers that were found to read format 2 of entries, since they last came up. */
   readonly #readers = new Set<number>();
-  /** By peer and smId: what `meet` has found. */
+  /** What `meet` has found, by peer and smId. */
   readonly #seen = new Map<number, Map<number, Seen>>();
 
   constructor(context: MachinesContext, router: Router) {
@@ -48,7 +48,7 @@ export class PeerCode {
     };
   }
 
-  /** Never rejects. This node may be among `nodeIds`. */
+  /** Asks these nodes which code they have for a machine. This node may be among them. Never rejects. */
   async survey(replica: MachineReplica, target: MachineTarget, nodeIds: readonly number[]): Promise<Survey> {
     const codeOf = async (nodeId: number): Promise<Code | undefined> =>
       nodeId === this.#context.nodeId ? this.own(replica) : this.#ask(nodeId, target);
@@ -79,7 +79,7 @@ export class PeerCode {
     return nodeId === this.#context.nodeId || this.#readers.has(nodeId);
   }
 
-  /** It may be another process now, with other code. */
+  /** Forgets what is known about a peer's code, since the peer may be another process now. */
   peerUp(nodeId: number): void {
     this.#readers.delete(nodeId);
     for (const seen of this.#seen.get(nodeId)?.values() ?? []) seen.isCurrent = false;

@@ -34,7 +34,7 @@ const ATTEMPT_MIN_MS = 2_000;
 /** The share of an attempt's time that the other node gets, so that its reason for a failure arrives in time. */
 const PEER_SHARE = 0.9;
 
-/** These describe the other node and not the group, which the next node may serve. */
+/** The errors that describe the other node and not the group, so that the next node may still serve. */
 const OF_THE_PEER: ReadonlySet<ErrorCode> = new Set(['CLOSED', 'GROUP_STOPPED']);
 /** After these errors, the next attempt goes to another node. */
 const TRY_ANOTHER: ReadonlySet<ErrorCode> = new Set([
@@ -63,7 +63,7 @@ export class Router implements NodeService {
   readonly #local: NodeService;
   readonly #locator: Locator;
   readonly #waiting = new Map<number, Waiting>();
-  /** By group: ends the calls that wait at a learner on this node. */
+  /** The functions that end the calls which wait at a learner on this node, by group. */
   readonly #atLearners = new Map<number, Set<(error: GaiosError) => void>>();
   readonly #guarded: GuardedCalls;
   readonly #guardOf: GuardOf;

@@ -173,7 +173,9 @@ const deployment = (nodeIds: readonly number[]): ReleaseWait | undefined =>
         nodeIds,
       };
 
-/** One confirmation covers all of these trials, so the operator has to see them all. */
+/**
+ * The wait for an operator's confirmation. One confirmation covers all of these trials, so its message lists them all.
+ */
 const confirmation = ({ released }: ChoiceParts, toConfirm: readonly Trial[]): ReleaseWait => {
   const texts = toConfirm.map(
     ({ smId, needsConfirmation }) => `${released.own.classes.get(smId)?.name}, ${needsConfirmation}`,
@@ -199,7 +201,10 @@ const waitForAdoption = (
   return { waiting: { reason: 'adoption', message, nodeIds }, asksAgain };
 };
 
-/** Only nodes that share a group are connected. Any other node looks as if it were down. */
+/**
+ * Adds to a wait which of its nodes this node cannot reach. Only nodes that share a group are connected, and any other
+ * node looks as if it were down.
+ */
 const withUnreachable = ({ context }: ChoiceParts, wait: ReleaseWait): ReleaseWait => {
   const nodeIds = wait.nodeIds.filter((nodeId) => nodeId !== context.nodeId && !context.peers.has(nodeId));
   if (nodeIds.length === 0) return wait;

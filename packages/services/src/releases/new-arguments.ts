@@ -33,7 +33,10 @@ export const checkBesideOwn = (
     });
   });
 
-/** For a call that goes to a peer, which may not have this node's code. `machine` may be that of any group. */
+/**
+ * Extends a guard so that it refuses a call whose fields would be lost on a peer, which may not have this node's code.
+ * `machine` may be that of any group.
+ */
 export const guardingFields = (
   machine: LocalMachine,
   request: NodeRequest,

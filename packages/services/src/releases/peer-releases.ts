@@ -7,18 +7,20 @@ import type { MachinesContext } from '../machines/context.ts';
 import type { PeerHandler } from '../machines/requests.ts';
 
 export interface PeerRelease {
-  /** Undefined: it runs without the option `machines`, or an earlier Gaios. */
+  /**
+   * The hash of the node's own release. Undefined if it runs without the option `machines`, or runs an earlier Gaios.
+   */
   readonly hash?: string;
   /** The API level of that release. Gaios 0.4.0 names none, and has level 1. */
   readonly level?: number;
   readonly holdsUpgrades: boolean;
-  /** Its replicas that have not adopted releases, or still have the log from before. */
+  /** The node's replicas that have not adopted releases, or still have the log from before. */
   readonly needClasses: readonly MachineTarget[];
   /** What keeps one of them from deleting that log until the user acts. Gaios 0.5.0 does not say. */
   readonly obstacle?: string;
 }
 
-/** By node. Undefined: it is down, or has not answered. */
+/** What each node says about its release. It is undefined for a node that is down, or has not answered. */
 export type ReleaseSurvey = ReadonlyMap<number, PeerRelease | undefined>;
 
 export const RELEASE_TOPIC = 'release';
@@ -45,7 +47,7 @@ export class PeerReleases implements PeerHandler {
     return Promise.resolve(this.#own());
   }
 
-  /** Never rejects. This node may be among `nodeIds`. */
+  /** Asks these nodes about their releases. This node may be among them. Never rejects. */
   async survey(nodeIds: readonly number[]): Promise<ReleaseSurvey> {
     return new Map(
       await Promise.all(nodeIds.map(async (nodeId) => [nodeId, await this.#ask(nodeId)] as const)),

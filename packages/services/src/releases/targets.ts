@@ -40,7 +40,10 @@ export class Targets implements Due {
   #choosing: Promise<Outcome> | undefined;
   #waiting: ReleaseWait | undefined;
   #waitMs = ASK_AGAIN_MS.min;
-  /** By group: the version of its configuration as last seen. A voter that a release waits for may be removed. */
+  /**
+   * The version of each group's configuration as last seen. It is watched because a voter that a release waits for may
+   * be removed.
+   */
   readonly #versions = new Map<number, number | undefined>();
   /** This node leads group 0. */
   #leads = false;
@@ -65,8 +68,8 @@ export class Targets implements Due {
   }
 
   /**
-   * For a new machine that the registry does not have. Resolves with true if it has to begin as a class, since the cluster
-   * has not adopted releases. Otherwise the registry has the machine now. Rejects as `decide` does.
+   * Whether a new machine, which the registry does not have, must begin as a class, since the cluster has not adopted
+   * releases. If not, the registry has the machine now. Rejects as `decide` does.
    */
   async beginsAsClass(smId: number): Promise<boolean> {
     const { registry } = this.released;

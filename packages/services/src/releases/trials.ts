@@ -24,7 +24,10 @@ export interface TrialPlan extends Asking {
   readonly ifAdoption: ReleaseWait | undefined;
 }
 
-/** Never rejects. One after the other, since each trial holds its node. */
+/**
+ * Tries a release for each machine in each group. The trials run one after the other, since each holds its node. Never
+ * rejects.
+ */
 export const tryEverywhere = async (
   { groups, trials }: { readonly groups: AllGroups; readonly trials: TrialRequests },
   { hash, classes }: OwnRelease,

@@ -25,7 +25,7 @@ export interface CommandParts {
   readonly record: (skips: readonly SkipRecord[]) => Promise<void>;
 }
 
-/** By node. */
+/** The answer of each node. */
 type Answers = ReadonlyMap<number, Answer>;
 
 interface Round {
@@ -185,7 +185,7 @@ export class SkipCommand {
     return skips.map((skip) => recordedFor(skip, accepted) ?? skip);
   }
 
-  /** After an overflow, a replica has run the rest of the entry already. */
+  /** The skip to propose for a stuck handler. After an overflow, a replica has run the rest of the entry already. */
   #proposal(suspect: StuckHandler): SkipRecord {
     const refusesFrom = suspect.overflow?.handlers ?? suspect.handler + 1;
     return {
@@ -195,7 +195,7 @@ export class SkipCommand {
     };
   }
 
-  /** Each of the nodes must agree, and still be what it was in `before`. */
+  /** Asks all these nodes, and throws unless each agrees and is still what it was in `before`. */
   async #all(nodeIds: readonly number[], question: Question, before?: Answers): Promise<Answers> {
     const { answers, missing } = await this.#round(nodeIds, question);
     const refusing = nodesWith(answers, ({ agrees, storageId, standing, version }, nodeId) => {
@@ -231,7 +231,7 @@ export class SkipCommand {
   }
 }
 
-/** As `gaios machine skip --instance` takes it. */
+/** The position of an entry, written as `gaios machine skip --instance` takes it. */
 const entryText = ({ instanceId, batchIndex }: Position): string =>
   batchIndex === 0 ? `${instanceId}` : `${instanceId}.${batchIndex}`;
 

@@ -17,7 +17,7 @@ export interface LedgerFolder {
 
 /** The ledger of this process as it is on the disk, and what the disk held at the start. */
 export interface OpenLedger extends Pick<Start, 'endOf'> {
-  /** Undefined for a node without files. It forgets the ledger when it stops. */
+  /** The folder of the ledger's file. A node without files has none, and forgets the ledger when it stops. */
   readonly folder: LedgerFolder | undefined;
   readonly ledger: Ledger;
 }

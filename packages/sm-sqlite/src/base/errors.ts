@@ -44,8 +44,9 @@ export const firstCodeOf = (error: unknown): string =>
   error instanceof GaiosError && error.cause !== undefined ? firstCodeOf(error.cause) : codeOf(error);
 
 /**
- * For what better-sqlite3 throws. Its `SqliteError` only imitates an `Error`, so Node.js and Gaios would not show its
- * stack. The copy has the same class. And if it lacks the memory to bind a value, it gives no code but this message.
+ * Turns what better-sqlite3 throws into a real `Error` of the same class. Its `SqliteError` only imitates an `Error`,
+ * so Node.js and Gaios would not show its stack. This also adds a code to the error for a lack of memory to bind a
+ * value, which has only a message.
  */
 export const toNativeError = (error: unknown): unknown => {
   const code = codeOf(error);

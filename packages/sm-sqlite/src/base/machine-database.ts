@@ -29,7 +29,7 @@ export const packed = (parameters: SqlParameters): SqlParameters => {
   return [...all.filter(staysOutside).slice(0, UNPACKED_MAX), values] as SqlValue[];
 };
 
-/** Of any realm. better-sqlite3 refuses other objects, such as a Date. */
+/** Whether a value is a plain object, from any realm. better-sqlite3 refuses other objects, such as a Date. */
 export const isPlainObject = (value: unknown): value is object => {
   if (typeof value !== 'object' || value === null) return false;
   const prototype: unknown = Object.getPrototypeOf(value);
@@ -58,7 +58,9 @@ export interface RunResult {
   readonly lastInsertRowid: number | bigint;
 }
 
-/** For queries. SQL that could write is refused with `INVALID_ARGUMENT`. Returned blobs are copies. */
+/**
+ * The database as a query sees it. SQL that could write is refused with `INVALID_ARGUMENT`. Returned blobs are copies.
+ */
 export interface ReadDatabase {
   /** The first row; undefined if there is none. */
   get(sql: string, ...parameters: SqlParameters): Row | undefined;
@@ -68,7 +70,9 @@ export interface ReadDatabase {
   value(sql: string, ...parameters: SqlParameters): SqlValue | undefined;
 }
 
-/** For operations and migrations. SQL that touches the transaction or the tables of Gaios is refused. */
+/**
+ * The database as operations and migrations see it. SQL that touches the transaction or the tables of Gaios is refused.
+ */
 export interface MachineDatabase extends ReadDatabase {
   /** Executes one statement. Pass a value for each `?`, an array of those values, or one object with a value for each `:name`. */
   run(sql: string, ...parameters: SqlParameters): RunResult;

@@ -1,6 +1,6 @@
 /**
- * For `gaios dev`: fits the database of a checkpoint to a class whose migrations were edited in any way. Steps
- * that were appended run on the data. After any other edit, the rows are copied into a database with the new schema.
+ * Fits the database of a checkpoint to a class whose migrations were edited in any way, for `gaios dev`. Steps that
+ * were appended run on the data. After any other edit, the rows are copied into a database with the new schema.
  */
 
 import { copyFileSync, mkdirSync, renameSync } from 'node:fs';

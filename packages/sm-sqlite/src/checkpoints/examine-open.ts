@@ -15,10 +15,13 @@ import type { Pin } from './pin.ts';
 
 const readInPool = promisify(read);
 const PIECE_BYTES = 2 ** 20;
-/** If this byte of the header is above 2, SQLite only reads the file. */
+/** The offset of the write version in a database's header. If that byte is above 2, SQLite only reads the file. */
 const WRITE_VERSION_AT = 18;
 
-/** As `examineDatabase`. `directory` is for the copy, and is removed afterwards. */
+/**
+ * Copies a database that is in use, and examines the copy with `examineDatabase`. The copy is made in `directory`,
+ * which is removed afterwards.
+ */
 export const examineOpenDatabase = async (
   file: DatabaseFile,
   newPin: () => Pin,

@@ -11,7 +11,9 @@ import { inThread, readInThread } from '../database/thread.ts';
 import { EXAMINATION, OWN_FUNCTIONS } from './examination.ts';
 import { examineOwnTables } from './examine-own.ts';
 
-/** With these errors, SQLite could not look. Any other one comes from what is in the file. */
+/**
+ * Matches the errors with which SQLite could not read the file at all. Any other error comes from what is in the file.
+ */
 const COULD_NOT_LOOK =
   /^(SQLITE_(IOERR|CANTOPEN|FULL|NOMEM|BUSY|LOCKED|PERM|PROTOCOL|READONLY)|E[A-Z_]+$|unknown$)/;
 
@@ -22,7 +24,7 @@ export interface ExamineOptions {
   readonly expected?: { readonly groupIdx: number; readonly smId: number; readonly instanceId: number };
   /** Also decodes the rows in the tables of Gaios, which a load does not. */
   readonly decodesRows?: boolean;
-  /** Its reason rejects the examination. */
+  /** Aborts the examination, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -46,7 +46,10 @@ export const unlock = (raw: Database.Database): void => {
   setLocking(raw, 'normal');
 };
 
-/** In WAL mode, only a write transaction takes or releases the exclusive lock. */
+/**
+ * Sets the locking mode, and puts it into effect. In WAL mode, only a write transaction takes or releases the exclusive
+ * lock.
+ */
 const setLocking = (raw: Database.Database, mode: 'normal' | 'exclusive'): void => {
   set(raw, 'locking_mode', mode);
   raw.exec('BEGIN IMMEDIATE; COMMIT');

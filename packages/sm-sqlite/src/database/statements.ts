@@ -280,8 +280,9 @@ export class OpenDatabase implements OwnDatabase {
   }
 
   /**
-   * After ANALYZE, SQLite evaluates `date('now')` to choose a plan. A replica that kept this plan could later visit rows in
-   * another order than one that has restarted.
+   * Runs a statement, and drops it from the cache if its plan may depend on the time. After ANALYZE, SQLite evaluates
+   * `date('now')` to choose a plan. A replica that kept this plan could later visit rows in another order than one that
+   * has restarted.
    */
   #planning<T>(sql: string, statement: () => T): T {
     try {
@@ -328,7 +329,9 @@ export class OpenDatabase implements OwnDatabase {
   }
 }
 
-/** Only the user's ROLLBACK clause lets a constraint end the transaction. */
+/**
+ * Adds advice to a constraint's error that has ended the transaction. Only the user's ROLLBACK clause can cause that.
+ */
 const withAdvice = (cause: unknown): unknown => {
   const code = codeOf(cause);
   if (!code.startsWith('SQLITE_CONSTRAINT')) return cause;
@@ -350,7 +353,7 @@ class LocalSource implements Source {
 
 type AroundRead = <T>(sql: string, read: () => T) => T;
 
-/** Only reads. */
+/** A view of the open database that only reads. */
 class ReadOnlyDatabase implements ReadDatabase {
   readonly cache: Cache;
   readonly #statements: Statements;

@@ -23,7 +23,7 @@ type Rows = Iterable<readonly SqlValue[]>;
 
 export const hashContents = (database: Database.Database): Hashing => hashRows(userRows(database));
 
-/** For the database of a checkpoint. Others may read it at the same time. */
+/** Hashes the user's rows in the database of a checkpoint. Others may read that file at the same time. */
 export const hashContentsOfFile = (path: string): Hashing => inFile(path, userRows);
 
 export const hashRestOfFile = (path: string): Hashing => inFile(path, otherRows);

@@ -91,7 +91,10 @@ export const quote = (name: string): string => `"${name.replaceAll('"', '""')}"`
 
 export class ValueHash {
   readonly #hash = createHash('sha256');
-  /** Not yet hashed. One call for each value would take most of the time. */
+  /**
+   * The values that are not hashed yet. They are collected because one call of the hash for each value would take most
+   * of the time.
+   */
   #text = '';
   #values = 0;
   #bytes = 0;

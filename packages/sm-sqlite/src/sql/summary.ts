@@ -16,7 +16,7 @@ export type Control =
 export interface Definition {
   readonly verb: 'create' | 'drop' | 'alter';
   readonly kind: 'table' | 'view' | 'index' | 'trigger';
-  /** In lower case. */
+  /** The name in lower case. */
   readonly name: string;
   /** The name is followed by AS and a query. */
   readonly isOfQuery: boolean;
@@ -24,7 +24,7 @@ export interface Definition {
 
 export interface Summary {
   readonly sql: string;
-  /** Undefined for a statement about rows or the schema. */
+  /** What the statement controls, or undefined for a statement about rows or the schema. */
   readonly control: Control | undefined;
   /** The tables and views with `OWN_PREFIX` that it creates, changes, drops, or ties an index, trigger or key to. */
   readonly changed: readonly string[];
@@ -35,13 +35,16 @@ export interface Summary {
   readonly definition: Definition | undefined;
   /** The table of a DROP TABLE or a DELETE. */
   readonly deletesFrom: string | undefined;
-  /** It has `OR ROLLBACK`, `ON CONFLICT ROLLBACK` or `RAISE(ROLLBACK, …)`. */
+  /** Whether the statement has `OR ROLLBACK`, `ON CONFLICT ROLLBACK` or `RAISE(ROLLBACK, …)`. */
   readonly mayRollBack: boolean;
-  /** It only reads or writes rows, and so leaves the schema as it is. */
+  /** Whether the statement only reads or writes rows, and so leaves the schema as it is. */
   readonly isAboutRows: boolean;
 }
 
-/** One for each statement. For invalid SQL it is a guess, which does no harm, since SQLite executes none. */
+/**
+ * Summarizes each statement of the SQL. For invalid SQL the summary is a guess, which does no harm, since SQLite does
+ * not execute it.
+ */
 export const summarize = (sql: string): readonly Summary[] => splitStatements(sql).map(summaryOf);
 
 const summaryOf = ({ sql, tokens: all }: SqlStatement): Summary => {

@@ -4,7 +4,7 @@
  */
 
 export interface Token {
-  /** In lower case, and without quotes. */
+  /** The token's text in lower case, and without quotes. */
   readonly text: string;
   /** Quoted text is never a keyword. It may be a name even in single quotes. */
   readonly isQuoted: boolean;
@@ -12,7 +12,7 @@ export interface Token {
 
 export interface SqlStatement {
   readonly sql: string;
-  /** Without the closing semicolon. There is at least one. */
+  /** The statement's tokens, without the closing semicolon. There is at least one. */
   readonly tokens: readonly Token[];
 }
 

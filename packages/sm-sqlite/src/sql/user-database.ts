@@ -40,10 +40,10 @@ export interface OwnDatabase extends MachineDatabase, BatchDatabase {
   /** Whether a deferred foreign key would fail the commit. It reads none of the user's tables. */
   hasDeferredViolations(): boolean;
   readonly batches: StrictBatches;
-  /** Only within `migrating`. */
+  /** Demands that the migration runs with foreign keys off. Call it only within `migrating`. */
   requireKeysOff(): void;
   readonly enforcesKeys: boolean;
-  /** Only within `migrating`: fails the transaction, which then runs again with `needsSavepoint`. */
+  /** Fails the transaction, which then runs again with `needsSavepoint`. Call it only within `migrating`. */
   requireSavepoint(): never;
   readonly needsSavepoint: boolean;
 }
@@ -69,10 +69,13 @@ interface Savepoint {
 /** The statements that `run`, `get`, `all` and `value` refuse in every release. */
 const CONTROL = /^\s*(?:BEGIN|COMMIT|END|ROLLBACK|SAVEPOINT|RELEASE|ATTACH|DETACH|PRAGMA|VACUUM)\b/i;
 
-/** Only after a change of the schema does a rollback drop the statistics that ANALYZE has loaded. */
+/**
+ * SQL that changes the schema and leaves no trace. Only after a change of the schema does a rollback drop the
+ * statistics that ANALYZE has loaded.
+ */
 export const CHANGE_OF_SCHEMA = 'CREATE TEMP TABLE gaios_change (id); DROP TABLE temp.gaios_change';
 
-/** Those of a class that is not strict. */
+/** The features of a class that is not strict. */
 const NO_FEATURES = featuresOf(1);
 
 export class UserDatabase implements MachineDatabase {
@@ -196,7 +199,10 @@ export class UserDatabase implements MachineDatabase {
     );
   }
 
-  /** Each statement is checked at its turn, so a failure leaves the same changes as one of SQLite does. */
+  /**
+   * Executes one or more statements. Each is checked at its turn, so a failure leaves the same changes as a failure of
+   * SQLite does.
+   */
   exec(sql: string): void {
     if (!this.#isInTransaction) throw ended();
     for (const summary of this.#own.summarize(sql)) {
@@ -228,7 +234,10 @@ export class UserDatabase implements MachineDatabase {
     }
   }
 
-  /** Each statement has its own random stream, so that it can be redone by itself. */
+  /**
+   * The agreed time and random numbers for one statement. Each statement has its own random stream, so that it can be
+   * redone by itself.
+   */
   #sourceOf({ sql, isAboutRows }: Summary): Source | undefined {
     const { nowMs = 0, nextStream } = agreedValues() ?? {};
     if (nextStream === undefined) return undefined;
@@ -285,7 +294,10 @@ export class UserDatabase implements MachineDatabase {
   }
 }
 
-/** It does not call `then`, which would run a query of Drizzle. */
+/**
+ * Returns the result of a transaction, and throws if it is a promise or looks like one. It does not call `then`, which
+ * would run a Drizzle query.
+ */
 const finished = <T>(result: T): T => {
   if (typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then !== 'function') return result;
   if (types.isPromise(result)) result.catch(() => {});

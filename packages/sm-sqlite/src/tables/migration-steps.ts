@@ -12,9 +12,12 @@ import { refused, UserDatabase, type OwnDatabase, type PartRules } from '../sql/
 import { StepChecks } from './step-checks.ts';
 
 export interface StepRules {
-  /** Those of a strict machine. The other classes have none. */
+  /** The features of a strict machine. The other classes have none. */
   readonly features: Features;
-  /** No step has run on this database. It gets steps that others have run long ago, and that cannot change any more. */
+  /**
+   * Whether no step has run on this database yet. It then gets steps that others have run long ago, and that cannot
+   * change any more.
+   */
   readonly isNew: boolean;
   /** The log has the entry already, so whatever revision 1 allows has to run. */
   readonly isChosen: boolean;
@@ -29,7 +32,7 @@ const WITHOUT_EFFECT =
   /^(foreign_key_list|table_(x?info|list)|index_(x?info|list)|page_size|encoding|user_version)$/;
 
 export class MigrationSteps {
-  /** Only the steps of a strict class are checked. */
+  /** Looks for steps that hardly do what was meant. Only the steps of a strict class are checked. */
   readonly checks: StepChecks;
   readonly #rules: StepRules;
   readonly #options: ResultOptions;
@@ -70,7 +73,7 @@ export class MigrationSteps {
     this.checks.afterStep(own);
   }
 
-  /** For a strict class, after its last step. @throws GaiosError INVALID_ARGUMENT */
+  /** Checks the foreign keys after the last step of a strict class. @throws GaiosError INVALID_ARGUMENT */
   checkKeys(own: OwnDatabase): void {
     const isDeferred = Number(own.value('SELECT defer_foreign_keys FROM pragma_defer_foreign_keys')) === 1;
     const isRevised = this.#rules.features.revisedSteps;
@@ -110,9 +113,9 @@ const turnsKeysOff = ({ control }: Summary): boolean =>
   !TRUE.test(control.value);
 
 /**
- * Under revision 1, foreign keys stay on. This refuses a statement that would then reach the rows of other tables. Only
- * the schema counts, since replicas and trials see different rows. It goes on after `PRAGMA foreign_keys = ON`, which
- * Drizzle may write before the last table is rebuilt.
+ * Returns a check that refuses a statement which expects foreign keys to be off, and would reach the rows of other
+ * tables. Under revision 1, the keys stay on. Only the schema counts, since replicas and trials see different rows. The
+ * check goes on after `PRAGMA foreign_keys = ON`, which Drizzle may write before the last table is rebuilt.
  */
 const lossGuard = (own: OwnDatabase, isStrict: boolean): ((summary: Summary) => void) => {
   let expectsKeysOff = false;

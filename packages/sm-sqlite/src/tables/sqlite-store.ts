@@ -122,7 +122,7 @@ export class SqliteStore implements Store {
     return sessionOf(this.#database.get(sql, owner));
   }
 
-  /** Only the table of a strict machine has the column `owner`. */
+  /** Stores a session. Only the table of a strict machine has the column `owner`. */
   putSession({ id, owner, floor, last, usedMs, bytes }: StoredSession): void {
     if (owner === undefined) this.#database.run(PUT_SESSION, id, floor, last, usedMs, bytes);
     else this.#database.run(PUT_OWNED_SESSION, id, floor, last, usedMs, bytes, owner);
@@ -288,8 +288,9 @@ const timerOf = (row: Row): StoredTimer => ({
 });
 
 /**
- * When the user rolls back to a savepoint, timers, events and effects are undone with the other rows, so the header must
- * count them as before. The limits, and the numbers that only give an order, stay as they do in 0.2.0.
+ * Returns a function that puts the header back as it is now. When the user rolls back to a savepoint, timers, events
+ * and effects are undone with the other rows, so the header must count them as before. The limits, and the numbers that
+ * only give an order, stay as they do in 0.2.0.
  */
 const restorerOf = (header: Header | undefined): (() => void) => {
   const saved = { ...header };
@@ -300,7 +301,7 @@ const restorerOf = (header: Header | undefined): (() => void) => {
   };
 };
 
-/** With the option `safeIntegers`, integers come as bigints. */
+/** Converts a row to a session. With the option `safeIntegers`, integers come as bigints. */
 const sessionOf = (row: Row | undefined): StoredSession | undefined =>
   row && {
     id: row['id'] as string,

@@ -14,7 +14,7 @@ import type { OwnDatabase } from '../sql/user-database.ts';
 interface Dependent {
   readonly kind: string;
   readonly name: string;
-  /** Of an index. See `UNIQUE_KEYS`. */
+  /** The columns, if this is an index. See `UNIQUE_KEYS`. */
   readonly columns: string | undefined;
   /** The names that its table has had. A rebuild may rename the old table before it drops it. */
   readonly tables: Set<string>;
@@ -35,7 +35,7 @@ const EXISTS = `SELECT name FROM sqlite_schema WHERE name = ? COLLATE NOCASE AND
 
 export class StepChecks {
   readonly #isNew: boolean;
-  /** Those of the tables that were dropped or altered, by kind and name in lower case. */
+  /** The triggers and indexes of the tables that were dropped or altered, by kind and name in lower case. */
   readonly #dependents = new Map<string, Dependent>();
   /** The steps that are only a comment, with the tables that it would create and that no step has created. */
   readonly #comments = new Map<number, Set<string>>();
@@ -100,13 +100,19 @@ export class StepChecks {
 const nameInSchema = (own: OwnDatabase, kind: string, name: string): string | undefined =>
   own.value(EXISTS, name, kind) as string | undefined;
 
-/** Empty if a table of the user hides one of the functions, since a check must not fail a step. */
+/**
+ * The unique indexes of a table. Returns none if a table of the user hides one of the pragma functions, since a check
+ * must not fail a step.
+ */
 const uniqueKeys = (own: OwnDatabase, table: string): readonly Record<'name' | 'columns', string>[] =>
   ['pragma_index_list', 'pragma_index_xinfo'].some((name) => nameInSchema(own, 'table', name) !== undefined)
     ? []
     : (own.all(UNIQUE_KEYS, table) as Record<'name' | 'columns', string>[]);
 
-/** Undefined if the dependent still exists, another index does its work, or its table is gone as well. */
+/**
+ * The table that has lost a trigger or an index. Undefined if that dependent still exists, another index does its work,
+ * or its table is gone as well.
+ */
 const tableThatLost = (own: OwnDatabase, { kind, name, columns, tables }: Dependent): string | undefined => {
   if (nameInSchema(own, kind, name) !== undefined) return undefined;
   const table = [...tables]

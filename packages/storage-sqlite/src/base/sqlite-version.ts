@@ -6,7 +6,7 @@ import { checkAddonVersion } from './addon-version.ts';
 
 let known: { readonly version: string | undefined } | undefined;
 
-/** Undefined if the addon does not work, which a node with a storage of its own may not mind. */
+/** The version of SQLite. Undefined if the addon does not work, which a node with a storage of its own may not mind. */
 export const sqliteVersion = (): string | undefined => (known ??= { version: askSqlite() }).version;
 
 const askSqlite = (): string | undefined => {

@@ -109,7 +109,10 @@ export function load(
   return { created, tables, segments, boot: created ? 0 : tables.store.boot, lastCommit };
 }
 
-/** If part of the journal is in segments, it is copied into a new one, so that nothing is overwritten too early. */
+/**
+ * Chooses the segment into which the journal is flushed. If part of the journal is in segments, it is copied into a new
+ * one, so that nothing is overwritten too early.
+ */
 function intoAnother(tables: Tables, journal: readonly JournalBytes[]): Pick<FlushedBuffer, 'into'> {
   const read = journal.flatMap(({ segment }) => segment ?? []);
   const written = tables.segmentRows().map(({ segment }) => segment);

@@ -104,7 +104,7 @@ function holderOf(pid: number | undefined, lock: string): string {
   return isOwn ? 'this process' : `process ${pid} of another container or host`;
 }
 
-/** Also false if the system cannot tell. The lock itself is enough then. */
+/** Whether a process has this file open. Also false if the system cannot tell; the lock itself is enough then. */
 function hasOpen(pid: number | 'self', path: string): boolean {
   const { dev, ino } = statSync(path);
   const isSame = (descriptor: string): boolean => {

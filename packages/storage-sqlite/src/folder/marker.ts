@@ -35,7 +35,10 @@ export interface MarkerContent extends MarkerFacts {
   readonly commit: number;
 }
 
-/** Undefined if there is no marker. Throws STORAGE_NEWER_FORMAT, STORAGE_OLDER_FORMAT or STORAGE_DAMAGED. */
+/**
+ * Reads the marker file, or returns undefined if there is none. Throws STORAGE_NEWER_FORMAT, STORAGE_OLDER_FORMAT or
+ * STORAGE_DAMAGED.
+ */
 export function readMarker(path: string): MarkerContent | undefined {
   if (!exists(path)) return undefined;
   const bytes = readFileSync(path);

@@ -21,9 +21,9 @@ export interface DeterminismFacts {
   /** Position of the first operation that is not deterministic, from 0. */
   readonly operation: number;
   readonly reason: 'called' | 'threw' | 'result' | 'stateHash' | 'value-changed';
-  /** With reason `called`: the function that was called, for example `Date.now`. */
+  /** The function that was called, for example `Date.now`, if the reason is `called`. */
   readonly called?: string;
-  /** With reasons `result` and `stateHash`: what the two instances returned. */
+  /** What the two instances returned, if the reason is `result` or `stateHash`. */
   readonly first?: unknown;
   readonly second?: unknown;
 }

@@ -36,9 +36,9 @@ export class FinalChecks {
   /** Set in runs with checkpoints of the simulator's own machines. */
   readonly #checkpoints: FinalCheckpointChecks | undefined;
   readonly #keepsWriting: boolean;
-  /** By group, since the last look at which the replicas were equal or something else was open. */
+  /** The busy log of each group, since the last look at which the replicas were equal or something else was open. */
   #busyLogs: BusyLog[] = [];
-  /** By group: how far its replicas must have come, if they may lag. */
+  /** How far the replicas of each group must have come, if they may lag. */
   #due: readonly (LogEnd | undefined)[] = [];
   /** Time of the last request to add a node to group 0 again. */
   #askedMs = -Infinity;
@@ -230,7 +230,10 @@ export class FinalChecks {
     node.node.propose(groupIdx, new Uint8Array(0), 0, { timeoutMs: 10_000 }).then(through, again);
   }
 
-  /** If the membership changes, members are bound sooner or later, unless their disk can never be bound again. */
+  /**
+   * Whether a member's disk is not bound yet, but will be. If the membership changes, members are bound sooner or
+   * later, unless their disk can never be bound again.
+   */
   #isDelayed(node: SimNode, groupIdx: number): boolean {
     const { roster, changes } = this.#world;
     if (!changes || !roster.isMember(node.nodeId, groupIdx) || roster.isBound(node, groupIdx)) return false;
@@ -269,5 +272,5 @@ export class FinalChecks {
 
 const RETRY_MS = 300;
 const CHANGE_MS = 10_000;
-/** By this time, a node that asks its peers has been answered, or will never be. */
+/** The time within which a node that asks its peers is answered, if it ever is. */
 const STRANDED_MS = 3_000;

@@ -35,7 +35,7 @@ export interface Scenario extends Shape {
   readonly durable?: number;
   /** Set if machines offer checkpoints and nodes have a volume for them. */
   readonly checkpoints?: CheckpointPlan;
-  /** After the faults, only a bare majority is healed at first, and has to serve. */
+  /** Whether only a bare majority is healed at first, after the faults. That majority has to serve. */
   readonly majority?: boolean;
   readonly faults: readonly Fault[];
   readonly operations: readonly PlannedOperation[];
@@ -55,7 +55,7 @@ export interface ScenarioOptions extends Partial<Shape> {
    * one in six has checkpoints.
    */
   readonly mix?: Mix;
-  /** After the faults, only a bare majority is healed at first, and has to serve. Default false. */
+  /** Whether only a bare majority is healed at first, after the faults. That majority has to serve. Default false. */
   readonly majority?: boolean;
 }
 
@@ -214,7 +214,10 @@ const drawPace = (random: SeededRandom): Scenario['tuning'] => {
   return { heartbeatIntervalMs, electionTimeoutMs };
 };
 
-/** Not every run has every kind of fault: frequent faults would hide rare ones. */
+/**
+ * Draws the kinds of faults for a run, and how often they come. Not every run has every kind of fault: frequent faults
+ * would hide rare ones.
+ */
 const drawFaultOptions = (random: SeededRandom): FaultOptions => {
   const share = random.pick([0.15, 0.4, 0.7, 1]);
   const kinds = plainKinds.filter((): boolean => random.chance(share));

@@ -73,7 +73,7 @@ export interface SimulateOptions<Class extends SimulatedClass = SimulatedClass> 
   readonly learners?: number;
   /** Machines that may become members. With 0, the membership does not change. */
   readonly spares?: number;
-  /** With `machines`, the default is the highest `static groups`, or else 1. */
+  /** The number of groups. With `machines`, the default is the highest `static groups`, or else 1. */
   readonly groups?: number;
   /** Length of the phase with faults. */
   readonly simulatedMs?: number;
@@ -84,15 +84,15 @@ export interface SimulateOptions<Class extends SimulatedClass = SimulatedClass> 
   readonly tuning?: Scenario['tuning'];
   /** Default: `checkpoints` with `machines`. */
   readonly mix?: Mix;
-  /** After the faults, only a bare majority is healed at first, and has to serve. Default false. */
+  /** Whether only a bare majority is healed at first, after the faults. That majority has to serve. Default false. */
   readonly majority?: boolean;
-  /** With false, a failed run of `machines` is not repeated to find a smaller one. */
+  /** Whether a failed run of `machines` is repeated to find a smaller one. Default true. */
   readonly shrink?: boolean;
 }
 
 export interface SimulationReport {
   readonly seed: number;
-  /** Undefined if no check failed. */
+  /** The check that has failed, or undefined if none has. */
   readonly failure: Failure | undefined;
   /** Hash of all events in order. The same scenario always gives the same hash. */
   readonly traceHash: number;

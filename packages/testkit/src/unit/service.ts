@@ -33,7 +33,7 @@ export const serviceOf = (replicas: Replicas): MachineService => {
 const withOutcome = (error: unknown): unknown =>
   error instanceof GaiosError ? Object.assign(error, { outcome: error.outcome ?? 'not-executed' }) : error;
 
-/** Undefined if a watcher has to wait. */
+/** Answers a request. Returns undefined if a watcher has to wait. */
 const answer = async (replicas: Replicas, request: MachineRequest): Promise<MachineAnswer> => {
   const machine = replicas.at(request);
   const { replica, definition } = machine;

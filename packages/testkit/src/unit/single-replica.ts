@@ -12,12 +12,15 @@ export interface Shared {
   readonly release: Release;
   readonly random: SeededRandom;
   readonly nowMs: number;
-  /** Those of the handlers for which no caller waits. */
+  /** The failures of the handlers for which no caller waits. */
   readonly failures: Failure[];
   readonly events: (MachineTarget & { readonly event: Uint8Array })[];
 }
 
-/** Each test has machines of its own, so without this a suite would print a warning once for each test. */
+/**
+ * The warnings that were printed. Each test has machines of its own, so without this a suite would print a warning once
+ * for each test.
+ */
 const printed = new Set<string>();
 
 export class SingleReplica {

@@ -166,7 +166,7 @@ const stateText = ({ problems: [problem], differs }: FoundCheckpoint): string =>
 
 const problemText = ({ path, why }: Problem): string => `${path}: ${why}`;
 
-/** For a checkpoint whose files match their hashes. */
+/** Finds what would keep a checkpoint from loading, although its files match their hashes. */
 const loadProblems = async (checkpoint: FoundCheckpoint, place: Workplace, io: CliIo): Promise<Problem[]> => {
   const { damage, skipped } = await examine(checkpoint, place);
   if (skipped !== undefined) io.err(`warning: group ${checkpoint.groupIdx} was not examined: ${skipped}\n`);
@@ -216,7 +216,7 @@ const showVerified = async (found: Found, flags: Flags, io: CliIo, scratch: () =
   if (isDamaged || (lacks.length > 0 && !flags.partial)) throw new CliError('', { exit: 'told' });
 };
 
-/** It is an error if there is nothing to verify, unless the only checkpoints have damaged manifests. */
+/** The checkpoints to verify. Throws if there are none, unless the only checkpoints have damaged manifests. */
 const chosenOf = (found: Found, flags: Flags, isBroken: boolean): readonly FoundCheckpoint[] =>
   isBroken && found.checkpoints.filter(inGroups(flags)).length === 0 ? [] : meant(found, selectionOf(flags));
 

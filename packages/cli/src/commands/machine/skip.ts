@@ -38,7 +38,7 @@ interface Stall extends InGroup {
   readonly smId: number;
   readonly entry: Entry;
   readonly nodes: readonly (Entry & { readonly client: AdminClient })[];
-  /** No node has stopped at another entry of the group. */
+  /** Whether all stalled nodes of the group have stopped at this entry. */
   readonly isOnlyEntry: boolean;
 }
 
@@ -128,7 +128,7 @@ const skipAt = (stall: Stall, acceptsLoss: boolean, flags: Flags, io: CliIo): Pr
   );
 };
 
-/** With --instance, the one stall at that entry. @throws CliError */
+/** Selects the one stall that --instance names, or all stalls without that flag. @throws CliError */
 const named = (stalls: readonly Stall[], { instance }: Flags): readonly Stall[] => {
   if (instance === undefined || stalls.length === 0) return stalls;
   const wanted = entryText(instance);
@@ -245,7 +245,9 @@ const byMember = (all: readonly Refused[], text: (member: string, groups: string
     ),
   );
 
-/** For `gaios status`: who has called the handlers that were given up, and which handlers are refused. */
+/**
+ * The lines for `gaios status` that say who has called the handlers that were given up, and which handlers are refused.
+ */
 export const skipRemarks = async (heard: readonly Heard<NodeStatus>[]): Promise<string[]> => {
   const hasCaller = (status: NodeStatus): boolean => givenUpIn(status).some(({ kind }) => kind === 'command');
   const stalled = heard

@@ -48,7 +48,7 @@ interface Step {
   readonly groupIdx: number;
   readonly clients: readonly AdminClient[];
   readonly hasNewRules?: boolean;
-  /** For a class: the nodes not to wait for. */
+  /** The nodes that the upgrade of a class does not wait for. */
   readonly without?: readonly number[];
   /** What the operator has decided about a release. An earlier Gaios refuses these fields. */
   readonly decision?: Pick<UpgradeFlags, 'confirm' | 'without'>;
@@ -186,7 +186,10 @@ const releaseSteps = ({ cluster, machines }: Chosen, { confirm, without }: Upgra
     }));
 };
 
-/** Also those in which a machine with several versions was never called, so that it cannot begin with an old one. */
+/**
+ * The groups in which a machine lacks its newest version or rules. They include groups in which a machine with several
+ * versions was never called, so that it cannot begin with an old version.
+ */
 const groupsToUpgrade = ({ smId, groups, rulesUpgrade }: MachineSummary, { cluster }: Chosen): number[] => {
   const behind = new Set(
     cluster.nodes.flatMap(({ status }) =>

@@ -16,14 +16,14 @@ const VERSION_MS = 5_000;
 /** Beyond this many leases, those without tickets are closed. */
 const LEASES_KEPT = 8;
 
-/** By handle, of which a client has one for each machine and group. */
+/** The link of each handle. A client has one handle for each machine and group. */
 const links = new WeakMap<object, Link<never>>();
 /** Any number of waits may share the user's signal. */
 const signals = new Signals();
 
 export interface Recipe {
   readonly smId: number;
-  /** That of its class. */
+  /** The name of the recipe's class. */
   readonly name: string;
 }
 
@@ -47,7 +47,7 @@ export class Link<M extends LeasingMachine> {
   readonly #caller: Caller;
   readonly #recipe: Recipe;
   readonly #handOvers: HandOvers;
-  /** By their time to live. */
+  /** The leases of this link, by their time to live. */
   readonly #leases = new Map<number, Lease>();
   readonly #waits = new Set<Wait>();
   #onLastWait: (() => void) | undefined;

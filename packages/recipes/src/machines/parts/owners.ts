@@ -15,7 +15,7 @@ export interface Called {
 export const subjectOf = ({ caller }: Called): string =>
   (caller as { readonly subject: string } | undefined)?.subject ?? '';
 
-/** To be spread into what a command makes. */
+/** The field that names the owner, to be spread into what a command makes. */
 export const ownedBy = (machine: object, at: Called): Owned =>
   featuresInForce(machine).revisedRecipes ? { owner: subjectOf(at) } : {};
 

@@ -42,11 +42,11 @@ export class CommandBatches {
   readonly #explained: (reply: Reply) => Reply;
   /** The names of the commands whose last run was quick. */
   readonly #quick = new Set<string>();
-  /** Not proposed yet. Only the last one takes further commands. */
+  /** The batches that are not proposed yet. Only the last one takes further commands. */
   readonly #open: Batch[] = [];
   /** The batches that have no reply yet. */
   #underWay = 0;
-  /** Of the previous command: its session, and whether a batch was under way when it came. */
+  /** The session of the previous command, and whether a batch was under way when it came. */
   #lastSession: string | undefined;
   #lastHadCompany = false;
   #isLingering = false;

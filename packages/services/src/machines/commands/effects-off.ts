@@ -1,6 +1,7 @@
 /**
- * With `performEffects: false`, the queue recipe hands out no jobs, since those of a copy are production's. The node refuses
- * them, and not the recipe's callers, so that it holds for workers in any process and over HTTP.
+ * Refuses to hand out the jobs of the queue recipe under `performEffects: false`, since the jobs of a copy belong to
+ * production. The node refuses them, and not the recipe's callers, so that this holds for workers in any process and
+ * over HTTP.
  */
 
 import { GaiosError } from '@gaios/sm-base';

@@ -374,7 +374,7 @@ export class Upgrades extends Rollout {
     return (this.#recording ??= record().finally(() => (this.#recording = undefined)));
   }
 
-  /** Of the voters. Those in `without` are left out if they do not answer. */
+  /** Asks the voters which code they have. Those in `without` are left out if they do not answer. */
   async #survey(without: readonly number[] = []): Promise<Survey> {
     const { shared, replica, facts, group } = this.machine;
     const survey = await shared.peerCode.survey(replica, facts, votersOf(group.view.configuration));
@@ -442,7 +442,10 @@ export class Upgrades extends Rollout {
     );
   }
 
-  /** After an upgrade, a checkpoint is to take the place of the log before it, so that the old class can go. */
+  /**
+   * Reads the record of the version in force, and returns its commands. After an upgrade, a checkpoint is to take the
+   * place of the log before it, so that the old class can go.
+   */
   #readRecord(definition: Definition): ReadonlySet<string> {
     const { replica, group, shared } = this.machine;
     const record = replica.history(group.groupIdx).find(({ to }) => to === definition.version);

@@ -27,7 +27,10 @@ export class AllGroups {
     this.#locator = locator;
   }
 
-  /** As far as this node has executed group 0. Groups that are being destroyed, or are not founded, are left out. */
+  /**
+   * The groups that exist, as far as this node has executed group 0. Groups that are being destroyed, or are not
+   * founded, are left out.
+   */
   get groupIdxs(): number[] {
     const { directory } = this.#context;
     return directory

@@ -50,7 +50,7 @@ export class Views {
       this.#pool = new ReaderPool({ start, readersMax, clock, failedToStart });
   }
 
-  /** Undefined if this node has no readers. */
+  /** The pool of readers, or undefined if this node has none. */
   get pool(): ReaderPool | undefined {
     return this.#pool;
   }
@@ -84,8 +84,8 @@ export class Views {
   }
 
   /**
-   * For a call with `now` that is not for a reader. It saves the promises of `read` and its derived query, which cost more
-   * than a quick view does. Undefined if the call needs `read`.
+   * Runs a view synchronously, if the call has `now` and is not for a reader. That saves the promises of `read` and its
+   * derived query, which cost more than a quick view does. Returns undefined if the call needs `read`.
    */
   readAtOnce(call: ViewCall): unknown {
     const { machine, definition } = call;
@@ -236,7 +236,10 @@ const nameOf = ({ definition, query }: ViewCall): string => `the view ${definiti
 const onNode = ({ machine, left, now }: ViewCall, query: ViewQuery): Promise<Answered> =>
   now === undefined ? machine.read(left(), query) : Promise.resolve({ result: now(query) });
 
-/** Not a copy of the query, whose `gid` is read only when it runs. */
+/**
+ * Runs a view on the node, inside `around`. It derives from the query and does not copy it, because the query's `gid`
+ * is read only when it runs.
+ */
 const readAround = (call: ViewCall, around: ViewQuery['around']): Promise<Answered> =>
   onNode(call, Object.create(call.query, { around: { value: around } }));
 

@@ -14,12 +14,12 @@ export const SQL_BYTES_MAX = 8 * 1024 * 1024;
 const SQL_MEMORY_BYTES_MAX = 512 * 1024 * 1024;
 
 export interface SqlJob {
-  /** That of a `SharedFile`. */
+  /** The `source` of the `SharedFile` to query. */
   readonly source: unknown;
   readonly sql: SqlQuery;
 }
 
-/** Both are encoded, so that the node has no work with the rows. */
+/** The result or the error of a query. Both are encoded, so that the node has no work with the rows. */
 type SqlAnswer = { readonly result: Uint8Array } | { readonly error: Uint8Array };
 
 /** Runs in the reader. */

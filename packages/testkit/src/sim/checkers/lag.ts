@@ -37,7 +37,7 @@ interface Watched {
 export class Lag {
   #state: string | undefined;
   readonly #groups = new Map<number, Watched>();
-  /** By group and node: when it last led. */
+  /** When each node last led each group. */
   readonly #ledMs = new Map<string, number>();
 
   /** `state` stays the same while nothing changes (`WorldSeen`). */

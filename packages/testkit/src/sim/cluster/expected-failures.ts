@@ -24,7 +24,7 @@ export type FailureCause =
 export class ExpectedFailures {
   readonly #expected = new Set<string>();
 
-  /** Without a group, failures are expected in all groups. */
+  /** Expects failures of this kind on a node: in one group, or in all if none is given. */
   give(kind: FailureCause, nodeId: number, groupIdx?: number): void {
     this.#expected.add(nameOf(kind, nodeId, groupIdx));
   }

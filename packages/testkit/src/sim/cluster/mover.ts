@@ -14,7 +14,7 @@ import type { SimNode } from './sim-node.ts';
 interface Move {
   readonly groupIdx: number;
   readonly voters: readonly number[];
-  /** Of each request. */
+  /** The timeout of each request. */
   timeoutMs: number;
   readonly interruption: AbortController;
 }

@@ -50,7 +50,7 @@ export interface SimNodeParts extends NodeSettings {
   readonly random: SeededRandom;
   readonly watcher: Watcher;
   readonly stateMachines: (node: SimNode, groupIdx: number) => Recorder[];
-  /** Undefined if the process that starts is not to use releases. */
+  /** The release with which a node's process starts, or undefined if that process is not to use releases. */
   readonly release: (node: SimNode) => Uint8Array | undefined;
   readonly released: (node: SimNode, groupIdx: number, smId: number, make: MakeMachine) => Recorder;
   readonly started: (node: Node, process: Process) => void;
@@ -319,8 +319,8 @@ export class SimNode {
   }
 
   /**
-   * Undefined if the node does not run, or does not run the group: it has left it, or the directory has not told it
-   * about the group yet.
+   * The status of a group on this node. Undefined if the node does not run, or does not run the group: it has left it,
+   * or the directory has not told it about the group yet.
    */
   status(groupIdx: number): GroupStatus | undefined {
     return this.node?.status().groups.find((group) => group.groupIdx === groupIdx);

@@ -15,7 +15,7 @@ import type { DatabaseFolder } from './database-folder.ts';
 import type { Process } from './process.ts';
 
 export class SimDisk extends MemoryDisk {
-  /** If set, every commit fails with this code. */
+  /** The error code with which every commit fails, if one is set. */
   broken: CommitFault['code'] | undefined;
   /** Factor on the duration of commits and file operations. */
   slowness = 1;

@@ -22,9 +22,9 @@ import { overriding } from './overriding.ts';
 
 /** What a machine's process has. */
 export interface FilesHost {
-  /** Undefined in runs without checkpoints. */
+  /** The file system of the checkpoints. Undefined in runs without checkpoints. */
   readonly files: FileSystem | undefined;
-  /** True time. Its timers enter the process. */
+  /** A clock with true time. Its timers enter the process. */
   readonly clock: Clock;
 }
 
@@ -44,7 +44,7 @@ export const readCopy = ({ directory, files }: CheckpointFiles): Copy =>
 export class RealFiles {
   #root: string | undefined;
   #folders = 0;
-  /** By the hash of their contents: what the examination of files has found. Replicas often have the same. */
+  /** What the examination of files has found, by the hash of their contents. Replicas often have the same files. */
   readonly #examined = new Map<string, Promise<string | undefined>>();
   readonly #work: Promise<unknown>[] = [];
 
@@ -69,7 +69,7 @@ export class RealFiles {
     return work;
   }
 
-  /** As on the clock, but waits for real work. */
+  /** Runs the clock until the condition holds, as `VirtualClock.runUntil` does, but waits for real work. */
   async runUntil(clock: VirtualClock, condition: () => boolean, limitMs: number): Promise<boolean> {
     const endMs = clock.monotonicMs() + limitMs;
     const stops = (): boolean => condition() || this.isBusy;

@@ -110,7 +110,7 @@ export class UserStores {
     return overriding(machine, methods);
   }
 
-  /** Never rejects. */
+  /** Closes the stores of processes that have crashed. Never rejects. */
   closeCrashed(): Promise<unknown> {
     for (const [machine, { host, close }] of this.#open) {
       if (!host.hasCrashed()) continue;

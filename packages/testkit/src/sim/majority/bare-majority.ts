@@ -13,7 +13,7 @@ const PREFER_STALE = 0.75;
 export const isIntact = ({ lost, off, isAway, isImpaired }: SimNode): boolean =>
   !lost && !off && !isAway && !isImpaired;
 
-/** Empty if even all intact nodes are no majority. */
+/** Chooses the nodes of a bare majority. Returns none if even all intact nodes are no majority. */
 export const chooseMajority = ({ nodes, watcher }: World, random: SeededRandom): SimNode[] => {
   const { logs } = watcher;
   const prefersStale = random.chance(PREFER_STALE);

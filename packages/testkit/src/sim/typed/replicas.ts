@@ -74,7 +74,10 @@ export class Replicas {
     for (const machine of this.#latest.values()) release(machine);
   }
 
-  /** Each process gets a copy, made before the last one's database is closed, since a crash does not close it. */
+  /**
+   * The database folder for a new process. Each process gets a copy, made before the last one's database is closed,
+   * since a crash does not close it.
+   */
   #folderOf({ disk }: SimNode, name: string): string {
     const losesLog = this.#random.chance(LOG_LOSSES);
     const folder = disk.databases.get(name)?.copy({ losesLog }) ?? new DatabaseFolder(this.#parts.files);

@@ -38,7 +38,7 @@ export interface TypedRunParts {
   readonly hasFaults: boolean;
 }
 
-/** Their indexes lie above those of any scenario. */
+/** How often and how many clients are started late in a run. Their indexes lie above those of any scenario. */
 const LATE_CLIENTS = { everyLooks: 2, countMax: 200, firstIndex: 500_000 };
 
 export class TypedRun {
@@ -116,7 +116,10 @@ export class TypedRun {
     ];
   }
 
-  /** After the last restart of all nodes. A timer that has become due meanwhile may have sent a message. */
+  /**
+   * The phases that follow the last restart of all nodes. A timer that has become due meanwhile may have sent a
+   * message.
+   */
   get lastPhases(): readonly Phase[] {
     return this.#hasStrict ? [this.#settling()] : [];
   }
