@@ -23,7 +23,7 @@ export type {
   VoidSwitch,
 } from './replica/releases.ts';
 export { costText, highestCost, measureCost } from './strict/migration-cost.ts';
-export type { MigrationsCompared, Takeover, TakeoverPlan } from './strict/user-state.ts';
+export type { ClassState, MigrationsCompared, Takeover, TakeoverPlan } from './strict/user-state.ts';
 export { checksOrder } from './strict/user-state.ts';
 export { NO_OBSERVER, type HandlerKind, type Operation, type Warning } from './replica/rules.ts';
 export { entryVersionOf } from './replica/versions.ts';

@@ -1,7 +1,7 @@
 /** `StrictMachine`, the class that users extend for a state that fits into memory (docs/machines.md). */
 
 import { Machine } from './machine.ts';
-import { StrictState } from './memory/strict-state.ts';
+import { UpgradableState } from './memory/upgradable-state.ts';
 import { STRICT } from './protocol/classes.ts';
 import type { DefineFeed } from './protocol/feeds.ts';
 import type {
@@ -137,6 +137,6 @@ export abstract class StrictMachine<Types extends MachineTypes = MachineTypes> e
   }
 
   [STRICT](definition: Definition): Rules {
-    return new StrictRules(definition, new StrictState(this));
+    return new StrictRules(definition, new UpgradableState(this));
   }
 }

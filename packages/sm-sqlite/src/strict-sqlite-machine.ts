@@ -13,7 +13,8 @@ import type { SqliteMachineOptions } from './base/settings.ts';
 import { LENT, SqliteMachine } from './sqlite-machine.ts';
 import { BATCHES, MIGRATIONS_AT_OPEN } from './sqlite-state-machine.ts';
 import type { BatchParts } from './sql/strict-batches.ts';
-import { StrictTables, type SharedDatabase } from './tables/strict-tables.ts';
+import type { SharedDatabase } from './tables/strict-tables.ts';
+import { UpgradableTables } from './tables/upgradable-tables.ts';
 
 /**
  * A `StrictMachine` with `migrations` and `this.database` in place of `state`. Each handler is a transaction: if it throws
@@ -94,7 +95,7 @@ export abstract class StrictSqliteMachine<Types extends MachineTypes = MachineTy
         `${definition.name} is on SQLite, so its migrations are an array in a field that is not static`,
       );
     const shared: SharedDatabase = this[LENT];
-    const tables = new StrictTables({
+    const tables = new UpgradableTables({
       name: definition.name,
       migrations: this.migrations,
       checksOrder: checksOrder(definition),

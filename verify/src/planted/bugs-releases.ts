@@ -43,8 +43,8 @@ export const releaseBugs = {
     probe('otherOptions'),
     {
       file: TABLES,
-      find: '{ directory: this.#parts.options.directory }',
-      replace: 'this.#parts.options',
+      find: '{ directory: this.parts.options.directory }',
+      replace: 'this.parts.options',
     },
   ),
 
@@ -300,7 +300,7 @@ export const releaseBugs = {
     {
       file: machine('memory/strict-state'),
       find: 'decodeState(encodeState(new this.#class().state, { exact: true }))',
-      replace: 'decodeState(this.#initial)',
+      replace: 'decodeState(this.initial)',
     },
   ),
 
@@ -339,7 +339,7 @@ export const releaseBugs = {
     'releases',
     'an adoption waits for a replica that has left its group',
     probe('removedReplica'),
-    { file: services('releases/switches'), find: 'return !isRemoved;', replace: 'return true;' },
+    { file: services('previous/adoption'), find: 'return !isRemoved;', replace: 'return true;' },
   ),
   'adoption-waits-for-receiver': bug(
     'releases',

@@ -21,7 +21,7 @@ const sqlite = (name: string): string => `packages/sm-sqlite/src/${name}.ts`;
 const TRANSACTIONS = machine('strict/transactions');
 const RULES = machine('strict/strict-rules');
 const BACKGROUND = machine('strict/background-handlers');
-const UPGRADES = services('machines/previous/upgrades');
+const UPGRADES = services('previous/upgrades');
 const BACKLOG = services('machines/legacy/backlog');
 
 export const strictBugs = {
@@ -308,7 +308,7 @@ export const strictBugs = {
     'the leader tries a migration only in its own group',
     probe('trialInAllGroups'),
     {
-      file: services('machines/previous/upgrade-trials'),
+      file: services('machines/trials/upgrade-trials'),
       find: 'if (all.length === 1) return undefined;',
       replace: 'if (all.length > 0) return undefined;',
     },

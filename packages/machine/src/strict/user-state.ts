@@ -52,15 +52,28 @@ export interface MigrationsCompared {
   readonly changedStep?: number;
 }
 
-export interface UserState {
-  /** The highest revision that an `upgrade` or a switch puts in force, if that is not `REVISION`. */
-  readonly newestRevision?: number;
+/** The part of a `UserState` that only a class outside a release uses. */
+export interface ClassState {
   /** The shape of the initial state, or the steps of the schema, each as a short text for people. */
   readonly fields: readonly string[];
   /** As much of `fields` as an `upgrade` entry names. The text of a migration that has failed must be free to change. */
   readonly entryFields: readonly string[];
   /** Makes an object of the class `previous`. @throws GaiosError INVALID_ARGUMENT if no upgrade from it is possible */
   construct(previous: new () => object): object;
+  /**
+   * Builds this version's state from that of the object `previous`; without one, from nothing. After `'again'` it has built
+   * nothing, and needs one more call with the same time and random numbers.
+   */
+  migrate(previous: object | undefined, revision: number, warn?: Observer['warned']): 'again' | void;
+  /** Throws what `migrate` would, and changes nothing. */
+  rehearse(groupIdx: number, previous: object | undefined, revision: number): void;
+  /** Those that have run if this class is in force without a release. */
+  readonly ranByClass: readonly string[];
+}
+
+export interface UserState extends ClassState {
+  /** The highest revision that an `upgrade` or a switch puts in force, if that is not `REVISION`. */
+  readonly newestRevision?: number;
   /**
    * `isTrial`: it is going to be rolled back, and asked for its fingerprint. `revision`: that of the rules in force.
    * `handler`: its number within the entry, which is the same for all its runs. `hint`: see `Observer.changeHint`.
@@ -75,20 +88,11 @@ export interface UserState {
   detach?(): void;
   /** For checks: whether the initial state depends on the clock or on chance. Absent if there is none. */
   initialStateVaries?(isInEntry: boolean): boolean;
-  /**
-   * Builds this version's state from that of the object `previous`; without one, from nothing. After `'again'` it has built
-   * nothing, and needs one more call with the same time and random numbers.
-   */
-  migrate(previous: object | undefined, revision: number, warn?: Observer['warned']): 'again' | void;
-  /** Throws what `migrate` would, and changes nothing. */
-  rehearse(groupIdx: number, previous: object | undefined, revision: number): void;
 
   // For releases
 
   /** The migrations of the class, in their order, as the record names them. */
   readonly migrations: readonly string[];
-  /** Those that have run if this class is in force without a release. */
-  readonly ranByClass: readonly string[];
   compareMigrations(ran: readonly string[]): MigrationsCompared;
   /** Makes an object of a release's class that uses the same place. Undefined if the class keeps its state elsewhere. */
   sibling(released: new (...options: never[]) => object): object | undefined;

@@ -20,7 +20,7 @@ import type { PeerCode } from './peer-code.ts';
 import type { PerformerCalls } from './performer-calls.ts';
 import type { NodeService } from './requests.ts';
 import type { TrialMarkers } from './trials/markers.ts';
-import type { UpgradeTrials } from './previous/upgrade-trials.ts';
+import type { UpgradeTrials } from './trials/upgrade-trials.ts';
 import type { Input } from './hangs/async-runs.ts';
 import { Stopped, type UserCode } from './hangs/user-code.ts';
 

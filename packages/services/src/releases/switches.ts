@@ -9,7 +9,7 @@ import type { Decision, NodeAnswer, NodeRequest } from '../machines/requests.ts'
 import { LocalTrial, SLOW_MS } from '../machines/trials/local-trial.ts';
 import { ASK_AGAIN_MS, OWN_WORK, Rollout, type Called } from '../machines/rollout.ts';
 import type { KeptRelease } from './registry.ts';
-import type { ReleasedReplica, Targets } from './targets.ts';
+import type { Targets } from './targets.ts';
 
 type Pending = NonNullable<MachineStatus['pendingSwitch']>;
 
@@ -22,11 +22,9 @@ const REPLAY_MS = { min: 125, max: 1_000 };
 /** How long the leader leaves its followers to learn of a slow switch. */
 const ANNOUNCE_MS = 250;
 
-export class Switches extends Rollout implements ReleasedReplica {
+export class Switches extends Rollout {
   readonly #targets: Targets;
   readonly #trial: LocalTrial;
-  /** Serves the machine until it has adopted releases. */
-  readonly #classes: Rollout;
   /** What the last review has seen. */
   #seen: {
     readonly definition?: Definition | undefined;
@@ -43,33 +41,18 @@ export class Switches extends Rollout implements ReleasedReplica {
   /** The switch that has put this definition in force, so that a status need not read the history. */
   #shown: { readonly definition: Definition; readonly record: VersionRecord | undefined } | undefined;
 
-  constructor(machine: Rollout['machine'], targets: Targets, classes: Rollout) {
+  constructor(machine: Rollout['machine'], targets: Targets) {
     super(machine);
-    this.#classes = classes;
     this.#targets = targets;
     this.#loggedUpTo = machine.group.view.chosenUpTo;
     this.#trial = new LocalTrial(machine);
-  }
-
-  get runsClass(): boolean {
-    const definition = this.inForce;
-    return definition !== undefined && definition.release === undefined && this.machine.isBegun;
-  }
-
-  get needsClasses(): boolean {
-    const { view, isRemoved } = this.machine.group;
-    const history = this.machine.peek((replica, at) => replica.history(at)) ?? [];
-    // A removed replica may never see the adoption. Once the members have cut their logs, it can only load a checkpoint.
-    if (history.at(-1)?.release === undefined) return !isRemoved;
-    return history.some(({ isAdoption, instanceId }) => isAdoption === true && instanceId >= view.minChosen);
   }
 
   // Calls
 
   readyFor(kind: Called, name: string): Definition | undefined {
     const definition = this.machine.isBegun ? this.machine.inForce() : undefined;
-    if (definition?.release === undefined) return this.#classes.readyFor(kind, name);
-    return definition.find(kind, name) && definition;
+    return definition?.find(kind, name) && definition;
   }
 
   async prepare(kind: Called, name: string, options: AttemptOptions): Promise<Definition> {
@@ -77,8 +60,15 @@ export class Switches extends Rollout implements ReleasedReplica {
     await this.begin(options);
     // This replica may lag, and not know of a switch that the caller has seen.
     await machine.read(options);
-    const definition = machine.inForce() as Definition;
-    if (definition.release === undefined) return this.#classes.prepare(kind, name, options);
+    return this.prepareAfterRead(kind, name, options);
+  }
+
+  protected prepareAfterRead(
+    kind: Called,
+    name: string,
+    _options: AttemptOptions,
+  ): Definition | Promise<Definition> {
+    const definition = this.machine.inForce() as Definition;
     if (definition.find(kind, name) !== undefined) return definition;
     if (!this.mayCome(kind, name)) definition.member(kind, name);
     throw this.notDeployed(
@@ -90,27 +80,28 @@ export class Switches extends Rollout implements ReleasedReplica {
     const { replica } = this.machine;
     const { own } = this.#targets.released;
     const hash = this.inForce?.release?.hash;
-    if (hash === undefined) return this.#classes.mayCome(kind, name);
     return (
       hash !== own.hash && own.classes.has(replica.smId) && replica.definition.find(kind, name) !== undefined
     );
   }
 
-  /** The other machines and groups follow by themselves, since the whole cluster has one target. */
   async upgradeNow(options: AttemptOptions, decision: Decision): Promise<number> {
-    const machine = this.machine;
-    await machine.read(options);
-    if (this.#runsOlderClass) return this.#classes.upgradeNow(options, decision);
+    await this.machine.read(options);
+    return this.upgradeAfterRead(options, decision);
+  }
+
+  /** The other machines and groups follow by themselves, since the whole cluster has one target. */
+  protected async upgradeAfterRead(options: AttemptOptions, decision: Decision): Promise<number> {
     await this.within(options, this.#targets.decide(decision));
     await this.#switch(options, decision);
-    return machine.inForce()?.version ?? 0;
+    return this.machine.inForce()?.version ?? 0;
   }
 
   override async trySwitch(
-    { hash, to, skipsClass, skipsMigrations, retries }: NodeRequest<'trySwitch'>,
+    request: NodeRequest<'trySwitch'>,
     options: AttemptOptions,
   ): Promise<NodeAnswer<'trySwitch'>> {
-    const machine = this.machine;
+    const { hash, to, skipsMigrations, retries } = request;
     const wanted = { release: this.#releaseWith(hash), to };
     const verdict = async (): Promise<SwitchTrial> =>
       skipsMigrations === true
@@ -118,11 +109,15 @@ export class Switches extends Rollout implements ReleasedReplica {
         : this.#trial.run(wanted, retries === true, options);
     // Only a node that has already made the checks below sends `retries`.
     if (retries !== undefined) return verdict();
-    await machine.read(options);
-    if (!this.runsClass) return verdict();
-    const { version } = machine.inForce() as Definition;
-    if (this.#runsOlderClass) return { version, migrations: 0, runsClass: 'older' };
-    return { ...(skipsClass ? { version, migrations: 0 } : await verdict()), runsClass: 'newest' };
+    await this.machine.read(options);
+    return this.tryAfterRead(verdict, request);
+  }
+
+  protected tryAfterRead(
+    verdict: () => Promise<SwitchTrial>,
+    _request: NodeRequest<'trySwitch'>,
+  ): Promise<NodeAnswer<'trySwitch'>> {
+    return verdict();
   }
 
   #releaseWith(hash: string): Release {
@@ -137,10 +132,9 @@ export class Switches extends Rollout implements ReleasedReplica {
   review(): void {
     const [definition, kept, { leads }] = [this.inForce, this.#kept, this.machine.group];
     const seen = this.#seen;
-    if (this.runsClass) this.#classes.review();
     if (definition === seen.definition && kept === seen.kept && leads === seen.leads) return;
     this.#seen = { definition, kept, leads };
-    if (definition?.release !== undefined && definition !== seen.definition) this.#switched(definition);
+    if (definition?.release !== undefined && definition !== seen.definition) this.switched(definition);
     this.waitMs = ASK_AGAIN_MS.min;
     this.schedule();
   }
@@ -170,7 +164,6 @@ export class Switches extends Rollout implements ReleasedReplica {
   }
 
   stop(): void {
-    this.#classes.stop();
     this.#isStopped = true;
     this.schedule();
   }
@@ -179,7 +172,6 @@ export class Switches extends Rollout implements ReleasedReplica {
     const { replica, group } = this.machine;
     const pendingSwitch = this.#pending;
     const pending = pendingSwitch && { pendingSwitch };
-    if (this.runsClass) return { ...this.#classes.status(), ...pending };
     const definition = replica.inForce(group.groupIdx);
     if (definition?.release === undefined) return { version: 0, ...pending };
     if (this.#shown?.definition !== definition)
@@ -209,10 +201,9 @@ export class Switches extends Rollout implements ReleasedReplica {
     return this.#isTargetStale ? this.#targets.markStale(() => this.#isTargetStale) : this.#switch(OWN_WORK);
   }
 
-  #switched({ smId, version, release, groups, keyFunctions }: Definition): void {
+  protected switched({ smId, version, release, groups, keyFunctions }: Definition): void {
     const { replica, group, shared, facts } = this.machine;
     const history = replica.history(group.groupIdx);
-    this.#classes.stop();
     if (groups > 0) shared.staticGroups.set(smId, groups);
     else shared.staticGroups.delete(smId);
     if (keyFunctions.size > 0) shared.derivingKeys.add(smId);
@@ -231,11 +222,8 @@ export class Switches extends Rollout implements ReleasedReplica {
 
   // Steps
 
-  protected async proposeFirstVersion(): Promise<void> {
-    const { smId } = this.machine.replica;
-    if (this.#kept === undefined && (await this.#targets.beginsAsClass(smId)))
-      return this.#classes.begin(OWN_WORK);
-    await this.#switch(OWN_WORK);
+  protected proposeFirstVersion(): Promise<void> {
+    return this.#switch(OWN_WORK);
   }
 
   /** Rejects with MACHINE_MIGRATION_FAILED if the trial fails or the switch is void, and as a proposal does. */
@@ -316,10 +304,6 @@ export class Switches extends Rollout implements ReleasedReplica {
   }
 
   // The state
-
-  get #runsOlderClass(): boolean {
-    return this.runsClass && this.inForce !== this.machine.replica.definition;
-  }
 
   /** 0 for a new machine, and for one that cannot be read. */
   get #version(): number {

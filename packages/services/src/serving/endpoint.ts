@@ -13,18 +13,16 @@ import { HandlerTimes, subjectOf } from '../machines/load/handler-times.ts';
 import { LocalMachine, LACKS_CLASS, type SharedServices } from '../machines/local-machine.ts';
 import { MachinePurge } from '../machines/purge/machine-purge.ts';
 import { MessageInbox } from '../machines/message-inbox.ts';
-import { Switches } from '../releases/switches.ts';
-import type { Rollout } from '../machines/rollout.ts';
+import { AdoptingSwitches } from '../previous/adoption.ts';
 import type { Targets } from '../releases/targets.ts';
 import type { SkipCoordinator } from '../skips/skips.ts';
 import { Subscriptions } from './watchers/subscriptions.ts';
 import { WatchdogScope } from '../machines/hangs/watchdog-scope.ts';
-import { Upgrades } from '../machines/previous/upgrades.ts';
+import { Upgrades } from '../previous/upgrades.ts';
 import type { Views } from '../machines/views/views.ts';
 
 export class MachineEndpoint extends LocalMachine {
-  readonly rollout: Rollout;
-  readonly classUpgrades: Upgrades = new Upgrades(this);
+  readonly rollout: AdoptingSwitches | Upgrades;
   readonly inbox: MessageInbox;
   readonly backlog = new Backlog(this);
   readonly subscriptions: Subscriptions = new Subscriptions(this, (failure) => this.failures.failed(failure));
@@ -46,8 +44,9 @@ export class MachineEndpoint extends LocalMachine {
     targets?: Targets,
   ) {
     super(group, replica, shared);
-    const switches = targets && replica.loadRelease && new Switches(this, targets, this.classUpgrades);
-    this.rollout = switches ?? this.classUpgrades;
+    shared.upgradeTrials.add(replica);
+    const switches = targets && replica.loadRelease && new AdoptingSwitches(this, targets);
+    this.rollout = switches ?? new Upgrades(this);
     this.inbox = new MessageInbox(this, this.rollout);
     this.views = views;
     this.skips = skips;

@@ -116,7 +116,7 @@ const handlers: { readonly [K in Exclude<NodeKind, 'named' | 'list'>]: Handler<K
     return machine.rollout.upgradeNow(options, { confirm, without });
   },
 
-  tryUpgrade: (machine, request, options) => machine.classUpgrades.tryUpgrade(request, options),
+  tryUpgrade: (machine, request, options) => machine.rollout.tryUpgrade(request, options),
 
   trySwitch: (machine, request, options) => machine.rollout.trySwitch(request, options),
 

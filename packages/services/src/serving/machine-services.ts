@@ -18,10 +18,10 @@ import { AllGroups } from '../machines/trials/all-groups.ts';
 import { RELEASE_TOPIC } from '../releases/peer-releases.ts';
 import { ReleaseRegistry, type KeptRelease } from '../releases/registry.ts';
 import type { ReleasedMachines } from '../releases/released-machines.ts';
-import { Switches } from '../releases/switches.ts';
+import { AdoptingSwitches } from '../previous/adoption.ts';
 import { Targets } from '../releases/targets.ts';
 import { TrialMarkers } from '../machines/trials/markers.ts';
-import { UpgradeTrials } from '../machines/previous/upgrade-trials.ts';
+import { UpgradeTrials } from '../machines/trials/upgrade-trials.ts';
 import { ForwardedRequests } from '../machines/forwarded.ts';
 import { guardingFields } from '../releases/new-arguments.ts';
 import { Router } from '../machines/router.ts';
@@ -138,10 +138,10 @@ export class MachineServices implements Services {
     this.#released = released;
     this.#registry = released?.registry ?? new ReleaseRegistry();
     if (released !== undefined) {
-      const replicas = (): Switches[] =>
+      const replicas = (): AdoptingSwitches[] =>
         [...this.#running.values()]
           .flat()
-          .flatMap(({ machine: { rollout } }) => (rollout instanceof Switches ? rollout : []));
+          .flatMap(({ machine: { rollout } }) => (rollout instanceof AdoptingSwitches ? rollout : []));
       this.targets = new Targets({ context, released, groups, router: this.#router, replicas });
       this.answerPeers(RELEASE_TOPIC, this.targets.peers);
       this.#registry.onChange = (kept) => this.#registryChanged(kept);
@@ -193,8 +193,7 @@ export class MachineServices implements Services {
     this.skips.peerUp(nodeId);
     this.#shared.peerCode.peerUp(nodeId);
     this.targets?.reconsider();
-    for (const running of this.#running.values())
-      for (const { machine } of running) machine.classUpgrades.peerUp();
+    for (const running of this.#running.values()) for (const { machine } of running) machine.rollout.peerUp();
   }
 
   peerDown(nodeId: number): void {

@@ -1,11 +1,12 @@
-/** The database of a `StrictSqliteMachine`. Each handler runs within a savepoint, and each upgrade runs migrations. */
+/** The database of a `StrictSqliteMachine`. Each handler runs within a savepoint, and each switch runs migrations. */
 
-import { fingerprintOf, replicaOf, STRICT, type Transaction, type UserState } from '@gaios/machine';
+import { fingerprintOf, type Transaction, type UserState } from '@gaios/machine';
 import {
   featuresOf,
   invalid,
   noteQuery,
   SQL_REVISION,
+  type ClassState,
   type Features,
   type MigrationsCompared,
   type Takeover,
@@ -27,13 +28,7 @@ import type { SqliteMachineOptions } from '../base/settings.ts';
 import { MigrationSteps, type StepRules } from './migration-steps.ts';
 import { recordBinding } from './parameters.ts';
 import { CHANGE_OF_SCHEMA, UserDatabase, type OwnDatabase } from '../sql/user-database.ts';
-import {
-  compareShortRecords,
-  compareStepsInOrder,
-  fieldsOf,
-  recordOf,
-  shortRecordOf,
-} from './step-record.ts';
+import { compareShortRecords, compareStepsInOrder, recordOf, shortRecordOf } from './step-record.ts';
 import { createStrictTables } from './sqlite-store.ts';
 
 /** What the object that a node runs, which alone opens the database, shares with its previous versions. */
@@ -61,43 +56,26 @@ export interface StrictTablesParts {
   ) => { readonly migrations: readonly Migration[] } | undefined;
 }
 
-export class StrictTables implements UserState {
+export class StrictTables implements Omit<UserState, keyof ClassState> {
   readonly newestRevision = SQL_REVISION;
-  readonly fields: readonly string[];
-  readonly entryFields: readonly string[];
-  readonly #parts: StrictTablesParts;
+  protected readonly parts: StrictTablesParts;
   /** The whole transaction is going to be rolled back. */
   #isRehearsing = false;
 
   /** @throws GaiosError INVALID_ARGUMENT */
   constructor(parts: StrictTablesParts) {
     if (!Array.isArray(parts.migrations)) throw invalid(`${parts.name}.migrations must be an array`);
-    this.#parts = parts;
-    this.fields = fieldsOf(parts.migrations);
-    this.entryFields = parts.migrations.map((_, index) => `migration ${index + 1}`);
-  }
-
-  construct(previousClass: new () => object): object {
-    const { name, construct, options } = this.#parts;
-    const previous = construct(previousClass, options);
-    if (previous === undefined || replicaOf(previous) === undefined)
-      throw invalid(`${name}.previous must extend StrictSqliteMachine or SqliteMachine`);
-    if (!(STRICT in previous)) this.#parts.shared.legacySteps = previous.migrations.length;
-    const changed = fieldsOf(previous.migrations).findIndex((field, index) => field !== this.fields[index]);
-    if (changed < 0) return previous;
-    throw invalid(
-      `${name}.migrations must begin with all steps of the previous version, unchanged, but step ${changed + 1} differs. Add new steps at the end`,
-    );
+    this.parts = parts;
   }
 
   begin(isTrial: boolean, revision: number, handler: number, hint?: (value: unknown) => void): Transaction {
-    const { shared } = this.#parts;
+    const { shared } = this.parts;
     const user = shared.database as MachineDatabase;
     const own = UserDatabase.unrestricted(user);
     const calls: unknown[] = [];
     own.run('SAVEPOINT gaios_handler');
     const watch = own.batches.watch(handler);
-    const features = this.#featuresAt(revision);
+    const features = this.featuresAt(revision);
     let mayHaveAnalyzed = false;
     UserDatabase.beginPart(user, 'operation', { isStrict: true, features }, ({ isAboutRows }, parameters) => {
       hint?.(parameters);
@@ -131,51 +109,28 @@ export class StrictTables implements UserState {
     };
   }
 
-  migrate(previous: object | undefined, revision: number, warn?: (warning: Warning) => void): void {
-    const { database, legacySteps } = this.#parts.shared;
-    const warnings = this.#migrate(
-      database as MachineDatabase,
-      { isNew: previous === undefined, features: this.#featuresAt(revision), isChosen: true },
-      legacySteps,
-    );
-    for (const warning of warnings) warn?.(warning);
-  }
-
-  rehearse(groupIdx: number, previous: object | undefined, revision: number): void {
-    const { shared } = this.#parts;
-    const { migrations = [] } = (previous ?? {}) as { readonly migrations?: readonly Migration[] };
-    const { error } = this.compareMigrations(recordOf(migrations));
-    if (error !== undefined) throw invalid(error);
-    const rules = { isNew: previous === undefined, features: this.#featuresAt(revision), isChosen: false };
-    shared.rehearse(groupIdx, (user) => void this.#migrate(user, rules, shared.legacySteps));
-  }
-
   get migrations(): readonly string[] {
-    return (this.#parts.checksOrder ? recordOf : shortRecordOf)(this.#parts.migrations);
-  }
-
-  get ranByClass(): readonly string[] {
-    return this.migrations;
+    return (this.parts.checksOrder ? recordOf : shortRecordOf)(this.parts.migrations);
   }
 
   compareMigrations(ran: readonly string[]): MigrationsCompared {
-    return (this.#parts.checksOrder ? compareStepsInOrder : compareShortRecords)(this.migrations, ran);
+    return (this.parts.checksOrder ? compareStepsInOrder : compareShortRecords)(this.migrations, ran);
   }
 
   sibling(released: new () => object): object | undefined {
     // The other options come from the constructor of this process's class, which must not reach another release.
-    return this.#parts.construct(released, { directory: this.#parts.options.directory });
+    return this.parts.construct(released, { directory: this.parts.options.directory });
   }
 
   takeOver({ old, revision }: TakeoverPlan): Takeover {
-    const user = this.#parts.shared.database as MachineDatabase;
+    const user = this.parts.shared.database as MachineDatabase;
     const own = UserDatabase.unrestricted(user);
     // A savepoint copies every page that changes. So only a switch that has failed runs with one, a second time.
     if (own.needsSavepoint) own.exec(`SAVEPOINT gaios_switch; ${CHANGE_OF_SCHEMA}`);
     const watch = own.batches.watch(0);
     const rules = {
       isNew: old === undefined,
-      features: this.#featuresAt(revision),
+      features: this.featuresAt(revision),
       isChosen: true,
       beforeStatement: watch.beforeStatement,
     };
@@ -185,7 +140,7 @@ export class StrictTables implements UserState {
         return warnings;
       },
       run: (agreed) => {
-        agreed(() => void (warnings = this.#migrate(user, rules, 0, !this.#parts.checksOrder)));
+        agreed(() => void (warnings = this.runSteps(user, rules, 0, !this.parts.checksOrder)));
         watch.beforeCommit();
         // A new savepoint makes a full-text index write its changes.
         own.run('SAVEPOINT gaios_flush');
@@ -203,7 +158,7 @@ export class StrictTables implements UserState {
   }
 
   rehearsing<T>(groupIdx: number, body: () => T): T {
-    const { shared } = this.#parts;
+    const { shared } = this.parts;
     const outer = shared.database;
     let result: T | undefined;
     this.#isRehearsing = true;
@@ -219,15 +174,20 @@ export class StrictTables implements UserState {
     return result as T;
   }
 
-  #featuresAt(revision: number): Features {
-    return featuresOf(revision, this.#parts.level);
+  protected featuresAt(revision: number): Features {
+    return featuresOf(revision, this.parts.level);
   }
 
-  #migrate(user: MachineDatabase, rules: StepRules, legacySteps: number, alwaysChecksKeys = true): Warning[] {
-    const { migrations } = this.#parts;
+  protected runSteps(
+    user: MachineDatabase,
+    rules: StepRules,
+    legacySteps: number,
+    alwaysChecksKeys = true,
+  ): Warning[] {
+    const { migrations } = this.parts;
     const own = UserDatabase.unrestricted(user);
     const done = Number(own.value('SELECT user_version FROM pragma_user_version'));
-    const steps = new MigrationSteps(rules, this.#parts.options);
+    const steps = new MigrationSteps(rules, this.parts.options);
     // Not by `done`: a node that still has a `SqliteMachine` as its oldest class has run that class's steps at its start.
     const beginsWithIntegers = rules.isNew && rules.features.integerBinding;
     const { binding } = own;

@@ -10,12 +10,19 @@ import type { AttemptOptions } from '@gaios/machine/caller';
 import { entryVersionOf, REVISION, revisionOf } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import { reasonOf } from '@gaios/engine/internal';
-import { confirmGroups, confirmGroupsIfPossible, isRefusal } from '../key-groups.ts';
-import { codeFor, commonCommands, commonRevision, hasVersion, nodesText, type Survey } from '../peer-code.ts';
-import type { Code, Decision, NodeAnswer, NodeRequest } from '../requests.ts';
-import { ASK_AGAIN_MS, holdsUpgrade, OWN_WORK, Rollout, type Called } from '../rollout.ts';
-import { KEPT_FACTOR, SLOW_MS } from '../trials/local-trial.ts';
-import { identityOf } from './upgrade-trials.ts';
+import { confirmGroups, confirmGroupsIfPossible, isRefusal } from '../machines/key-groups.ts';
+import {
+  codeFor,
+  commonCommands,
+  commonRevision,
+  hasVersion,
+  nodesText,
+  type Survey,
+} from '../machines/peer-code.ts';
+import type { Code, Decision, NodeAnswer, NodeRequest } from '../machines/requests.ts';
+import { ASK_AGAIN_MS, holdsUpgrade, OWN_WORK, Rollout, type Called } from '../machines/rollout.ts';
+import { KEPT_FACTOR, SLOW_MS } from '../machines/trials/local-trial.ts';
+import { identityOf } from '../machines/trials/upgrade-trials.ts';
 
 /** Views and feeds run on one node, so the other nodes need not have them. */
 const isRead = (kind: Called): boolean => kind === 'view' || kind === 'feed';
@@ -35,7 +42,6 @@ export class Upgrades extends Rollout {
 
   constructor(machine: Rollout['machine']) {
     super(machine);
-    machine.shared.upgradeTrials.add(machine.replica);
     this.#isSettled = !machine.replica.definition.isStrict;
   }
 
