@@ -73,8 +73,8 @@ const start = (
     throw new GaiosError('INVALID_ARGUMENT', 'the session, number or floor of the command is invalid');
   if (isOutdated(machine, request)) return Promise.resolve(EARLY);
   const left = timeLeft(machine.shared.clock, options);
-  const admitted = andThen(accepted(machine, request, left, guard), (checked) =>
-    admit(machine, request, checked, idempotency),
+  const admitted = andThen(checkCall(machine, request, left, guard), (checked) =>
+    admitCommand(machine, request, checked, idempotency),
   );
   const isNext =
     sequence === undefined || (sequence.session.gid === machine.group.gid && !order.mustWait(sequence));
@@ -98,7 +98,7 @@ export const view = async (
   try {
     if (isOutdated(machine, request)) return EARLY;
     for (;;) {
-      const pending = allowed(machine, request, left, options.guard);
+      const pending = checkCallInTime(machine, request, left, options.guard);
       const checked = isThenable(pending) ? await pending : pending;
       const query = queryOf(machine, request, checked);
       const { definition } = checked;
@@ -117,36 +117,41 @@ export const checkForPeer = async (
   options: AttemptOptions,
 ): Promise<NodeAnswer<'check'>> => {
   const left = timeLeft(machine.shared.clock, options);
-  const pending = check(machine, { kind, name, argument }, left);
+  const pending = validateArgument(machine, { kind, name, argument }, left);
   const checked = await (isThenable(pending) ? awaitChecks(machine, pending, left) : pending);
   return { argument: checked.argument, checkedBy: checked.definition.version };
 };
 
-/** Runs the schema, the guard and the key function, within the time that is left. */
-export const allowed = (
+/** `checkCall`, limited to the time that is left. */
+export const checkCallInTime = (
   machine: MachineEndpoint,
   request: Unchecked,
   left: TimeLeft,
   guard?: Guard,
 ): Checked | Promise<Checked> => {
-  const pending = accepted(machine, request, left, guard);
+  const pending = checkCall(machine, request, left, guard);
   return isThenable(pending) ? awaitChecks(machine, pending, left) : pending;
 };
 
-const accepted = (
+/** Runs the checks that every call must pass: its schema, then `authorize`, then its key function. */
+const checkCall = (
   machine: MachineEndpoint,
   request: Unchecked,
   left: TimeLeft,
   guard: Guard | undefined,
 ): Checked | Promise<Checked> =>
-  andThen(guarded(check(machine, request, left), guard), (checked) => {
-    const { definition, argument } = checked;
-    if (definition.keyFunctions.size > 0)
-      checkGroup(machine, definition, { name: request.name, argument, caller: request.caller });
-    return checked;
-  });
+  andThen(authorize(validateArgument(machine, request, left), guard), (checked) =>
+    checkKey(machine, request, checked),
+  );
 
-const guarded = (
+/** Rejects a call whose derived key belongs to another group. */
+const checkKey = (machine: MachineEndpoint, { name, caller }: Unchecked, checked: Checked): Checked => {
+  const { definition, argument } = checked;
+  if (definition.keyFunctions.size > 0) checkGroup(machine, definition, { name, argument, caller });
+  return checked;
+};
+
+const authorize = (
   pending: Checked | Promise<Checked>,
   guard: Guard | undefined,
 ): Checked | Promise<Checked> =>
@@ -154,7 +159,12 @@ const guarded = (
     ? pending
     : andThen(pending, (checked) => andThen(guard(checked.argument), () => checked));
 
-const check = (machine: MachineEndpoint, request: Unchecked, left: TimeLeft): Checked | Promise<Checked> => {
+/** Runs the schema of the version in force, unless a peer has already done so. */
+const validateArgument = (
+  machine: MachineEndpoint,
+  request: Unchecked,
+  left: TimeLeft,
+): Checked | Promise<Checked> => {
   const { kind, name, argument, checkedBy } = request;
   if (checkedBy !== undefined) return { definition: checkerOf(machine, request), argument };
   const by = (definition: Definition): Checked | Promise<Checked> =>
@@ -206,7 +216,8 @@ const releasedIn = (machine: MachineEndpoint): Definition | undefined => {
   return definition?.release && definition;
 };
 
-const admit = (
+/** Refuses a command that this machine must not propose, and decides whether it may pass a full backlog of effects. */
+const admitCommand = (
   machine: MachineEndpoint,
   request: CallRequest<'command'>,
   checked: Checked,

@@ -3,7 +3,7 @@
 import { FEED_ARGUMENT_BYTES_MAX, type LiveAnswer } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
 import { timeLeft } from '@gaios/engine/internal';
-import { allowed } from './calls.ts';
+import { checkCallInTime } from './calls.ts';
 import type { MachineEndpoint } from './endpoint.ts';
 import type { CallRequest, RequestOptions } from '../machines/requests.ts';
 
@@ -17,7 +17,12 @@ export const liveView = async (
     throw new GaiosError('VALUE_TOO_LARGE', detail);
   }
   const left = timeLeft(machine.shared.clock, options);
-  const { definition, argument } = await allowed(machine, { ...request, kind: 'view' }, left, options.guard);
+  const { definition, argument } = await checkCallInTime(
+    machine,
+    { ...request, kind: 'view' },
+    left,
+    options.guard,
+  );
   // A copy, since it is kept for long, and shares its memory with other arguments.
   return machine.liveViews.answer({ ...request, argument: new Uint8Array(argument) }, definition, left());
 };

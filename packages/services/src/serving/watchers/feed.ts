@@ -7,7 +7,7 @@ import { EVENTS_WAIT_MS, FEED_ARGUMENT_BYTES_MAX, formatCursor, parseCursor } fr
 import type { AttemptOptions, Cursor, EventPage, MachineRequest } from '@gaios/machine/caller';
 import { GaiosError } from '@gaios/sm-base';
 import { timeLeft } from '@gaios/engine/internal';
-import { allowed } from '../calls.ts';
+import { checkCallInTime } from '../calls.ts';
 import type { LocalMachine } from '../../machines/local-machine.ts';
 import type { CallRequest, RequestOptions } from '../../machines/requests.ts';
 import type { MachineEndpoint } from '../endpoint.ts';
@@ -60,7 +60,7 @@ export const eventsOfFeed = async (
       `the argument of a feed may have at most ${FEED_ARGUMENT_BYTES_MAX} bytes`,
     );
   const left = timeLeft(machine.shared.clock, options);
-  const checked = await allowed(machine, request, left, options.guard);
+  const checked = await checkCallInTime(machine, request, left, options.guard);
   const watch = machine.subscriptions.watch({ name, caller, ...checked });
   try {
     if (after !== undefined) return await pageAfter(machine, watch, after, left());
