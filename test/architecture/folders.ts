@@ -229,7 +229,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     'sim/workload': ['ports', 'sim/checkers'],
     'sim/machine': ['ports', 'sim/checkers', 'sim/workload'],
     'sim/cluster': ['ports', 'sim/checkers', 'sim/workload', 'sim/machine'],
-    'sim/faults': ['ports', 'sim/machine', 'sim/cluster'],
+    'sim/faults': ['ports', 'sim/checkers', 'sim/workload', 'sim/machine', 'sim/cluster'],
     'sim/majority': ['ports', 'sim/checkers', 'sim/cluster', 'sim/faults'],
     unit: ['ports', 'sim/typed'],
     'sim/typed': ['ports', 'conformance', 'sim/checkers', 'sim/machine', 'sim/cluster'],

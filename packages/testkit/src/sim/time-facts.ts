@@ -8,6 +8,7 @@ import type { FaultyWorld } from './faults/fault.ts';
 
 interface World extends FaultyWorld {
   readonly nodes: readonly SimNode[];
+  node(nodeId: number): SimNode;
   readonly watcher: Pick<Watcher, 'logs'>;
   readonly pace: { readonly supportMs: number };
 }

@@ -15,7 +15,7 @@ import {
   type FaultyWorld,
 } from './fault.ts';
 import type { Shape } from '../cluster/shape.ts';
-import type { SimNode } from '../cluster/sim-node.ts';
+import type { FaultyNode } from './faulty-world.ts';
 
 /** From the first file operation of one checkpoint to many checkpoints. */
 const OPERATIONS_MAX = 80;
@@ -50,7 +50,7 @@ const CALL_CODES = [
   'STORAGE_IO',
 ];
 
-const isSide = (node: SimNode, side: 'sender' | 'receiver'): boolean =>
+const isSide = (node: FaultyNode, side: 'sender' | 'receiver'): boolean =>
   node.node?.status().groups.some(({ checkpoints }) => {
     if (checkpoints === undefined) return false;
     return side === 'sender' ? checkpoints.sending > 0 : RECEIVING.includes(checkpoints.receiving);
@@ -62,7 +62,7 @@ const RECEIVING: readonly string[] = ['receiving', 'installing', 'catching-up'];
 const whenShipping = (
   world: FaultyWorld,
   side: 'sender' | 'receiver',
-  act: (node: SimNode) => () => void,
+  act: (node: FaultyNode) => () => void,
 ): (() => void) => {
   let undo = (): void => {};
   const look = (): void => {
@@ -80,7 +80,7 @@ const whenShipping = (
 /** Strikes a node that sends or receives a checkpoint: it dies, closes in order, or is cut off from all others. */
 const strike =
   (world: FaultyWorld, amount: number) =>
-  (node: SimNode): (() => void) => {
+  (node: FaultyNode): (() => void) => {
     if (amount % 3 === 2) {
       const others = world.nodeIds.filter((id) => id !== node.nodeId);
       const undos = others.map((id) => world.links.cut(node.nodeId, id));
@@ -97,7 +97,7 @@ const strike =
  * Whether the other nodes can do without the data of this node: they know all instances to be chosen that its
  * checkpoints contain.
  */
-const mayBeImpaired = (world: FaultyWorld, node: SimNode): boolean => {
+const mayBeImpaired = (world: FaultyWorld, node: FaultyNode): boolean => {
   const isWhole = node.disk.volume !== undefined && !node.off && !node.isAway && !node.isImpaired;
   const others = world.nodeIds.map((id) => world.node(id)).filter((each) => each !== node);
   if (!isWhole || others.some(({ isImpaired }) => isImpaired) || !world.mayLose(node.nodeId)) return false;

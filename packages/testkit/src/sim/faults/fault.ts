@@ -6,15 +6,7 @@
 import type { UnderWay } from '../../ports/memory-disk.ts';
 import type { SeededRandom } from '../../ports/seeded-random.ts';
 import { nodeIdsOf, type Shape } from '../cluster/shape.ts';
-import type { VirtualClock } from '../../ports/virtual-clock.ts';
-import type { CheckpointWatcher } from '../cluster/checkpoint-watcher.ts';
-import type { SimDisk } from '../machine/disk.ts';
-import type { Links } from '../machine/links.ts';
-import type { RolledBackDisk } from '../machine/rolled-back-disk.ts';
-import type { Mover } from '../cluster/mover.ts';
-import type { Operator } from '../cluster/operator.ts';
-import type { Roster } from '../cluster/roster.ts';
-import type { SimNode } from '../cluster/sim-node.ts';
+import type { FaultyNode, FaultyWorld, Undo } from './faulty-world.ts';
 
 /**
  * All kinds of faults have the same fields, so that a scenario is plain data. The row of a kind defines what `amount`
@@ -30,48 +22,7 @@ export interface FaultPlan {
   readonly underWay?: UnderWay;
 }
 
-/** The parts of the simulated world that faults can reach. */
-export interface FaultyWorld {
-  readonly clock: VirtualClock;
-  readonly nowMs: number;
-  /** Random stream for the choices that a fault makes while it runs. */
-  readonly random: SeededRandom;
-  readonly links: Links;
-  readonly nodeIds: readonly number[];
-  readonly groupCount: number;
-  readonly voters: number;
-  /** How long nodes support a peer, and how often they send heartbeats, ms. */
-  readonly supportMs: number;
-  readonly heartbeatMs: number;
-  node(nodeId: number): SimNode;
-  /** The node that leads the group; 0 if there is none. */
-  leaderOf(groupIdx: number): number;
-  /** Number of requested transfers of the leadership. */
-  handOversAsked: number;
-  /** Fails the run, because of an error that no fault explains. */
-  complain(error: unknown): void;
-  /** Whether a quorum survives the loss of this node now. */
-  mayLose(nodeId: number): boolean;
-  /** Whether there are spare machines or moves, so that the membership changes and new disks are bound. */
-  readonly changes: boolean;
-  readonly roster: Roster;
-  readonly operator: Operator;
-  /** Set in runs with `moves`. */
-  readonly mover: Mover | undefined;
-  /**
-   * Remembers what the checkers know about the disk of a node. The returned functions tell them that the disk holds
-   * this again.
-   */
-  snapshotLogs(node: SimNode): readonly (() => void)[];
-  /** Records the faults that explain why a checkpoint fails. */
-  readonly checkpoints: CheckpointWatcher;
-  /** Disks that were rolled back and are running, by storageId. */
-  readonly copies: Map<string, RolledBackDisk>;
-  /** Whether this disk has stored a configuration in which its node alone is a quorum. */
-  wasAlone(disk: SimDisk): boolean;
-}
-
-export type Undo = () => void;
+export type { FaultyWorld, Undo };
 
 /** What a row draws. `drawFaults` adds the time. */
 export type FaultDraw = Omit<FaultPlan, 'atMs'>;
@@ -134,7 +85,7 @@ export const undoAll = (undos: readonly Undo[]) => (): void => {
   for (const undo of undos) undo();
 };
 
-export const restart = (node: SimNode, underWay: UnderWay | undefined): void => {
+export const restart = (node: FaultyNode, underWay: UnderWay | undefined): void => {
   node.crash(underWay);
   node.boot();
 };

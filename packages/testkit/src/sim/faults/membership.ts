@@ -7,8 +7,7 @@
 import type { ChangeOptions, MembershipOperation, TargetMember } from 'gaios';
 import { SeededRandom } from '../../ports/seeded-random.ts';
 import { drawNodes, type FaultPlan, type FaultRow, type FaultyWorld } from './fault.ts';
-import type { ChangePlan } from '../cluster/operator.ts';
-import type { SimNode } from '../cluster/sim-node.ts';
+import type { ChangeRequest, FaultyNode } from './faulty-world.ts';
 
 /** Number of different courses that a change can take. */
 const WAYS = 1_000_000;
@@ -123,7 +122,7 @@ const begin = (
   world: FaultyWorld,
   { nodes: [first = 0], amount, durationMs }: FaultPlan,
   operationOf: (choice: Choice) => Wanted,
-  way?: ChangePlan['way'],
+  way?: ChangeRequest['way'],
 ): (() => void) | undefined => {
   const { roster, operator, clock } = world;
   if (!world.changes || !roster.isFounded) return undefined;
@@ -156,7 +155,7 @@ const askedNode = (
   nodes: readonly number[],
   random: SeededRandom,
   isItself: boolean,
-): SimNode | undefined => {
+): FaultyNode | undefined => {
   const up = nodes.map((nodeId) => world.node(nodeId)).filter(({ isUp }) => isUp);
   const members = up.filter(({ nodeId }) => world.roster.isMember(nodeId, groupIdx));
   const stranger = !isItself && random.chance(0.05) ? up.find((node) => !members.includes(node)) : undefined;

@@ -1,6 +1,9 @@
 /** The parts of the simulated world that the phase of the majority uses. */
 
 import type { Pace } from '../checkers/leadership.ts';
+import type { Mover } from '../cluster/mover.ts';
+import type { Operator } from '../cluster/operator.ts';
+import type { Roster } from '../cluster/roster.ts';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { Watcher } from '../cluster/watcher.ts';
 import type { FaultyWorld } from '../faults/fault.ts';
@@ -8,6 +11,10 @@ import type { FaultyWorld } from '../faults/fault.ts';
 export interface World extends FaultyWorld {
   readonly nodes: readonly SimNode[];
   readonly living: readonly SimNode[];
+  node(nodeId: number): SimNode;
+  readonly roster: Roster;
+  readonly operator: Operator;
+  readonly mover: Mover | undefined;
   readonly watcher: Watcher;
   readonly pace: Pace;
   readonly sendRate: number;
