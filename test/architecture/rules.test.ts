@@ -27,6 +27,7 @@ const INSIDE = 'relative imports stay inside their package';
 const FOLDERS = 'folders import only the folders that they may';
 const HTTP = 'the engine knows nothing of HTTP';
 const SERVED = 'the services see a group only as ServedGroup';
+const OPERATED = 'operations see a group only as OperatedGroup';
 const COMMANDS = 'the CLI declares its commands in commands/';
 const CROWDED = 'no folder is crowded';
 const CIRCLES = 'there are no import cycles';
@@ -38,6 +39,7 @@ const PORTS = 'the runtime uses time and randomness only through its ports';
 const FILES = 'checkpoints use files, time and randomness only through ports';
 
 const broken: readonly (readonly [string, Sources])[] = [
+  [OPERATED, { 'packages/operations/src/x.ts': 'let group: Group;' }],
   [COMMANDS, { 'packages/cli/src/log/x.ts': "parent.command('log').description('');" }],
   [PLACE, { 'packages/novel/src/x.ts': '' }],
   [DOWNWARDS, base(`import type { Ballot } from '@gaios/core';`)],

@@ -297,6 +297,12 @@ export const servicesUseServedGroup: Rule = ({ files }) =>
     .filter(({ path }) => path.startsWith('packages/services/src/'))
     .flatMap((file) => using(file, ['type Group', 'type Runtime', 'type Calls']));
 
+/** Operations get `OperatedGroup` and `OperatedRuntime`, for the same reason. */
+export const operationsUseOperatedGroup: Rule = ({ files }) =>
+  files
+    .filter(({ path }) => path.startsWith('packages/operations/src/'))
+    .flatMap((file) => using(file, ['type Group', 'type Runtime', 'type Calls']));
+
 /** Every command of the CLI is declared below `commands/`, so that is where to look for a flag or a help text. */
 export const commandsHaveOneHome: Rule = ({ files }) =>
   files
@@ -428,6 +434,7 @@ export const rules: Readonly<Record<string, Rule>> = {
   'folders import only the folders that they may': foldersImportWhatTheyMay,
   'the engine knows nothing of HTTP': engineKnowsNoHttp,
   'the services see a group only as ServedGroup': servicesUseServedGroup,
+  'operations see a group only as OperatedGroup': operationsUseOperatedGroup,
   'the CLI declares its commands in commands/': commandsHaveOneHome,
   'no folder is crowded': foldersAreSmall,
   'there are no import cycles': noCycles,

@@ -31,7 +31,7 @@ import { eventHandlers, type EventHandlers } from './events.ts';
 import { GroupLeadership } from './leadership.ts';
 import { GroupQuorum } from './quorum.ts';
 import { GroupSender } from './sender.ts';
-import type { ServedGroup } from './served-group.ts';
+import type { ControlledGroup } from './served-group.ts';
 import { stallsHost } from './stalls-host.ts';
 import { describeState, type StateAndReason } from './state.ts';
 import { OtherVoters, whyNoLeader, type WhyNoLeader } from '../requests/no-leader.ts';
@@ -53,7 +53,7 @@ import { LogRepair } from '../recovery/log-repair.ts';
 import { Timestamps } from '../peers/timestamps.ts';
 import { Waiters } from '../requests/waiters.ts';
 
-export class Group implements Driven, GroupView, ExecutorHost, ServedGroup {
+export class Group implements Driven, GroupView, ExecutorHost, ControlledGroup {
   dueMs = Infinity;
   heapIndex = -1;
   marked = false;

@@ -1,4 +1,4 @@
-/** All that the services may use of a group. `Group` implements it directly, so no call pays for a wrapper. */
+/** What the services may use of a group. `Group` implements both interfaces directly, so no call pays for a wrapper. */
 
 import type { Member, ReplicaView, Speaker } from '@gaios/core';
 import type { GaiosError, SMFac } from '@gaios/sm-base';
@@ -12,9 +12,10 @@ import type { WhyNoLeader } from '../requests/no-leader.ts';
 import type { Proposals } from '../requests/proposals.ts';
 import type { GroupLeadership } from './leadership.ts';
 
-type Progress = 'executedUpTo' | 'holds' | 'idle' | 'isRestoring';
-type Stalls = 'isStalled' | 'stall' | 'awaitsCheckpoint' | 'retry' | 'lacksMachine' | 'committed';
+type Progress = 'executedUpTo' | 'idle' | 'isRestoring';
+type Stalls = 'isStalled' | 'stall' | 'retry' | 'lacksMachine';
 
+/** A group as each of its machines sees it. */
 export interface ServedGroup {
   readonly groupIdx: number;
   /** 0 until this node knows that the group is founded. */
@@ -28,8 +29,6 @@ export interface ServedGroup {
   >;
   /** All nodes that follow the log. During a joint change, these are the members of both sides. */
   readonly members: readonly Member[];
-  /** Set by the services. A peer that it refuses asks again, or asks another node. */
-  servesLogTo: ((peer: Speaker) => boolean) | undefined;
 
   /** Whether this node believes that it leads. Only `master.isMine` rules out a second leader. */
   readonly leads: boolean;
@@ -51,14 +50,22 @@ export interface ServedGroup {
   /** Call when a view runs. It may change the state by mistake, so the state will be checked. */
   viewed(): void;
 
+  readonly machines: Pick<SMFac, 'get'>;
+  readonly executor: Pick<Executor, Progress | Stalls | 'between' | 'beginWork'>;
+  /** Whether the log that was on disk at the start is executed, or cannot be executed now. */
+  readonly hasReplayed: boolean;
+}
+
+/** A group as the two parts see it that may stop its replica or change its machines: the skips, and `MachineServices`. */
+export interface ControlledGroup extends ServedGroup {
   readonly machines: Pick<SMFac, 'get' | 'users'>;
   /** Only for a machine that has executed nothing. */
   removeMachine(smId: number): void;
-  readonly executor: Pick<Executor, Progress | Stalls | 'between' | 'beginWork'>;
+  readonly executor: ServedGroup['executor'] & Pick<Executor, 'holds' | 'awaitsCheckpoint' | 'committed'>;
   /** Stops execution until a peer's checkpoint covers this instance. If the disk stays `sound`, a restart ends the wait. */
   awaitCheckpoint(instanceId: number, error: GaiosError, disk: 'sound' | 'suspect'): void;
-  /** Whether the log that was on disk at the start is executed, or cannot be executed now. */
-  readonly hasReplayed: boolean;
+  /** Set by the services. A peer that it refuses asks again, or asks another node. */
+  servesLogTo: ((peer: Speaker) => boolean) | undefined;
   /** Resolves when `hasReplayed` is true. */
   replayed(): Promise<void>;
 }

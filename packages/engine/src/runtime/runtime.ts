@@ -22,6 +22,9 @@ import type { PeerLiveness } from '../peers/liveness.ts';
 import { HealingManager } from '../healing/manager.ts';
 import { movedLines, replacedLine, whyRemoved } from '../peers/notices.ts';
 import { Peers, type PeersHost } from '../peers/peers.ts';
+import type { StallStatus } from '../api/stall-types.ts';
+import type { OperatedGroup } from '../group/operated-group.ts';
+import type { ControlledGroup } from '../group/served-group.ts';
 import { initialMembers } from '../recovery/bootstrap.ts';
 import { memberMismatch } from '../recovery/stored-state.ts';
 import { ProposalGate } from '../requests/proposal-gate.ts';
@@ -40,7 +43,7 @@ export interface RuntimeParts<S extends Services> extends GroupCallbacks, Stored
   readonly telemetry: Telemetry;
   /** The stored record of the support that was granted in the past, and of peers' disks. */
   readonly nodeRecord: NodeRecord;
-  readonly services: (context: ServicesContext) => S;
+  readonly services: (context: ServicesContext<ControlledGroup>) => S;
 }
 
 /** What the client port may use of a running node. */
@@ -51,6 +54,20 @@ export interface ServedRuntime<S extends Services> extends Pick<
   readonly groups: ServicesContext['groups'];
   readonly peers: Pick<Peers, 'clientUrls'>;
   readonly directory: Pick<DirectoryManager, 'machine'>;
+}
+
+/** What operations may use of a running node. */
+export interface OperatedRuntime<S extends Services> extends Pick<
+  Runtime<S>,
+  'services' | 'options' | 'ports' | 'telemetry' | 'liveness' | 'node' | 'checkpoints'
+> {
+  readonly groups: {
+    readonly all: readonly OperatedGroup[];
+    at(groupIdx: number): OperatedGroup | undefined;
+  };
+  readonly calls: Pick<Calls, 'isClosed' | 'readBarrier'> & { group(groupIdx: number): OperatedGroup };
+  readonly directory: Pick<DirectoryManager, 'machine' | 'show' | 'isUnfounded' | 'reconciler'>;
+  readonly stalls: { status(group: OperatedGroup): StallStatus | undefined };
 }
 
 export class Runtime<S extends Services = Services> implements Components, PeersHost {

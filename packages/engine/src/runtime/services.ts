@@ -6,15 +6,15 @@ import type { CheckpointStatus } from '../api/checkpoint-types.ts';
 import type { GroupInfo } from '../api/types.ts';
 import type { NodeContext } from '../context/node-context.ts';
 import type { DirectoryManager } from '../directory/manager.ts';
-import type { ServedGroup } from '../group/served-group.ts';
+import type { ControlledGroup, ServedGroup } from '../group/served-group.ts';
 import type { GroupShared } from '../group/types.ts';
 import type { Peers } from '../peers/peers.ts';
 
 /** What the services are made from. */
-export interface ServicesContext extends NodeContext {
+export interface ServicesContext<G extends ServedGroup = ServedGroup> extends NodeContext {
   readonly peers: Pick<Peers, 'liveness' | 'sender' | 'has'>;
   /** The groups that run on this node. */
-  readonly groups: { readonly all: readonly ServedGroup[]; at(groupIdx: number): ServedGroup | undefined };
+  readonly groups: { readonly all: readonly G[]; at(groupIdx: number): G | undefined };
   readonly directory: Pick<
     DirectoryManager,
     'entryOf' | 'exists' | 'isUnfounded' | 'absence' | 'startGroups' | 'show'
@@ -33,7 +33,7 @@ export interface Services {
   readonly builtIn: GroupShared['builtIn'];
   /** A group that is about to start loads and executes nothing until this resolves. Undefined: it need not wait. */
   hasAllMachines(groupIdx: number): Promise<undefined> | undefined;
-  started(group: ServedGroup): void;
+  started(group: ControlledGroup): void;
   /** The group has executed something, or its leader may have changed. */
   changed(groupIdx: number): void;
   stalled(groupIdx: number): void;

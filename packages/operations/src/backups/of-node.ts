@@ -1,13 +1,13 @@
 /** Connects the backups to a running node, and through it to those of its peers. */
 
-import type { Runtime } from '@gaios/engine/internal';
+import type { OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import type { BackupSchedule } from '../api/backup-types.ts';
 import { NodeBackups, type NodeBackupsParts } from './node-backups.ts';
 import { BACKUP_TOPIC, isBackupRequest, type BackupAnswer, type BackupRequest } from './requests.ts';
 
 export const backupsOf = (
-  { node, calls, checkpoints, liveness, services }: Runtime<MachineServices>,
+  { node, calls, checkpoints, liveness, services }: OperatedRuntime<MachineServices>,
   source: Pick<NodeBackupsParts, 'status' | 'checkpoint'>,
   schedule: BackupSchedule | undefined,
   examine: NodeBackupsParts['examine'],

@@ -3,7 +3,7 @@
 import { quorumSystem, type Member } from '@gaios/core';
 import { replicaOf } from '@gaios/machine';
 import { printable } from '@gaios/sm-base';
-import type { Group, Runtime } from '@gaios/engine/internal';
+import type { OperatedGroup, OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import type { NodeStatus } from '../api/node-types.ts';
 import { runs } from '../health/group.ts';
@@ -35,7 +35,7 @@ const GIVEN_UP_MAX = 20;
 export type OwnStatus = Pick<NodeStatus, 'state' | 'version' | 'notices' | 'backups' | 'releases'>;
 
 export class NodeConsole {
-  readonly #runtime: Runtime<MachineServices>;
+  readonly #runtime: OperatedRuntime<MachineServices>;
   readonly #own: () => OwnStatus;
   readonly #nodeId: number;
   readonly #survey: Survey;
@@ -43,7 +43,7 @@ export class NodeConsole {
   #shared: Promise<Overview> | undefined;
   #sharedUntilMs = Infinity;
 
-  constructor(runtime: Runtime<MachineServices>, own: () => OwnStatus) {
+  constructor(runtime: OperatedRuntime<MachineServices>, own: () => OwnStatus) {
     this.#runtime = runtime;
     this.#own = own;
     this.#nodeId = runtime.options.nodeId;
@@ -133,7 +133,7 @@ export class NodeConsole {
     };
   }
 
-  #seen({ groupIdx, view, executor, members }: Group): SeenGroup {
+  #seen({ groupIdx, view, executor, members }: OperatedGroup): SeenGroup {
     const { executedUpTo } = executor;
     return {
       groupIdx,
@@ -177,7 +177,7 @@ export class NodeConsole {
       .toSorted((a, b) => a.nodeId - b.nodeId);
   }
 
-  #healthOf(group: Group, reaches: Reaches): GroupHealth {
+  #healthOf(group: OperatedGroup, reaches: Reaches): GroupHealth {
     const { state, reason } = group.state;
     const master = masterOf(group);
     const rows = group.members.map((member) => this.#memberRow(group, member));
@@ -204,7 +204,7 @@ export class NodeConsole {
     };
   }
 
-  #memberRow(group: Group, { nodeId, role, storageId }: Member): MemberRow {
+  #memberRow(group: OperatedGroup, { nodeId, role, storageId }: Member): MemberRow {
     const { ports, liveness } = this.#runtime;
     const speaker = nodeId === this.#nodeId ? ports.storage.identity : liveness.speaker(nodeId);
     if (speaker === undefined) return { nodeId, role, state: 'down', progress: undefined };
@@ -230,7 +230,7 @@ export class NodeConsole {
   }
 }
 
-const masterOf = (group: Group): number =>
+const masterOf = (group: OperatedGroup): number =>
   group.leadership.isKnown && !group.isStopped ? group.view.leader : 0;
 
 const conditionOf = (group: GroupHealth): Condition => {

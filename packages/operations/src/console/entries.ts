@@ -13,7 +13,7 @@ import {
   type LogRecord,
 } from '@gaios/sm-base';
 import { RELEASES_SM_ID } from '@gaios/services/internal';
-import type { Group } from '@gaios/engine/internal';
+import type { OperatedGroup } from '@gaios/engine/internal';
 import type { Entry } from './data.ts';
 import { showValue } from './values.ts';
 
@@ -32,7 +32,7 @@ const BUILT_IN: Readonly<Record<number, string>> = {
 };
 
 /** The newest first. @throws GaiosError STORAGE_DAMAGED */
-export const newestEntries = async (group: Group, withValues: boolean): Promise<Entry[]> => {
+export const newestEntries = async (group: OperatedGroup, withValues: boolean): Promise<Entry[]> => {
   const entries: Entry[] = [];
   let bytes = 0;
   let instanceId = group.executor.availableUpTo;
@@ -52,7 +52,7 @@ export const newestEntries = async (group: Group, withValues: boolean): Promise<
 const entriesOf = (
   { instanceId, value }: LogRecord,
   count: number,
-  { machines }: Group,
+  { machines }: OperatedGroup,
   withValues: boolean,
 ): Entry[] => {
   const { timeMs, proposals } = decodeBatch(value);

@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { nodeFiles } from '@gaios/checkpoint';
 import { GaiosError, type ErrorCode } from '@gaios/sm-base';
 import { delay, limited, reasonOf, timeLeft } from '@gaios/engine/internal';
-import type { Group, Runtime, TimeLeft } from '@gaios/engine/internal';
+import type { OperatedGroup, OperatedRuntime, TimeLeft } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import { eachAtOnce } from '../util/at-once.ts';
 import { groupsText } from '../util/lists.ts';
@@ -35,7 +35,7 @@ const TRANSIENT: ReadonlySet<ErrorCode> = new Set([
 export class PurgeMember {
   /** See `Survey`. */
   purgedMs = 0;
-  readonly #runtime: Runtime<MachineServices>;
+  readonly #runtime: OperatedRuntime<MachineServices>;
   readonly #oldestBackup: () => Promise<Backup | undefined>;
   /** By id, until their time is up. */
   readonly #steps = new Map<string, { result?: Promise<StepResult>; endMs: number }>();
@@ -43,7 +43,7 @@ export class PurgeMember {
   readonly #underWay = new Set<GroupPlan>();
   #groupDoneMs = -Infinity;
 
-  constructor(runtime: Runtime<MachineServices>, oldestBackup: () => Promise<Backup | undefined>) {
+  constructor(runtime: OperatedRuntime<MachineServices>, oldestBackup: () => Promise<Backup | undefined>) {
     this.#runtime = runtime;
     this.#oldestBackup = oldestBackup;
   }
@@ -248,7 +248,7 @@ export class PurgeMember {
     return { groups, problems };
   }
 
-  #group({ groupIdx, life }: GroupPlan): Group {
+  #group({ groupIdx, life }: GroupPlan): OperatedGroup {
     const group = this.#runtime.calls.group(groupIdx);
     if (group.bootstrap.life === life) return group;
     throw new GaiosError('UNKNOWN_GROUP', 'the group was destroyed and created again', {

@@ -2,7 +2,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { GaiosError, type Timer } from '@gaios/sm-base';
-import { isByProgress, reasonOf, type Runtime } from '@gaios/engine/internal';
+import { isByProgress, reasonOf, type OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import { PURGE_DEFAULTS, purgeViolations } from '../api/purge-options.ts';
 import type { PurgeOptions, PurgeResult, PurgeSchedule } from '../api/purge-types.ts';
@@ -27,7 +27,7 @@ const ATTEMPTS_PER_INTERVAL = 10;
 const REPEAT_MAX_MS = 3_600_000;
 
 export class NodePurges {
-  readonly #runtime: Runtime<MachineServices>;
+  readonly #runtime: OperatedRuntime<MachineServices>;
   readonly #schedule: PurgeSchedule | undefined;
   readonly #member: PurgeMember;
   readonly #closing = new AbortController();
@@ -41,7 +41,7 @@ export class NodePurges {
   #timer: Timer | undefined;
 
   constructor(
-    runtime: Runtime<MachineServices>,
+    runtime: OperatedRuntime<MachineServices>,
     schedule: PurgeSchedule | undefined,
     oldestBackup: () => Promise<Backup | undefined>,
   ) {

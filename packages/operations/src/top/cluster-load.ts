@@ -5,7 +5,7 @@
  */
 
 import { GaiosError, type Clock, type Random } from '@gaios/sm-base';
-import { sleep, type Runtime } from '@gaios/engine/internal';
+import { sleep, type OperatedRuntime } from '@gaios/engine/internal';
 import { byTable, type Load, type LoadRow, type MachineServices } from '@gaios/services/internal';
 
 /** The answer of `GET /top`. Each table has the rows with the most time and those with the most calls, by time. */
@@ -138,7 +138,7 @@ export const clusterLoadOf = ({
   liveness,
   calls,
   services,
-}: Runtime<MachineServices>): ClusterLoad => {
+}: OperatedRuntime<MachineServices>): ClusterLoad => {
   const load = new ClusterLoad({
     nodeId: node.nodeId,
     clock: ports.clock,

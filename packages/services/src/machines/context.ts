@@ -1,11 +1,11 @@
 /** What the classes of this folder know of their node, and of the groups of the cluster. */
 
-import type { ServicesContext } from '@gaios/engine/internal';
+import type { ServedGroup, ServicesContext } from '@gaios/engine/internal';
 import type { StartReader } from '../api/reader-types.ts';
 import type { CheckedServiceOptions } from '../api/service-options.ts';
 import type { Watchdog } from '../api/watchdog.ts';
 
-export interface MachinesContext extends ServicesContext {
+export interface MachinesContext<G extends ServedGroup = ServedGroup> extends ServicesContext<G> {
   readonly options: ServicesContext['options'] & CheckedServiceOptions;
   /** The clock is the system's. In virtual time no view can block a node, and a time limit would not be deterministic. */
   readonly isRealTime?: boolean;

@@ -84,10 +84,10 @@ export class ReleasedMachines {
    * Gives the running groups the machines of these releases that they lack. An object that keeps its state in the wrong
    * place cannot have executed anything, and goes to `remove` first.
    */
-  complete(
+  complete<G extends ServedGroup>(
     kept: readonly KeptRelease[],
-    groups: readonly ServedGroup[],
-    remove: (group: ServedGroup, smId: number) => void,
+    groups: readonly G[],
+    remove: (group: G, smId: number) => void,
   ): void {
     for (const release of kept)
       for (const smId of release.smIds)

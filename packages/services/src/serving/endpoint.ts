@@ -3,7 +3,7 @@
 import type { MachineReplica, MachineStatus } from '@gaios/machine';
 import { NO_OBSERVER } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
-import type { ServedGroup } from '@gaios/engine/internal';
+import type { ControlledGroup } from '@gaios/engine/internal';
 import { smNameOf } from '../catalog/names.ts';
 import { Backlog } from '../machines/legacy/backlog.ts';
 import { CommandBatches } from '../machines/commands/batches.ts';
@@ -22,6 +22,7 @@ import { Upgrades } from '../previous/upgrades.ts';
 import type { Views } from '../machines/views/views.ts';
 
 export class MachineEndpoint extends LocalMachine {
+  declare readonly group: ControlledGroup;
   readonly rollout: AdoptingSwitches | Upgrades;
   readonly inbox: MessageInbox;
   readonly backlog = new Backlog(this);
@@ -36,7 +37,7 @@ export class MachineEndpoint extends LocalMachine {
   #liveViews: LiveViews | undefined;
 
   constructor(
-    group: ServedGroup,
+    group: ControlledGroup,
     replica: MachineReplica,
     shared: SharedServices,
     views: Views,

@@ -5,7 +5,7 @@ import { Handles, type AttemptOptions, type MachineService, type MachineTarget }
 import { allowReaders, delayCommits, setTestClock, invalid } from '@gaios/machine/internal';
 import type { ForwardMessage } from '@gaios/proto';
 import { GaiosError, printable, type SMCtx, type StateMachine } from '@gaios/sm-base';
-import { type ServedGroup, noMachine, type Services, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
+import { type ControlledGroup, noMachine, type Services, TIMEOUT_MAX_MS } from '@gaios/engine/internal';
 import type { MasterTask, Performer, PerformOptions } from '../api/machine-types.ts';
 import type { MachinesStatus } from '../api/service-types.ts';
 import { Catalog } from '../catalog/catalog.ts';
@@ -69,7 +69,7 @@ const PERFORM_DEFAULTS = {
 };
 
 export class MachineServices implements Services {
-  readonly options: MachinesContext['options'];
+  readonly options: MachinesContext<ControlledGroup>['options'];
   /** Serves all groups of the cluster, wherever they run. */
   readonly service: MachineService & NodeService;
   readonly meter: LoadMeter;
@@ -92,7 +92,7 @@ export class MachineServices implements Services {
   readonly targets: Targets | undefined;
   readonly #released: ReleasedMachines | undefined;
   readonly #registry: ReleaseRegistry;
-  readonly #context: MachinesContext;
+  readonly #context: MachinesContext<ControlledGroup>;
   readonly #shared: SharedServices;
   readonly #receivers: Receivers;
   readonly #views: Views;
@@ -109,7 +109,7 @@ export class MachineServices implements Services {
   #handles: Handles | undefined;
   #isClosed = false;
 
-  constructor(context: MachinesContext, skips: SkipsParts, released?: ReleasedMachines) {
+  constructor(context: MachinesContext<ControlledGroup>, skips: SkipsParts, released?: ReleasedMachines) {
     this.options = context.options;
     this.#context = context;
     const local = new LocalService(this.catalog, (target) => this.#machineAt(target));
@@ -352,7 +352,7 @@ export class MachineServices implements Services {
     return first?.hasReplayed === false ? first.replayed().then(() => undefined) : undefined;
   }
 
-  started(group: ServedGroup): void {
+  started(group: ControlledGroup): void {
     if (this.#isClosed) return;
     for (const machine of group.machines.users()) this.added(group, machine);
     // A start that is repeated has the machines of its first attempt.
@@ -361,7 +361,7 @@ export class MachineServices implements Services {
       each.runner = new MasterTaskRunner(group, this.#context, each.task, each.runner);
   }
 
-  added(group: ServedGroup, stateMachine: StateMachine): void {
+  added(group: ControlledGroup, stateMachine: StateMachine): void {
     const replica = replicaOf(stateMachine);
     if (replica === undefined) return;
     this.#noteGroups(replica);
@@ -445,7 +445,7 @@ export class MachineServices implements Services {
   }
 
   /** For a machine that has executed nothing. */
-  readonly #remove = (group: ServedGroup, smId: number): void => {
+  readonly #remove = (group: ControlledGroup, smId: number): void => {
     const { groupIdx } = group;
     const running = this.#running.get(groupIdx) ?? [];
     const removed = running.find(({ machine }) => machine.replica.smId === smId);

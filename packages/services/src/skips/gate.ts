@@ -16,6 +16,7 @@ import {
   type SkipSource,
 } from '@gaios/machine/internal';
 import { GaiosError, printable } from '@gaios/sm-base';
+import type { ControlledGroup } from '@gaios/engine/internal';
 import type { GivenUpHandler } from '../api/skip-types.ts';
 import type { Watchdog } from '../api/watchdog.ts';
 import type { LocalMachine } from '../machines/local-machine.ts';
@@ -25,8 +26,10 @@ import { isSame, withoutStuck, withStuck, type Ledger, type StuckHandler } from 
 const ADVICE =
   'Nothing is lost meanwhile. If more such calls may follow, add --refuse. If you have removed the cause, add --retry to run the handler again';
 
+export type ControlledMachine = LocalMachine & { readonly group: ControlledGroup };
+
 export class Gate implements SkipSource {
-  readonly machine: LocalMachine;
+  readonly machine: ControlledMachine;
   readonly #ledger: DurableLedger;
   readonly #watchdog: Watchdog | undefined;
   /** The last instance that the disk had at the start. */
@@ -43,7 +46,7 @@ export class Gate implements SkipSource {
   #overflows: readonly StuckHandler[] = [];
 
   constructor(
-    machine: LocalMachine,
+    machine: ControlledMachine,
     ledger: DurableLedger,
     endOfLog: number,
     watchdog: Watchdog | undefined,

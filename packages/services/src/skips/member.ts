@@ -1,6 +1,6 @@
 /** How a replica answers the node that runs `gaios machine skip` (command.ts). */
 
-import type { ServedGroup } from '@gaios/engine/internal';
+import type { ControlledGroup } from '@gaios/engine/internal';
 import { comparePositions } from '@gaios/machine/internal';
 import { GaiosError } from '@gaios/sm-base';
 import type { DurableLedger } from './durable-ledger.ts';
@@ -63,7 +63,7 @@ export const ledgerAfter = (ledger: Ledger, question: Question): Ledger | undefi
 
 export class Member {
   readonly #gate: Gate;
-  readonly #group: ServedGroup;
+  readonly #group: ControlledGroup;
   readonly #ledger: DurableLedger;
 
   constructor(gate: Gate, ledger: DurableLedger) {

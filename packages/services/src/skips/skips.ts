@@ -1,18 +1,17 @@
 /** What a node does about handlers that cannot finish (docs/internals/machines.md, "Skips"). It connects the files of this folder. */
 
-import type { Due, ServedGroup } from '@gaios/engine/internal';
+import type { Due, ControlledGroup } from '@gaios/engine/internal';
 import type { AttemptOptions, MachineTarget } from '@gaios/machine/caller';
 import { hasApplied } from '@gaios/machine/internal';
 import { GaiosError, NO_BYTES, printable } from '@gaios/sm-base';
 import type { GivenUpHandler, SkipChoices, SkipResult } from '../api/skip-types.ts';
 import type { Watchdog } from '../api/watchdog.ts';
 import type { MachinesContext } from '../machines/context.ts';
-import type { LocalMachine } from '../machines/local-machine.ts';
 import type { PeerHandler } from '../machines/requests.ts';
 import { checkChoices, SkipCommand } from './command.ts';
 import { DurableLedger } from './durable-ledger.ts';
 import { EXCHANGE_TOPIC, SkipExchange, type AskPeer } from './exchange.ts';
-import { Gate } from './gate.ts';
+import { Gate, type ControlledMachine } from './gate.ts';
 import type { OpenLedger } from './ledger-file.ts';
 import { withoutStuck, withSkips, type SkipRecord, type StuckHandler } from './ledger.ts';
 import { isQuestion, Member, MEMBER_TOPIC, type Answer, type Question } from './member.ts';
@@ -33,7 +32,7 @@ const NUDGE_MS = 2_000;
 export class SkipCoordinator implements Due {
   dueMs = Infinity;
   heapIndex = -1;
-  readonly #context: MachinesContext;
+  readonly #context: MachinesContext<ControlledGroup>;
   readonly #parts: SkipsParts;
   readonly #peers: PeerTopics;
   readonly #ledger: DurableLedger;
@@ -43,9 +42,9 @@ export class SkipCoordinator implements Due {
   /** The skips for which this process has looked at the state. */
   readonly #checked = new Set<SkipRecord>();
   /** The groups that reload because of a skip. */
-  readonly #reloading = new Set<ServedGroup>();
+  readonly #reloading = new Set<ControlledGroup>();
 
-  constructor(context: MachinesContext, parts: SkipsParts, peers: PeerTopics) {
+  constructor(context: MachinesContext<ControlledGroup>, parts: SkipsParts, peers: PeerTopics) {
     this.#context = context;
     this.#parts = parts;
     this.#peers = peers;
@@ -64,7 +63,7 @@ export class SkipCoordinator implements Due {
   }
 
   /** Call it before the machine executes anything. Undefined for a machine that is not strict. */
-  gateFor(machine: LocalMachine): Gate | undefined {
+  gateFor(machine: ControlledMachine): Gate | undefined {
     const { group, replica } = machine;
     if (!replica.definition.isStrict) return undefined;
     const { groupIdx } = group;
@@ -221,5 +220,5 @@ export class SkipCoordinator implements Due {
 }
 
 /** Adds an empty value to the log. A stalled replica never hears of its outcome. */
-const nudge = async (group: ServedGroup): Promise<unknown> =>
+const nudge = async (group: ControlledGroup): Promise<unknown> =>
   group.proposals.propose({ smId: 0, payload: NO_BYTES }, { timeoutMs: NUDGE_MS }, true);

@@ -1,0 +1,17 @@
+/** What operations may use of a group. They only observe it. Changes go through the node's calls. */
+
+import type { Group } from './group.ts';
+
+type Facts =
+  'groupIdx' | 'gid' | 'state' | 'view' | 'members' | 'leads' | 'isStopped' | 'isRemoved' | 'refusal';
+
+export interface OperatedGroup extends Readonly<Pick<Group, Facts>> {
+  readonly bootstrap: Pick<Group['bootstrap'], 'life' | 'kind'>;
+  readonly machines: Pick<Group['machines'], 'get'>;
+  readonly executor: Readonly<Pick<Group['executor'], 'executedUpTo' | 'availableUpTo' | 'isStalled'>>;
+  readonly leadership: Pick<Group['leadership'], 'isKnown'>;
+  readonly membership: Pick<Group['membership'], 'steps' | 'own' | 'askHowFar' | 'answerOf'>;
+  readonly disk: Pick<Group['disk'], 'lines'>;
+  readonly audit: { readonly forks: Pick<Group['audit']['forks'], 'status'> };
+  readonly logRepair: Pick<Group['logRepair'], 'read'>;
+}
