@@ -106,6 +106,12 @@ test.each([
   expect(droppedBy(edit)).toEqual([]);
 });
 
+test('the end of a word is not the name of a type', () => {
+  const kinds = 'export type Kind = "slowSender" | "crash";\n';
+  const released = `${kinds}\ninterface Sender {\n  readonly disk: number;\n}\n`;
+  expect(droppedNames(new Map([['box.txt', released]]), new Map([['box.txt', kinds]]))).toEqual([]);
+});
+
 test('a new export counts, unless its entry is internal', () => {
   const addedTo = (file) =>
     addedExports(new Map([['box.txt', BOX]]), new Map([[file, `export const LID: number;\n${BOX}`]]));

@@ -54,7 +54,7 @@ const parse = (text: string): Report => {
       named = childOf(named.members, `${member.isStatic ?? ''}${member.name}`);
       path.push({ named, depth });
     }
-    for (const [word] of line.matchAll(/[A-Z][\w$]*/g)) named.mentions.add(word);
+    for (const [word] of line.matchAll(/\b[A-Z][\w$]*/g)) named.mentions.add(word);
     // The keys of `Omit` and `Exclude` are what a type lacks.
     if (!line.includes('<')) for (const [string] of line.matchAll(STRING)) childOf(named.members, string);
   }
