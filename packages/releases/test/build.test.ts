@@ -55,6 +55,16 @@ describe('the layout', () => {
     expect(text).toBe('db=>{if(db.done)return; db.run(.5,new Date)}');
   });
 
+  test('leaves ordinary names to a migration beside gaios/drizzle, as earlier releases did', async () => {
+    const step = '({ before, after, query, prepared, watch }) => before + after + query + prepared + watch';
+    const folder = project({
+      'machines.ts': machine(`import * as adapter from 'gaios/drizzle';`, `[String(${step}), adapter][0]`),
+    });
+    const library = new URL('../../sm-sqlite/node_modules/drizzle-orm', import.meta.url);
+    symlinkSync(library, join(folder, 'node_modules/drizzle-orm'));
+    expect(probe(load(await buildRelease(join(folder, 'machines.ts'))))).toBe(step.replaceAll(' ', ''));
+  });
+
   test('changes no text', async () => {
     const lines = ['a;b 😀;c', '\u2028;d', ';e;\n;f;g'];
     const head = lines.map(
@@ -64,6 +74,48 @@ describe('the layout', () => {
       'machines.ts': machine(head.join(' '), '[t0, t1, t2, u0 + u1 + u2, /;z/.source]'),
     });
     expect(probe(load(bytes))).toEqual([...lines, 'x;yx;yx;y', ';z']);
+  });
+});
+
+describe('the names of functions', () => {
+  const library = (source: string, uses: string): Files => ({
+    'machines.ts': machine(`import * as library from 'library';`, uses),
+    'node_modules/library/index.js': source,
+  });
+
+  test("in a field of a library's class are set by no call, and a stack still names the line", async () => {
+    const source = `export class Query {\n  run = (one) => {\n    return new Error(one);\n  };\n}`;
+    const bytes = await build(library(source, 'library.Query'));
+    const Query = probe(load(bytes));
+    expect(String(Query)).toContain('run=one=>{');
+    expect([Query.name, new Query().run.name]).toEqual(['Query', 'run']);
+    expect(new Query().run().stack).toContain('library/index.js:3:12');
+  });
+
+  test('stay when the bundler renames their variables', async () => {
+    const source = `export function total() {} export const fee = () => {}; export class Order { static first = new Order(); }`;
+    const bytes = await build({
+      'one.ts': source,
+      'two.ts': source,
+      'machines.ts': machine(
+        `import * as one from './one.ts'; import * as two from './two.ts';`,
+        '[one, two].map((each) => Object.values(each).map(({ name }) => name).sort().join())',
+      ),
+    });
+    expect(probe(load(bytes))).toEqual(['Order,fee,total', 'Order,fee,total']);
+  });
+
+  test('are set by a call in any function that may be a migration, as in earlier releases', async () => {
+    const source = `export function step(run) { run = () => { return 1; }; return class { all = () => { return run; }; }; }`;
+    expect(probe(load(await build(library(source, 'String(library.step)'))))).toBe(
+      'function step(run){run=__name(()=>{return 1},"run"); return class{all=__name(()=>{return run},"all")}}',
+    );
+  });
+
+  test('are set as before in a template literal that quotes a bundle', async () => {
+    const text = '\nvar A = class {\n  run = /* @__PURE__ */ __name(() => {\n    go();\n  }, "run");\n};\n';
+    const bytes = await build(library(`export const text = String.raw\`${text}\`;`, 'library.text'));
+    expect(probe(load(bytes))).toBe(text);
   });
 });
 

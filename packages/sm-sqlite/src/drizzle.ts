@@ -3,6 +3,9 @@
  *
  * The build copies this source file into each release that imports it, and logs keep releases for good. So it may use only
  * Drizzle, the public methods of `StrictDatabase`, and `NOTE_QUERY`.
+ *
+ * Give new top-level variables unusual names. The bundler renames a user's variable of the same name, so `{ name }` becomes
+ * `{ name: name2 }`, and a migration step with that text would count as edited.
  */
 
 import { createTableRelationsHelpers, DefaultLogger, extractTablesRelationalConfig } from 'drizzle-orm';
@@ -67,7 +70,7 @@ export const drizzle = <Schema extends Record<string, unknown> = Record<string, 
   // Drizzle's own class would send SAVEPOINT, which a handler may not.
   class Transaction extends SQLiteTransaction<'sync', RunResult, Schema, Tables> {}
   const { watchDatabase, watchPrepared, watchTransaction } = watcherOf(database);
-  after(session, 'prepareQuery', watchPrepared);
+  afterEachCall(session, 'prepareQuery', watchPrepared);
   session.transaction = (body) =>
     watchTransaction(() =>
       database().transaction(() => body(watchDatabase(new Transaction('sync', dialect, session, schema)))),
@@ -231,57 +234,96 @@ const QUERIES = {
 } as const;
 
 /** Calls `then` with each result of a method. */
-const after = (object: object, name: string, then: (result: object) => void): void => {
-  const method = Reflect.get(object, name) as (...given: unknown[]) => object;
-  Reflect.set(object, name, (...given: unknown[]): object => {
+const afterEachCall = (object: object, name: string, then: (result: object) => void): void => {
+  const methods = object as Record<string, (...given: unknown[]) => object>;
+  const method = methods[name]!;
+  methods[name] = (...given) => {
     const result = method.apply(object, given);
     then(result);
     return result;
-  });
+  };
 };
+
+/** The key under which a watched query keeps the function that marks it as used, and the values of its `users`. */
+const QUERY_WATCH = Symbol('gaios.watch');
+interface WatchedQuery {
+  [QUERY_WATCH]: { readonly used: () => void; readonly members: Record<string, unknown> };
+  [member: string]: unknown;
+}
+
+/** A property that marks its query as used when it is read. Queries share it, since V8 makes an object with a getter of its own slow. */
+const markingProperty = (name: string): PropertyDescriptor => ({
+  configurable: true,
+  get(this: WatchedQuery): unknown {
+    const { used, members } = this[QUERY_WATCH];
+    used();
+    return members[name];
+  },
+});
 
 const watcherOf = (database: () => StrictDatabase) => {
   /** For each write of the running transaction, the function that marks it as used. */
   let writes: (() => void)[] | undefined;
-  const watch =
-    (name: keyof typeof QUERIES) =>
-    (query: object): void => {
+  // A release looks up this global slowly.
+  const Origin = Error;
+  const watch = (name: keyof typeof QUERIES): ((query: object) => void) => {
+    const { kind, users, advice } = QUERIES[name];
+    const properties = users.map((user) => [user, markingProperty(user)] as const);
+    return (query) => {
       const noteQuery =
         isInHandler(database) && (Reflect.get(database(), NOTE_QUERY) as NoteQuery | undefined);
       if (!noteQuery) return;
-      const { kind, users, advice } = QUERIES[name];
-      // Its stack is formatted only on demand.
-      const origin = new Error();
-      const explain = (): string => `the query of Drizzle${lineOf(origin)} was never run. ${advice}`;
-      const used = noteQuery({ kind, built: query, explain });
+      // Each frame of the stack takes time to record. It is formatted only on demand.
+      const { stackTraceLimit } = Origin;
+      let origin: Error;
+      try {
+        Origin.stackTraceLimit = ORIGIN_FRAMES;
+        origin = new Origin();
+      } finally {
+        Origin.stackTraceLimit = stackTraceLimit;
+      }
+      const built: Parameters<NoteQuery>[0] = {
+        kind,
+        built: query,
+        explain() {
+          return `the query of Drizzle${lineOf(origin)} was never run. ${advice}`;
+        },
+      };
+      const used = noteQuery(built);
       // In a comparison, a sum or a text, it is no subquery.
       if (name === 'count')
         Reflect.set(query, Symbol.toPrimitive, (): string => {
           used();
-          noteQuery({ kind: 'read', built: query, explain });
+          noteQuery({ ...built, kind: 'read' });
           return Object.prototype.toString.call(query);
         });
       if (kind === 'write') writes?.push(used);
-      for (const user of users) {
-        const value: unknown = Reflect.get(query, user);
-        Object.defineProperty(query, user, { get: () => (used(), value), configurable: true });
+      const watched = query as WatchedQuery;
+      const members: Record<string, unknown> = {};
+      watched[QUERY_WATCH] = { used, members };
+      for (const [user, property] of properties) {
+        members[user] = watched[user];
+        Object.defineProperty(query, user, property);
       }
     };
+  };
+  const [watchWrite, watchSelect, watchExecute] = [watch('write'), watch('select'), watch('execute')];
+  const [watchCount, watchRelational] = [watch('count'), watch('relational')];
   const watchBuilders = (db: object): void => {
-    after(db, 'insert', (builder) =>
-      ['values', 'select'].forEach((name) => after(builder, name, watch('write'))),
+    afterEachCall(db, 'insert', (builder) =>
+      ['values', 'select'].forEach((name) => afterEachCall(builder, name, watchWrite)),
     );
-    after(db, 'update', (builder) => after(builder, 'set', watch('write')));
-    after(db, 'delete', watch('write'));
+    afterEachCall(db, 'update', (builder) => afterEachCall(builder, 'set', watchWrite));
+    afterEachCall(db, 'delete', watchWrite);
     for (const name of ['select', 'selectDistinct'])
-      after(db, name, (builder) => after(builder, 'from', watch('select')));
+      afterEachCall(db, name, (builder) => afterEachCall(builder, 'from', watchSelect));
   };
   const watchDatabase = <Db extends { readonly query: unknown }>(db: Db): Db => {
     watchBuilders(db);
-    after(db, 'with', watchBuilders);
-    after(db, '$count', watch('count'));
+    afterEachCall(db, 'with', watchBuilders);
+    afterEachCall(db, '$count', watchCount);
     for (const table of Object.values(db.query as Record<string, object>))
-      for (const name of ['findFirst', 'findMany']) after(table, name, watch('relational'));
+      for (const name of ['findFirst', 'findMany']) afterEachCall(table, name, watchRelational);
     return db;
   };
   /** A transaction that throws may not have reached a write, and would have undone it anyway. */
@@ -298,9 +340,12 @@ const watcherOf = (database: () => StrictDatabase) => {
       writes = outer;
     }
   };
-  const watchPrepared = (prepared: object): void => after(prepared, 'execute', watch('execute'));
+  const watchPrepared = (prepared: object): void => afterEachCall(prepared, 'execute', watchExecute);
   return { watchDatabase, watchPrepared, watchTransaction };
 };
+
+/** Two frames of this file, at most one of Drizzle, and the user's call. */
+const ORIGIN_FRAMES = 4;
 
 /** The place of the user's call. The message and two frames of this file come first. */
 const lineOf = ({ stack = '' }: Error): string => {
@@ -377,16 +422,31 @@ const relationsOf = <Schema extends Record<string, unknown>>(
   return { fullSchema, schema: tables as ExtractTablesWithRelations<Schema>, tableNamesMap };
 };
 
-/** What Drizzle uses of better-sqlite3. A statement keeps only its text, so it can be prepared in a field. */
+/**
+ * What Drizzle uses of better-sqlite3. A statement keeps only its text, so it can be prepared in a field. It has methods,
+ * because the build would name arrow functions anew for each statement, which is slow.
+ */
 const clientOf = (database: () => StrictDatabase): object => ({
   prepare: (sql: string) => ({
-    run: (...values: SqlValue[]) => database().run(sql, values),
-    get: (...values: SqlValue[]) => database().get(sql, values),
-    all: (...values: SqlValue[]) => database().all(sql, values),
-    raw: () => ({
-      get: (...values: SqlValue[]) => database().array(sql, values),
-      all: (...values: SqlValue[]) => database().arrays(sql, values),
-    }),
+    run(...values: SqlValue[]) {
+      return database().run(sql, values);
+    },
+    get(...values: SqlValue[]) {
+      return database().get(sql, values);
+    },
+    all(...values: SqlValue[]) {
+      return database().all(sql, values);
+    },
+    raw() {
+      return {
+        get(...values: SqlValue[]) {
+          return database().array(sql, values);
+        },
+        all(...values: SqlValue[]) {
+          return database().arrays(sql, values);
+        },
+      };
+    },
   }),
 });
 
