@@ -57,12 +57,10 @@ describe('the layout', () => {
 
   test('leaves ordinary names to a migration beside gaios/drizzle, as earlier releases did', async () => {
     const step = '({ before, after, query, prepared, watch }) => before + after + query + prepared + watch';
-    const folder = project({
-      'machines.ts': machine(`import * as adapter from 'gaios/drizzle';`, `[String(${step}), adapter][0]`),
-    });
-    const library = new URL('../../sm-sqlite/node_modules/drizzle-orm', import.meta.url);
-    symlinkSync(library, join(folder, 'node_modules/drizzle-orm'));
-    expect(probe(load(await buildRelease(join(folder, 'machines.ts'))))).toBe(step.replaceAll(' ', ''));
+    const source = machine(`import * as adapter from 'gaios/drizzle';`, `[String(${step}), adapter][0]`);
+    expect(probe(load(await build({ 'machines.ts': source }, ['drizzle-orm'])))).toBe(
+      step.replaceAll(' ', ''),
+    );
   });
 
   test('changes no text', async () => {

@@ -22,11 +22,11 @@ export const project = (files: Files, libraries: readonly string[] = []): string
     writeFileSync(join(folder, name), text);
   }
   mkdirSync(join(folder, 'node_modules'), { recursive: true });
-  for (const name of libraries)
-    symlinkSync(
-      fileURLToPath(new URL(`../node_modules/${name}`, import.meta.url)),
-      join(folder, 'node_modules', name),
-    );
+  for (const name of libraries) {
+    const owner = name === 'drizzle-orm' ? 'sm-sqlite' : 'releases';
+    const installed = new URL(`../../${owner}/node_modules/${name}`, import.meta.url);
+    symlinkSync(fileURLToPath(installed), join(folder, 'node_modules', name));
+  }
   return folder;
 };
 

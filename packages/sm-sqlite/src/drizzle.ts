@@ -193,15 +193,18 @@ const withClockRefused = <T>(body: () => T): T => {
   const refuse = (): never => {
     throw misuseOfPrepare('read the clock. Pass the time as an argument');
   };
-  globalThis.Date = new Proxy(real, {
+  const refusing = new Proxy(real, {
     apply: refuse,
     construct: (_, given) => (given.length === 0 ? refuse() : (Reflect.construct(real, given) as Date)),
     get: (_, key): unknown => (key === 'now' ? refuse : Reflect.get(real, key)),
   });
+  // In a release, `Date` is a getter that gives each handler its clock. An assignment would replace that getter for good.
+  const property = Object.getOwnPropertyDescriptor(globalThis, 'Date')!;
+  Object.defineProperty(globalThis, 'Date', { value: refusing });
   try {
     return body();
   } finally {
-    globalThis.Date = real;
+    Object.defineProperty(globalThis, 'Date', property);
   }
 };
 
