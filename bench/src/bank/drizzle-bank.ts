@@ -13,8 +13,6 @@ const accounts = sqliteTable('accounts', {
   cents: integer().notNull(),
   sent: integer().notNull(),
 });
-const hasId = eq(accounts.id, sql.placeholder('id'));
-const amount = sql.placeholder('cents');
 
 export class DrizzleBank extends StrictSqliteMachine {
   static readonly smId = 1;
@@ -23,31 +21,34 @@ export class DrizzleBank extends StrictSqliteMachine {
   ];
 
   private readonly db = drizzle(() => this.database);
-  private readonly insert = this.db
-    .insert(accounts)
-    .values({ id: sql.placeholder('id'), cents: OPENING_CENTS, sent: 0 })
-    .prepare();
-  private readonly select = this.db.select({ cents: accounts.cents }).from(accounts).where(hasId).prepare();
-  private readonly debit = this.db
-    .update(accounts)
-    .set({ cents: sql`${accounts.cents} - ${amount}`, sent: sql`${accounts.sent} + 1` })
-    .where(hasId)
-    .prepare();
-  private readonly credit = this.db
-    .update(accounts)
-    .set({ cents: sql`${accounts.cents} + ${amount}` })
-    .where(hasId)
-    .prepare();
+  private readonly insert = this.db.prepare((id: number) =>
+    this.db.insert(accounts).values({ id, cents: OPENING_CENTS, sent: 0 }),
+  );
+  private readonly select = this.db.prepare((id: number) =>
+    this.db.select({ cents: accounts.cents }).from(accounts).where(eq(accounts.id, id)),
+  );
+  private readonly debit = this.db.prepare((id: number, cents: number) =>
+    this.db
+      .update(accounts)
+      .set({ cents: sql`${accounts.cents} - ${cents}`, sent: sql`${accounts.sent} + 1` })
+      .where(eq(accounts.id, id)),
+  );
+  private readonly credit = this.db.prepare((id: number, cents: number) =>
+    this.db
+      .update(accounts)
+      .set({ cents: sql`${accounts.cents} + ${cents}` })
+      .where(eq(accounts.id, id)),
+  );
 
   open = this.command(accountsSchema, (ids) => {
-    for (const id of ids) this.insert.run({ id });
+    for (const id of ids) this.insert.run(id);
   });
 
   transfer = this.command(transferSchema, ({ from, to, cents }) => {
-    const payer = this.select.get({ id: from });
+    const payer = this.select.get(from);
     if (payer === undefined || payer.cents < cents) return reject('REFUSED');
-    this.debit.run({ id: from, cents });
-    return this.credit.run({ id: to, cents }).changes === 1 ? undefined : reject('REFUSED');
+    this.debit.run(from, cents);
+    return this.credit.run(to, cents).changes === 1 ? undefined : reject('REFUSED');
   });
 
   /** Builds its queries in each call. */
@@ -67,7 +68,7 @@ export class DrizzleBank extends StrictSqliteMachine {
     return changes === 1 ? undefined : reject('REFUSED');
   });
 
-  balance = this.view(accountSchema, (id) => this.select.get({ id })?.cents);
+  balance = this.view(accountSchema, (id) => this.select.get(id)?.cents);
 
   totals = this.view(() =>
     this.db.get<Totals>(sql`SELECT sum(cents) AS cents, sum(sent) AS sent FROM accounts`),
