@@ -32,7 +32,7 @@ export interface ChangerOptions {
   readonly whyUnreached?: (nodeId: number) => string | undefined;
   /** Monotonic ms. */
   readonly startMs: number;
-  /** For the whole change. Steps that are done by then stay done. */
+  /** The time for the whole change. Steps that are done by then stay done. */
   readonly timeoutMs: number;
   /** Time between two requests for facts, ms. */
   readonly factsIntervalMs: number;
@@ -75,7 +75,9 @@ export type ChangerOutcome =
   { readonly ok: true; readonly report: ChangeReport } | { readonly ok: false; readonly error: GaiosError };
 
 export interface ChangerEffects {
-  /** To be proposed to the system machine of the group, from any node. Then call `proposed` with its `fromVersion`. */
+  /**
+   * A change to propose to the system machine of the group, from any node. Then call `proposed` with its `fromVersion`.
+   */
   readonly propose: ConfigurationChange | undefined;
   /** Ask all members, and all nodes of the target, how far they are. Then call `facts`. */
   readonly askFacts: boolean;

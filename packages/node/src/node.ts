@@ -246,8 +246,8 @@ export class Node extends GuardedEmitter implements NodeApi {
   }
 
   /**
-   * Like `propose`, for several values in one log instance. They are executed one after the other, either all or none.
-   * Resolves with their results in the same order.
+   * Proposes several values in one log instance. They are executed one after the other, either all or none. Resolves
+   * with their results in the same order.
    */
   batchPropose<R = unknown>(
     groupIdx: number,
@@ -538,8 +538,8 @@ export class Node extends GuardedEmitter implements NodeApi {
   }
 
   /**
-   * Like `getMaster`, with the master's version. The version is a fencing token: it grows with each new reign and each
-   * new process.
+   * The master of a group, as `getMaster` returns it, and its version. The version is a fencing token: it grows with
+   * each new reign and each new process.
    */
   getMasterWithVersion(groupIdx: number): KnownMaster {
     return this.#changes.masterOf(groupIdx).known;
@@ -557,10 +557,9 @@ export class Node extends GuardedEmitter implements NodeApi {
   }
 
   /**
-   * As leader of the group, this node relies on the support of each voter for no longer than `leaseMs` from now on, so
-   * it knows sooner that it may no longer be master. This can only shorten the lease: a value above `electionTimeoutMs`
-   * has no effect. How long the other nodes wait before they elect a new leader does not change. The minimum is three
-   * heartbeat intervals.
+   * Shortens this node's lease in a group. As leader, it then relies on the support of each voter for no longer than
+   * `leaseMs`, so it knows sooner that it may no longer be master. A value above `electionTimeoutMs` has no effect. How
+   * long the other nodes wait before they elect a new leader does not change. The minimum is three heartbeat intervals.
    * @throws GaiosError UNKNOWN_GROUP, INVALID_ARGUMENT
    */
   setMasterLease(groupIdx: number, leaseMs: number): void {

@@ -50,7 +50,7 @@ export const bundle = async (entry: string, onSource?: (path: string) => void): 
   const source = readFileSync(entry, 'utf8');
   const exported = exportLines(source);
   const line = new Map(exported).get('machines');
-  // It would have many mistakes, and none of them would be the real one.
+  // Refuse a server's module at once. Building it would report many mistakes, but not the real one.
   if (line !== undefined && /\bmachines = new URL\(/.test(source))
     throw refusal([{ file: relative(root, entry), line, text: OF_THE_SERVER }], root);
   const { outputFiles, metafile, warnings } = await link(
@@ -191,7 +191,7 @@ const atImport = (mistake: Mistake, { inputs }: Esbuild.Metafile, root: string):
   return { ...place, text };
 };
 
-/** For messages: each word in the head of an `export`, with its line. */
+/** Each word in the head of an `export`, with its line, so that messages can name the line. */
 const exportLines = (source: string): [string, number][] =>
   [...source.matchAll(/^export\s+(\{[^}]*|(?:\w+ )+?[\w$]+(?= *(?:extends|[=:(<{;])))/gm)].flatMap((head) =>
     [...head[0].matchAll(/[\w$]+/g)].map((word): [string, number] => [

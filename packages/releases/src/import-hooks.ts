@@ -8,7 +8,7 @@ import type * as Esbuild from 'esbuild';
 import { readSqlFile } from './sql-files.ts';
 import { tsconfigOf } from './tsconfig.ts';
 
-/** It is synchronous if `next` is, so it suits both `register` and `registerHooks`. */
+/** The hook that resolves imports. It is synchronous if `next` is, so it suits both `register` and `registerHooks`. */
 export const resolve: ResolveHook = (specifier, context, next) => {
   const { parentURL, conditions } = context;
   if (parentURL?.startsWith('file:') !== true || [...conditions].includes('require'))

@@ -210,7 +210,10 @@ const withClockRefused = <T>(body: () => T): T => {
 
 // Queries that are built, and never run
 
-/** As in base/machine-database.ts. Gaios fails the handler unless it calls the function that this one returns. */
+/**
+ * The key of the method that reports a built query, as in base/machine-database.ts. That method returns a function, and
+ * Gaios fails the handler unless this function is called.
+ */
 const NOTE_QUERY = Symbol.for('gaios.noteQuery');
 type NoteQuery = (query: { readonly kind: string; readonly built: object; explain(): string }) => () => void;
 

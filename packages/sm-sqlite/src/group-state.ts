@@ -419,7 +419,7 @@ export class GroupState {
     };
   }
 
-  /** As `Examiner.examine`. */
+  /** Looks for damage in the database, and describes what it finds (`Examiner.examine`). */
   async examine(): Promise<string | undefined> {
     const file = this.#file;
     const options = { decodesRows: true, signal: this.#closing.signal };

@@ -275,7 +275,7 @@ export abstract class SqliteStateMachine<R = unknown> extends StateMachine<R> {
     try {
       const result = this.apply(withOptions(database, this.#settings), value, context);
       if (!isThenable(result)) return result;
-      // Its next write is refused, which must not end the process.
+      // The promise rejects at its next write, and that must not end the process.
       Promise.resolve(result).catch(() => {});
       throw new GaiosError('INVALID_ARGUMENT', 'apply must be synchronous, but returned a promise');
     } catch (error) {

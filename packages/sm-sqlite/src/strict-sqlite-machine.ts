@@ -131,7 +131,10 @@ export abstract class StrictSqliteMachine<Types extends MachineTypes = MachineTy
     return this[BATCHES](first.groupIdx).execute(parts, values, contexts);
   }
 
-  /** Those of a strict version run at its entry of the log. */
+  /**
+   * The migrations that run when the database is opened: only those of an earlier class that is not strict. Those of a
+   * strict version run at its entry of the log.
+   */
   override [MIGRATIONS_AT_OPEN](): readonly Migration[] | undefined {
     return (this[REPLICA]().versions.plain?.machine as SqliteMachine | undefined)?.migrations;
   }

@@ -3,7 +3,7 @@
 import type { Fault } from '@gaios/testkit/sim';
 import { bug, machine, operations, services, type ByBank, type PlantedBug } from './bug.ts';
 
-/** For bugs that need no fault, so the run is short. */
+/** A short run, for the bugs that need no fault. */
 const calm: ByBank = {
   by: 'bank',
   name: 'messages',

@@ -2,7 +2,7 @@
 
 import { bug, engine, machine, oneVoter, probe, services, type ByReleases, type PlantedBug } from './bug.ts';
 
-/** One voter gets these changes without faults, so the run is short. */
+/** A short run in which one voter gets these changes without faults. */
 const calm = (...changes: ByReleases['changes']): ByReleases => ({
   by: 'releases',
   name: 'releases',

@@ -2,7 +2,7 @@
 
 import { bug, oneVoter, machine, engine, services, probe, type ByStrict, type PlantedBug } from './bug.ts';
 
-/** These bugs need no fault, so the run is short. */
+/** A short run on one voter, for the bugs that need no fault. */
 const calm = { ...oneVoter, simulatedMs: 1_000 };
 
 const handlers: ByStrict = { by: 'strict', name: 'strict', versions: 'newest', given: calm };

@@ -186,7 +186,7 @@ export class CheckpointStore {
       return undefined;
     } catch (error) {
       const { groupIdx, id } = checkpoint;
-      // It may have been removed while it was read.
+      // The checkpoint may have been removed while it was read.
       if (this.get(groupIdx, id) === undefined) return undefined;
       if (!(error instanceof GaiosError) || isOfDisk(error)) throw error;
       await this.setAside(groupIdx, id).catch(() => {});
@@ -290,7 +290,7 @@ export class CheckpointStore {
     const folder = join(this.groupFolder(groupIdx), id);
     // A checkpoint with this id may be being removed.
     await this.#removing;
-    // Its removal may also have failed.
+    // That removal may also have failed, and left the folder behind.
     if ((await this.files.list(this.groupFolder(groupIdx))).includes(id)) await this.#removeFolder(folder);
     await this.files.rename(side, folder);
     try {
@@ -298,7 +298,7 @@ export class CheckpointStore {
       // The group's folder may exist from an attempt that ended before its name was durable.
       await this.files.syncFolder(this.#root);
     } catch (error) {
-      // It is in no list, so its space would not be freed before the next start.
+      // Remove the folder: it is in no list, so its space would not be freed before the next start.
       await this.#removeFolder(folder).catch(() => {});
       throw error;
     }

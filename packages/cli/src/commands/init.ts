@@ -19,7 +19,10 @@ interface Flags {
 }
 
 const TEMPLATES = fileURLToPath(new URL('../../templates/', import.meta.url));
-/** It keeps the tools of this repository away from the templates, and npm from dropping `.gitignore`. */
+/**
+ * The suffix of the templates' files. It keeps the tools of this repository away from the templates, and npm from
+ * dropping `.gitignore`.
+ */
 const SUFFIX = '.template';
 const ARCHIVE = `gaios-${version}.tgz`;
 /** A fresh clone has these. */

@@ -317,7 +317,7 @@ export class Forks implements Due {
     this.#ofPeers.clear();
     this.#wasChosen = this.#hasSource;
     condition.restored();
-    // It was too far behind to vote, and took a checkpoint for that. Its code is still the same.
+    // A replica that waits for the operator may load a checkpoint only to vote again. Its code is still the same.
     const waiting = [...this.#own.values()].find(({ reaction }) => reaction === 'waits');
     if (waiting !== undefined) this.#halt(waiting, executor.executedUpTo + 1, 'sound');
   }

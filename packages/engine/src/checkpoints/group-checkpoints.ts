@@ -268,7 +268,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
       if (manifest.instanceId > executor.executedUpTo || store.get(this.groupIdx, id) === undefined) continue;
       const pin = store.pin(this.groupIdx, id);
       try {
-        // It may be a copy of the damaged files.
+        // Check the checkpoint first: it may be a copy of the damaged files.
         await this.checks.check(checkpoint);
         await use(
           followLoads(this.#shared, checkpoint, await localCheckpoint(this.#shared, this.#group, checkpoint)),
@@ -450,7 +450,7 @@ export class GroupCheckpoints implements AuditedCheckpoints {
     this.creation.begin(instanceId);
     this.#shared.telemetry.emit('checkpointInstalled', { groupIdx: this.groupIdx, from, id, instanceId });
     this.cleaning.begin();
-    // It was too old. The next request has to wait until this installation has ended.
+    // If the checkpoint was too old, ask for another one, but only after this installation has ended.
     if (this.isLost) this.#shared.clock.defer(() => this.#shared.needs(this.groupIdx));
   }
 }

@@ -127,7 +127,7 @@ export class GroupStart {
   async #verified(checkpoint: StoredCheckpoint): Promise<LocalCheckpoint | undefined> {
     const { store } = this.#shared;
     const { groupIdx, id } = checkpoint;
-    // It may have been removed in favour of a newer one.
+    // The checkpoint may have been removed in favour of a newer one.
     if (store.get(groupIdx, id) === undefined) return undefined;
     const pin = store.pin(groupIdx, id);
     try {

@@ -25,7 +25,7 @@ type TellEvents = {
 export interface CheckpointTransferParts {
   readonly shared: CheckpointShared;
   readonly group: CheckpointedGroup;
-  /** Only a checkpoint above this instance helps the group. */
+  /** The instance that a checkpoint must exceed to help the group. */
   readonly has: () => number;
   /** Whether the checkpoints of this node may be given to others. */
   readonly isSound: () => boolean;

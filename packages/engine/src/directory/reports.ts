@@ -109,7 +109,7 @@ export class DirectoryReports implements Due {
       const result = await group0.propose(command, { timeoutMs: options.tuning.timeoutMs });
       if (!result.done) telemetry.log('debug', 'the directory did not accept a report', { command, result });
     } catch (error) {
-      // It is proposed again as long as it is true.
+      // The report is proposed again as long as it is true.
       telemetry.log('debug', 'a report to the directory failed, and will be retried', { command, error });
     }
   }

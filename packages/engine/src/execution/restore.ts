@@ -76,7 +76,7 @@ export const fateOf = (state: ReplayState, seq: number, request: ProposalRequest
   const isFormer = state.configuration.formerDisks?.includes(storageId) === true;
   if (row === undefined || row.storageId !== storageId) return isFormer ? COVERED : WAITS;
   if (row.boot > boot) return COVERED;
-  // Its caller still waits, so no floor has skipped it. What the row has passed has had its turn.
+  // The caller still waits, so no floor has skipped the proposal. What the row has passed has had its turn.
   if (row.boot === boot && seq <= row.last) return fateInTurn(state, request);
   return isFormer ? { kind: 'over', why: 'unbound' } : WAITS;
 };

@@ -18,7 +18,7 @@ type Stalls = 'isStalled' | 'stall' | 'retry' | 'lacksMachine';
 /** A group as each of its machines sees it. */
 export interface ServedGroup {
   readonly groupIdx: number;
-  /** 0 until this node knows that the group is founded. */
+  /** The group's gid, or 0 until this node knows that the group is founded. */
   readonly gid: number;
   readonly bootstrap: Pick<GroupBootstrap, 'life' | 'members'>;
   readonly tuning: Readonly<Tuning>;
@@ -59,7 +59,7 @@ export interface ServedGroup {
 /** A group as the two parts see it that may stop its replica or change its machines: the skips, and `MachineServices`. */
 export interface ControlledGroup extends ServedGroup {
   readonly machines: Pick<SMFac, 'get' | 'users'>;
-  /** Only for a machine that has executed nothing. */
+  /** Removes a machine, which must not have executed anything. */
   removeMachine(smId: number): void;
   readonly executor: ServedGroup['executor'] & Pick<Executor, 'holds' | 'awaitsCheckpoint' | 'committed'>;
   /** Stops execution until a peer's checkpoint covers this instance. If the disk stays `sound`, a restart ends the wait. */

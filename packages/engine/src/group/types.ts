@@ -54,7 +54,7 @@ export interface GroupShared extends NodeContext {
   readonly driver: Driver;
   readonly coalescing: Coalescing;
   readonly proposalGate: ProposalGate;
-  /** Undefined: there is neither a logger nor metrics, and proposals are not timed. */
+  /** Times the proposals. It is undefined if there is neither a logger nor metrics. */
   readonly slowProposals: SlowProposals | undefined;
   /** How many groups run on this node. */
   readonly groupCount: () => number;

@@ -295,7 +295,9 @@ export class GroupMembership implements Due, MemberProbeHost {
     if (this.#call !== undefined || this.#planners.length > 0) this.#work();
   }
 
-  /** With more support, the leader's lease may cover a change that it did not cover before. */
+  /**
+   * Tries a waiting duty again. With more support, the leader's lease may cover a change that it did not cover before.
+   */
   supportChanged(): void {
     if (this.#duties.deadlineMs !== Infinity) this.#work();
   }

@@ -38,7 +38,7 @@ export class Refusals {
     for (const nodeId of this.#reasons.keys()) if (!nodeIds.includes(nodeId)) this.#reasons.delete(nodeId);
   }
 
-  /** For people. */
+  /** A line for people about each peer that refuses this node. */
   get lines(): readonly string[] {
     return [...this.#reasons].map(([nodeId, reason]) => `node ${nodeId} refuses this node: ${reason}`);
   }
@@ -68,7 +68,7 @@ export class Strangers {
     return (this.#met.get(nodeId)?.atMs ?? -Infinity) > this.#nowMs() - STRANGER_MS;
   }
 
-  /** For people, while the condition lasts. */
+  /** A line for people about each node of another cluster that this node has met lately. */
   get lines(): readonly string[] {
     const sinceMs = this.#nowMs() - STRANGER_MS;
     return [...this.#met]

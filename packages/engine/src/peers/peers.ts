@@ -16,7 +16,7 @@ import { RollbackDetector } from './rollback-detector.ts';
 
 /** The rest of the node. */
 export interface PeersHost extends AdmissionHost {
-  /** Those of all groups that run here. */
+  /** The configurations of all groups that run here. */
   readonly configurations: readonly Configuration[];
   receive(from: Identity, payload: Uint8Array, channel: Channel): void;
   peerUp(peer: Identity): void;
@@ -113,7 +113,7 @@ export class Peers {
     return this.liveness.nodeIds.flatMap((nodeId) => this.liveness.speaker(nodeId) ?? []);
   }
 
-  /** Undefined: the group no longer runs here. */
+  /** Records the members of a group. Pass undefined if the group no longer runs here. */
   setMembers(groupIdx: number, members: readonly PeerAddress[] | undefined): void {
     if (members === undefined) this.#addressBook.delete(groupIdx);
     else this.#addressBook.set(groupIdx, members);

@@ -29,7 +29,10 @@ export const targetsOf = (
   throw new GaiosError('INVALID_ARGUMENT', 'values must be an array, and smIdOrSMCtxs a number or an array');
 };
 
-/** For `propose`. @throws GaiosError INVALID_ARGUMENT, VALUE_TOO_LARGE, UNKNOWN_STATE_MACHINE */
+/**
+ * Checks the arguments of `propose`, and makes its request.
+ * @throws GaiosError INVALID_ARGUMENT, VALUE_TOO_LARGE, UNKNOWN_STATE_MACHINE
+ */
 export const requestOf = (
   group: ProposingGroup,
   value: Uint8Array,
@@ -42,7 +45,7 @@ export const requestOf = (
   return options.requestId === undefined ? request : wrapRequest(options.requestId, request);
 };
 
-/** For `batchPropose`. @throws GaiosError as `requestOf` does */
+/** Checks the arguments of `batchPropose`, and makes its requests. @throws GaiosError as `requestOf` does */
 export const requestsOf = (
   group: ProposingGroup,
   values: readonly Uint8Array[],

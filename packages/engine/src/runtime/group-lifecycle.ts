@@ -28,7 +28,7 @@ export interface GroupCallbacks
 /** What the disk held at the start. */
 export interface StoredGroups {
   readonly stored: ReadonlyMap<number, StoredReplica>;
-  /** Undefined: this node keeps no checkpoints. */
+  /** The store of checkpoints, or undefined if this node keeps none. */
   readonly checkpoints: CheckpointStore | undefined;
 }
 
@@ -47,7 +47,7 @@ export class GroupLifecycle implements GroupHost, GroupListener {
     number,
     { readonly life: number; readonly machines: readonly StateMachine[] }
   >();
-  /** Until the node has started, its groups take no part in elections. */
+  /** Whether the node has started. Until then, its groups take no part in elections. */
   #started = false;
 
   /** The directory, the checkpoints and the services need not be there yet. */

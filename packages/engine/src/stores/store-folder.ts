@@ -85,7 +85,7 @@ export class StoreFolder {
   /** Makes `incoming` the store. Both must be closed. */
   async replaceStore(): Promise<void> {
     const paths = await readdir(this.incoming, { recursive: true });
-    // That call syncs a file just as well.
+    // Despite its name, `syncFolder` also syncs a file.
     for (const path of [...paths, '.']) await files.syncFolder(join(this.incoming, path));
     await this.prepare();
     await files.remove(this.#replaced);

@@ -25,7 +25,7 @@ interface Agreed {
 type Uuid = Crypto['randomUUID'];
 type Crypto = typeof globalThis.crypto;
 
-// Those of the innermost body. Globals belong to the process, so this cannot be kept in an instance.
+// The agreed values of the innermost body. Globals belong to the process, so they cannot be kept in an instance.
 let agreed: Agreed | undefined;
 let clone: typeof structuredClone | undefined;
 let areCalendarsRedirected = false;

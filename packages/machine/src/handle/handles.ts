@@ -23,7 +23,7 @@ const KEYED_HANDLES_MAX = 1_024;
 
 export interface HandlesParts {
   readonly service: MachineService;
-  /** For urgent handles, if their requests could wait behind others in `service`. */
+  /** A separate service for urgent handles, if their requests could wait behind others in `service`. */
   readonly urgentService?: () => MachineService;
   readonly clock: CallerClock;
   /** The timeout of calls that name none. */
@@ -44,7 +44,10 @@ export class Handles {
   readonly #tracer: Tracer | undefined;
   readonly #handles = new Map<string, object>();
   #keyedHandles = new Map<string, object>();
-  /** One for each machine and group, whether its handles name the group or a key, so that all their calls have one order. */
+  /**
+   * The stub of each machine and group. Handles that name the group or a key share it, so that all their calls have one
+   * order.
+   */
   readonly #stubs = new Map<string, Stub>();
   readonly #groupCounts: GroupCounts;
   readonly #signals = new Signals();
@@ -165,7 +168,7 @@ export class Handles {
     };
   }
 
-  /** Without a group, the stub of the handles that have no key. */
+  /** The stub of a machine in a group. Without a group, it is the stub of the handles that have no key. */
   #stubOf(smId: number, groupIdx: number | undefined, isUrgent: boolean): Stub {
     const key = `${smId}/${groupIdx}/${isUrgent}`;
     let stub = this.#stubs.get(key);

@@ -23,7 +23,7 @@ import { DRAFTS_MAX, MigrationTransaction } from './migration-transaction.ts';
 import { guardState, type WithState } from './state-field.ts';
 import { convertState, migrationsOf } from './takeover.ts';
 
-/** By machine. */
+/** The state of each machine. */
 const states = new WeakMap<object, StrictState>();
 
 /**

@@ -49,7 +49,7 @@ export const isRejection = (result: unknown): result is Rejection => {
   return typeof result === 'object' && result !== null && BRAND in result;
 };
 
-/** For messages. In plain JavaScript, the code may be anything. */
+/** A rejection's code as text for messages. In plain JavaScript, the code may be anything. */
 export const codeOf = ({ code }: { readonly code: unknown }): string =>
   typeof code === 'string' ? printable(code) : 'a code that is not a string';
 

@@ -11,12 +11,14 @@ export interface Transaction {
   commit(): void;
   /** @throws an error that this replica had during the transaction and others might not, even if the handler caught it */
   rollback(): void;
-  /** For checks: the same bytes for the same changes. Empty if that would take long. */
+  /**
+   * Bytes that are the same for the same changes, so that checks can compare two runs. Empty if that would take long.
+   */
   fingerprint(): Uint8Array;
 }
 
 export interface TakeoverPlan {
-  /** That of the version in force; undefined for a new machine. */
+  /** The state of the version in force; undefined for a new machine. */
   readonly old: UserState | undefined;
   /** `old` belongs to a class of this process. Only its data may count. */
   readonly isAdoption?: boolean;
@@ -29,11 +31,11 @@ export interface TakeoverPlan {
 export interface Takeover extends Pick<Transaction, 'commit' | 'rollback'> {
   /** Runs the migrations. `agreed` runs its body under the time and chance of the entry. */
   run(agreed: (body: () => void) => void): void;
-  /** For a trial: throws what `commit` would. Only `rollback` may follow. */
+  /** Throws what `commit` would, without committing, as a trial needs. Only `rollback` may follow. */
   check?(): void;
   /** A migration has left late work, which must not reach the state. */
   readonly leftWork?: () => void;
-  /** After `run`: what the migrations have most likely done by mistake. */
+  /** What the migrations have most likely done by mistake. It is set after `run`. */
   readonly warnings?: readonly Warning[];
 }
 
@@ -44,9 +46,9 @@ export const checksOrder = ({ level }: Definition): boolean =>
 export interface MigrationsCompared {
   /** The record once the release has taken effect. */
   readonly record: readonly string[];
-  /** These enter the record without running. */
+  /** The migrations that enter the record without running. */
   readonly skipped?: readonly string[];
-  /** No confirmation overrules it. */
+  /** Why the switch is refused. No confirmation overrules it. */
   readonly error?: string;
   readonly needsConfirmation?: string;
   readonly changedStep?: number;
@@ -56,7 +58,9 @@ export interface MigrationsCompared {
 export interface ClassState {
   /** The shape of the initial state, or the steps of the schema, each as a short text for people. */
   readonly fields: readonly string[];
-  /** As much of `fields` as an `upgrade` entry names. The text of a migration that has failed must be free to change. */
+  /**
+   * The part of `fields` that an `upgrade` entry names. The text of a migration that has failed must be free to change.
+   */
   readonly entryFields: readonly string[];
   /** Makes an object of the class `previous`. @throws GaiosError INVALID_ARGUMENT if no upgrade from it is possible */
   construct(previous: new () => object): object;
@@ -67,7 +71,7 @@ export interface ClassState {
   migrate(previous: object | undefined, revision: number, warn?: Observer['warned']): 'again' | void;
   /** Throws what `migrate` would, and changes nothing. */
   rehearse(groupIdx: number, previous: object | undefined, revision: number): void;
-  /** Those that have run if this class is in force without a release. */
+  /** The migrations that have run if this class is in force without a release. */
   readonly ranByClass: readonly string[];
 }
 
@@ -86,7 +90,7 @@ export interface UserState extends ClassState {
   changes?(view: () => void): boolean;
   /** Replaces the state by a copy, so that the objects that views have read are no part of it. Absent if they never are. */
   detach?(): void;
-  /** For checks: whether the initial state depends on the clock or on chance. Absent if there is none. */
+  /** Whether the initial state depends on the clock or on chance, for checks. Absent if there is no initial state. */
   initialStateVaries?(isInEntry: boolean): boolean;
 
   // For releases

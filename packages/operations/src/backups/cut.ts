@@ -167,7 +167,7 @@ export class Cut {
   /** Resolves with a group whose pause has not held. */
   async #chooseInPause(): Promise<number | undefined> {
     const { clock = systemClock, signal } = this.#options;
-    // One without a source keeps the older checkpoint that it has got.
+    // A group without a source keeps the older checkpoint that it has got.
     const groups = this.#together.filter(
       (each) => this.#groups.has(each.groupIdx) && (each.sources.length > 0 || this.#pauses === 0),
     );

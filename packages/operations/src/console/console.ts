@@ -216,7 +216,7 @@ export class NodeConsole {
     return { nodeId, role, state: standing?.silent.includes(nodeId) ? 'silent' : 'up', progress };
   }
 
-  /** Of the groups in which this node is no member, the directory tells the voters. */
+  /** The health of the groups in which this node is no member. The directory tells their voters. */
   #elsewhere(reaches: Reaches): GroupHealth[] {
     const { directory, groups } = this.#runtime;
     return directory.machine.entries

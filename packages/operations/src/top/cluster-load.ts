@@ -74,7 +74,7 @@ export class ClusterLoad {
     };
   }
 
-  /** For a peer. @throws GaiosError OVERLOADED */
+  /** Measures this node's load for a peer. @throws GaiosError OVERLOADED */
   answer({ id, seconds }: LoadRequest): Promise<Load> {
     const known = this.#kept.find((each) => each.id === id);
     if (known !== undefined) return known.load;

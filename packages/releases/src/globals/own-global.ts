@@ -53,7 +53,7 @@ export const ownScope = (replaced: Readonly<Record<string, unknown>>): Scope => 
   for (const [name, value] of Object.entries({ ...ownChance(), ...replaced, globalThis: own, global: own }))
     define(name, value);
   return {
-    // It claims the process's names, so that they read as undefined. Any other name throws, as a typo should.
+    // The proxy claims the process's names, so they read as undefined. Any other name throws, as a typo should.
     names: new Proxy(fields, { has: (_, name) => name in fields || name in globalThis }),
     global: own,
     follow: (given) => (copy = given)(own),

@@ -215,7 +215,7 @@ const watch = async ({ IDLE, NOTING, NOTED, STATE, SLEEP, BEAT, KINDS }: typeof 
     },
   };
 
-  // It counts polls and not the time, so a pause of the whole process does not end it.
+  // Count polls and not the time, so that a pause of the whole process is not taken for a hang.
   for (let run = -1, polls = 0; Atomics.wait(words, SLEEP, 0, POLL_MS) === 'timed-out';) {
     const state = Atomics.load(words, STATE);
     polls = (state & ~3) === run && (state & 3) !== IDLE ? polls + 1 : 0;

@@ -167,7 +167,10 @@ export class EffectRunner implements Due {
     }
   }
 
-  /** Undefined if the state cannot be read now. Without `effect`, the entry is gone. */
+  /**
+   * Looks up an entry of the outbox. Returns undefined if the state cannot be read now, and no `effect` if the entry is
+   * gone.
+   */
   #find(position: number): { readonly effect: StoredEffect | undefined } | undefined {
     return this.#machine.peek((replica, groupIdx) => ({ effect: replica.effectAt(groupIdx, position) }));
   }

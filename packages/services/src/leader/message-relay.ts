@@ -28,7 +28,7 @@ const MESSAGE_OVERHEAD_BYTES = 160;
 
 interface Progress {
   movedMs: number;
-  /** Of the attempts since then, and the error of the last one. */
+  /** How many attempts have failed since then, and the error of the last one. */
   failures: number;
   error?: unknown;
 }
@@ -138,7 +138,7 @@ export class MessageRelay implements Due {
     this.#active.delete(key);
   }
 
-  /** Undefined if there is nothing to do. */
+  /** Reads the channel to a receiver. Returns undefined if there is nothing to do. */
   #read(to: MachineTarget): Channel | undefined {
     const channel = this.#peek((store) => channelTo(store, to));
     return channel && (channel.concluded < channel.sent || this.#seemsGone(channel)) ? channel : undefined;
@@ -155,7 +155,10 @@ export class MessageRelay implements Due {
     return life !== undefined && this.#receivers.lifeOf(groupIdx) !== life;
   }
 
-  /** Undefined: look again. Rejects if the channel has to wait. */
+  /**
+   * Finds the next step of a channel. Resolves with undefined if the channel must be read again, and rejects if it has
+   * to wait.
+   */
   async #nextStep(channel: Channel): Promise<ChannelStep | undefined> {
     const { groupIdx, smId, life, previous, concluded, stopped } = channel;
     if (life === undefined) return this.#bind(channel);

@@ -15,7 +15,7 @@ const LOOK_MS = 250;
 const START_MS = 50;
 /** What a leader has not written is lost with it. So it writes after a tenth of the time that is left, within these, ms. */
 const WRITE_MS = { min: 500, max: 10_000 };
-/** Of the time that it takes to write an advance, this much counts at most, ms. */
+/** The most that counts of the time that it takes to write an advance, ms. */
 const COMMIT_MS_MAX = 1_000;
 
 /** The time since the end of what the advance with the number `after` has measured, or since a later moment. */

@@ -36,14 +36,14 @@ export class Hints {
   readonly #replica: { readonly changes: number };
   readonly #hints = new Map<number, Hint>();
   #views = 0;
-  /** Those that handlers have used since the last `flush`. */
+  /** The hints that handlers have used since the last `flush`. */
   readonly #used: Hint[] = [];
 
   constructor(replica: { readonly changes: number }) {
     this.#replica = replica;
   }
 
-  /** Undefined while no view has hints. */
+  /** The function that collects hints from handlers. Undefined while no view has hints. */
   get changeHint(): ((value: unknown) => void) | undefined {
     return this.#views > 0 ? this.#changeHint : undefined;
   }

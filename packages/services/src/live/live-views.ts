@@ -44,7 +44,7 @@ export class LiveViews implements Due {
   readonly #results: Results;
   readonly #id: number;
   readonly #polls = new Set<Poll>();
-  /** Those that wait for the machine to change. All others are in a queue. */
+  /** The requests that wait for the machine to change. All others are in a queue. */
   #waiting = new Set<Poll>();
   /** Places in the sweep whose request has ended, for the watcher's next one. A sweep may take longer than a request. */
   readonly #vacant = new Map<string, Place>();

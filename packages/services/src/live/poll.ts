@@ -29,11 +29,11 @@ export class Poll implements Job, Due {
   dueMs = Infinity;
   heapIndex = -1;
   isOver = false;
-  /** Its view runs, or waits for a reader. */
+  /** Whether the request's view runs, or waits for a reader. */
   isRunning = false;
-  /** Its job in the sweep. */
+  /** The request's job in the sweep. */
   place: Place | undefined;
-  /** Undefined until there is a result for it. */
+  /** The request's view with its hints. Undefined until there is a result for it. */
   view: HintedView | undefined;
   /** The best lane in which it waits. */
   #lane: Lane = LANES.sweep;

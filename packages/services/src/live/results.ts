@@ -26,9 +26,9 @@ export interface Result {
 
 /** Where the results for one watcher are. */
 export interface ResultKeys {
-  /** Of its view and argument, for a run that has not read its caller. */
+  /** The key of the view and its argument, for a run that has not read its caller. */
   readonly common: string;
-  /** Of these and its whole caller. */
+  /** The key of the view, its argument and the whole caller. */
   readonly own: string;
 }
 

@@ -10,6 +10,6 @@ export interface MachinesContext<G extends ServedGroup = ServedGroup> extends Se
   /** The clock is the system's. In virtual time no view can block a node, and a time limit would not be deterministic. */
   readonly isRealTime?: boolean;
   readonly watchdog?: Watchdog | undefined;
-  /** Undefined if this node can have no readers. */
+  /** Starts a reader. Undefined if this node can have no readers. */
   readonly startReader?: StartReader | undefined;
 }

@@ -84,7 +84,10 @@ export class LocalMachine {
     return (this.#isBegun ||= this.peek((replica, at) => !isNew(replica.header(at))) === true);
   }
 
-  /** Undefined if the state cannot be read now. The group reports why, as it cannot execute either. */
+  /**
+   * Reads the state at once. Returns undefined if it cannot be read now. The group reports why, as it cannot execute
+   * either.
+   */
   peek<T>(read: (replica: MachineReplica, groupIdx: number) => T): T | undefined {
     try {
       return this.serves ? read(this.replica, this.group.groupIdx) : undefined;
@@ -100,7 +103,10 @@ export class LocalMachine {
     return this.replica.inForce(this.group.groupIdx);
   }
 
-  /** That version as entries name it; 0 until a strict one is in force. @throws GaiosError as `inForce` does */
+  /**
+   * The version in force, as entries name it; 0 until a strict one is in force.
+   * @throws GaiosError as `inForce` does
+   */
   entryVersion(): number {
     return entryVersionOf(this.inForce());
   }

@@ -13,7 +13,7 @@ export const RELEASES_SM_ID = 100_000_006;
 /** A target with its code. */
 export interface KeptRelease extends Pick<ReleaseTarget, 'number' | 'hash' | 'label'> {
   readonly bytes: Uint8Array;
-  /** Its machines, without those that a later target has. */
+  /** The release's machines, without those that a later target has. */
   readonly smIds: readonly number[];
   /** The machines that switch even if their trial asks for a confirmation. */
   readonly confirmed: readonly number[];
@@ -42,7 +42,7 @@ const FORMAT = 1;
 const HISTORY_MAX = 32;
 const EMPTY: State = { format: FORMAT, history: [], kept: [], adoption: 'none', isOutrun: false };
 
-/** For people: the code is left out. @throws GaiosError NOT_DECODABLE */
+/** Decodes an entry of the registry for people, and leaves out the code. @throws GaiosError NOT_DECODABLE */
 export const describeRegistryEntry = (value: Uint8Array): object => {
   const entry = decodeState(value) as RegistryEntry;
   if (entry.kind !== 'target') return entry;
@@ -88,7 +88,7 @@ export class ReleaseRegistry extends StateMachine<boolean> {
     return undefined;
   }
 
-  /** For `gaios dev`, outside any node: these machines count as new in the next target. */
+  /** Makes these machines count as new in the next target. Only `gaios dev` calls it, outside any node. */
   forget(smIds: readonly number[]): void {
     if (smIds.length > 0) this.#replace({ ...this.#state, kept: without(this.#state.kept, smIds) });
   }

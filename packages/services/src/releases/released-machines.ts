@@ -70,7 +70,7 @@ export class ReleasedMachines {
     return this.own.classes.has(smId) || this.#others.has(smId);
   }
 
-  /** For a group that starts: `given`, which come from `stateMachines`, and the released ones. */
+  /** The machines of a group that starts: `given`, which come from `stateMachines`, and the released ones. */
   beside(given: readonly StateMachine[], groupIdx: number, life: number): StateMachine[] {
     const own = [...this.own.classes.keys()]
       .filter((smId) => !this.#others.has(smId))
@@ -128,7 +128,10 @@ export class ReleasedMachines {
     }
   }
 
-  /** Without it, the group stalls at the machine's first entry, and still votes. */
+  /**
+   * Makes a machine of another release than this node's own, or returns undefined if that fails. The group then stalls
+   * at the machine's first entry, and still votes.
+   */
   #makeOther(smId: number, groupIdx: number, life: number): StateMachine | undefined {
     const { bytes, hash } = this.#others.get(smId)!;
     try {

@@ -207,7 +207,10 @@ const checkerOf = (machine: MachineEndpoint, { kind, name, checkedBy }: Unchecke
   throw new GaiosError('UNAVAILABLE', `the code of ${replica.name} changed during the call`, { facts });
 };
 
-/** Of the releases, a replica has only the one in force. So the peer has to have its argument checked again. */
+/**
+ * Whether a peer has checked the argument with a release that is not in force here. A replica has only the release in
+ * force, so the peer must check the argument again.
+ */
 const isOutdated = (machine: MachineEndpoint, { checkedBy }: Unchecked): boolean =>
   checkedBy !== undefined && checkedBy !== (releasedIn(machine)?.version ?? checkedBy);
 

@@ -11,7 +11,7 @@ import type { MachineEndpoint } from './endpoint.ts';
 import { idempotencyOf, isRefusalOfClass } from '../machines/idempotency.ts';
 import type { NodeRequest } from '../machines/requests.ts';
 
-/** Undefined if the member has no key function. @throws GaiosError KEY_FAILED */
+/** Derives the key of a call. Returns undefined if the member has no key function. @throws GaiosError KEY_FAILED */
 const keyOf = (
   { failures, shared, facts }: MachineEndpoint,
   definition: Definition,
@@ -131,7 +131,10 @@ const versionWithNewKeys = (machine: MachineEndpoint): number | undefined => {
   return hasChanged ? definition.version : undefined;
 };
 
-/** Undefined if no group has answered this call. Rejects if a group that may have cannot be asked. */
+/**
+ * Finds the group that has already answered this call, if there is one. Rejects if a group that may have answered
+ * cannot be asked.
+ */
 const groupWithAnswer = async (
   machine: MachineEndpoint,
   { smId, name, caller }: MachineRequest<'route'>,

@@ -62,7 +62,7 @@ export class LocalService implements NodeService {
         return Promise.resolve(catalog.smIdIn(asked.groupIdx, asked.smName) as NodeAnswer<K>);
       const handler = (handlers as Partial<Record<NodeKind, unknown>>)[request.kind] as Handler<K>;
       const machine = this.#machineAt(request);
-      return machine.shared.userCode.asyncRuns.outside(() => {
+      return machine.shared.userCode.asyncRuns.withoutUserContext(() => {
         if (!isFollowed(machine, asked)) return handler(machine, request, options, this.#order);
         return follow(machine, asked, options, (own) => handler(machine, request, own, this.#order));
       });
@@ -177,7 +177,7 @@ const handlers: { readonly [K in Exclude<NodeKind, 'named' | 'list'>]: Handler<K
   },
 };
 
-/** For an entry that may be the first of its machine. */
+/** Submits an entry that may be the first of its machine. */
 const submit = async (
   machine: MachineEndpoint,
   entry: Entry,

@@ -73,7 +73,10 @@ export class MachineServices implements Services {
   /** Serves all groups of the cluster, wherever they run. */
   readonly service: MachineService & NodeService;
   readonly meter: LoadMeter;
-  /** By smId, for the classes that have it. Their keys begin with group 0, which every node runs. */
+  /**
+   * The `static groups` of each class that has it, by smId. The keys of such a class begin with group 0, which every
+   * node runs.
+   */
   readonly staticGroups = new Map<number, number>();
   /** The smIds of those that have key functions. */
   readonly derivingKeys = new Set<number>();
@@ -88,7 +91,7 @@ export class MachineServices implements Services {
   });
   readonly skips: SkipCoordinator;
   readonly userCode: UserCode;
-  /** Undefined without the option `machines`. */
+  /** Chooses the release that the cluster is to run. Undefined without the option `machines`. */
   readonly targets: Targets | undefined;
   readonly #released: ReleasedMachines | undefined;
   readonly #registry: ReleaseRegistry;
@@ -99,12 +102,12 @@ export class MachineServices implements Services {
   readonly #locator: Locator;
   readonly #router: Router;
   readonly #forwarded: ForwardedRequests;
-  /** By group. Groups without `Machine`s have no entry, and cost nothing. */
+  /** The running machines, by group. Groups without `Machine`s have no entry, and cost nothing. */
   readonly #running = new Map<number, readonly Running[]>();
-  /** By group: the machines of its last start. They may have opened their files even if it failed. */
+  /** The machines of each group's last start. They may have opened their files even if that start failed. */
   readonly #withFiles = new Map<number, readonly MachineReplica[]>();
   readonly #tasks = new Map<number, Set<Task>>();
-  /** By `smId/name`. */
+  /** The registered performers, by `smId/name`. */
   readonly #registrations = new Map<string, Registration>();
   #handles: Handles | undefined;
   #isClosed = false;
@@ -293,7 +296,7 @@ export class MachineServices implements Services {
     return `${group.bootstrap.life}/${counts.reduce((sum, count) => sum + count, 0)}`;
   }
 
-  /** One for each machine of a group that runs here. */
+  /** The purge of each machine of a group that runs here. */
   purging(groupIdx: number): readonly MachinePurge[] {
     return this.#running.get(groupIdx)?.map(({ machine }) => machine.purge) ?? [];
   }
@@ -444,7 +447,7 @@ export class MachineServices implements Services {
     this.targets?.reconsider();
   }
 
-  /** For a machine that has executed nothing. */
+  /** Removes a machine, which must not have executed anything. */
   readonly #remove = (group: ControlledGroup, smId: number): void => {
     const { groupIdx } = group;
     const running = this.#running.get(groupIdx) ?? [];

@@ -23,7 +23,7 @@ export interface StuckHandler extends Place {
   readonly deaths: number;
   /** The replica executes neither its entry nor a later one. */
   readonly isGivenUp: boolean;
-  /** It ran out of stack or memory. `handlers`: how many its entry has. */
+  /** Present if the handler ran out of stack or memory. `handlers` is how many handlers its entry has. */
   readonly overflow?: { readonly handlers: number; readonly isReleased: boolean };
   /** The highest ballot of a skip that the replica has promised. Only a skip or another node's state ends that promise. */
   readonly ballot?: number;

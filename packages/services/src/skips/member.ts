@@ -22,7 +22,7 @@ export type Question = { readonly groupIdx: number; readonly smId: number } & (
  * - `unsure`: this process has not, but an earlier one may have.
  * - `finished`: its state has the entry, and it can give that state to others. `passed`: it cannot give it now.
  */
-export type Standing = 'before' | 'unsure' | 'finished' | 'passed';
+export type EntryProgress = 'before' | 'unsure' | 'finished' | 'passed';
 
 export interface Answer {
   readonly storageId: string;
@@ -34,7 +34,8 @@ export interface Answer {
   readonly waitsAt: readonly StuckHandler[];
   /** The recorded skips of that entry. */
   readonly skips: readonly SkipRecord[];
-  readonly standing: Standing;
+  /** How far the replica is with that entry. Nodes of all versions read this name. */
+  readonly standing: EntryProgress;
   /** The member has done what the step asks for. */
   readonly agrees: boolean;
 }
@@ -61,7 +62,8 @@ export const ledgerAfter = (ledger: Ledger, question: Question): Ledger | undefi
   return undefined;
 };
 
-export class Member {
+/** One replica's part in deciding a skip: it says how far it is, and promises and accepts as a Paxos acceptor does. */
+export class SkipAcceptor {
   readonly #gate: Gate;
   readonly #group: ControlledGroup;
   readonly #ledger: DurableLedger;
@@ -76,7 +78,7 @@ export class Member {
   async answer(question: Question): Promise<Answer> {
     const { gid, view, members } = this.#group;
     const [place] = question.places;
-    const standing = place === undefined ? 'unsure' : this.#standing(place);
+    const standing = place === undefined ? 'unsure' : this.#progressAt(place);
     const agrees = (standing === 'before' || standing === 'unsure') && this.#act(question);
     const answer = {
       storageId: this.#gate.machine.shared.self.storageId,
@@ -93,7 +95,7 @@ export class Member {
     return answer;
   }
 
-  #standing(place: Place): Standing {
+  #progressAt(place: Place): EntryProgress {
     const { executor, view } = this.#group;
     const { replica, serves } = this.#gate.machine;
     if (executor.executedUpTo >= place.instanceId) return serves ? 'finished' : 'passed';
@@ -112,8 +114,8 @@ export class Member {
   }
 
   /**
-   * Only a node that has finished the entry has a checkpoint of its instance, or of a later one. That node may yet be lost,
-   * so this replica must be able to go on from its own disk.
+   * Makes this replica wait for a checkpoint. Only a node that has finished the entry has a checkpoint of its instance,
+   * or of a later one. That node may yet be lost, so this replica must be able to go on from its own disk.
    */
   #load({ groupIdx, instanceId }: Place): true {
     const detail = `another replica has finished instance ${instanceId}, and this one loads its state`;

@@ -14,7 +14,7 @@ import { EXCHANGE_TOPIC, SkipExchange, type AskPeer } from './exchange.ts';
 import { Gate, type ControlledMachine } from './gate.ts';
 import type { OpenLedger } from './ledger-file.ts';
 import { withoutStuck, withSkips, type SkipRecord, type StuckHandler } from './ledger.ts';
-import { isQuestion, Member, MEMBER_TOPIC, type Answer, type Question } from './member.ts';
+import { isQuestion, MEMBER_TOPIC, SkipAcceptor, type Answer, type Question } from './member.ts';
 
 export interface SkipsParts extends OpenLedger {
   readonly watchdog: Watchdog | undefined;
@@ -37,7 +37,7 @@ export class SkipCoordinator implements Due {
   readonly #peers: PeerTopics;
   readonly #ledger: DurableLedger;
   readonly #exchange: SkipExchange;
-  /** By group. */
+  /** The gates of the machines, by group. */
   readonly #gates = new Map<number, readonly Gate[]>();
   /** The skips for which this process has looked at the state. */
   readonly #checked = new Set<SkipRecord>();
@@ -177,7 +177,10 @@ export class SkipCoordinator implements Due {
     }
   }
 
-  /** Only once in a process. If the next state lacks the skip, too, the comparison of replicas decides. */
+  /**
+   * Checks that this replica has applied a skip, and makes it load another state if not. That happens only once in a
+   * process. If the next state lacks the skip, too, the comparison of replicas decides.
+   */
   #check(skip: SkipRecord): void {
     const { groupIdx, smId, name, gid } = skip;
     const machine = this.#gates.get(groupIdx)?.find((gate) => gate.machine.replica.smId === smId)?.machine;
@@ -204,7 +207,7 @@ export class SkipCoordinator implements Due {
   }
 
   async #answer(question: Question): Promise<Answer> {
-    return new Member(this.#gateAt(question), this.#ledger).answer(question);
+    return new SkipAcceptor(this.#gateAt(question), this.#ledger).answer(question);
   }
 
   /** @throws GaiosError UNKNOWN_STATE_MACHINE, and why the group does not run here */

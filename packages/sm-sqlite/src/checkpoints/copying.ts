@@ -44,7 +44,7 @@ const cloneFile = async (database: string, to: string): Promise<boolean> => {
   }
 };
 
-/** For those who call `getCheckpointState`. A node reads the pin itself. */
+/** Copies a pinned database into a folder, for those who call `getCheckpointState`. A node reads the pin itself. */
 export const copyDatabase = async (pin: Pin, directory: string, sliceBytes: number): Promise<void> => {
   await rm(directory, { recursive: true, force: true });
   await mkdir(directory, { recursive: true });

@@ -317,7 +317,7 @@ export class OpenDatabase implements OwnDatabase {
     try {
       return statement();
     } catch (thrown) {
-      // It may have written a part, so it can neither be redone nor left out.
+      // The failed statement may have written a part, so it can neither be redone nor left out.
       this.transactions.requireCommit();
       this.#statements.onError(thrown);
       const error = toNativeError(thrown);

@@ -39,7 +39,7 @@ export const registerCheckpointCreate: Register = (parent, io) => {
         try {
           made.push(await askFirst(clients, (client) => create(client, group)));
         } catch (error) {
-          // Without a code, the trouble is not that of one group.
+          // An error without a code does not concern just one group, so it ends the command.
           if (!(error instanceof CliError) || error.code === undefined) throw error;
           failed.set(group, error);
         }

@@ -136,7 +136,10 @@ const noRelease = ({ name }: MachinesModule, cause: unknown): CliError =>
     cause,
   );
 
-/** Without a path, the log is that of running nodes. */
+/**
+ * Tells which argument is the module, and which is the path of the log. Without a path, the log comes from running
+ * nodes.
+ */
 const placesOf = (
   [first, second]: readonly string[],
   { admin }: Flags,

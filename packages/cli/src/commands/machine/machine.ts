@@ -77,7 +77,7 @@ const versionsText = (versions: MachineSummary['versions'], unreadable: readonly
     .join(', ');
 };
 
-/** Without `message` if no node shows it. */
+/** A handler's failure, as the command prints it. It has no `message` if no node shows it. */
 type Failure = Partial<FailureText> & {
   readonly machine: string;
   readonly groupIdx: number;

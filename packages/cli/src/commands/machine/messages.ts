@@ -129,7 +129,7 @@ const show = async (wanted: string | undefined, flags: Flags, io: CliIo): Promis
   io.out(parts.filter((part) => part !== '').join('\n'));
 };
 
-/** That of the replica that has executed most comes first. */
+/** The status of each replica of a machine. The replica that has executed most comes first. */
 const statusesOf = ({ cluster }: Chosen, { smId }: MachineSummary, groupIdx: number): MachineStatus[] =>
   cluster.nodes
     .flatMap(({ status }) => status.groups.filter((group) => group.groupIdx === groupIdx))

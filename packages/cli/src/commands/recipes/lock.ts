@@ -83,8 +83,8 @@ const secondsOption = (flag: string, what: string, byDefault: number): Option =>
   new Option(`${flag} <seconds>`, what).argParser(seconds).default(byDefault * 1000, String(byDefault));
 
 /**
- * Without `--`, this command would take options that are meant for the program. And with a name that the shell has expanded
- * to nothing, it would run the program's first argument.
+ * Whether the whole program stands after `--`. Without `--`, this command would take options that are meant for the
+ * program. And with a name that the shell has expanded to nothing, it would run the program's first argument.
  */
 const followsDashes = (program: readonly string[], root: Command): boolean => {
   const { rawArgs } = root as Command & { readonly rawArgs: readonly string[] };

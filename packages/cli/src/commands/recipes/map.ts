@@ -121,7 +121,7 @@ const registerList: Register = (family, io) => {
     .argument('[prefix]', 'default: all keys')
     .action((prefix: string | undefined, flags: ListFlags) =>
       withRecipe(open, flags, io, async (map) => {
-        // That of the first page, so that a watcher also gets what changes between the pages.
+        // Keep the cursor of the first page, so that a watcher also gets what changes between the pages.
         let cursor: string | undefined;
         const { items: entries, hasMore } = await listed(
           async (options) => {

@@ -67,7 +67,7 @@ export class AsyncRuns {
    * Runs `body` outside the context of the user's function that has called Gaios. The work that it starts goes on for
    * other callers, so its hangs must not be blamed on that function.
    */
-  outside<T>(body: () => T): T {
+  withoutUserContext<T>(body: () => T): T {
     return this.#storage.getStore() === undefined ? body() : this.#storage.run(undefined, body);
   }
 

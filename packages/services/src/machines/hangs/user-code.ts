@@ -16,9 +16,12 @@ const LIMIT_MS = 500;
 /** After a peer has gone down, all code is suspect for this long. The cause arrives early, so a busy node ends it sooner. */
 const AFTER_PEER_MS = 30_000;
 const AFTER_PEER_RUNS = 10_000;
-/** One event reaches the feeds of all nodes at once, without a warning. So this many runs a second always have the limit. */
+/**
+ * How many runs of feeds in each second always have the time limit. One event reaches the feeds of all nodes at once,
+ * without a warning.
+ */
 const FEED_RUNS = 500;
-/** One event can make a feed hang for each of its watchers. So a feed that was stopped twice does not run for this long. */
+/** How long a feed does not run after it was stopped twice. One event can make a feed hang for each of its watchers. */
 const FEED_REST_MS = 5_000;
 
 /** The function was stopped, or was not run. */

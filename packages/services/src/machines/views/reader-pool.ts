@@ -218,7 +218,7 @@ export class ReaderPool {
     this.#refuseWaiting(error);
   }
 
-  /** They go on waiting if another reader will take them. */
+  /** Fails the waiting jobs, unless another reader will take them. */
   #refuseWaiting(error: GaiosError): void {
     if (this.#readers.length === 0) for (const job of this.#waiting) job.end(error);
   }

@@ -23,7 +23,7 @@ export const allEvents = async (
   { after, isOfNode }: MachineRequest<'events'>,
   options: AttemptOptions,
 ): Promise<EventPage> => {
-  // For each lookup, since a version with feeds may take effect while the watcher waits.
+  // Check this at each lookup, since a version with feeds may take effect while the watcher waits.
   const checkOffered = (): void => {
     const definition = machine.inForce() ?? machine.replica.definition;
     if (isOfNode === true || definition.offersWatch) return;

@@ -4,6 +4,7 @@
  */
 
 import { GaiosError, type GroupWrite, type Logger } from '@gaios/sm-base';
+import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
 import type { Node, NodeEvents } from 'gaios';
 import type { LogChecker } from '../checkers/log.ts';
 import type { Shipping, Shipper } from '../checkers/shipping.ts';
@@ -93,7 +94,7 @@ export class CheckpointWatcher {
   loggerOf(node: SeenNode): Logger {
     return {
       log: (_level, message, facts) => {
-        if (message !== 'a checkpoint was removed') return;
+        if (message !== MATCHED_LOG_LINES.checkpointRemoved) return;
         const { groupIdx, id, error } = facts as { groupIdx: number; id: string; error: Error };
         this.#parts.tell(node.nodeId, `group ${groupIdx}: removes checkpoint ${id}: ${error.message}`);
         if ((['damage', 'fork'] as const).some((kind) => this.excuses.has(kind, [node.nodeId], groupIdx)))

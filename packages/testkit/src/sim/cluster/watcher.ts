@@ -7,6 +7,7 @@ import { crc32 } from 'node:zlib';
 import type { Reply } from '@gaios/machine/caller';
 import { decodePayload } from '@gaios/proto';
 import { EXECUTED_BEFORE, GaiosError, type GroupWrite, type Logger, type StateMachine } from '@gaios/sm-base';
+import { MATCHED_LOG_LINES } from '@gaios/sm-base/internal';
 import type { Member } from '@gaios/core';
 import type { GroupStatus, Node, NodeEvents, NodeStatus } from 'gaios';
 import type { UnderWay } from '../../ports/memory-disk.ts';
@@ -69,7 +70,7 @@ export interface WatcherOptions {
   readonly leases: boolean;
   /** Clocks do not jump. */
   readonly clocksGoOn: boolean;
-  /** Absent if monotonic clocks do not keep their bound. */
+  /** Checks the agreed time. Absent if monotonic clocks do not keep their bound. */
   readonly time?: AgreedTime | undefined;
   /** How long a sender of a checkpoint keeps log for a receiver that is silent, ms. */
   readonly holdMs: number;
@@ -91,7 +92,7 @@ export class Watcher {
   readonly logs: readonly LogChecker[];
   /** The states with which machines have started, or that they have loaded. */
   readonly loaded: (Loaded & { readonly life: string })[] = [];
-  /** Each tells whether the run has given a node a reason to stall with this error. */
+  /** Functions that tell whether the run has given a node a reason to stall with this error. */
   readonly expectedStalls: ((nodeId: number, error: unknown) => boolean)[] = [];
   readonly #options: WatcherOptions;
   failure: Failure | undefined;
@@ -195,7 +196,7 @@ export class Watcher {
     const ofCheckpoints = this.checkpoints.loggerOf(node);
     return {
       log: (level, message, facts) => {
-        if (message === 'state machine cannot execute')
+        if (message === MATCHED_LOG_LINES.stalled)
           this.#stalled(node, facts as unknown as NodeEvents['stalled'][0]);
         else if (facts !== undefined && 'damage' in facts)
           this.#damaged(node, facts as unknown as NodeEvents['machineDamaged'][0]);

@@ -97,7 +97,7 @@ export class RealFiles {
       setAsideGroup: (groupIdx) => this.wait(clock, () => own.setAsideGroup(groupIdx)),
     };
     if (files === undefined) return overriding(machine, removal);
-    // Its reads would take real time.
+    // Hide the pinned file, whose reads would take real time.
     const withoutPinnedFile = { [PINNED_FILE]: () => undefined };
     const copies = new Map<number | undefined, Copy>();
     const hashing = {

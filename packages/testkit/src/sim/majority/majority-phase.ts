@@ -31,7 +31,7 @@ export interface MajorityReport {
 const SERVE_TIMEOUTS = 4;
 /** Payloads that a fault has delayed may take this long to arrive, ms. */
 const CLOGGED_MS = 4_000;
-/** For each change of the members. Calls of the first phase may be in its way for eight seconds. */
+/** The time allowed for each change of the members. Calls of the first phase may be in its way for eight seconds. */
 const CHANGE_LIMIT_MS = 30_000;
 /** How often processes and members may change, by deployments and by the operator. Each change begins the wait anew. */
 const CHANGES = { usual: 10, max: 300 };
@@ -82,7 +82,7 @@ export class MajorityPhase {
     }
   }
 
-  /** Undefined until the phase is over. */
+  /** How the phase went. Undefined until it is over. */
   get report(): MajorityReport | undefined {
     const outcome = this.#outcome;
     return outcome && { outcome, slowest: this.#slowestMs / this.#world.pace.supportMs };

@@ -174,7 +174,7 @@ export class TypedRun {
     const debtors = (): Debtor[] =>
       this.#machines.flatMap(({ versions, groupIdx }) => {
         const replica = this.#leading(groupIdx, versions);
-        // Its releases may never have become the target.
+        // A dropped machine may never have run, if its releases never became the target.
         if (versions.isDropped && replica === undefined) return [];
         return { name: `${versions.newest.name} of group ${groupIdx}`, groupIdx, replica };
       });
