@@ -12,10 +12,8 @@ import { SeededRandom } from '@gaios/testkit';
 import { runWithOutsiders, violated, type Outsiders, type World } from '@gaios/testkit/internal';
 import { drawScenario } from '@gaios/testkit/sim';
 import type { PlannedOperation, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
-import type { Node } from 'gaios';
+import { callAt, type SimNode } from '../harness/operator.ts';
 import { Tally, type WorkloadReport } from '../harness/run.ts';
-
-type SimNode = World['nodes'][number];
 
 /**
  * A machine with an index that can be damaged. No command reads the index, so a changed key changes no result, and all
@@ -95,7 +93,7 @@ class Workload extends Tally implements Outsiders {
 
   call({ nodeId }: Pick<PlannedOperation, 'nodeId'>): void {
     const name = this.#random.chance(0.1) ? 'count' : 'add';
-    this.#at(this.#world.node(nodeId), (node) => node.machine(Keys)[name]({ timeoutMs: 2_000 }));
+    callAt(this.#world, this.#world.node(nodeId), (node) => node.machine(Keys)[name]({ timeoutMs: 2_000 }));
   }
 
   heal(): void {
@@ -152,7 +150,7 @@ class Workload extends Tally implements Outsiders {
     const world = this.#world;
     if (world.nowMs < this.#checkpointMs + CHECKPOINT_EVERY_MS) return;
     this.#checkpointMs = world.nowMs;
-    this.#at(this.#random.pick(this.#members), (node) => node.checkpoint(0));
+    callAt(this.#world, this.#random.pick(this.#members), (node) => node.checkpoint(0));
   }
 
   #damage(): string | undefined {
@@ -164,16 +162,6 @@ class Workload extends Tally implements Outsiders {
         return `node ${node.nodeId} has a damaged index`;
     }
     return undefined;
-  }
-
-  #at({ node, process, isUp }: SimNode, call: (node: Node) => Promise<unknown>): void {
-    if (!isUp || node === undefined) return;
-    process?.enter(
-      () =>
-        void call(node).catch((error: unknown) => {
-          if (!(error instanceof GaiosError)) this.#world.watcher.fail(error);
-        }),
-    );
   }
 
   get #members(): SimNode[] {

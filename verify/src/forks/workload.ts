@@ -9,10 +9,9 @@ import { SeededRandom } from '@gaios/testkit';
 import { runWithOutsiders, violated, type Outsiders, type World } from '@gaios/testkit/internal';
 import { drawScenario } from '@gaios/testkit/sim';
 import type { PlannedOperation, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
-import { Machine, StrictMachine, type ForkStatus, type Node } from 'gaios';
+import { Machine, StrictMachine, type ForkStatus } from 'gaios';
+import { callAt, type SimNode } from '../harness/operator.ts';
 import { Tally, type WorkloadReport } from '../harness/run.ts';
-
-type SimNode = World['nodes'][number];
 
 interface State {
   count: number;
@@ -109,7 +108,7 @@ class Workload extends Tally implements Outsiders {
   }
 
   call({ nodeId }: Pick<PlannedOperation, 'nodeId'>): void {
-    this.#at(this.#world.node(nodeId), (node) => node.machine(Strict).add({ timeoutMs: 2_000 }));
+    callAt(this.#world, this.#world.node(nodeId), (node) => node.machine(Strict).add({ timeoutMs: 2_000 }));
   }
 
   heal(): void {
@@ -143,7 +142,8 @@ class Workload extends Tally implements Outsiders {
     this.#commandMs = world.nowMs;
     const at = this.#random.pick(this.#members);
     this.call(at);
-    if (this.#class === Large && this.#random.chance(0.2)) this.#at(at, (node) => node.checkpoint(0));
+    if (this.#class === Large && this.#random.chance(0.2))
+      callAt(this.#world, at, (node) => node.checkpoint(0));
   }
 
   #look(): void {
@@ -188,24 +188,14 @@ class Workload extends Tally implements Outsiders {
     const others = this.#members.filter((node) => node !== kept && (differs(kept) || differs(node)));
     const goOn = (): void => {
       const other = others.shift();
-      if (other === undefined) this.#at(kept, (node) => node.keepState(0).catch(refused));
-      else this.#at(other, (node) => node.reloadState(0, kept.nodeId).then(goOn, refused));
+      if (other === undefined) callAt(this.#world, kept, (node) => node.keepState(0).catch(refused));
+      else callAt(this.#world, other, (node) => node.reloadState(0, kept.nodeId).then(goOn, refused));
     };
     goOn();
   }
 
   #votes(node: SimNode): boolean {
     return node.status(0)?.members.find(({ nodeId }) => nodeId === node.nodeId)?.role !== 'learner';
-  }
-
-  #at({ node, process, isUp }: SimNode, call: (node: Node) => Promise<unknown>): void {
-    if (!isUp || node === undefined) return;
-    process?.enter(
-      () =>
-        void call(node).catch((error: unknown) => {
-          if (!(error instanceof GaiosError)) this.#world.watcher.fail(error);
-        }),
-    );
   }
 
   get #members(): SimNode[] {
