@@ -74,6 +74,8 @@ const drops = (code: string): string =>
 
 /** The same bytes for the same plain data. Empty for anything else, and for large values. */
 export const fingerprintOf = (value: unknown): Uint8Array => {
+  // Most fields are members, and an error for each would be slow.
+  if (typeof value === 'function') return new Uint8Array(0);
   try {
     return encodeValue(value, { exact: true, bytesMax: FINGERPRINT_BYTES_MAX });
   } catch {

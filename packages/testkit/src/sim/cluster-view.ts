@@ -4,6 +4,7 @@ import type { LagSeen, ReplicaSeen } from './checkers/lag.ts';
 import type { GroupSeen, WorldSeen } from './checkers/leadership.ts';
 import { votersIn } from './cluster/roster.ts';
 import type { SimNode } from './cluster/sim-node.ts';
+import { Statuses } from './cluster/statuses.ts';
 import type { World } from './world.ts';
 
 /** The nodes that would find that they hold the lease of a group if they checked now. Paused processes are included. */
@@ -16,27 +17,29 @@ export const holdersOf = ({ nodes }: World, groupIdx: number): number[] => {
   return holders;
 };
 
-export const clusterView = (world: World): WorldSeen => {
+export const clusterView = (world: World, statuses = new Statuses()): WorldSeen => {
   const { nodes, links, groupCount } = world;
   const groups = Array.from({ length: groupCount }, (_, groupIdx) => groupIdx);
   const misroutes = nodes.some(({ strayRate }) => strayRate > 0);
-  const moves = world.operator.open > 0 || groups.some((groupIdx) => isUnsettled(world, groupIdx));
+  const moves = world.operator.open > 0 || groups.some((groupIdx) => isUnsettled(world, statuses, groupIdx));
   const versions = groups.map((groupIdx) => world.roster.configuration(groupIdx).version).join();
   const state = `${links.version} ${world.handOversAsked} ${nodes.map(conditionOf).join(' ')} ${versions}`;
   return {
     state: links.isDisturbed || misroutes || (world.changes && moves) ? undefined : state,
     isSound: nodes.every((node) => !node.isUp || node.isSound),
-    groups: groups.map((groupIdx) => groupOf(world, groupIdx)),
+    groups: groups.map((groupIdx) => groupOf(world, statuses, groupIdx)),
   };
 };
 
-export const lagView = (world: World): LagSeen[] =>
+export const lagView = (world: World, statuses: Statuses): LagSeen[] =>
   Array.from({ length: world.groupCount }, (_, groupIdx) => {
     const seen = (node: SimNode): ReplicaSeen[] => {
-      const status = node.status(groupIdx);
+      const status = statuses.ofGroup(node, groupIdx);
       return node.isSound && status?.state === 'running' ? [{ ...status, nodeId: node.nodeId }] : [];
     };
-    const leading = world.nodes.filter((node) => node.isUp && node.status(groupIdx)?.leader === node.nodeId);
+    const leading = world.nodes.filter(
+      (node) => node.isUp && statuses.ofGroup(node, groupIdx)?.leader === node.nodeId,
+    );
     const leaders = leading.map(({ nodeId }) => nodeId);
     const [node] = leading;
     if (node === undefined || leading.length > 1 || node.process?.machineWaitMs === 0)
@@ -57,17 +60,17 @@ const conditionOf = ({ isUp, isSound, life, machineClock }: SimNode): string =>
  * Whether leaders still have work to do: a change is under way, a running member does not know the latest
  * configuration, or a running member is not bound.
  */
-const isUnsettled = ({ roster, nodes }: World, groupIdx: number): boolean => {
+const isUnsettled = ({ roster, nodes }: World, statuses: Statuses, groupIdx: number): boolean => {
   const { members, outgoing, version } = roster.configuration(groupIdx);
   if (outgoing !== undefined) return true;
   return members.some(({ nodeId }) => {
     const node = nodes[nodeId - 1];
-    const known = node?.status(groupIdx)?.membershipVersion;
+    const known = node && statuses.ofGroup(node, groupIdx)?.membershipVersion;
     return node?.isUp === true && (known !== version || (version > 0 && !roster.isBound(node, groupIdx)));
   });
 };
 
-const groupOf = (world: World, groupIdx: number): GroupSeen => {
+const groupOf = (world: World, statuses: Statuses, groupIdx: number): GroupSeen => {
   const { nodes, watcher } = world;
   const log = watcher.logs[groupIdx];
   // Founding takes all initial voters. Later, a group can continue if anybody present knows that instance 1 is chosen.
@@ -77,7 +80,7 @@ const groupOf = (world: World, groupIdx: number): GroupSeen => {
   const sound = nodes.filter((node) => node.isSound && isMember(node));
   const mayBeLed = sound.some((centre) => {
     const around = clearTo(world, centre, sound);
-    const mayLead = (): boolean => centre.status(groupIdx)?.givenUp === undefined;
+    const mayLead = (): boolean => statuses.ofGroup(centre, groupIdx)?.givenUp === undefined;
     return isMajority(world, groupIdx, around) && isFounded(around) && mayLead();
   });
   // A leader may also rely on nodes that are slow or whose clocks drift. It need not give way to a candidate with a
@@ -85,10 +88,10 @@ const groupOf = (world: World, groupIdx: number): GroupSeen => {
   const working = nodes.filter(works);
   const leaders = working.filter(
     (node) =>
-      node.status(groupIdx)?.leader === node.nodeId &&
+      statuses.ofGroup(node, groupIdx)?.leader === node.nodeId &&
       isMajority(world, groupIdx, clearTo(world, node, working)),
   );
-  const leader = leaders.map((node) => `${node.nodeId}@${node.status(groupIdx)?.ballot}`);
+  const leader = leaders.map((node) => `${node.nodeId}@${statuses.ofGroup(node, groupIdx)?.ballot}`);
   return { groupIdx, mayBeLed, leader: leader.at(-1) ?? '' };
 };
 

@@ -13,6 +13,7 @@ import type { Phase } from './cluster/phase.ts';
 import type { CheckpointPlan } from './workload/kv-checkpoints.ts';
 import type { SimNode } from './cluster/sim-node.ts';
 import { statusLines } from './cluster/status-lines.ts';
+import { Statuses } from './cluster/statuses.ts';
 import type { World } from './world.ts';
 
 interface LastProposal {
@@ -75,12 +76,13 @@ export class FinalChecks {
       (mover?.open.length ?? 0) === 0 &&
       this.#clients.openReads === 0 &&
       this.#groups.every((groupIdx) => roster.configuration(groupIdx).outgoing === undefined);
-    const areEqual = isSettled && this.#groups.every((groupIdx) => this.#isEqual(groupIdx));
+    const statuses = new Statuses();
+    const areEqual = isSettled && this.#groups.every((groupIdx) => this.#isEqual(statuses, groupIdx));
     const mayLag = this.#keepsWriting && isSettled && !areEqual;
     if (!mayLag) this.#busyLogs = [];
-    this.#due = mayLag ? this.#groups.map((groupIdx) => this.#lookAtLog(groupIdx)) : [];
+    this.#due = mayLag ? this.#groups.map((groupIdx) => this.#lookAtLog(statuses, groupIdx)) : [];
     return (
-      (mayLag ? this.#due.every((due, groupIdx) => this.#isEqual(groupIdx, due)) : areEqual) &&
+      (mayLag ? this.#due.every((due, groupIdx) => this.#isEqual(statuses, groupIdx, due)) : areEqual) &&
       (!this.#takesCheckpoints || this.#checkpoints?.isDone() === true)
     );
   }
@@ -240,22 +242,22 @@ export class FinalChecks {
     return !roster.isFormer(node, groupIdx) || this.#mayBeEmptied(node);
   }
 
-  #lookAtLog(groupIdx: number): LogEnd | undefined {
+  #lookAtLog(statuses: Statuses, groupIdx: number): LogEnd | undefined {
     const { living, watcher, nowMs } = this.#world;
     return (this.#busyLogs[groupIdx] ??= new BusyLog()).look({
       atMs: nowMs,
-      instanceId: Math.max(...living.map((node) => node.status(groupIdx)?.chosenUpTo ?? 0)),
+      instanceId: Math.max(...living.map((node) => statuses.ofGroup(node, groupIdx)?.chosenUpTo ?? 0)),
       operations: watcher.operations.count(groupIdx),
     });
   }
 
   /** Whether all members have executed the same instances, or those `due`, and all that can be bound are bound. */
-  #isEqual(groupIdx: number, due?: LogEnd): boolean {
+  #isEqual(statuses: Statuses, groupIdx: number, due?: LogEnd): boolean {
     const { living, roster } = this.#world;
     const members = living.filter(({ nodeId }) => roster.isMember(nodeId, groupIdx));
-    const first = members[0]?.status(groupIdx);
+    const first = members[0] && statuses.ofGroup(members[0], groupIdx);
     return members.every((node) => {
-      const group = node.status(groupIdx);
+      const group = statuses.ofGroup(node, groupIdx);
       if (group === undefined || first === undefined || this.#isDelayed(node, groupIdx)) return false;
       const { state, chosenUpTo, executedUpTo, checksum, leader } = group;
       return (

@@ -38,6 +38,7 @@ import { clusterView, holdersOf, lagView } from './cluster-view.ts';
 import type { ChangeCounts } from './cluster/operator.ts';
 import { drawScenario, kindsOf, type Mix, type Scenario } from './scenario.ts';
 import type { SimNode } from './cluster/sim-node.ts';
+import { Statuses } from './cluster/statuses.ts';
 import type { Failure } from './cluster/watcher.ts';
 import { KvWorkload, type Workload } from './workload/workload.ts';
 import { World } from './world.ts';
@@ -493,11 +494,15 @@ class Simulation {
   #lookNow(): void {
     const { watcher, nowMs } = this.#world;
     const limitMs = leaderlessLimitMs(this.#world.pace);
-    const view = clusterView(this.#world);
+    const statuses = new Statuses();
+    const view = clusterView(this.#world, statuses);
     watcher.check(() => this.#leadership.look(nowMs, limitMs, view));
-    watcher.check(() => this.#lag.look(nowMs, this.#world.executeLagMs, view.state, lagView(this.#world)));
+    watcher.check(() =>
+      this.#lag.look(nowMs, this.#world.executeLagMs, view.state, lagView(this.#world, statuses)),
+    );
     for (const node of this.#world.nodes) {
-      if (node.isUp && node.node !== undefined) this.#world.watcher.status(node, node.node.status());
+      const status = node.isUp ? statuses.of(node) : undefined;
+      if (status !== undefined) watcher.status(node, status);
     }
     this.#world.operator.look();
     watcher.time?.look();

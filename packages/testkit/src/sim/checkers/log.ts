@@ -62,6 +62,8 @@ export class LogChecker {
   readonly #applied: AppliedChange[] = [];
   /** `#configurations[i]` is the configuration of instance i + 1. */
   readonly #configurations: Configuration[];
+  /** The versions of the stored configurations that were found right, by their bytes. Every write repeats one. */
+  readonly #verified = new Map<string, number>();
   readonly #checksums = new Map<number, number>();
   readonly #chain: Chain | undefined;
   /** The correct checksum of the log so far. */
@@ -317,10 +319,13 @@ export class LogChecker {
 
   /** Checks that the stored configuration of a version is the same on all disks. */
   #sameConfiguration(nodeId: number, { configuration: bytes, chosenUpTo }: GroupMeta): void {
+    const text = textOf(bytes);
+    if ((this.#verified.get(text) ?? Infinity) <= chosenUpTo) return;
     const stored = decodeConcluded(bytes)?.configuration;
     if (stored === undefined) return;
     const known = this.madeAt(stored.version);
-    if (stored.version <= chosenUpTo && known !== undefined && isSame(known, stored)) return;
+    if (stored.version <= chosenUpTo && known !== undefined && isSame(known, stored))
+      return void this.#verified.set(text, stored.version);
     violated(
       'membership',
       `the disk of node ${nodeId} has ${JSON.stringify(stored)} of ${this.#groupIdx}, others ${JSON.stringify(known)}`,

@@ -59,9 +59,15 @@ interface KvParts {
 
 const LETTERS = 90;
 
+/** By length. Each start of a node would otherwise compute them again. */
+const paddings = new Map<number, Uint8Array>();
+
 /** Padding that hardly compresses, and is the same on all nodes. */
 const paddingOf = (length: number): Uint8Array => {
+  const known = paddings.get(length);
+  if (known !== undefined) return known;
   const bytes = new Uint8Array(length);
+  paddings.set(length, bytes);
   let seed = 1;
   for (let at = 0; at < length; at++) bytes[at] = 33 + ((seed = (seed * 48_271) % 2_147_483_647) % LETTERS);
   return bytes;

@@ -1,0 +1,20 @@
+/** The status of all nodes at one moment. A status is costly, so each node is asked only once. */
+
+import type { GroupStatus, NodeStatus } from 'gaios';
+import type { SimNode } from './sim-node.ts';
+
+/** Use it only while no node runs, and nothing is asked of one. */
+export class Statuses {
+  readonly #known = new Map<SimNode, NodeStatus | undefined>();
+
+  /** Undefined if the node does not run. */
+  of(node: SimNode): NodeStatus | undefined {
+    if (!this.#known.has(node)) this.#known.set(node, node.node?.status());
+    return this.#known.get(node);
+  }
+
+  /** As `SimNode.status`. */
+  ofGroup(node: SimNode, groupIdx: number): GroupStatus | undefined {
+    return this.of(node)?.groups.find((group) => group.groupIdx === groupIdx);
+  }
+}
