@@ -2,11 +2,12 @@
 
 import { parseArgs } from 'node:util';
 import { mixes, type ScenarioOptions } from '@gaios/testkit/sim';
+import { ANY_SEED_MIN, type Order } from './kinds.ts';
 import { workloads, type WorkloadName } from './workloads.ts';
 
 export const usage = `pnpm sim --seed N        replays one run with a readable trace
 pnpm sim --scenario F    replays a scenario file
-pnpm sim --minutes M     searches new seeds on all cores
+pnpm sim --minutes M     searches new seeds on all cores; without the flags from --mix on, it searches everything
 pnpm sim --runs R        runs so many seeds
 
   --from N               first seed of a search (default: from the time of day)
@@ -18,7 +19,8 @@ pnpm sim --runs R        runs so many seeds
   --mix checkpoints      logs are cut off behind checkpoints all the time, and checkpoints shipped
   --moves                replicas leave nodes and return to them; goes with every mix and workload
   --majority             after the faults, a bare majority must serve while the other nodes stay faulty; goes with all
-  --workload any         the seed draws one of the workloads, and whether replicas move
+  --workload any         the seed draws the workload, and all that no flag gives; the default for seeds from 10^13 on
+  --workload kv          sets and reads of a key-value machine; the default for lower seeds
   --workload machine     commands, views, timers, events and effects of a Machine; also sqlite-machine
   --workload strict      handlers fail, and a Machine is upgraded through two strict versions; also sqlite-strict
   --workload messages    groups pay each other, leases run out, and backups are restored; also sqlite-messages
@@ -39,12 +41,13 @@ export interface Arguments {
   readonly scenario: string | undefined;
   readonly minutes: number | undefined;
   readonly runs: number | undefined;
-  readonly from: number | undefined;
+  /** The first seed of a search. */
+  readonly from: number;
   readonly jobs: number | undefined;
   readonly once: boolean;
   readonly quiet: boolean;
   readonly shrink: boolean;
-  readonly workload: WorkloadName;
+  readonly workload: Order['workload'];
   /** The options that were given by hand instead of drawn from the seed. */
   readonly fixed: Omit<ScenarioOptions, 'seed'>;
   /** The same options as command line text, to print with a replay command. */
@@ -67,6 +70,10 @@ const numbers = [
 
 /** The numbers that become part of `fixed`. */
 const given = ['nodes', 'learners', 'spares', 'groups', 'ms', 'rate'] as const;
+
+/** Taken from the time, so that searches on different days use different seeds. */
+const freshSeed = (isAny: boolean): number =>
+  isAny ? ANY_SEED_MIN + Date.now() : Math.floor(Date.now() / 10) % 2 ** 40;
 
 /** @throws if the arguments are invalid */
 export const parseArguments = (args: readonly string[]): Arguments => {
@@ -105,9 +112,9 @@ export const parseArguments = (args: readonly string[]): Arguments => {
   const [voters, learners, spares, groups, ms, rate] = given.map(number);
   const mix = mixes.find((name) => name === (values.mix ?? 'default'));
   if (mix === undefined) throw new RangeError(`--mix ${values.mix} is none of ${mixes.join(', ')}`);
-  const names = Object.keys(workloads) as WorkloadName[];
-  const workload = names.find((name) => name === (values.workload ?? 'kv'));
-  if (workload === undefined)
+  const names = ['any', ...(Object.keys(workloads) as WorkloadName[])] as const;
+  const named = names.find((name) => name === values.workload);
+  if (named === undefined && values.workload !== undefined)
     throw new RangeError(`--workload ${values.workload} is none of ${names.join(', ')}`);
   const seed = number('seed');
   const minutes = number('minutes');
@@ -115,17 +122,26 @@ export const parseArguments = (args: readonly string[]): Arguments => {
   if ([seed, minutes, runs, values.scenario].filter((each) => each !== undefined).length !== 1) {
     throw new RangeError('say one of --seed, --scenario, --minutes and --runs');
   }
+  const fixedText = [
+    ...(['workload', 'mix', ...given] as const).flatMap((name) =>
+      values[name] === undefined ? [] : [` --${name} ${values[name]}`],
+    ),
+    values.moves ? ' --moves' : '',
+    values.majority ? ' --majority' : '',
+    values['no-faults'] ? ' --no-faults' : '',
+  ].join('');
+  const from = number('from') ?? freshSeed(fixedText === '' || named === 'any');
   return {
     seed,
     minutes,
     runs,
     scenario: values.scenario,
-    from: number('from'),
+    from,
     jobs: number('jobs'),
     once: values.once,
     quiet: values.quiet,
     shrink: !values['no-shrink'],
-    workload,
+    workload: named ?? (values.scenario === undefined && (seed ?? from) >= ANY_SEED_MIN ? 'any' : 'kv'),
     fixed: {
       ...(voters === undefined ? {} : { voters }),
       ...(learners === undefined ? {} : { learners }),
@@ -138,13 +154,6 @@ export const parseArguments = (args: readonly string[]): Arguments => {
       ...(values.majority ? { majority: true } : {}),
       ...(values['no-faults'] ? { faults: false as const } : {}),
     },
-    fixedText: [
-      ...(['workload', 'mix', ...given] as const).flatMap((name) =>
-        values[name] === undefined ? [] : [` --${name} ${values[name]}`],
-      ),
-      values.moves ? ' --moves' : '',
-      values.majority ? ' --majority' : '',
-      values['no-faults'] ? ' --no-faults' : '',
-    ].join(''),
+    fixedText,
   };
 };

@@ -1,6 +1,6 @@
 /** The `pnpm sim` command: replays one run, or searches for a run that fails. */
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import {
   parseScenario,
@@ -10,10 +10,12 @@ import {
   type SimulationReport,
 } from '@gaios/testkit/sim';
 import { parseArguments, usage, type Arguments } from './arguments.ts';
-import { search } from './search.ts';
+import { kindOf, scenarioOf } from './kinds.ts';
+import { Search } from './search.ts';
 import { SEARCH_WORKER, serveSearch } from './search-worker.ts';
+import { makeTemporaryFolder } from './temporary-folder.ts';
 import { Totals } from './totals.ts';
-import { workloads } from './workloads.ts';
+import { workloads, type WorkloadName } from './workloads.ts';
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -25,7 +27,21 @@ const describe = (report: SimulationReport): string => {
   return `seed ${seed}: trace ${traceHash}, ${calls}, ${clients.reads} reads, ${skipped} skipped, ${executed} executed\n${end}`;
 };
 
-const shrinkAndPrint = async (scenario: Scenario, { workload }: Arguments): Promise<void> => {
+const describeDraw = (workload: WorkloadName, scenario: Scenario): string => {
+  const { voters, groups, simulatedMs, checkpoints, moves, majority } = scenario;
+  const extras = [checkpoints && 'checkpoints', moves && 'moves', majority && 'a bare majority'].filter(
+    Boolean,
+  );
+  return [
+    `the workload ${workload}`,
+    `${voters} voters`,
+    `${groups} groups`,
+    `${simulatedMs} ms`,
+    ...extras,
+  ].join(', ');
+};
+
+const shrinkAndPrint = async (scenario: Scenario, workload: WorkloadName): Promise<void> => {
   say('shrinking ...');
   const trial = async (each: Scenario): Promise<string | undefined> =>
     (await workloads[workload].run(each)).failure?.check;
@@ -40,41 +56,46 @@ const shrinkAndPrint = async (scenario: Scenario, { workload }: Arguments): Prom
 
 const replay = async (scenario: Scenario, args: Arguments): Promise<boolean> => {
   const startMs = Date.now();
-  const report = await workloads[args.workload].run(scenario, args.quiet ? {} : { print: say });
+  const { workload } = kindOf({ workload: args.workload, seed: scenario.seed });
+  if (args.workload === 'any') say(`the seed draws ${describeDraw(workload, scenario)}`);
+  const report = await workloads[workload].run(scenario, args.quiet ? {} : { print: say });
   const totals = new Totals();
   totals.add(report);
   say(describe(report));
-  if (report.failure !== undefined && args.shrink) await shrinkAndPrint(scenario, args);
+  if (report.failure !== undefined && args.shrink) await shrinkAndPrint(scenario, workload);
   say(totals.speed(Date.now() - startMs));
   say(totals.summary());
   return report.failure === undefined;
 };
 
-/** Taken from the time, so that searches on different days use different seeds. */
-const freshSeed = (): number => Math.floor(Date.now() / 10) % 2 ** 40;
-
 const searchAll = async (args: Arguments): Promise<boolean> => {
-  const from = args.from ?? freshSeed();
+  const { from, workload, fixed } = args;
   const startMs = Date.now();
   say(`seeds from ${from}`);
-  const totals = await search({
-    from,
+  const search = new Search({
+    first: { ...fixed, workload, seed: from },
     jobs: args.jobs ?? availableParallelism(),
     runs: args.runs ?? Infinity,
     minutes: args.minutes ?? Infinity,
     once: args.once,
-    fixed: args.fixed,
-    workload: args.workload,
-    failed: (seed, message) => {
-      say(`seed ${seed} FAILED: ${message}\nreplay: pnpm sim --seed ${seed}${args.fixedText}`);
+    failed: (order, message) => {
+      const { seed } = order;
+      say(
+        `seed ${seed} (${kindOf(order).name}) FAILED: ${message}\nreplay: pnpm sim --seed ${seed}${args.fixedText}`,
+      );
     },
   });
-  const first = totals.failed[0];
-  if (first !== undefined && args.shrink)
-    await shrinkAndPrint(workloads[args.workload].draw({ ...args.fixed, seed: first }), args);
-  say(totals.speed(Date.now() - startMs));
+  await search.run();
+  const { totals, coverage } = search;
+  const speed = totals.speed(Date.now() - startMs);
+  const [seed] = totals.failed;
+  // Shrinking a slow kind can take longer than the search. A search of all kinds leaves it to the replay.
+  if (seed !== undefined && args.shrink && workload !== 'any')
+    await shrinkAndPrint(scenarioOf({ ...fixed, workload, seed }), workload);
+  say(speed);
   say(totals.summary());
-  return totals.failed.length === 0;
+  say(coverage.table());
+  return seed === undefined;
 };
 
 const main = async (argv: readonly string[]): Promise<void> => {
@@ -87,12 +108,15 @@ const main = async (argv: readonly string[]): Promise<void> => {
     process.exitCode = 2;
     return;
   }
-  const { seed, scenario, fixed } = args;
+  const { seed, scenario, fixed, workload } = args;
+  // Workers inherit it.
+  const folder = (process.env['TMPDIR'] = makeTemporaryFolder());
+  process.on('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }));
   const ok =
     scenario !== undefined
       ? await replay(parseScenario(readFileSync(scenario, 'utf8')), args)
       : seed !== undefined
-        ? await replay(workloads[args.workload].draw({ ...fixed, seed }), args)
+        ? await replay(scenarioOf({ ...fixed, workload, seed }), args)
         : await searchAll(args);
   process.exitCode = ok ? 0 : 1;
 };

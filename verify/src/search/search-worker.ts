@@ -1,22 +1,26 @@
 /** The worker process of a search. It runs one seed after the other, as ordered by its parent. */
 
-import type { ScenarioOptions, SimulationReport } from '@gaios/testkit/sim';
-import { workloads, type WorkloadName } from './workloads.ts';
+import type { SimulationReport } from '@gaios/testkit/sim';
+import { kindOf, scenarioOf, type Order } from './kinds.ts';
+import { workloads } from './workloads.ts';
 
 /** The command line argument that makes `pnpm sim` a worker. */
 export const SEARCH_WORKER = '--search-worker';
 
-export type WorkerOrder = ScenarioOptions & { readonly workload: WorkloadName };
-
 export interface WorkerAnswer {
   readonly report: SimulationReport;
+  readonly cpuMs: number;
 }
+
+const answer = async (order: Order): Promise<WorkerAnswer> => {
+  const before = process.cpuUsage();
+  const report = await workloads[kindOf(order).workload].run(scenarioOf(order));
+  const { user, system } = process.cpuUsage(before);
+  return { report, cpuMs: (user + system) / 1000 };
+};
 
 export const serveSearch = (): void => {
   // The parent is gone.
   process.on('disconnect', () => process.exit());
-  process.on('message', (order: WorkerOrder) => {
-    const { draw, run } = workloads[order.workload];
-    void run(draw(order)).then((report) => process.send?.({ report } satisfies WorkerAnswer));
-  });
+  process.on('message', (order: Order) => void answer(order).then((each) => process.send?.(each)));
 };

@@ -1,74 +1,89 @@
-/** Runs many seeds on worker processes. Each worker takes the next seed when it has finished one. */
+/** Runs many seeds on worker processes. Each worker takes another seed when it has finished one. */
 
 import { fork, type ChildProcess } from 'node:child_process';
-import type { ScenarioOptions } from '@gaios/testkit/sim';
-import { SEARCH_WORKER, type WorkerAnswer, type WorkerOrder } from './search-worker.ts';
+import type { SimulationReport } from '@gaios/testkit/sim';
+import { Coverage } from './coverage.ts';
+import { kindOf, kinds, type Order } from './kinds.ts';
+import { SEARCH_WORKER, type WorkerAnswer } from './search-worker.ts';
+import { consecutiveSeeds, FairSeeds, type Seeds } from './seeds.ts';
 import { Totals } from './totals.ts';
-import type { WorkloadName } from './workloads.ts';
 
 export interface SearchOptions {
-  readonly from: number;
+  /** The order of the first seed. The others differ only in their seeds. */
+  readonly first: Order;
   readonly jobs: number;
   /** The search ends when either limit is reached. */
   readonly runs: number;
   readonly minutes: number;
-  readonly fixed: Omit<ScenarioOptions, 'seed'>;
-  readonly workload: WorkloadName;
   /** End the search at the first failure. */
   readonly once: boolean;
-  readonly failed: (seed: number, message: string) => void;
+  readonly failed: (order: Order, message: string) => void;
 }
 
-export const search = async (options: SearchOptions): Promise<Totals> => {
-  const totals = new Totals();
-  const endMs = Date.now() + options.minutes * 60_000;
-  let next = options.from;
-  const take = (): number | undefined =>
-    next < options.from + options.runs && Date.now() < endMs && !(options.once && totals.failed.length > 0)
-      ? next++
-      : undefined;
-  await Promise.all(Array.from({ length: options.jobs }, () => work(options, take, totals)));
-  return totals;
-};
+export class Search {
+  readonly totals = new Totals();
+  readonly coverage: Coverage;
+  readonly #options: SearchOptions;
+  readonly #seeds: Seeds;
+  readonly #endMs: number;
+  #taken = 0;
 
-/** Keeps one worker busy. A worker that dies is replaced, and its seed counts as failed. */
-const work = async (
-  options: SearchOptions,
-  take: () => number | undefined,
-  totals: Totals,
-): Promise<void> => {
-  for (let seed = take(); seed !== undefined;) {
-    const worker = fork(process.argv[1] ?? '', [SEARCH_WORKER]);
-    seed = await feed(worker, seed, options, take, totals);
+  constructor(options: SearchOptions) {
+    const { first, minutes } = options;
+    const isAny = first.workload === 'any';
+    this.#options = options;
+    this.coverage = new Coverage(isAny ? kinds : [kindOf(first)]);
+    // With a number of runs, the same command must take the same seeds on every machine.
+    this.#seeds = isAny && minutes < Infinity ? new FairSeeds(first.seed) : consecutiveSeeds(first.seed);
+    this.#endMs = Date.now() + minutes * 60_000;
   }
-};
 
-/** Resolves with the next seed after the one that killed the worker, or with undefined at the end of the search. */
-const feed = (
-  worker: ChildProcess,
-  first: number,
-  { fixed, workload, failed }: SearchOptions,
-  take: () => number | undefined,
-  totals: Totals,
-): Promise<number | undefined> =>
-  new Promise((resolve) => {
-    let seed: number | undefined = first;
-    const order = (): void => {
-      if (seed === undefined) worker.disconnect();
-      else worker.send({ ...fixed, seed, workload } satisfies WorkerOrder);
-    };
-    worker.on('message', ({ report }: WorkerAnswer) => {
-      totals.add(report);
-      if (report.failure !== undefined) failed(report.seed, report.failure.message);
-      seed = take();
-      order();
+  async run(): Promise<void> {
+    await Promise.all(Array.from({ length: this.#options.jobs }, () => this.#work()));
+  }
+
+  #take(): Order | undefined {
+    const { first, runs, once } = this.#options;
+    if (this.#taken >= runs || Date.now() >= this.#endMs || (once && this.totals.failed.length > 0))
+      return undefined;
+    this.#taken++;
+    return { ...first, seed: this.#seeds.take() };
+  }
+
+  /** Keeps one worker busy. A worker that dies is replaced, and its seed counts as failed. */
+  async #work(): Promise<void> {
+    for (let order = this.#take(); order !== undefined; order = this.#take())
+      await this.#feed(fork(process.argv[1] ?? '', [SEARCH_WORKER]), order);
+  }
+
+  /** Resolves when the worker has ended. */
+  #feed(worker: ChildProcess, first: Order): Promise<void> {
+    let order: Order | undefined = first;
+    let sentMs = Date.now();
+    worker.on('message', ({ report, cpuMs }: WorkerAnswer) => {
+      this.#ran(order as Order, cpuMs, report);
+      [order, sentMs] = [this.#take(), Date.now()];
+      if (order === undefined) worker.disconnect();
+      else worker.send(order);
     });
-    worker.once('exit', (code, signal) => {
-      if (seed === undefined) return resolve(undefined);
-      totals.runs++;
-      totals.failed.push(seed);
-      failed(seed, `the worker ended with ${signal ?? code}`);
-      resolve(take());
-    });
-    order();
-  });
+    worker.send(first);
+    return new Promise((resolve) =>
+      worker.once('exit', (code, signal) => {
+        if (order !== undefined)
+          this.#ran(order, Date.now() - sentMs, `the worker ended with ${signal ?? code}`);
+        resolve();
+      }),
+    );
+  }
+
+  /** `end` is a text if the run has ended its worker. */
+  #ran(order: Order, cpuMs: number, end: SimulationReport | string): void {
+    const report = typeof end === 'string' ? undefined : end;
+    this.#seeds.ran(order.seed, cpuMs);
+    this.coverage.add(kindOf(order), cpuMs, report);
+    if (report === undefined) this.totals.addCrash(order.seed);
+    else this.totals.add(report);
+    const message = typeof end === 'string' ? end : end.failure?.message;
+    if (message !== undefined) this.#options.failed(order, message);
+  }
+}

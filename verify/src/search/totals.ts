@@ -53,6 +53,12 @@ export class Totals {
     if (failure !== undefined) this.failed.push(seed);
   }
 
+  /** Counts a run that has ended its process. */
+  addCrash(seed: number): void {
+    this.runs++;
+    this.failed.push(seed);
+  }
+
   summary(): string {
     const faults = Object.entries(this.faults).toSorted(([a], [b]) => (a < b ? -1 : 1));
     const majorities = Object.entries(this.majorities).map(([outcome, count]) => `${outcome} ${count}`);

@@ -1,6 +1,5 @@
 /** What the clients of `pnpm sim` can do. */
 
-import { SeededRandom } from '@gaios/testkit';
 import { drawScenario, runScenario } from '@gaios/testkit/sim';
 import type { RunOptions, Scenario, ScenarioOptions, SimulationReport } from '@gaios/testkit/sim';
 import { drawCallersScenario, runCallers } from '../callers/workload.ts';
@@ -15,9 +14,11 @@ import { checkRestore } from '../releases/restore.ts';
 import { drawReleasesScenario, runReleases } from '../releases/workload.ts';
 import { drawStrictScenario, runStrict } from '../strict/workload.ts';
 
-interface Workload {
+export interface Workload {
   readonly draw: (options: ScenarioOptions) => Scenario;
   readonly run: (scenario: Scenario, options?: Pick<RunOptions, 'print'>) => Promise<SimulationReport>;
+  /** Its replicas heal by checkpoints, so a search draws no other mix for it. */
+  readonly needsCheckpoints?: boolean;
 }
 
 /** A workload in memory, and its twin on SQLite. */
@@ -34,12 +35,13 @@ const twins = <Name extends string>(
     [`sqlite-${name}`]: { draw, run: run.bind(undefined, `sqlite-${name}`) },
   }) as Record<Name | `sqlite-${Name}`, Workload>;
 
-const single = {
+/** A search without flags draws every one of these. */
+export const workloads = {
   kv: { draw: drawScenario, run: runScenario } as Workload,
   recipes: { draw: drawRecipesScenario, run: runRecipes },
   ...twins('callers', drawCallersScenario, runCallers),
-  fork: { draw: drawForkScenario, run: runFork },
-  'sqlite-damage': { draw: drawDamageScenario, run: runDamage },
+  fork: { draw: drawForkScenario, run: runFork, needsCheckpoints: true },
+  'sqlite-damage': { draw: drawDamageScenario, run: runDamage, needsCheckpoints: true },
   ...twins('skip', drawSkipScenario, runSkip),
   ...twins('machine', drawJournalScenario, runJournal),
   ...twins('strict', drawStrictScenario, runStrict),
@@ -60,32 +62,5 @@ const single = {
     runReleases(name, scenario, { ...options, restore: checkRestore }),
   ),
 } satisfies Record<string, Workload>;
-
-/** The simulator's own machine gets half of the runs, since it is the fastest. Those on SQLite are the slowest. */
-const drawWorkload = (seed: number): { workload: Workload; given: Omit<ScenarioOptions, 'seed'> } => {
-  const random = new SeededRandom(seed + 4).fork();
-  const moves = random.chance(0.2) ? { moves: true } : {};
-  if (random.chance(0.5)) {
-    const mix = random.pick(['default', 'membership', 'membership', 'checkpoints'] as const);
-    return { workload: single.kv, given: { mix, ...moves } };
-  }
-  const onSqlite = random.chance(0.15);
-  const [, workload] = random.pick(
-    Object.entries<Workload>(single).filter(
-      ([name]) => name !== 'kv' && name.startsWith('sqlite-') === onSqlite,
-    ),
-  );
-  return { workload, given: moves };
-};
-
-const any: Workload = {
-  draw: (options) => {
-    const { workload, given } = drawWorkload(options.seed);
-    return workload.draw({ ...given, ...options });
-  },
-  run: (scenario, options) => drawWorkload(scenario.seed).workload.run(scenario, options),
-};
-
-export const workloads = { ...single, any };
 
 export type WorkloadName = keyof typeof workloads;

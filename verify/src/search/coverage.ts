@@ -1,0 +1,54 @@
+/** What a search has covered: how much of each kind it ran, and what it never reached. */
+
+import { faultKinds, type SimulationReport } from '@gaios/testkit/sim';
+import type { Kind } from './kinds.ts';
+import { reachedBy, situationsOf } from './situations.ts';
+
+interface Row {
+  runs: number;
+  failed: number;
+  simulatedMs: number;
+  cpuMs: number;
+}
+
+const emptyRow = (): Row => ({ runs: 0, failed: 0, simulatedMs: 0, cpuMs: 0 });
+
+export class Coverage {
+  readonly #rows: ReadonlyMap<string, Row>;
+  readonly #all = emptyRow();
+  readonly #faultsLeft = new Set<string>(faultKinds);
+  readonly #situationsLeft: Set<string>;
+
+  constructor(kinds: readonly Kind[]) {
+    this.#rows = new Map(kinds.map(({ name }) => [name, emptyRow()]));
+    this.#situationsLeft = new Set(situationsOf(kinds.map(({ workload }) => workload)));
+  }
+
+  /** `report` is undefined if the run has ended its process. */
+  add({ name, workload }: Kind, cpuMs: number, report: SimulationReport | undefined): void {
+    for (const row of [this.#rows.get(name) as Row, this.#all]) {
+      row.runs++;
+      row.failed += Number(report === undefined || report.failure !== undefined);
+      row.simulatedMs += report?.simulatedMs ?? 0;
+      row.cpuMs += cpuMs;
+    }
+    if (report === undefined) return;
+    for (const fault of Object.keys(report.faults)) this.#faultsLeft.delete(fault);
+    for (const situation of reachedBy(workload, report)) this.#situationsLeft.delete(situation);
+  }
+
+  table(): string {
+    const rows = [...this.#rows, ['all', this.#all] as const];
+    const width = Math.max(...rows.map(([name]) => name.length));
+    const line = (name: string, ...cells: readonly string[]): string =>
+      name.padEnd(width) + cells.map((cell) => cell.padStart(13)).join('');
+    return [
+      line('kind', 'runs', 'failed', 'simulated s', 'CPU s'),
+      ...rows.map(([name, { runs, failed, simulatedMs, cpuMs }]) =>
+        line(name, ...[runs, failed, simulatedMs / 1000, cpuMs / 1000].map((each) => each.toFixed(0))),
+      ),
+      `faults that never took effect: ${[...this.#faultsLeft].join(', ') || 'none'}`,
+      `situations that were never reached: ${[...this.#situationsLeft].join('; ') || 'none'}`,
+    ].join('\n');
+  }
+}

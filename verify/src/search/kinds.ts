@@ -1,0 +1,72 @@
+/** What a run of `pnpm sim` is: given by flags, or drawn from the seed among all that the simulator can do. */
+
+import { SeededRandom } from '@gaios/testkit';
+import { mixes, type Mix, type Scenario, type ScenarioOptions } from '@gaios/testkit/sim';
+import { workloads, type Workload, type WorkloadName } from './workloads.ts';
+
+/** From here on, a seed draws the workload, too. Lower seeds mean the workload `kv`, unless a flag names another. */
+export const ANY_SEED_MIN = 10 ** 13;
+
+export interface Order extends ScenarioOptions {
+  readonly workload: WorkloadName | 'any';
+}
+
+/** A search gives each kind the same time, and a row of its table. */
+export interface Kind {
+  readonly name: string;
+  readonly workload: WorkloadName;
+  /** Default: drawn. */
+  readonly mix?: Mix;
+}
+
+/** Every workload is a kind. `kv` is one for each mix, since it tests consensus at the lowest cost. */
+export const kinds: readonly Kind[] = (Object.keys(workloads) as WorkloadName[]).flatMap<Kind>((workload) =>
+  workload === 'kv'
+    ? mixes.map((mix) => ({ name: `kv, ${mix}`, workload, mix }))
+    : { name: workload, workload },
+);
+
+const streamOf = (seed: number): SeededRandom => new SeededRandom(seed + 4).fork();
+
+export const kindOf = ({ workload, seed }: Order): Kind =>
+  workload === 'any' ? streamOf(seed).pick(kinds) : { name: workload, workload };
+
+/** The shares of runs in which replicas move, a bare majority must serve, and checkpoints are rarer than usual. */
+const SHARES = { moves: 0.2, majority: 0.4, rareCheckpoints: 0.75 };
+
+/** What the order gives is not drawn. */
+export const scenarioOf = (order: Order): Scenario => {
+  const { workload, ...given } = order;
+  if (workload !== 'any') return workloads[workload].draw(given);
+  const kind = kindOf(order);
+  const { draw, needsCheckpoints }: Workload = workloads[kind.workload];
+  const random = streamOf(given.seed).fork();
+  const moves = random.chance(SHARES.moves);
+  const majority = random.chance(SHARES.majority);
+  // Undefined leaves the choice to the workload.
+  const otherMix = random.pick([undefined, undefined, undefined, undefined, ...mixes]);
+  const mix = kind.mix ?? (needsCheckpoints ? undefined : otherMix);
+  const groups = random.pick([moves ? 2 : 1, 2, undefined]) ?? (moves ? 3 : undefined);
+  const simulatedMs = random.pick([1_500, 3_000, undefined]);
+  const scenario = draw({
+    moves,
+    majority,
+    ...(mix && { mix }),
+    ...(groups && { groups }),
+    ...(simulatedMs && { simulatedMs }),
+    ...given,
+  });
+  return kind.workload !== 'kv' && random.chance(SHARES.rareCheckpoints)
+    ? withRarerCheckpoints(scenario)
+    : scenario;
+};
+
+const RARER = 5;
+
+/** A run would otherwise make hundreds of checkpoints. Most add little, and those of a database are costly. */
+const withRarerCheckpoints = (scenario: Scenario): Scenario => {
+  const tuning = { ...scenario.tuning };
+  for (const name of ['checkpointEveryInstances', 'checkpointEveryBytes', 'checkpointEveryMs'] as const)
+    if (tuning[name] !== undefined) tuning[name] *= RARER;
+  return { ...scenario, tuning };
+};

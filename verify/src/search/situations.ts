@@ -1,0 +1,63 @@
+/** The rare situations that runs should reach. A search that has never reached one proves nothing about it. */
+
+import type { SimulationReport } from '@gaios/testkit/sim';
+import type { WorkloadReport } from '../harness/run.ts';
+import type { WorkloadName } from './workloads.ts';
+
+/** Those of the cluster, each with how often a run has reached it. */
+const ofCluster: Readonly<Record<string, (report: SimulationReport) => number>> = {
+  'proposal with an unknown outcome': ({ clients }) => clients.unknown,
+  'change of the members': ({ changes }) => changes.asked,
+  readmission: ({ readmissions }) => readmissions,
+  'installed checkpoint': ({ checkpoints }) => checkpoints.installed,
+  'failed checkpoint': ({ checkpoints }) => checkpoints.failed,
+  'deleted log': ({ checkpoints }) => checkpoints.cleanings,
+  'lease that moves': ({ leaseChanges }) => leaseChanges,
+  'lease read': ({ answers }) => answers.lease,
+  'bounded read': ({ answers }) => answers.bounded,
+  'session read': ({ answers }) => answers.session,
+  'replacement by a bare majority': ({ majority }) => Number(majority?.outcome === 'replaced'),
+};
+
+/** Names that each workload counts (`Tally`). A twin on SQLite has those of the workload in memory. */
+const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = {
+  recipes: [
+    ['cut all', 'die', 'long outage', 'failed over', 'lock lost', 'delivered again', 'too late'],
+    ['ephemeral', 'conflict', 'cancelled'],
+  ].flat(),
+  callers: ['compacted', 'IDEMPOTENCY_KEY_REUSED', 'IDEMPOTENCY_KEYS_FULL', 'shared entry', 'wrong hint'],
+  fork: ['minority reloads', 'minority serves', 'resolved', 'refused'],
+  'sqlite-damage': ['flipped bit', 'garbage', 'unchecked', 'damaged'],
+  skip: [
+    ['skipped', 'skipped with the flag', 'at-risk', 'loaded', 'allowed', 'lost file'],
+    ['timer', 'continuation', 'internal command'],
+  ].flat(),
+  machine: ['BACKLOG_FULL', 'COMPACTED', 'fire', 'cancel', 'performed', 'performed again', 'aborted'],
+  strict: [
+    ['COMMAND_FAILED', 'timer waits', 'runs at a full outbox', 'dead timer', 'dead continuation'],
+    ['retry fails', 'drop removes', 'outcome given up', 'upgrade from 1 to 2', 'upgrade from 2 to 3'],
+  ].flat(),
+  messages: ['refused', 'BACKLOG_FULL', 'expired', 'outage', 'upgrade', 'restored with messages'],
+  'purge-callers': ['purged', 'PURGE_INCOMPLETE', 'tombstone in a session', 'tombstone of a key'],
+  'purge-messages': ['purged', 'empty delivery'],
+  releases: [
+    ['adoption', 'added machine', 'rollback', 'void switch', 'migration failed', 'confirmation'],
+    ['fatal trial', 'message across a switch', 'restored'],
+  ].flat(),
+};
+
+const namesOf = (workload: WorkloadName): readonly string[] =>
+  ofWorkloads[workload] ?? ofWorkloads[workload.replace('sqlite-', '') as WorkloadName] ?? [];
+
+export const situationsOf = (workloads: readonly WorkloadName[]): string[] => [
+  ...Object.keys(ofCluster),
+  ...[...new Set(workloads)].flatMap((workload) => namesOf(workload).map((name) => `${workload}: ${name}`)),
+];
+
+export const reachedBy = (
+  workload: WorkloadName,
+  report: SimulationReport & Partial<WorkloadReport>,
+): string[] => [
+  ...Object.entries(ofCluster).flatMap(([name, countIn]) => (countIn(report) > 0 ? name : [])),
+  ...Object.keys(report.happened ?? {}).map((name) => `${workload}: ${name}`),
+];

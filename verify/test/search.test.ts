@@ -1,0 +1,95 @@
+/** `pnpm sim`: what a seed and the flags mean, how time is shared, and what the table says. */
+
+import { expect, test } from '@jest/globals';
+import { drawScenario, faultKinds, runScenario } from '@gaios/testkit/sim';
+import { parseArguments } from '../src/search/arguments.ts';
+import { Coverage } from '../src/search/coverage.ts';
+import { ANY_SEED_MIN, kindOf, kinds, scenarioOf } from '../src/search/kinds.ts';
+import { FairSeeds } from '../src/search/seeds.ts';
+import { workloads } from '../src/search/workloads.ts';
+
+const parse = (line: string) => parseArguments(line.split(' '));
+const ordersOf = (count: number) =>
+  Array.from({ length: count }, (_, index) => ({ workload: 'any' as const, seed: ANY_SEED_MIN + index }));
+
+test('a search without flags draws everything, and its seeds alone replay its runs', () => {
+  const { workload, from, fixedText } = parse('--minutes 5 --jobs 1');
+  expect({ workload, fixedText }).toEqual({ workload: 'any', fixedText: '' });
+  expect(parse(`--seed ${from}`)).toMatchObject({ workload: 'any', fixed: {} });
+});
+
+test.each([
+  ['--seed 179853000000', {}],
+  ['--seed 179853000000 --mix membership', { mix: 'membership' }],
+  ['--seed 179853000000 --ms 4000 --moves', { simulatedMs: 4_000, moves: true }],
+] as const)('%s draws no more than the flags leave open', (line, options) => {
+  const { workload, fixed, seed = 0 } = parse(line);
+  expect(workload).toBe('kv');
+  expect(scenarioOf({ ...fixed, workload, seed })).toEqual(drawScenario({ ...options, seed }));
+});
+
+test('a search with flags takes seeds that replay with the same flags', () => {
+  const { workload, from, fixedText } = parse('--minutes 5 --mix membership');
+  expect([workload, parse(`--seed ${from}${fixedText}`).workload]).toEqual(['kv', 'kv']);
+});
+
+test('seeds draw every workload, with and without moves, checkpoints and a bare majority', () => {
+  const drawn = new Set(ordersOf(2_000).map((order) => kindOf(order).workload));
+  expect([...drawn].toSorted()).toEqual(Object.keys(workloads).toSorted());
+  const variants = ordersOf(200)
+    .map(scenarioOf)
+    .map(({ moves, checkpoints, majority }) => [moves, checkpoints, majority].map(Boolean).join());
+  expect(new Set(variants).size).toBe(8);
+});
+
+test('flags override what a seed draws', () => {
+  for (const order of ordersOf(20))
+    expect(scenarioOf({ ...order, majority: true, groups: 1, simulatedMs: 700 })).toMatchObject({
+      majority: true,
+      groups: 1,
+      simulatedMs: 700,
+    });
+});
+
+test('all kinds get the same time, however slow they are, and no seed runs twice', () => {
+  const seeds = new FairSeeds(ANY_SEED_MIN);
+  const spent = kinds.map(() => 0);
+  const taken = [seeds.take()];
+  for (let index = 0; index < 1_000; index++) {
+    // Two are running at a time.
+    taken.push(seeds.take());
+    const seed = taken[index];
+    const kind = kinds.indexOf(kindOf({ workload: 'any', seed }));
+    const cpuMs = kind % 2 === 0 ? 1 : 10;
+    spent[kind] += cpuMs;
+    seeds.ran(seed, cpuMs);
+  }
+  expect(Math.max(...spent) - Math.min(...spent)).toBeLessThanOrEqual(20);
+  expect(new Set(taken).size).toBe(taken.length);
+});
+
+test('the table has a row for each kind, and names what was never reached', async () => {
+  const [kv, fork] = [kinds[0], kinds.find(({ name }) => name === 'fork')!];
+  const report = await runScenario(drawScenario({ seed: 1, voters: 1, simulatedMs: 100, faults: false }));
+  const coverage = new Coverage([kv, fork]);
+  const forked = {
+    ...report,
+    simulatedMs: 7_000,
+    faults: { pause: 1 },
+    readmissions: 1,
+    happened: { resolved: 1 },
+  };
+  coverage.add(fork, 2_000, forked);
+  coverage.add(fork, 1_000, undefined);
+  const lines = coverage.table().split('\n');
+  expect(lines.slice(1, 4).map((line) => line.split(/ {2,}/))).toEqual([
+    ['kv, default', '0', '0', '0', '0'],
+    ['fork', '2', '1', '7', '3'],
+    ['all', '2', '1', '7', '3'],
+  ]);
+  expect(lines[4]).toBe(
+    `faults that never took effect: ${faultKinds.filter((kind) => kind !== 'pause').join(', ')}`,
+  );
+  expect(lines[5]).toMatch(/installed checkpoint.*fork: minority reloads/);
+  expect(lines[5]).not.toMatch(/readmission|fork: resolved/);
+});
