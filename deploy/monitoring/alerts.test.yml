@@ -550,6 +550,32 @@ tests:
                 `gaios status` and the lines "backup failed" in the logs give the reason. No older backup is deleted
                 meanwhile. See "On a schedule" in docs/backups.md.
 
+  - name: GaiosLogArchiveBehind
+    interval: 1m
+    input_series:
+      - series: gaios_backup_log_age_seconds{job="bad",instance="a"}
+        values: 70+60x20
+      - series: gaios_backup_log_interval_seconds{job="bad",instance="a"}
+        values: 1x20
+      # One node that reaches the destination is enough.
+      - series: gaios_backup_log_age_seconds{job="good",instance="b"}
+        values: 2x20
+      - series: gaios_backup_log_age_seconds{job="good",instance="c"}
+        values: 70+60x20
+      - series: gaios_backup_log_interval_seconds{job="good",instance="b"}
+        values: 1x20
+    alert_rule_test:
+      - { eval_time: 4m, alertname: GaiosLogArchiveBehind, exp_alerts: [] }
+      - eval_time: 10m
+        alertname: GaiosLogArchiveBehind
+        exp_alerts:
+          - exp_labels: { severity: warning, job: bad }
+            exp_annotations:
+              summary: 'The recent commands of bad cannot be restored.'
+              description: >-
+                `gaios status` says why: the destination is away, a group has no quorum or is stalled, or the archive
+                has a gap and waits for a backup. See "The log archive" in docs/backups.md.
+
   - name: GaiosHeapTooSmall
     interval: 1m
     input_series:

@@ -264,6 +264,18 @@ groups:
             `gaios status` and the lines "backup failed" in the logs give the reason. No older backup is deleted
             meanwhile. See "On a schedule" in docs/backups.md.
 
+      - alert: GaiosLogArchiveBehind
+        expr: >-
+          min by (job, namespace) (gaios_backup_log_age_seconds)
+          > 60 + 5 * max by (job, namespace) (gaios_backup_log_interval_seconds)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The recent commands of {{ $labels.job }} cannot be restored.'
+          description: >-
+            `gaios status` says why: the destination is away, a group has no quorum or is stalled, or the archive
+            has a gap and waits for a backup. See "The log archive" in docs/backups.md.
+
       - alert: GaiosHeapTooSmall
         expr: gaios_heap_live_bytes > gaios_heap_limit_bytes / 5
         for: 15m

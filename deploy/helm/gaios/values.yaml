@@ -48,6 +48,8 @@ backups:
   every: 1d
   # The number of whole backups that stay.
   keep: 7
+  # Also copy the log at this interval, so that any time since the oldest backup can be restored.
+  # logEvery: 1s
   # If a group cannot be backed up, save the other groups.
   partial: false
   # The time limit for the checkpoint of each group. Without it, only five minutes without progress end a backup.

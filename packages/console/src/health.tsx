@@ -53,6 +53,7 @@ export const HealthCard = ({ health, notices, backups }: Overview): VNode => (
       <p class="warn">{capital(notice)}</p>
     ))}
     {backups && <p class={backups.isOverdue ? 'warn' : 'muted'}>{backups.text}</p>}
+    {backups?.log && <p class={backups.log.isOverdue ? 'warn' : 'muted'}>{backups.log.text}</p>}
   </Banner>
 );
 

@@ -90,6 +90,7 @@ export type {
 } from './api/types.ts';
 export type { TypedMachines } from './audits/types.ts';
 export type { GroupCheckpoints } from './checkpoints/group-checkpoints.ts';
+export type { LogHold } from './checkpoints/types.ts';
 export { endOf } from './checkpoints/ahead-of-log.ts';
 export { dataFolderOf, openCheckpoints } from './checkpoints/manager.ts';
 export {

@@ -251,7 +251,10 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
     });
     const examine = isRealTime && options.ports?.files === undefined ? examineCheckpoint : undefined;
     this.backups = backupsOf(this.runtime, this.#node, options.backups, examine);
-    this.purges = new NodePurges(this.runtime, options.purges, async () => this.backups.schedule?.oldest());
+    this.purges = new NodePurges(this.runtime, options.purges, {
+      oldest: async () => this.backups.schedule?.oldest(),
+      flush: () => this.backups.archiver?.flush(),
+    });
     const adminOptions = { ...options, adminShowsValues: checked.adminShowsValues };
     this.admin = await openAdmin(this.#node, adminOptions, this.#certificate?.tls, {
       nodesOnRecord: () => [...checked.nodes, ...ports.transport.peers()],
@@ -306,7 +309,7 @@ export class Assembly<N extends AssembledNode = AssembledNode> {
       groups: checked.groupCount,
     });
     this.#certificate?.watch((level, message) => this.telemetry.log(level, message, {}));
-    this.backups.schedule?.start();
+    this.backups.start();
     this.purges.start();
   }
 

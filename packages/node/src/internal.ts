@@ -2,3 +2,13 @@
 export { nodeLoader } from './release-loader.ts';
 export { examineCheckpoint } from './examine-checkpoint.ts';
 export { rebuildIndexes } from '@gaios/sm-sqlite/internal';
+export {
+  type ArchiveStore,
+  backupNameOf,
+  DESTINATION,
+  type GivenDestination,
+  LogArchive,
+  LogCursor,
+  type Piece,
+  type SeriesEntry,
+} from '@gaios/operations/internal';

@@ -50,7 +50,13 @@ export { backupsOf } from './backups/of-node.ts';
 export { ahead, directoryOf, groupsNamedBy, isLevel, oldGroup, type OldGroup } from './backups/old-group.ts';
 export { PAUSE_ANSWER_MS } from './backups/pause.ts';
 export { type BackupSource, type OpenCheckpoint, type OpenOptions, sourceGroups } from './backups/ports.ts';
-export { backupNameOf, openSeries, type SeriesEntry } from './backups/series.ts';
+export {
+  backupNameOf,
+  DESTINATION,
+  type GivenDestination,
+  openSeries,
+  type SeriesEntry,
+} from './backups/series.ts';
 export { readTar } from './backups/tar.ts';
 export { fillTarget, followed, targetPath } from './backups/target.ts';
 export { quantity } from './config/quantities.ts';

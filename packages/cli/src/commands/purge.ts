@@ -52,12 +52,16 @@ const age = (text: string): number => {
   throw new InvalidArgumentError('It must be a time with a unit, such as 90s, 12h or 30d.');
 };
 
-const resultText = ({ nodeIds, oldestBackup }: PurgeResult): string => {
+const resultText = ({ nodeIds, oldestBackup, backupsExpireMs }: PurgeResult): string => {
   const backups =
     oldestBackup === undefined
       ? 'The nodes know of no scheduled backup.'
       : `The oldest scheduled backup is ${ageText(oldestBackup.ageMs)} old: ${printable(oldestBackup.to)}`;
-  return `Purged ${nodesText(nodeIds)}.\nBackups are not purged. ${backups}\n`;
+  const until =
+    backupsExpireMs === undefined
+      ? ''
+      : `Scheduled backups and the log archive keep the purged data until the backup of ${new Date(backupsExpireMs).toISOString()} is complete.\n`;
+  return `Purged ${nodesText(nodeIds)}.\nBackups are not purged. ${backups}\n${until}`;
 };
 
 const ageText = (ms: number): string => {

@@ -95,7 +95,9 @@ const toText = async (heard: readonly HeardStatus[]): Promise<string> => {
     );
   const versions = versionsText(versionsOf(answers));
   const summary = summarizeBackups(answers.map((each) => each.backups));
-  const backups = summary === undefined ? '' : `${summary.text}\n`;
+  const backups = [summary, summary?.log]
+    .map((each) => (each === undefined ? '' : `${each.text}\n`))
+    .join('');
   const releases = releasesText(summarizeReleases(answers), RELEASES_SHOWN);
   const remarks = [
     ...clusterHealth(answers).remarks,

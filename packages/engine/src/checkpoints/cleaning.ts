@@ -268,7 +268,7 @@ export class GroupCleaning {
     const { gid, configuration } = view;
     const question = { kind: 'AskForFacts', groupIdx, gid, version: configuration.version } as const;
     for (const { nodeId, chosenUpTo } of peers) {
-      if (chosenUpTo + 1 < wanted) this.#shared.sendFacts(nodeId, question);
+      if (nodeId !== 0 && chosenUpTo + 1 < wanted) this.#shared.sendFacts(nodeId, question);
     }
   }
 
@@ -312,8 +312,19 @@ export class GroupCleaning {
         .map(([nodeId, heard]) => {
           const chosenUpTo = Math.max(heard, this.#toldBy(nodeId));
           return { nodeId, chosenUpTo, isLive: true };
-        }),
+        })
+        .concat(this.#copier(checkpointInstanceId)),
     };
+  }
+
+  /** Whoever copies the log counts as one more peer, with the id 0. */
+  #copier(checkpointInstanceId: number): GroupFacts['peers'] {
+    const { groupIdx, bootstrap, view } = this.#group;
+    const hold = this.#shared.holdOf(groupIdx, bootstrap.life);
+    if (hold === undefined) return [];
+    const chosenUpTo = Math.max(hold.copiedUpTo, view.minChosen - 1);
+    const from = this.#sizes?.firstWithin(checkpointInstanceId, this.#shared.logBytes.lag * hold.share) ?? 1;
+    return chosenUpTo + 1 < from ? [] : [{ nodeId: 0, chosenUpTo, isLive: true }];
   }
 
   /** A report counts only for the process that runs there now. Another process may have lost some of the log. */

@@ -95,6 +95,8 @@ const bucketOf = (time: Time, perSecond: number): TokenBucket =>
 const noCheckpoint = (): undefined => undefined;
 
 export class CheckpointManager {
+  /** Set by whoever copies the log elsewhere. */
+  holdLog: CheckpointShared['holdOf'] | undefined;
   readonly #node: NodeContext;
   readonly #peers: Peers;
   readonly #store: CheckpointStore | undefined;
@@ -464,6 +466,7 @@ export class CheckpointManager {
       telemetry,
       compression,
       longOperations,
+      holdOf: (groupIdx, life) => this.holdLog?.(groupIdx, life),
       sending: tuned.includes('checkpointSendBytes')
         ? bucketOf(time, tuning.checkpointSendBytes)
         : new AdaptiveBucket(time, tuning.checkpointSendBytes, BURST_BYTES_MAX, () =>

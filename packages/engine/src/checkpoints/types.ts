@@ -28,7 +28,14 @@ import type { CheckpointInfo } from '../api/checkpoint-types.ts';
 import type { Semaphore } from '../util/semaphore.ts';
 import type { LongOperations } from '../context/long-operations.ts';
 
+/** Log that is being copied elsewhere is kept as for a lagging peer, but within this share of the limit in bytes. */
+export interface LogHold {
+  readonly copiedUpTo: number;
+  readonly share: number;
+}
+
 export interface CheckpointShared {
+  readonly holdOf: (groupIdx: number, life: number) => LogHold | undefined;
   /** Gives up the checkpoint that a group is making. Returns a promise if a machine has yet to be unlocked. */
   readonly release: (groupIdx: number) => Promise<void> | undefined;
   readonly self: Identity;

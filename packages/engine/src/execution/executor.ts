@@ -127,6 +127,11 @@ export class Executor {
     return this.#checksum;
   }
 
+  /** The agreed time of the last instance that has begun to execute. */
+  get nowMs(): number {
+    return this.#parts.state.nowMs;
+  }
+
   /** Bytes of log that this process has executed or begun to execute. */
   get openedBytes(): number {
     return this.#openedBytes;

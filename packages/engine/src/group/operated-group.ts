@@ -5,10 +5,12 @@ import type { Group } from './group.ts';
 type Facts =
   'groupIdx' | 'gid' | 'state' | 'view' | 'members' | 'leads' | 'isStopped' | 'isRemoved' | 'refusal';
 
+type Progress = 'executedUpTo' | 'executedOfNext' | 'availableUpTo' | 'checksum' | 'nowMs';
+
 export interface OperatedGroup extends Readonly<Pick<Group, Facts>> {
   readonly bootstrap: Pick<Group['bootstrap'], 'life' | 'kind'>;
   readonly machines: Pick<Group['machines'], 'get'>;
-  readonly executor: Readonly<Pick<Group['executor'], 'executedUpTo' | 'availableUpTo' | 'isStalled'>>;
+  readonly executor: Readonly<Pick<Group['executor'], Progress | 'isStalled'>>;
   readonly leadership: Pick<Group['leadership'], 'isKnown'>;
   readonly membership: Pick<Group['membership'], 'steps' | 'own' | 'askHowFar' | 'answerOf'>;
   readonly disk: Pick<Group['disk'], 'lines'>;

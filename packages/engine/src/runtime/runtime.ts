@@ -167,7 +167,10 @@ export class Runtime<S extends Services = Services> implements Components, Peers
     this.#reportMismatches(stored);
   }
 
-  get liveness(): Pick<PeerLiveness, 'nodeIds' | 'isUp' | 'speaker' | 'support' | 'clockOffsetMs'> {
+  get liveness(): Pick<
+    PeerLiveness,
+    'nodeIds' | 'isUp' | 'speaker' | 'support' | 'clockOffsetMs' | 'clusterClock'
+  > {
     return this.peers.liveness;
   }
 

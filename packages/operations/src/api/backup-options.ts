@@ -22,6 +22,10 @@ export const backupScheduleRows: Rows<BackupSchedule> = {
     check: must.beInteger(1, 100_000),
     flag: ['count', 'number of complete backups to keep; default: 7'],
   },
+  logEveryMs: {
+    check: must.beInteger(100, DAY_MS),
+    flag: ['ms', 'also copy the log at this interval, to restore to any point in time; default: off'],
+  },
   partial: {
     check: must.beBoolean,
     flag: ['boolean', 'if some groups cannot be backed up, back up the others'],
@@ -33,7 +37,7 @@ export const backupScheduleRows: Rows<BackupSchedule> = {
   s3: {},
 };
 
-const { everyMs: _everyMs, keep: _keep, ...sharedRows } = backupScheduleRows;
+const { everyMs: _everyMs, keep: _keep, logEveryMs: _logEveryMs, ...sharedRows } = backupScheduleRows;
 const backupRows: Rows<BackupOptions> = { ...sharedRows, signal: {} };
 
 export const s3Rows: Rows<S3Options> = {

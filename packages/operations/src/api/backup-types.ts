@@ -34,6 +34,11 @@ export interface BackupSchedule extends Pick<BackupOptions, 's3' | 'partial' | '
   readonly everyMs?: number | undefined;
   /** How many whole backups stay. Default 7. */
   readonly keep?: number | undefined;
+  /**
+   * Also copies the log to the destination at this interval, in ms, so that any time since the oldest backup can be
+   * restored. Default: off.
+   */
+  readonly logEveryMs?: number | undefined;
 }
 
 export interface BackupResult {
@@ -70,6 +75,16 @@ export interface BackupStatus {
   };
   /** Why this node's last attempt failed. Absent again once the current interval has a complete backup. */
   readonly failure?: string;
+  /** The log archive. Absent without `logEveryMs`. */
+  readonly log?: {
+    readonly everyMs: number;
+    /** The newest time that can be restored, in ms since 1970. Absent if this node knows of none. */
+    readonly restorable?: { readonly atMs: number; readonly ageMs: number };
+    /** Some of the log was deleted before it was copied. Later times can be restored once a new backup is complete. */
+    readonly hasGap?: boolean;
+    /** Why this node's last attempt to read or write the archive failed. */
+    readonly failure?: string;
+  };
 }
 
 /** Part of `NodeEvents`. */

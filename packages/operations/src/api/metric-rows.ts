@@ -18,6 +18,14 @@ export const metricRows = {
     type: 'gauge',
     help: 'With the option backups: the interval between backups',
   },
+  gaios_backup_log_age_seconds: {
+    type: 'gauge',
+    help: 'With backups.logEveryMs: age of the newest time that can be restored; +Inf if none is known',
+  },
+  gaios_backup_log_interval_seconds: {
+    type: 'gauge',
+    help: 'With backups.logEveryMs: the interval at which the log is copied',
+  },
   gaios_heap_live_bytes: { type: 'gauge', help: 'Heap in use after the last full garbage collection' },
   gaios_heap_limit_bytes: { type: 'gauge', help: 'Size at which the heap is full, and the process ends' },
   gaios_state_bytes: {

@@ -25,4 +25,9 @@ export interface PurgeResult {
   readonly nodeIds: readonly number[];
   /** The oldest backup at the destination of the option `backups`. A purge changes no backup. */
   readonly oldestBackup?: { readonly to: string; readonly atMs: number; readonly ageMs: number };
+  /**
+   * Until when the scheduled backups and the log archive still have the purged data, in ms since 1970. It is deleted
+   * once the backup that is due then is complete, provided that no backup fails meanwhile.
+   */
+  readonly backupsExpireMs?: number;
 }

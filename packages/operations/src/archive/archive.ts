@@ -16,13 +16,28 @@ export interface PieceName {
   /** When it was written, in ms since 1970. Only a header tells which time can be restored. */
   readonly atMs: number;
   readonly nodeId: number;
+  /** Another piece has the same number, so this may be one that no later piece continues. */
+  readonly hasSibling?: boolean;
 }
+
+/** What the archive had when a backup began. */
+export interface Start {
+  readonly backup: string;
+  /** The backup needs no earlier piece. */
+  readonly sequence: number;
+  /** The latest gap, as `gapName` gives it. */
+  readonly gap: string;
+}
+
+/** Two nodes that copy at once may record different gaps under one number. */
+export const gapName = (gap: Header['gap']): string =>
+  gap === undefined ? '' : `-gap${gap.sequence}-node${gap.nodeId ?? 0}`;
 
 const PIECES_PER_FOLDER = 1_000;
 const REMOVALS_AT_ONCE = 8;
 const FOLDER = /^\d{9}$/;
 const PIECE = /^(\d{12})-(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d\.\d{3})Z-node(\d{1,5})$/;
-const START = /^(.+)\.from-(\d{1,12})$/;
+const START = /^(.+)\.from-(\d{1,12})(-gap\d+-node\d+)?$/;
 
 const digitsOf = (sequence: number): string => String(sequence).padStart(12, '0');
 const folderOf = (sequence: number): string =>
@@ -74,7 +89,7 @@ export class LogArchive {
   async read(name: PieceName): Promise<Piece> {
     const chunks: Uint8Array[] = [];
     for await (const chunk of this.#store.read(this.pathOf(name))) chunks.push(chunk);
-    return decodePiece(this.pathOf(name), Buffer.concat(chunks));
+    return { ...decodePiece(this.pathOf(name), Buffer.concat(chunks)), hasSibling: name.hasSibling };
   }
 
   /** Like `read`, but reads and checks only the beginning. */
@@ -91,18 +106,23 @@ export class LogArchive {
     return this.#store.put(this.pathOf(name), encodePiece(this.pathOf(name), piece));
   }
 
-  /**
-   * Records that a backup, which is about to begin, needs no piece before this one. Times could not tell that, since
-   * backups and pieces are named by the clocks of different nodes.
-   */
-  recordStart(backup: string, sequence: number): Promise<void> {
-    return this.#store.put(`${this.#root}/${backup}.from-${sequence}`, new Uint8Array(0));
+  /** Call before the backup begins. Times could not replace this, since different clocks name backups and pieces. */
+  recordStart(start: Start): Promise<void> {
+    return this.#store.put(this.#pathOfStart(start), new Uint8Array(0));
+  }
+
+  async listStarts(): Promise<Start[]> {
+    return (await this.#store.list(this.#root)).flatMap((name) => {
+      const [, backup, sequence, gap = ''] = START.exec(name) ?? [];
+      return backup === undefined ? [] : { backup, sequence: Number(sequence), gap };
+    });
   }
 
   /** By the name of a backup, the first sequence number that it needs. A backup that is absent may need all pieces. */
   async starts(): Promise<ReadonlyMap<string, number>> {
-    const found = (await this.#store.list(this.#root)).map((name) => START.exec(name));
-    return new Map(found.flatMap((each) => (each === null ? [] : [[each[1]!, Number(each[2])]])));
+    // An attempt that has failed may have had the same name.
+    const starts = (await this.listStarts()).toSorted((a, b) => b.sequence - a.sequence);
+    return new Map(starts.map(({ backup, sequence }) => [backup, sequence]));
   }
 
   /** Removes what none of these backups needs. Without a backup, it removes nothing. */
@@ -118,8 +138,12 @@ export class LogArchive {
       await eachAtOnce(old, REMOVALS_AT_ONCE, (name) => this.#store.remove(`${path}/${name}`));
       if (old.length === names.length && folder < folderOf(first)) await this.#store.remove(path);
     }
-    for (const [backup, sequence] of starts)
-      if (sequence < first) await this.#store.remove(`${this.#root}/${backup}.from-${sequence}`);
+    for (const start of await this.listStarts())
+      if (backups.every((name) => start.backup < name)) await this.#store.remove(this.#pathOfStart(start));
+  }
+
+  #pathOfStart({ backup, sequence, gap }: Start): string {
+    return `${this.#root}/${backup}.from-${sequence}${gap}`;
   }
 
   async #folders(): Promise<string[]> {
@@ -131,6 +155,10 @@ export class LogArchive {
     return names
       .toSorted()
       .flatMap((name) => parseName(name) ?? [])
-      .filter(({ sequence }) => sequence >= from);
+      .filter(({ sequence }) => sequence >= from)
+      .map((name, at, all) => {
+        const hasSibling = [all[at - 1], all[at + 1]].some((other) => other?.sequence === name.sequence);
+        return hasSibling ? { ...name, hasSibling } : name;
+      });
   }
 }

@@ -14,6 +14,8 @@ export class LogCursor {
   /** Everything that was acknowledged before this time has been given out, or lies before the start. 0: unknown. */
   completeMs = 0;
   readonly #group: GroupLife;
+  /** Of a piece with a sibling. It counts unless another piece continues the log. */
+  #misfit: GaiosError | undefined;
 
   /** `start` is the manifest of a backup's checkpoint. For a group that was created later, both its numbers are 0. */
   constructor({ groupIdx, life }: GroupLife, { instanceId, checksum }: LogPoint) {
@@ -26,7 +28,17 @@ export class LogCursor {
    * that can be restored.
    * @throws GaiosError CHECKPOINT_INCOMPLETE at a gap or after a missing piece, CHECKPOINT_DAMAGED for another history
    */
-  take({ ended, runs, positions }: Piece): ArchivedEntry[] {
+  take(piece: Piece): ArchivedEntry[] {
+    try {
+      return this.#take(piece);
+    } catch (error) {
+      this.#misfit ??= error as GaiosError;
+      if (piece.hasSibling === true) return [];
+      throw this.#misfit;
+    }
+  }
+
+  #take({ ended, runs, positions }: Piece): ArchivedEntry[] {
     const isOwn = ({ groupIdx, life }: GroupLife): boolean =>
       groupIdx === this.#group.groupIdx && life === this.#group.life;
     const [end, run, position] = [ended.find(isOwn), runs.find(isOwn), positions.find(isOwn)];
@@ -64,6 +76,8 @@ export class LogCursor {
 
   #reach(position: Position, own: LogPoint): void {
     this.#check(position, own);
+    if (isSamePoint(position, own)) this.#misfit = undefined;
+    if (this.#misfit !== undefined) throw this.#misfit;
     this.completeMs = Math.max(this.completeMs, position.completeMs);
   }
 

@@ -41,11 +41,14 @@ export interface Header {
   /** All that the cluster has decided so far. A skip may come later than its entry. */
   readonly skips: readonly SkipRecord[];
   /** The latest gap: the first piece after it, and the last time before it that can be restored, or 0. */
-  readonly gap?: { readonly sequence: number; readonly completeMs: number } | undefined;
+  readonly gap?:
+    { readonly sequence: number; readonly nodeId?: number; readonly completeMs: number } | undefined;
 }
 
 export interface Piece extends Header {
   readonly runs: readonly Run[];
+  /** As in its name. It is not stored. */
+  readonly hasSibling?: boolean | undefined;
 }
 
 interface StoredHeader extends Header {

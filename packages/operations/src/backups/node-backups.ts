@@ -1,4 +1,4 @@
-/** The backups of a running node: `node.backup` and the schedule. Its sources are the node itself, and then its peers. */
+/** The backups of a running node: `node.backup`, the schedule and the log archive. Its sources are the node itself, and then its peers. */
 
 import { setMaxListeners } from 'node:events';
 import { finished } from 'node:stream/promises';
@@ -13,6 +13,8 @@ import {
   TIMEOUT_MAX_MS,
 } from '@gaios/engine/internal';
 import { BACKUP_DEFAULTS, backupViolations } from '../api/backup-options.ts';
+import type { ArchiverParts, LogArchiver } from '../archive/archiver.ts';
+import { openArchiveStore } from '../archive/store.ts';
 import type { BackupAnswer, BackupRequest } from './requests.ts';
 import type { BackupEvents, BackupOptions, BackupResult, BackupSchedule } from '../api/backup-types.ts';
 import { backUpTo, type Sources } from './destination.ts';
@@ -20,8 +22,8 @@ import { examinationMs, TOO_OLD_TO_EXAMINE } from './examination.ts';
 import { BackupResponder, type BackupResponderParts } from './responder.ts';
 import { PAUSE_ANSWER_MS } from './pause.ts';
 import type { BackupSource } from './ports.ts';
-import { Schedule } from './schedule.ts';
-import { openSeries } from './series.ts';
+import { Schedule, type ScheduleParts } from './schedule.ts';
+import { DESTINATION, openSeries, type GivenDestination } from './series.ts';
 
 interface AskOptions {
   readonly timeoutMs: number;
@@ -46,6 +48,7 @@ export interface NodeBackupsParts extends BackupResponderParts {
   };
   readonly isUp: (nodeId: number) => boolean;
   readonly askPeer: (nodeId: number, request: BackupRequest, options: AskOptions) => Promise<BackupAnswer>;
+  readonly newArchiver: (parts: ArchiverParts) => LogArchiver;
 }
 
 /** How long to wait for a node in each step of a backup, except for the making of a checkpoint. */
@@ -64,6 +67,7 @@ const eventRows: EventRows<BackupEvents> = {
 export class NodeBackups {
   readonly responder: BackupResponder;
   readonly schedule: Schedule | undefined;
+  readonly archiver: LogArchiver | undefined;
   readonly #parts: NodeBackupsParts;
   readonly #closing = new AbortController();
   readonly #underWay = new Set<Promise<unknown>>();
@@ -74,28 +78,48 @@ export class NodeBackups {
     this.#parts = parts;
     this.responder = new BackupResponder(parts, () => this.schedule?.isBackingUp === true);
     if (options === undefined) return;
-    const { s3, checkpointTimeoutMs } = options;
+    const { s3, checkpointTimeoutMs, logEveryMs } = options;
     const { signal } = this.#closing;
+    const given = (options as { readonly [DESTINATION]?: GivenDestination })[DESTINATION];
     // The requests to all peers listen to it at once.
     setMaxListeners(0, signal);
     let linkedMs: number | undefined;
+    const cluster: ScheduleParts['cluster'] = () => {
+      const group = parts.group0();
+      // A peer whose link is not up yet may be making a backup.
+      const isLinking =
+        parts.clock.monotonicMs() < (linkedMs ??= parts.clock.monotonicMs() + PEER_MS) &&
+        group.nodeIds.some((each) => each !== parts.nodeId && !parts.isUp(each));
+      return group.gid === 0 || group.state === 'joining' || isLinking ? undefined : group;
+    };
+    if (logEveryMs !== undefined)
+      this.archiver = parts.newArchiver({
+        everyMs: logEveryMs,
+        // It says once that it fails, and not for each request.
+        store: given?.store ?? openArchiveStore(options.to, s3, { signal }),
+        gid: () => cluster()?.gid,
+        onNoBackup: () => this.schedule?.hurry(),
+      });
     this.schedule = new Schedule({
       ...parts,
       telemetry: parts.telemetry.emitterOf(eventRows),
       options,
       signal,
-      series: openSeries(options.to, s3, { signal, onS3Retry: this.#onS3Retry }),
+      series: given?.series ?? openSeries(options.to, s3, { signal, onS3Retry: this.#onS3Retry }),
       isPeerBackingUp: () => this.#isPeerBackingUp(),
-      cluster: () => {
-        const group = parts.group0();
-        // A peer whose link is not up yet may be making a backup.
-        const isLinking =
-          parts.clock.monotonicMs() < (linkedMs ??= parts.clock.monotonicMs() + PEER_MS) &&
-          group.nodeIds.some((each) => each !== parts.nodeId && !parts.isUp(each));
-        return group.gid === 0 || group.state === 'joining' || isLinking ? undefined : group;
+      cluster,
+      archiver: this.archiver,
+      backUp: (location, partial) => {
+        const backUp = (to: BackupOptions['to']): Promise<BackupResult> =>
+          this.backUp({ to, s3, partial, checkpointTimeoutMs });
+        return given?.receive(location, backUp) ?? backUp(location);
       },
-      backUp: (to, partial) => this.backUp({ to, s3, partial, checkpointTimeoutMs }),
     });
+  }
+
+  start(): void {
+    this.archiver?.start();
+    this.schedule?.start();
   }
 
   async backUp(options: BackupOptions): Promise<BackupResult> {
@@ -112,6 +136,7 @@ export class NodeBackups {
   /** Ends the backups under way, and resolves when they have cleaned up. */
   async close(): Promise<void> {
     this.#closing.abort();
+    this.archiver?.stop();
     await Promise.allSettled([this.schedule?.stop(), ...this.#underWay]);
   }
 

@@ -3,15 +3,23 @@
 import type { OperatedRuntime } from '@gaios/engine/internal';
 import type { MachineServices } from '@gaios/services/internal';
 import type { BackupSchedule } from '../api/backup-types.ts';
+import { LogArchiver } from '../archive/archiver.ts';
+import {
+  answerArchiver,
+  ARCHIVE_TOPIC,
+  isArchiveRequest,
+  type ArchiveRequest,
+} from '../archive/responder.ts';
 import { NodeBackups, type NodeBackupsParts } from './node-backups.ts';
 import { BACKUP_TOPIC, isBackupRequest, type BackupAnswer, type BackupRequest } from './requests.ts';
 
 export const backupsOf = (
-  { node, calls, checkpoints, liveness, services }: OperatedRuntime<MachineServices>,
+  runtime: OperatedRuntime<MachineServices>,
   source: Pick<NodeBackupsParts, 'status' | 'checkpoint'>,
   schedule: BackupSchedule | undefined,
   examine: NodeBackupsParts['examine'],
 ): NodeBackups => {
+  const { node, calls, checkpoints, liveness, services } = runtime;
   const parts: NodeBackupsParts = {
     nodeId: node.nodeId,
     clock: node.clock,
@@ -26,6 +34,7 @@ export const backupsOf = (
       const { gid, state, members } = calls.group(0);
       return { gid, state: state.state, nodeIds: members.map((member) => member.nodeId) };
     },
+    newArchiver: (given) => new LogArchiver(runtime, given),
     isUp: (peer) => liveness.isUp(peer),
     askPeer: (peer, request, options) =>
       services.askPeer(peer, BACKUP_TOPIC, request, options) as Promise<BackupAnswer>,
@@ -34,6 +43,10 @@ export const backupsOf = (
   services.answerPeers(BACKUP_TOPIC, {
     accepts: isBackupRequest,
     answer: (request: BackupRequest, timeoutMs) => backups.responder.answer(request, timeoutMs),
+  });
+  services.answerPeers(ARCHIVE_TOPIC, {
+    accepts: isArchiveRequest,
+    answer: (request: ArchiveRequest) => answerArchiver(runtime, request),
   });
   return backups;
 };

@@ -8,12 +8,21 @@ export interface Retention {
   readonly nowMs: number;
 }
 
-/** `all` are the backups of one cluster, oldest first. Only a whole backup displaces a whole one. */
+/**
+ * `all` are the backups of one cluster, oldest first. Only a whole, regular backup displaces another such backup. So
+ * nodes that do not see the extra ones choose the same.
+ */
 export const surplus = (all: readonly SeriesEntry[], retention: Retention): ReadonlySet<SeriesEntry> => {
-  const whole = keptOf(all.filter(isWhole), retention);
+  const whole = keptOf(
+    all.filter((entry) => isWhole(entry) && entry.isExtra !== true),
+    retention,
+  );
   const oldestMs = whole[0]?.atMs ?? -Infinity;
   const partial = all.filter(({ isPartial, atMs }) => isPartial && atMs > oldestMs).slice(-retention.keep);
-  const kept = new Set([...whole, ...partial]);
+  const extra = all
+    .filter(({ isExtra, atMs }) => isExtra === true && atMs >= oldestMs)
+    .slice(-retention.keep);
+  const kept = new Set([...whole, ...partial, ...extra]);
   return new Set(all.filter((entry) => !kept.has(entry)));
 };
 

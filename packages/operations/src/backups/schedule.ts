@@ -14,8 +14,9 @@ import { type Emitter, reasonOf } from '@gaios/engine/internal';
 import type { MetricName } from '../api/metric-rows.ts';
 import { BACKUP_DEFAULTS } from '../api/backup-options.ts';
 import type { BackupResult, BackupSchedule, BackupStatus, BackupEvents } from '../api/backup-types.ts';
+import type { LogArchiver } from '../archive/archiver.ts';
 import { surplus } from './retention.ts';
-import { isWhole, type Series, type SeriesEntry } from './series.ts';
+import { backupNameOf, isWhole, type Series, type SeriesEntry } from './series.ts';
 
 export interface ScheduleParts {
   readonly options: BackupSchedule;
@@ -30,6 +31,9 @@ export interface ScheduleParts {
   /** Whether `isBackingUp` holds on a peer that answers. Never rejects. */
   readonly isPeerBackingUp: () => Promise<boolean>;
   readonly backUp: (to: string, partial: boolean) => Promise<BackupResult>;
+  /** With `logEveryMs`. */
+  readonly archiver?:
+    Pick<LogArchiver, 'status' | 'needsBackup' | 'backupBegins' | 'backupsAre' | 'prune'> | undefined;
 }
 
 /** The longest time between the turns of two nodes. */
@@ -49,10 +53,13 @@ export class Schedule {
   #ableSinceMs: number | undefined;
   /** The newest whole backup. */
   #newest: SeriesEntry | undefined;
+  /** Also those that a wrong clock has named. */
+  #whole: readonly SeriesEntry[] = [];
   #isBackingUp = false;
   /** Since when each look has found a peer at work, on the monotonic clock. */
   #waitsSinceMs: number | undefined;
   #failure: string | undefined;
+  /** Undefined during a look. */
   #timer: Timer | undefined;
   #running: Promise<void> = Promise.resolve();
 
@@ -63,15 +70,21 @@ export class Schedule {
   }
 
   get gauges(): readonly (readonly [MetricName, number])[] {
-    const ageMs = this.status.last?.ageMs ?? Infinity;
-    return [
-      ['gaios_backup_age_seconds', ageMs / 1000],
+    const { last, log } = this.status;
+    const gauges: [MetricName, number][] = [
+      ['gaios_backup_age_seconds', (last?.ageMs ?? Infinity) / 1000],
       ['gaios_backup_interval_seconds', this.#everyMs / 1000],
     ];
+    if (log !== undefined)
+      gauges.push(
+        ['gaios_backup_log_age_seconds', (log.restorable?.ageMs ?? Infinity) / 1000],
+        ['gaios_backup_log_interval_seconds', log.everyMs / 1000],
+      );
+    return gauges;
   }
 
   get status(): BackupStatus {
-    const { options, series, clock } = this.#parts;
+    const { options, series, clock, archiver } = this.#parts;
     const newest = this.#newest;
     const last = newest && {
       to: series.locationOf(newest),
@@ -84,6 +97,7 @@ export class Schedule {
       everyMs: this.#everyMs,
       ...(last && { last }),
       ...(this.#failure !== undefined && { failure: this.#failure }),
+      ...(archiver && { log: archiver.status }),
     };
   }
 
@@ -94,18 +108,33 @@ export class Schedule {
 
   /** For people. */
   get notices(): readonly string[] {
-    return this.#failure === undefined ? [] : [`the scheduled backup failed: ${this.#failure}`];
+    const { failure, log } = this.status;
+    return [
+      ...(failure === undefined ? [] : [`the scheduled backup failed: ${failure}`]),
+      ...(log?.failure === undefined ? [] : [`the log cannot be archived: ${log.failure}`]),
+    ];
   }
 
-  /** The oldest backup at the destination, also if it is partial or from before a restore. */
-  async oldest(): Promise<{ readonly to: string; readonly atMs: number } | undefined> {
-    const { series } = this.#parts;
+  /** The oldest backup at the destination, also if it is partial or from before a restore. At `expiresMs`, all that are kept will be from after now. */
+  async oldest(): Promise<
+    { readonly to: string; readonly atMs: number; readonly expiresMs: number } | undefined
+  > {
+    const { series, clock } = this.#parts;
+    const expiresMs = (this.#intervalOf(clock.wallMs()) + this.#keep) * this.#everyMs;
     const [first] = await series.list();
-    return first && { to: series.locationOf(first), atMs: first.atMs };
+    return first && { to: series.locationOf(first), atMs: first.atMs, expiresMs };
   }
 
   start(): void {
+    this.#timer = undefined;
     this.#running = this.#lookAndWait();
+  }
+
+  /** Looks at the destination now, unless a look is under way. */
+  hurry(): void {
+    if (this.#timer === undefined || this.#parts.signal.aborted) return;
+    this.#timer.cancel();
+    this.start();
   }
 
   /** Call after the signal was aborted. Resolves when a backup under way has cleaned up. */
@@ -122,7 +151,7 @@ export class Schedule {
 
   /** Makes a backup if it is this node's turn. Resolves with the time until the next check. Never rejects. */
   async #backUpIfDue(): Promise<number> {
-    const { clock, cluster, nodeId, signal } = this.#parts;
+    const { clock, cluster, nodeId, signal, archiver } = this.#parts;
     const lookMs = Math.min(LOOK_MAX_MS, this.#everyMs / LOOKS_PER_INTERVAL);
     const known = cluster();
     if (known === undefined) return Math.min(JOINING_MS, lookMs);
@@ -135,13 +164,14 @@ export class Schedule {
       Math.max(firstMs - clock.monotonicMs(), turnMs - (clock.wallMs() % this.#everyMs));
     try {
       let present = await this.#listCurrent(gid);
-      if (!present.some(isWhole) && untilTurnMs() <= 0) {
+      if ((!present.some(isWhole) && untilTurnMs() <= 0) || archiver?.needsBackup === true) {
         this.#isBackingUp = true;
         // Two nodes that have seen each other both wait, so each waits for another time.
         if (await this.#waitsForPeer()) return Math.ceil((lookMs * (rank + 1)) / (nodeIds.length + 1));
         // A peer may have finished since the first listing.
         present = await this.#listCurrent(gid);
-        if (!present.some(isWhole)) await this.#backUp(gid, present.length > 0);
+        if (!present.some(isWhole)) await this.#backUp(gid, { hasPartial: present.length > 0 });
+        else if (archiver?.needsBackup === true) await this.#backUp(gid, { hasPartial: true, isExtra: true });
       }
       if (present.some(isWhole)) {
         await this.#prune(gid);
@@ -165,13 +195,17 @@ export class Schedule {
     return clock.monotonicMs() - this.#waitsSinceMs < this.#everyMs / 2 && (await isPeerBackingUp());
   }
 
-  async #backUp(gid: number, hasPartial: boolean): Promise<void> {
-    const { clock, series, nodeId, options, backUp, telemetry } = this.#parts;
+  async #backUp(
+    gid: number,
+    { hasPartial, ...kind }: { hasPartial: boolean; isExtra?: true },
+  ): Promise<void> {
+    const { clock, series, nodeId, options, backUp, telemetry, archiver } = this.#parts;
     const fromMs = clock.monotonicMs();
-    const entry = { atMs: Math.floor(clock.wallMs() / 1000) * 1000, gid, nodeId, isPartial: false };
+    const entry = { atMs: Math.floor(clock.wallMs() / 1000) * 1000, gid, nodeId, isPartial: false, ...kind };
     await series.sweep((each) => each.gid === gid && each.nodeId === nodeId);
     try {
       const to = series.locationOf(entry);
+      await archiver?.backupBegins(backupNameOf(entry));
       const { checkpoints } = await backUp(to, false);
       const bytes = checkpoints.reduce((sum, each) => sum + each.bytes, 0);
       this.#newest = entry;
@@ -189,27 +223,29 @@ export class Schedule {
 
   /** The backups of this cluster. Those of another may be all that is left of it, so they are never deleted. */
   async #list(gid: number): Promise<SeriesEntry[]> {
-    const { series, clock } = this.#parts;
-    const own = (await series.list()).filter(
-      (each) => each.gid === gid && each.atMs <= clock.wallMs() + FUTURE_MS,
-    );
+    const { series, clock, archiver } = this.#parts;
+    const all = (await series.list()).filter((each) => each.gid === gid);
+    const own = all.filter(({ atMs }) => atMs <= clock.wallMs() + FUTURE_MS);
+    this.#whole = all.filter(isWhole);
+    await archiver?.backupsAre(this.#whole.map(backupNameOf));
     this.#newest = own.findLast(isWhole);
     return own;
   }
 
-  /** The backups of the current interval. */
+  /** The regular backups of the current interval. */
   async #listCurrent(gid: number): Promise<SeriesEntry[]> {
-    const all = await this.#list(gid);
+    const all = (await this.#list(gid)).filter(({ isExtra }) => isExtra !== true);
     return all.filter(({ atMs }) => this.#intervalOf(atMs) >= this.#intervalOf(this.#parts.clock.wallMs()));
   }
 
   async #prune(gid: number): Promise<void> {
-    const { series, nodeId, clock } = this.#parts;
+    const { series, nodeId, clock, archiver } = this.#parts;
     const all = await this.#list(gid);
     const doomed = surplus(all, { keep: this.#keep, everyMs: this.#everyMs, nowMs: clock.wallMs() });
     for (const entry of doomed) await series.remove(entry);
     const oldestMs = all.find((entry) => isWhole(entry) && !doomed.has(entry))?.atMs ?? -Infinity;
     await series.sweep((each) => each.gid === gid && (each.nodeId === nodeId || each.atMs < oldestMs));
+    await archiver?.prune(this.#whole.filter((entry) => !doomed.has(entry)).map(backupNameOf));
   }
 
   #intervalOf(atMs: number): number {

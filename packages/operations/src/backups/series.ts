@@ -4,12 +4,14 @@
  */
 
 import { resolve } from 'node:path';
+import type { Writable } from 'node:stream';
 import { join, nodeFiles as files } from '@gaios/checkpoint';
 import { formatDate, parseDate } from '@gaios/engine/internal';
 import { Bucket } from '../adapters/s3.ts';
 import type { S3Ports } from '../adapters/s3-requests.ts';
 import { isS3, s3Address } from '../api/backup-options.ts';
-import type { S3Options } from '../api/backup-types.ts';
+import type { BackupResult, S3Options } from '../api/backup-types.ts';
+import type { ArchiveStore } from '../archive/store.ts';
 
 export interface SeriesEntry {
   /** When it was begun, in whole seconds. */
@@ -31,6 +33,15 @@ export interface Series {
   remove(entry: SeriesEntry): Promise<void>;
   /** Removes what a killed process has left of those backups that nobody can be making any more. */
   sweep(isAbandoned: (entry: SeriesEntry) => boolean): Promise<void>;
+}
+
+/** Under this key of the option `backups`, the simulator gives what takes the place of `to`. */
+export const DESTINATION = Symbol('destination');
+
+export interface GivenDestination {
+  readonly series: Series;
+  readonly store: ArchiveStore;
+  receive(location: string, backUp: (to: Writable) => Promise<BackupResult>): Promise<BackupResult>;
 }
 
 /** `2026-03-01T00-00-00Z-gid4711-node1`, perhaps with `-partial` or `-extra`. */

@@ -1,11 +1,15 @@
-/** The last good backup in a sentence, for the console and for `gaios status`. */
+/** The last good backup and the newest time that can be restored, in words, for the console and for `gaios status`. */
 
 import { printable } from '@gaios/sm-base';
+import { formatDate } from '@gaios/engine/internal';
 import type { BackupStatus } from '../api/backup-types.ts';
 import type { BackupSummary } from './data.ts';
 
 /** As for the alert GaiosBackupOverdue. */
 const OVERDUE_INTERVALS = 1.5;
+
+/** As for the alert GaiosLogArchiveBehind. */
+const BEHIND = { intervals: 5, ms: 60_000 };
 
 const UNITS = [
   ['days', 86_400_000],
@@ -25,7 +29,22 @@ export const summarizeBackups = (
   if (last === undefined) return { text: `No complete backup is known at ${printable(to)}`, isOverdue: true };
   const isOverdue = last.ageMs > OVERDUE_INTERVALS * everyMs;
   const age = `${ageText(last.ageMs)} old${isOverdue ? ', and the next is overdue' : ''}`;
-  return { text: `The last good backup is ${age}: ${printable(last.to)}`, isOverdue };
+  const log = summarizeLog(ofNodes.flatMap((each) => each?.log ?? []));
+  return { text: `The last good backup is ${age}: ${printable(last.to)}`, isOverdue, ...(log && { log }) };
+};
+
+const summarizeLog = (ofNodes: readonly NonNullable<BackupStatus['log']>[]): BackupSummary['log'] => {
+  const [newest] = ofNodes.toSorted((a, b) => (b.restorable?.atMs ?? 0) - (a.restorable?.atMs ?? 0));
+  if (newest === undefined) return undefined;
+  const { everyMs, restorable, hasGap = false } = newest;
+  const gap = hasGap ? '. The log archive has a gap, so later times need a new backup' : '';
+  if (restorable === undefined)
+    return { text: `No time after the backup can be restored yet${gap}`, isOverdue: true };
+  const time = `${formatDate(restorable.atMs).slice(0, 19)}Z`;
+  return {
+    text: `The newest time that can be restored is ${time}, ${ageText(restorable.ageMs)} ago${gap}`,
+    isOverdue: hasGap || restorable.ageMs > BEHIND.intervals * everyMs + BEHIND.ms,
+  };
 };
 
 const ageText = (ageMs: number): string => {

@@ -147,6 +147,8 @@ export interface GivenUpRow {
 export interface BackupSummary {
   readonly text: string;
   readonly isOverdue: boolean;
+  /** The same for the log archive. */
+  readonly log?: { readonly text: string; readonly isOverdue: boolean } | undefined;
 }
 
 export interface ReleaseRow {

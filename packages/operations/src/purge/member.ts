@@ -8,7 +8,7 @@ import type { OperatedGroup, OperatedRuntime, TimeLeft } from '@gaios/engine/int
 import type { MachineServices } from '@gaios/services/internal';
 import { eachAtOnce } from '../util/at-once.ts';
 import { groupsText } from '../util/lists.ts';
-import type { Backup, GroupPlan, Problem, PurgeRequest, Step } from './requests.ts';
+import type { GroupPlan, Problem, PurgedBackups, PurgeRequest, Step } from './requests.ts';
 import type { StepRequest, StepResult, Survey } from './requests.ts';
 
 /** How long an answer waits for its step to end. Short requests show soon whether a message was lost. */
@@ -36,16 +36,16 @@ export class PurgeMember {
   /** See `Survey`. */
   purgedMs = 0;
   readonly #runtime: OperatedRuntime<MachineServices>;
-  readonly #oldestBackup: () => Promise<Backup | undefined>;
+  readonly #backups: PurgedBackups;
   /** By id, until their time is up. */
   readonly #steps = new Map<string, { result?: Promise<StepResult>; endMs: number }>();
   /** The groups in which a step is at work, and when a step was last done in one. */
   readonly #underWay = new Set<GroupPlan>();
   #groupDoneMs = -Infinity;
 
-  constructor(runtime: OperatedRuntime<MachineServices>, oldestBackup: () => Promise<Backup | undefined>) {
+  constructor(runtime: OperatedRuntime<MachineServices>, backups: PurgedBackups) {
     this.#runtime = runtime;
-    this.#oldestBackup = oldestBackup;
+    this.#backups = backups;
   }
 
   async answer(request: PurgeRequest): Promise<unknown> {
@@ -53,7 +53,7 @@ export class PurgeMember {
     if (request.ask === 'survey') return this.#survey();
     if (request.ask === 'step') return this.#join(request);
     this.purgedMs = request.purgedMs;
-    return this.#oldestBackup();
+    return this.#backups.oldest();
   }
 
   #survey(): Survey {
@@ -156,6 +156,8 @@ export class PurgeMember {
 
     cut: async ({ groups, beforeMs, hasNoProblems }, left) => {
       const starts = new Map<number, number>();
+      const flushed = this.#backups.flush();
+      if (flushed !== undefined) await flushed;
       const cut = await this.#inEach(groups, GROUPS_AT_ONCE.writing, async (plan) => {
         const { purge } = this.#runtime.checkpoints.of(plan.groupIdx);
         starts.set(

@@ -13,7 +13,7 @@ import {
   PURGE_TOPIC,
   STEPS,
   type AskMember,
-  type Backup,
+  type PurgedBackups,
   type PurgeRequest,
 } from './requests.ts';
 
@@ -43,11 +43,11 @@ export class NodePurges {
   constructor(
     runtime: OperatedRuntime<MachineServices>,
     schedule: PurgeSchedule | undefined,
-    oldestBackup: () => Promise<Backup | undefined>,
+    backups: PurgedBackups,
   ) {
     this.#runtime = runtime;
     this.#schedule = schedule;
-    this.#member = new PurgeMember(runtime, oldestBackup);
+    this.#member = new PurgeMember(runtime, backups);
     runtime.services.answerPeers(PURGE_TOPIC, {
       accepts: isPurgeRequest,
       answer: (request: PurgeRequest) => this.#member.answer(request),

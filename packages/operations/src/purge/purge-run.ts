@@ -185,7 +185,10 @@ export class PurgeRun {
     );
     const [oldest] = backups.flatMap((each) => each ?? []).toSorted((a, b) => a.atMs - b.atMs);
     if (oldest === undefined) return { nodeIds };
-    return { nodeIds, oldestBackup: { ...oldest, ageMs: Math.max(0, node.clock.wallMs() - oldest.atMs) } };
+    const { to, atMs } = oldest;
+    const backupsExpireMs = Math.max(...backups.map((each) => each?.expiresMs ?? 0));
+    const oldestBackup = { to, atMs, ageMs: Math.max(0, node.clock.wallMs() - atMs) };
+    return { nodeIds, oldestBackup, ...(backupsExpireMs > 0 && { backupsExpireMs }) };
   }
 
   #incomplete(): GaiosError {

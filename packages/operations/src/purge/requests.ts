@@ -62,6 +62,14 @@ export interface StepResult {
 export interface Backup {
   readonly to: string;
   readonly atMs: number;
+  /** See `PurgeResult.backupsExpireMs`. Absent before 0.6.0. */
+  readonly expiresMs?: number;
+}
+
+export interface PurgedBackups {
+  oldest(): Promise<Backup | undefined>;
+  /** Lets the log archive take what it lacks, if that is quick. Never rejects. */
+  flush(): Promise<void> | undefined;
 }
 
 interface Exchanges {

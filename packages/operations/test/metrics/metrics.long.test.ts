@@ -93,6 +93,8 @@ const metricsOf = {
     'gaios_client_connections_refused_total',
     'gaios_backup_age_seconds',
     'gaios_backup_interval_seconds',
+    'gaios_backup_log_age_seconds',
+    'gaios_backup_log_interval_seconds',
   ],
   // A handler takes no virtual time, so packages/services/test/machines/slow-handlers.test.ts reads this one.
   handlers: ['gaios_machine_handler_seconds'],
@@ -438,7 +440,7 @@ test('a real folder, certificates, clients and backups', async () => {
     metrics: registries.get(1),
     tls: { caFile, certFile, keyFile },
     clients: { address: '127.0.0.1:0' },
-    backups: { to: join(folder, 'backups'), everyMs: 3_600_000 },
+    backups: { to: join(folder, 'backups'), everyMs: 3_600_000, logEveryMs: 500 },
     tuning: { clientConnectionsMax: 1 },
   });
   const client = await connect(node.clientUrl!);
@@ -453,6 +455,7 @@ test('a real folder, certificates, clients and backups', async () => {
   expect(at(1, 'gaios_certificate_reload_failing{port="peers"}')).toBe(1);
   expect(at(1, 'gaios_client_connections_max')).toBe(1);
   expect(at(1, 'gaios_backup_interval_seconds')).toBe(3_600);
+  expect(at(1, 'gaios_backup_log_interval_seconds')).toBe(0.5);
 });
 
 test('no metric is left out', () => {

@@ -1,0 +1,103 @@
+/** Compares the archive with a survey of the cluster, and gathers the piece that brings it up to date. */
+
+import { chainChecksum } from '@gaios/engine/internal';
+import type { SkipRecord } from '@gaios/services/internal';
+import { eachAtOnce } from '../util/at-once.ts';
+import { isSamePoint, keyOf, type Piece, type Position, type Run } from './piece.ts';
+import type { Survey, SurveyedGroup, Surveyor } from './surveyor.ts';
+
+/** A piece is full at this size. The pages that are being read then are added all the same. */
+const PIECE_BYTES = 8 * 1024 * 1024;
+const GROUPS_AT_ONCE = 8;
+
+export interface Archived {
+  /** By key. */
+  readonly positions: ReadonlyMap<string, Position>;
+  readonly skips: readonly SkipRecord[];
+}
+
+export interface NextPiece extends Omit<Piece, 'gap'> {
+  /** The groups whose log does not continue that of the archive. */
+  readonly broken: readonly number[];
+  readonly isFull: boolean;
+}
+
+const skipKey = ({ nonce, handler }: SkipRecord): string => `skip ${nonce}/${handler}`;
+
+/** What the archive lacks. Each item keeps its name until a piece does something about it. */
+export const newsIn = ({ groups, skips }: Survey, { positions, skips: known }: Archived): string[] => {
+  const logs = [...groups].flatMap(([key, { replicas, isCertain }]) => {
+    const [position, furthest] = [positions.get(key), replicas[0]];
+    const hasNews =
+      position === undefined ||
+      (isCertain ? !isSamePoint(furthest!, position) : (furthest?.instanceId ?? 0) > position.instanceId);
+    return hasNews ? `log ${key} ${position?.instanceId}` : [];
+  });
+  const knownSkips = new Set(known.map(skipKey));
+  return [
+    ...logs,
+    ...[...positions.keys()].filter((key) => !groups.has(key)),
+    ...skips.map(skipKey).filter((key) => !knownSkips.has(key)),
+  ];
+};
+
+/** The position, with the time of the survey if the group has nothing more. */
+export const confirmed = (position: Position, { groups, atMs }: Survey): Position => {
+  const group = groups.get(keyOf(position));
+  const isComplete = group?.isCertain === true && isSamePoint(group.replicas[0]!, position);
+  return isComplete ? { ...position, completeMs: Math.max(position.completeMs, atMs) } : position;
+};
+
+export const nextPiece = async (
+  survey: Survey,
+  archived: Archived,
+  source: Pick<Surveyor, 'read'>,
+): Promise<NextPiece> => {
+  const ended = [...archived.positions.values()].filter((each) => !survey.groups.has(keyOf(each)));
+  const [positions, runs, broken]: [Position[], Run[], number[]] = [[], [], []];
+  let bytes = 0;
+  const copy = async (old: Position, group: SurveyedGroup): Promise<Position> => {
+    const { groupIdx, life, replicas, isCertain } = group;
+    const target = replicas[0] ?? old;
+    let { instanceId, checksum } = old;
+    const run = { groupIdx, life, instanceId, checksum, values: [] as Uint8Array[] };
+    const isDeleted = !replicas.some(({ from, to }) => from <= instanceId + 1 && instanceId < to);
+    const last = isDeleted ? instanceId : target.instanceId;
+    while (instanceId < last && bytes < PIECE_BYTES) {
+      const page = await source.read(group, instanceId + 1, target.instanceId);
+      if (page.length === 0) break;
+      for (const value of page) {
+        run.values.push(value);
+        checksum = chainChecksum(checksum, value);
+        bytes += value.length;
+        instanceId++;
+      }
+    }
+    // The log is another one after a repair, or after the only disk was rolled back.
+    const isBroken =
+      instanceId < target.instanceId ? isDeleted : !isSamePoint(target, { instanceId, checksum });
+    if (!isBroken) {
+      if (run.values.length > 0) runs.push(run);
+      return { ...old, instanceId, checksum };
+    }
+    if (!isCertain) return old;
+    ended.push(old);
+    broken.push(groupIdx);
+    return { ...old, instanceId: target.instanceId, checksum: target.checksum };
+  };
+  // A group that is new to the archive had acknowledged nothing when group 0 last did not name it.
+  const { completeMs = 0 } = archived.positions.get(keyOf({ groupIdx: 0, life: 0 })) ?? {};
+  const olds = Array.from(
+    survey.groups,
+    ([key, { groupIdx, life }]) =>
+      archived.positions.get(key) ?? { groupIdx, life, instanceId: 0, checksum: 0, completeMs },
+  );
+  await eachAtOnce(
+    olds.toSorted((a, b) => a.completeMs - b.completeMs),
+    GROUPS_AT_ONCE,
+    async (old) => void positions.push(confirmed(await copy(old, survey.groups.get(keyOf(old))!), survey)),
+  );
+  const skips = new Map([...archived.skips, ...survey.skips].map((each) => [skipKey(each), each]));
+  positions.sort((a, b) => a.groupIdx - b.groupIdx);
+  return { positions, ended, skips: [...skips.values()], runs, broken, isFull: bytes >= PIECE_BYTES };
+};

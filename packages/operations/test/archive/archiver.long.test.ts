@@ -1,0 +1,190 @@
+/** Whole clusters that archive their log, on virtual time, with a destination in memory. */
+
+import { Writable } from 'node:stream';
+import { expect, test } from '@jest/globals';
+import type { TestClusterOptions } from '@gaios/testkit/cluster';
+import { CheckpointCluster, LOG } from '../../../node/test/checkpoint-cluster.ts';
+import { LogArchive } from '../../src/archive/archive.ts';
+import { LogCursor } from '../../src/archive/cursor.ts';
+import { DESTINATION, type GivenDestination, type SeriesEntry } from '../../src/backups/series.ts';
+import { summarizeBackups } from '../../src/console/backups.ts';
+import { MemoryStore } from './memory-store.ts';
+
+const SECOND = 1_000;
+const DAY = 86_400_000;
+
+const start = async (options: TestClusterOptions = {}, tuning = {}) => {
+  const store = new MemoryStore();
+  // So the tests can read each log from its beginning.
+  store.remove = () => Promise.resolve();
+  const entries: SeriesEntry[] = [];
+  const warnings: string[] = [];
+  const destination: GivenDestination = {
+    store,
+    series: {
+      list: () => Promise.resolve(entries),
+      locationOf: (entry) => JSON.stringify(entry),
+      remove: () => Promise.resolve(),
+      sweep: () => Promise.resolve(),
+    },
+    receive: async (location, backUp) => {
+      const result = await backUp(new Writable({ write: (_piece, _encoding, done) => done() }));
+      entries.push(JSON.parse(location));
+      return result;
+    },
+  };
+  const node = {
+    backups: { to: '/backups', logEveryMs: SECOND, [DESTINATION]: destination },
+    tuning: { cleanLagMax: 1_000, ...tuning },
+    logger: { log: (level: string, message: string) => void (level === 'warn' && warnings.push(message)) },
+  };
+  const { cluster } = await CheckpointCluster.start({ ...options, node });
+  await cluster.advance(15 * SECOND);
+  const archive = new LogArchive(store, cluster.node(1).status().groups[0].gid);
+  const write = async (count: number, groupIdx = 0, via = cluster.nodes.at(-1)!) => {
+    let last = 0;
+    for (let at = 0; at < count; at++)
+      last = (await cluster.complete(via.propose(groupIdx, Buffer.alloc(200, 'x'), LOG))).instanceId;
+    return last;
+  };
+  /** Follows a group from the beginning of its log. */
+  const read = async (groupIdx = 0, life = 0) => {
+    const cursor = new LogCursor({ groupIdx, life }, { instanceId: 0, checksum: 0 });
+    for await (const name of archive.list()) cursor.take(await archive.read(name));
+    return { ...cursor.point, completeMs: cursor.completeMs };
+  };
+  const status = (nodeId = 3) => cluster.node(nodeId).status().backups!.log!;
+  return { cluster, store, entries, warnings, write, read, status };
+};
+
+test('an idle cluster writes nothing, and its present can be restored', async () => {
+  const { cluster, store, entries, write, read, status } = await start();
+  const last = await write(3);
+  await cluster.advance(20 * SECOND);
+  expect((await read()).instanceId).toBeGreaterThanOrEqual(last);
+  store.requests = [];
+  await cluster.advance(60 * SECOND);
+  expect(new Set(store.requests)).toEqual(new Set(['list']));
+  expect(store.requests.length).toBeLessThan(10);
+  for (const nodeId of [1, 2, 3]) expect(status(nodeId).restorable!.ageMs).toBeLessThan(1.1 * SECOND);
+  expect(entries).toHaveLength(1);
+  expect(summarizeBackups([cluster.node(1).status().backups])!.log).toEqual({
+    text: expect.stringMatching(/^The newest time that can be restored is \d{4}-.*:\d\dZ, [01] s ago$/),
+    isOverdue: false,
+  });
+});
+
+test('one piece in each interval has all groups, and another node goes on when its writer dies', async () => {
+  const { cluster, store, write, read } = await start({ groupCount: 8 });
+  const busy = async (seconds: number) => {
+    const lasts = [];
+    for (const endMs = cluster.clock.monotonicMs() + seconds * SECOND; cluster.clock.monotonicMs() < endMs;) {
+      for (let groupIdx = 0; groupIdx < 8; groupIdx++) lasts[groupIdx] = await write(1, groupIdx);
+      await cluster.advance(400);
+    }
+    return lasts;
+  };
+  store.requests = [];
+  await busy(5);
+  expect(store.requests.filter((each) => each === 'put').length).toBeLessThanOrEqual(6);
+  expect(store.requests.length).toBeLessThanOrEqual(6 * 7);
+
+  const writer = Number(store.pieces.at(-1)!.at(-1));
+  cluster.crash(writer);
+  await cluster.waitForLeaders();
+  const lasts = await busy(1);
+  const doneMs = cluster.clock.wallMs();
+  await cluster.advance(3 * SECOND);
+  for (const [groupIdx, last] of lasts.entries()) {
+    const { instanceId, completeMs } = await read(groupIdx);
+    expect([instanceId >= last, completeMs >= doneMs - 400]).toEqual([true, true]);
+  }
+});
+
+test('nodes hold their log while the destination is away', async () => {
+  const { cluster, store, entries, write, read, status } = await start();
+  store.state = 'away';
+  const last = await write(60);
+  await cluster.advance(10 * SECOND);
+  expect(cluster.node(3).status().notices).toEqual(['the log cannot be archived: no route']);
+  expect(status().restorable!.ageMs).toBeGreaterThan(9 * SECOND);
+  store.state = 'up';
+  await cluster.advance(10 * SECOND);
+  expect((await read()).instanceId).toBeGreaterThanOrEqual(last);
+  expect(entries).toHaveLength(1);
+  expect(cluster.node(3).status()).toMatchObject({ notices: [] });
+  await expect(cluster.complete(cluster.node(3).readLog(0, last - 50, last))).rejects.toMatchObject({
+    code: 'INSTANCE_NOT_FOUND',
+  });
+});
+
+test.each([{ cleanLagMax: 10 }, { cleanLagBytes: 2_000 }])(
+  'beyond %j, the archive has a gap, and a backup follows',
+  async (tuning) => {
+    const { cluster, store, entries, warnings, write, read, status } = await start({}, tuning);
+    store.state = 'away';
+    await write(60);
+    await cluster.advance(5 * SECOND);
+    store.state = 'up';
+    await cluster.until('the gap is known', () => [1, 2, 3].some((each) => status(each).hasGap === true));
+    await cluster.advance(5 * SECOND);
+    await expect(read()).rejects.toThrow('has a gap');
+    expect(warnings).toContainEqual(expect.stringContaining('the log archive has a gap'));
+    expect(entries.map(({ isExtra }) => isExtra)).toEqual([undefined, true]);
+    expect(status()).toEqual({ everyMs: SECOND, restorable: expect.anything() });
+    expect(status().restorable!.ageMs).toBeLessThan(3 * SECOND);
+  },
+);
+
+test('a damaged newest piece counts as a gap', async () => {
+  const { cluster, store, entries, write } = await start({ voters: 1 });
+  store.files.set(store.pieces.at(-1)!, Buffer.from('rubbish'));
+  await cluster.restart(1);
+  await write(1);
+  await cluster.advance(5 * SECOND);
+  expect(entries.map(({ isExtra }) => isExtra)).toEqual([undefined, true]);
+});
+
+test('a purge leaves no gap, says when its data expires, and does not wait for a destination that hangs', async () => {
+  const { cluster, store, write, read } = await start();
+  await write(3);
+  const { backupsExpireMs } = await cluster.complete(cluster.node(2).purge());
+  expect(backupsExpireMs).toBe((Math.floor(cluster.clock.wallMs() / DAY) + 7) * DAY);
+  const last = await write(1);
+  await cluster.advance(5 * SECOND);
+  expect((await read()).instanceId).toBeGreaterThanOrEqual(last);
+
+  store.state = 'hangs';
+  await write(3);
+  await cluster.complete(cluster.node(2).purge(), 10 * SECOND);
+  await expect(cluster.complete(cluster.node(2).readLog(0, last + 1, last + 1))).rejects.toMatchObject({
+    code: 'INSTANCE_NOT_FOUND',
+  });
+  await cluster.stop(1);
+});
+
+test('a group that the writer does not run is archived from its first entry until it is destroyed', async () => {
+  const { cluster, store, write, read } = await start();
+  const writer = Number(store.pieces.at(-1)!.at(-1));
+  const member = cluster.nodes.find(({ nodeId }) => nodeId !== writer)!;
+  await cluster.complete(member.createGroup({ groupIdx: 5, members: [member.nodeId], kind: '' }));
+  const last = await write(3, 5, member);
+  await cluster.advance(40 * SECOND);
+  const destroyedMs = cluster.clock.wallMs();
+  await cluster.complete(member.destroyGroup(5));
+  await cluster.advance(5 * SECOND);
+  const { instanceId, completeMs } = await read(5, 1);
+  expect(instanceId).toBeGreaterThanOrEqual(last);
+  expect(destroyedMs - completeMs).toBeLessThan(1.1 * SECOND);
+  expect(store.pieces.at(-1)).toMatch(new RegExp(`node${writer}$`));
+});
+
+test('a node that is cut off does not claim that the present can be restored', async () => {
+  const { cluster, write, status } = await start();
+  cluster.partition([[1], [2, 3]]);
+  await cluster.advance(5 * SECOND);
+  await write(1);
+  await cluster.advance(10 * SECOND);
+  expect(status(1).restorable!.ageMs).toBeGreaterThan(5 * SECOND);
+  expect(status(3).restorable!.ageMs).toBeLessThan(2 * SECOND);
+});
