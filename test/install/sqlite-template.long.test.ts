@@ -151,6 +151,36 @@ test('Node.js imports the generated migrations without tsx, too', async () => {
   expect(await project.run(`node --import gaios/register -e "${script}"`)).toContain('CREATE TABLE');
 });
 
+const SPREAD = `import { Shop } from './src/machines.ts';
+export class Spread extends Shop {
+  static readonly groups = 2;
+  #stock = this.db.prepare((sku: string) => this.db.query.products.findFirst({ where: (it, { eq }) => eq(it.sku, sku) }));
+  stock = this.view(() => this.#stock.get('tea')?.stock, { reader: true });
+}`;
+
+const RESTARTS = `import { Node } from 'gaios';
+const nodes = [{ nodeId: 1, address: '127.0.0.1:7101' }];
+for (const _ of [1, 2]) {
+  const node = await Node.run({ nodeId: 1, nodes, dataDir: 'spread', machines: new URL('spread.ts', import.meta.url) });
+  for (const groupIdx of [0, 1]) {
+    const [shop, patient] = [node.machine(1, { groupIdx }), { timeoutMs: 120_000 }];
+    const stock = ((await shop.stock(patient)) ?? 0) + groupIdx + 1;
+    await shop.addProducts([{ sku: 'tea', name: 'Tea', priceCents: 1, stock }], patient);
+    console.log(String(await shop.stock(patient)));
+  }
+  await node.close();
+}`;
+
+test(
+  'prepared queries use the database of their group, in a reader and after a restart',
+  async () => {
+    project.write('spread.ts', SPREAD);
+    project.write('restarts.js', moved(RESTARTS));
+    expect(await project.run('node restarts.js')).toBe('1\n2\n2\n4\n');
+  },
+  LONG_MS,
+);
+
 const TAXED = `import { Shop } from './src/machines.ts';
 import { tax } from './tax.js';
 export class Taxed extends Shop {
