@@ -88,7 +88,9 @@ test('the guide runs, and a generated rebuild keeps the rows of child tables', a
   expect(await cluster.complete(handle().some([1, 3]))).toEqual([{ id: 3, text: 'paired' }]);
 
   // The same queries serve a database that has come from another node's checkpoint.
-  await cluster.complete(cluster.node(1).reloadState(0, { from: 2 }));
+  await cluster.complete(cluster.node(1).reloadState(0, 2));
+  await cluster.complete(cluster.node(2).keepState(0));
+  await cluster.waitForConvergence();
   await cluster.complete(handle().save({ id: 2, text: 'oats' }));
   expect(await cluster.complete(handle().note(2))).toEqual({ id: 2, text: 'oats' });
   await cluster.close();
