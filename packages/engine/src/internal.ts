@@ -1,4 +1,4 @@
-/** For the services, operations and `gaios`. Users get their part of it from `gaios`. */
+/** What the services, operations and `gaios` need of the engine. Users get their part of it from `gaios`. */
 export { chainChecksum } from './adapters/checksum.ts';
 export { formatDate, parseDate } from './adapters/dates.ts';
 export { systemClock, systemRandom } from './adapters/system-ports.ts';

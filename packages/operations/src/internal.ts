@@ -1,4 +1,4 @@
-/** For `gaios`. Users get their part of it from `gaios`. */
+/** What `gaios` needs of the operations. Users get their part of it from `gaios`. */
 export { type PinoLike, pinoLogger } from './adapters/pino-logger.ts';
 export { type PromClientLike, promMetrics } from './adapters/prom-metrics.ts';
 export type { S3Ports } from './adapters/s3-requests.ts';

@@ -4,7 +4,7 @@ import type { SimulationReport } from '@gaios/testkit/sim';
 import type { WorkloadReport } from '../harness/run.ts';
 import type { WorkloadName } from './workloads.ts';
 
-/** Those of the cluster, each with how often a run has reached it. */
+/** The situations of the cluster, each with how often a run has reached it. */
 const ofCluster: Readonly<Record<string, (report: SimulationReport) => number>> = {
   'proposal with an unknown outcome': ({ clients }) => clients.unknown,
   'change of the members': ({ changes }) => changes.asked,

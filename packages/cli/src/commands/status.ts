@@ -24,7 +24,7 @@ import { groupRanges, ranges, table, type Cell } from '../table.ts';
 
 /** `gaios machine list` shows them all. */
 const RELEASES_SHOWN = 3;
-/** Of each node. `--json` has them all. */
+/** How many long operations of each node are shown. `--json` has them all. */
 const OPERATIONS_SHOWN = 8;
 
 interface Flags extends AdminFlags {
@@ -88,7 +88,7 @@ const toText = async (heard: readonly HeardStatus[]): Promise<string> => {
     heard.flatMap((each) => ('answer' in each ? [nodeRow(each.client, each.answer)] : [])),
   );
   const clusters = clustersProblem(heard);
-  // Their groups and machines have the same numbers, so any sum over them would be wrong.
+  // Different clusters use the same numbers for groups and machines, so any sum over them would be wrong.
   if (clusters !== undefined)
     return [nodes, ...failures, `\nNo groups are shown, because ${clusters}. ${NAME_ONE_CLUSTER}.\n`].join(
       '',

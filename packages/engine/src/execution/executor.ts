@@ -465,7 +465,7 @@ export class Executor {
       return checkResults(value, count, { groupIdx: this.#parts.host.groupIdx, smId: first.smId });
     };
     if (!isThenable(results)) return this.#settle(ended(results));
-    // Its time may be spent before the promise settles.
+    // The machine may have used up the time slice before it returned the promise.
     this.#parts.slice.read();
     return this.#await(results, first, ended);
   }

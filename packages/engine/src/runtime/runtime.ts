@@ -249,8 +249,8 @@ export class Runtime<S extends Services = Services> implements Components, Peers
   }
 
   /**
-   * After a failed write, this node sends nothing that would need to be on disk. It keeps running so that it can be
-   * examined (docs/internals/invariants.md, "Ordering rules").
+   * Stops all groups after a failed write. The node then sends nothing that would need to be on disk. It keeps running
+   * so that it can be examined (docs/internals/invariants.md, "Ordering rules").
    */
   storageFailed(error: unknown): void {
     if (this.#storageError !== undefined) return;

@@ -21,7 +21,7 @@ export class UpgradableState extends StrictState implements UserState {
   readonly #shape: Shape;
   #previousShape: Shape = new Map();
   #previousOutline: Outline = new Map();
-  /** It is never inherited, since it belongs to one step from one version to the next. */
+  /** The class's own `migrate`. It is never inherited, since it belongs to one step from one version to the next. */
   readonly #migrate: ((old: unknown) => unknown) | undefined;
 
   /** @throws GaiosError NOT_ENCODABLE, INVALID_ARGUMENT */

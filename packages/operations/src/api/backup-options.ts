@@ -56,7 +56,10 @@ export interface S3Address {
 
 export const isS3 = (text: string): boolean => /^s3:/i.test(text);
 
-/** Undefined if it is invalid. A URL cannot express the names `.` and `..`. */
+/**
+ * Parses an `s3://` address, or returns undefined if it is invalid. The names `.` and `..` are refused, since a URL
+ * cannot express them.
+ */
 export const parseS3 = (text: string): S3Address | undefined => {
   const [, bucket, key = ''] =
     /^s3:\/\/([a-z\d][\w.-]{1,62})(?:\/([^\p{Cc}\p{Cs}]{0,900}))?$/iu.exec(text) ?? [];

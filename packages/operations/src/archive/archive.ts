@@ -51,7 +51,7 @@ const parseName = (name: string): PieceName | undefined => {
 
 /** Every method rejects with the errors of the store: STORAGE_IO, STORAGE_FULL or S3_FAILED. */
 export class LogArchive {
-  /** Of group 0. A restored or repaired cluster has another, and so an archive of its own. */
+  /** The gid of group 0. A restored or repaired cluster has another gid, and so an archive of its own. */
   readonly gid: number;
   readonly #store: ArchiveStore;
   readonly #root: string;

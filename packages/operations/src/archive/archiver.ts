@@ -41,7 +41,7 @@ export class LogArchiver {
   #newest: { readonly name: PieceName; readonly header: Header | undefined } | undefined;
   /** The highest that was ever seen. It never goes back, even if somebody deletes pieces. */
   #sequence = 0;
-  /** Those of the newest header, with the later times for which surveys have confirmed them. */
+  /** The positions of the newest header, with the later times for which surveys have confirmed them. */
   #positions: ReadonlyMap<string, Position> = new Map();
   /** What the archive lacks, and for how many looks it has. */
   #waiting: ReadonlyMap<string, number> = new Map();
@@ -89,7 +89,7 @@ export class LogArchiver {
     });
   }
 
-  /** It does not wait for the destination, which may hang. */
+  /** Stops archiving. It does not wait for the destination, which may hang. */
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();

@@ -14,7 +14,7 @@ export class LogCursor {
   /** Everything that was acknowledged before this time has been given out, or lies before the start. 0: unknown. */
   completeMs = 0;
   readonly #group: GroupLife;
-  /** Of a piece with a sibling. It counts unless another piece continues the log. */
+  /** The error for a piece that does not fit, but has a sibling. It counts unless another piece continues the log. */
   #misfit: GaiosError | undefined;
 
   /** `start` is the manifest of a backup's checkpoint. For a group that was created later, both its numbers are 0. */

@@ -23,7 +23,10 @@ export interface GroupLife {
 
 /** How far the archive has the log of a group. */
 export interface Position extends GroupLife, LogPoint {
-  /** It has every entry that was acknowledged before this time, in ms since 1970. 0: no such time is known. */
+  /**
+   * The archive has every entry of the group that was acknowledged before this time, in ms since 1970. It is 0 if no
+   * such time is known.
+   */
   readonly completeMs: number;
 }
 
@@ -34,7 +37,7 @@ export interface Run extends GroupLife, LogPoint {
 
 export interface Header {
   readonly runs: readonly GroupLife[];
-  /** Of all groups that exist, with this piece. */
+  /** The positions of all groups that exist, including what this piece adds. */
   readonly positions: readonly Position[];
   /** Where a log ends for good: its group was destroyed or, if `positions` has it, goes on after a gap. */
   readonly ended: readonly Position[];
@@ -52,7 +55,7 @@ export interface Piece extends Header {
 }
 
 interface StoredHeader extends Header {
-  /** Its path in the destination, which has the `gid`. A piece under another name is foreign. */
+  /** The piece's path in the destination, which has the `gid`. A piece under another name is foreign. */
   readonly path: string;
   readonly runs: readonly (GroupLife & LogPoint & { readonly lengths: readonly number[] })[];
   readonly valuesSha256: string;

@@ -7,7 +7,10 @@ import type { GroupLife, LogPoint } from './piece.ts';
 
 export const ARCHIVE_TOPIC = 'archive';
 
-/** Its point is the last instance that it has executed. A handler that never ends is thus not archived before its skip. */
+/**
+ * How far a replica is. Its point is the last instance that it has executed. A handler that never ends is thus not
+ * archived before its skip.
+ */
 export interface ReplicaState extends GroupLife, LogPoint {
   /** How often the group was repaired. */
   readonly generation: number;
@@ -18,7 +21,7 @@ export interface ReplicaState extends GroupLife, LogPoint {
   readonly to: number;
   readonly nodeIds: readonly number[];
   readonly leads: boolean;
-  /** It has stopped, or is within the next instance, of which it may have acknowledged a part. */
+  /** Whether the replica has stopped, or is within the next instance, of which it may have acknowledged a part. */
   readonly isMidway: boolean;
 }
 

@@ -59,7 +59,7 @@ export class Schedule {
   /** Since when each look has found a peer at work, on the monotonic clock. */
   #waitsSinceMs: number | undefined;
   #failure: string | undefined;
-  /** Undefined during a look. */
+  /** The timer for the next check. Undefined during a check. */
   #timer: Timer | undefined;
   #running: Promise<void> = Promise.resolve();
 
@@ -188,7 +188,10 @@ export class Schedule {
     return Math.ceil(Math.min(lookMs, nextMs));
   }
 
-  /** For at most half an interval: the peer may hang, or write to a folder of its own. */
+  /**
+   * Whether to wait because a peer is making a backup. The wait lasts at most half an interval: the peer may hang, or
+   * write to a folder of its own.
+   */
   async #waitsForPeer(): Promise<boolean> {
     const { clock, isPeerBackingUp } = this.#parts;
     this.#waitsSinceMs ??= clock.monotonicMs();

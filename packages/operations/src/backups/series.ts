@@ -16,11 +16,14 @@ import type { ArchiveStore } from '../archive/store.ts';
 export interface SeriesEntry {
   /** When it was begun, in whole seconds. */
   readonly atMs: number;
-  /** Of group 0. It tells clusters apart, and changes with a restore or a repair. */
+  /** The gid of group 0. It tells clusters apart, and changes with a restore or a repair. */
   readonly gid: number;
   readonly nodeId: number;
   readonly isPartial: boolean;
-  /** It was made out of turn, after a gap in the log archive. Releases before 0.6.0 do not see it. */
+  /**
+   * Whether the backup was made out of turn, after a gap in the log archive. Releases before 0.6.0 do not see such a
+   * backup.
+   */
   readonly isExtra?: boolean;
 }
 
@@ -74,7 +77,7 @@ const inFolder = (folder: string): Series => {
     locationOf,
     remove: async (entry) => {
       const path = locationOf(entry);
-      // It loses its name first, so that no half of a backup is ever listed. Another node may have been faster.
+      // Rename the backup first, so that no half of one is ever listed. Another node may have been faster.
       await files.rename(path, `${path}.part`).catch(async (error: unknown) => {
         if ((await files.stat(path)) !== undefined) throw error;
       });

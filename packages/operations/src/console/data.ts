@@ -26,7 +26,7 @@ export interface NodeRow {
   /** `cut off`: this node does not reach it, but another one does. */
   readonly state: 'up' | 'cut off' | 'down';
   readonly reason: string | undefined;
-  /** Of how many of this node's groups it is the master. */
+  /** The number of this node's groups whose master the row's node is. */
   readonly masterOf: number;
 }
 
@@ -99,11 +99,11 @@ export type MachineCounts = Readonly<
 export interface MachineSummary<Groups = readonly number[]> {
   readonly smId: number;
   readonly name: string;
-  /** Those in which some replica can be read. All other fields cover only these. */
+  /** The groups in which some replica can be read. All other fields cover only these. */
   readonly groups: Groups;
-  /** Those in which all known replicas are stalled or stopped. */
+  /** The groups in which all known replicas are stalled or stopped. */
   readonly unreadableGroups: Groups;
-  /** Those in force, the oldest first. 0: a strict machine that was never called. */
+  /** The versions in force, the oldest first. 0 stands for a strict machine that was never called. */
   readonly versions: readonly { readonly version: number; readonly groups: Groups }[];
   readonly upgrades: readonly WaitingUpgrade<Groups>[];
   readonly rulesUpgrade?: WaitingRules<Groups>;
@@ -111,7 +111,7 @@ export interface MachineSummary<Groups = readonly number[]> {
   readonly withDeadLetters: Groups;
   readonly withFullOutbox: Groups;
   readonly withStoppedMessages: Groups;
-  /** Their messages have waited for more than 30 seconds. */
+  /** The groups whose messages have waited for more than 30 seconds. */
   readonly withStuckMessages: Groups;
   readonly failures: readonly FailingHandler[];
 }
@@ -153,7 +153,7 @@ export interface BackupSummary {
 
 export interface ReleaseRow {
   readonly number: number;
-  /** Its first digits. */
+  /** The first digits of the release's hash. */
   readonly hash: string;
   readonly label: string;
   /** When it became the target, ms since 1970. */

@@ -37,7 +37,7 @@ export class PurgeMember {
   purgedMs = 0;
   readonly #runtime: OperatedRuntime<MachineServices>;
   readonly #backups: PurgedBackups;
-  /** By id, until their time is up. */
+  /** The steps that this node was asked to take, by id. Each is kept until its time is up. */
   readonly #steps = new Map<string, { result?: Promise<StepResult>; endMs: number }>();
   /** The groups in which a step is at work, and when a step was last done in one. */
   readonly #underWay = new Set<GroupPlan>();
@@ -97,7 +97,7 @@ export class PurgeMember {
     );
   }
 
-  /** None rejects. */
+  /** What this node does in each step of a purge. None of these functions rejects. */
   readonly #run: Readonly<Record<Step, (request: StepRequest, left: TimeLeft) => Promise<StepResult>>> = {
     prepare: async ({ groups, ageMs }, left) => {
       const { services, node } = this.#runtime;

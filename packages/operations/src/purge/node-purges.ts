@@ -117,7 +117,7 @@ export class NodePurges {
     if (this.#closing.signal.aborted || (this.#schedule ?? this.#unfinished) === undefined) return;
     this.#timer = this.#runtime.node.clock.setTimer(LOOK_MS, () => {
       // `purge` has logged its failure.
-      void this.#look()
+      void this.#repeatOrStartPurge()
         .catch(() => {})
         .then(() => this.start());
     });
@@ -128,7 +128,7 @@ export class NodePurges {
     this.#timer?.cancel();
   }
 
-  async #look(): Promise<void> {
+  async #repeatOrStartPurge(): Promise<void> {
     const { node, liveness } = this.#runtime;
     const unfinished = this.#unfinished;
     if (this.#underWay > 0) return;

@@ -54,7 +54,7 @@ export interface Problem {
 }
 
 export interface StepResult {
-  /** Those for which the step is done. */
+  /** The groups for which the step is done. */
   readonly groups: readonly GroupPlan[];
   readonly problems: readonly Problem[];
 }
@@ -74,7 +74,10 @@ export interface PurgedBackups {
 
 interface Exchanges {
   survey: [request: unknown, answer: Survey];
-  /** Undefined: the step is still under way, so ask again. With `byProgress`, its time left in ms says the same. */
+  /**
+   * Asks for a step. The answer undefined means that the step is still under way, so ask again. With `byProgress`, its
+   * time left in ms says the same.
+   */
   step: [request: StepRequest, answer: StepResult | number | undefined];
   /** Tells of a complete purge. Answers with the oldest backup that the node knows. */
   finish: [request: { readonly purgedMs: number }, answer: Backup | undefined];

@@ -7,7 +7,7 @@ import type { SimNode } from './sim-node.ts';
 export class Statuses {
   readonly #known = new Map<SimNode, NodeStatus | undefined>();
 
-  /** Undefined if the node does not run. */
+  /** The status of a node, or undefined if the node does not run. */
   of(node: SimNode): NodeStatus | undefined {
     if (!this.#known.has(node)) this.#known.set(node, node.node?.status());
     return this.#known.get(node);
