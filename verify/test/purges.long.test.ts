@@ -26,3 +26,17 @@ test.each([
   },
   600_000,
 );
+
+test('a purge succeeds once a forced removal from all groups, which failed in one, is repeated', async () => {
+  const { draw, run } = workloads['purge-callers'];
+  const shape = { voters: 3, learners: 0, spares: 1, groups: 2, simulatedMs: 1_500, moves: true };
+  // The removal names the version of group 0, which the first change has raised. So group 1 refuses it.
+  const faults = [
+    { kind: 'changeAddress', atMs: 300, durationMs: 1_000, nodes: [1], amount: 1 },
+    { kind: 'changeAllGroups', atMs: 600, durationMs: 1_000, nodes: [1], amount: 127 },
+  ] as const;
+  const scenario = draw({ seed: 2, ...shape, faults: false, operationsPerSecond: 5 });
+  const { failure, changes } = await run({ ...scenario, faults });
+  expect(failure).toBeUndefined();
+  expect(changes).toMatchObject({ done: 3, failed: { VERSION_CONFLICT: 1 } });
+}, 120_000);

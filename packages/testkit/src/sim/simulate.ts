@@ -418,7 +418,10 @@ class Simulation {
           throw lack === undefined
             ? new SimViolation('liveness', checks.complaint())
             : new SimViolation(check, lack);
-        if (lack !== undefined) goOn?.();
+        if (lack !== undefined) {
+          world.operator.repeatRemovals();
+          goOn?.();
+        }
         await this.#advance(world.nowMs + FinalChecks.pollMs, () => false);
       }
     }

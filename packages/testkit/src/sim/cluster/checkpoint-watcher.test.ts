@@ -8,6 +8,7 @@ import { GaiosError } from '@gaios/sm-base';
 import type { Node } from 'gaios';
 import type { FailureCause } from './expected-failures.ts';
 import { CheckpointWatcher } from './checkpoint-watcher.ts';
+import type { LogChecker } from '../checkers/log.ts';
 import { Shipping } from '../checkers/shipping.ts';
 
 const full = new GaiosError('STORAGE_FULL');
@@ -88,4 +89,29 @@ test('a checkpoint may be removed as damaged only where a file was damaged', () 
     return wrong.length === 0;
   };
   expect([removed(HIT, 0), removed(HIT, 1), removed(1, 0)]).toEqual([true, false, false]);
+});
+
+test.each([
+  ['the disk that took the checkpoint has it', 'new', [1]],
+  ['only a former disk of the receiver has had it', 'old', [1, 2]],
+])('whom a sender owes its log in a purge or an upgrade, if %s', (_how, having, keptFor) => {
+  const log = {
+    configuration: { members: [{ nodeId: 1 }, { nodeId: 2 }] },
+    chosenUpTo: () => 9,
+    hasConcluded: (_nodeId, storageId) => storageId === having,
+  };
+  const kept = [];
+  const shipping = { members: (_life, _groupIdx, nodeIds) => kept.push(...nodeIds), cleaned: () => {} };
+  const watcher = new CheckpointWatcher({ logs: [log as LogChecker], shipping, tell() {}, fail() {} });
+  const on = (nodeId, storageId) => ({
+    ...nodeOf(nodeId),
+    disk: { storageId, checkpoints: () => [9], isDamaged: () => false },
+  });
+  const running = Object.assign(new EventEmitter(), { status: () => ({ groups: [] }) });
+  watcher.isOn = true;
+  watcher.excuses.give('purge', 1);
+  for (const storageId of ['old', 'new']) watcher.started(on(2, storageId), running as unknown as Node);
+  watcher.takes(on(2, 'new'), 1, 0);
+  watcher.cleaning(on(1, 'sender'), { groupIdx: 0, deleteBelow: 9 });
+  expect(kept).toEqual(keptFor);
 });

@@ -58,11 +58,16 @@ interface Part {
  * paused.
  */
 const LATE_MS = 60_000;
+/** How often a removal is repeated, and the time limit of each call, ms. */
+const REPEAT_MS = 3_000;
 
 export class Operator {
   readonly counts: ChangeCounts = { asked: 0, done: 0, failed: {} };
   readonly #parts: OperatorParts;
   readonly #open = new Map<number, Part>();
+  /** The nodes that the operator has wanted out of all groups. */
+  readonly #removed = new Set<number>();
+  #repeatedMs = -Infinity;
   #calls = 0;
 
   constructor(parts: OperatorParts) {
@@ -98,6 +103,7 @@ export class Operator {
       this.counts.asked++;
       const parts = groups.map((each) => this.#begin(plan, each, node));
       if (way === 'changeAllGroups') {
+        if (plan.operation.kind === 'removeMember') this.#removed.add(plan.operation.nodeId);
         void this.#askAll(node, plan, parts);
         return;
       }
@@ -115,6 +121,24 @@ export class Operator {
     for (const [index, outcome] of outcomes.entries()) {
       if ('changed' in outcome) this.#changed(parts[index], outcome.changed);
       else this.#failed(parts[index], outcome.error);
+    }
+  }
+
+  /**
+   * Repeats a removal from all groups that has succeeded in group 0 but not in another, as the manual says. That happens
+   * if it is forced, or if the node joins a group meanwhile. Releases and purges wait for such a node, and name it.
+   */
+  repeatRemovals(): void {
+    const { roster, nodes, watcher, groupCount } = this.#parts;
+    if (!roster.keepsAllInGroup0 || this.open > 0 || watcher.nowMs < this.#repeatedMs + REPEAT_MS) return;
+    for (const nodeId of this.#removed) {
+      for (let groupIdx = 1; groupIdx < groupCount; groupIdx++) {
+        if (roster.isMember(nodeId, 0) || !roster.isMember(nodeId, groupIdx)) continue;
+        const at = nodes.find((node) => node.isUp && roster.isBound(node, groupIdx));
+        const operation = { kind: 'removeMember', nodeId } as const;
+        if (at !== undefined && this.ask({ groupIdx, operation, at, options: { timeoutMs: REPEAT_MS } }))
+          this.#repeatedMs = watcher.nowMs;
+      }
     }
   }
 
