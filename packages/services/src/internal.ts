@@ -34,7 +34,7 @@ export type { GroupStatus, ServiceEvents, ServicePorts } from './api/service-typ
 export type { GivenUpHandler, SkipChoices, SkipResult } from './api/skip-types.ts';
 export type { HandlerRun, UnfinishedHandler, Watchdog } from './api/watchdog.ts';
 export type { ListedMachine, ListedMember } from './catalog/catalog.ts';
-export { MachineNames } from './catalog/names.ts';
+export { MachineNames, smNameOf } from './catalog/names.ts';
 export { parseArgument, toJson } from './clients/json.ts';
 export { ClientPort } from './clients/port.ts';
 export { tlsOf } from './clients/server.ts';

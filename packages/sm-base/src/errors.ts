@@ -710,7 +710,7 @@ export const errorCodes = {
    * The checkpoint is not in this folder or backup. A node deletes old checkpoints as it makes new ones.
    *
    * What to do: See what there is with `gaios checkpoint list`. If you copied a data folder, also copy its folder
-   * `checkpoints`.
+   * `checkpoints`. For a restore to a point in time, choose a time from `facts.earliestMs` on.
    */
   CHECKPOINT_NOT_FOUND: 'the checkpoint does not exist',
   /**
@@ -784,10 +784,10 @@ export const errorCodes = {
    */
   CHECKPOINT_TARGET: 'the target already exists',
   /**
-   * The backup has no checkpoint of some groups.
+   * The backup has no checkpoint of some groups, or the log archive does not lead to the time that you asked for.
    *
    * What to do: Make the backup again, and name nodes that together run all groups. To go on without these groups, add
-   * `--partial` (docs/backups.md, "Partial backups").
+   * `--partial` (docs/backups.md, "Partial backups"). For the log archive, choose a time up to `facts.restorableMs`.
    */
   CHECKPOINT_INCOMPLETE: 'checkpoints of some groups are missing',
   /**

@@ -15,19 +15,22 @@ export class ProgressBar {
   readonly #io: CliIo;
   readonly #what: string;
   readonly #total: number | undefined;
+  readonly #text: ((amount: number) => string) | undefined;
   #done = 0;
   #drawnMs: number;
   #isDrawn = false;
 
-  constructor(io: CliIo, what: string, total?: number) {
+  /** `unit`: what is counted, in the plural. Default: bytes. */
+  constructor(io: CliIo, what: string, total?: number, unit?: string) {
+    this.#text = unit === undefined ? undefined : (amount): string => `${amount} ${unit}`;
     this.#io = io;
     this.#what = what;
     this.#total = total;
     this.#drawnMs = performance.now();
   }
 
-  readonly add = (bytes: number): void => {
-    this.#done += bytes;
+  readonly add = (amount: number): void => {
+    this.#done += amount;
     const nowMs = performance.now();
     if (nowMs - this.#drawnMs < (this.#io.isTerminal ? DRAW_EVERY_MS : SAY_EVERY_MS)) return;
     this.#drawnMs = nowMs;
@@ -46,7 +49,7 @@ export class ProgressBar {
     const share = this.#total === 0 ? 1 : Math.min(1, this.#done / (this.#total ?? Infinity));
     const full = Math.round(share * WIDTH);
     const bar = this.#total === undefined ? '' : `[${'#'.repeat(full)}${' '.repeat(WIDTH - full)}] `;
-    const line = `${this.#what} ${bar}${amountText(this.#done, this.#total)}`;
+    const line = `${this.#what} ${bar}${amountText(this.#done, this.#total, this.#text)}`;
     this.#io.err(this.#io.isTerminal ? `\r${line.padEnd(WIDTH)}` : `${line}\n`);
   }
 }

@@ -6,7 +6,14 @@ import { resolve } from 'node:path';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { GaiosError, printable } from '@gaios/sm-base';
 import type { S3Options } from 'gaios';
-import { Bucket, openSeries, readTar, s3Address, type S3Ports } from '@gaios/operations/internal';
+import {
+  Bucket,
+  openSeries,
+  readTar,
+  s3Address,
+  type S3Ports,
+  type SeriesEntry,
+} from '@gaios/operations/internal';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
 import { s3Of, type S3Flags } from './s3-options.ts';
@@ -35,12 +42,7 @@ export const fetchBackup = async (
   const s3 = s3Of(given, flags, io);
   if (s3 === undefined && (await stat(given).catch(() => undefined))?.isDirectory() === false)
     return unpack(createReadStream(given));
-  const ports: S3Ports = {
-    signal: io.signal,
-    onS3Retry: flags.json
-      ? undefined
-      : ({ message }): void => io.err(`${printable(message)}; trying again\n`),
-  };
+  const ports = portsOf(flags, io);
   const isObject = s3 !== undefined && given.endsWith('.tar');
   const newest = isObject ? undefined : await newestIn(given, s3, ports);
   if (newest !== undefined && !flags.json) io.err(`The newest complete backup is ${printable(newest)}\n`);
@@ -53,6 +55,11 @@ export const fetchBackup = async (
     );
   return readTar(shown(new Bucket(bucket, s3, ports).download(key), flags, io), scratch());
 };
+
+export const portsOf = ({ json }: FetchFlags, io: CliIo): S3Ports => ({
+  signal: io.signal,
+  onS3Retry: json ? undefined : ({ message }): void => io.err(`${printable(message)}; trying again\n`),
+});
 
 async function* shown(
   pieces: AsyncIterable<Uint8Array>,
@@ -78,12 +85,16 @@ async function* piecesOf(stream: Readable, name: string, { signal }: CliIo): Asy
   }
 }
 
-/** Among the backups of a schedule. The newest of several clusters may be that of an empty one, so a person must choose. */
-const newestIn = async (
+export interface Listed extends SeriesEntry {
+  readonly location: string;
+}
+
+/** Those of a schedule, oldest first. */
+export const wholeBackupsIn = async (
   given: string,
   s3: S3Options | undefined,
   ports: S3Ports,
-): Promise<string | undefined> => {
+): Promise<Listed[]> => {
   const series = openSeries(given, s3, ports);
   const entries = await series.list().catch((error: unknown) => {
     // It may be one object, which these credentials may read without listing.
@@ -96,8 +107,19 @@ const newestIn = async (
       return [];
     throw error;
   });
-  const whole = entries.filter(({ isPartial }) => !isPartial);
-  const newest = [...new Map(whole.map((entry) => [entry.gid, series.locationOf(entry)])).values()];
+  return entries.flatMap((entry) =>
+    entry.isPartial ? [] : { ...entry, location: series.locationOf(entry) },
+  );
+};
+
+/** The newest backup of several clusters may be that of an empty one, so a person must choose. */
+const newestIn = async (
+  given: string,
+  s3: S3Options | undefined,
+  ports: S3Ports,
+): Promise<string | undefined> => {
+  const whole = await wholeBackupsIn(given, s3, ports);
+  const newest = [...new Map(whole.map(({ gid, location }) => [gid, location])).values()];
   if (newest.length <= 1) return newest[0];
   const problem = `${printable(given)} has the backups of ${newest.length} clusters. Name one; the newest of each are:`;
   throw new CliError([problem, ...newest.map((each) => `  ${printable(each)}`)].join('\n'));

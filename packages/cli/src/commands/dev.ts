@@ -11,8 +11,10 @@ import { DEV_PORT, DEV_PORT_MAX, devNodes, devSecret, type DevNode } from '../de
 import { handOverInspector } from '../dev/inspector.ts';
 import { restoreCopy, type StagingFlags } from '../dev/staging.ts';
 import { Supervisor } from '../dev/supervisor.ts';
+import { usageError } from '../failure.ts';
 import { integer } from '../parse.ts';
 import { withSettings } from '../server/setting-flags.ts';
+import { time, TIMES } from '../time.ts';
 
 interface Flags extends StagingFlags {
   readonly fromBackup?: string;
@@ -39,12 +41,18 @@ export const registerDev: Register = (parent, io) => {
       DEV_PORT,
     )
     .option('--from-backup <backup>', `start with effects off, on a copy of ${BACKUP}`)
+    .option(
+      '--at <time>',
+      `with the backups' destination as --from-backup: the data of this time, ${TIMES}`,
+      time,
+    )
     .option('--partial', 'accept a backup that lacks groups');
   const args = withSettings(withS3(command), ({ key }) =>
     ['groupCount', 'logLevel', 'clients.origins', 'performEffects'].includes(key),
   );
   command.action(async (path: string | undefined, flags: Flags) => {
     const { fromBackup } = flags;
+    if (flags.at !== undefined && fromBackup === undefined) throw usageError('--at needs --from-backup');
     const inspector = await handOverInspector();
     // Each replica would stop at the same breakpoint.
     const nodes = await devNodes(flags.port, inspector && 1);
@@ -52,7 +60,7 @@ export const registerDev: Register = (parent, io) => {
     const folder = resolve(flags.dataDir ?? mkdtempSync(join(tmpdir(), 'gaios-dev-')));
     try {
       const isRestored = fromBackup !== undefined;
-      if (isRestored) await restoreCopy(fromBackup, { folder, nodes }, flags, io);
+      if (isRestored) await restoreCopy(fromBackup, { folder, nodes, path }, flags, io);
       const secrets = { secretFile: devSecret(folder), tokenFile: devSecret(folder, 'token') };
       const settings = { path, folder, nodes, args, json: flags.json === true, inspector, isRestored };
       const welcome = (): void =>
@@ -71,6 +79,7 @@ export const registerDev: Register = (parent, io) => {
     'gaios dev machines.ts',
     'gaios dev machines.js --data-dir data --port 8100',
     'gaios dev server.ts --from-backup backup.tar --data-dir staging',
+    'gaios dev server.ts --from-backup s3://backups/shop --at 2h',
   );
 };
 

@@ -7,6 +7,8 @@ import { BACKUP } from '../checkpoint/fetch.ts';
 import { withS3 } from '../checkpoint/s3-options.ts';
 import type { Register } from '../command.ts';
 import { groupIdx } from '../parse.ts';
+import { MODULE } from '../restore/point-flags.ts';
+import { time, TIMES } from '../time.ts';
 import type { ExportFlags } from '../export/run.ts';
 
 /** As for a backup. */
@@ -19,6 +21,12 @@ export const registerExport: Register = (parent, io) => {
     .argument('<machine>', "the machine's smName, its smId, or the name of its class")
     .requiredOption('--to <file>', 'a new file; with --all-groups, a new folder')
     .option('--from <backup>', `instead of the running nodes, read ${BACKUP}`)
+    .option(
+      '--at <time>',
+      `the data as they were at this time, ${TIMES}; --from then takes the backups' destination`,
+      time,
+    )
+    .option('--module <file>', `with --at: ${MODULE}`)
     .addOption(
       new Option('--key <key>', 'export the whole group of this key').conflicts([
         'group',
@@ -37,5 +45,6 @@ export const registerExport: Register = (parent, io) => {
     withS3(command),
     'gaios export shop --to shop.sqlite --admin a:7201 --secret-file secret',
     'gaios export 1 --to shop.sqlite --from /backup/monday',
+    'gaios export shop --to before.sqlite --from s3://backups/shop --at 10m',
   );
 };

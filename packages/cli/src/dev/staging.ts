@@ -1,12 +1,22 @@
 /** Fills the data folder of `gaios dev` from a backup, and marks it as a copy, whose effects are production's to perform. */
 
-import { existsSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { printable } from '@gaios/sm-base';
 import { fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
 import { importCheckpoints, nodeFolder } from '../checkpoint/import.ts';
 import { usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
+import { restoreToPoint } from '../restore/point-in-time.ts';
 import type { DevSettings } from './protocol.ts';
 
 /** This empty file marks a copy. */
@@ -15,12 +25,14 @@ const WORK = 'restoring';
 
 export interface StagingFlags extends FetchFlags {
   readonly partial?: true;
+  /** ms since 1970. */
+  readonly at?: number;
 }
 
 /** The copy gets new members and new gids, so it is another cluster than production. */
 export const restoreCopy = async (
   backup: string,
-  { folder, nodes }: Pick<DevSettings, 'folder' | 'nodes'>,
+  { folder, nodes, path }: Pick<DevSettings, 'folder' | 'nodes' | 'path'>,
   flags: StagingFlags,
   io: CliIo,
 ): Promise<void> => {
@@ -37,7 +49,12 @@ export const restoreCopy = async (
   rmSync(work, { recursive: true, force: true });
   mkdirSync(work, { recursive: true, mode: 0o700 });
   await importCheckpoints({
-    fetch: (scratch) => fetchBackup(backup, flags, io, () => scratch),
+    fetch: async (scratch) => {
+      const newFolder = (): string => mkdtempSync(join(scratch, 'part-'));
+      if (flags.at === undefined) return fetchBackup(backup, flags, io, newFolder);
+      const point = { ...flags, untilTime: flags.at, ...(path !== undefined && { module: path }) };
+      return (await restoreToPoint(backup, point, io, newFolder)).folder;
+    },
     out: work,
     nodes: nodes.map(({ nodeId, peer }) => ({ nodeId, address: peer, role: 'voter' })),
     partial: flags.partial === true,

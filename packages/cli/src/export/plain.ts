@@ -10,16 +10,26 @@ import { verifiedPieces } from '../checkpoint/read.ts';
 import { CliError } from '../failure.ts';
 import { jsonPieces } from '../log/json.ts';
 
-/** Writes `<groupIdx>.<format>` into the folder, and resolves with the format. `isOurs`: the checkpoint may be used up. */
+/** Stands for the file `<groupIdx>.<format>`. */
+export interface Written {
+  readonly smId: number;
+  readonly groupIdx: number;
+  readonly format: 'json' | 'sqlite';
+}
+
+export const ownFormat = (smId: number): CliError =>
+  new CliError(`machine ${smId} has its own format, so only \`gaios backup\` can copy its data`);
+
+/** Writes the file into the folder. `isOurs`: the checkpoint may be used up. */
 export const writePlain = async (
   checkpoint: FoundCheckpoint,
   smId: number,
   folder: string,
   { isOurs, signal }: { readonly isOurs: boolean; readonly signal: AbortSignal },
-): Promise<'json' | 'sqlite'> => {
+): Promise<Written> => {
   const [file, other] = checkpoint.manifest.files.filter((each) => each.smId === smId);
   if (file === undefined || other !== undefined || ![SNAPSHOT_PATH, 'state.db'].includes(file.path))
-    throw new CliError(`machine ${smId} has its own format, so only \`gaios backup\` can copy its data`);
+    throw ownFormat(smId);
   const format = file.path === SNAPSHOT_PATH ? 'json' : 'sqlite';
   const to = join(folder, `${checkpoint.groupIdx}.${format}`);
   const pieces = verifiedPieces(checkpoint, file, { signal, onBytes: () => {} });
@@ -33,7 +43,7 @@ export const writePlain = async (
     await rm(copy);
   }
   await withFile(nodeFiles.open(to, 'read'), (written) => written.sync());
-  return format;
+  return { smId, groupIdx: checkpoint.groupIdx, format };
 };
 
 /** The reader of a checkpoint reuses its buffer. */

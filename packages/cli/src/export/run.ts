@@ -1,10 +1,11 @@
-/** Gets a backup, and converts the machine's part of it. The result appears whole or not at all. */
+/** Gets a backup or a log, and converts the machine's part of it. The result appears whole or not at all. */
 
 import { chmodSync, lstatSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { nodeFiles } from '@gaios/checkpoint';
 import { GaiosError, printable } from '@gaios/sm-base';
 import { askFirst } from '../admin/ask.ts';
+import type { AdminClient } from '../admin/client.ts';
 import { longCall, type LongFlags } from '../admin/long-call.ts';
 import { clientsOf } from '../admin/options.ts';
 import { adminSources } from '../checkpoint/admin-source.ts';
@@ -17,11 +18,21 @@ import { jsonLine } from '../command.ts';
 import { CliError, usageError } from '../failure.ts';
 import { locate } from '../inspect/ask.ts';
 import type { CliIo } from '../io.ts';
-import { writePlain } from './plain.ts';
+import { timeText } from '../log/decode.ts';
+import { withNodes } from '../log/nodes.ts';
+import { unknownGroup, type LogSource } from '../log/source.ts';
+import { loadBesideReleases } from '../module/machines-module.ts';
+import { withArchive } from '../restore/archive.ts';
+import { findHistory, noHistory } from '../restore/destination.ts';
+import { writeAtTime } from './at-time.ts';
+import { writePlain, type Written } from './plain.ts';
 
 export interface ExportFlags extends LongFlags, FetchFlags {
   readonly to: string;
   readonly from?: string;
+  /** ms since 1970. */
+  readonly at?: number;
+  readonly module?: string;
   readonly key?: string;
   readonly group?: number;
   readonly allGroups?: true;
@@ -33,11 +44,12 @@ export const exportMachine = async (
   io: CliIo,
   idleMs: number,
 ): Promise<void> => {
-  const { from, allGroups } = flags;
+  const { from, at, allGroups } = flags;
   const to = resolve(flags.to);
   if (/^-$|^s3:|\.(csv|sql)$/i.test(flags.to))
     throw usageError('--to takes the path of a SQLite or JSON file, such as shop.sqlite');
-  if (from !== undefined && !/^[1-9]\d*$/.test(machine))
+  if (at === undefined && flags.module !== undefined) throw usageError('--module needs --at');
+  if (at === undefined && from !== undefined && !/^[1-9]\d*$/.test(machine))
     throw usageError('with --from, name the machine by its smId, which is a number');
   let root: string | undefined;
   try {
@@ -45,20 +57,15 @@ export const exportMachine = async (
     // Beside the result, since the system's temporary folder may be small.
     const parts = join((root = mkdtempSync(`${to}.partial-`)), 'part-');
     const scratch = (): string => mkdtempSync(parts);
-    const backup = from === undefined ? scratch() : await fetchBackup(from, flags, io, scratch);
-    const smId =
-      from === undefined ? await backUp(machine, { ...flags, to: backup }, io, idleMs) : Number(machine);
-    const [folder, files] = [scratch(), []] as [string, { groupIdx: number; format: string; path: string }[]];
-    for (const checkpoint of await checkpointsOf(backup, smId, flags)) {
-      const { groupIdx } = checkpoint;
-      if (from !== undefined) await loadable(only(checkpoint, smId), { scratch, signal: io.signal });
-      const format = await writePlain(checkpoint, smId, folder, {
-        isOurs: from === undefined,
-        signal: io.signal,
-      });
+    const folder = scratch();
+    const job = { machine, folder, scratch };
+    const written = await (at === undefined
+      ? writeNewest(job, flags, io, idleMs)
+      : writeEarlier(job, at, flags, io));
+    const files = written.map(({ groupIdx, format }) => {
       chmodSync(join(folder, `${groupIdx}.${format}`), 0o600);
-      files.push({ groupIdx, format, path: allGroups ? join(to, `${groupIdx}.${format}`) : to });
-    }
+      return { groupIdx, format, path: allGroups ? join(to, `${groupIdx}.${format}`) : to };
+    });
     await nodeFiles.syncFolder(folder);
     io.signal.throwIfAborted();
     checkIsNew(to);
@@ -66,9 +73,9 @@ export const exportMachine = async (
     await nodeFiles.syncFolder(dirname(to));
     const lines = files.map(
       ({ groupIdx, format, path }) =>
-        `Exported group ${groupIdx} to ${printable(path)}, as ${format === 'json' ? 'JSON' : 'a SQLite database'}.\n`,
+        `Exported group ${groupIdx}${at === undefined ? '' : ` at ${timeText(at)}`} to ${printable(path)}, as ${format === 'json' ? 'JSON' : 'a SQLite database'}.\n`,
     );
-    io.out(flags.json ? jsonLine({ smId, files }) : lines.join(''));
+    io.out(flags.json ? jsonLine({ smId: written[0]?.smId, atMs: at, files }) : lines.join(''));
   } catch (cause) {
     if (io.signal.aborted) throw new CliError('interrupted');
     const { code, message } = cause as NodeJS.ErrnoException;
@@ -77,6 +84,69 @@ export const exportMachine = async (
   } finally {
     if (root !== undefined) rmSync(root, { recursive: true, force: true });
   }
+};
+
+interface Job {
+  readonly machine: string;
+  /** Gets a file for each group. */
+  readonly folder: string;
+  readonly scratch: () => string;
+}
+
+const writeNewest = async (
+  { machine, folder, scratch }: Job,
+  flags: ExportFlags,
+  io: CliIo,
+  idleMs: number,
+): Promise<Written[]> => {
+  const [{ from }, { signal }] = [flags, io];
+  const backup = from === undefined ? scratch() : await fetchBackup(from, flags, io, scratch);
+  const smId =
+    from === undefined ? await backUp(machine, { ...flags, to: backup }, io, idleMs) : Number(machine);
+  const written: Written[] = [];
+  for (const checkpoint of await checkpointsOf(backup, smId, flags)) {
+    if (from !== undefined) await loadable(only(checkpoint, smId), { scratch, signal });
+    written.push(await writePlain(checkpoint, smId, folder, { isOurs: from === undefined, signal }));
+  }
+  return written;
+};
+
+const writeEarlier = async (job: Job, timeMs: number, flags: ExportFlags, io: CliIo): Promise<Written[]> => {
+  const { from, group, key } = flags;
+  const options = { ...flags, ...job, timeMs, module: await loadBesideReleases(flags.module) };
+  const search = (source: LogSource): Promise<Written[]> =>
+    writeAtTime(source, group === undefined ? source.groupIdxs : [group], options, io);
+  if (from !== undefined) {
+    const history = await findHistory(from, { needsLog: true, atMs: timeMs }, flags, io);
+    if (history === undefined) throw noHistory(from);
+    return withArchive(history, { untilTime: timeMs, group }, { ...job, flags, io }, search);
+  }
+  const clients = await clientsOf(flags, io);
+  // The nodes can find only typed machines.
+  const found = await find(clients, job.machine, flags, io).catch((error: unknown) => {
+    const isUnknown = error instanceof CliError && error.code === 'UNKNOWN_STATE_MACHINE';
+    if (!isUnknown || flags.module === undefined || key !== undefined) throw error;
+  });
+  const act = async (source: LogSource): Promise<Written[]> => {
+    if (found !== undefined)
+      return writeAtTime(source, found.groupIdxs, { ...options, machine: `${found.smId}` }, io);
+    const [lacking] = group === undefined ? await source.lacking() : [];
+    if (lacking !== undefined) throw unknownGroup(source, lacking);
+    return search(source);
+  };
+  return withNodes(clients, io.signal, act, job.scratch);
+};
+
+const find = (
+  clients: readonly AdminClient[],
+  machine: string,
+  { key, group, allGroups }: ExportFlags,
+  { signal }: CliIo,
+): ReturnType<typeof locate> => {
+  const query = new URLSearchParams({ machine });
+  if (key !== undefined) query.set('key', key);
+  if (allGroups ?? group !== undefined) query.set('group', `${group ?? 'all'}`);
+  return askFirst(clients, (client) => locate(client, { query: query.toString(), signal }));
 };
 
 /** Damage to another machine's file does not concern this export. */
@@ -94,12 +164,7 @@ const checkIsNew = (to: string): void => {
 /** Backs up only the chosen groups. Resolves with the machine's id. */
 const backUp = async (machine: string, flags: ExportFlags, io: CliIo, idleMs: number): Promise<number> => {
   const clients = await clientsOf(flags, io);
-  const query = new URLSearchParams({ machine });
-  if (flags.key !== undefined) query.set('key', flags.key);
-  if (flags.allGroups ?? flags.group !== undefined) query.set('group', `${flags.group ?? 'all'}`);
-  const { smId, groupIdxs } = await askFirst(clients, (client) =>
-    locate(client, { query: query.toString(), signal: io.signal }),
-  );
+  const { smId, groupIdxs } = await find(clients, machine, flags, io);
   const onFork = (text: string): void => io.err(`warning: ${printable(text)}\n`);
   const options = { ...longCall(flags, io, idleMs), onFork };
   const sources = await adminSources(clients, options);

@@ -74,6 +74,23 @@ export const lineOf = (value: unknown): string => {
   return cutOff(printable(inspect(shown, limits)));
 };
 
+/** A line for each command of an entry, so that none is cut off by another, with the subject of its caller. */
+export const callsOf = (value: unknown): string[] => {
+  if (!(value instanceof MachineEntry) || !['command', 'commands'].includes(value.kind))
+    return [lineOf(value)];
+  const {
+    commands = [value],
+    version,
+    caller,
+  } = value as { commands?: object[]; version?: number; caller?: unknown };
+  return commands.map((command) => {
+    const fields = { version, caller, ...command, kind: 'command' };
+    const { subject } = (fields.caller ?? {}) as { readonly subject?: unknown };
+    const by = subject === undefined ? '' : ` (called by ${printable(JSON.stringify(subject))})`;
+    return cutOff(printable(entryText(fields, lineOf))) + by;
+  });
+};
+
 const cutOff = (line: string): string =>
   line.length <= LINE_LENGTH_MAX ? line : `${line.slice(0, LINE_LENGTH_MAX)}…`;
 

@@ -14,12 +14,15 @@ import { withScratch } from '../temporary.ts';
 /** Small, because Ctrl-C and a closed pipe are noticed only between two pages. */
 const PAGE_BYTES = 256 * 1024;
 
-interface FolderGroup extends GroupLogParts {
+export interface FolderGroup extends GroupLogParts {
   /** In group 0: the number of groups with which the cluster began. */
   readonly initialGroups: number | undefined;
 }
 
-type Context = Pick<LogSource, 'kind' | 'signal' | 'scratch'>;
+interface Context extends Pick<LogSource, 'kind' | 'signal' | 'scratch'> {
+  /** Default: that at the end of the log of group 0. */
+  readonly directory?: OfflineDirectory;
+}
 
 /**
  * `backup`: more checkpoints from which the logs may continue. With it, those of a replica that differs are not used.
@@ -84,7 +87,7 @@ const storedGroup = (
   };
 };
 
-const backedUpGroup = (checkpoint: FoundCheckpoint): FolderGroup => {
+export const backedUpGroup = (checkpoint: FoundCheckpoint): FolderGroup => {
   const { groupIdx, gid, instanceId, checksum } = checkpoint.manifest;
   const { configuration } = decodeConcluded(checkpoint.manifest.configuration) ?? {};
   return {
@@ -107,7 +110,8 @@ export class LogFolder implements LogSource {
   readonly #groups: ReadonlyMap<number, FolderGroup>;
   #directory: Promise<OfflineDirectory> | undefined;
 
-  constructor(found: Found, groups: readonly FolderGroup[], { kind, signal, scratch }: Context) {
+  constructor(found: Found, groups: readonly FolderGroup[], { kind, signal, scratch, directory }: Context) {
+    this.#directory = directory && Promise.resolve(directory);
     this.kind = kind;
     this.signal = signal;
     this.scratch = scratch;
@@ -129,7 +133,11 @@ export class LogFolder implements LogSource {
 
   async kindOf({ groupIdx, life }: GroupLog): Promise<string> {
     if (life === 0) return '';
-    const listed = this.found.contents?.groups.find((each) => each.groupIdx === groupIdx);
+    // In an archive, the group may be a later incarnation than the one in the backup.
+    const listed =
+      this.kind === 'archive'
+        ? undefined
+        : this.found.contents?.groups.find((each) => each.groupIdx === groupIdx);
     const kind = listed?.kind ?? (await this.#readDirectory()).kindOf(groupIdx, life);
     if (kind !== undefined) return kind;
     const detail = `group 0 in this folder does not record the kind of group ${groupIdx}`;
@@ -144,13 +152,18 @@ export class LogFolder implements LogSource {
   }
 
   #readDirectory(): Promise<OfflineDirectory> {
-    const read = async (zero: GroupLog): Promise<OfflineDirectory> => {
-      const directory = new OfflineDirectory();
-      const base = await zero.restore(directory, Infinity);
-      const records = zero.records((base?.manifest.instanceId ?? 0) + 1, zero.meta.chosenUpTo);
-      for await (const { instanceId, value } of records) directory.open(instanceId, value);
-      return directory;
-    };
-    return (this.#directory ??= read(this.group(0)));
+    return (this.#directory ??= readDirectory(this.group(0)));
   }
 }
+
+/** The groups of the cluster after this instance of group 0. */
+export const readDirectory = async (
+  zero: GroupLog,
+  upTo = zero.meta.chosenUpTo,
+): Promise<OfflineDirectory> => {
+  const directory = new OfflineDirectory();
+  const base = await zero.restore(directory, upTo);
+  const records = zero.records((base?.manifest.instanceId ?? 0) + 1, upTo);
+  for await (const { instanceId, value } of records) directory.open(instanceId, value);
+  return directory;
+};

@@ -5,12 +5,14 @@ import { replicaOf } from '@gaios/machine';
 import { recordedSkips } from '@gaios/machine/internal';
 import { CLOSE_GROUP, OPEN_GROUP, printable, SMFac, type StateMachine } from '@gaios/sm-base';
 import { KEEP_STORE_IN } from '@gaios/sm-base/internal';
+import { smNameOf } from '@gaios/services/internal';
 import { usageError } from '../failure.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
 import type { GroupLog } from './group-log.ts';
 import { isSqlite } from './inspect.ts';
 import { releasedMachines } from './releases.ts';
 import type { LogSource } from './source.ts';
+import { currentReplica } from './typed-machines.ts';
 
 /** A method of `SqliteStateMachine`. A module's `stateMachines` may have given it the folder of a real node. */
 const KEEP_FILES_IN = Symbol.for('gaios.keepFilesIn');
@@ -80,9 +82,12 @@ export const classNameOf = (machine: object): string => printable(machine.constr
 
 const nameOf = (machine: StateMachine): string => `${machine.smId} (${classNameOf(machine)})`;
 
-/** `wanted`: an id, or the name of a class. */
-export const isNamed = (machine: StateMachine, wanted: string): boolean =>
-  [String(machine.smId), machine.constructor.name].includes(wanted);
+/** `wanted`: an id, an `smName`, or the name of a class. */
+export const isNamed = (machine: StateMachine, wanted: string): boolean => {
+  const replica = currentReplica(machine);
+  if ([String(machine.smId), machine.constructor.name].includes(wanted)) return true;
+  return replica !== undefined && 'smName' in machine.constructor && smNameOf(replica) === wanted;
+};
 
 /** `wanted`: an id, or the name of a class. It may be left out if there is only one machine. @throws CliError usage */
 export const chooseMachine = (machines: SMFac, wanted: string | undefined): StateMachine => {

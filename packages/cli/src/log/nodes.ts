@@ -23,15 +23,17 @@ interface Replica {
   readonly group: GroupStatus;
 }
 
-/** @throws CliError if no node answers */
+/** `place`: makes the temporary folders, if they are not to be in the usual place. @throws CliError if no node answers */
 export const withNodes = async <T>(
   clients: readonly AdminClient[],
   signal: AbortSignal,
   act: (source: LogSource) => Promise<T>,
+  place?: () => string,
 ): Promise<T> => {
   const cluster = await askCluster(clients);
   const replicas = bestReplicas(cluster);
-  return withScratch((scratch) => {
+  return withScratch((usual) => {
+    const scratch = place ?? usual;
     const root = join(scratch(), 'group');
     let ofGroup0: Promise<GroupLog> | undefined;
     const copy = async (groupIdx: number, to: string): Promise<GroupLog> => {

@@ -1,4 +1,4 @@
-/** The machines that a module with releases stands for. No other module ever runs code from a log or a backup. */
+/** The machines of the releases in a log or a backup. Only a module with `built` or `load` ever runs their code. */
 
 import type { StateMachine } from '@gaios/sm-base';
 import { OfflineState } from '@gaios/engine/internal';
@@ -27,19 +27,20 @@ export const movedMachines = ({ kept }: ReleaseRegistry, own: MachinesModule['bu
 /** As a node makes them: those of its own release, and those that only an earlier one has. */
 export const releasedMachines = async (
   source: LogSource,
-  { built: own }: MachinesModule,
+  { built: own, load: given }: MachinesModule,
   { directory, taken, mayMove }: Options,
 ): Promise<StateMachine[]> => {
-  if (own === undefined) return [];
-  const { load } = own;
+  const load = own?.load ?? given;
+  if (load === undefined) return [];
   if (!registries.has(source)) registries.set(source, registryOf(source));
   const registry = await registries.get(source)!;
   const moved = mayMove ? [] : movedMachines(registry, own);
   const others = registry.kept.flatMap(({ smIds: ids, bytes, hash }) =>
     ids
-      .filter((smId) => (own.classes.has(smId) ? moved.includes(smId) : !taken.includes(smId)))
+      .filter((smId) => (own?.classes.has(smId) ? moved.includes(smId) : !taken.includes(smId)))
       .map((smId) => makeReleased(load(bytes, hash), smId, directory, load)),
   );
+  if (own === undefined) return others;
   const smIds = [...own.classes.keys()].filter((smId) => !others.some((each) => each.smId === smId));
   return [...smIds.map((smId) => makeReleased(own, smId, directory, load)), ...others];
 };

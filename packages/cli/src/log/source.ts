@@ -1,4 +1,4 @@
-/** Where `gaios log replay` finds logs and checkpoints: in a data folder, in a backup, or on running nodes. */
+/** Where `gaios log replay` finds logs and checkpoints: in a data folder, a backup or an archive, or on running nodes. */
 
 import { GaiosError } from '@gaios/sm-base';
 import { CliError } from '../failure.ts';
@@ -7,7 +7,7 @@ import { groupsText, ranges } from '../table.ts';
 import type { GroupLog } from './group-log.ts';
 
 export interface LogSource {
-  readonly kind: 'folder' | 'backup' | 'nodes';
+  readonly kind: 'folder' | 'backup' | 'archive' | 'nodes';
   /** The groups that it has, in order. */
   readonly groupIdxs: readonly number[];
   readonly signal: AbortSignal;
@@ -26,6 +26,7 @@ export interface LogSource {
 const LACKS: Readonly<Record<LogSource['kind'], string>> = {
   folder: 'the folder has no log of',
   backup: 'the backup has no intact checkpoint of',
+  archive: 'at that time, the cluster did not have',
   nodes: 'no node that answered can give the log of',
 };
 

@@ -4,9 +4,11 @@ import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { REPLICA, STRICT } from '@gaios/machine';
+import type { LoadRelease } from '@gaios/machine/internal';
 import * as recipes from '@gaios/recipes';
 import { exportsOf, type BuildOptions, type Exports, type ModuleExports } from '@gaios/releases/internal';
 import { printable, StateMachine, type ClientsOptions, type Node, type NodeOptions } from 'gaios';
+import { nodeLoader } from 'gaios/internal';
 import { CliError, usageError } from '../failure.ts';
 import { BUILT_SUFFIX, builtRelease, releaseNamedBy, type BuiltRelease } from './release.ts';
 
@@ -24,6 +26,10 @@ export interface MachinesModule {
   readonly groupCount: number;
   /** If the module exports `machines`, or is a built release. */
   readonly built: BuiltRelease | undefined;
+  /** Loads the releases in a log, although the module has none. */
+  readonly load?: LoadRelease;
+  /** The user has named no module. */
+  readonly isAbsent?: boolean;
   /** The bytes of `built`. */
   readonly release: Uint8Array | undefined;
   /** The machines of one node, except those of the release. They keep their files under `directory`. */
@@ -52,6 +58,13 @@ export const loadMachines = async (
   const source = releaseNamedBy(exports.named.machines, path ?? '');
   return moduleOf(exports, source === undefined ? undefined : await builtRelease(source, options), name);
 };
+
+/** For a restore or an export, which run the releases in the log with any module, or none. */
+export const loadBesideReleases = async (path: string | undefined): Promise<MachinesModule> => ({
+  ...(await loadMachines(path)),
+  load: nodeLoader(),
+  isAbsent: path === undefined,
+});
 
 const namespaceOf = async (path: string | undefined): Promise<Exports> => {
   const { LockMachine, QueueMachine, MapMachine } = recipes;

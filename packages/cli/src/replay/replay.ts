@@ -10,13 +10,15 @@ import type { ReplayOperation } from '@gaios/checkpoint';
 import { manifestCodec } from '@gaios/proto';
 import { executeOne, OfflineState } from '@gaios/engine/internal';
 import { ReleaseRegistry } from '@gaios/services/internal';
+import { ProgressBar } from '../checkpoint/bar.ts';
 import type { FoundCheckpoint } from '../checkpoint/find.ts';
 import { copyCheckpoint, readFramework } from '../checkpoint/read.ts';
 import { CliError, usageError } from '../failure.ts';
+import type { CliIo } from '../io.ts';
 import { decodeValue, lineOf } from '../log/decode.ts';
 import { isDamage, type GroupLog } from '../log/group-log.ts';
 import { faithfulJson } from '../log/json.ts';
-import { chooseMachine, makeMachines } from '../log/machines.ts';
+import { chooseMachine, isNamed, makeMachines } from '../log/machines.ts';
 import { movedMachines } from '../log/releases.ts';
 import type { LogSource } from '../log/source.ts';
 import type { MachinesModule } from '../module/machines-module.ts';
@@ -29,7 +31,11 @@ export interface ReplayOptions {
   readonly to: number;
   /** From `--machine`. With it, commands of machines that the module lacks are left out. */
   readonly machine: string | undefined;
+  /** The id or name of the only machine that loads and executes anything. */
+  readonly only?: string;
   readonly warn: (text: string) => void;
+  /** Shows how many of the instances were executed. */
+  readonly progress?: ((instances: number) => Pick<ProgressBar, 'add' | 'end'>) | undefined;
   /** For `gaios dev`, whose code need not fit the data. */
   readonly lenient?: {
     /** Called with each machine before it loads or executes anything. */
@@ -78,6 +84,13 @@ export class CommandThrows extends CliError {
 export const startText = (startsAfter: number): string =>
   startsAfter === 0 ? 'from the beginning of the log' : `from the checkpoint of instance ${startsAfter}`;
 
+export const progressOf = (
+  groupIdx: number,
+  { json }: { readonly json?: true },
+  io: CliIo,
+): ReplayOptions['progress'] =>
+  json ? undefined : (total) => new ProgressBar(io, `replaying group ${groupIdx}`, total, 'instances');
+
 /** A result that cannot be stored, and so counts as lost. */
 const LOST = Symbol('lost');
 
@@ -109,6 +122,8 @@ export class Replay {
   /** A machine that copied its files while operations went on contains more than the rest of its checkpoint. */
   readonly #heldUpTo = new Map<number, number>();
   readonly #leftOut = new Set<number>();
+  /** For each machine that has a state: the instance of its last operation since the checkpoint, or 0. */
+  readonly #lastOperations = new Map<number, number>();
   /** Of the last operation. It is remembered for a repeat of its request. */
   #result: unknown;
 
@@ -124,6 +139,11 @@ export class Replay {
   /** The agreed time of the last instance that was executed. */
   get nowMs(): number {
     return this.#state.nowMs;
+  }
+
+  /** The machines that have loaded a checkpoint, or have executed an operation of `run`. */
+  get used(): StateMachine[] {
+    return this.machines.users().filter(({ smId }) => this.#lastOperations.has(smId));
   }
 
   async begin(): Promise<void> {
@@ -145,13 +165,19 @@ export class Replay {
 
   /** The operations up to `to`, for a caller that executes each itself before it asks for the next. */
   async *operations(): AsyncGenerator<Operation, void> {
-    const { log, to, folder } = this.#options;
-    for await (const { instanceId, value } of log.records(this.startsAfter + 1, to)) {
-      for (const operation of this.#state.each(instanceId, value, () => this.#result)) {
-        this.#result = LOST;
-        folder.signal.throwIfAborted();
-        if (instanceId > (this.#heldUpTo.get(operation.smId) ?? 0)) yield operation;
+    const { log, to, folder, progress } = this.#options;
+    const bar = progress?.(to - this.startsAfter);
+    try {
+      for await (const { instanceId, value } of log.records(this.startsAfter + 1, to)) {
+        for (const operation of this.#state.each(instanceId, value, () => this.#result)) {
+          this.#result = LOST;
+          folder.signal.throwIfAborted();
+          if (instanceId > (this.#heldUpTo.get(operation.smId) ?? 0)) yield operation;
+        }
+        bar?.add(1);
       }
+    } finally {
+      bar?.end();
     }
   }
 
@@ -179,26 +205,36 @@ export class Replay {
       const outcome = operation && (await this.execute(operation));
       if (operation === undefined || outcome === undefined) continue;
       if ('thrown' in outcome) throw await this.failure(operation, outcome.thrown);
+      this.#lastOperations.set(operation.smId, operation.instanceId);
       yield operation;
     }
   }
 
   /** Executes all operations, and writes a checkpoint of instance `to` into a store at `root`. */
   async makeCheckpoint(root: string): Promise<void> {
-    const { log, to, lenient } = this.#options;
-    const lastOperations = new Map([...this.#heldUpTo.keys()].map((smId) => [smId, 0]));
+    await this.executeAll();
+    await this.writeCheckpoint(root);
+  }
+
+  /** Machines that build their checkpoints by replay get each operation a second time. @throws CommandThrows */
+  async executeAll(): Promise<void> {
+    const { log } = this.#options;
     for await (const { smId, value, instanceId, batchIndex, nowMs } of this.run()) {
       const context = { groupIdx: log.groupIdx, instanceId, batchIndex, nowMs };
       const machine = this.machines.get(smId);
       if (machine?.executeBatchForCheckpoint === undefined)
         await machine?.executeForCheckpoint?.(value, context);
       else await machine.executeBatchForCheckpoint([value], [context]);
-      lastOperations.set(smId, instanceId);
     }
+  }
+
+  /** Call after `executeAll`. */
+  async writeCheckpoint(root: string): Promise<void> {
+    const { to, lenient } = this.#options;
     if (lenient !== undefined) this.#registry.forget(movedMachines(this.#registry, this.#module.built));
     const store = await CheckpointStore.open({ files, codec: manifestCodec }, { root });
-    const used = this.machines.users().filter(({ smId }) => lastOperations.has(smId));
-    await Making.freeze({ ...this.#state.freeze(to), lastOperations }, used).run({ store });
+    const frozen = { ...this.#state.freeze(to), lastOperations: this.#lastOperations };
+    await Making.freeze(frozen, this.used).run({ store });
   }
 
   async describe(operation: Operation): Promise<Command> {
@@ -214,10 +250,15 @@ export class Replay {
 
   #machine(smId: number, instanceId: number): StateMachine | undefined {
     if (this.#leftOut.has(smId)) return undefined;
-    const machine = this.machines.get(smId);
+    const [machine, { only }] = [this.machines.get(smId), this.#options];
+    if (only !== undefined && only !== String(smId) && !(machine && isNamed(machine, only))) return undefined;
     if (machine !== undefined || this.#options.machine !== undefined || this.#leaveOut(smId)) return machine;
     const { groupIdx } = this.#options.log;
-    const detail = `${this.#module.name} has no machine ${smId}, which had commands in group ${groupIdx} up to instance ${instanceId}: add it, or, in a replay, name another one with --machine`;
+    const which = `machine ${smId}, which had commands in group ${groupIdx} up to instance ${instanceId}`;
+    const detail =
+      this.#module.isAbsent === true
+        ? `the log does not have the code of ${which}: name the file that exports its class with --module`
+        : `${this.#module.name} has no ${which}: add it, or, in a replay, name another one with --machine`;
     throw new GaiosError('UNKNOWN_STATE_MACHINE', detail, { facts: { groupIdx, smId, instanceId } });
   }
 
@@ -227,6 +268,7 @@ export class Replay {
     if (lenient === undefined) return false;
     this.#leftOut.add(smId);
     this.#heldUpTo.delete(smId);
+    this.#lastOperations.delete(smId);
     lenient.leftOut(smId, this.machines.get(smId));
     return true;
   }
@@ -248,6 +290,7 @@ export class Replay {
       this.#heldUpTo.set(smId, instanceId);
       const machine = this.#machine(smId, instanceId);
       if (machine === undefined) continue;
+      this.#lastOperations.set(smId, 0);
       await loadMachine(store, store.get(groupIdx, id)!, machine).catch((cause: unknown) => {
         if (isOfAnotherKind(cause) && this.#leaveOut(smId)) return;
         const what = `machine ${smId} of ${this.#module.name} cannot load checkpoint ${id} of group ${groupIdx}`;

@@ -4,12 +4,26 @@ import { GaiosError } from '@gaios/sm-base';
 import { OfflineState } from '@gaios/engine/internal';
 import { timeText } from '../log/decode.ts';
 import type { GroupLog } from '../log/group-log.ts';
+import type { PointFlags } from './point-flags.ts';
 
 export interface Until {
   readonly timeMs: number | undefined;
   /** Takes the place of `timeMs`. */
   readonly instanceId: number | undefined;
 }
+
+export type Limits = { readonly [Name in 'untilTime' | 'untilInstance']?: PointFlags[Name] | undefined };
+
+export const untilOf = ({ untilTime: timeMs, untilInstance }: Limits, groupIdx: number): Until => {
+  const unnamed = groupIdx === 0 ? untilInstance?.get(undefined) : undefined;
+  return { timeMs, instanceId: untilInstance?.get(groupIdx) ?? unnamed };
+};
+
+/** Whether a state has nothing from after the point. */
+export const isUpTo = (
+  state: { readonly nowMs: number; readonly instanceId: number },
+  { timeMs = Infinity, instanceId }: Until,
+): boolean => (instanceId === undefined ? state.nowMs <= timeMs : state.instanceId <= instanceId);
 
 /** Undefined: the log ends before that point. @throws GaiosError CHECKPOINT_NOT_FOUND, STORAGE_DAMAGED */
 export const pointIn = async (log: GroupLog, { timeMs, instanceId }: Until): Promise<number | undefined> => {

@@ -6,23 +6,31 @@
 
 import { GaiosError, printable } from '@gaios/sm-base';
 import { backUpTo, directoryOf, groupsNamedBy, type BackupSource } from '@gaios/operations/internal';
+import { fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
 import { findCheckpoints, findGroup, type Found, type FoundCheckpoint } from '../checkpoint/find.ts';
 import { infoOf, openFound } from '../checkpoint/folder-source.ts';
 import { readGroup } from '../checkpoint/read.ts';
 import { CliError, usageError } from '../failure.ts';
+import type { CliIo } from '../io.ts';
 import { withLogFolder, type LogFolder } from '../log/folder.ts';
 import type { GroupLog } from '../log/group-log.ts';
 import { endOf } from '../log/source.ts';
-import { loadMachines, type MachinesModule } from '../module/machines-module.ts';
-import { withReplay } from '../replay/replay.ts';
+import { loadBesideReleases, loadMachines, type MachinesModule } from '../module/machines-module.ts';
+import { progressOf, withReplay, type ReplayOptions } from '../replay/replay.ts';
 import { ranges } from '../table.ts';
+import { withArchive } from './archive.ts';
+import { findHistory, noHistory } from './destination.ts';
 import type { PointFlags } from './point-flags.ts';
-import { pointIn, type Until } from './point-in-log.ts';
+import { isUpTo, pointIn, untilOf, type Limits } from './point-in-log.ts';
 
-export interface PointOptions extends PointFlags {
+export interface RestoreFlags extends FetchFlags, PointFlags {
   readonly partial?: true;
-  readonly signal: AbortSignal;
+}
+
+interface PointOptions extends Limits {
+  readonly partial?: true;
   readonly warn: (text: string) => void;
+  readonly progressOf: (groupIdx: number) => ReplayOptions['progress'];
 }
 
 /** Where the restore of a group has stopped. */
@@ -31,29 +39,86 @@ export interface Point {
   readonly instanceId: number;
   /** The agreed time of that instance, ms since 1970. */
   readonly nowMs: number;
-  /** Nothing is left out of this folder's log, but another node may have had more. */
+  /** Nothing is left out of this log, but a node may have had more. */
   readonly isEndOfLog: boolean;
 }
 
-/** Makes the new backup in the folder `to`. The backup and the data folders stay as they are. */
-export const backUpAtPoint = async (from: string, to: string, options: PointOptions): Promise<Point[]> => {
-  const { log: paths = [], signal, partial } = options;
-  const backup = await findCheckpoints(from);
-  const module = await loadMachines(options.module);
-  const open = (folders: readonly LogFolder[]): Promise<Point[]> => {
+export interface Restored {
+  /** A backup. */
+  readonly folder: string;
+  /** Absent: no log was executed. */
+  readonly points?: readonly Point[];
+}
+
+/**
+ * Continues a backup with the log from the data folders, or else from the archive at its destination. Without a log, it
+ * only fetches the backup. The backups and the data folders stay as they are.
+ */
+export const restoreToPoint = async (
+  given: string,
+  flags: RestoreFlags,
+  io: CliIo,
+  scratch: () => string,
+): Promise<Restored> => {
+  const { log: paths, partial } = flags;
+  const { signal } = io;
+  const replay = async (
+    folders: readonly LogFolder[],
+    backup: Found,
+    module: MachinesModule,
+    untilTime = flags.untilTime,
+  ): Promise<Restored> => {
+    const replays = new Replays(backup, folders, module, {
+      ...flags,
+      untilTime,
+      warn: (text): void => io.err(`warning: ${text}\n`),
+      progressOf: (groupIdx) => progressOf(groupIdx, flags, io),
+    });
+    const [sources, to] = [{ sources: [await replays.source()], absent: noLog }, scratch()];
+    await backUpTo({ to }, () => Promise.resolve(sources), { partial, signal, nowMs: Date.now() }).catch(
+      reword,
+    );
+    return { folder: to, points: replays.points };
+  };
+  if (paths !== undefined) {
+    const backup = await findCheckpoints(await fetchBackup(given, flags, io, scratch));
+    const module = await loadMachines(flags.module);
+    return withLogFolders(paths, backup, signal, (folders) => replay(folders, backup, module));
+  }
+  const needsLog = (flags.untilTime ?? flags.untilInstance ?? flags.module) !== undefined;
+  const history = await findHistory(given, { needsLog, atMs: flags.untilTime }, flags, io);
+  if (history === undefined && needsLog)
+    throw noHistory(given, ', or a surviving data folder with `checkpoint import --log`');
+  if (history === undefined) return { folder: await fetchBackup(given, flags, io, scratch) };
+  const module = await loadBesideReleases(flags.module);
+  return withArchive(history, flags, { flags, io, scratch }, (source, untilTime) =>
+    replay([source], source.found, module, untilTime),
+  );
+};
+
+/** The replay makes a backup, but the user has asked for a restore. */
+const reword = (error: unknown): never => {
+  if (!(error instanceof GaiosError) || !('groups' in error.facts)) throw error;
+  const problem = error.message.replace('cannot be backed up', 'cannot be restored to that point');
+  throw new GaiosError(error.code, `${problem}. To restore the other groups, add --partial`, {
+    facts: error.facts,
+  });
+};
+
+const withLogFolders = <T>(
+  paths: readonly string[],
+  backup: Found,
+  signal: AbortSignal,
+  act: (folders: readonly LogFolder[]) => Promise<T>,
+): Promise<T> => {
+  const open = (folders: readonly LogFolder[]): Promise<T> => {
     const path = paths[folders.length];
-    if (path === undefined) return replay(folders);
-    const opened = (folder: LogFolder): Promise<Point[]> => {
+    if (path === undefined) return act(folders);
+    const opened = (folder: LogFolder): Promise<T> => {
       checkSameCluster(backup, folder, path);
       return open([...folders, folder]);
     };
     return withLogFolder(path, signal, opened, backup.checkpoints, paths);
-  };
-  const replay = async (folders: readonly LogFolder[]): Promise<Point[]> => {
-    const replays = new Replays(backup, folders, module, options);
-    const sources = { sources: [await replays.source()], absent: noLog };
-    await backUpTo({ to }, () => Promise.resolve(sources), { partial, signal, nowMs: Date.now() });
-    return replays.points;
   };
   return open([]);
 };
@@ -140,12 +205,6 @@ class Replays {
       );
   }
 
-  #untilOf(groupIdx: number): Until {
-    const { untilTime: timeMs, untilInstance } = this.#options;
-    const unnamed = groupIdx === 0 ? untilInstance?.get(undefined) : undefined;
-    return { timeMs, instanceId: untilInstance?.get(groupIdx) ?? unnamed };
-  }
-
   #offer(checkpoint: FoundCheckpoint): ReturnType<typeof infoOf> {
     this.#offered.set(`${checkpoint.groupIdx}/${checkpoint.id}`, checkpoint);
     return infoOf(checkpoint);
@@ -155,19 +214,17 @@ class Replays {
   async #older(groupIdx: number): Promise<ReturnType<typeof infoOf>[]> {
     const checkpoint = this.#backup.checkpoints.findLast((each) => each.groupIdx === groupIdx);
     if (checkpoint === undefined) return [];
-    const { timeMs = Infinity, instanceId } = this.#untilOf(groupIdx);
     const { state } = await readGroup(checkpoint);
-    const isBefore = instanceId === undefined ? state.nowMs <= timeMs : state.instanceId <= instanceId;
-    return isBefore ? [this.#offer(checkpoint)] : [];
+    return isUpTo(state, untilOf(this.#options, groupIdx)) ? [this.#offer(checkpoint)] : [];
   }
 
   /** The longest log counts, unless it has no beginning. A shorter one will do only if it reaches the point. */
   async #replay(groupIdx: number, life: number): Promise<FoundCheckpoint> {
-    const until = this.#untilOf(groupIdx);
+    const until = untilOf(this.#options, groupIdx);
     const logs = this.#folders
       .filter(({ groupIdxs }) => groupIdxs.includes(groupIdx))
       .map((folder) => ({ folder, log: folder.group(groupIdx) }))
-      .filter(({ log }) => log.life === life && log.gid !== 0)
+      .filter(({ log }) => log.life === life && (log.gid !== 0 || log.meta.chosenUpTo > 0))
       .toSorted(
         (a, b) => b.log.gids.length - a.log.gids.length || b.log.meta.chosenUpTo - a.log.meta.chosenUpTo,
       );
@@ -200,8 +257,11 @@ class Replays {
     if (to === 0) throw new GaiosError('CHECKPOINT_INCOMPLETE', 'it was founded after that point');
     const warn = (text: string): void => this.#options.warn(`group ${groupIdx}: ${printable(text)}`);
     const root = folder.scratch();
-    await withReplay({ folder, log, from: to, to, machine: undefined, warn }, this.#module, (replay) =>
-      replay.makeCheckpoint(root),
+    const progress = this.#options.progressOf(groupIdx);
+    await withReplay(
+      { folder, log, from: to, to, machine: undefined, warn, progress },
+      this.#module,
+      (replay) => replay.makeCheckpoint(root),
     );
     const [checkpoint] = (await findGroup(root, groupIdx)).checkpoints;
     const { nowMs } = (await readGroup(checkpoint!)).state;

@@ -114,6 +114,10 @@ export class OfflineDirectory {
     return entries.filter(({ state }) => state === 'live').map(({ groupIdx }) => groupIdx);
   }
 
+  lifeOf(groupIdx: number): number {
+    return this.#directory.get(groupIdx)?.life ?? 0;
+  }
+
   /** Undefined: this incarnation of the group is not known here. */
   kindOf(groupIdx: number, life: number): string | undefined {
     const entry = this.#directory.get(groupIdx);

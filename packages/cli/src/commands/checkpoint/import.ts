@@ -1,7 +1,8 @@
 /** `gaios checkpoint import`: makes a new cluster from a backup, and perhaps from the log that came after it. */
 
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { GaiosError, isSameAddress, printable } from '@gaios/sm-base';
+import { isSameAddress, printable } from '@gaios/sm-base';
 import { describeDisk } from '@gaios/storage-sqlite';
 import type { TargetMember } from 'gaios';
 import { targetPath } from '@gaios/operations/internal';
@@ -16,8 +17,8 @@ import { usageError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
 import { timeText } from '../../log/decode.ts';
 import { member, repeated } from '../../parse.ts';
-import { checkPoint, withPoint, type PointFlags } from '../../restore/point-flags.ts';
-import { backUpAtPoint, type Point } from '../../restore/point-in-time.ts';
+import { withPoint, type PointFlags } from '../../restore/point-flags.ts';
+import { restoreToPoint, type Point } from '../../restore/point-in-time.ts';
 import { table } from '../../table.ts';
 
 interface Flags extends FetchFlags, PointFlags {
@@ -32,7 +33,7 @@ interface Flags extends FetchFlags, PointFlags {
 export const registerCheckpointImport: Register = (parent, io) => {
   const command = parent
     .command('import')
-    .description('build the data folders of a new cluster from a backup')
+    .description('build the data folders of a new cluster from a backup, and from the log after it')
     .requiredOption(
       '--node <id=address>',
       'node of the new cluster: 1=host:port, or 1=host:port/learner; repeat it for each node',
@@ -52,12 +53,13 @@ export const registerCheckpointImport: Register = (parent, io) => {
       'build only the folder of the node with this id or address, directly in --out; needs --seed',
     )
     .option('--seed <text>', 'any text; give all nodes of this restore the same one, and never use it again')
-    .argument('<backup>', BACKUP)
+    .argument('<backup>', `${BACKUP}; or the destination of scheduled backups`)
     .action((backup: string, flags: Flags) => runImport(backup, flags, io));
   withExamples(
     withJson(withS3(withPoint(command))),
     'gaios checkpoint import /backup/monday --node 1=a:7001 --node 2=b:7001 --node 3=c:7001 --out /srv/new',
     'gaios checkpoint import s3://backups/monday.tar --node 1=a:7001 --out /srv/new',
+    'gaios checkpoint import s3://backups/shop --until-time "2026-03-01 14:04 +01:00" --node 1=a:7001 --out /srv/new',
     'gaios checkpoint import /backup/monday --log /srv/gaios --module bank.js --until-instance 0=1199 --node 1=a:7001 --out /srv/new',
   );
 };
@@ -80,9 +82,11 @@ const isImported = (folder: string, { nodeId, seed }: NonNullable<ImportOptions[
 };
 
 const runImport = async (backup: string, flags: Flags, io: CliIo): Promise<void> => {
-  checkPoint(flags);
-  if (flags.rebuildIndexes && flags.log !== undefined)
-    throw usageError('--rebuild-indexes cannot be combined with --log');
+  if (
+    flags.rebuildIndexes &&
+    (flags.log ?? flags.untilTime ?? flags.untilInstance ?? flags.module) !== undefined
+  )
+    throw usageError('--rebuild-indexes cannot be combined with --log or a point in time');
   const { node: nodes, json } = flags;
   const { signal } = io;
   const [out, only] = [targetPath(flags.out), onlyOf(flags)];
@@ -92,11 +96,11 @@ const runImport = async (backup: string, flags: Flags, io: CliIo): Promise<void>
   let points: readonly Point[] | undefined;
   const imported = await importCheckpoints({
     fetch: async (scratch) => {
-      const folder = await fetchBackup(backup, flags, io, () => join(scratch, 'fetched'));
-      if (flags.log === undefined) return folder;
-      const warn = (text: string): void => io.err(`warning: ${text}\n`);
-      points = await backUpAtPoint(folder, join(scratch, 'point'), { ...flags, signal, warn }).catch(reword);
-      return join(scratch, 'point');
+      const newFolder = (): string => mkdtempSync(join(scratch, 'part-'));
+      if (flags.rebuildIndexes) return fetchBackup(backup, flags, io, newFolder);
+      const restored = await restoreToPoint(backup, flags, io, newFolder);
+      points = restored.points;
+      return restored.folder;
     },
     out,
     only,
@@ -112,15 +116,6 @@ const runImport = async (backup: string, flags: Flags, io: CliIo): Promise<void>
     onBegin: (bytesTotal) => (json ? () => {} : (bar = new ProgressBar(io, 'writing', bytesTotal)).add),
   }).finally(() => bar?.end());
   io.out(json ? jsonLine({ ...imported, points }) : importedText(imported, nodes, points));
-};
-
-/** The replay makes a backup, but the user has asked for a restore. */
-const reword = (error: unknown): never => {
-  if (!(error instanceof GaiosError) || !('groups' in error.facts)) throw error;
-  const problem = error.message.replace('cannot be backed up', 'cannot be restored to that point');
-  throw new GaiosError(error.code, `${problem}. To restore the other groups, add --partial`, {
-    facts: error.facts,
-  });
 };
 
 const groupsText = (groups: Imported['groups'], points: readonly Point[] | undefined): string => {

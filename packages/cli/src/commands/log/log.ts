@@ -1,29 +1,41 @@
-/** `gaios log dump|verify`: reads the log in a data folder, and changes nothing there (docs/debugging.md). */
+/** `gaios log dump|verify`: reads a log, and changes nothing (docs/debugging.md). */
 
 import { Option } from 'commander';
+import { isS3 } from '@gaios/operations/internal';
 import { printable, type SMFac } from '@gaios/sm-base';
+import { ADMIN_VARIABLE, clientsOf, withAdmin, type AdminFlags } from '../../admin/options.ts';
+import { wholeBackupsIn, type FetchFlags } from '../../checkpoint/fetch.ts';
+import { withS3 } from '../../checkpoint/s3-options.ts';
 import { jsonLine, withExamples, withJson, type Register } from '../../command.ts';
-import { CliError } from '../../failure.ts';
+import { CliError, usageError } from '../../failure.ts';
 import type { CliIo } from '../../io.ts';
-import { carriesCode, decodeValue, lineOf, machineName, timeText } from '../../log/decode.ts';
+import { callsOf, carriesCode, decodeValue, machineName, timeText } from '../../log/decode.ts';
 import { entriesOf, type Entry } from '../../log/entries.ts';
 import { withLogFolder } from '../../log/folder.ts';
 import type { GroupLog } from '../../log/group-log.ts';
 import { faithfulJson } from '../../log/json.ts';
 import { makeMachines } from '../../log/machines.ts';
+import { withNodes } from '../../log/nodes.ts';
+import type { LogSource } from '../../log/source.ts';
 import { verifyGroup, type Verified } from '../../log/verify.ts';
 import { loadMachines } from '../../module/machines-module.ts';
 import { groupIdx, INSTANCE_MAX, instanceId } from '../../parse.ts';
+import { withArchive } from '../../restore/archive.ts';
+import { findHistory, noHistory } from '../../restore/destination.ts';
 import { table } from '../../table.ts';
+import { withScratch } from '../../temporary.ts';
+import { time, TIMES } from '../../time.ts';
 import { checkRange, registerLogReplay } from './replay.ts';
 
 const FOLDER = 'data folder of a stopped node, or a copy of it';
 
-interface DumpFlags {
-  readonly json?: true;
+interface DumpFlags extends AdminFlags, FetchFlags {
   readonly group: number;
   readonly from?: number;
   readonly to?: number;
+  /** ms since 1970, like `until`. */
+  readonly since?: number;
+  readonly until?: number;
   readonly module?: string;
 }
 
@@ -33,18 +45,25 @@ interface VerifyFlags {
 }
 
 export const registerLog: Register = (parent, io) => {
-  const log = parent.command('log').description('show, verify and replay the log in a data folder');
+  const log = parent.command('log').description('show, verify and replay the log');
   const dump = log
     .command('dump')
-    .description('show a range of instances, with a line for each command')
-    .argument('<folder>', FOLDER)
+    .description('show a range of instances, with a line for each command and its caller')
+    .argument('[source]', `${FOLDER}; or the destination of backups with a log; omit it with --admin`)
     .addOption(new Option('--group <index>', 'the group').argParser(groupIdx).default(0))
     .option('--from <instance>', 'first instance (default: the oldest in the log)', instanceId)
     .option('--to <instance>', 'last instance (default: the newest)', instanceId)
+    .option('--since <time>', `first time, ${TIMES}`, time)
+    .option('--until <time>', 'last time', time)
     .option('--module <file>', 'decode commands with the codecs of the machines that this module exports')
     .option('--json', 'print a line of JSON for each command')
-    .action((folder: string, flags: DumpFlags) => runDump(folder, flags, io));
-  withExamples(dump, 'gaios log dump /srv/gaios --from 1200 --to 1250');
+    .action((source: string | undefined, flags: DumpFlags) => runDump(source, flags, io));
+  withExamples(
+    withS3(withAdmin(dump)),
+    'gaios log dump /srv/gaios --from 1200 --to 1250',
+    'gaios log dump --admin a:7201 --secret-file secret --since 10m',
+    'gaios log dump s3://backups/shop --since "2026-03-01 14:00 +01:00" --until "2026-03-01 14:10 +01:00"',
+  );
   const verify = log
     .command('verify')
     .description(
@@ -57,18 +76,33 @@ export const registerLog: Register = (parent, io) => {
   registerLogReplay(log, io);
 };
 
-const runDump = async (path: string, flags: DumpFlags, io: CliIo): Promise<void> => {
+const runDump = async (path: string | undefined, flags: DumpFlags, io: CliIo): Promise<void> => {
+  const { admin, group, since: sinceMs = -Infinity, until: untilTime } = flags;
   checkRange(flags);
+  if (sinceMs > (untilTime ?? Infinity)) throw usageError('--since is after --until');
+  if (path === undefined ? !(admin ?? io.env[ADMIN_VARIABLE]) : admin !== undefined)
+    throw usageError(
+      "name one of these: a data folder, the backups' destination, or running nodes with --admin",
+    );
   const module = flags.module === undefined ? undefined : await loadMachines(flags.module);
-  await withLogFolder(path, io.signal, async (folder) => {
-    const log = folder.group(flags.group);
-    const made = module && (await makeMachines(folder, log, module));
+  const dump = async (source: LogSource): Promise<void> => {
+    const log = await source.open(group);
+    const made = module && (await makeMachines(source, log, module));
     try {
       await dumpEntries(log, made?.machines, flags, io);
     } finally {
       await made?.close();
     }
-  });
+  };
+  if (path === undefined) return withNodes(await clientsOf(flags, io), io.signal, dump);
+  const history = await findHistory(path, { needsLog: true, atMs: flags.since ?? untilTime }, flags, io);
+  if (history !== undefined)
+    return withScratch((scratch) =>
+      withArchive(history, { sinceMs, untilTime, group }, { flags, io, scratch }, dump),
+    );
+  if (isS3(path) || (await wholeBackupsIn(path, undefined, io).catch(() => [])).length > 0)
+    throw noHistory(path);
+  return withLogFolder(path, io.signal, dump);
 };
 
 const dumpEntries = async (
@@ -78,20 +112,26 @@ const dumpEntries = async (
   io: CliIo,
 ): Promise<void> => {
   const { minChosen, chosenUpTo } = log.meta;
-  const { from = minChosen, to = INSTANCE_MAX, json } = flags;
+  const { from = minChosen, to = INSTANCE_MAX, since = -Infinity, until = Infinity, json } = flags;
   // The lines are printed as they are read, so the widths cannot depend on them.
   const line = lineWith(Math.max('instance'.length, String(chosenUpTo).length + 4));
   let count = 0;
+  let firstMs: number | undefined;
   for await (const entry of entriesOf(log, from, to)) {
+    firstMs ??= entry.nowMs;
+    if (entry.nowMs < since) continue;
+    if (entry.nowMs > until) break;
     if ((await io.drained?.()) === false) return;
     if (count++ === 0 && !json) io.out(line(['instance', 'time', 'origin', 'machine', 'status', 'command']));
     const { proposal } = entry;
     const command =
       proposal && (await decodeValue(proposal.smId, proposal.payload, machines?.get(proposal.smId)));
-    io.out(json ? `${faithfulJson(recordOf(entry, command))}\n` : line(cellsOf(entry, command)));
+    io.out(json ? `${faithfulJson(recordOf(entry, command))}\n` : rowsOf(entry, command).map(line).join(''));
   }
-  if (count === 0 || Math.max(from, 1) < minChosen)
-    io.err(`The log of group ${log.groupIdx} holds ${rangeText(log.meta, 'instances ')}.\n`);
+  const isLate = flags.since !== undefined && from === minChosen && !log.isWhole && since < (firstMs ?? 0);
+  const begin = isLate ? `, and begins at ${timeText(firstMs!)}` : '';
+  if (count === 0 || Math.max(from, 1) < minChosen || isLate)
+    io.err(`The log of group ${log.groupIdx} holds ${rangeText(log.meta, 'instances ')}${begin}.\n`);
 };
 
 const rangeText = (
@@ -104,22 +144,16 @@ const lineWith =
   (cells: readonly string[]): string =>
     `${cells.map((cell, at) => cell.padEnd([instanceWidth, 24, 6, 10, 8][at] ?? 0)).join('  ')}\n`;
 
-const cellsOf = ({ instanceId: id, nowMs, status, proposal }: Entry, command: unknown): string[] => {
-  if (proposal === undefined) return [String(id), timeText(nowMs), '-', '-', status, 'no-op'];
+const rowsOf = ({ instanceId: id, nowMs, status, proposal }: Entry, command: unknown): string[][] => {
+  if (proposal === undefined) return [[String(id), timeText(nowMs), '-', '-', status, 'no-op']];
   const { batchIndex, nodeId, smId, requestId, ifMasterVersion } = proposal;
   const conditions = [
     requestId === undefined ? '' : ` (request ${requestId.number} of ${printable(requestId.clientId)})`,
     ifMasterVersion === undefined ? '' : ` (if the master has version ${ifMasterVersion})`,
   ];
   const position = batchIndex === 0 ? String(id) : `${id}.${batchIndex}`;
-  return [
-    position,
-    timeText(nowMs),
-    String(nodeId),
-    machineName(smId),
-    status,
-    lineOf(command) + conditions.join(''),
-  ];
+  const cells = [position, timeText(nowMs), String(nodeId), machineName(smId), status];
+  return callsOf(command).map((call) => [...cells, call + conditions.join('')]);
 };
 
 const recordOf = ({ instanceId: id, nowMs, status, proposal }: Entry, command: unknown): object => {

@@ -1,0 +1,92 @@
+/** Replays one machine up to a time, and writes its data as they were then. */
+
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { replicaOf } from '@gaios/machine';
+import { GaiosError, printable, type StateMachine } from '@gaios/sm-base';
+import { KEEP_STORE_IN } from '@gaios/sm-base/internal';
+import { findGroup } from '../checkpoint/find.ts';
+import { CliError, usageError } from '../failure.ts';
+import type { CliIo } from '../io.ts';
+import { isSqlite, stateOf } from '../log/inspect.ts';
+import { jsonPieces } from '../log/json.ts';
+import { classNameOf } from '../log/machines.ts';
+import type { LogSource } from '../log/source.ts';
+import type { MachinesModule } from '../module/machines-module.ts';
+import { progressOf, withReplay, type Replay } from '../replay/replay.ts';
+import { pointIn } from '../restore/point-in-log.ts';
+import { ownFormat, writePlain, type Written } from './plain.ts';
+
+export interface AtTime {
+  /** Its id or name. */
+  readonly machine: string;
+  readonly module: MachinesModule;
+  /** ms since 1970. */
+  readonly timeMs: number;
+  /** Gets a file for each group. */
+  readonly folder: string;
+  readonly allGroups?: true;
+  readonly json?: true;
+}
+
+/** Of these groups, those in which the machine had no data at that time are left out. */
+export const writeAtTime = async (
+  source: LogSource,
+  groupIdxs: readonly number[],
+  options: AtTime,
+  io: CliIo,
+): Promise<Written[]> => {
+  const { machine: only, module, timeMs, folder, allGroups } = options;
+  const written: Written[] = [];
+  const known = new Set<string>();
+  const warn = (text: string): void => io.err(`warning: ${printable(text)}\n`);
+  for (const groupIdx of groupIdxs) {
+    const log = await source.open(groupIdx);
+    const point = await pointIn(log, { timeMs, instanceId: undefined }).catch(reword);
+    const to = point ?? log.meta.chosenUpTo;
+    if (point === undefined && to < (source.executedUpTo?.(groupIdx) ?? 0))
+      warn(`the node that sent the log of group ${groupIdx} is behind, so the last commands may be missing`);
+    const progress = progressOf(groupIdx, options, io);
+    const replayed = { folder: source, log, from: to, to, machine: undefined, only, warn, progress };
+    await withReplay(replayed, module, async (replay) => {
+      for (const each of replay.machines.users()) known.add(`${classNameOf(each)} (${each.smId})`);
+      await replay.executeAll();
+      const [machine, other] = replay.used;
+      if (machine === undefined) return;
+      if (other !== undefined) throw usageError(`${printable(only)} names several machines: give the smId`);
+      if (written.length > 0 && !allGroups)
+        throw usageError(`machine ${machine.smId} is in several groups: add --group or --all-groups`);
+      written.push(await write(replay, machine, { source, groupIdx, folder }));
+    });
+  }
+  if (written.length > 0) return written;
+  throw new CliError(
+    `no machine ${printable(only)} had data at that time. The machines are ${[...known].join(', ')}, and those that --module adds`,
+  );
+};
+
+const reword = (error: unknown): never => {
+  if (!(error instanceof GaiosError) || error.code !== 'CHECKPOINT_NOT_FOUND') throw error;
+  const advice = "For an earlier time, give the backups' destination with --from";
+  throw new GaiosError(error.code, `${error.message}. ${advice}`, { facts: error.facts });
+};
+
+const write = async (
+  replay: Replay,
+  machine: StateMachine,
+  { source, groupIdx, folder }: Pick<AtTime, 'folder'> & { source: LogSource; groupIdx: number },
+): Promise<Written> => {
+  const [{ smId }, { signal }] = [machine, source];
+  if (replicaOf(machine) !== undefined || isSqlite(machine)) {
+    const root = source.scratch();
+    await replay.writeCheckpoint(root);
+    const [checkpoint] = (await findGroup(root, groupIdx)).checkpoints;
+    return writePlain(checkpoint!, smId, folder, { isOurs: true, signal });
+  }
+  // Only the machine can read its checkpoints, so its state is taken from the object.
+  const state = stateOf(machine, groupIdx);
+  if (KEEP_STORE_IN in machine || (!('state' in machine) && Object.keys(state as object).length === 0))
+    throw ownFormat(smId);
+  await writeFile(join(folder, `${groupIdx}.json`), jsonPieces(state), { signal, flush: true });
+  return { smId, groupIdx, format: 'json' };
+};

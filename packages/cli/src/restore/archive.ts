@@ -1,0 +1,142 @@
+/** A backup and the log archive after it as a source of logs. It refuses a point that the archive does not lead to. */
+
+import { join } from 'node:path';
+import { GaiosError, printable } from '@gaios/sm-base';
+import { ProgressBar } from '../checkpoint/bar.ts';
+import type { FetchFlags } from '../checkpoint/fetch.ts';
+import type { CliIo } from '../io.ts';
+import { timeText } from '../log/decode.ts';
+import { LogFolder, readDirectory } from '../log/folder.ts';
+import { GroupLog } from '../log/group-log.ts';
+import { Spool } from '../log/spool.ts';
+import { groupsText } from '../table.ts';
+import { ArchivedLogs, type ArchivedLog } from './archived-logs.ts';
+import { startFor, type History, type Start } from './destination.ts';
+import { pointIn, untilOf, type Limits } from './point-in-log.ts';
+
+/** An entry gets its time before it is chosen, so it may be in a later piece than its time suggests. */
+const IN_FLIGHT_MS = 10_000;
+/** How much of the archive's end is given up for a time that all groups have reached, so that their messages fit. */
+const UNEVEN_MS = 1_000;
+
+export interface Wanted extends Limits {
+  /** The source has only this group and group 0. */
+  readonly group?: number | undefined;
+  /** For a dump: the logs begin before this time, if possible. What can be read is used before an error is thrown. */
+  readonly sinceMs?: number;
+  /** A group whose log ends too early does not fail the restore. */
+  readonly partial?: true;
+}
+
+export interface Context {
+  readonly flags: FetchFlags;
+  readonly io: CliIo;
+  readonly scratch: () => string;
+}
+
+/**
+ * `act` also gets the time at which the groups are to stop. Undefined: each at the end of its log.
+ * @throws GaiosError CHECKPOINT_NOT_FOUND with `earliestMs`; CHECKPOINT_INCOMPLETE, CHECKPOINT_DAMAGED with `restorableMs`
+ */
+export const withArchive = async <T>(
+  history: History,
+  wanted: Wanted,
+  context: Context,
+  act: (source: LogFolder, untilTime: number | undefined) => Promise<T>,
+): Promise<T> => {
+  const [{ flags, io, scratch }, { sinceMs }] = [context, wanted];
+  const { signal } = io;
+  const isDump = sinceMs !== undefined;
+  const start = await startFor(
+    history,
+    { ...(isDump ? { untilTime: sinceMs } : wanted), orOldest: isDump },
+    context,
+  );
+  const say = (text: string): void => io.err(`${printable(text)}\n`);
+  if (!flags.json && !isDump) say(`Continuing from the backup ${start.entry.location}`);
+  const spool = new Spool(join(scratch(), 'log.db'));
+  try {
+    const logs = new ArchivedLogs(spool, wanted.group);
+    const untilMs =
+      wanted.untilInstance === undefined ? (wanted.untilTime ?? Infinity) + IN_FLIGHT_MS : Infinity;
+    const seconds = Math.max(
+      0,
+      Math.ceil((Math.min(untilMs, history.newest.atMs) - start.entry.atMs) / 1000),
+    );
+    const bar = flags.json ? undefined : new ProgressBar(io, 'reading the log', seconds, 'seconds');
+    await logs.read(history, start, untilMs, { bar, signal }).finally(() => bar?.end());
+
+    const untilTime = wanted.untilTime ?? (isDump ? undefined : evenEnd(logs, start));
+    const zero = logs.all.find(({ base }) => base.groupIdx === 0);
+    if (zero === undefined)
+      throw new GaiosError('CHECKPOINT_INCOMPLETE', `${start.entry.location} has no checkpoint of group 0`);
+    const ofGroup0 = new GroupLog(logs.groupOf(zero), signal);
+    const point = isDump ? undefined : await pointIn(ofGroup0, untilOf({ ...wanted, untilTime }, 0));
+    const directory = await readDirectory(ofGroup0, point);
+    const groupIdxs = new Set(directory.groups(zero.base.initialGroups ?? 1));
+    const live = logs.all.filter(
+      ({ base }) => groupIdxs.has(base.groupIdx) && base.life === directory.lifeOf(base.groupIdx),
+    );
+
+    const short = live.filter((log) => isShort(log, logs.failure, wanted));
+    const failure = short.length > 0 ? shortfall(short, logs.failure, history, start) : undefined;
+    const isBroken = (logs.failure ?? short.find((log) => log.failure)) !== undefined;
+    if (failure && !isDump && !(wanted.partial && logs.failure === undefined)) throw failure;
+    if (failure && !isDump)
+      say(`warning: ${groupsText(indexesOf(short))} cannot go that far: ${failure.message}`);
+    else if (untilTime === undefined && !isDump && logs.latestMs > start.nowMs) say(unevenText(live));
+    const groups = live.map((log) => logs.groupOf(log));
+    const source = new LogFolder(start.found, groups, { kind: 'archive', signal, scratch, directory });
+    const result = await act(source, untilTime);
+    if (failure && isDump && isBroken) throw failure;
+    return result;
+  } finally {
+    spool.close();
+  }
+};
+
+const indexesOf = (logs: readonly ArchivedLog[]): number[] => logs.map(({ base }) => base.groupIdx);
+
+const completeMsOf = (logs: readonly ArchivedLog[]): number =>
+  logs.reduce((least, log) => (log.hasEnded ? least : Math.min(least, log.cursor.completeMs)), Infinity);
+
+/** Undefined if a group lags, or a clock was ahead. A common time would then drop much that the archive has. */
+const evenEnd = (logs: ArchivedLogs, { nowMs }: Start): number | undefined => {
+  const endMs = completeMsOf(logs.all.filter(({ failure }) => failure === undefined));
+  return endMs >= nowMs && endMs < Infinity && endMs >= logs.latestMs - UNEVEN_MS ? endMs : undefined;
+};
+
+const unevenText = (live: readonly ArchivedLog[]): string => {
+  const endMs = completeMsOf(live);
+  const last = indexesOf(live.filter(({ cursor }) => cursor.completeMs === endMs));
+  return (
+    `warning: the log of ${groupsText(last)} is ${endMs > 0 ? `complete only up to ${timeText(endMs)}` : 'incomplete'}. ` +
+    'Each group is restored as far as its log goes, so check `gaios machine messages` afterwards'
+  );
+};
+
+const isShort = (log: ArchivedLog, ofPieces: GaiosError | undefined, limits: Limits): boolean => {
+  const { timeMs, instanceId } = untilOf(limits, log.base.groupIdx);
+  if (log.hasEnded) return false;
+  if (instanceId !== undefined) return log.cursor.point.instanceId < instanceId;
+  return timeMs === undefined ? (log.failure ?? ofPieces) !== undefined : log.cursor.completeMs < timeMs;
+};
+
+const shortfall = (
+  short: readonly ArchivedLog[],
+  ofPieces: GaiosError | undefined,
+  { backups }: History,
+  { entry, nowMs }: Start,
+): GaiosError => {
+  const restorableMs = completeMsOf(short);
+  const cause = short.find(({ cursor }) => cursor.completeMs === restorableMs)?.failure ?? ofPieces;
+  const why = cause?.message ?? `the archived log of ${groupsText(indexesOf(short))} ends before that point`;
+  const last =
+    restorableMs >= nowMs
+      ? `The last time that can be restored is ${timeText(restorableMs)}`
+      : `The last time that can be restored is ${timeText(nowMs)}, by naming the backup ${entry.location} and no time`;
+  const next = backups.find(({ atMs }) => atMs > entry.atMs);
+  const later = next === undefined ? '' : `. The next backup was begun at ${timeText(next.atMs)}`;
+  const facts = { restorableMs: Math.max(restorableMs, nowMs) };
+  return new GaiosError(cause?.code ?? 'CHECKPOINT_INCOMPLETE', `${why}. ${last}${later}`, { facts, cause });
+};

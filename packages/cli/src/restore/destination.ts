@@ -1,0 +1,108 @@
+/** Finds, in the destination of scheduled backups, the log archive and the backup that lead to a point in time. */
+
+import { rm, stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { GaiosError, printable } from '@gaios/sm-base';
+import { backupNameOf, groupBy, isS3, LogArchive, openArchiveStore } from '@gaios/operations/internal';
+import type { PieceName } from '@gaios/operations/internal';
+import { fetchBackup, portsOf, wholeBackupsIn, type FetchFlags, type Listed } from '../checkpoint/fetch.ts';
+import { findCheckpoints, type Found } from '../checkpoint/find.ts';
+import { readGroup } from '../checkpoint/read.ts';
+import { s3Of } from '../checkpoint/s3-options.ts';
+import { CliError, usageError } from '../failure.ts';
+import type { CliIo } from '../io.ts';
+import { timeText } from '../log/decode.ts';
+import { isUpTo, untilOf, type Limits } from './point-in-log.ts';
+
+/** What a destination has of one cluster. */
+export interface History {
+  readonly archive: LogArchive;
+  readonly newest: PieceName;
+  /** Oldest first, and never empty. */
+  readonly backups: readonly Listed[];
+}
+
+export interface Start {
+  readonly entry: Listed;
+  readonly found: Found;
+  /** The latest agreed time of its checkpoints. */
+  readonly nowMs: number;
+}
+
+/** The archive of one cluster, or one scheduled backup, in a destination. */
+const INSIDE = /^(.*\/)(?:log-gid(\d+)|([\dT-]+Z-gid\d+-node[\w-]+)(?:\.tar)?)\/?$/;
+
+/**
+ * `given` is a destination, the archive of one cluster in it, or one of its backups. A backup stands for itself unless
+ * `needsLog` is set. `atMs` tells several clusters apart. Undefined: there is no archive.
+ */
+export const findHistory = async (
+  given: string,
+  { needsLog, atMs }: { readonly needsLog: boolean; readonly atMs: number | undefined },
+  flags: FetchFlags,
+  io: CliIo,
+): Promise<History | undefined> => {
+  const [, to = given, gid, name] = INSIDE.exec(isS3(given) ? given : resolve(given)) ?? [];
+  if (given === '-' || (name !== undefined && !needsLog)) return undefined;
+  if (isS3(to) ? to.endsWith('.tar') : !(await stat(to).catch(() => undefined))?.isDirectory())
+    return undefined;
+  const [s3, ports] = [s3Of(to, flags, io), portsOf(flags, io)];
+  const named = (await wholeBackupsIn(to, s3, ports)).filter(
+    (each) => (gid ?? `${each.gid}`) === `${each.gid}` && (name ?? backupNameOf(each)) === backupNameOf(each),
+  );
+  const clusters = [];
+  for (const [each, backups] of groupBy(named, (entry) => entry.gid)) {
+    const archive = new LogArchive(openArchiveStore(to, s3, ports), each);
+    clusters.push({ archive, backups, newest: await archive.newest() });
+  }
+  if (clusters.every(({ newest }) => newest === undefined)) return undefined;
+  const living = clusters.filter(
+    ({ backups, newest }) => atMs !== undefined && backups[0]!.atMs <= atMs && atMs <= (newest?.atMs ?? 0),
+  );
+  const [one, other] = living.length === 1 ? living : clusters;
+  if (other === undefined) return one as History;
+  const lines = clusters.map(({ archive, backups, newest }) =>
+    newest === undefined
+      ? backups.at(-1)!.location
+      : `${to.replace(/\/?$/, '/')}log-gid${archive.gid}  (${timeText(backups[0]!.atMs)} to ${timeText(newest.atMs)})`,
+  );
+  const problem = `${printable(to)} has the backups of ${clusters.length} clusters. Name one of these in its place:`;
+  throw new CliError([problem, ...lines.map((line) => `  ${printable(line)}`)].join('\n'));
+};
+
+export const noHistory = (given: string, advice = ''): CliError =>
+  usageError(
+    `${printable(given)} has no log: give the destination of a cluster with the option backups.logEveryMs${advice}`,
+  );
+
+/** Fetches the newest backup that has nothing from after the point. If there is none, `orOldest` takes the oldest. */
+export const startFor = async (
+  { backups }: History,
+  limits: Limits & { readonly orOldest: boolean },
+  { flags, io, scratch }: { flags: FetchFlags; io: CliIo; scratch: () => string },
+): Promise<Start> => {
+  for (let at = backups.length - 1; ; at--) {
+    const entry = backups[at]!;
+    if (at > 0 && entry.atMs > (limits.untilTime ?? Infinity)) continue;
+    const folder = scratch();
+    const found = await findCheckpoints(await fetchBackup(entry.location, flags, io, () => folder));
+    const [damaged] = found.unusable;
+    if (damaged !== undefined)
+      throw new GaiosError(
+        'CHECKPOINT_DAMAGED',
+        `${entry.location}, group ${damaged.groupIdx}: ${damaged.why}`,
+      );
+    let [nowMs, isEarly] = [0, true];
+    for (const checkpoint of found.checkpoints) {
+      const { state } = await readGroup(checkpoint);
+      nowMs = Math.max(nowMs, state.nowMs);
+      isEarly &&= isUpTo(state, untilOf(limits, checkpoint.groupIdx));
+    }
+    if (isEarly || (at === 0 && limits.orOldest)) return { entry, found, nowMs };
+    if (at === 0) {
+      const detail = `no backup is that old. The earliest time that can be restored is ${timeText(nowMs)}`;
+      throw new GaiosError('CHECKPOINT_NOT_FOUND', detail, { facts: { earliestMs: nowMs } });
+    }
+    await rm(folder, { recursive: true });
+  }
+};
