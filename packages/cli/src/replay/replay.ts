@@ -7,8 +7,9 @@ import { types } from 'node:util';
 import { GaiosError, printable, type SMFac, type StateMachine } from '@gaios/sm-base';
 import { CheckpointStore, join, loadMachine, Making, nodeFiles as files } from '@gaios/checkpoint';
 import type { ReplayOperation } from '@gaios/checkpoint';
+import { delayCommits } from '@gaios/machine/internal';
 import { manifestCodec } from '@gaios/proto';
-import { executeOne, OfflineState } from '@gaios/engine/internal';
+import { executeOne, OfflineState, systemClock } from '@gaios/engine/internal';
 import { ReleaseRegistry } from '@gaios/services/internal';
 import { ProgressBar } from '../checkpoint/bar.ts';
 import type { FoundCheckpoint } from '../checkpoint/find.ts';
@@ -219,6 +220,8 @@ export class Replay {
   /** Machines that build their checkpoints by replay get each operation a second time. @throws CommandThrows */
   async executeAll(): Promise<void> {
     const { log } = this.#options;
+    // As on a node, many entries share one transaction of SQLite.
+    for (const machine of this.machines.users()) delayCommits(machine, systemClock);
     for await (const { smId, value, instanceId, batchIndex, nowMs } of this.run()) {
       const context = { groupIdx: log.groupIdx, instanceId, batchIndex, nowMs };
       const machine = this.machines.get(smId);

@@ -48,6 +48,8 @@ export interface Restored {
   readonly folder: string;
   /** Absent: no log was executed. */
   readonly points?: readonly Point[];
+  /** The time at which the groups have stopped, if there is one for all. */
+  readonly untilMs?: number | undefined;
 }
 
 /**
@@ -78,7 +80,7 @@ export const restoreToPoint = async (
     await backUpTo({ to }, () => Promise.resolve(sources), { partial, signal, nowMs: Date.now() }).catch(
       reword,
     );
-    return { folder: to, points: replays.points };
+    return { folder: to, points: replays.points, untilMs: flags.untilInstance ? undefined : untilTime };
   };
   if (paths !== undefined) {
     const backup = await findCheckpoints(await fetchBackup(given, flags, io, scratch));
@@ -265,7 +267,9 @@ class Replays {
     );
     const [checkpoint] = (await findGroup(root, groupIdx)).checkpoints;
     const { nowMs } = (await readGroup(checkpoint!)).state;
-    this.points.push({ groupIdx, instanceId: to, nowMs, isEndOfLog: to === meta.chosenUpTo });
+    // An archive is known to be complete up to the time.
+    const isCut = folder.kind === 'archive' && this.#options.untilTime !== undefined;
+    this.points.push({ groupIdx, instanceId: to, nowMs, isEndOfLog: to === meta.chosenUpTo && !isCut });
     return checkpoint!;
   }
 }

@@ -18,7 +18,7 @@ import type { CliIo } from '../../io.ts';
 import { timeText } from '../../log/decode.ts';
 import { member, repeated } from '../../parse.ts';
 import { withPoint, type PointFlags } from '../../restore/point-flags.ts';
-import { restoreToPoint, type Point } from '../../restore/point-in-time.ts';
+import { restoreToPoint, type Point, type Restored } from '../../restore/point-in-time.ts';
 import { table } from '../../table.ts';
 
 interface Flags extends FetchFlags, PointFlags {
@@ -93,13 +93,12 @@ const runImport = async (backup: string, flags: Flags, io: CliIo): Promise<void>
   if (only !== undefined && isImported(out, only))
     return io.out(json ? jsonLine({ wasImported: true }) : `${out} is restored already.\n`);
   let bar: ProgressBar | undefined;
-  let points: readonly Point[] | undefined;
+  let restored: Restored | undefined;
   const imported = await importCheckpoints({
     fetch: async (scratch) => {
       const newFolder = (): string => mkdtempSync(join(scratch, 'part-'));
       if (flags.rebuildIndexes) return fetchBackup(backup, flags, io, newFolder);
-      const restored = await restoreToPoint(backup, flags, io, newFolder);
-      points = restored.points;
+      restored = await restoreToPoint(backup, flags, io, newFolder);
       return restored.folder;
     },
     out,
@@ -115,7 +114,10 @@ const runImport = async (backup: string, flags: Flags, io: CliIo): Promise<void>
     signal,
     onBegin: (bytesTotal) => (json ? () => {} : (bar = new ProgressBar(io, 'writing', bytesTotal)).add),
   }).finally(() => bar?.end());
-  io.out(json ? jsonLine({ ...imported, points }) : importedText(imported, nodes, points));
+  const { points, untilMs } = restored ?? {};
+  if (json) return io.out(jsonLine({ ...imported, points, untilMs }));
+  if (untilMs !== undefined && flags.log === undefined) io.out(`Restored up to ${timeText(untilMs)}.\n\n`);
+  io.out(importedText(imported, nodes, points));
 };
 
 const groupsText = (groups: Imported['groups'], points: readonly Point[] | undefined): string => {

@@ -1,0 +1,238 @@
+/** What `checkpoint import`, `export`, `log dump` and `dev` make of an archive, also of one that is not whole. */
+
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { Node } from 'gaios';
+import { localAddresses } from '../../../node/test/socket-nodes.ts';
+import { until } from '../../../node/test/sockets.ts';
+import { CALL, fingerprint, logJson, moduleOf, newFolder, write } from '../log/support.ts';
+import { Ledger } from '../log/ledger.ts';
+import { SECRET } from '../nodes.ts';
+import { IMPORTS, writeProject } from '../releases/shop.ts';
+import { GAIOS, ServerProcess } from '../server-process.ts';
+import { gaios } from '../support.ts';
+
+jest.setTimeout(120_000);
+
+const NOTES = `${IMPORTS}
+export class Notes extends StrictMachine {
+  static smId = 2;
+  state = { texts: [] };
+  add = this.command(unchecked(), (text) => void this.state.texts.push(text));
+  all = this.view(() => this.state.texts);
+}`;
+const LEDGER = ['--module', moduleOf('ledger')];
+const MALLORY = 'mal\u001b[2J\nlory\u009b';
+
+const [to, project, secretFile] = [newFolder(), newFolder(), join(newFolder(), 'secret')];
+/** By the text that was written last before it. */
+const times: Record<string, string> = {};
+let node: Node;
+let admin: string[];
+
+const start = async (options): Promise<Node> =>
+  Node.run({
+    nodeId: 1,
+    nodes: await localAddresses([1]),
+    dataDir: newFolder(),
+    synchronous: 'off',
+    backups: { to, logEveryMs: 100 },
+    ...CALL,
+    ...options,
+  });
+
+/** Resolves with a time between all that was written and all that will be, once the archive has reached it. */
+const archived = async (of: Node): Promise<string> => {
+  await sleep(5);
+  const atMs = Date.now();
+  await sleep(5);
+  await of.checkpoint(0, CALL);
+  const last = Date.now();
+  await until(
+    'the archive',
+    () => of.status().backups.last !== undefined && of.status().backups.log.restorable?.atMs >= last,
+  );
+  return new Date(atMs).toISOString();
+};
+
+const notes = (subject: string, groupIdx = 0) =>
+  node.machine(2, { groupIdx, caller: { subject } }) as never as { add(text: string): Promise<void> };
+
+beforeAll(async () => {
+  writeFileSync(secretFile, SECRET);
+  writeProject(project, NOTES);
+  node = await start({
+    machines: join(project, 'machines.mjs'),
+    stateMachines: (groupIdx) => (groupIdx === 0 ? [] : [new Ledger()]),
+    secret: SECRET,
+    adminAddress: '127.0.0.1:0',
+    tuning: { checkpointKeep: 16 },
+  });
+  admin = ['--admin', node.adminAddress, '--secret-file', secretFile];
+  await archived(node);
+  for (const text of ['a', 'b', 'c']) {
+    await notes(text === 'b' ? MALLORY : 'ann').add(text);
+    times[text] = await archived(node);
+  }
+  // One index is used for two groups in turn.
+  for (const text of ['first', 'second']) {
+    await node.createGroup({ groupIdx: 4, members: [1], kind: text }, CALL);
+    await write(node, [text], 1, 4);
+    times[text] = await archived(node);
+    if (text === 'first') await node.destroyGroup(4, CALL);
+  }
+});
+afterAll(async () => {
+  await ServerProcess.killAll();
+  await node.close();
+});
+
+const restore = async (from: string, ...flags: string[]) => {
+  const out = join(newFolder(), 'new');
+  const { code, out: said } = await gaios([
+    'checkpoint',
+    'import',
+    from,
+    ...flags,
+    '--node',
+    '1=a:1',
+    '--out',
+    out,
+    '--json',
+  ]);
+  expect(existsSync(out)).toBe(code === 0);
+  return { code, folder: join(out, 'node-1'), ...JSON.parse(said) };
+};
+
+const textsIn = async (folder: string) =>
+  (await logJson('replay', join(project, 'server.mjs'), folder, '--view', 'all')).json.machines[0].state;
+
+const exported = async (...args: string[]) => {
+  const file = join(newFolder(), 'export.json');
+  const { code, err } = await gaios(['export', ...args, '--to', file]);
+  return code === 0 ? JSON.parse(readFileSync(file, 'utf8')) : err;
+};
+
+/** A copy of the destination, and its piece with the command that adds this text. */
+const copyWithPieceOf = (text: string) => {
+  const copy = newFolder();
+  cpSync(to, copy, { recursive: true });
+  const pieces = readdirSync(copy, { recursive: true, encoding: 'utf8' }).filter((path) =>
+    /^log-.*\/.*-node1$/.test(path),
+  );
+  const piece = pieces.map((path) => join(copy, path)).find((path) => readFileSync(path).includes(text));
+  return { copy, piece, pieces: pieces.toSorted().map((path) => join(copy, path)) };
+};
+
+test('a restore to a time needs no module under releases, and changes nothing', async () => {
+  const { copy } = copyWithPieceOf('ann');
+  const before = fingerprint(copy);
+  const { folder, groups } = await restore(copy, '--until-time', times.b);
+  expect(groups).toHaveLength(1);
+  expect(await textsIn(folder)).toEqual(['a', 'b']);
+  expect(fingerprint(copy)).toEqual(before);
+});
+
+test('a restore to an instance stops before the command that the dump shows', async () => {
+  const { lines } = await logJson('dump', to);
+  const { instanceId } = lines.find(({ command }) => command?.argument === 'c');
+  expect(await textsIn((await restore(to, '--until-instance', `0=${instanceId - 1}`)).folder)).toEqual([
+    'a',
+    'b',
+  ]);
+});
+
+test.each([
+  ['first', () => ['--until-time', times.first]],
+  ['second', () => []],
+])('a group that was created after the backup is restored: the %s with its index', async (text, flags) => {
+  const { folder } = await restore(to, ...LEDGER, ...flags());
+  const { json } = await logJson('replay', moduleOf('ledger'), folder, '--group', 4, '--machine', 1);
+  expect(json.machines[0].state.lines).toMatchObject([{ text }]);
+});
+
+test.each([
+  ['missing', 'CHECKPOINT_INCOMPLETE', ({ piece }) => rmSync(piece)],
+  ['cut off', 'CHECKPOINT_DAMAGED', ({ piece }) => writeFileSync(piece, readFileSync(piece).subarray(0, -1))],
+  ['empty', 'CHECKPOINT_DAMAGED', ({ piece }) => writeFileSync(piece, '')],
+  ['foreign', 'CHECKPOINT_DAMAGED', ({ piece, pieces }) => cpSync(pieces[0], piece)],
+])('a piece that is %s names the last time that can be restored', async (_, code, harm) => {
+  const harmed = copyWithPieceOf('[2J');
+  harm(harmed);
+  const { error } = await restore(harmed.copy);
+  const last = new Date(error.facts.restorableMs).toISOString();
+  expect(error).toMatchObject({ code, message: expect.stringContaining(`can be restored is ${last}`) });
+  expect((await restore(harmed.copy, '--until-time', times.b)).error).toEqual(error);
+  expect(await exported('Notes', '--from', harmed.copy, '--at', times.c)).toContain(last);
+  expect(await textsIn((await restore(harmed.copy, '--until-time', last)).folder)).toEqual(['a']);
+  expect(await gaios(['log', 'dump', harmed.copy])).toMatchObject({
+    code: 1,
+    out: expect.stringContaining("add('a')"),
+    err: expect.stringContaining(last),
+  });
+});
+
+test('a time that is too early names the earliest, and one that is too late names the last', async () => {
+  const { error } = await restore(to, '--until-time', '1d');
+  const earliest = new Date(error.facts.earliestMs).toISOString();
+  expect(error).toMatchObject({ code: 'CHECKPOINT_NOT_FOUND', message: expect.stringContaining(earliest) });
+  expect(await restore(to, '--until-time', earliest)).toMatchObject({ code: 0 });
+  expect((await restore(to, '--until-time', '2999-01-01T00:00Z')).error).toMatchObject({
+    code: 'CHECKPOINT_INCOMPLETE',
+    message: expect.stringMatching(/ends before that point\. The last time that can be restored is 20/),
+  });
+});
+
+test('one backup of a destination stands for itself, unless a time is given', async () => {
+  const backup = join(to, readdirSync(to).toSorted()[0]);
+  expect(await restore(backup)).not.toHaveProperty('points');
+  expect(await textsIn((await restore(backup, '--until-time', times.a)).folder)).toEqual(['a']);
+});
+
+test('of two clusters in one destination, the time or the user chooses', async () => {
+  const { copy } = copyWithPieceOf('ann');
+  await sleep(1_000);
+  await using other = await start({
+    stateMachines: () => [new Ledger()],
+    backups: { to: copy, logEveryMs: 100 },
+  });
+  await archived(other);
+  expect(await exported('Notes', '--from', copy, '--at', times.a)).toEqual({ texts: ['a'] });
+  const [, first] = /^ {2}(\S+)/m.exec((await restore(copy)).error.message);
+  expect(await textsIn((await restore(first, ...LEDGER)).folder)).toEqual(['a', 'b', 'c']);
+});
+
+test.each([
+  ['a destination', () => ['--from', to], () => [to]],
+  ['a running cluster', () => admin, () => admin],
+])('export and dump read %s', async (_, from, source) => {
+  expect(await exported('Notes', '--group', '0', '--at', times.b, ...from())).toEqual({ texts: ['a', 'b'] });
+  const ledger = await exported('Ledger', ...LEDGER, '--at', times.second, ...from());
+  expect(ledger).toMatchObject({ lines: [{ text: 'second' }] });
+  expect(await exported('Nobody', '--at', times.b, ...from())).toMatch(/no machine Nobody.*Notes \(2\)/);
+  const { out } = await gaios(['log', 'dump', ...source(), '--since', times.a, '--until', times.b]);
+  expect(out.match(/add\(.*/g)).toEqual([
+    expect.stringMatching(/^add\('b'\) .*\(called by "mal.*2J.*lory.*"\)$/),
+  ]);
+  expect(out).toMatch(/^[ -~…\n]*$/);
+});
+
+test('the log of a running cluster needs the secret', async () => {
+  const open = ['--admin', node.adminAddress];
+  expect(await gaios(['log', 'dump', ...open])).toMatchObject({
+    out: '',
+    err: expect.stringMatching(/secret/),
+  });
+  expect(await exported('Notes', '--group', '0', '--at', times.b, ...open)).toMatch(/secret/);
+});
+
+test('`gaios dev` starts on the data of a time', async () => {
+  const flags = ['--from-backup', to, '--at', times.b, '--port', '0'];
+  const dev = new ServerProcess([...GAIOS, 'dev', join(project, 'server.mjs'), ...flags]);
+  await dev.prints('GAIOS_SECRET_FILE');
+  const answer = await fetch(`http://${/ws:\/\/(\S+)/.exec(dev.out)[1]}/machines/2/all`);
+  expect(await answer.json()).toMatchObject({ result: ['a', 'b'] });
+  expect(await dev.signal('SIGTERM')).toBe(0);
+});
