@@ -324,7 +324,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
     capacity: ['harness'],
     failover: ['harness', 'peers', 'capacity'],
     start: ['harness'],
-    checkpoint: ['harness'],
+    checkpoint: ['harness', 'bank'],
     threads: ['harness'],
     parts: ['harness'],
     report: ['harness'],

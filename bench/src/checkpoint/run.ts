@@ -1,6 +1,7 @@
 /** `bench checkpoint`: the cost of shipping a state, of shipping its changes, of starting from one, and of examining one. */
 
 import { join } from 'node:path';
+import { measureRestore } from '../bank/restore.ts';
 import { Child, profiled } from '../harness/child.ts';
 import type { SideOptions } from './child.ts';
 import { persistently, undisturbed } from '../harness/disturbance.ts';
@@ -209,6 +210,15 @@ const unchanged = (plan: Plan): Promise<Found> =>
     }
   });
 
+const restoreOf = (store: 'memory' | 'sqlite'): Block => ({
+  rows: [`checkpoint/restore/${store}`],
+  run: (plan) =>
+    withFolder(plan, async (folder) => {
+      const { ratio, note } = await measureRestore(plan, store, folder);
+      return { values: { [`checkpoint/restore/${store}`]: ratio }, note };
+    }),
+});
+
 const blocks: readonly Block[] = [
   {
     rows: ['checkpoint/ship/rate', 'checkpoint/ship/memory-sender', 'checkpoint/ship/memory-receiver'],
@@ -218,6 +228,8 @@ const blocks: readonly Block[] = [
   { rows: ['checkpoint/difference'], run: difference },
   { rows: ['checkpoint/restart'], run: restart },
   { rows: ['checkpoint/unchanged'], run: unchanged },
+  restoreOf('memory'),
+  restoreOf('sqlite'),
   {
     rows: ['table', 'index', 'throwing', 'search'].map((name) => `checkpoint/examine/${name}`),
     run: examination,

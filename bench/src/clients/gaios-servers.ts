@@ -21,6 +21,7 @@ export const startGaiosServers = async (
   build: Build,
   parentFolder: string,
   module?: URL,
+  flags: Readonly<Record<string, string | number>> = {},
 ): Promise<{ servers: Servers; address: string }> => {
   // Only a process that exits in order writes its profile.
   const servers = new Servers(parentFolder, build.cpuProfiles === undefined ? {} : { stopSignal: 'SIGTERM' });
@@ -35,6 +36,7 @@ export const startGaiosServers = async (
       'data-dir': join(servers.folder, String(nodeId)),
       'secret-file': secretFile,
       'clients-address': addresses[at],
+      ...flags,
     };
     servers.spawn(build.node?.program ?? process.execPath, [
       ...flagsOf(build, `node ${nodeId}`),
