@@ -423,6 +423,7 @@ export const folders: Readonly<Record<string, Readonly<Record<string, readonly s
       'module',
       'placement',
       'repair',
+      'restore',
       'server',
     ],
     '.': [
