@@ -5,6 +5,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, sym
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { launchBrowser } from '../support/browser.ts';
 import { needs } from '../support/needs.ts';
@@ -142,6 +143,59 @@ needs('curl')(
     const [response] = await once(slow.end(bob('battery staple')), 'response');
     expect(response.resume().statusCode).toBe(201);
     expect(await node.exitCode).toBe(0);
+  },
+  LONG_MS,
+);
+
+test(
+  'deleted rows come back as the manual says, while the shop serves',
+  async () => {
+    const page = 'docs/getting-rows-back.md';
+    const [, dump, exporting, importing, correcting] = codeBlocks(page, 'sh');
+    expect(read('src/corrections.ts').replaceAll(/^ {2}/gm, '')).toContain(codeBlocks(page, 'ts')[0]);
+    for (const name of ['secret', 'staff', 'operator']) project.write(name, name.repeat(8));
+    const node = project.start(
+      moved(`OPERATOR_TOKEN_FILE=operator exec gaios serve src/server.ts --node-id 1 --nodes 1=127.0.0.1:7101 \
+        --data-dir rows --secret-file secret --admin-address 127.0.0.1:7201 --backups-to backups --backups-log-every-ms 1s \
+        --clients-address 127.0.0.1:7301 --clients-token-file staff`),
+    );
+    await node.prints(/node runs/);
+    const run = (script) =>
+      project.run(`${moved('export GAIOS_ADMIN=127.0.0.1:7201 GAIOS_CLIENTS=127.0.0.1:7301')} GAIOS_SECRET_FILE=secret
+        BACKUPS=backups OPERATOR=operator
+        ${script}`);
+    const archived = async (atMs) => {
+      const status = async () => (await fetch(moved('http://127.0.0.1:7201/status'))).json();
+      for (
+        let { backups } = await status();
+        !(backups.last && backups.log.restorable?.atMs > atMs);
+        await sleep(100)
+      )
+        ({ backups } = await status());
+    };
+    await archived(0);
+    const products = (...stocks) =>
+      JSON.stringify(stocks.map(([sku, stock]) => ({ sku, name: `O'${sku}`, priceCents: 100, stock })));
+    await run(
+      `gaios call Shop addProducts --token-file staff ${JSON.stringify(products(['mug', 25], ['pot', 2], ['tea', 40]))}`,
+    );
+    const deleting = `gaios call Shop correct '[{ "sql": "DELETE FROM products WHERE stock < 30" }]' --token-file`;
+    await expect(run(`${deleting} staff 2>&1`)).rejects.toThrow('NOT_AN_OPERATOR');
+    await run(`${deleting} operator`);
+    await run(
+      `gaios call Shop addProducts --token-file staff ${JSON.stringify(products(['pot', 7], ['tea', 41]))}`,
+    );
+    await archived(Date.now());
+
+    const dumped = await run(dump.replace(/--since.*/, '--since 20m'));
+    const [, time] = / (\S+Z) .*DELETE FROM products.*\(called by "operator"\)/.exec(dumped);
+    await run(exporting.replace(/2026\S+/, new Date(Date.parse(time) - 1).toISOString()));
+    expect(await run(importing)).toMatch(/mug +25\npot +7\ntea +41\n$/);
+    expect(await run(correcting)).toMatch(/\[\s*1\s*\]/);
+    rmSync(join(project.folder, 'operator'));
+    await expect(run(`echo ${'operator'.repeat(8)} > copy; ${deleting} copy`)).rejects.toThrow(
+      'UNAUTHENTICATED',
+    );
   },
   LONG_MS,
 );
