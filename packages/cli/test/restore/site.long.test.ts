@@ -179,7 +179,11 @@ const loseSite = async (folder: string, { to, env, setAway }: Destination): Prom
 const survives = (open: (folder: string) => Promise<Destination>) => async () => {
   const folder = newFolder();
   const destination = await open(folder);
-  await loseSite(folder, destination).finally(() => destination.close());
+  try {
+    await loseSite(folder, destination);
+  } finally {
+    await destination.close();
+  }
 };
 
 test('a lost site comes back from a folder', survives(inFolder));

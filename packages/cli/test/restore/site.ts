@@ -88,7 +88,7 @@ export interface Destination {
   readonly to: string;
   /** For the nodes and for the commands. */
   readonly env: Record<string, string>;
-  setAway(isAway: boolean): void;
+  readonly setAway: (isAway: boolean) => void;
   close(): Promise<void>;
 }
 
@@ -111,7 +111,10 @@ export const inS3 = async (): Promise<Destination> => {
   const sockets = new Set<Socket>();
   let isAway = false;
   const proxy = createServer((socket) => {
-    if (isAway) return void socket.destroy();
+    if (isAway) {
+      socket.destroy();
+      return;
+    }
     const server = connect(Number(new URL(s3.endpoint).port), '127.0.0.1');
     for (const [one, other] of [
       [socket, server],
