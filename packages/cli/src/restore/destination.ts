@@ -50,7 +50,7 @@ export const findHistory = async (
   const named = (await wholeBackupsIn(to, s3, ports)).filter(
     (each) => (gid ?? `${each.gid}`) === `${each.gid}` && (name ?? backupNameOf(each)) === backupNameOf(each),
   );
-  const clusters = [];
+  const clusters: (Omit<History, 'newest'> & { readonly newest: PieceName | undefined })[] = [];
   for (const [each, backups] of groupBy(named, (entry) => entry.gid)) {
     const archive = new LogArchive(openArchiveStore(to, s3, ports), each);
     clusters.push({ archive, backups, newest: await archive.newest() });

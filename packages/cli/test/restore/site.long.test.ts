@@ -186,5 +186,6 @@ const survives = (open: (folder: string) => Promise<Destination>) => async () =>
   }
 };
 
+// oxlint-disable-next-line jest/expect-expect -- the assertions are in `loseSite`
 test('a lost site comes back from a folder', survives(inFolder));
 needs('weed')('a lost site comes back from S3', survives(inS3));
