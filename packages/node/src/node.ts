@@ -67,6 +67,16 @@ import type { RequestId, SMCtx, StateMachine } from '@gaios/sm-base';
 import type { TypedSmId } from '@gaios/sm-base/internal';
 import { Assembly } from './assembly.ts';
 import { GuardedEmitter } from './guarded-emitter.ts';
+import { positionOf, type ReplicaPosition } from './replica-position.ts';
+
+/** Set by the class, since only code within it can read a private field. */
+let assemblyOf: (node: Node) => Assembly;
+
+/** For the simulator. Undefined if the node does not run the group. */
+export const replicaPosition = (node: Node, groupIdx: number): ReplicaPosition | undefined => {
+  const group = assemblyOf(node).runtime.groups.at(groupIdx);
+  return group && positionOf(group);
+};
 
 /**
  * Runs this process's part of all groups.
@@ -79,6 +89,10 @@ import { GuardedEmitter } from './guarded-emitter.ts';
  */
 export class Node extends GuardedEmitter implements NodeApi {
   readonly #assembly: Assembly;
+
+  static {
+    assemblyOf = (node) => node.#assembly;
+  }
 
   private constructor(assembly: Assembly) {
     super();

@@ -13,7 +13,6 @@ import type { Phase } from './cluster/phase.ts';
 import type { CheckpointPlan } from './workload/kv-checkpoints.ts';
 import type { SimNode } from './cluster/sim-node.ts';
 import { statusLines } from './cluster/status-lines.ts';
-import { Statuses } from './cluster/statuses.ts';
 import type { World } from './world.ts';
 
 interface LastProposal {
@@ -76,13 +75,12 @@ export class FinalChecks {
       (mover?.open.length ?? 0) === 0 &&
       this.#clients.openReads === 0 &&
       this.#groups.every((groupIdx) => roster.configuration(groupIdx).outgoing === undefined);
-    const statuses = new Statuses();
-    const areEqual = isSettled && this.#groups.every((groupIdx) => this.#isEqual(statuses, groupIdx));
+    const areEqual = isSettled && this.#groups.every((groupIdx) => this.#isEqual(groupIdx));
     const mayLag = this.#keepsWriting && isSettled && !areEqual;
     if (!mayLag) this.#busyLogs = [];
-    this.#due = mayLag ? this.#groups.map((groupIdx) => this.#lookAtLog(statuses, groupIdx)) : [];
+    this.#due = mayLag ? this.#groups.map((groupIdx) => this.#lookAtLog(groupIdx)) : [];
     return (
-      (mayLag ? this.#due.every((due, groupIdx) => this.#isEqual(statuses, groupIdx, due)) : areEqual) &&
+      (mayLag ? this.#due.every((due, groupIdx) => this.#isEqual(groupIdx, due)) : areEqual) &&
       (!this.#takesCheckpoints || this.#checkpoints?.isDone() === true)
     );
   }
@@ -138,12 +136,8 @@ export class FinalChecks {
     this.#takeIn();
     for (const node of nodes) {
       const groups = this.#groups.filter((groupIdx) => roster.isMember(node.nodeId, groupIdx));
-      // Once for all groups, since it reads every machine of the node.
-      const statuses = node.node?.status().groups ?? [];
-      const chosenIn = (groupIdx: number): number =>
-        statuses.find((each) => each.groupIdx === groupIdx)?.chosenUpTo ?? 0;
       const isStranded = groups.some(
-        (groupIdx) => roster.isFormer(node, groupIdx) || this.#isLost(node, groupIdx, chosenIn(groupIdx)),
+        (groupIdx) => roster.isFormer(node, groupIdx) || this.#isLost(node, groupIdx),
       );
       const isGone = groups.length > 0 && (node.lost || node.off);
       if (!isGone && !(isStranded && this.#mayBeEmptied(node))) continue;
@@ -160,7 +154,7 @@ export class FinalChecks {
   #takeIn(): void {
     const { nodes, living, roster, operator, nowMs } = this.#world;
     const lacks = (node: SimNode, groupIdx: number): boolean =>
-      roster.isMember(node.nodeId, groupIdx) && node.status(groupIdx) === undefined;
+      roster.isMember(node.nodeId, groupIdx) && node.position(groupIdx) === undefined;
     const out = nodes.find(
       (node) =>
         node.isUp &&
@@ -187,8 +181,9 @@ export class FinalChecks {
   }
 
   /** Whether the node knows no member that could tell it more, and has made no progress for a while. */
-  #isLost(node: SimNode, groupIdx: number, chosenUpTo: number): boolean {
+  #isLost(node: SimNode, groupIdx: number): boolean {
     const { roster, nowMs } = this.#world;
+    const chosenUpTo = node.position(groupIdx)?.chosenUpTo ?? 0;
     const name = `${node.life}/${groupIdx}`;
     const last = this.#seen.get(name);
     if (last?.chosenUpTo !== chosenUpTo) this.#seen.set(name, { chosenUpTo, sinceMs: nowMs });
@@ -242,22 +237,22 @@ export class FinalChecks {
     return !roster.isFormer(node, groupIdx) || this.#mayBeEmptied(node);
   }
 
-  #lookAtLog(statuses: Statuses, groupIdx: number): LogEnd | undefined {
+  #lookAtLog(groupIdx: number): LogEnd | undefined {
     const { living, watcher, nowMs } = this.#world;
     return (this.#busyLogs[groupIdx] ??= new BusyLog()).look({
       atMs: nowMs,
-      instanceId: Math.max(...living.map((node) => statuses.ofGroup(node, groupIdx)?.chosenUpTo ?? 0)),
+      instanceId: Math.max(...living.map((node) => node.position(groupIdx)?.chosenUpTo ?? 0)),
       operations: watcher.operations.count(groupIdx),
     });
   }
 
   /** Whether all members have executed the same instances, or those `due`, and all that can be bound are bound. */
-  #isEqual(statuses: Statuses, groupIdx: number, due?: LogEnd): boolean {
+  #isEqual(groupIdx: number, due?: LogEnd): boolean {
     const { living, roster } = this.#world;
     const members = living.filter(({ nodeId }) => roster.isMember(nodeId, groupIdx));
-    const first = members[0] && statuses.ofGroup(members[0], groupIdx);
+    const first = members[0]?.position(groupIdx);
     return members.every((node) => {
-      const group = statuses.ofGroup(node, groupIdx);
+      const group = node.position(groupIdx);
       if (group === undefined || first === undefined || this.#isDelayed(node, groupIdx)) return false;
       const { state, chosenUpTo, executedUpTo, checksum, leader } = group;
       return (

@@ -187,7 +187,7 @@ export class World implements FaultyWorld {
     let best = { nodeId: 0, ballot: 0 };
     for (const node of this.nodes) {
       const { nodeId } = node;
-      const group = node.isUp ? node.status(groupIdx) : undefined;
+      const group = node.isUp ? node.position(groupIdx) : undefined;
       if (group?.leader === nodeId && group.ballot > best.ballot) best = { nodeId, ballot: group.ballot };
     }
     return best.nodeId;

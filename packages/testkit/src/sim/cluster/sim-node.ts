@@ -13,6 +13,7 @@ import {
   type NodeAddress,
   type NodeOptions,
 } from 'gaios';
+import { replicaPosition, type ReplicaPosition } from 'gaios/internal';
 import type { UnderWay } from '../../ports/memory-disk.ts';
 import { MemoryLogStorage } from '../../ports/memory-storage.ts';
 import type { MemoryNetwork } from '../../ports/memory-transport.ts';
@@ -324,6 +325,11 @@ export class SimNode {
    */
   status(groupIdx: number): GroupStatus | undefined {
     return this.node?.status().groups.find((group) => group.groupIdx === groupIdx);
+  }
+
+  /** A small part of `status`, at a small part of its cost. */
+  position(groupIdx: number): ReplicaPosition | undefined {
+    return this.node && replicaPosition(this.node, groupIdx);
   }
 
   /** The membership as this node knows it. Undefined in the same cases as `status`. */
