@@ -1,7 +1,6 @@
 /** The rare situations that runs should reach. A search that has never reached one proves nothing about it. */
 
 import type { SimulationReport } from '@gaios/testkit/sim';
-import type { WorkloadReport } from '../harness/run.ts';
 import type { WorkloadName } from './workloads.ts';
 
 /** The situations of the cluster, each with how often a run has reached it. */
@@ -56,7 +55,7 @@ export const situationsOf = (workloads: readonly WorkloadName[]): string[] => [
 
 export const reachedBy = (
   workload: WorkloadName,
-  report: SimulationReport & Partial<WorkloadReport>,
+  report: SimulationReport & { readonly happened?: object },
 ): string[] => [
   ...Object.entries(ofCluster).flatMap(([name, countIn]) => (countIn(report) > 0 ? name : [])),
   ...Object.keys(report.happened ?? {}).map((name) => `${workload}: ${name}`),
