@@ -11,7 +11,6 @@ import { codeByFile, hasComputedImport, ownFilesIn } from './mistakes.ts';
 import { MARKED, NO_ENVIRONMENT, OF_THE_SERVER, UNMARKED, WARNINGS } from './mistakes.ts';
 import { withNotes } from './notes.ts';
 import type { ReleaseParts } from './pack.ts';
-import { withPlainFields } from './plain-fields.ts';
 import { locator, rememberRoot } from './positions.ts';
 import { withSpaces } from './spacing.ts';
 import { readSqlFile } from './sql-files.ts';
@@ -76,14 +75,9 @@ export const bundle = async (entry: string, onSource?: (path: string) => void): 
   if (mistakes.length > 0) throw refusal(mistakes, root);
 
   // A second pass drops the comments and the layout, once the paths are gone.
-  const compacted = (text: string): Promise<Esbuild.TransformResult> =>
-    esbuild.transform(withMap({ code: text.replace(WRAPPER, '$1"module"'), map }), {
-      ...SYNTAX,
-      minifyWhitespace: true,
-      define: UNMARKED,
-    });
+  const pathless = withMap({ code: code.replace(WRAPPER, '$1"module"'), map });
   const [compact, x_globals] = await Promise.all([
-    withPlainFields(code, compacted),
+    esbuild.transform(pathless, { ...SYNTAX, minifyWhitespace: true, define: UNMARKED }),
     usedGlobals(esbuild, code, parts),
   ]);
   const spaced = withSpaces(compact);
@@ -108,7 +102,7 @@ const link = (esbuild: typeof Esbuild, entry: string, root: string, plugins: Esb
       bundle: true,
       platform: 'node',
       format: 'cjs',
-      // Names can reach the state, and the hashes of migration steps cover the calls that this adds. See plain-fields.ts.
+      // Names can reach the state, and the hashes of migration steps cover the calls that this adds.
       keepNames: true,
       // The source is made of ES modules, which are strict.
       banner: { js: '"use strict";' },

@@ -81,15 +81,6 @@ describe('the names of functions', () => {
     'node_modules/library/index.js': source,
   });
 
-  test("in a field of a library's class are set by no call, and a stack still names the line", async () => {
-    const source = `export class Query {\n  run = (one) => {\n    return new Error(one);\n  };\n}`;
-    const bytes = await build(library(source, 'library.Query'));
-    const Query = probe(load(bytes));
-    expect(String(Query)).toContain('run=one=>{');
-    expect([Query.name, new Query().run.name]).toEqual(['Query', 'run']);
-    expect(new Query().run().stack).toContain('library/index.js:3:12');
-  });
-
   test('stay when the bundler renames their variables', async () => {
     const source = `export function total() {} export const fee = () => {}; export class Order { static first = new Order(); }`;
     const bytes = await build({
@@ -108,12 +99,6 @@ describe('the names of functions', () => {
     expect(probe(load(await build(library(source, 'String(library.step)'))))).toBe(
       'function step(run){run=__name(()=>{return 1},"run"); return class{all=__name(()=>{return run},"all")}}',
     );
-  });
-
-  test('are set as before in a template literal that quotes a bundle', async () => {
-    const text = '\nvar A = class {\n  run = /* @__PURE__ */ __name(() => {\n    go();\n  }, "run");\n};\n';
-    const bytes = await build(library(`export const text = String.raw\`${text}\`;`, 'library.text'));
-    expect(probe(load(bytes))).toBe(text);
   });
 });
 
