@@ -53,13 +53,15 @@ test('a release shares the built-ins, and its handlers see the agreed time', () 
   expect(inHandler).toEqual([Map, Buffer, 'a', 7, 7, 1]);
 });
 
-test('handlers still see the agreed time after a query was prepared', async () => {
+test('handlers still see the agreed time and random numbers after a query was prepared', async () => {
   const head = `import { drizzle } from 'gaios/drizzle'; import { integer, sqliteTable } from 'drizzle-orm/sqlite-core';
     const prepare = () => { const db = drizzle(() => undefined); db.prepare(() => db.delete(sqliteTable('a', { id: integer() }))); };`;
-  const source = machine(head, '{ prepare, time: +new Date() }');
+  const source = machine(head, '{ prepare, drawn: [+new Date(), Math.random()] }');
   const loaded = load(await build({ 'machines.ts': source }, ['drizzle-orm']));
+  const drawn = () => withContext({ value: NO_ENTRY, header: { nowMs: 7 } }, 0, () => probe(loaded).drawn);
+  const [, random] = drawn();
   probe(loaded).prepare();
-  expect(withContext({ value: NO_ENTRY, header: { nowMs: 7 } }, 0, () => probe(loaded).time)).toBe(7);
+  expect(drawn()).toEqual([7, random]);
 });
 
 test('a module may begin with a hashbang', async () => {

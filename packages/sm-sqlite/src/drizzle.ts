@@ -9,7 +9,7 @@
  */
 
 import { createTableRelationsHelpers, DefaultLogger, extractTablesRelationalConfig } from 'drizzle-orm';
-import { getTableColumns, getTableName, is, Param, Placeholder, SQL, Table, type Column } from 'drizzle-orm';
+import { Column, getTableColumns, getTableName, is, Param, Placeholder, SQL, Table } from 'drizzle-orm';
 import type { DrizzleConfig, ExtractTablesWithRelations, Query, RelationalSchemaConfig } from 'drizzle-orm';
 import { BetterSQLiteSession } from 'drizzle-orm/better-sqlite3/session';
 import { BaseSQLiteDatabase, SQLiteSyncDialect, SQLiteTransaction } from 'drizzle-orm/sqlite-core';
@@ -60,6 +60,8 @@ export const drizzle = <Schema extends Record<string, unknown> = Record<string, 
     throw new TypeError('drizzle needs a function; write drizzle(() => this.database, { schema })');
   type Tables = ExtractTablesWithRelations<Schema>;
   const dialect = new SQLiteSyncDialect(config.casing && { casing: config.casing });
+  // In this order, defaults are checked before the preparer lets `$onUpdate` read the clock.
+  const prepare = preparerOfDialect(dialect, database);
   refuseFrozenDefaults(dialect, database);
   dialect.escapeParam = placeholderOf;
   const schema = config.schema && relationsOf(config.schema);
@@ -76,7 +78,7 @@ export const drizzle = <Schema extends Record<string, unknown> = Record<string, 
       database().transaction(() => body(watchDatabase(new Transaction('sync', dialect, session, schema)))),
     );
   const db: DrizzleDatabase<Schema> = new BaseSQLiteDatabase('sync', dialect, session, schema);
-  return Object.assign(watchDatabase(db), { prepare: preparerOfDialect(dialect) });
+  return Object.assign(watchDatabase(db), { prepare });
 };
 
 // Prepared queries
@@ -85,8 +87,23 @@ export const drizzle = <Schema extends Record<string, unknown> = Record<string, 
 type Path = readonly string[];
 type Build = (...values: unknown[]) => Preparable;
 
+/** A parameter of the SQL that comes from an argument. `column` converts its value. */
+interface Input {
+  readonly path: Path;
+  readonly column: Param['encoder'] | undefined;
+}
+
+/** A trial of the function, in which it gets `value` instead of the stand-in for `path`. */
+interface Trial {
+  readonly path: Path;
+  readonly value: null | 0;
+}
+
 const describeArgumentPath = ([index, ...fields]: Path): string =>
   [`argument ${Number(index) + 1}`, ...fields].join('.');
+
+const isWithinArgumentPath = (path: Path, outer: Path): boolean =>
+  outer.every((key, depth) => path[depth] === key);
 
 const misuseOfPrepare = (what: string): TypeError =>
   new TypeError(`the function of db.prepare runs before any call, so it cannot ${what}`);
@@ -96,7 +113,7 @@ const misuseOfPrepare = (what: string): TypeError =>
  * value. So a stand-in looks like a plain value while the query is built, which makes Drizzle note its column. It looks like
  * a placeholder only while Drizzle writes the SQL. The conversion is then done here, in each run.
  */
-const preparerOfDialect = (dialect: SQLiteSyncDialect): Prepare => {
+const preparerOfDialect = (dialect: SQLiteSyncDialect, database: () => StrictDatabase): Prepare => {
   let isWritingSql = false;
   const sqlToQuery = dialect.sqlToQuery.bind(dialect);
   dialect.sqlToQuery = (...given) => {
@@ -109,14 +126,30 @@ const preparerOfDialect = (dialect: SQLiteSyncDialect): Prepare => {
     }
   };
 
-  const compile = (build: Build, table: Table | undefined) => {
+  // Drizzle calls `$onUpdate` even for a column that is given a value, and drops the result. So that call may read the clock.
+  let isCallingOnUpdate = false;
+  const buildUpdateSet = dialect.buildUpdateSet.bind(dialect);
+  dialect.buildUpdateSet = (...given) => {
+    isCallingOnUpdate = true;
+    try {
+      return buildUpdateSet(...given);
+    } finally {
+      isCallingOnUpdate = false;
+    }
+  };
+
+  const compile = (build: Build, table: Table | undefined, trial?: Trial) => {
     const paths = new Map<unknown, Path>();
-    const standIn = (path: Path): Record<string, unknown> => {
+    const standIn = (path: Path): unknown => {
+      if (trial !== undefined && isWithinArgumentPath(path, trial.path)) return trial.value;
       const refuse = (what: string) => (): never => {
         throw misuseOfPrepare(what);
       };
       const compute = refuse(
         `compute with ${describeArgumentPath(path)}. Do that in the handler, or in sql\`…\``,
+      );
+      const list = refuse(
+        `list the fields of ${describeArgumentPath(path)}. Name each field, or write db.prepare(table, (row) => …)`,
       );
       const proxy = new Proxy<Record<string, unknown>>(
         {},
@@ -125,9 +158,9 @@ const preparerOfDialect = (dialect: SQLiteSyncDialect): Prepare => {
           // Drizzle asks for `getSQL` to tell SQL from values.
           get: (_, key) =>
             typeof key === 'symbol' ? compute : key === 'getSQL' ? undefined : standIn([...path, key]),
-          ownKeys: refuse(
-            `list the fields of ${describeArgumentPath(path)}. Name each field, or write db.prepare(table, (row) => …)`,
-          ),
+          ownKeys: list,
+          has: list,
+          getOwnPropertyDescriptor: list,
         },
       );
       paths.set(proxy, path);
@@ -136,33 +169,77 @@ const preparerOfDialect = (dialect: SQLiteSyncDialect): Prepare => {
     const values = table
       ? [Object.fromEntries(Object.keys(getTableColumns(table)).map((key) => [key, standIn(['0', key])]))]
       : Array.from({ length: build.length }, (_, index) => standIn([String(index)]));
-    const statement = withClockRefused(() => {
-      const query = build(...values);
-      if (typeof query?.prepare === 'function') return query.prepare();
+    const query = build(...values);
+    if (typeof query?.prepare !== 'function')
       throw new TypeError('the function of db.prepare must return a query, without .run(), .get() or .all()');
-    });
+    const statement = query.prepare();
     const { sql, params } = statement.getQuery();
-    const inputs: { path: Path; column: Param['encoder'] | undefined }[] = [];
-    for (const [index, param] of params.entries()) {
+    const inputs: Input[] = [];
+    /** For each parameter, its path or its constant value. */
+    const sources = params.map((param, index) => {
       const [value, column] = is(param, Param) ? [param.value, param.encoder] : [param];
       const path = paths.get(value);
-      if (path !== undefined) params[index] = new Placeholder(String(inputs.push({ path, column }) - 1));
-    }
-    // A value that does not reach the SQL was tested by an `if` or the like, whose branch is now fixed.
-    for (const path of table ? [] : paths.values())
-      if (!inputs.some((input) => path.every((key, depth) => input.path[depth] === key)))
+      if (path === undefined) return { constant: param };
+      params[index] = new Placeholder(String(inputs.push({ path, column }) - 1));
+      return { path };
+    });
+    /** What must be the same with and without a trial. Drizzle leaves out an offset of 0 or null. */
+    const outline = (of?: Trial): string =>
+      JSON.stringify(
+        [
+          sql.replaceAll(' offset ?', ''),
+          sources.filter(
+            ({ path, constant }) =>
+              of === undefined || (path ? !isWithinArgumentPath(path, of.path) : constant !== of.value),
+          ),
+        ],
+        (_, each) => (typeof each === 'bigint' ? `${each}` : each),
+      );
+    return { statement, sql, paths: [...paths.values()], inputs, outline };
+  };
+
+  /** Compiles the function, and refuses it if its query would not be the right one for every call. */
+  const compileChecked = (build: Build, table: Table | undefined) => {
+    const { statement, sql, paths, inputs, outline } = compile(build, table);
+    if (compile(build, table).outline() !== outline())
+      throw misuseOfPrepare('make an id or a random value. Pass it as an argument');
+    // Drizzle takes a stand-in in `inArray` for a subquery. A text in quotes is no SQL.
+    if (sql.replaceAll(/'[^']*'|"[^"]*"/g, '').includes(' in ?'))
+      throw misuseOfPrepare(
+        'take a list as an argument. Run the query for each element, or build it in the handler',
+      );
+    for (const path of paths) {
+      const uses = inputs.filter((input) => isWithinArgumentPath(input.path, path));
+      // A value that does not reach the SQL was tested by an `if` or the like, whose branch is now fixed.
+      if (uses.length === 0 && table === undefined)
         throw misuseOfPrepare(
           `test ${describeArgumentPath(path)}, which the SQL does not use. Prepare one query for each case`,
         );
-    const text = JSON.stringify([sql, params], (_, each) => (typeof each === 'bigint' ? `${each}` : each));
-    return { statement, inputs, text };
+      if (uses.some((input) => input.path.length > path.length)) continue;
+      // A stand-in cannot notice `??`, `||` or `if`. But these give another query for null, or for 0 if no column converts it.
+      const isConverted = uses.some(
+        ({ column }) => column && column.mapToDriverValue !== Column.prototype.mapToDriverValue,
+      );
+      for (const value of isConverted ? [null] : ([null, 0] as const))
+        if (compile(build, table, { path, value }).outline({ path, value }) !== outline({ path, value }))
+          throw misuseOfPrepare(
+            `test ${describeArgumentPath(path)}, as with ??, || or if. Test it in the handler, and pass the result or prepare one query for each case`,
+          );
+    }
+    return { statement, inputs };
   };
 
   return ((first: Table | Build, second: Build) => {
+    // A query that a handler kept for later calls would be prepared again after a restart, from the values of another call.
+    if (isInHandler(database))
+      throw new TypeError(
+        'db.prepare cannot run in a handler or a migration. Call it in a field of the machine',
+      );
     const [build, table] = is(first, Table) ? [second, first] : [first, undefined];
-    const { statement, inputs, text } = compile(build, table);
-    if (compile(build, table).text !== text)
-      throw misuseOfPrepare('make an id or a random value. Pass it as an argument');
+    const { statement, inputs } = withClockRefused(
+      () => compileChecked(build, table),
+      () => isCallingOnUpdate,
+    );
     const count = table ? 1 : build.length;
     const bind = (values: unknown[]): never => {
       if (values.length > count)
@@ -176,7 +253,12 @@ const preparerOfDialect = (dialect: SQLiteSyncDialect): Prepare => {
           throw new TypeError(
             `${describeArgumentPath(path)} of the prepared query is undefined. Pass a value, or null`,
           );
-        return value === null || column === undefined ? value : column.mapToDriverValue(value);
+        const converted = value === null || column === undefined ? value : column.mapToDriverValue(value);
+        if (value instanceof SQL || converted instanceof SQL)
+          throw new TypeError(
+            `${describeArgumentPath(path)} of the prepared query is SQL, or its column converts it to SQL. Build this query in the handler`,
+          );
+        return converted;
       }) as never;
     };
     return {
@@ -187,24 +269,47 @@ const preparerOfDialect = (dialect: SQLiteSyncDialect): Prepare => {
   }) as Prepare;
 };
 
-/** Each node builds its fields when it starts. A query that kept the time of that start would make the replicas differ. */
-const withClockRefused = <T>(body: () => T): T => {
+/**
+ * Runs `body` while the clock and `Math.random` throw, except when `isExcused`. Each node builds its fields when it starts, so a
+ * query that kept a time or a random number from that start would make the replicas differ.
+ */
+const withClockRefused = <T>(body: () => T, isExcused: () => boolean): T => {
   const real = Date;
   const refuse = (): never => {
     throw misuseOfPrepare('read the clock. Pass the time as an argument');
+  };
+  const refuseRandom = (): never => {
+    throw misuseOfPrepare('make a random value. Pass it as an argument');
   };
   const refusing = new Proxy(real, {
     apply: refuse,
     construct: (_, given) => (given.length === 0 ? refuse() : (Reflect.construct(real, given) as Date)),
     get: (_, key): unknown => (key === 'now' ? refuse : Reflect.get(real, key)),
   });
-  // In a release, `Date` is a getter that gives each handler its clock. An assignment would replace that getter for good.
-  const property = Object.getOwnPropertyDescriptor(globalThis, 'Date')!;
-  Object.defineProperty(globalThis, 'Date', { value: refusing });
+  // With the bare names `Intl` and `Temporal`, the bundler would rename a user's polyfills.
+  const formats = globalThis.Intl.DateTimeFormat.prototype;
+  const replacements: [owner: object, key: string, get: () => unknown][] = [
+    [globalThis, 'Date', () => refusing],
+    [Reflect.get(globalThis, 'Temporal') ?? {}, 'Now', refuse],
+    [formats, 'format', refuse],
+    [formats, 'formatToParts', refuse],
+    [Math, 'random', refuseRandom],
+  ];
+  // In a release, some of them are getters that give each handler its values. An assignment would replace those for good.
+  const restorers = replacements.map(([owner, key, replacement]) => {
+    const property = Object.getOwnPropertyDescriptor(owner, key);
+    if (!property?.configurable) return undefined;
+    Object.defineProperty(owner, key, {
+      get(this: unknown): unknown {
+        return isExcused() ? (property.get?.call(this) ?? property.value) : replacement();
+      },
+    });
+    return () => Object.defineProperty(owner, key, property);
+  });
   try {
     return body();
   } finally {
-    Object.defineProperty(globalThis, 'Date', property);
+    for (const restore of restorers) restore?.();
   }
 };
 

@@ -286,6 +286,48 @@ const PREPARED = [
     [isSold === null ? { id: 2, madeAt: null, tags: null } : itemOf(5), isSold],
   ]),
   ['all', (db) => () => db.select({ id: items.id }).from(items).where(orm.isNull(items.tags)), []],
+  ...[0, 3].flatMap((skip) => [
+    ['all', (db) => (n, from) => db.select().from(items).limit(n).offset(from), [2, skip]],
+    [
+      'all',
+      (db) => (page) =>
+        db.query.depots.findMany({
+          limit: page.n,
+          offset: page.skip,
+          with: { items: { columns: { id: true }, limit: page.n } },
+        }),
+      [{ n: 2, skip }],
+    ],
+  ]),
+  ['get', (db) => (serial) => db.select().from(items).where(eq(items.serial, serial)), [itemOf(7).serial]],
+  [
+    'all',
+    (db) => (part) =>
+      db
+        .select()
+        .from(items)
+        .where(orm.like(items.name, sql`'%' || ${part} || '%'`)),
+    ['n'],
+  ],
+  [
+    'all',
+    (db) => (ids) =>
+      db
+        .select()
+        .from(items)
+        .where(sql`${items.id} IN (SELECT value FROM json_each(${ids}))`),
+    ['[1,4]'],
+  ],
+  [
+    'get',
+    (db) => (tags, name) =>
+      db
+        .update(items)
+        .set({ tags, price: tags.cents, name: name ?? null })
+        .where(eq(items.id, 1))
+        .returning(),
+    [{ cents: 4 }, null],
+  ],
   [
     'all',
     (db) => (at) => db.query.items.findMany({ columns: { id: true }, where: (it) => orm.lt(it.madeAt, at) }),
@@ -330,7 +372,7 @@ test('a prepared query gives what its function gives when it is called with the 
 test('a function that would not do what it says when it is prepared is refused', () => {
   const { db, call } = preparing();
   const set = (values) => db.update(items).set(values);
-  const clock = Date;
+  const globals = [Date, Math.random];
   for (const [build, message] of [
     [(price) => set({ price: price * 2 }), 'compute with argument 1'],
     [(_, item) => set({ name: `${item.name}!` }), 'compute with argument 2.name'],
@@ -341,10 +383,43 @@ test('a function that would not do what it says when it is prepared is refused',
     [() => set({ madeAt: new Date() }), 'read the clock'],
     [() => set({ price: Date.now() }), 'read the clock'],
     [() => set({ name: crypto.randomUUID() }), 'random value'],
+    [() => set({ price: Math.floor(Math.random() * 1.000001) }), 'random value'],
+    [() => set({ name: new Intl.DateTimeFormat('en', { timeZone: 'UTC' }).format() }), 'read the clock'],
+    [() => set({ name: new Intl.DateTimeFormat('en').formatToParts()[0].value }), 'read the clock'],
+    ...('Temporal' in globalThis
+      ? [[() => set({ name: `${Temporal.Now.plainDateISO()}` }), 'read the clock']]
+      : []),
+    [(price) => set({ price: price ?? 20 }), 'test argument 1,'],
+    [(isSold, price) => set({ isSold, price: isSold ? price : null }), 'test argument 1,'],
+    [({ name }) => set({ price: 0 }).where(name ? eq(items.name, name) : undefined), 'test argument 1.name,'],
+    [
+      (id) => set({ price: 0 }).where(id === null ? orm.isNull(items.id) : eq(items.id, id)),
+      'test argument 1,',
+    ],
+    [
+      (n) =>
+        db
+          .select()
+          .from(items)
+          .limit(5)
+          .offset(n ?? 20),
+      'test argument 1,',
+    ],
+    [(name) => set({ name: name || null }), 'test argument 1,'],
+    [
+      (item) => set({ name: item.name, price: 'price' in item ? item.price : 0 }),
+      'list the fields of argument 1',
+    ],
+    [
+      (item) => set({ name: item.name, price: Object.hasOwn(item, 'price') ? item.price : 0 }),
+      'list the fields of argument 1',
+    ],
+    [(ids) => set({ price: 0 }).where(orm.inArray(items.id, ids)), 'take a list'],
     [() => void set({ price: 1 }), 'must return a query'],
   ])
     expect(() => db.prepare(build)).toThrow(message);
-  expect(Date).toBe(clock);
+  expect(() => db.prepare(items, (row) => set({ price: row.isSold ? 0 : 1 }))).toThrow('argument 1.isSold');
+  expect([Date, Math.random]).toEqual(globals);
 
   const rename = db.prepare(({ name }, price = 1) => set({ name, price, madeAt: new Date(0) }));
   expect(call(() => rename.run({ name: null }).changes)).toBe(0);
@@ -352,4 +427,31 @@ test('a function that would not do what it says when it is prepared is refused',
     'argument 1.name of the prepared query',
   );
   expect(call(() => errorOf(() => rename.run({ name: 'a' }, 2))).message).toContain('default or rest');
+  const tag = db.prepare((tags) => set({ tags }));
+  expect(call(() => errorOf(() => tag.run(sql`json_array()`))).message).toContain('is SQL');
+});
+
+test('a handler cannot prepare a query, since a restarted node would prepare it in another call', () => {
+  const { db, call } = preparing();
+  expect(call(() => errorOf(() => db.prepare(() => db.select().from(items)))).message).toContain(
+    'in a field',
+  );
+});
+
+test('a column whose $onUpdate reads the clock can get its value as an argument', () => {
+  const { db, call } = preparing();
+  const stamped = (onUpdate) =>
+    sqliteTable('items', {
+      id: integer().primaryKey(),
+      madeAt: integer({ mode: 'timestamp_ms' }).$onUpdate(onUpdate),
+    });
+  const table = stamped(() => new Date());
+  const save = db.prepare(table, (row) =>
+    db.insert(table).values(row).onConflictDoUpdate({ target: table.id, set: row }),
+  );
+  const touch = db.prepare((madeAt) => db.update(table).set({ madeAt }).returning());
+  call(() => save.run({ id: 1, madeAt: new Date(1) }));
+  expect(call(() => touch.all(new Date(2)))).toEqual([{ id: 1, madeAt: new Date(2) }]);
+  for (const each of [table, stamped(() => sql`${Date.now()}`)])
+    expect(() => db.prepare((id) => db.update(each).set({ id }))).toThrow('read the clock');
 });
