@@ -85,7 +85,11 @@ const searchAll = async (args: Arguments): Promise<boolean> => {
       );
     },
   });
+  // A signal alone would leave the temporary folder in memory. Not while this process simulates, since a run may hang.
+  const interrupted = (): never => process.exit(130);
+  process.on('SIGINT', interrupted).on('SIGTERM', interrupted);
   await search.run();
+  process.off('SIGINT', interrupted).off('SIGTERM', interrupted);
   const { totals, coverage } = search;
   const speed = totals.speed(Date.now() - startMs);
   const [seed] = totals.failed;
