@@ -118,6 +118,9 @@ needs('curl')(
       [401, { code: 'WRONG_CREDENTIALS' }, 'POST', '/session', bob('not his own')],
       [401, { code: 'WRONG_CREDENTIALS' }, 'POST', '/session', bob('battery staple', 'cy@example.com')],
       [400, { code: 'INVALID_JSON' }, 'POST', '/orders', '{', headers],
+      [400, { code: 'INVALID_JSON' }, 'POST', '/session', Buffer.from(bob('äöüäöüäöü'), 'latin1')],
+      [409, { code: 'EMAIL_TAKEN' }, 'POST', '/accounts', `\ufeff${bob('saved with a BOM')}`],
+      [400, { fields: { before: expect.any(String) } }, 'GET', '/orders?before=', undefined, headers],
       [400, {}, 'POST', '/orders', '['.repeat(200) + ']'.repeat(200), headers],
       [413, { code: 'BODY_TOO_LARGE' }, 'POST', '/orders', ' '.repeat(66_000), headers],
       [409, { code: 'IDEMPOTENCY_KEY_REUSED' }, 'POST', '/orders', mug(2), keyed],
@@ -125,9 +128,13 @@ needs('curl')(
       [400, { fields: { limit: expect.any(String) } }, 'GET', '/orders?limit=101', undefined, headers],
     ])
       expect(await send(...asked)).toMatchObject([status, answer]);
+    const broken = request(`${base}/accounts`, { method: 'POST', headers: { expect: '100-continue' } });
+    await once(broken, 'continue');
+    await once(broken.destroy(), 'error');
     expect(await send('DELETE', '/session', undefined, headers)).toEqual([204, undefined]);
     expect(await send('GET', '/orders', undefined, headers)).toEqual([401, { code: 'NOT_SIGNED_IN' }]);
     await dev.kill();
+    expect(dev.stdout + dev.stderr).not.toContain('Error: aborted');
 
     const node = project.start(
       moved(`echo $$; exec gaios serve src/server.ts --development --node-id 1 --nodes 1=127.0.0.1:7101 \
