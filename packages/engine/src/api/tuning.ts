@@ -112,7 +112,8 @@ export const optionRows = {
     default: 5_000,
     min: 0,
     max: 60_000,
-    reason: 'How long a node that is closing waits for the calls that are under way.',
+    reason:
+      'How long a node that is closing waits for the calls that are under way. A node without a quorum may wait twice that long.',
     whenToChange:
       'Raise it if restarts cut off calls that had already begun. Keep it well below the time after which your supervisor kills the process.',
   },
