@@ -77,7 +77,7 @@ const loseSite = async (folder: string, { to, env, setAway }: Destination): Prom
   const restorable = (sinceMs: () => number): Promise<void> =>
     old.untilStatus('the archive', (status) => status.backups?.log?.restorable?.atMs >= sinceMs(), [1]);
 
-  let lostMs: number;
+  let [purgeMs, lostMs] = [0, 0];
   const beginMs = Date.now();
   try {
     for (const groupIdx of [0, 1]) load(groupIdx);
@@ -107,7 +107,7 @@ const loseSite = async (folder: string, { to, env, setAway }: Destination): Prom
     await old.untilVersion(2);
     await progress();
 
-    const purgeMs = Date.now();
+    purgeMs = Date.now();
     await restorable(() => purgeMs);
     await old.admin(['purge']);
     const purgedMs = Date.now();
@@ -145,8 +145,11 @@ const loseSite = async (folder: string, { to, env, setAway }: Destination): Prom
     await Promise.all([...restored.processes.values()].map((each) => each.signal('SIGKILL')));
   }
 
+  // A purge waits only briefly for the archive. If this machine was too slow for that, the times after it have a gap.
+  const hasGap = [...old.processes.values()].some(({ out, err }) => `${out}${err}`.includes('has a gap'));
+  const lastMs = Math.min(lostMs - 5_000, hasGap ? purgeMs : Infinity);
   // Up to the last answer of each caller, the model knows all commands.
-  const endMs = Math.min(lostMs - 5_000, ...callers.map(({ answers }) => answers.at(-1).note[1] - 1));
+  const endMs = Math.min(lastMs, ...callers.map(({ answers }) => answers.at(-1).note[1] - 1));
   const fromMs = Math.max(beginMs, ...callers.slice(0, 3).map(({ answers }) => answers[0].note[1]));
   for (let round = 0; round < 10; round++) {
     const atMs = Math.floor(fromMs + ((round + Math.random()) / 10) * (endMs - fromMs));
