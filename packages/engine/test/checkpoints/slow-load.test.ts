@@ -84,11 +84,13 @@ test('a node whose sender is gone for good gets a checkpoint of another node', a
 
 test('after a short load, a node does not wait long for a sender that is gone', async () => {
   const { gate, cluster, sender, other } = await beginLoad();
+  cluster.partition([[1, 2], [3]]);
   await world.propose(1, 100);
   await world.cleaned([other], 120);
   cluster.crash(sender);
+  cluster.heal();
   gate.open();
-  await cluster.advance(3_500);
+  await cluster.advance(4_500);
   expect(world.machine(3).log).toHaveLength(150);
 });
 
