@@ -1,13 +1,18 @@
 /** What all workloads share: they count what happens in a run, and look at its replicas in the end. */
 
 import { replicaOf, type MachineReplica } from '@gaios/machine';
-import type { World } from '@gaios/testkit/internal';
+import type { Outsiders, World } from '@gaios/testkit/internal';
 import type { SimulationReport } from '@gaios/testkit/sim';
 
 export interface WorkloadReport extends SimulationReport {
   /** How often each kind of thing happened: lines of the machines, errors by code and outcome, and so on. */
   readonly happened: Readonly<Record<string, number>>;
 }
+
+/** Adds something to the outsiders of a workload. */
+export type Beside = (world: World, count: (what: string) => void, others: Outsiders) => Outsiders;
+
+export const nothingBeside: Beside = (_world, _count, others) => others;
 
 export class Tally {
   readonly happened: Record<string, number> = {};

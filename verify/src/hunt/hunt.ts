@@ -23,6 +23,7 @@ import { checkModel } from '../model/model.ts';
 import { changeScenario, rivalScenario, smallScenario, type Scenario } from '../model/scenarios.ts';
 import { errorText } from '../error-text.ts';
 import type {
+  ByArchive,
   ByBank,
   ByCallers,
   ByDamage,
@@ -167,6 +168,10 @@ const hunters = {
   purges: (by: ByPurges, limits: HuntLimits) => {
     const { draw, run } = workloads[by.name];
     return byWorkload<ByPurges>(draw, (scenario) => run(scenario))(by, limits);
+  },
+  archive: (by: ByArchive, limits: HuntLimits) => {
+    const { draw, run } = workloads[by.name];
+    return byWorkload<ByArchive>(draw, (scenario) => run(scenario))(by, limits);
   },
   forks: byWorkload<ByForks>(drawForkScenario, (scenario) => runFork(scenario)),
   damage: byWorkload<ByDamage>(drawDamageScenario, (scenario) => runDamage(scenario)),

@@ -23,7 +23,7 @@ import type {
   ScenarioOptions,
 } from '@gaios/testkit/sim';
 import { CallError, optionRows, type BackupResult } from 'gaios';
-import { Tally, type WorkloadReport } from '../harness/run.ts';
+import { nothingBeside, Tally, type Beside, type WorkloadReport } from '../harness/run.ts';
 import { Purger } from '../purges/operator.ts';
 import { banks, centsIn, linesAfter, MemoryBank, type BankName, type Payment } from './bank.ts';
 import { DurationChecker } from './duration-checker.ts';
@@ -64,7 +64,11 @@ export const drawBankScenario = (options: ScenarioOptions): Scenario => {
 export const runBank = async (
   name: BankName,
   scenario: Scenario,
-  { purges = false, ...options }: Pick<RunOptions, 'print' | 'deploy'> & { readonly purges?: boolean } = {},
+  {
+    purges = false,
+    beside = nothingBeside,
+    ...options
+  }: Pick<RunOptions, 'print' | 'deploy'> & { readonly purges?: boolean; readonly beside?: Beside } = {},
 ): Promise<WorkloadReport> => {
   const workload = new Workload(name, scenario);
   const { pay, lease, backUp, happened } = workload;
@@ -81,7 +85,11 @@ export const runBank = async (
       globalCheck: () => workload.check(),
     },
     (world) =>
-      workload.watch(world, purges ? new Purger({ scenario, world, count: workload.count }) : undefined),
+      beside(
+        world,
+        workload.count,
+        workload.watch(world, purges ? new Purger({ scenario, world, count: workload.count }) : undefined),
+      ),
   );
   return { ...report, happened };
 };

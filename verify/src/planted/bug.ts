@@ -119,6 +119,12 @@ export interface ByPurges extends Omit<ByJournal, 'by'> {
   readonly name: `${'' | 'sqlite-'}purge-${'callers' | 'messages'}`;
 }
 
+/** Simulation of scheduled backups and the log archive: `pnpm sim --workload archive`. */
+export interface ByArchive extends Omit<ByJournal, 'by'> {
+  readonly by: 'archive';
+  readonly name: 'archive' | 'archive-skip';
+}
+
 /** Simulation of a replica whose state is changed: `pnpm sim --workload fork`. */
 export interface ByForks extends Omit<ByJournal, 'by'> {
   readonly by: 'forks';
@@ -148,6 +154,7 @@ export type Detector =
   | ByRecipes
   | ByCallers
   | ByPurges
+  | ByArchive
   | ByForks
   | ByDamage
   | BySkips
@@ -204,6 +211,7 @@ export type Rule =
   | 'live'
   | 'keys'
   | 'purges'
+  | 'archive'
   | 'locks'
   | 'recipes';
 

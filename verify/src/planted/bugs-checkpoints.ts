@@ -12,6 +12,7 @@ import {
   operations,
   probe,
   scheduled,
+  type ByArchive,
   type ByLaboratory,
   type ByPurges,
   type BySimulator,
@@ -333,3 +334,43 @@ export const purgeBugs = {
     replace: 'if (this.#problems.some(({ nodeId }) => !this.down.has(nodeId))) throw',
   }),
 } as const satisfies Record<string, PlantedBug>;
+
+const twoGroups = { voters: 3, learners: 0, spares: 0, groups: 2, faults: false } as const;
+const archive: ByArchive = { by: 'archive', name: 'archive', given: twoGroups };
+
+/** Planted bugs in the log archive (docs/internals/invariants.md, "The log archive"). */
+export const archiveBugs = {
+  // N3
+  'piece-lost': bug(
+    'archive',
+    'a node takes a piece for written although the destination has failed',
+    archive,
+    {
+      file: operations('archive/archiver'),
+      find: 'await archive.write(name, { ...next, gap });',
+      replace:
+        'await archive.write(name, { ...next, gap }).catch(() => {}); archive.newest = async () => this.#newest?.name;',
+    },
+  ),
+  'needed-piece-removed': bug('archive', 'retention keeps only the pieces of the newest backup', archive, {
+    file: operations('archive/archive'),
+    find: 'Math.min(least, starts.get(name) ?? 0), Infinity)',
+    replace: 'Math.max(least, starts.get(name) ?? 0), 0)',
+  }),
+  'silent-gap': bug('archive', 'the archive goes on after deleted log, and records no gap', archive, {
+    file: operations('archive/next-piece'),
+    find: 'broken.push(groupIdx);',
+    replace: '',
+  }),
+  // N5
+  'skip-not-archived': bug(
+    'archive',
+    'the archive lacks the skips',
+    { by: 'archive', name: 'archive-skip', given: { ...twoGroups, groups: 1, simulatedMs: 1_500 } },
+    {
+      file: operations('archive/next-piece'),
+      find: '[...archived.skips, ...survey.skips]',
+      replace: 'archived.skips',
+    },
+  ),
+} as const;

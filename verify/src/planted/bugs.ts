@@ -1,7 +1,7 @@
 /** The list of all planted bugs, for `pnpm planted`. Those in the core are also available to `pnpm model --plant`. */
 
 import { callerBugs } from './bugs-callers.ts';
-import { checkpointBugs, purgeBugs } from './bugs-checkpoints.ts';
+import { archiveBugs, checkpointBugs, purgeBugs } from './bugs-checkpoints.ts';
 import { choiceBugs } from './bugs-choice.ts';
 import { clientBugs } from './bugs-clients.ts';
 import { damageBugs } from './bugs-damage.ts';
@@ -46,6 +46,7 @@ export const plantedBugs = {
   ...clientBugs,
   ...callerBugs,
   ...purgeBugs,
+  ...archiveBugs,
 } as const;
 
 export type BugName = keyof typeof plantedBugs;

@@ -39,6 +39,8 @@ const ofWorkloads: Readonly<Partial<Record<WorkloadName, readonly string[]>>> = 
   messages: ['refused', 'BACKLOG_FULL', 'expired', 'outage', 'upgrade', 'restored with messages'],
   'purge-callers': ['purged', 'PURGE_INCOMPLETE', 'tombstone in a session', 'tombstone of a key'],
   'purge-messages': ['purged', 'empty delivery'],
+  archive: ['sibling', 'gap', 'extra backup', 'removed'],
+  'archive-skip': ['archived skip'],
   releases: [
     ['adoption', 'added machine', 'rollback', 'void switch', 'migration failed', 'confirmation'],
     ['fatal trial', 'message across a switch', 'restored'],

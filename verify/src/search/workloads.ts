@@ -2,6 +2,7 @@
 
 import { drawScenario, runScenario } from '@gaios/testkit/sim';
 import type { RunOptions, Scenario, ScenarioOptions, SimulationReport } from '@gaios/testkit/sim';
+import { archiving, drawArchiveScenario } from '../archive/workload.ts';
 import { drawCallersScenario, runCallers } from '../callers/workload.ts';
 import { drawRecipesScenario, runRecipes } from '../clients/workload.ts';
 import { drawDamageScenario, runDamage } from '../damage/workload.ts';
@@ -61,6 +62,21 @@ export const workloads = {
   ...twins('releases', drawReleasesScenario, (name, scenario, options) =>
     runReleases(name, scenario, { ...options, restore: checkRestore }),
   ),
+  archive: {
+    draw: drawArchiveScenario,
+    run: (scenario, options) =>
+      runBank('messages', scenario, {
+        ...options,
+        purges: scenario.seed % 2 === 0,
+        beside: archiving(scenario),
+      }),
+    needsCheckpoints: true,
+  } as Workload,
+  'archive-skip': {
+    draw: drawArchiveScenario,
+    run: (scenario, options) => runSkip('skip', scenario, { ...options, beside: archiving(scenario) }),
+    needsCheckpoints: true,
+  } as Workload,
 } satisfies Record<string, Workload>;
 
 export type WorkloadName = keyof typeof workloads;

@@ -18,7 +18,7 @@ import {
 import { drawScenario } from '@gaios/testkit/sim';
 import type { PlannedOperation, RunOptions, Scenario, ScenarioOptions } from '@gaios/testkit/sim';
 import type { GivenUpHandler, MachineAdmin, Node, SkipChoices } from 'gaios';
-import { Tally, type WorkloadReport } from '../harness/run.ts';
+import { nothingBeside, Tally, type Beside, type WorkloadReport } from '../harness/run.ts';
 import { Watchdogs, type Fate, type Run } from './hazard.ts';
 import { MEMBERS, Notes, notesOf, SqliteNotes } from './notes.ts';
 
@@ -50,7 +50,7 @@ export const drawSkipScenario = (options: ScenarioOptions): Scenario => {
 export const runSkip = async (
   name: 'skip' | 'sqlite-skip',
   scenario: Scenario,
-  options: Pick<RunOptions, 'print'> = {},
+  { beside = nothingBeside, ...options }: Pick<RunOptions, 'print'> & { readonly beside?: Beside } = {},
 ): Promise<WorkloadReport> => {
   let workload!: Workload;
   const report = await runWithOutsiders(
@@ -62,7 +62,10 @@ export const runSkip = async (
       performers: ({ perform }) => void perform(Notes, 'notify', () => {}),
       check: (state, { groupIdx }) => workload.checkNotes(groupIdx, notesOf(state)),
     },
-    (world) => (workload = new Workload(scenario, world)),
+    (world) => {
+      workload = new Workload(scenario, world);
+      return beside(world, workload.count, workload);
+    },
   );
   return { ...report, happened: workload.happened };
 };

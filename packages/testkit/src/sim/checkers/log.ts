@@ -242,6 +242,11 @@ export class LogChecker {
     );
   }
 
+  /** The chained checksum of an instance that is known to be chosen. */
+  checksumAt(instanceId: number): number {
+    return this.#checksums.get(instanceId) ?? 0;
+  }
+
   /** A node reports the chained checksum of an instance. */
   checksum(nodeId: number, instanceId: number, checksum: number): void {
     if (instanceId > 0) this.#checksum(`node ${nodeId}`, instanceId, checksum);

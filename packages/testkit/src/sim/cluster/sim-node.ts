@@ -95,6 +95,8 @@ export class SimNode {
   holdsUpgrades = false;
   /** Set in runs with handlers that cannot finish. Gives the port of its next process. */
   watchdog: (() => NonNullable<NodeOptions['ports']>['watchdog']) | undefined;
+  /** Set in runs with scheduled backups. Gives the option of its next process. */
+  backups: ((process: Process) => NonNullable<NodeOptions['backups']>) | undefined;
   /** Set in runs with clients outside the cluster. */
   clientPort:
     | { readonly options: ClientsOptions; listener(process: Process): ClientListener; crash(): void }
@@ -315,6 +317,7 @@ export class SimNode {
         ...(this.clientPort && { clients: this.clientPort.listener(process) }),
       },
       ...(this.clientPort && { clients: this.clientPort.options }),
+      ...(this.backups && { backups: this.backups(process) }),
       logger: watcher.loggerOf(this),
     });
   }

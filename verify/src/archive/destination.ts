@@ -1,0 +1,117 @@
+/** The destination of backups and of the log archive, in memory. It is slow, fails, hangs, and loses answers. */
+
+import { Writable } from 'node:stream';
+import { GaiosError } from '@gaios/sm-base';
+import type { SeededRandom } from '@gaios/testkit';
+import type { World } from '@gaios/testkit/internal';
+import type { BackupResult } from 'gaios';
+import type { ArchiveStore, GivenDestination, SeriesEntry } from 'gaios/internal';
+
+type Process = NonNullable<World['nodes'][number]['process']>;
+
+export interface KeptBackup extends BackupResult {
+  readonly entry: SeriesEntry;
+}
+
+const LATENCY_MS = [1, 30] as const;
+const HANG_MS = [300, 2_500] as const;
+const OUTAGE_MS = [300, 3_000] as const;
+/** For each request. */
+const CHANCES = { outage: 0.01, hang: 0.02, lostAnswer: 0.02 };
+
+export const memoryStore = (files: Map<string, Uint8Array>): ArchiveStore => ({
+  list: (folder) => {
+    const below = [...files.keys()].filter((path) => path.startsWith(`${folder}/`));
+    return Promise.resolve([...new Set(below.map((path) => path.slice(folder.length + 1).split('/')[0]!))]);
+  },
+  async *read(path) {
+    const bytes = await Promise.resolve(files.get(path));
+    if (bytes === undefined) throw new GaiosError('STORAGE_IO', `${path} does not exist`);
+    yield bytes;
+  },
+  put: (path, bytes) => Promise.resolve(void files.set(path, bytes)),
+  remove: (path) => Promise.resolve(void files.delete(path)),
+});
+
+export class Destination {
+  readonly files = new Map<string, Uint8Array>();
+  /** By location. */
+  readonly backups = new Map<string, KeptBackup>();
+  isHealed = false;
+  readonly #world: World;
+  readonly #random: SeededRandom;
+  readonly #count: (what: string) => void;
+  /** Until when it is away, by node. The id 0 stands for all. */
+  readonly #awayUntilMs = new Map<number, number>();
+
+  constructor(world: World, random: SeededRandom, count: (what: string) => void) {
+    this.#world = world;
+    this.#random = random;
+    this.#count = count;
+  }
+
+  seenBy(nodeId: number, process: Process): GivenDestination {
+    const store = memoryStore(this.files);
+    const request = <T>(act: () => T | Promise<T>): Promise<T> => this.#request(nodeId, process, act);
+    const entries = (): SeriesEntry[] => Array.from(this.backups.values(), ({ entry }) => entry);
+    const locationOf = (entry: SeriesEntry): string => JSON.stringify(entry);
+    return {
+      store: {
+        list: (folder) => request(() => store.list(folder)),
+        async *read(path) {
+          yield* await request(() => store.read(path));
+        },
+        put: (path, bytes) =>
+          request(() => {
+            this.#world.watcher.tell(nodeId, `archives ${path}`);
+            return store.put(path, bytes);
+          }),
+        remove: (path) =>
+          request(() => {
+            this.#world.watcher.tell(nodeId, `removes ${path}`);
+            this.#count('removed');
+            return store.remove(path);
+          }),
+      },
+      series: {
+        list: () => request(() => entries().toSorted((a, b) => a.atMs - b.atMs || a.nodeId - b.nodeId)),
+        locationOf,
+        remove: (entry) => request(() => void this.backups.delete(locationOf(entry))),
+        sweep: () => Promise.resolve(),
+      },
+      receive: async (location, backUp) => {
+        const result = await backUp(new Writable({ write: (_piece, _encoding, done) => done() }));
+        const entry = JSON.parse(location) as SeriesEntry;
+        await request(() => {
+          if (this.backups.has(location)) throw new GaiosError('CHECKPOINT_TARGET', 'it already exists');
+          this.#world.watcher.tell(nodeId, `has made the backup ${location}`);
+          this.#count(entry.isExtra === true ? 'extra backup' : 'backup');
+          this.backups.set(location, { ...result, entry });
+        });
+        return result;
+      },
+    };
+  }
+
+  /** A request takes effect even if its process has died, or has been told that it failed. */
+  #request<T>(nodeId: number, process: Process, act: () => T | Promise<T>): Promise<T> {
+    const { clock, nowMs } = this.#world;
+    const random = this.#random;
+    const happens = (fault: keyof typeof CHANCES): boolean => !this.isHealed && random.chance(CHANCES[fault]);
+    if (happens('outage'))
+      this.#awayUntilMs.set(random.pick([0, nodeId]), nowMs + random.between(...OUTAGE_MS));
+    const isAway = !this.isHealed && [0, nodeId].some((each) => nowMs < (this.#awayUntilMs.get(each) ?? 0));
+    const delayMs = happens('hang') ? random.between(...HANG_MS) : random.between(...LATENCY_MS);
+    return new Promise((resolve, reject) => {
+      const fail = (error: unknown): void => process.enter(() => reject(error));
+      const answer = async (): Promise<void> => {
+        const result = await act();
+        process.enter(() => resolve(result));
+      };
+      if (process.isDead) return;
+      if (isAway || happens('lostAnswer'))
+        clock.setTimer(LATENCY_MS[0], () => fail(new GaiosError('S3_FAILED', 'the destination is away')));
+      if (!isAway) clock.setTimer(delayMs, () => void answer().catch(fail));
+    });
+  }
+}

@@ -1,0 +1,27 @@
+/** The log archive keeps its promises under every fault (`pnpm sim --workload archive`). */
+
+import { expect, test } from '@jest/globals';
+import type { WorkloadReport } from '../src/harness/run.ts';
+import { workloads } from '../src/search/workloads.ts';
+
+const SEEDS_MAX = 20;
+
+// Any change of the runtime changes what a seed does, so each test takes seeds until everything has happened.
+test.each([
+  ['archive', 2, ['piece', 'sibling', 'gap', 'extra backup', 'removed']],
+  ['archive-skip', 1, ['archived skip']],
+] as const)(
+  '%s',
+  async (name, groups, kinds) => {
+    const { draw, run } = workloads[name];
+    const missing = new Set<string>(kinds);
+    for (let seed = 1; missing.size > 0 && seed <= SEEDS_MAX; seed++) {
+      const report = await run(draw({ seed, voters: 3, groups }));
+      const replay = `pnpm sim --workload ${name} --seed ${seed} --nodes 3 --groups ${groups}`;
+      expect(report.failure && { ...report.failure, replay }).toBeUndefined();
+      for (const kind of Object.keys((report as WorkloadReport).happened)) missing.delete(kind);
+    }
+    expect([...missing]).toEqual([]);
+  },
+  600_000,
+);
