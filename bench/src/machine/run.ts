@@ -139,6 +139,10 @@ const comparedRows = (plan: Plan): Record<string, Side<unknown>[]> => ({
     clusterSide(plan, 'own', 'command', 0),
     clusterSide(plan, 'no watchdog', 'command', 0, 'unwatched-child.js'),
   ],
+  'machine/archive/c100': [
+    clusterSide(plan, 'own', 'command', 0, 'archiving-child.js'),
+    clusterSide(plan, 'no archive', 'command', 0),
+  ],
   'machine/timers/c100': [
     clusterSide(plan, 'own', 'command', TIMERS),
     clusterSide(plan, 'no timers', 'command', 0),

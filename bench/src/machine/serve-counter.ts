@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import type { NodeOptions } from 'gaios';
-import { Discard, serveNode } from '../cluster/serve-node.ts';
+import { Discard, serveNode, type NodeChildOptions } from '../cluster/serve-node.ts';
 import { runWrites, type LoadOptions } from '../harness/load.ts';
 import { Counter } from './counter.ts';
 
@@ -10,9 +10,14 @@ const VALUE = new Uint8Array(randomBytes(100));
 /** Few enough that one command does not hold up the heartbeats. */
 const TIMERS_PER_COMMAND = 10_000;
 
-export const serveCounter = (options: Pick<NodeOptions, 'tuning' | 'tracing' | 'ports'> = {}): void =>
+type Options = Pick<NodeOptions, 'tuning' | 'tracing' | 'ports' | 'backups'>;
+
+export const serveCounter = (options: Options | ((asked: NodeChildOptions) => Options) = {}): void =>
   serveNode({
-    options: () => ({ stateMachines: () => [new Discard(), new Counter()], ...options }),
+    options: (asked) => ({
+      stateMachines: () => [new Discard(), new Counter()],
+      ...(typeof options === 'function' ? options(asked) : options),
+    }),
     handlers: (running) => ({
       command: (load: LoadOptions) => {
         const counter = running().machine(Counter);
