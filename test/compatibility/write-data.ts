@@ -6,6 +6,7 @@
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { ServerProcess } from '../../packages/cli/test/server-process.ts';
 import { writeCutTexts, writeDiaries, writeHang, writeStaging, writeTrial } from './diaries-archive.ts';
 import { writeFounders } from './founders.ts';
@@ -112,6 +113,26 @@ const writeBackup = async (folder: string) => {
   return { kind: 'backup', operations: operations.slice(0, checkpointed) };
 };
 
+/** The backup is from before all operations, and before the groups 4 and 5. */
+const writeLogArchive = async (to: string) => {
+  const service = await Service.start(checkout, {
+    ...alone(`${to}-source`),
+    backups: { to, logEveryMs: 100 },
+  });
+  const archived = async (): Promise<void> => {
+    const nowMs = Date.now();
+    while (!((await service.call('status')).backups.log.restorable?.atMs > nowMs + 500)) await setTimeout(50);
+  };
+  await archived();
+  await createGroups(service);
+  const operations = await writeRound(service, 1);
+  await archived();
+  operations.push(...(await writeRound(service, 2)));
+  await archived();
+  await service.close();
+  return { kind: 'logArchive', operations };
+};
+
 /** A deadline in the year 2096. */
 const FAR_SECONDS = 4_000_000_000;
 
@@ -192,6 +213,7 @@ const writers: Record<string, (folder: string) => Promise<object>> = {
   'checkpoints-closed': (folder) => writeService(folder, { checkpoints: true, ending: 'close' }),
   'checkpoints-killed': (folder) => writeService(folder, { checkpoints: true, ending: 'kill' }),
   backup: writeBackup,
+  'log-archive': writeLogArchive,
   'kv-memory': (folder) => writeKv(folder, 'memory'),
   'kv-sqlite': (folder) => writeKv(folder, 'sqlite'),
   'kv-memory-expiry': (folder) => writeKv(folder, 'memory', { expiry: true }),
