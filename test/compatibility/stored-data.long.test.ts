@@ -10,6 +10,7 @@ import { expectImportContinued, expectTags, expectTrialNotRepeated } from './dia
 import { foundByMajority } from './founders.ts';
 import { expectContinued, expectReadmitted, expectSeen } from './ledgers-checks.ts';
 import { upgradeRecipes } from './ledgers-service.ts';
+import { expectArchivedLog } from './log-archive-checks.ts';
 import { expectMachines } from './machines-checks.ts';
 import { alone, gaios, killAll, run, Service, startKv, thisCheckout } from './processes.ts';
 import { expectSafes } from './safes-checks.ts';
@@ -171,6 +172,10 @@ const expectByKind = {
   async tags(project, written) {
     await adopt(join(project, 'node'), written);
     await expectTags(project, written);
+  },
+
+  async logArchive(to, { operations }) {
+    await expectArchivedLog(to, operations);
   },
 
   async staging(project, written) {

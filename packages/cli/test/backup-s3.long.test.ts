@@ -7,7 +7,7 @@ import { createServer, request, type IncomingMessage, type ServerResponse } from
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, expect, jest } from '@jest/globals';
-import { Bucket } from '@gaios/operations/internal';
+import { Bucket, LogArchive, openArchiveStore } from '@gaios/operations/internal';
 import { freePort, until } from '../../node/test/sockets.ts';
 import { needs } from '../../../test/support/needs.ts';
 import { openStore, writeCheckpoint } from './checkpoint-folders.ts';
@@ -228,3 +228,22 @@ s3:
     expect(imported).toMatchObject({ code: 0, err: expect.stringContaining(kept.at(-2)!) });
   },
 );
+
+needs('weed')('the log archive finds its newest piece in S3, and removes the old ones', async () => {
+  const s3 = { ...KEYS, endpoint: (await server()).endpoint };
+  const store = openArchiveStore(`s3://${BUCKET}/a b`, s3, { signal: new AbortController().signal });
+  const archive = new LogArchive(store, 7);
+  const pieces = [998, 999, 1_000, 1_001].map((sequence) => ({ sequence, atMs: 1e12, nodeId: 1 }));
+  const entries = { groupIdx: 0, life: 0, instanceId: 0, checksum: 0, values: [STATE.subarray(0, 300_000)] };
+  for (const name of pieces)
+    await archive.write(name, { runs: [entries], positions: [], ended: [], skips: [] });
+  for (const seen of [undefined, ...pieces]) expect(await archive.newest(seen)).toEqual(pieces[3]);
+  expect((await archive.readHeader(pieces[3])).runs).toMatchObject([{ groupIdx: 0 }]);
+  expect(entries.values[0].equals((await archive.read(pieces[3])).runs[0].values[0])).toBe(true);
+  await archive.recordStart({ backup: 'monday', sequence: 1_001, gap: '' });
+  await archive.prune(['monday']);
+  const left = [];
+  for await (const name of archive.list()) left.push(name);
+  expect(left).toEqual([pieces[3]]);
+  expect(await names('a b/')).toEqual([]);
+});
