@@ -12,10 +12,11 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { printable } from '@gaios/sm-base';
-import { fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
+import type { FetchFlags } from '../checkpoint/fetch.ts';
 import { importCheckpoints, nodeFolder } from '../checkpoint/import.ts';
 import { usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
+import { fetchWithoutLog } from '../restore/destination.ts';
 import { restoreToPoint } from '../restore/point-in-time.ts';
 import type { DevSettings } from './protocol.ts';
 
@@ -51,7 +52,7 @@ export const restoreCopy = async (
   await importCheckpoints({
     fetch: async (scratch) => {
       const newFolder = (): string => mkdtempSync(join(scratch, 'part-'));
-      if (flags.at === undefined) return fetchBackup(backup, flags, io, newFolder);
+      if (flags.at === undefined) return fetchWithoutLog(backup, flags, io, newFolder);
       const point = { ...flags, untilTime: flags.at, ...(path !== undefined && { module: path }) };
       return (await restoreToPoint(backup, point, io, newFolder)).folder;
     },

@@ -8,6 +8,7 @@ import { KEEP_STORE_IN } from '@gaios/sm-base/internal';
 import { findGroup } from '../checkpoint/find.ts';
 import { CliError, usageError } from '../failure.ts';
 import type { CliIo } from '../io.ts';
+import { timeText } from '../log/decode.ts';
 import { isSqlite, stateOf } from '../log/inspect.ts';
 import { jsonPieces } from '../log/json.ts';
 import { classNameOf } from '../log/machines.ts';
@@ -16,6 +17,9 @@ import type { MachinesModule } from '../module/machines-module.ts';
 import { progressOf, withReplay, type Replay } from '../replay/replay.ts';
 import { pointIn } from '../restore/point-in-log.ts';
 import { ownFormat, writePlain, type Written } from './plain.ts';
+
+/** How far this computer's clock may be behind those of the cluster. */
+const SKEW_MS = 60_000;
 
 export interface AtTime {
   /** Its id or name. */
@@ -43,6 +47,9 @@ export const writeAtTime = async (
   for (const groupIdx of groupIdxs) {
     const log = await source.open(groupIdx);
     const point = await pointIn(log, { timeMs, instanceId: undefined }).catch(reword);
+    // With a wrong time zone, the export would pass the present off as the past.
+    if (point === undefined && source.kind === 'nodes' && timeMs > Date.now() + SKEW_MS)
+      throw usageError(`--at: ${timeText(timeMs)} is in the future. Check the time zone`);
     const to = point ?? log.meta.chosenUpTo;
     if (point === undefined && to < (source.executedUpTo?.(groupIdx) ?? 0))
       warn(`the node that sent the log of group ${groupIdx} is behind, so the last commands may be missing`);

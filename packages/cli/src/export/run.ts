@@ -10,7 +10,7 @@ import { longCall, type LongFlags } from '../admin/long-call.ts';
 import { clientsOf } from '../admin/options.ts';
 import { adminSources } from '../checkpoint/admin-source.ts';
 import { loadable } from '../checkpoint/examine.ts';
-import { fetchBackup, type FetchFlags } from '../checkpoint/fetch.ts';
+import type { FetchFlags } from '../checkpoint/fetch.ts';
 import { findCheckpoints, type FoundCheckpoint } from '../checkpoint/find.ts';
 import { save } from '../checkpoint/save.ts';
 import { newest } from '../checkpoint/select.ts';
@@ -23,7 +23,7 @@ import { withNodes } from '../log/nodes.ts';
 import { unknownGroup, type LogSource } from '../log/source.ts';
 import { loadBesideReleases } from '../module/machines-module.ts';
 import { withArchive } from '../restore/archive.ts';
-import { findHistory, noHistory } from '../restore/destination.ts';
+import { fetchWithoutLog, findHistory, noHistory } from '../restore/destination.ts';
 import { writeAtTime } from './at-time.ts';
 import { writePlain, type Written } from './plain.ts';
 
@@ -100,7 +100,7 @@ const writeNewest = async (
   idleMs: number,
 ): Promise<Written[]> => {
   const [{ from }, { signal }] = [flags, io];
-  const backup = from === undefined ? scratch() : await fetchBackup(from, flags, io, scratch);
+  const backup = from === undefined ? scratch() : await fetchWithoutLog(from, flags, io, scratch);
   const smId =
     from === undefined ? await backUp(machine, { ...flags, to: backup }, io, idleMs) : Number(machine);
   const written: Written[] = [];

@@ -82,13 +82,19 @@ export const withArchive = async <T>(
     const failure = short.length > 0 ? shortfall(short, logs.failure, history, start) : undefined;
     const isBroken = (logs.failure ?? short.find((log) => log.failure)) !== undefined;
     if (failure && !isDump && !(wanted.partial && logs.failure === undefined)) throw failure;
+    const isUneven =
+      (untilTime === undefined && logs.latestMs > start.nowMs) ||
+      (wanted.untilTime === undefined && live.some(({ hasEnded }) => hasEnded));
     if (failure && !isDump)
       say(`warning: ${groupsText(indexesOf(short))} cannot go that far: ${failure.message}`);
-    else if (untilTime === undefined && !isDump && logs.latestMs > start.nowMs) say(unevenText(live));
+    else if (isUneven && !isDump) say(unevenText(live));
     const groups = live.map((log) => logs.groupOf(log));
     const source = new LogFolder(start.found, groups, { kind: 'archive', signal, scratch, directory });
     const result = await act(source, untilTime);
     if (failure && isDump && isBroken) throw failure;
+    const endMs = Math.max(completeMsOf(live), start.nowMs);
+    if (isDump && !flags.json && endMs < (untilTime ?? Infinity))
+      say(`The archived log is complete up to ${timeText(endMs)}.`);
     return result;
   } finally {
     spool.close();
@@ -98,11 +104,11 @@ export const withArchive = async <T>(
 const indexesOf = (logs: readonly ArchivedLog[]): number[] => logs.map(({ base }) => base.groupIdx);
 
 const completeMsOf = (logs: readonly ArchivedLog[]): number =>
-  logs.reduce((least, log) => (log.hasEnded ? least : Math.min(least, log.cursor.completeMs)), Infinity);
+  logs.reduce((least, log) => Math.min(least, log.cursor.completeMs), Infinity);
 
 /** Undefined if a group lags, or a clock was ahead. A common time would then drop much that the archive has. */
 const evenEnd = (logs: ArchivedLogs, { nowMs }: Start): number | undefined => {
-  const endMs = completeMsOf(logs.all.filter(({ failure }) => failure === undefined));
+  const endMs = completeMsOf(logs.all.filter(({ failure, hasEnded }) => failure === undefined && !hasEnded));
   return endMs >= nowMs && endMs < Infinity && endMs >= logs.latestMs - UNEVEN_MS ? endMs : undefined;
 };
 
@@ -115,11 +121,12 @@ const unevenText = (live: readonly ArchivedLog[]): string => {
   );
 };
 
+/** Also a group that was destroyed later can be short, since its log was deleted with it. */
 const isShort = (log: ArchivedLog, ofPieces: GaiosError | undefined, limits: Limits): boolean => {
   const { timeMs, instanceId } = untilOf(limits, log.base.groupIdx);
-  if (log.hasEnded) return false;
   if (instanceId !== undefined) return log.cursor.point.instanceId < instanceId;
-  return timeMs === undefined ? (log.failure ?? ofPieces) !== undefined : log.cursor.completeMs < timeMs;
+  if (timeMs !== undefined) return log.cursor.completeMs < timeMs;
+  return !log.hasEnded && (log.failure ?? ofPieces) !== undefined;
 };
 
 const shortfall = (
@@ -129,14 +136,26 @@ const shortfall = (
   { entry, nowMs }: Start,
 ): GaiosError => {
   const restorableMs = completeMsOf(short);
-  const cause = short.find(({ cursor }) => cursor.completeMs === restorableMs)?.failure ?? ofPieces;
-  const why = cause?.message ?? `the archived log of ${groupsText(indexesOf(short))} ends before that point`;
+  const shortest = short.find(({ cursor }) => cursor.completeMs === restorableMs)!;
+  const cause = shortest.failure ?? (shortest.hasEnded ? undefined : ofPieces);
+  const why =
+    cause?.message ??
+    (shortest.hasEnded
+      ? `group ${shortest.base.groupIdx} was destroyed before its log was copied up to that point`
+      : `the archived log of ${groupsText(indexesOf(short))} ends before that point`);
   const last =
     restorableMs >= nowMs
       ? `The last time that can be restored is ${timeText(restorableMs)}`
       : `The last time that can be restored is ${timeText(nowMs)}, by naming the backup ${entry.location} and no time`;
   const next = backups.find(({ atMs }) => atMs > entry.atMs);
   const later = next === undefined ? '' : `. The next backup was begun at ${timeText(next.atMs)}`;
+  const idle =
+    cause === undefined && !shortest.hasEnded
+      ? '. If the cluster has been idle since then, that time has the same data'
+      : '';
   const facts = { restorableMs: Math.max(restorableMs, nowMs) };
-  return new GaiosError(cause?.code ?? 'CHECKPOINT_INCOMPLETE', `${why}. ${last}${later}`, { facts, cause });
+  return new GaiosError(cause?.code ?? 'CHECKPOINT_INCOMPLETE', `${why}. ${last}${idle}${later}`, {
+    facts,
+    cause,
+  });
 };

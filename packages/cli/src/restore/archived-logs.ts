@@ -15,7 +15,7 @@ export interface ArchivedLog {
   /** As it is in the backup, or empty. */
   readonly base: FolderGroup;
   readonly cursor: LogCursor;
-  /** The group was destroyed, and its log is whole. */
+  /** The group was destroyed, and this is all that the archive has of it. Its last entries may not have been copied. */
   hasEnded?: boolean;
   failure?: GaiosError;
 }
@@ -62,13 +62,17 @@ export class ArchivedLogs {
     try {
       for await (const [name, reading] of piecesOf(archive, first)) {
         signal.throwIfAborted();
-        if (before !== undefined && name.sequence > before.sequence + 1)
-          throw new GaiosError(
+        const piece = await reading;
+        const misfits = this.#take(piece);
+        // A jump in the numbers alone is no loss. The writer goes on from the newest piece that it finds.
+        if (misfits.length > 0 && before !== undefined && name.sequence > before.sequence + 1) {
+          const missing = new GaiosError(
             'CHECKPOINT_INCOMPLETE',
             `the piece before ${archive.pathOf(name)} is missing`,
           );
-        const piece = await reading;
-        this.#take(piece);
+          for (const log of misfits) log.failure = missing;
+          throw missing;
+        }
         bar?.add((name.atMs - (before ?? entry).atMs) / 1000);
         before = name;
         if (!piece.hasSibling && completeMsOf(piece.positions.filter(this.#isWanted)) >= untilMs) break;
@@ -88,7 +92,9 @@ export class ArchivedLogs {
     return log;
   }
 
-  #take(piece: Piece): void {
+  /** Returns the logs that the piece does not continue. */
+  #take(piece: Piece): ArchivedLog[] {
+    const misfits: ArchivedLog[] = [];
     this.#skips = piece.skips;
     // Each cursor gets only its own part, since it would search the lists of all groups.
     const byLog = <T extends Parameters<typeof keyOf>[0]>(all: readonly T[]): Map<string, T[]> =>
@@ -106,8 +112,10 @@ export class ArchivedLogs {
       } catch (error) {
         if (!isOfPiece(error)) throw error;
         log.failure = error;
+        misfits.push(log);
       }
     }
+    return misfits;
   }
 }
 

@@ -29,16 +29,22 @@ export interface Start {
   readonly nowMs: number;
 }
 
+interface Question {
+  readonly needsLog: boolean;
+  readonly atMs: number | undefined;
+  readonly untilMs?: number | undefined;
+}
+
 /** The archive of one cluster, or one scheduled backup, in a destination. */
 const INSIDE = /^(.*\/)(?:log-gid(\d+)|([\dT-]+Z-gid\d+-node[\w-]+)(?:\.tar)?)\/?$/;
 
 /**
  * `given` is a destination, the archive of one cluster in it, or one of its backups. A backup stands for itself unless
- * `needsLog` is set. `atMs` tells several clusters apart. Undefined: there is no archive.
+ * `needsLog` is set. The times from `atMs` to `untilMs` tell several clusters apart. Undefined: there is no archive.
  */
 export const findHistory = async (
   given: string,
-  { needsLog, atMs }: { readonly needsLog: boolean; readonly atMs: number | undefined },
+  { needsLog, atMs, untilMs = atMs }: Question,
   flags: FetchFlags,
   io: CliIo,
 ): Promise<History | undefined> => {
@@ -56,10 +62,16 @@ export const findHistory = async (
     clusters.push({ archive, backups, newest: await archive.newest() });
   }
   if (clusters.every(({ newest }) => newest === undefined)) return undefined;
-  const living = clusters.filter(
+  const living = clusters.find(
     ({ backups, newest }) => atMs !== undefined && backups[0]!.atMs <= atMs && atMs <= (newest?.atMs ?? 0),
   );
-  const [one, other] = living.length === 1 ? living : clusters;
+  // An idle cluster writes no log. So one that ever ran beside the living one may have run at that time, too.
+  const [one, other] = clusters.filter(
+    ({ backups, newest }) =>
+      living === undefined ||
+      (backups[0]!.atMs <= untilMs! &&
+        Math.max(backups.at(-1)!.atMs, newest?.atMs ?? 0) >= living.backups[0]!.atMs),
+  );
   if (other === undefined) return one as History;
   const lines = clusters.map(({ archive, backups, newest }) =>
     newest === undefined
@@ -68,6 +80,17 @@ export const findHistory = async (
   );
   const problem = `${printable(to)} has the backups of ${clusters.length} clusters. Name one of these in its place:`;
   throw new CliError([problem, ...lines.map((line) => `  ${printable(line)}`)].join('\n'));
+};
+
+/** Like `fetchBackup`, for a command that reads the log only with `--at`. It says so if there is one. */
+export const fetchWithoutLog: typeof fetchBackup = async (given, flags, io, scratch) => {
+  const folder = await fetchBackup(given, flags, io, scratch);
+  const history = await findHistory(given, { needsLog: false, atMs: undefined }, flags, io);
+  if (history !== undefined)
+    io.err(
+      `warning: this is the backup alone, but the log goes on until ${timeText(history.newest.atMs)}. For later data, add --at\n`,
+    );
+  return folder;
 };
 
 export const noHistory = (given: string, advice = ''): CliError =>

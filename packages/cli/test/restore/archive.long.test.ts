@@ -4,6 +4,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } 
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { LogArchive, openArchiveStore } from '@gaios/operations/internal';
 import { Node } from 'gaios';
 import { localAddresses } from '../../../node/test/socket-nodes.ts';
 import { until } from '../../../node/test/sockets.ts';
@@ -174,6 +175,60 @@ test.each([
   });
 });
 
+// The writer leaves such a jump when the destination comes back after pieces went into its empty mount point.
+test('a jump in the numbers of the pieces is no loss, if the next piece continues the log', async () => {
+  const { copy, piece, pieces } = copyWithPieceOf('[2J');
+  const archive = new LogArchive(openArchiveStore(copy, undefined, {}), node.status().groups[0].gid);
+  const names = [];
+  for await (const name of archive.list()) names.push(name);
+  for (const name of names.slice(pieces.indexOf(piece))) {
+    await archive.write({ ...name, sequence: name.sequence + 5_000 }, await archive.read(name));
+    rmSync(join(copy, archive.pathOf(name)));
+  }
+  expect(await exported('Notes', '--from', copy, '--at', times.c)).toEqual({ texts: ['a', 'b', 'c'] });
+});
+
+test('a time just before a group was destroyed is refused, if its last commands were not copied', async () => {
+  const own = newFolder();
+  const options = {
+    stateMachines: () => [new Ledger()],
+    dataDir: newFolder(),
+    nodes: await localAddresses([1]),
+  };
+  const archiving = { ...options, backups: { to: own, logEveryMs: 100 } };
+  {
+    await using other = await start(archiving);
+    await archived(other);
+    await other.createGroup({ groupIdx: 4, members: [1], kind: '' }, CALL);
+    await write(other, ['copied'], 1, 4);
+    await archived(other);
+    // The status may be ahead of the pieces, so only this round proves that a piece has a later time.
+    await archived(other);
+  }
+  let at: string;
+  {
+    await using other = await start({ ...options, backups: undefined });
+    await write(other, ['lost'], 1, 4);
+    await sleep(5);
+    at = new Date().toISOString();
+    await sleep(5);
+    await other.destroyGroup(4, CALL);
+  }
+  {
+    await using other = await start(archiving);
+    await archived(other);
+  }
+  const { error } = await restore(own, ...LEDGER, '--until-time', at);
+  expect(error).toMatchObject({ message: expect.stringContaining('group 4 was destroyed before') });
+  const flags = [...LEDGER, '--from', own, '--group', '4', '--at'];
+  expect(await exported('Ledger', ...flags, at)).toContain('group 4 was destroyed before');
+  expect(await exported('Ledger', ...flags, new Date(error.facts.restorableMs).toISOString())).toMatchObject({
+    lines: [{ text: 'copied' }],
+  });
+  expect(await restore(own, ...LEDGER, '--until-time', at, '--partial')).toMatchObject({ code: 0 });
+  expect(await restore(own, ...LEDGER)).toMatchObject({ code: 0, groups: [{ groupIdx: 0 }] });
+});
+
 test('a time that is too early names the earliest, and one that is too late names the last', async () => {
   const { error } = await restore(to, '--until-time', '1d');
   const earliest = new Date(error.facts.earliestMs).toISOString();
@@ -181,7 +236,7 @@ test('a time that is too early names the earliest, and one that is too late name
   expect(await restore(to, '--until-time', earliest)).toMatchObject({ code: 0 });
   expect((await restore(to, '--until-time', '2999-01-01T00:00Z')).error).toMatchObject({
     code: 'CHECKPOINT_INCOMPLETE',
-    message: expect.stringMatching(/ends before that point\. The last time that can be restored is 20/),
+    message: expect.stringMatching(/ends before that point\. The last time that can be restored is 20.*idle/),
   });
 });
 
@@ -202,6 +257,33 @@ test('of two clusters in one destination, the time or the user chooses', async (
   expect(await exported('Notes', '--from', copy, '--at', times.a)).toEqual({ texts: ['a'] });
   const [, first] = /^ {2}(\S+)/m.exec((await restore(copy)).error.message);
   expect(await textsIn((await restore(first, ...LEDGER)).folder)).toEqual(['a', 'b', 'c']);
+  expect((await gaios(['log', 'dump', copy, '--since', times.a])).err).toContain('2 clusters');
+});
+
+test('the time does not choose a busy cluster over an idle one that ran beside it', async () => {
+  const options = { stateMachines: () => [new Ledger()], backups: { to: newFolder(), logEveryMs: 100 } };
+  await using busy = await start(options);
+  await archived(busy);
+  {
+    await using idle = await start(options);
+    await archived(idle);
+  }
+  const at = await archived(busy);
+  await busy.close();
+  expect(await exported('Ledger', ...LEDGER, '--from', options.backups.to, '--at', at)).toContain(
+    '2 clusters',
+  );
+});
+
+test('running nodes have no data of the future', async () => {
+  const at = new Date(Date.now() + 3_600_000).toISOString();
+  expect(await exported('Notes', '--group', '0', '--at', at, ...admin)).toContain(`${at} is in the future`);
+});
+
+test('an export without a time says that it leaves out the log, and a dump says where the log ends', async () => {
+  const file = join(newFolder(), 'export.json');
+  expect((await gaios(['export', '2', '--from', to, '--to', file])).err).toMatch(/backup alone.*add --at/);
+  expect((await gaios(['log', 'dump', to, '--since', times.c])).err).toMatch(/is complete up to 20/);
 });
 
 test.each([

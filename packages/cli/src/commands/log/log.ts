@@ -95,7 +95,8 @@ const runDump = async (path: string | undefined, flags: DumpFlags, io: CliIo): P
     }
   };
   if (path === undefined) return withNodes(await clientsOf(flags, io), io.signal, dump);
-  const history = await findHistory(path, { needsLog: true, atMs: flags.since ?? untilTime }, flags, io);
+  const range = { atMs: flags.since ?? untilTime, untilMs: untilTime ?? Infinity };
+  const history = await findHistory(path, { needsLog: true, ...range }, flags, io);
   if (history !== undefined)
     return withScratch((scratch) =>
       withArchive(history, { sinceMs, untilTime, group }, { flags, io, scratch }, dump),
