@@ -53,15 +53,14 @@ const age = (text: string): number => {
 };
 
 const resultText = ({ nodeIds, oldestBackup, backupsExpireMs }: PurgeResult): string => {
-  const backups =
-    oldestBackup === undefined
-      ? 'The nodes know of no scheduled backup.'
-      : `The oldest scheduled backup is ${ageText(oldestBackup.ageMs)} old: ${printable(oldestBackup.to)}`;
+  const purged = `Purged ${nodesText(nodeIds)}.\nBackups are not purged.`;
+  if (oldestBackup === undefined) return `${purged} The nodes know of no scheduled backup.\n`;
+  const oldest = `The oldest scheduled backup is ${ageText(oldestBackup.ageMs)} old: ${printable(oldestBackup.to)}`;
   const until =
     backupsExpireMs === undefined
-      ? ''
-      : `Scheduled backups and the log archive keep the purged data until the backup of ${new Date(backupsExpireMs).toISOString()} is complete.\n`;
-  return `Purged ${nodesText(nodeIds)}.\nBackups are not purged. ${backups}\n${until}`;
+      ? 'Backups and log archives from before a restore or a repair never expire. Delete them yourself.'
+      : `Scheduled backups and the log archive keep the purged data until the backup of ${new Date(backupsExpireMs).toISOString()} is complete.`;
+  return `${purged} ${oldest}\n${until}\n`;
 };
 
 const ageText = (ms: number): string => {

@@ -27,7 +27,8 @@ export interface PurgeResult {
   readonly oldestBackup?: { readonly to: string; readonly atMs: number; readonly ageMs: number };
   /**
    * Until when the scheduled backups and the log archive still have the purged data, in ms since 1970. It is deleted
-   * once the backup that is due then is complete, provided that no backup fails meanwhile.
+   * once the backup that is due then is complete, provided that no backup fails meanwhile. Absent if the destination has
+   * backups from before a restore or a repair, which never expire.
    */
   readonly backupsExpireMs?: number;
 }

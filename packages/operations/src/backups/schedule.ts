@@ -115,14 +115,20 @@ export class Schedule {
     ];
   }
 
-  /** The oldest backup at the destination, also if it is partial or from before a restore. At `expiresMs`, all that are kept will be from after now. */
+  /**
+   * The oldest backup at the destination, also if it is partial or from before a restore. At `expiresMs`, all that are
+   * kept will be from after now. It is absent if there are backups with another gid, since those are never deleted.
+   */
   async oldest(): Promise<
-    { readonly to: string; readonly atMs: number; readonly expiresMs: number } | undefined
+    { readonly to: string; readonly atMs: number; readonly expiresMs?: number } | undefined
   > {
-    const { series, clock } = this.#parts;
+    const { series, clock, cluster } = this.#parts;
     const expiresMs = (this.#intervalOf(clock.wallMs()) + this.#keep) * this.#everyMs;
-    const [first] = await series.list();
-    return first && { to: series.locationOf(first), atMs: first.atMs, expiresMs };
+    const all = await series.list();
+    const [first] = all;
+    const own = cluster()?.gid ?? all.at(-1)?.gid;
+    const expires = all.every(({ gid }) => gid === own);
+    return first && { to: series.locationOf(first), atMs: first.atMs, ...(expires && { expiresMs }) };
   }
 
   start(): void {

@@ -186,9 +186,11 @@ export class PurgeRun {
     const [oldest] = backups.flatMap((each) => each ?? []).toSorted((a, b) => a.atMs - b.atMs);
     if (oldest === undefined) return { nodeIds };
     const { to, atMs } = oldest;
-    const backupsExpireMs = Math.max(...backups.map((each) => each?.expiresMs ?? 0));
+    const backupsExpireMs = Math.max(
+      ...backups.flatMap((each) => (each ? (each.expiresMs ?? Infinity) : [])),
+    );
     const oldestBackup = { to, atMs, ageMs: Math.max(0, node.clock.wallMs() - atMs) };
-    return { nodeIds, oldestBackup, ...(backupsExpireMs > 0 && { backupsExpireMs }) };
+    return { nodeIds, oldestBackup, ...(backupsExpireMs < Infinity && { backupsExpireMs }) };
   }
 
   #incomplete(): GaiosError {

@@ -62,7 +62,7 @@ export interface StepResult {
 export interface Backup {
   readonly to: string;
   readonly atMs: number;
-  /** See `PurgeResult.backupsExpireMs`. Absent before 0.6.0. */
+  /** See `PurgeResult.backupsExpireMs`. Absent before 0.6.0, and if some backups never expire. */
   readonly expiresMs?: number;
 }
 

@@ -145,6 +145,14 @@ test('a damaged newest piece counts as a gap', async () => {
   expect(entries.map(({ isExtra }) => isExtra)).toEqual([undefined, true]);
 });
 
+test('a purge promises no expiry while the destination has a backup from before a restore', async () => {
+  const { cluster, entries } = await start({ voters: 1 });
+  entries.unshift({ ...entries[0], gid: entries[0].gid + 1 });
+  const result = await cluster.complete(cluster.node(1).purge());
+  expect(result).toHaveProperty('oldestBackup');
+  expect(result).not.toHaveProperty('backupsExpireMs');
+});
+
 test('a purge leaves no gap, says when its data expires, and does not wait for a destination that hangs', async () => {
   const { cluster, store, write, read } = await start();
   await write(3);
