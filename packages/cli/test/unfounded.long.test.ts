@@ -66,7 +66,7 @@ test('the operator can back up, replace the node and purge, and is told how to b
         err: expect.stringContaining('--delete-data'),
       });
     expect(await live.run(['group', 'destroy', 7])).toMatchObject({ code: 0 });
-    expect((await live.run(replace)).err).toContain('node 3 is not a member, so nothing was changed');
+    expect(await live.run(replace)).toMatchObject({ code: 0, out: expect.stringContaining('already done') });
     expect(await live.run(['group', 'destroy', 5, '--delete-data'])).toMatchObject({ code: 0 });
     expect(node.status().groups.map(({ groupIdx }) => groupIdx)).toEqual([0, 1]);
   } finally {
