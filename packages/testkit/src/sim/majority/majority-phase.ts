@@ -29,7 +29,7 @@ export interface MajorityReport {
 
 /** For how many election timeouts the majority has to serve, so that the other nodes get their chance to disturb it. */
 const SERVE_TIMEOUTS = 4;
-/** Payloads that a fault has delayed may take this long to arrive, ms. */
+/** More time in the first round, ms. Payloads that a fault has delayed may still be under way, and a checkpoint may be needed. */
 const CLOGGED_MS = 4_000;
 /** The time allowed for each change of the members. Calls of the first phase may be in its way for eight seconds. */
 const CHANGE_LIMIT_MS = 30_000;
