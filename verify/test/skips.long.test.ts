@@ -37,3 +37,9 @@ test.each([
   },
   900_000,
 );
+
+test('a handler is skipped again if the only record of its skip is lost', async () => {
+  const scenario = drawSkipScenario({ seed: 7_740_227, groups: 1, simulatedMs: 1_000, majority: true });
+  const { failure } = await runSkip('skip', scenario);
+  expect(failure).toBeUndefined();
+}, 120_000);

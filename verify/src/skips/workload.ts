@@ -207,7 +207,9 @@ class Workload extends Tally implements Outsiders {
     return poison;
   }
 
-  #isFinished({ run }: Poison): boolean {
+  #isFinished({ run, finishedOn }: Poison): boolean {
+    // The lost file may have had the only record of a skip. That handler must go on failing, and be skipped again.
+    if (this.#hasLostSkips && finishedOn.size === 0) return false;
     const history = this.#world.watcher.operations.history(run.groupIdx);
     return history.some((each) => each.instanceId === run.instanceId && each.batchIndex === run.batchIndex);
   }
