@@ -14,17 +14,16 @@ const passes = (replicas: readonly Progress[], { keepsWriting = true, lost = 0 }
   const world = {
     nowMs: 1_000,
     groupCount: 1,
-    living: replicas.map((_, index) => ({
-      life: index,
-      isUp: true,
-      status: () => ({
+    living: replicas.map((_, index) => {
+      const status = () => ({
         state: 'running',
         leader: 1,
         chosenUpTo: at(index),
         executedUpTo: at(index),
         checksum: at(index),
-      }),
-    })),
+      });
+      return { life: index, isUp: true, status, position: status };
+    }),
     operator: { open: 0 },
     roster: { configuration: () => ({}), isMember: () => true, isBound: () => true },
     watcher: {
