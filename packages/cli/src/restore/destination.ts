@@ -41,6 +41,7 @@ const INSIDE = /^(.*\/)(?:log-gid(\d+)|([\dT-]+Z-gid\d+-node[\w-]+)(?:\.tar)?)\/
 /**
  * `given` is a destination, the archive of one cluster in it, or one of its backups. A backup stands for itself unless
  * `needsLog` is set. The times from `atMs` to `untilMs` tell several clusters apart. Undefined: there is no archive.
+ * @throws GaiosError CHECKPOINT_INCOMPLETE if the archive has lost all its pieces
  */
 export const findHistory = async (
   given: string,
@@ -61,7 +62,11 @@ export const findHistory = async (
     const archive = new LogArchive(openArchiveStore(to, s3, ports), each);
     clusters.push({ archive, backups, newest: await archive.newest() });
   }
-  if (clusters.every(({ newest }) => newest === undefined)) return undefined;
+  if (clusters.every(({ newest }) => newest === undefined)) {
+    for (const { archive, backups } of clusters)
+      if ((await archive.listStarts()).length > 0) throw emptyArchive(archive, backups.at(-1)!);
+    return undefined;
+  }
   const living = clusters.find(
     ({ backups, newest }) => atMs !== undefined && backups[0]!.atMs <= atMs && atMs <= (newest?.atMs ?? 0),
   );
@@ -82,10 +87,20 @@ export const findHistory = async (
   throw new CliError([problem, ...lines.map((line) => `  ${printable(line)}`)].join('\n'));
 };
 
+/** The error for an archive that has recorded the start of a backup, but has no piece. */
+const emptyArchive = ({ gid }: LogArchive, { atMs, location }: Listed): GaiosError =>
+  new GaiosError(
+    'CHECKPOINT_INCOMPLETE',
+    `all pieces of the log in log-gid${gid} are missing. The last time that can be restored is ${timeText(atMs)}, ` +
+      `by naming the backup ${location} and no time`,
+    { facts: { restorableMs: atMs } },
+  );
+
 /** Like `fetchBackup`, for a command that reads the log only with `--at`. It says so if there is one. */
 export const fetchWithoutLog: typeof fetchBackup = async (given, flags, io, scratch) => {
   const folder = await fetchBackup(given, flags, io, scratch);
-  const history = await findHistory(given, { needsLog: false, atMs: undefined }, flags, io);
+  // The backup does not depend on the state of the archive.
+  const history = await findHistory(given, { needsLog: false, atMs: undefined }, flags, io).catch(() => {});
   if (history !== undefined)
     io.err(
       `warning: this is the backup alone, but the log goes on until ${timeText(history.newest.atMs)}. For later data, add --at\n`,

@@ -175,6 +175,15 @@ test.each([
   });
 });
 
+test('an archive that has lost all its pieces is not taken for a destination without a log', async () => {
+  const { copy, pieces } = copyWithPieceOf('ann');
+  for (const piece of pieces) rmSync(piece);
+  const { error } = await restore(copy);
+  expect(error).toMatchObject({ code: 'CHECKPOINT_INCOMPLETE', facts: { restorableMs: expect.any(Number) } });
+  const [, backup] = /by naming the backup (\S+) and no time/.exec(error.message);
+  expect((await restore(backup)).code).toBe(0);
+});
+
 // The writer leaves such a jump when the destination comes back after pieces went into its empty mount point.
 test('a jump in the numbers of the pieces is no loss, if the next piece continues the log', async () => {
   const { copy, piece, pieces } = copyWithPieceOf('[2J');
